@@ -89,7 +89,7 @@ Each line begins with its level:
 	Whether other hosts can reach programs that listen on 127.0.0.1. kube-proxy up to 1.20 enabled this.
 
 *packet filters*
-	Each base chain, of nf_tables or *iptables-legacy*, that drops everything it does not accept, and each rule that drops
+	Each base chain, of nf_tables or *iptables-legacy*, that blocks a Service or drops everything it does not accept, and each rule that drops
 	_ct state invalid_ for forwarded packets, with its handle. See below.
 
 *IPv6*
@@ -117,9 +117,16 @@ hooks:
 So a filter at the hook *forward*, which most network policies use, does not see a connection through a Service to a pod on the
 client's own node.
 
-The doctor does not evaluate whether the rules of a chain accept the right requests: such a chain is a *warning*. A chain that accepts
-nothing is a *problem*. Rules that look up anything but the connection state in a named set or map are reported as "perhaps". Tables
-of *iptables-legacy* are read too; their rules are identified by number, because they have no handles.
+At the hooks *prerouting* and *input*, the doctor follows a new connection to each Service through the rules, in their order. It understands
+the destination address, the protocol, the destination port and the conntrack state, the last three also in small sets and maps. A rule
+with any other condition, such as a client's address, a device or a mark, may or may not match.
+
+A chain is a *problem* if it drops the connection either way, or if it accepts nothing. The advice is a command that opens the first such
+Service, for *ufw*, *firewalld*, *iptables* or *nft*; except with *ufw*, it lasts only until the firewall is loaded again. In a cluster,
+accept the whole range of service addresses instead. Connections of the node itself and node ports (30000-32767) do not count.
+
+Any other chain that drops what it does not accept is a *warning*. Rules of *iptables-legacy* are identified by number, because they have
+no handles.
 
 # EXIT STATUS
 

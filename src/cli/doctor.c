@@ -70,6 +70,8 @@ void doctor_packet_problems(struct findings *ret)
 	struct survey survey;
 
 	survey_read_foreign(&survey);
+	if (doctor_needs_services(&survey.foreign))
+		survey_read_services(&survey);
 	doctor_judge_packets(&survey, &all);
 	findings_take(&all, DOCTOR_PROBLEM, ret);
 	survey_fini(&survey);
@@ -84,11 +86,12 @@ void doctor_problems(const char *run_dir, const struct vs_key *vss, size_t n, st
 
 	survey_read(&(struct survey_options){ "", options.sched, device, false }, &survey);
 	survey.sluice_runs = true;
-	doctor_judge(&survey, device, &all);
-	findings_take(&all, DOCTOR_PROBLEM, ret);
-	survey.services.n = 0;
+	if (n)
+		survey.services.n = 0;
 	for (size_t i = 0; i < n; i++)
 		*vec_push(&survey.services) = vss[i];
+	doctor_judge(&survey, device, &all);
+	findings_take(&all, DOCTOR_PROBLEM, ret);
 	if (n)
 		doctor_judge_services(&survey, &all);
 	for (size_t i = 0; i < all.rows.n; i++)

@@ -355,11 +355,13 @@ static bool is_listed(const json_t *problems, const char *object)
 static void add_node_problems(json_t *answer)
 {
 	static struct findings found;
-	static bool looked; /* with --watch: once */
+	static bool looked; /* with --watch: again only until they are gone */
 	json_t *summary = json_object_get(answer, "summary"), *problems = json_object_get(answer, "problems");
 
-	if (!looked)
+	if (!looked || found.rows.n) {
+		findings_fini(&found);
 		doctor_packet_problems(&found);
+	}
 	looked = true;
 	for (size_t i = found.rows.n; summary && i-- > 0;) {
 		const struct finding *f = &found.rows.v[i];

@@ -2,14 +2,13 @@
 #include "core/doctor.h"
 
 #include "base/text.h"
+#include "core/firewall.h"
 #include "core/policy.h"
 
 #include <string.h>
 
 #define TESTED_FROM 5010u /* Linux 5.10 */
 #define NEEDED_FROM 5003u /* Linux 5.3: the first in which one nf_tables table can have nat chains for IPv4 and IPv6 */
-#define NODE_PORT_MIN 30000u
-#define NODE_PORT_MAX 32767u
 #define CHAIN_LONG 8u      /* average number of connections in one row of the hash table */
 #define CONN_TAB_BITS_MAX 20u
 #define TABLE_HIGH 80u     /* per cent */
@@ -381,7 +380,7 @@ static void judge_filters(const struct survey *survey, struct findings *ret)
 	if (survey->foreign_error)
 		add(ret, DOCTOR_WARNING, "packet filters", survey->foreign_error, "run `sluice doctor` as root, or check them yourself: nft list ruleset");
 	else
-		doctor_judge_foreign(&survey->foreign, ret);
+		doctor_judge_foreign(survey, ret);
 }
 
 void doctor_judge_packets(const struct survey *survey, struct findings *ret)
@@ -390,12 +389,20 @@ void doctor_judge_packets(const struct survey *survey, struct findings *ret)
 	judge_filters(survey, ret);
 }
 
+bool findings_have(const struct findings *findings, const char *entry, enum doctor_level level)
+{
+	for (size_t i = 0; i < findings->rows.n; i++)
+		if (findings->rows.v[i].level == level && strcmp(findings->rows.v[i].entry, entry) == 0)
+			return true;
+	return false;
+}
+
 void findings_take(struct findings *all, enum doctor_level level, struct findings *ret)
 {
 	for (size_t i = 0; i < all->rows.n; i++) {
 		struct finding *f = &all->rows.v[i];
 
-		if (f->level == level)
+		if (f->level == level && !findings_have(ret, f->entry, level))
 			findings_add(ret, f->level, TAKE(f->entry), TAKE(f->found), TAKE(f->advice));
 	}
 	findings_fini(all);
@@ -405,7 +412,7 @@ void doctor_judge_daemon(const struct survey *survey, struct findings *ret)
 {
 	struct findings packets = { 0 };
 
-	doctor_judge_foreign(&survey->foreign, &packets); /* many firewalls cause a warning, and most are fine */
+	doctor_judge_foreign(survey, &packets); /* many firewalls cause a warning, and most are fine */
 	findings_take(&packets, DOCTOR_PROBLEM, ret);
 	judge_conntrack(survey, ret);
 	judge_modes(survey, ret);

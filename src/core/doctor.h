@@ -35,10 +35,13 @@ void doctor_judge(const struct survey *survey, const char *device, struct findin
 void doctor_judge_daemon(const struct survey *survey, struct findings *ret);
 /* Only what stops packets to all Services: other programs' packet filters, and a full table of connections. */
 void doctor_judge_packets(const struct survey *survey, struct findings *ret);
-/* Moves the findings of this level from all to ret, and frees the rest. */
+bool findings_have(const struct findings *findings, const char *entry, enum doctor_level level);
+/* Moves the findings of this level from all to ret, one for each entry, and frees the rest. */
 void findings_take(struct findings *all, enum doctor_level level, struct findings *ret);
 /* Only other programs' packet filters. */
-void doctor_judge_foreign(const struct foreign *foreign, struct findings *ret);
+void doctor_judge_foreign(const struct survey *survey, struct findings *ret);
+/* Does it need to know survey->services? */
+bool doctor_needs_services(const struct foreign *foreign);
 /* Only other programs that make the kernel track connections. */
 void doctor_judge_tracking(const struct foreign *foreign, struct findings *ret);
 /* Only a running kube-proxy. */

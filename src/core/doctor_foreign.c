@@ -3,6 +3,7 @@
 #include "core/doctor.h"
 
 #include "base/text.h"
+#include "core/firewall.h"
 
 #include <string.h>
 
@@ -27,7 +28,12 @@ static bool is_passed(const struct foreign_chain *chain)
 
 static bool matches_all(const struct foreign_rule *rule, const void *ctx)
 {
-	return !rule->narrow && !rule->states;
+	return !foreign_is_narrow(rule) && !rule->states;
+}
+
+static bool takes_requests(const struct foreign_rule *rule, const void *ctx)
+{
+	return foreign_takes_requests(rule);
 }
 
 void foreign_follow(const struct foreign *foreign, bool *marks, bool (*takes)(const struct foreign_rule *rule, const void *ctx), const void *ctx)
@@ -55,33 +61,76 @@ struct course {
 static struct course follow(const struct foreign *foreign, size_t base)
 {
 	const struct foreign_chain *chain = &foreign->chains.v[base];
+	const bool replies = chain->hook == HOOK_FORWARD;
 	CLEANUP(free_p) bool *any = xzalloc(foreign->chains.n), *all = xzalloc(foreign->chains.n);
 	struct course course = { .drops = chain->drops };
 
 	any[base] = all[base] = true;
-	foreign_follow(foreign, any, NULL, NULL);
+	foreign_follow(foreign, any, replies ? NULL : takes_requests, NULL);
 	foreign_follow(foreign, all, matches_all, NULL);
 	for (size_t i = 0; i < foreign->rules.n; i++) {
 		const struct foreign_rule *rule = &foreign->rules.v[i];
-		bool known = chain->hook == HOOK_FORWARD && rule->states & CT_ESTABLISHED;
+		bool known = replies && rule->states & CT_ESTABLISHED;
+		bool escapes = rule->verdict == FOREIGN_ACCEPT || rule->verdict == FOREIGN_RETURN || rule->is_goto;
 
 		if (rule->verdict == FOREIGN_DROP && all[rule->chain] && matches_all(rule, NULL))
 			course.drops = true;
-		if (rule->verdict == FOREIGN_ACCEPT && any[rule->chain])
+		if (escapes && any[rule->chain] && (replies || foreign_takes_requests(rule)))
 			course.accepts_some = true;
-		if (rule->verdict == FOREIGN_ACCEPT && all[rule->chain] && !rule->narrow && (!rule->states || known))
+		if (rule->verdict == FOREIGN_ACCEPT && all[rule->chain] && !foreign_is_narrow(rule) && (!rule->states || known))
 			course.accepts_all = true;
 	}
 	return course;
 }
 
-/* Returns whether there is a finding. */
-static bool judge_chain(const struct foreign *foreign, size_t i, struct findings *ret)
+/* Is there a Service with addresses of this family? True if none is known. */
+static bool concerns_services(const struct survey *survey, const struct foreign_chain *chain)
 {
-	const struct foreign_chain *chain = &foreign->chains.v[i];
-	const struct course course = follow(foreign, i);
+	bool concerns = !survey->services.n;
 
-	if (!course.drops || course.accepts_all)
+	for (size_t i = 0; i < survey->services.n && !concerns; i++)
+		concerns = foreign_is_of_family(chain, survey->services.v[i].ip.family);
+	return concerns;
+}
+
+static void add_closed(const struct foreign *foreign, size_t base, const struct closed *closed, struct findings *ret)
+{
+	char vs[VS_TEXT];
+	CLEANUP(free_p) char *what = xfmt("new connections to %s%s", vs_format(closed->first, vs), closed->more ? " and other service addresses" : "");
+
+	if (closed->rule && (closed->rule->goal.to.bits || closed->rule->goal.port_to))
+		findings_add(ret, DOCTOR_PROBLEM, foreign_rule_name(foreign, closed->rule), xfmt("this firewall rule blocks %s", what),
+			     firewall_opening(foreign, base, closed->first));
+	else
+		findings_add(ret, DOCTOR_PROBLEM, foreign_chain_name(&foreign->chains.v[base]), xfmt("no rule of this firewall accepts %s", what),
+			     firewall_opening(foreign, base, closed->first));
+}
+
+static bool drops_all(struct course course)
+{
+	return course.drops && !course.accepts_some;
+}
+
+bool doctor_needs_services(const struct foreign *foreign)
+{
+	for (size_t i = 0; i < foreign->chains.n; i++)
+		if (is_passed(&foreign->chains.v[i]) && (drops_all(follow(foreign, i)) || firewall_may_close(foreign, i)))
+			return true;
+	return false;
+}
+
+/* Returns whether packets may be lost. */
+static bool judge_chain(const struct survey *survey, size_t i, struct findings *ret)
+{
+	const struct foreign_chain *chain = &survey->foreign.chains.v[i];
+	const struct course course = follow(&survey->foreign, i);
+	const struct closed closed = firewall_find_closed(survey, i);
+
+	if (closed.first && !drops_all(course)) {
+		add_closed(&survey->foreign, i, &closed, ret);
+		return true;
+	}
+	if (!course.drops || course.accepts_all || !concerns_services(survey, chain))
 		return false;
 	findings_add(ret, course.accepts_some ? DOCTOR_WARNING : DOCTOR_PROBLEM, foreign_chain_name(chain),
 		     xfmt(course.accepts_some ? "drops everything at hook %s that its rules do not accept, perhaps %s" : "drops everything at hook %s, including %s",
@@ -126,15 +175,16 @@ static void judge_policy(const struct foreign *foreign, const bool *forwarded, s
 	}
 }
 
-void doctor_judge_foreign(const struct foreign *foreign, struct findings *ret)
+void doctor_judge_foreign(const struct survey *survey, struct findings *ret)
 {
+	const struct foreign *foreign = &survey->foreign;
 	CLEANUP(free_p) bool *forwarded = xzalloc(foreign->chains.n + 1);
 	size_t n = 0;
 
 	for (size_t i = 0; i < foreign->chains.n; i++) {
 		forwarded[i] = foreign->chains.v[i].hook == HOOK_FORWARD;
 		if (is_passed(&foreign->chains.v[i]))
-			n += judge_chain(foreign, i, ret);
+			n += judge_chain(survey, i, ret);
 	}
 	foreign_follow(foreign, forwarded, NULL, NULL);
 	n += judge_invalid(foreign, forwarded, ret);

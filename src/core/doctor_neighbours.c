@@ -3,6 +3,7 @@
 #include "core/doctor.h"
 
 #include "base/text.h"
+#include "core/firewall.h"
 
 #include <string.h>
 #include <sys/socket.h>
@@ -54,17 +55,12 @@ static const struct foreign_chain *find_leftover(const struct foreign *foreign)
 	return NULL;
 }
 
-static bool is_of_family(const struct foreign_chain *chain, uint8_t family)
-{
-	return strcmp(chain->family, "inet") == 0 || strcmp(chain->family, family == AF_INET ? "ip" : "ip6") == 0;
-}
-
 bool doctor_sees_proxy_rules(const struct foreign *foreign, uint8_t family)
 {
 	for (size_t i = 0; i < foreign->rules.n; i++) {
 		const struct foreign_chain *chain = &foreign->chains.v[foreign->rules.v[i].chain];
 
-		if (strcmp(chain->name, "KUBE-SERVICES") == 0 && is_of_family(chain, family))
+		if (strcmp(chain->name, "KUBE-SERVICES") == 0 && foreign_is_of_family(chain, family))
 			return true;
 	}
 	return false;
@@ -98,15 +94,9 @@ static void judge_leftovers(const struct survey *survey, struct findings *ret)
 /* The first Service whose packets the rule can match; NULL: none. */
 static const struct vs_key *find_service(const struct survey *survey, const struct foreign_rule *rule)
 {
-	const struct foreign_goal *goal = &rule->goal;
-
-	for (size_t i = 0; i < survey->services.n; i++) {
-		const struct vs_key *vs = &survey->services.v[i];
-
-		if (is_of_family(&survey->foreign.chains.v[rule->chain], vs->ip.family) && (!goal->to.ip.family || cidr_has(&goal->to, &vs->ip)) &&
-		    (!goal->proto || goal->proto == vs->proto) && (!goal->port_to || (vs->port >= goal->port_from && vs->port <= goal->port_to)))
-			return vs;
-	}
+	for (size_t i = 0; i < survey->services.n; i++)
+		if (foreign_may_match(&survey->foreign, rule, &survey->services.v[i]))
+			return &survey->services.v[i];
 	return NULL;
 }
 
@@ -173,11 +163,15 @@ static void judge_drops(const struct survey *survey, struct findings *ret)
 	for (size_t i = 0; i < foreign->rules.n; i++) {
 		const struct foreign_rule *rule = &foreign->rules.v[i];
 		const struct vs_key *vs = rule->goal.to.bits ? find_service(survey, rule) : NULL;
+		CLEANUP(free_p) char *name = NULL;
 		char text[VS_TEXT];
 
 		if (rule->verdict != FOREIGN_DROP || !marks[rule->chain] || !vs || rule->states == CT_INVALID)
 			continue;
-		findings_add(ret, DOCTOR_WARNING, foreign_rule_name(foreign, rule), xfmt("drops connections to %s, or some of them", vs_format(vs, text)),
+		name = foreign_rule_name(foreign, rule);
+		if (findings_have(ret, name, DOCTOR_PROBLEM)) /* it drops all of them */
+			continue;
+		findings_add(ret, DOCTOR_WARNING, TAKE(name), xfmt("drops connections to %s, or some of them", vs_format(vs, text)),
 			     foreign_rule_removal(foreign, rule));
 		return;
 	}

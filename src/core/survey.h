@@ -104,6 +104,7 @@ enum foreign_verdict {
 	FOREIGN_ACCEPT,
 	FOREIGN_DROP,    /* or reject */
 	FOREIGN_JUMP,
+	FOREIGN_RETURN,
 	FOREIGN_DNAT,    /* to another address or port */
 	FOREIGN_NOTRACK,
 };
@@ -113,18 +114,21 @@ struct foreign_goal {
 	struct cidr to;               /* .ip.family 0: any address */
 	uint8_t proto;                /* 0: any */
 	uint16_t port_from, port_to;  /* port_to 0: any */
+	uint8_t family;               /* 0: any */
 };
 struct foreign_rule {
 	uint64_t handle;     /* of nft; for iptables-legacy the number of the rule in its chain, from 1 */
 	uint32_t chain, to;  /* indexes in chains; to: the target of FOREIGN_JUMP */
 	enum foreign_verdict verdict;
 	unsigned states;     /* matches only these conntrack states (bits of enum ct_state); 0: all */
-	bool narrow;         /* it has other conditions, including goal */
+	bool vague;          /* it has more conditions than states and goal */
 	struct foreign_goal goal;
+	bool no_requests;    /* matches only packets from the node itself, or only those that a nat rule has redirected */
+	bool is_goto;        /* FOREIGN_JUMP: packets do not come back to this chain */
 };
 struct foreign {
 	VEC(struct foreign_chain) chains;
-	VEC(struct foreign_rule) rules;   /* in order within each chain; only those with a verdict */
+	VEC(struct foreign_rule) rules;   /* chain by chain, in order; only those with a verdict, once for each element of their set */
 	bool own_nat[HOOK_COUNT];         /* sluice has a nat chain at this hook … */
 	int32_t own_priority[HOOK_COUNT]; /* … with this priority */
 };
@@ -144,7 +148,7 @@ struct survey {
 	VEC(struct survey_sysctl) sysctls;
 	uint64_t ipvs_rows, ipvs_connections; /* of the kernel's hash table; rows 0: no IPVS, or no virtual server */
 	enum managed managers[MANAGER_COUNT];
-	VEC(struct vs_key) services; /* virtual servers in IPVS, without firewall marks */
+	VEC(struct vs_key) services; /* virtual servers, without firewall marks; none: unknown */
 	struct survey_process health_port; /* the process that listens on TCP port 10256 */
 	bool health_port_taken;  /* some process listens there, even if it cannot be identified */
 	struct survey_process kube_proxy; /* a process of this name */

@@ -3,17 +3,13 @@
 
 #include "base/log.h"
 #include "kernel/survey_read.h"
-
-#include <string.h>
+#include "reconcile/reconcile.h"
 
 #define LOOK_AGAIN_MS 2000
 
-static bool has_service_entry(const struct findings *findings, const struct finding *finding)
+static void add_service(void *ctx, const struct vs_key *vs)
 {
-	for (size_t i = 0; i < findings->rows.n; i++)
-		if (findings->rows.v[i].level == finding->level && strcmp(findings->rows.v[i].entry, finding->entry) == 0)
-			return true;
-	return false;
+	*vec_push(&((struct survey *)ctx)->services) = *vs;
 }
 
 void node_warnings_look(struct node_warnings *w)
@@ -24,11 +20,14 @@ void node_warnings_look(struct node_warnings *w)
 	survey_read_running(&survey);
 	survey.masquerade_all = w->masquerade_all;
 	w->looked = mono_now();
+	w->served = w->reconcile && reconcile_ready(w->reconcile);
+	if (w->served && doctor_needs_services(&survey.foreign))
+		reconcile_each_served(w->reconcile, add_service, &survey);
 	doctor_judge_daemon(&survey, &now);
 	for (size_t i = 0; i < now.rows.n; i++) {
 		const struct finding *f = &now.rows.v[i];
 
-		if (f->level >= DOCTOR_WARNING && !has_service_entry(&w->said, f))
+		if (f->level >= DOCTOR_WARNING && !findings_have(&w->said, f->entry, f->level))
 			log_warn("%s: %s; to fix it: %s", f->entry, f->found, f->advice);
 	}
 	findings_fini(&w->said);
@@ -46,7 +45,7 @@ static bool is_good(const struct node_warnings *w)
 
 void node_warnings_view(struct node_warnings *w, struct view *view)
 {
-	if (!is_good(w) && mono_reached(mono_after(w->looked, LOOK_AGAIN_MS), mono_now()))
+	if ((!is_good(w) || w->served != reconcile_ready(w->reconcile)) && mono_reached(mono_after(w->looked, LOOK_AGAIN_MS), mono_now()))
 		node_warnings_look(w);
 	view_add_findings(view, &w->said);
 }

@@ -3,10 +3,14 @@
 #include "core/doctor.h"
 #include "core/view.h"
 
+struct reconcile;
+
 struct node_warnings {
 	bool masquerade_all;  /* set by the owner, from the option */
+	const struct reconcile *reconcile; /* set by the owner; NULL: nothing is served yet */
 	struct findings said; /* of the last check; findings_fini() */
 	struct mono looked;
+	bool served;          /* the last check knew the Services */
 };
 /* Checks the node. Logs each warning once, and again only after it was gone. */
 void node_warnings_look(struct node_warnings *w);

@@ -403,6 +403,7 @@ static int open_listeners(struct run *run, struct err *err)
 	options.before_cut = check_sysctls;
 	options.before_cut_ctx = run;
 	run->reconcile = reconcile_new(&options, run->kernel, run->journal);
+	run->node_warnings.reconcile = run->reconcile;
 	run->source = sources_new(run->config, run->node);
 	checks_init(&run->checks, &run->loop, run->reconcile, turn_at_once, run);
 	run->rollouts = rollouts_open(&run->loop, run->config, run->node, run->reconcile, run->source);

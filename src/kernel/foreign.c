@@ -1,9 +1,9 @@
-/* Reads the chains of all tables but ours, then the rules, then the sets of conntrack states that rules refer
- * to. Leaves out objects that change between these reads. */
+/* Reads the chains of all tables but ours, then the rules, then the sets that rules refer to. Leaves out
+ * objects that change between these reads. */
 #include "kernel/foreign.h"
 
 #include "kernel/filter_sets.h"
-#include "kernel/foreign_rule.h"
+#include "kernel/foreign_set.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -12,16 +12,15 @@
 #include <linux/netfilter/nfnetlink.h>
 #include <string.h>
 
-/* A rule whose conntrack states, or verdicts, are in a set. */
+/* A rule with a set. */
 struct pending {
 	uint8_t family;
+	size_t place; /* the number of rules without a set before it */
 	struct rule_reading reading;
 };
 struct reading {
 	struct foreign *ret;
 	VEC(struct pending) pending;
-	struct pending *at; /* the rule whose set is being read */
-	size_t start;       /* the number of rules before that */
 	size_t n_rows, max_rows; /* rules that the kernel has sent */
 };
 
@@ -134,10 +133,8 @@ static void add_rule(struct foreign *foreign, struct rule_reading *reading)
 {
 	const struct foreign_chain *from = &foreign->chains.v[reading->rule.chain];
 
-	if (!reading->has_verdict ||
-	    (reading->rule.verdict == FOREIGN_JUMP && !find_chain(foreign, from->family, from->table, reading->to, &reading->rule.to)))
-		return;
-	*vec_push(&foreign->rules) = reading->rule;
+	if (reading->rule.verdict != FOREIGN_JUMP || find_chain(foreign, from->family, from->table, reading->to, &reading->rule.to))
+		foreign_add(foreign, reading);
 }
 
 static int rule_row(void *ctx, const struct nlmsghdr *nlh)
@@ -168,6 +165,7 @@ static int rule_row(void *ctx, const struct nlmsghdr *nlh)
 		return 0;
 	r->ret->chains.v[row.reading.rule.chain].tracks |= row.reading.tracks;
 	row.reading.rule.handle = be64toh(mnl_attr_get_u64(at[NFTA_RULE_HANDLE]));
+	row.place = r->ret->rules.n;
 	if (*row.reading.set)
 		*vec_push(&r->pending) = row;
 	else
@@ -180,50 +178,6 @@ static void rules_restart(void *ctx)
 	struct reading *r = ctx;
 
 	r->ret->rules.n = r->pending.n = r->n_rows = 0;
-}
-
-/* An element of a verdict map becomes a rule of its own. An element of a set adds its states to the rule. */
-static int element_row(void *ctx, const struct nlattr *elem)
-{
-	static const struct nl_rule rules[] = { [NFTA_SET_ELEM_KEY] = { 4, true, false }, [NFTA_SET_ELEM_DATA] = { 4, true, false } };
-	const struct nlattr *at[ARRAY_SIZE(rules)];
-	struct reading *r = ctx;
-	struct rule_reading one = r->at->reading;
-	uint32_t states;
-
-	if (nl_attrs_in(elem, rules, ARRAY_SIZE(rules), at) < 0)
-		return -EBADMSG;
-	if (!at[NFTA_SET_ELEM_KEY])
-		states = 0; /* the catch-all element */
-	else if (filter_get_value(at[NFTA_SET_ELEM_KEY], &states, sizeof(states)) < 0)
-		return -EBADMSG;
-	if (!r->at->reading.map) {
-		r->at->reading.rule.states |= states;
-		return 0;
-	}
-	one.rule.states = states;
-	if (foreign_verdict_read(at[NFTA_SET_ELEM_DATA], &one) < 0)
-		return -EBADMSG;
-	add_rule(r->ret, &one);
-	return 0;
-}
-
-static int elements_row(void *ctx, const struct nlmsghdr *nlh)
-{
-	static const struct nl_rule rules[] = { [NFTA_SET_ELEM_LIST_ELEMENTS] = { 0, true, false } };
-	const struct nlattr *at[ARRAY_SIZE(rules)];
-
-	if (nl_attrs_of(nlh, sizeof(struct nfgenmsg), rules, ARRAY_SIZE(rules), at) < 0)
-		return -EBADMSG;
-	return at[NFTA_SET_ELEM_LIST_ELEMENTS] ? nl_each(at[NFTA_SET_ELEM_LIST_ELEMENTS], element_row, ctx) : 0;
-}
-
-static void elements_restart(void *ctx)
-{
-	struct reading *r = ctx;
-
-	r->ret->rules.n = r->start;
-	r->at->reading.rule.states = 0;
 }
 
 /* Begins a request for all objects of one type in this family; NFPROTO_UNSPEC: in all families. */
@@ -243,23 +197,33 @@ static int read_all(struct nl_sock *nl, uint8_t type, const struct nl_reader *re
 	return nl_read(nl, &ask, reader, err);
 }
 
-/* Reads the set in which a rule looks up the state. */
-static int read_set(struct nl_sock *nl, struct reading *r, struct pending *pending, struct err *err)
+static int read_set(struct nl_sock *nl, const struct pending *pending, struct foreign *ret, struct err *err)
 {
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
-	const struct nl_reader reader = { elements_row, elements_restart, r };
 	struct nlmsghdr *nlh = put(&ask, NFT_MSG_GETSETELEM, pending->family);
-	int code;
 
-	r->at = pending;
-	r->start = r->ret->rules.n;
-	mnl_attr_put_strz(nlh, NFTA_SET_ELEM_LIST_TABLE, r->ret->chains.v[pending->reading.rule.chain].table);
+	mnl_attr_put_strz(nlh, NFTA_SET_ELEM_LIST_TABLE, ret->chains.v[pending->reading.rule.chain].table);
 	mnl_attr_put_strz(nlh, NFTA_SET_ELEM_LIST_SET, pending->reading.set);
 	nl_batch_end(&ask, nlh);
-	code = nl_read(nl, &ask, &reader, err);
-	if (!code && !pending->reading.map && pending->reading.rule.states)
-		add_rule(r->ret, &pending->reading);
-	return code == -ENOENT ? 0 : code; /* deleted meanwhile, and the rule too */
+	return foreign_set_read(nl, &ask, &pending->reading, add_rule, ret, err);
+}
+
+/* Puts the rules with a set in their places among the others. */
+static int read_sets(struct nl_sock *nl, const struct reading *r, struct err *err)
+{
+	CLEANUP(free_p) struct foreign_rule *others = r->ret->rules.v;
+	const size_t n = r->ret->rules.n;
+	size_t next = 0;
+	int code = 0;
+
+	memset(&r->ret->rules, 0, sizeof(r->ret->rules));
+	for (size_t i = 0; i <= n && !code; i++) {
+		while (!code && next < r->pending.n && r->pending.v[next].place == i)
+			code = read_set(nl, &r->pending.v[next++], r->ret, err);
+		if (i < n)
+			*vec_push(&r->ret->rules) = others[i];
+	}
+	return code;
 }
 
 int foreign_read(struct nl_sock *nl, struct foreign *ret, struct err *err)
@@ -277,8 +241,8 @@ int foreign_read_some(struct nl_sock *nl, size_t max_rules, struct foreign *ret,
 		qsort(ret->chains.v, ret->chains.n, sizeof(*ret->chains.v), chain_cmp);
 	if (!code)
 		code = read_all(nl, NFT_MSG_GETRULE, &rules, err);
-	for (size_t i = 0; i < r.pending.n && !code; i++)
-		code = read_set(nl, &r, &r.pending.v[i], err);
+	if (!code)
+		code = read_sets(nl, &r, err);
 	if (code)
 		foreign_fini(ret);
 	free(r.pending.v);

@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <linux/netfilter_ipv4/ip_tables.h>
 #include <linux/netfilter_ipv6/ip6_tables.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -17,29 +18,30 @@
 /* What we need of an entry, the same for both families. */
 struct entry {
 	size_t matches, target, next; /* offsets from its start; next: of the next entry */
-	struct foreign_goal goal;
-	bool narrow;
+	struct foreign_rule rule;     /* with the conditions that need no match */
 };
 
-static uint8_t bits_of(const uint8_t *mask, size_t n)
-{
-	uint8_t bits = 0;
-
-	while (bits < n * 8 && mask[bits / 8] & 0x80 >> bits % 8)
-		bits++;
-	return bits;
-}
-
+/* The flags of both families have the same numbers. */
 static void set_goal(uint8_t family, const void *address, const void *mask, unsigned proto, unsigned inverted, struct entry *ret)
 {
 	const size_t n = family == AF_INET ? 4 : 16;
+	struct ip ip = { .family = family };
+	uint8_t bits[16] = { 0 };
 
-	if (!(inverted & IPT_INV_DSTIP) && bits_of(mask, n)) {
-		ret->goal.to = (struct cidr){ { family, { 0 } }, bits_of(mask, n) };
-		memcpy(ret->goal.to.ip.bytes, address, n);
-	}
-	if (!(inverted & XT_INV_PROTO))
-		ret->goal.proto = (uint8_t)proto;
+	memcpy(ip.bytes, address, n);
+	memcpy(bits, mask, n);
+	if (!(inverted & IPT_INV_DSTIP))
+		foreign_limit_address(&ret->rule, &ip, bits);
+	if (proto && !(inverted & XT_INV_PROTO))
+		foreign_limit_proto(&ret->rule, (uint8_t)proto);
+}
+
+/* "-i lo": the mask covers the name with its end. */
+static bool is_lo(const char *name, const unsigned char *mask, unsigned inverted)
+{
+	static const unsigned char all[sizeof("lo")] = { 0xff, 0xff, 0xff };
+
+	return !(inverted & IPT_INV_VIA_IN) && memcmp(name, "lo", sizeof("lo")) == 0 && memcmp(mask, all, sizeof(all)) == 0;
 }
 
 static struct entry entry4(const char *p)
@@ -51,8 +53,12 @@ static struct entry entry4(const char *p)
 	memcpy(&e, p, sizeof(e));
 	ret = (struct entry){ .matches = sizeof(e), .target = e.target_offset, .next = e.next_offset };
 	set_goal(AF_INET, &e.ip.dst, &e.ip.dmsk, e.ip.proto, e.ip.invflags, &ret);
+	ret.rule.no_requests = is_lo(e.ip.iniface, e.ip.iniface_mask, e.ip.invflags);
+	ret.rule.is_goto = e.ip.flags & IPT_F_GOTO;
+	e.ip.dst = e.ip.dmsk = any.dst;
+	e.ip.proto = 0;
 	e.ip.flags &= (uint8_t)~IPT_F_GOTO;
-	ret.narrow = memcmp(&e.ip, &any, sizeof(any)) != 0;
+	ret.rule.vague |= memcmp(&e.ip, &any, sizeof(any)) != 0;
 	return ret;
 }
 
@@ -65,8 +71,12 @@ static struct entry entry6(const char *p)
 	memcpy(&e, p, sizeof(e));
 	ret = (struct entry){ .matches = sizeof(e), .target = e.target_offset, .next = e.next_offset };
 	set_goal(AF_INET6, &e.ipv6.dst, &e.ipv6.dmsk, e.ipv6.proto, e.ipv6.invflags, &ret);
-	e.ipv6.flags &= (uint8_t)~IP6T_F_GOTO;
-	ret.narrow = memcmp(&e.ipv6, &any, offsetof(struct ip6t_ip6, invflags) + sizeof(any.invflags)) != 0; /* then comes padding */
+	ret.rule.no_requests = is_lo(e.ipv6.iniface, e.ipv6.iniface_mask, e.ipv6.invflags);
+	ret.rule.is_goto = e.ipv6.flags & IP6T_F_GOTO;
+	e.ipv6.dst = e.ipv6.dmsk = any.dst;
+	e.ipv6.proto = 0;
+	e.ipv6.flags &= (uint8_t)~(IP6T_F_GOTO | IP6T_F_PROTO);
+	ret.rule.vague |= memcmp(&e.ipv6, &any, offsetof(struct ip6t_ip6, invflags) + sizeof(any.invflags)) != 0; /* then comes padding */
 	return ret;
 }
 
@@ -175,13 +185,25 @@ static int start_cmp(const void *a, const void *b)
 	return x->at < y->at ? -1 : x->at > y->at;
 }
 
+/* Does the name of another chain, or the table's end, come at this offset? The return before it is no rule. */
+static bool ends_chain(const struct legacy_table *table, size_t at)
+{
+	struct xt_part target;
+	struct entry e;
+
+	if (!get_entry(table, at, &e))
+		return true;
+	get_part(table->p + at + e.target, e.next - e.target, &target);
+	return strcmp(target.name, XT_ERROR_TARGET) == 0;
+}
+
 /* verdict: a verdict, or the offset of a chain, or that of the next entry if the rule has no target. */
 static void read_standard(const struct parsing *p, int verdict, size_t next, struct rule_reading *ret)
 {
 	const struct start *to;
 
-	if (verdict == XT_RETURN && (ret->rule.narrow || ret->rule.states)) /* otherwise it ends the chain */
-		foreign_set_may_accept(ret);
+	if (verdict == XT_RETURN && !ends_chain(p->table, next))
+		foreign_set_verdict(ret, FOREIGN_RETURN);
 	else if (verdict < 0 && verdict != XT_RETURN)
 		foreign_set_verdict(ret, -verdict - 1 == NF_DROP ? FOREIGN_DROP : FOREIGN_ACCEPT);
 	if (verdict < 0 || (size_t)verdict == next || !p->starts.n)
@@ -207,8 +229,7 @@ static int read_rule(const struct parsing *p, size_t at, const struct entry *e, 
 	struct xt_part part;
 	int verdict = 0;
 
-	ret->rule.goal = e->goal;
-	ret->rule.narrow = e->narrow;
+	ret->rule = e->rule;
 	for (size_t i = e->matches, size; i < e->target; i += size) {
 		size = e->target - i < sizeof(struct xt_entry_target) ? 0 : part_size(begin + i);
 		if (size < sizeof(struct xt_entry_target) || size > e->target - i)
@@ -249,8 +270,8 @@ static int read_rules(const struct parsing *p)
 		reading.rule.handle = ++number;
 		if (is_policy(p->table, at))
 			foreign->chains.v[reading.rule.chain].drops = reading.rule.verdict == FOREIGN_DROP;
-		else if (reading.has_verdict)
-			*vec_push(&foreign->rules) = reading.rule;
+		else
+			foreign_add(foreign, &reading);
 	}
 	return 0;
 }
@@ -270,7 +291,7 @@ int foreign_legacy_parse(const struct legacy_table *table, struct foreign *ret)
 }
 
 /* The numbers and structs of the socket options are the same for both families. */
-static int read_table(int fd, uint8_t family, const char *name, struct foreign *ret)
+static int read_table(int fd, uint8_t family, const char *name, size_t max_rules, struct foreign *ret)
 {
 	const int level = family == AF_INET ? IPPROTO_IP : IPPROTO_IPV6;
 	int code = -EAGAIN;
@@ -283,6 +304,8 @@ static int read_table(int fd, uint8_t family, const char *name, struct foreign *
 		(void)snprintf(info.name, sizeof(info.name), "%s", name);
 		if (getsockopt(fd, level, IPT_SO_GET_INFO, &info, &n) < 0)
 			return -errno;
+		if (info.num_entries > max_rules)
+			return -E2BIG;
 		n = (socklen_t)(sizeof(*ask) + info.size);
 		ask = xzalloc(n);
 		memcpy(ask->name, info.name, sizeof(ask->name));
@@ -295,16 +318,16 @@ static int read_table(int fd, uint8_t family, const char *name, struct foreign *
 	return code;
 }
 
-int foreign_legacy_read(uint8_t family, const char *tables, struct foreign *ret, struct err *err)
+int foreign_legacy_read(uint8_t family, const char *tables, size_t max_rules, struct foreign *ret, struct err *err)
 {
-	CLEANUP(close_p) int fd = socket(family, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW);
+	CLEANUP(close_p) int fd = socket(family, SOCK_DGRAM | SOCK_CLOEXEC, 0); /* a raw one needs CAP_NET_RAW */
 	CLEANUP(free_p) char *names = xstrdup(tables);
 	const size_t chains = ret->chains.n, rules = ret->rules.n;
 	char *save = NULL;
 	int code = fd < 0 ? -errno : 0;
 
 	for (char *name = strtok_r(names, " ", &save); name && !code; name = strtok_r(NULL, " ", &save))
-		code = read_table(fd, family, name, ret);
+		code = read_table(fd, family, name, max_rules, ret);
 	if (code)
 		foreign_cut(ret, chains, rules);
 	return code ? err_set(err, code, "read the tables of iptables-legacy: %s", strerror(-code)) : 0;

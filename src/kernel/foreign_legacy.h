@@ -3,8 +3,8 @@
 #include "core/survey.h"
 
 /* Appends chains and rules to ret; nothing after a failure. family: AF_INET or AF_INET6. tables: names,
- * separated by spaces. */
-MUST_CHECK int foreign_legacy_read(uint8_t family, const char *tables, struct foreign *ret, struct err *err);
+ * separated by spaces. -E2BIG: a table has more than max_rules. */
+MUST_CHECK int foreign_legacy_read(uint8_t family, const char *tables, size_t max_rules, struct foreign *ret, struct err *err);
 /* The same for one table, which has been read with IPT_SO_GET_ENTRIES. hook_entry, underflow: of struct
  * ipt_getinfo. -EBADMSG. */
 struct legacy_table {

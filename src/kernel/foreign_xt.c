@@ -5,21 +5,10 @@
 #include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/xt_CT.h>
 #include <linux/netfilter/xt_conntrack.h>
+#include <linux/netfilter/xt_multiport.h>
 #include <linux/netfilter/xt_sctp.h>
 #include <linux/netfilter/xt_tcpudp.h>
 #include <string.h>
-
-void foreign_set_verdict(struct rule_reading *ret, enum foreign_verdict verdict)
-{
-	ret->has_verdict = true;
-	ret->rule.verdict = verdict;
-}
-
-void foreign_set_may_accept(struct rule_reading *ret)
-{
-	foreign_set_verdict(ret, FOREIGN_ACCEPT);
-	ret->rule.narrow = true;
-}
 
 static bool is_named(const struct xt_part *part, const char *name)
 {
@@ -35,14 +24,35 @@ static void copy_info(const struct xt_part *part, void *ret, size_t size)
 
 static void set_ports(const uint16_t ports[2], bool inverted, struct rule_reading *ret)
 {
-	if (inverted || !ports[1])
-		return;
-	ret->rule.goal.port_from = ports[0];
-	ret->rule.goal.port_to = ports[1];
+	if (!inverted)
+		foreign_limit_ports(&ret->rule, ports[0], ports[1]);
 }
 
-/* "-p tcp --dport 443", and the same for UDP and SCTP. Ignores "! --dport". */
-static void read_ports(const struct xt_part *match, struct rule_reading *ret)
+static bool is_any_port(const uint16_t ports[2])
+{
+	return !ports[0] && ports[1] == UINT16_MAX;
+}
+
+/* "-m multiport --dports 22,8000:8080". A flag marks the first port of a range. */
+static void read_ranges(const struct xt_part *match, struct rule_reading *ret)
+{
+	struct xt_multiport_v1 info = { .count = 0 };
+
+	copy_info(match, &info, sizeof(info));
+	if (match->revision != 1 || info.flags != XT_MULTIPORT_DESTINATION || info.invert || !info.count || info.count > FOREIGN_RANGES || ret->n_ranges) {
+		ret->rule.vague = true;
+		return;
+	}
+	for (size_t i = 0; i < info.count; i++) {
+		ret->ranges[ret->n_ranges][0] = info.ports[i];
+		if (info.pflags[i] && i + 1 < info.count)
+			i++;
+		ret->ranges[ret->n_ranges++][1] = info.ports[i];
+	}
+}
+
+/* "-p tcp --dport 443", and the same for UDP and SCTP. Returns whether the match has no other condition. */
+static bool read_ports(const struct xt_part *match, struct rule_reading *ret)
 {
 	struct xt_sctp_info sctp = { .dpts = { 0 } };
 	struct xt_tcp tcp = { .dpts = { 0 } };
@@ -51,13 +61,18 @@ static void read_ports(const struct xt_part *match, struct rule_reading *ret)
 	if (is_named(match, "tcp")) {
 		copy_info(match, &tcp, sizeof(tcp));
 		set_ports(tcp.dpts, tcp.invflags & XT_TCP_INV_DSTPT, ret);
-	} else if (is_named(match, "udp")) {
+		return is_any_port(tcp.spts) && !tcp.invflags && !tcp.option && !tcp.flg_mask && !tcp.flg_cmp;
+	}
+	if (is_named(match, "udp")) {
 		copy_info(match, &udp, sizeof(udp));
 		set_ports(udp.dpts, udp.invflags & XT_UDP_INV_DSTPT, ret);
-	} else if (is_named(match, "sctp")) {
+		return is_any_port(udp.spts) && !udp.invflags;
+	}
+	if (is_named(match, "sctp")) {
 		copy_info(match, &sctp, sizeof(sctp));
 		set_ports(sctp.dpts, !(sctp.flags & XT_SCTP_DEST_PORTS) || sctp.invflags & XT_SCTP_DEST_PORTS, ret);
 	}
+	return false;
 }
 
 /* All revisions begin in the same way; before revision 2 there is one byte of states, then two. */
@@ -69,9 +84,9 @@ static void read_states(const struct xt_part *match, struct rule_reading *ret)
 	copy_info(match, &info, sizeof(info));
 	states = match->revision < 2 ? info.state_mask & 0xff : info.state_mask;
 	if (info.match_flags & XT_CONNTRACK_STATE && !(info.invert_flags & XT_CONNTRACK_STATE))
-		ret->rule.states |= states;
-	if (info.match_flags != XT_CONNTRACK_STATE || info.invert_flags & XT_CONNTRACK_STATE || !states)
-		ret->rule.narrow = true;
+		foreign_limit_states(&ret->rule, states);
+	if ((info.match_flags & ~XT_CONNTRACK_STATE_ALIAS) != XT_CONNTRACK_STATE || info.invert_flags & XT_CONNTRACK_STATE) /* the alias: "-m state" */
+		ret->rule.vague = true;
 }
 
 void foreign_match_read(const struct xt_part *match, struct rule_reading *ret)
@@ -80,12 +95,12 @@ void foreign_match_read(const struct xt_part *match, struct rule_reading *ret)
 		return;
 	ret->tracks = ret->tracks || is_named(match, "conntrack") || is_named(match, "state") || is_named(match, "connmark") ||
 		      is_named(match, "connlimit") || is_named(match, "connbytes") || is_named(match, "helper");
-	if (is_named(match, "conntrack") && match->size >= sizeof(struct xt_conntrack_mtinfo2)) {
+	if (is_named(match, "conntrack") && match->size >= sizeof(struct xt_conntrack_mtinfo2))
 		read_states(match, ret);
-		return;
-	}
-	read_ports(match, ret);
-	ret->rule.narrow = true;
+	else if (is_named(match, "multiport"))
+		read_ranges(match, ret);
+	else if (!read_ports(match, ret))
+		ret->rule.vague = true;
 }
 
 void foreign_target_read(const struct xt_part *target, struct rule_reading *ret)
@@ -95,7 +110,7 @@ void foreign_target_read(const struct xt_part *target, struct rule_reading *ret)
 	copy_info(target, &flags, sizeof(flags));
 	if (is_named(target, "REJECT"))
 		foreign_set_verdict(ret, FOREIGN_DROP);
-	if (is_named(target, "NFQUEUE"))
+	if (is_named(target, "NFQUEUE") || is_named(target, "TPROXY") || is_named(target, "SYNPROXY"))
 		foreign_set_may_accept(ret);
 	if (is_named(target, "DNAT") || is_named(target, "REDIRECT"))
 		foreign_set_verdict(ret, FOREIGN_DNAT);

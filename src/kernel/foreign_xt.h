@@ -1,7 +1,7 @@
 /* Matches and targets of iptables. iptables-nft and iptables-legacy have them in the same format. Private to
  * the readers of foreign rules. */
 #pragma once
-#include "kernel/foreign_rule.h"
+#include "kernel/foreign_reading.h"
 
 struct xt_part {
 	char name[32];
@@ -11,6 +11,3 @@ struct xt_part {
 };
 void foreign_match_read(const struct xt_part *match, struct rule_reading *ret);
 void foreign_target_read(const struct xt_part *target, struct rule_reading *ret);
-
-void foreign_set_verdict(struct rule_reading *ret, enum foreign_verdict verdict);
-void foreign_set_may_accept(struct rule_reading *ret); /* the rule may let some packets pass */

@@ -20,6 +20,7 @@
 
 #define TEXT_MAX 4096
 #define RULES_MAX 2000 /* of other programs, that the daemon reads */
+#define SERVICES_MAX 1000 /* for each page of /proc/net/ip_vs, the kernel walks its table from the start */
 
 /* The text of a file, as one line; NULL if there is none. owned. */
 static char *read_text(const char *root, const char *path)
@@ -120,7 +121,7 @@ static void add_service(const char *proto, const char *at, struct survey *ret)
 /* Reads /proc/net/ip_vs: "IP Virtual Server version 1.2.1 (size=4096)", "TCP  0A600005:0050 rr" and
  * "  -> 0A600005:1F90 Masq 1 3 20". The list of connections itself would be slow: for each page of it the
  * kernel walks its table from the start. */
-static void read_ipvs(const char *root, struct survey *ret)
+static void read_ipvs(const char *root, size_t max_services, struct survey *ret)
 {
 	CLEANUP(free_p) char *path = xfmt("%s/proc/net/ip_vs", root);
 	CLEANUP(free_p) char *line = NULL;
@@ -130,7 +131,7 @@ static void read_ipvs(const char *root, struct survey *ret)
 	if (!f)
 		return;
 	(void)setvbuf(f, NULL, _IOFBF, 1 << 16);
-	while (getline(&line, &cap, f) > 0) {
+	while (ret->services.n < max_services && getline(&line, &cap, f) > 0) {
 		uint64_t active, inactive;
 		const char *size = strstr(line, "(size=");
 		char proto[8], address[64];
@@ -185,7 +186,7 @@ static void read_foreign(struct survey *ret)
 	nl_close(&nl);
 }
 
-static void read_legacy(struct survey *ret)
+static void read_legacy(size_t max_rules, struct survey *ret)
 {
 	static const struct {
 		uint8_t family;
@@ -195,7 +196,7 @@ static void read_legacy(struct survey *ret)
 
 	for (size_t i = 0; i < ARRAY_SIZE(kinds) && !ret->foreign_error; i++)
 		if (ret->texts[kinds[i].tables])
-			ret->legacy_read[i] = foreign_legacy_read(kinds[i].family, ret->texts[kinds[i].tables], &ret->foreign, &err) == 0;
+			ret->legacy_read[i] = foreign_legacy_read(kinds[i].family, ret->texts[kinds[i].tables], max_rules, &ret->foreign, &err) == 0;
 }
 
 /* An error counts as "no bridge": nothing else depends on it. */
@@ -223,12 +224,12 @@ void survey_read(const struct survey_options *options, struct survey *ret)
 	read_texts(options->root, ret);
 	find_modules(options, ret);
 	compare_sysctls(options->root, ret);
-	read_ipvs(options->root, ret);
+	read_ipvs(options->root, SIZE_MAX, ret);
 	find_managers(options, ret);
 	if (*options->root)
 		return;
 	read_foreign(ret);
-	read_legacy(ret);
+	read_legacy(SIZE_MAX, ret);
 	read_bridge(ret);
 	kube_proxy_find(ret);
 }
@@ -250,6 +251,7 @@ void survey_read_running(struct survey *ret)
 	read_texts("", ret);
 	read_bridge(ret);
 	read_some_foreign(ret);
+	read_legacy(RULES_MAX, ret);
 	kube_proxy_find_program(ret);
 }
 
@@ -258,5 +260,10 @@ void survey_read_foreign(struct survey *ret)
 	*ret = (struct survey){ .net_admin = true };
 	read_texts("", ret);
 	read_foreign(ret);
-	read_legacy(ret);
+	read_legacy(SIZE_MAX, ret);
+}
+
+void survey_read_services(struct survey *ret)
+{
+	read_ipvs("", SERVICES_MAX, ret);
 }

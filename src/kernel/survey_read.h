@@ -15,3 +15,5 @@ void survey_read(const struct survey_options *options, struct survey *ret);
 void survey_read_running(struct survey *ret);
 /* The same for this machine, but only packet filters of other programs. */
 void survey_read_foreign(struct survey *ret);
+/* Adds the virtual servers; only some of a large table. */
+void survey_read_services(struct survey *ret);

@@ -13,6 +13,7 @@ unit_tests += {'wheel': [check, core, base]}
 unit_tests += {'answer': [rollout, serve, core, base]}
 unit_tests += {'rollout': [rollout, serve, core, base]}
 unit_tests += {'doctor': [core, base]}
+unit_tests += {'firewall': [core, base]}
 unit_tests += {'browse': [core, base]}
 unit_tests += {'history': [reconcile, core, base]}
 unit_tests += {'compile': [core, base]}

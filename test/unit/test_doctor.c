@@ -148,7 +148,7 @@ static void the_daemon_names_what_breaks_connections(void **state)
 		if (strncmp(cases[i].value, "drop", 4) == 0)
 			*vec_push(&s.foreign.chains) = (struct foreign_chain){ "ip", xstrdup("filter"), xstrdup("INPUT"), HOOK_INPUT, 0, true, false, false };
 		if (strcmp(cases[i].value, "drop most") == 0)
-			*vec_push(&s.foreign.rules) = (struct foreign_rule){ 7, 0, 0, FOREIGN_ACCEPT, 0, true, { .proto = PROTO_TCP } };
+			*vec_push(&s.foreign.rules) = (struct foreign_rule){ .verdict = FOREIGN_ACCEPT, .goal.proto = PROTO_TCP };
 		doctor_judge_daemon(&s, &findings);
 		for (size_t k = 0; k < findings.rows.n; k++)
 			n += findings.rows.v[k].level >= DOCTOR_WARNING;
@@ -315,8 +315,8 @@ struct filter_case {
 	const char *entry;
 	enum doctor_level level;
 };
-#define RULE(chain, verdict, states, narrow) { 7, chain, 0, verdict, states, narrow, { .proto = 0 } }
-#define JUMP(chain, to, narrow) { 7, chain, to, FOREIGN_JUMP, 0, narrow, { .proto = 0 } }
+#define RULE(in, does, with, perhaps) { .handle = 7, .chain = in, .verdict = does, .states = with, .vague = perhaps }
+#define JUMP(in, target, perhaps) { .handle = 7, .chain = in, .to = target, .verdict = FOREIGN_JUMP, .vague = perhaps }
 #define KNOWN (CT_ESTABLISHED | CT_RELATED)
 #define BASE "ip filter c0"
 
@@ -330,8 +330,8 @@ static const struct filter_case filter_cases[] = {
 	  "packet filters", DOCTOR_OK },
 	{ "policy drop, replies perhaps pass further on", HOOK_FORWARD, 0, true, { JUMP(0, 1, true), RULE(1, FOREIGN_ACCEPT, KNOWN, false) }, 2, BASE, DOCTOR_WARNING },
 	{ "an accept that nothing leads to", HOOK_FORWARD, 0, true, { RULE(1, FOREIGN_ACCEPT, 0, false) }, 1, BASE, DOCTOR_PROBLEM },
-	{ "a last rule that drops all", HOOK_INPUT, 0, false, { RULE(0, FOREIGN_ACCEPT, KNOWN, false), RULE(0, FOREIGN_DROP, 0, false) }, 2, BASE, DOCTOR_WARNING },
-	{ "requests are no replies", HOOK_OUTPUT, 0, true, { RULE(0, FOREIGN_ACCEPT, KNOWN, false) }, 1, BASE, DOCTOR_WARNING },
+	{ "a last rule that drops all", HOOK_INPUT, 0, false, { RULE(0, FOREIGN_ACCEPT, KNOWN, false), RULE(0, FOREIGN_DROP, 0, false) }, 2, BASE, DOCTOR_PROBLEM },
+	{ "requests are no replies", HOOK_OUTPUT, 0, true, { RULE(0, FOREIGN_ACCEPT, KNOWN, false) }, 1, BASE, DOCTOR_PROBLEM },
 	{ "input behind IPVS", HOOK_INPUT, 200, true, { { 0 } }, 0, "packet filters", DOCTOR_OK },
 	{ "before all routing", HOOK_PREROUTING, -300, true, { { 0 } }, 0, BASE, DOCTOR_PROBLEM },
 	{ "another hook", HOOK_NONE, 0, true, { { 0 } }, 0, "packet filters", DOCTOR_OK },
@@ -346,16 +346,16 @@ static void filters_of_others(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(filter_cases); i++) {
 		const struct filter_case *c = &filter_cases[i];
-		struct foreign foreign = { 0 };
+		struct survey s = { .net_admin = true };
 		struct findings findings = { 0 };
 		const struct finding *found;
 
 		for (int chain = 0; chain < 3; chain++)
-			*vec_push(&foreign.chains) = (struct foreign_chain){ "ip", xstrdup("filter"), xfmt("c%d", chain), chain ? HOOK_NONE : c->hook,
+			*vec_push(&s.foreign.chains) = (struct foreign_chain){ "ip", xstrdup("filter"), xfmt("c%d", chain), chain ? HOOK_NONE : c->hook,
 									     chain ? 0 : c->priority, !chain && c->drops, false, false };
 		for (size_t r = 0; r < c->n; r++)
-			*vec_push(&foreign.rules) = c->rules[r];
-		doctor_judge_foreign(&foreign, &findings);
+			*vec_push(&s.foreign.rules) = c->rules[r];
+		doctor_judge_foreign(&s, &findings);
 		found = find(&findings, c->entry);
 		if (!found || found->level != c->level)
 			fail_msg("%s: %s is called %s", c->name, c->entry, found ? doctor_level_word(found->level) : "nothing");
@@ -363,7 +363,7 @@ static void filters_of_others(void **state)
 			if (findings.rows.v[r].level > c->level)
 				fail_msg("%s: also %s: %s", c->name, findings.rows.v[r].entry, findings.rows.v[r].found);
 		findings_fini(&findings);
-		foreign_fini(&foreign);
+		survey_fini(&s);
 	}
 }
 
@@ -389,6 +389,22 @@ static void add_rule(struct survey *s, enum foreign_verdict verdict, const char 
 	rule.goal.proto = proto;
 	rule.goal.port_from = rule.goal.port_to = port;
 	*vec_push(&s->foreign.rules) = rule;
+}
+
+/* Docker drops all forwarded IPv6 packets. */
+static void a_filter_for_a_family_without_services(void **state)
+{
+	struct findings findings = { 0 };
+	struct survey s = { .net_admin = true };
+
+	*vec_push(&s.foreign.chains) = (struct foreign_chain){ "ip6", xstrdup("filter"), xstrdup("FORWARD"), HOOK_FORWARD, 0, true, false, false };
+	assert_int_equal(vs_parse("10.96.0.1:443/tcp", vec_push(&s.services)), 0);
+	assert_true(doctor_needs_services(&s.foreign));
+	doctor_judge_foreign(&s, &findings);
+	assert_int_equal(findings.rows.n, 1);
+	assert_int_equal(findings.rows.v[0].level, DOCTOR_OK);
+	findings_fini(&findings);
+	survey_fini(&s);
 }
 
 #define DNAT_PRIORITY (-100)
@@ -561,6 +577,7 @@ int main(void)
 		cmocka_unit_test(pods_behind_a_bridge_hang_unless_netfilter_sees_them),
 		cmocka_unit_test(masquerading_everything_needs_no_bridge_netfilter),
 		cmocka_unit_test(filters_of_others),
+		cmocka_unit_test(a_filter_for_a_family_without_services),
 		cmocka_unit_test(nat_rules_that_take_a_service),
 		cmocka_unit_test(rules_that_drop_a_service), cmocka_unit_test(addresses_out_of_connection_tracking),
 		cmocka_unit_test(kube_proxy_and_what_it_left), cmocka_unit_test(who_switches_connection_tracking_on),

@@ -312,12 +312,12 @@ static void rules_as_they_are_told(void **state)
 		size_t n;
 		enum foreign_verdict verdict; /* of the first */
 		unsigned states;
-		bool narrow;
+		bool vague;
 	} cases[] = {
 		{ "drop", drop, 1, FOREIGN_DROP, 0, false },
 		{ "reject", rejects, 1, FOREIGN_DROP, 0, false },
 		{ "counter", only_counts, 0, 0, 0, false },
-		{ "return", returns, 1, FOREIGN_ACCEPT, 0, true },
+		{ "return", returns, 1, FOREIGN_RETURN, 0, false },
 		{ "jump", jump, 1, FOREIGN_JUMP, 0, false },
 		{ "jump to a chain that went", jump_nowhere, 0, 0, 0, false },
 		{ "invalid", drop_invalid, 1, FOREIGN_DROP, CT_INVALID, false },
@@ -348,8 +348,8 @@ static void rules_as_they_are_told(void **state)
 		rule = foreign.rules.v;
 		if (foreign.rules.n != cases[i].n)
 			fail_msg("%s: %zu rules", cases[i].name, foreign.rules.n);
-		if (cases[i].n && (rule->verdict != cases[i].verdict || rule->states != cases[i].states || rule->narrow != cases[i].narrow))
-			fail_msg("%s: verdict %d states %u narrow %d", cases[i].name, rule->verdict, rule->states, rule->narrow);
+		if (cases[i].n && (rule->verdict != cases[i].verdict || rule->states != cases[i].states || rule->vague != cases[i].vague))
+			fail_msg("%s: verdict %d states %u vague %d", cases[i].name, rule->verdict, rule->states, rule->vague);
 		if (cases[i].n) {
 			assert_int_equal(rule->handle, 77);
 			assert_int_equal(rule->chain, 0);
@@ -511,6 +511,44 @@ static void a_broken_answer_is_no_answer(void **state)
 	assert_int_equal(foreign.chains.n, 0);
 }
 
+static void on_device(struct nlmsghdr *nlh, uint32_t key, uint32_t op, const void *value, uint32_t n)
+{
+	expr_meta(nlh, key, NFT_REG_1);
+	expr_cmp(nlh, op, value, n);
+	bare(nlh, "notrack");
+}
+
+static void on_lo(struct nlmsghdr *nlh) { on_device(nlh, NFT_META_IIF, NFT_CMP_EQ, &(uint32_t){ 1 }, sizeof(uint32_t)); }
+static void on_another(struct nlmsghdr *nlh) { on_device(nlh, NFT_META_IIF, NFT_CMP_EQ, &(uint32_t){ 2 }, sizeof(uint32_t)); }
+static void not_on_lo(struct nlmsghdr *nlh) { on_device(nlh, NFT_META_IIF, NFT_CMP_NEQ, &(uint32_t){ 1 }, sizeof(uint32_t)); }
+static void by_name(struct nlmsghdr *nlh) { on_device(nlh, NFT_META_IIFNAME, NFT_CMP_EQ, (const char[16]){ "lo" }, 16); }
+static void by_beginning(struct nlmsghdr *nlh) { on_device(nlh, NFT_META_IIFNAME, NFT_CMP_EQ, "lo", 2); } /* "lo*" */
+static void leaves_by_lo(struct nlmsghdr *nlh) { on_device(nlh, NFT_META_OIF, NFT_CMP_EQ, &(uint32_t){ 1 }, sizeof(uint32_t)); }
+
+static void packets_of_the_node_itself(void **state)
+{
+	static const struct {
+		void (*expressions)(struct nlmsghdr *nlh);
+		bool local;
+	} cases[] = { { on_lo, true }, { on_another, false }, { not_on_lo, false }, { by_name, true }, { by_beginning, false }, { leaves_by_lo, false } };
+	struct kernel_side *k = *state;
+
+	put_chain(k, NFPROTO_INET, "t", "a", NF_INET_PRE_ROUTING, NF_ACCEPT);
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct foreign foreign = { 0 };
+		struct err err = { "" };
+
+		k->rules.n = k->rules.count = 0;
+		put_rule(k, "a", cases[i].expressions);
+		assert_int_equal(foreign_read(&k->nl, &foreign, &err), 0);
+		assert_int_equal(foreign.rules.n, 1);
+		assert_true(foreign.rules.v[0].vague);
+		if (foreign.rules.v[0].no_requests != cases[i].local)
+			fail_msg("case %zu: %d", i, foreign.rules.v[0].no_requests);
+		foreign_fini(&foreign);
+	}
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 int main(void)
@@ -519,6 +557,7 @@ int main(void)
 		TEST(chains_as_they_are_told),
 		TEST(rules_as_they_are_told),
 		TEST(where_the_packets_of_a_rule_go),
+		TEST(packets_of_the_node_itself),
 		TEST(a_broken_answer_is_no_answer),
 	};
 

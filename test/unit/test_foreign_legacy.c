@@ -16,7 +16,7 @@ struct table {
 	size_t n;
 };
 
-/* An entry for TCP to this address (0: any), with this port (0: no match). Returns its offset. */
+/* An entry for TCP to this address, on lo (0: any address and device), with this port (0: no match). Returns its offset. */
 static size_t put(struct table *t, uint32_t address, uint16_t port, const char *target, const void *info, size_t size)
 {
 	const struct xt_tcp tcp = { .spts = { 0, 65535 }, .dpts = { port, port } };
@@ -28,6 +28,10 @@ static size_t put(struct table *t, uint32_t address, uint16_t port, const char *
 	e.ip.dst.s_addr = htonl(address);
 	e.ip.dmsk.s_addr = address ? UINT32_MAX : 0;
 	e.ip.proto = port ? 6 : 0;
+	if (address) {
+		strcpy(e.ip.iniface, "lo");
+		memset(e.ip.iniface_mask, 0xff, sizeof("lo"));
+	}
 	strcpy(head.u.user.name, target);
 	memcpy(t->p + at, &e, sizeof(e));
 	if (port) {
@@ -58,7 +62,7 @@ static size_t put_name(struct table *t, const char *name)
 	return put(t, 0, 0, XT_ERROR_TARGET, info, sizeof(info));
 }
 
-/* PREROUTING: -d 10.96.0.1 -j HOSTPORT; a rule without target; policy DROP. HOSTPORT: -p tcp --dport 443 -j DNAT; the end. */
+/* PREROUTING: -i lo -d 10.96.0.1 -j HOSTPORT; a rule without target; policy DROP. HOSTPORT: -p tcp --dport 443 -j DNAT; the end. */
 static void build(struct table *t, unsigned ret_underflow[NF_INET_NUMHOOKS])
 {
 	const size_t rule = sizeof(struct ipt_entry) + sizeof(struct xt_entry_target) + 2 * sizeof(int);
@@ -93,11 +97,13 @@ static void chains_and_rules(void **state)
 	assert_int_equal(foreign.rules.n, 2);
 	rule = &foreign.rules.v[0];
 	assert_int_equal(rule->verdict, FOREIGN_JUMP);
+	assert_true(rule->no_requests);
 	assert_int_equal(rule->to, 1);
 	assert_int_equal(rule->goal.to.bits, 32);
 	assert_memory_equal(rule->goal.to.ip.bytes, "\x0a\x60\x00\x01", 4);
 	rule = &foreign.rules.v[1];
 	assert_int_equal(rule->verdict, FOREIGN_DNAT);
+	assert_false(rule->no_requests);
 	assert_int_equal(rule->chain, 1);
 	assert_int_equal(rule->handle, 1);
 	assert_int_equal(rule->goal.proto, 6);

@@ -13,7 +13,7 @@ executable('vm_migration', 'vm_migration.c', include_directories: test_inc, link
   c_args: '-DLEFTOVERS="' + meson.project_source_root() / 'deploy/kube-proxy-leftovers' + '"')
 executable('vm_guide', 'vm_guide.c', include_directories: test_inc, link_with: [vm_frame, core, base], dependencies: threads,
   c_args: ['-DGUIDE="' + meson.project_source_root() / 'docs/migration.md' + '"', '-DDEPLOY="' + meson.project_source_root() / 'deploy' + '"'])
-foreach name : ['probe_events', 'probe_kernel', 'probe_open']
+foreach name : ['probe_events', 'probe_kernel', 'probe_open', 'vm_firewall']
   executable(name, name + '.c', include_directories: test_inc, link_with: [vm_frame, kernel, core, base], dependencies: [threads, libmnl])
 endforeach
 executable('cost_bind', 'cost_bind.c', include_directories: test_inc, link_with: [kernel, core, base], dependencies: libmnl)

@@ -2,6 +2,7 @@
  * test/scenario/the-first-line-names-the-cause.sc. */
 #include "scene.h"
 
+#include <errno.h>
 #include <string.h>
 
 /* owned: free() */
@@ -70,8 +71,33 @@ static void the_node_itself(void)
 	await(CHANGE_MS + START_MS, !says(w, "warning"), "the first line is: %s", first_line(w));
 }
 
+/* The advice opens one Service, and then the line names the next. */
+static void a_firewall_that_accepts_only_ssh(void)
+{
+	struct scene *s = scene_new("--ipvs-sync-period 3s");
+	const struct world *w = s->w;
+	struct conn conn;
+
+	await_line(w, "OK: no problem is known");
+	world_must(w, NODE, "nft 'add table inet fw; add chain inet fw in { type filter hook input priority 0; policy drop; };"
+			    " add rule inet fw in ct state established,related accept; add rule inet fw in iif lo accept;"
+			    " add rule inet fw in meta l4proto ipv6-icmp accept; add rule inet fw in tcp dport 22 accept'");
+	need(conn_open(w, CLIENT, &s->web[0], 0, 1000, &conn) == -ETIMEDOUT, "the firewall does not drop connections");
+	await_line(w, "PROBLEM: inet fw in: no rule of this firewall accepts new connections to 203.0.113.10:80/tcp and other");
+	await(CHANGE_MS + START_MS, page_says(w, "no rule of this firewall accepts new connections"), "the page does not name the firewall");
+	world_must(w, NODE, "%s status --brief --run-dir %s | sed -n 's/.*to fix it: //p' | sh -e", sluice_path(), w->run_dir);
+	await_line(w, "connections to [2001:db8:2::10]:80/tcp;");
+	world_must(w, NODE, "%s status --brief --run-dir %s | sed -n 's/.*to fix it: //p' | sh -e", sluice_path(), w->run_dir);
+	await_line(w, "OK: no problem is known");
+	for (int i = 0; i < 2; i++) {
+		conn = conn_must(w, CLIENT, &s->web[i]);
+		conn_close(&conn);
+	}
+}
+
 static const struct check_test tests[] = {
 	{ "the-node-itself", the_node_itself, 0, false },
+	{ "a-firewall-that-accepts-only-ssh", a_firewall_that_accepts_only_ssh, 0, false },
 	{ "a-mistake-in-a-file", a_mistake_in_a_file, 0, false },
 };
 

@@ -173,7 +173,9 @@ static void rules_that_take_a_service_are_named(void)
 	need(strcmp(level, "warning") == 0, "for dnat doctor says \"%s\": %s", level, doctor(s->w));
 	world_must(s->w, NODE, "nft delete table ip early; iptables-nft -A INPUT -d 203.0.113.10/32 -p tcp --dport 80 -j REJECT");
 	need(!is_served(s), "a Service that the firewall rejects is served");
-	need(strstr(doctor(s->w), "drops connections to 203.0.113.10:80/tcp"), "of the firewall it says: %s", doctor(s->w));
+	need(strstr(doctor(s->w), "blocks new connections to 203.0.113.10:80/tcp"), "of the firewall it says: %s", doctor(s->w));
+	world_must(s->w, NODE, "iptables-nft -R INPUT 1 -s 198.51.100.90 -d 203.0.113.10/32 -j REJECT");
+	need(strstr(doctor(s->w), "drops connections to 203.0.113.10:80/tcp"), "of a rule for one client it says: %s", doctor(s->w));
 }
 
 /* kube-proxy is found by its name or by its port, and only in the node's own network namespace. */

@@ -1,0 +1,28 @@
+/* What another program's packet filter does with new connections to Services. */
+#pragma once
+#include "core/survey.h"
+
+/* The usual range; --service-node-port-range of the API server may set another one. */
+#define NODE_PORT_MIN 30000u
+#define NODE_PORT_MAX 32767u
+
+bool foreign_is_of_family(const struct foreign_chain *chain, uint8_t family);
+/* Does the rule have other conditions than conntrack states? */
+bool foreign_is_narrow(const struct foreign_rule *rule);
+/* Can it match packets to this Service? */
+bool foreign_may_match(const struct foreign *foreign, const struct foreign_rule *rule, const struct vs_key *vs);
+/* Can it match the first packet of a connection from a pod or another host? */
+bool foreign_takes_requests(const struct foreign_rule *rule);
+
+/* Services to which a base chain certainly lets no pod and no other host connect. Pointers are borrowed
+ * from the survey. */
+struct closed {
+	const struct vs_key *first;      /* NULL: none */
+	const struct foreign_rule *rule; /* drops its packets; NULL: the chain's policy does */
+	bool more;                       /* there are others */
+};
+struct closed firewall_find_closed(const struct survey *survey, size_t base);
+/* False: firewall_find_closed() finds nothing, whatever the Services are. */
+bool firewall_may_close(const struct foreign *foreign, size_t base);
+/* The command that lets clients connect to vs through this base chain. Owned: free(). */
+char *firewall_opening(const struct foreign *foreign, size_t base, const struct vs_key *vs);
