@@ -22,7 +22,6 @@
 #define FOLLOWED 21 /* of them by the source on its loop, which waits for more of them each time */
 
 struct own {
-	int64_t paused_us, longest_wait_us; /* of processor time */
 	struct table table;
 	struct yes_kernel kernel;
 	struct reconcile *reconcile;
@@ -243,27 +242,11 @@ static void held_drains(struct own *o)
 		printf("%-38s%9.3f ms\n", what, took[SHOWN / 2]);                             \
 	} while (0)
 
-/* How long /healthz waits: see struct view_pause. */
-static void on_pause(void *ctx)
-{
-	struct own *o = ctx;
-	int64_t now_us = mono_cpu_us();
-
-	if (now_us - o->paused_us > o->longest_wait_us)
-		o->longest_wait_us = now_us - o->paused_us;
-	o->paused_us = now_us;
-}
-
 static void show(struct own *o, const struct view_ask *ask, void (*write)(const struct view *view, struct text *ret))
 {
-	struct view_ask paused = ask ? *ask : (struct view_ask){ 0 };
-	struct view *view;
+	struct view *view = reconcile_view(o->reconcile, ask);
 	struct text text = { 0 };
 
-	paused.pause = (struct view_pause){ on_pause, o };
-	o->paused_us = mono_cpu_us();
-	view = reconcile_view(o->reconcile, &paused);
-	on_pause(o);
 	if (write)
 		write(view, &text);
 	text_fini(&text);
@@ -282,7 +265,6 @@ static void measure(struct own *o)
 static void shown(struct own *o)
 {
 	SHOW("to see all of it", show(o, NULL, NULL));
-	printf("  ... /healthz waits at most          %9.1f ms\n", (double)o->longest_wait_us / 1000);
 	SHOW("... and to write it as JSON", show(o, NULL, status_text));
 	SHOW("to see one Service, as JSON", show(o, &(struct view_ask){ .service = "default/s1" }, status_text));
 	SHOW("to see the problems, as JSON", show(o, &(struct view_ask){ .brief = true }, status_text));

@@ -418,7 +418,7 @@ static const char *answer_of(const void *checker, const char *service, const str
 
 void checker_view(const struct checker *checker, struct view *view)
 {
-	for (size_t i = 0; i < view->n_vss; i++, view_pause(view, i))
+	for (size_t i = 0; i < view->n_vss; i++, pause_at(&view->pause, i))
 		for (size_t j = 0; j < view->vss[i].n_rs; j++)
 			view->vss[i].rs[j].check = view_of(checker, view, view->vss[i].service, &view->vss[i].rs[j].key);
 	for (size_t i = 0; i < view->n_drains; i++)

@@ -113,7 +113,7 @@ size_t browse(const struct view *view, const struct browse *ask, const struct vi
 	for (size_t i = 0; i < view->n_vss; i++) {
 		const struct view_vs *vs = &view->vss[i];
 
-		view_pause(view, i);
+		pause_at(&view->pause, i);
 		if (*words) {
 			describe(vs, addresses, &text);
 			if (!has_all(text.s, words))
@@ -122,9 +122,7 @@ size_t browse(const struct view *view, const struct browse *ask, const struct vi
 		hits[n++] = (struct hit){ vs, connections(vs, ask->sort), ask->sort };
 	}
 	text_fini(&text);
-	view_pause(view, 0);
-	if (n)
-		qsort(hits, n, sizeof(*hits), hit_cmp);
+	pause_sort(&view->pause, hits, n, sizeof(*hits), hit_cmp);
 	*ret_n = 0;
 	for (size_t i = ask->from; i < n && *ret_n < ask->most; i++)
 		ret[(*ret_n)++] = hits[ask->backwards ? n - 1 - i : i].vs;

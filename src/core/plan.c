@@ -387,6 +387,7 @@ static size_t plan_dirty_vs(struct planner *p, struct seen_vs *vs)
 {
 	size_t planned = p->out->ops.n, compared = 1 + vs->n_rs;
 
+	next_row(p);
 	vs->dirty = vs->later = false;
 	plan_vs(p, vs);
 	if (vs->dirty)
@@ -443,6 +444,7 @@ static void plan_dirty_addrs(struct planner *p)
 
 	p->observed->dirty_addrs = NULL;
 	for (; addr; addr = next) {
+		next_row(p);
 		next = addr->next_dirty;
 		addr->dirty = false;
 		if (is_later(addr)) {
@@ -460,7 +462,7 @@ static void plan_dirty_addrs(struct planner *p)
 void plan_make(const struct wanted *wanted, struct observed *observed, const struct plan_settings *settings, struct mono now,
 	       plan_foreign_fn *foreign, void *ctx, struct plan *ret)
 {
-	struct planner p = { wanted, observed, settings, now, foreign, ctx, ret, false };
+	struct planner p = { wanted, observed, settings, now, foreign, ctx, ret, false, 0 };
 
 	ret->wake = MONO_NEVER;
 	plan_pods(&p);

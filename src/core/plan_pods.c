@@ -8,6 +8,7 @@ static void supersede_rss(struct planner *p, struct seen_vs *vs)
 	const struct wanted_vs *w = wanted_find(p->wanted, &vs->key, NULL);
 	bool held = plan_holds(p->wanted, vs, w, p->set->hold);
 
+	next_row(p);
 	for (size_t i = 0, j = 0; i < vs->n_rs; i++) {
 		struct seen_rs *rs = &vs->rs[i];
 

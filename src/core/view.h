@@ -3,6 +3,7 @@
 #pragma once
 #include "base/arena.h"
 #include "base/mono.h"
+#include "base/pause.h"
 #include "core/drain.h"
 #include "core/flow.h"
 #include "core/operator.h"
@@ -135,15 +136,9 @@ struct view_source {
 	const struct requests *requests; /* to the API server; NULL: another source. Borrowed */
 	const char *trouble;    /* why it cannot be read, as a sentence; NULL: unknown. Borrowed */
 };
-/* Long loops over the whole table call this every few milliseconds, so that health checks are answered in time. The function may read
- * everything, but must not change what the view is made from. */
-struct view_pause {
-	void (*call)(void *ctx); /* NULL: do not interrupt */
-	void *ctx;
-};
 struct view {
 	struct arena *arena; /* holds all of it */
-	struct view_pause pause;
+	struct pause pause;
 	struct view_source source;
 	bool synced, partial;
 	bool totals_frozen;  /* as in struct ipvs_totals */
@@ -185,13 +180,7 @@ struct view_ask {
 	const struct way_target *way; /* only .ways */
 	const char *history; /* only .records, of this Service */
 	bool brief;          /* leave out virtual servers and addresses */
-	struct view_pause pause;
 };
-static inline void view_pause(const struct view *view, size_t row)
-{
-	if (view->pause.call && row % 1024 == 0)
-		view->pause.call(view->pause.ctx);
-}
 void view_free(struct view *view); /* NULL is fine */
 
 /* Adds mistakes in files after the problems that refuse connections. If the same Service has the problem that something of it cannot be

@@ -124,21 +124,18 @@ static void add_sysctl_trouble(const char *trouble, struct view *view)
 	findings_fini(&findings);
 }
 
-/* The health port answers only from what it reads, so it may do that in the middle of a view. */
-static void on_pause(void *ctx)
+void listeners_answer_health(const struct listeners *l)
 {
-	web_answer_health(((const struct listeners *)ctx)->web);
+	if (l)
+		web_answer_health(l->web);
 }
 
 static struct view *on_view(void *ctx, const struct view_ask *ask)
 {
 	const struct listeners *l = ctx;
-	struct view_ask paused = *ask;
-	struct view *view;
+	struct view *view = reconcile_view(l->options.reconcile, ask);
 	struct ipvs_totals totals = { 0 };
 
-	paused.pause = (struct view_pause){ on_pause, ctx };
-	view = reconcile_view(l->options.reconcile, &paused);
 	checker_view(l->options.checker, view);
 	health_checks_problems(l->health, add_problem, view);
 	rollouts_view(l->options.rollouts, view);

@@ -259,6 +259,11 @@ static void tell_problems(struct run *run)
 	view_free(view);
 }
 
+static void on_pause(void *ctx)
+{
+	listeners_answer_health(((const struct run *)ctx)->listeners);
+}
+
 static void on_period(uv_timer_t *timer)
 {
 	check_sysctls(timer->data);
@@ -402,6 +407,7 @@ static int open_listeners(struct run *run, struct err *err)
 
 	options.before_cut = check_sysctls;
 	options.before_cut_ctx = run;
+	options.pause = (struct pause){ on_pause, run };
 	run->reconcile = reconcile_new(&options, run->kernel, run->journal);
 	run->node_warnings.reconcile = run->reconcile;
 	run->source = sources_new(run->config, run->node);

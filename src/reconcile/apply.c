@@ -378,6 +378,7 @@ void apply_journal_lifetimes(struct reconcile *r)
 		const struct op *op = &r->pass.plan.ops.v[i];
 		struct seen_vs *vs = op->vs.proto ? observed_vs(&r->observed, &op->vs) : NULL;
 
+		pause_at(&r->options.pause, i + 1);
 		if (vs) {
 			journal_gone(r, vs);
 			journal_linger(r, vs->addr);

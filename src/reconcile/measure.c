@@ -110,13 +110,13 @@ static int by_load(const void *pa, const void *pb)
 }
 
 /* Each Service once; the busiest ones if there are too many. */
-static void sum_services(struct metrics *m, size_t most)
+static void sum_services(const struct pause *pause, struct metrics *m, size_t most)
 {
 	size_t n = 0;
 
 	if (!m->services.n)
 		return;
-	qsort(m->services.v, m->services.n, sizeof(*m->services.v), by_name);
+	pause_sort(pause, m->services.v, m->services.n, sizeof(*m->services.v), by_name);
 	for (size_t i = 0; i < m->services.n; i++) {
 		struct service_load *load = &m->services.v[i];
 
@@ -127,7 +127,7 @@ static void sum_services(struct metrics *m, size_t most)
 		m->services.v[n - 1].active += load->active;
 		m->services.v[n - 1].inactive += load->inactive;
 	}
-	qsort(m->services.v, n, sizeof(*m->services.v), by_load);
+	pause_sort(pause, m->services.v, n, sizeof(*m->services.v), by_load);
 	m->services.n = n < most ? n : most;
 	m->services_left_out = n - m->services.n;
 }
@@ -136,6 +136,7 @@ void reconcile_measure(const struct reconcile *r, size_t per_service, struct met
 {
 	struct mono now = pass_now(r);
 	struct seen_vs *vs;
+	size_t row = 0;
 
 	ret->tally = &r->tally;
 	ret->synced = r->lists.complete;
@@ -143,9 +144,11 @@ void reconcile_measure(const struct reconcile *r, size_t per_service, struct met
 	ret->mono_ms = now.ms;
 	ret->wall_ms = wall_ms();
 	ret->audit_age_ms = mono_set(r->reads.audit_done) ? now.ms - r->reads.audit_done.ms : -1;
-	MAP_EACH(&r->observed.vss, vs)
+	MAP_EACH(&r->observed.vss, vs) {
+		pause_at(&r->options.pause, row++);
 		add_vs(r, ret, vs, now, per_service > 0);
+	}
 	wanted_each_service(r->wanted, add_service, ret);
 	wanted_each_conflict(r->wanted, add_conflict, ret);
-	sum_services(ret, per_service);
+	sum_services(&r->options.pause, ret, per_service);
 }

@@ -193,12 +193,12 @@ static void sort(struct problems *p, struct view *view)
 
 	if (!p->list.n)
 		return;
-	qsort(p->list.v, p->list.n, sizeof(*p->list.v), by_sentence);
+	pause_sort(&view->pause, p->list.v, p->list.n, sizeof(*p->list.v), by_sentence);
 	for (size_t i = 0; i < p->list.n; i++)
 		if (!n || sentence_cmp(&p->list.v[n - 1], &p->list.v[i]) != 0)
 			p->list.v[n++] = p->list.v[i];
 	p->list.n = n;
-	qsort(p->list.v, n, sizeof(*p->list.v), by_weight);
+	pause_sort(&view->pause, p->list.v, n, sizeof(*p->list.v), by_weight);
 	for (size_t i = 0; i < n && p->list.v[i].refuses; i++)
 		view->n_refusing += !i || strcmp(p->list.v[i - 1].object, p->list.v[i].object) != 0;
 }
@@ -207,6 +207,7 @@ void problems_view(const struct reconcile *r, const char *service, struct view *
 {
 	struct problems p = { .arena = view->arena, .service = service, .partial = r->lists.partial };
 	struct seen_vs *vs;
+	size_t row = 0;
 
 	wanted_each_conflict(r->wanted, add_conflict, &p);
 	wanted_each_service(r->wanted, add_complaints, &p);
@@ -220,6 +221,7 @@ void problems_view(const struct reconcile *r, const char *service, struct view *
 		const struct wanted_vs *w;
 		struct view_problem problem;
 
+		pause_at(&view->pause, row++);
 		if (is_fine(r, vs) || (service && !(vs->service && is_asked(&p, vs->service))))
 			continue;
 		w = wanted_find(r->wanted, &vs->key, &owner);

@@ -38,6 +38,8 @@ static void heard(void *ctx, const struct change *object)
 		recorder_object(&r->recorder, object, pass_now(r));
 	measure_heard(ctx, object);
 	health_heard(ctx, object);
+	if (object->kind != CHANGE_NODE)
+		pause_at(&r->options.pause, r->tally.service_changes + r->tally.slice_changes);
 }
 
 /* Virtual servers of firewall marks that an earlier run made: they may have connections. */
@@ -436,6 +438,14 @@ static void weigh_first_lists(struct reconcile *r)
 
 #define PLAN_PART 13000 /* 1,000 new Services of 10 endpoints */
 
+/* Each part looks at everything that is dirty, so a larger table must not have more parts. */
+static size_t plan_part(const struct reconcile *r)
+{
+	if (r->options.plan_part)
+		return r->options.plan_part;
+	return r->observed.vss.n > PLAN_PART ? r->observed.vss.n : PLAN_PART;
+}
+
 static void plan(struct reconcile *r)
 {
 	const struct mono wake = r->pass.plan.more ? r->pass.wake : MONO_NEVER; /* keep the time of the earlier parts */
@@ -447,7 +457,8 @@ static void plan(struct reconcile *r)
 		.n_taken = r->facts.now.n_taken,
 		.operator_drains = &r->operator_drains,
 		.failing = &r->failing,
-		.max_work = r->dry ? 0 : r->options.plan_part ? r->options.plan_part : PLAN_PART,
+		.max_work = r->dry ? 0 : plan_part(r),
+		.pause = r->options.pause,
 	};
 
 	settings.elements = r->elements.list.v;

@@ -3,6 +3,7 @@
 #pragma once
 #include "base/cidr.h"
 #include "base/mono.h"
+#include "base/pause.h"
 #include "core/use.h"
 #include "reconcile/facts.h"
 
@@ -33,6 +34,7 @@ struct reconcile_options {
 	void *before_cut_ctx;
 	struct mono (*clock)(void *ctx);
 	void *clock_ctx;
+	struct pause pause;             /* in long lists of changes, in plans, views and metrics */
 };
 
 struct reconcile;

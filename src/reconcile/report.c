@@ -87,7 +87,7 @@ static void add_vss(const struct reconcile *r, struct view *view, const struct v
 		struct view_problem problem;
 		struct view_vs *out;
 
-		view_pause(view, row++);
+		pause_at(&view->pause, row++);
 		if (!is_asked(ask, vs->service) || !report_vs_shown(vs, w))
 			continue;
 		out = &view->vss[view->n_vss++];
@@ -108,10 +108,8 @@ static void add_vss(const struct reconcile *r, struct view *view, const struct v
 		if (n <= COUNTED_NOW && vs->present && !r->dry)
 			count_now(r, out);
 	}
-	view_pause(view, 0);
-	if (view->n_vss)
-		qsort(view->vss, view->n_vss, sizeof(*view->vss), view_vs_cmp);
-	view_pause(view, 0);
+	pause_sort(&view->pause, view->vss, view->n_vss, sizeof(*view->vss), view_vs_cmp);
+	pause_at(&view->pause, 0);
 }
 
 static void add_past(const struct reconcile *r, struct view *view, struct view_drain *drain)
@@ -141,6 +139,7 @@ static void add_drains(const struct reconcile *r, struct view *view, const struc
 
 			if (!d->on || (only && !backend_is(only, vs->service, &rs->key)))
 				continue;
+			pause_at(&view->pause, view->n_drains);
 			if (mono_set(d->silence.since))
 				limit = mono_min(limit, mono_after(d->silence.since, dead_limit_of(r, vs)));
 			view->drains[view->n_drains++] = (struct view_drain){
@@ -210,8 +209,7 @@ static void add_addresses(const struct reconcile *r, struct view *view, bool all
 	view->addresses = arena_alloc(view->arena, r->observed.addrs.n * sizeof(*view->addresses));
 	MAP_EACH(&r->observed.addrs, a)
 		add_address(view, a, now);
-	if (view->n_addresses)
-		qsort(view->addresses, view->n_addresses, sizeof(*view->addresses), view_addr_cmp);
+	pause_sort(&view->pause, view->addresses, view->n_addresses, sizeof(*view->addresses), view_addr_cmp);
 }
 
 size_t report_unclaimed(const struct reconcile *r, struct vs_key *ret, size_t max)
@@ -239,6 +237,7 @@ struct view *reconcile_problems(const struct reconcile *r)
 	struct view *view = arena_alloc(arena, sizeof(*view));
 
 	view->arena = arena;
+	view->pause = r->options.pause;
 	problems_view(r, NULL, view);
 	return view;
 }
@@ -251,7 +250,7 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_ask *as
 	struct mono now = pass_now(r);
 
 	view->arena = arena;
-	view->pause = ask ? ask->pause : (struct view_pause){ 0 };
+	view->pause = r->options.pause;
 	view->source.trouble_ms = -1; /* the caller knows the state of the source */
 	view->synced = r->lists.complete;
 	view->partial = pass_in_doubt(r);
@@ -281,11 +280,11 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_ask *as
 		add_vss(r, view, ask);
 	operator_view(r, view);
 	problems_view(r, ask ? ask->service : NULL, view);
-	view_pause(view, 0);
+	pause_at(&view->pause, 0);
 	view->unclaimed = arena_alloc(arena, UNCLAIMED_SHOWN * sizeof(*view->unclaimed));
 	if (!(ask && ask->service))
 		view->n_unclaimed = report_unclaimed(r, view->unclaimed, UNCLAIMED_SHOWN);
-	view_pause(view, 0);
+	pause_at(&view->pause, 0);
 	if (!ask || !ask->brief)
 		add_addresses(r, view, !(ask && ask->service), now);
 	return view;

@@ -17,7 +17,7 @@ build() { # FILE…: compiled into $w/o
 	done
 }
 build "$tree"/test/exhaustive/*.c "$w"/src/core/*.c "$w"/src/base/arena.c "$w"/src/base/cidr.c "$w"/src/base/err.c "$w"/src/base/ip.c "$w"/src/base/map.c "$w"/src/base/mem.c \
-	"$w"/src/base/text.c || { echo "0 passed, 1 failed"; exit 1; }
+	"$w"/src/base/pause.c "$w"/src/base/text.c || { echo "0 passed, 1 failed"; exit 1; }
 
 mutant() { # NAME FILE SED INVARIANT WORLD
 	name=$1 file=$2 expression=$3 invariant=$4 world=$5

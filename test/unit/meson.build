@@ -77,6 +77,7 @@ unit_tests += {'audit': [fake, reconcile, kernel, core, base]}
 unit_tests += {'rebind': [fake, reconcile, kernel, core, base]}
 unit_tests += {'service_traffic': [fake, reconcile, kernel, core, base]}
 unit_tests += {'remembered': [fake, reconcile, kernel, core, base]}
+unit_tests += {'large_table': [fake, reconcile, kernel, core, base]}
 unit_tests += {'sums': [fake, reconcile, kernel, core, base]}
 unit_tests += {'table': [cli, base]}
 unit_tests += {'history_file': [cli, serve, reconcile, core, base]}

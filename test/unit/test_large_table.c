@@ -1,0 +1,84 @@
+/* A reconciler with thousands of Services lets health checks in, whatever it does. */
+#include "test/unit/objects.h"
+
+#include "base/log.h"
+#include "core/model.h"
+#include "serve/metrics.h"
+#include "test/unit/turns.h"
+
+#include <stdio.h>
+
+#define SERVICES 2100
+
+static void on_pause(void *ctx)
+{
+	++*(unsigned *)ctx;
+}
+
+static void drop_line(void *ctx, enum log_level level, const char *line)
+{
+}
+
+static void tell_services(struct reconcile *r)
+{
+	char name[32], ip[32];
+
+	for (unsigned i = 0; i < SERVICES; i++) {
+		struct change change;
+
+		(void)snprintf(name, sizeof(name), "s%u", i);
+		(void)snprintf(ip, sizeof(ip), "10.96.%u.%u", i / 200, i % 200 + 1);
+		change = service_change(a_service(name, ip));
+		tell_change(r, &change);
+	}
+}
+
+static void lists_plans_and_metrics_pause(void **state)
+{
+	struct fake_kernel *fake = fake_kernel_new();
+	unsigned pauses = 0;
+	const struct reconcile_options options = {
+		.facts = { .node = "n1", .sched = "rr", .traffic = kernel_traffic_standard },
+		.sync_period_ms = 30000, .clock = turns_clock, .clock_ctx = fake, .pause = { on_pause, &pauses },
+	};
+	struct reconcile *r = reconcile_new(&options, fake_port(fake), NULL);
+
+	log_sink(drop_line, NULL);
+	tell_services(r);
+	assert_true(pauses >= 2);
+	pauses = 0;
+	reconcile_synced(r, false);
+	turns(fake, r, 50);
+	assert_true(pauses >= 2);
+	pauses = 0;
+	reconcile_measure(r, 0, &(struct metrics){ .each_service = false });
+	assert_true(pauses >= 2);
+	reconcile_free(r);
+	fake_kernel_free(fake);
+	log_sink(NULL, NULL);
+}
+
+static int by_value(const void *a, const void *b)
+{
+	return *(const int *)a - *(const int *)b;
+}
+
+static void sorting_pauses(void **state)
+{
+	static int rows[10007];
+	unsigned pauses = 0;
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		rows[i] = (int)(i * 7919 % ARRAY_SIZE(rows));
+	pause_sort(&(struct pause){ on_pause, &pauses }, rows, ARRAY_SIZE(rows), sizeof(*rows), by_value);
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		assert_int_equal(rows[i], i);
+	assert_true(pauses >= 2);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = { cmocka_unit_test(lists_plans_and_metrics_pause), cmocka_unit_test(sorting_pauses) };
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
