@@ -122,10 +122,11 @@ the destination address, the protocol, the destination port and the conntrack st
 with any other condition, such as a client's address, a device or a mark, may or may not match.
 
 A chain is a *problem* if it drops the connection either way, or if it accepts nothing. The advice is a command that opens the first such
-Service, for *ufw*, *firewalld*, *iptables* or *nft*; except with *ufw*, it lasts only until the firewall is loaded again. In a cluster,
+Service, for *ufw*, *firewalld*, *iptables* or *nft*; with the last two, it lasts only until the firewall is loaded again. In a cluster,
 accept the whole range of service addresses instead. Connections of the node itself and node ports (30000-32767) do not count.
 
-Any other chain that drops what it does not accept is a *warning*. Rules of *iptables-legacy* are identified by number, because they have
+Any other chain that drops what it does not accept is a *warning*, unless it certainly accepts all Services. *sluice status* follows
+connections at the hook *output* too, to one backend of each virtual server. Rules of *iptables-legacy* are identified by number, because they have
 no handles.
 
 # EXIT STATUS

@@ -33,11 +33,11 @@ The steps are those of a packet:
 	the backends that fail them, each with its last answer
 
 Then come the end of the way, its reason, and what to do. *served*: the connection goes to a backend. *refused*: the client gets an
-error at once. *dropped*: this node ignores it. *unanswered*: it gets through, but no answer comes back. *unserved*: the address belongs to no Service, so sluice does nothing.
+error at once. *dropped*: this node ignores it, or its firewall blocks it. *unanswered*: it gets through, but no answer comes back. *unserved*: the address belongs to no Service, so sluice does nothing.
 
 Below are rules of other programs that redirect or drop connections to this address, and the problems that *sluice-doctor*(8) finds on
-this node. Its warnings about packet filters and connection tracking follow: a firewall with the policy drop may or may not accept the
-connection.
+this node. Its warnings about packet filters and connection tracking follow: a firewall with the policy drop may accept only some
+clients. With *--from*, rules for clients' addresses are followed too.
 
 # OPTIONS
 

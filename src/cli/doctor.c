@@ -77,30 +77,21 @@ void doctor_packet_problems(struct findings *ret)
 	survey_fini(&survey);
 }
 
-void doctor_problems(const char *run_dir, const struct vs_key *vss, size_t n, struct findings *ret)
+void doctor_survey(const char *run_dir, struct survey *ret)
 {
-	const struct doctor_options options = { .sched = "rr", .run_dir = run_dir };
-	CLEANUP(free_p) char *device = device_of(&options);
-	struct findings all = { 0 };
-	struct survey survey;
+	CLEANUP(free_p) char *device = device_of(&(struct doctor_options){ .run_dir = run_dir });
 
-	survey_read(&(struct survey_options){ "", options.sched, device, false }, &survey);
-	survey.sluice_runs = true;
-	if (n)
-		survey.services.n = 0;
-	for (size_t i = 0; i < n; i++)
-		*vec_push(&survey.services) = vss[i];
-	doctor_judge(&survey, device, &all);
+	survey_read(&(struct survey_options){ "", "rr", device, false }, ret);
+	ret->sluice_runs = true;
+}
+
+void doctor_problems(const char *run_dir, const struct survey *survey, struct findings *ret)
+{
+	CLEANUP(free_p) char *device = device_of(&(struct doctor_options){ .run_dir = run_dir });
+	struct findings all = { 0 };
+
+	doctor_judge(survey, device, &all);
 	findings_take(&all, DOCTOR_PROBLEM, ret);
-	if (n)
-		doctor_judge_services(&survey, &all);
-	for (size_t i = 0; i < all.rows.n; i++)
-		all.rows.v[i].level = DOCTOR_PROBLEM;
-	findings_take(&all, DOCTOR_PROBLEM, ret);
-	if (n)
-		doctor_judge_packets(&survey, &all);
-	findings_take(&all, DOCTOR_WARNING, ret);
-	survey_fini(&survey);
 }
 
 static int run(void *target, const char *const *args, size_t n)

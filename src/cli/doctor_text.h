@@ -3,10 +3,9 @@
 #include "base/text.h"
 #include "core/doctor.h"
 
-struct vs_key;
-/* In doctor.c. Checks the node as `sluice doctor` does, and adds only the problems. With virtual servers: what other programs do to them
- * is a problem, too, and warnings about what may stop packets to all Services are added. */
-void doctor_problems(const char *run_dir, const struct vs_key *vss, size_t n, struct findings *ret);
+/* For other commands: reads this node (survey_fini()), and adds what `sluice doctor` calls a problem in it. */
+void doctor_survey(const char *run_dir, struct survey *ret);
+void doctor_problems(const char *run_dir, const struct survey *survey, struct findings *ret);
 
 /* Only problems that stop packets to all Services. */
 void doctor_packet_problems(struct findings *ret);

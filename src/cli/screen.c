@@ -66,6 +66,15 @@ bool screen_is_service(const char *name)
 	return !name || (strchr(name, '/') && name[0] != '/' && strchr(name, '/')[1]);
 }
 
+int say_no_service(const char *command, const char *word)
+{
+	CLEANUP(free_p) char *name = xfmt("default/%s", word);
+
+	if (service_valid(name) && !strchr(word, '.'))
+		return say_usage(command, "\"%s\" has no namespace: did you mean %s?", word, name);
+	return say_usage(command, "\"%s\" is neither NAMESPACE/NAME nor an address", word);
+}
+
 bool screen_service(const char *run_dir, const char *name, char **ret)
 {
 	CLEANUP(free_p) char *path = name ? xfmt(WHY_PATH "?" TO_KEY "=%s", name) : NULL;
@@ -320,6 +329,6 @@ static int show_until_interrupted(const struct screen *screen, const struct scre
 int screen_run(const struct screen *screen, const struct screen_options *options, const char *service)
 {
 	if (!screen_is_service(service))
-		return say_usage(screen->command, "\"%s\" is neither NAMESPACE/NAME nor an address", service);
+		return say_no_service(screen->command, service);
 	return options->watch ? show_until_interrupted(screen, options, service) : show_once(screen, options, service);
 }

@@ -318,7 +318,7 @@ static bool draw(const json_t *answer, const char *service, const struct screen_
 	if (p.vs)
 		table_format(&table, !bare, ret);
 	else if (!bare)
-		text_add(ret, "no virtual servers\n");
+		text_add(ret, "no virtual servers%s\n", json_is_false(json_object_get(answer, "synced")) ? " are known yet" : "");
 	table_fini(&table);
 	if (!bare && service)
 		add_reasons(answer, service, ret);
@@ -382,6 +382,7 @@ static void add_node_problems(json_t *answer)
 static int explain(const char *run_dir, int code)
 {
 	struct findings found = { 0 };
+	struct survey survey;
 	struct err err;
 	json_t *answer = NULL;
 
@@ -389,7 +390,9 @@ static int explain(const char *run_dir, int code)
 		json_decref(answer);
 		return code;
 	}
-	doctor_problems(run_dir, NULL, 0, &found);
+	doctor_survey(run_dir, &survey);
+	doctor_problems(run_dir, &survey, &found);
+	survey_fini(&survey);
 	for (size_t i = 0; i < found.rows.n; i++)
 		say("%s: %s; to fix it: %s", found.rows.v[i].entry, found.rows.v[i].found, found.rows.v[i].advice);
 	findings_fini(&found);

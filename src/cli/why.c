@@ -5,6 +5,7 @@
 #include "cli/screen.h"
 #include "cli/table.h"
 #include "core/way.h"
+#include "kernel/survey_read.h"
 #include "serve/status_json.h"
 
 #include <jansson.h>
@@ -80,18 +81,65 @@ static bool draw(const json_t *answer, const struct findings *found, struct text
 	return served;
 }
 
-static void find_node_problems(const char *run_dir, const json_t *answer, struct findings *ret)
+static void add_service(const json_t *way, struct survey *survey)
 {
-	VEC(struct vs_key) vss = { 0 };
-	const json_t *way;
 	struct vs_key vs;
+
+	if (vs_parse(member_text(way, "to"), &vs) == 0 && (!survey->client.family || survey->client.family == vs.ip.family))
+		*vec_push(&survey->services) = vs;
+}
+
+/* The daemon follows a connection only through its own rules. */
+static void end_at_firewall(json_t *way, struct survey *survey)
+{
+	struct findings found = { 0 };
+
+	survey->services.n = 0;
+	add_service(way, survey);
+	doctor_judge_closed(survey, &found);
+	if (found.rows.n && strcmp(member_text(way, "end"), way_end_word(WAY_SERVED)) == 0) {
+		CLEANUP(free_p) char *why = xfmt("%s: %s", found.rows.v[0].entry, found.rows.v[0].found);
+
+		(void)json_object_set_new(way, "end", json_string(way_end_word(WAY_DROPPED)));
+		(void)json_object_set_new(way, "why", status_word(why));
+		(void)json_object_set_new(way, "advice", status_word(found.rows.v[0].advice));
+	}
+	findings_fini(&found);
+}
+
+/* A rule about the very Service that was asked for is more than a warning. */
+static void judge_services(const struct survey *survey, struct findings *ret)
+{
+	struct findings all = { 0 };
+
+	doctor_judge_services(survey, &all);
+	if (!survey->client_here)
+		doctor_judge_forwarding(survey, &all);
+	for (size_t i = 0; i < all.rows.n; i++)
+		all.rows.v[i].level = DOCTOR_PROBLEM;
+	findings_take(&all, DOCTOR_PROBLEM, ret);
+	doctor_judge_packets(survey, &all);
+	findings_take(&all, DOCTOR_WARNING, ret);
+}
+
+static void find_node_problems(const char *run_dir, const struct ip *client, json_t *answer, struct findings *ret)
+{
+	const json_t *ways = json_object_get(answer, "ways");
+	struct survey survey;
+	json_t *way;
 	size_t i;
 
-	json_array_foreach(json_object_get(answer, "ways"), i, way)
-		if (vs_parse(member_text(way, "to"), &vs) == 0)
-			*vec_push(&vss) = vs;
-	doctor_problems(run_dir, vss.v, vss.n, ret);
-	free(vss.v);
+	doctor_survey(run_dir, &survey);
+	survey_set_client(client, &survey);
+	json_array_foreach(ways, i, way)
+		end_at_firewall(way, &survey);
+	survey.services.n = 0;
+	json_array_foreach(ways, i, way)
+		add_service(way, &survey);
+	doctor_problems(run_dir, &survey, ret);
+	if (survey.services.n)
+		judge_services(&survey, ret);
+	survey_fini(&survey);
 }
 
 static int run(void *target, const char *const *args, size_t n)
@@ -109,13 +157,13 @@ static int run(void *target, const char *const *args, size_t n)
 	if (!n)
 		return say_usage("why", "the address or the name of a Service is missing");
 	if (way_target_parse(args[0], &way) < 0)
-		return say_usage("why", "\"%s\" is neither ADDR[:PORT] nor NAMESPACE/NAME", args[0]);
+		return say_no_service("why", args[0]);
 	if (o->from && ip_parse(o->from, &way.client) < 0)
 		return say_usage("why", "option --from: \"%s\" is not an IP address", o->from);
 	path = xfmt(WHY_PATH "?" TO_KEY "=%s%s%s", args[0], o->from ? "&" FROM_KEY "=" : "", o->from ? o->from : "");
 	if (client_get(o->run_dir, path, NULL, &answer, &err) < 0)
 		return say_failed(&err);
-	find_node_problems(o->run_dir, answer, &found);
+	find_node_problems(o->run_dir, &way.client, answer, &found);
 	served = draw(answer, &found, &text) && !doctor_count(&found, DOCTOR_PROBLEM);
 	if (strcmp(o->output, "json") == 0) {
 		text.n = 0;

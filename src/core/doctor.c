@@ -232,8 +232,9 @@ static void judge_room(const char *entry, uint64_t n, uint64_t max, const char *
 	enum doctor_level level = n * 100 >= max * TABLE_FULL ? DOCTOR_PROBLEM : n * 100 >= max * TABLE_HIGH ? DOCTOR_WARNING : DOCTOR_OK;
 
 	if (level != DOCTOR_OK || always)
-		findings_add(ret, level, xstrdup(entry), xfmt("%llu of at most %llu", (unsigned long long)n, (unsigned long long)max),
-			     level == DOCTOR_OK ? NULL : xfmt("new connections fail when it is full: sysctl -w %s=%llu", key, (unsigned long long)(max ? max * 2 : n + 1)));
+		findings_add(ret, level, xstrdup(entry),
+			     xfmt("%llu of at most %llu%s", (unsigned long long)n, (unsigned long long)max, level == DOCTOR_OK ? "" : ", and new connections fail when it is full"),
+			     level == DOCTOR_OK ? NULL : xfmt("sysctl -w %s=%llu", key, (unsigned long long)(max && max >= n ? max * 2 : n * 2 + 1)));
 }
 
 static void judge_conntrack(const struct survey *survey, struct findings *ret)
@@ -285,6 +286,13 @@ static void judge_iptables(const struct survey *survey, struct findings *ret)
 }
 
 /* sluice does not set it, because a node that has routes from router advertisements would lose them. */
+void doctor_judge_forwarding(const struct survey *survey, struct findings *ret)
+{
+	if (survey->texts[TEXT_FORWARDING] && !survey_number(survey, TEXT_FORWARDING))
+		add(ret, DOCTOR_PROBLEM, "sysctl net/ipv4/ip_forward", "is 0, so replies of backends are dropped",
+		    "sysctl -w net/ipv4/ip_forward=1, and find out what changed it");
+}
+
 static void judge_forwarding6(const struct survey *survey, struct findings *ret)
 {
 	const char *forwarding = survey->texts[TEXT_FORWARDING6];
@@ -414,6 +422,7 @@ void doctor_judge_daemon(const struct survey *survey, struct findings *ret)
 
 	doctor_judge_foreign(survey, &packets); /* many firewalls cause a warning, and most are fine */
 	findings_take(&packets, DOCTOR_PROBLEM, ret);
+	doctor_judge_forwarding(survey, ret);
 	judge_conntrack(survey, ret);
 	judge_modes(survey, ret);
 	judge_bridge(survey, ret);

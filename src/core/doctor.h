@@ -40,10 +40,14 @@ bool findings_have(const struct findings *findings, const char *entry, enum doct
 void findings_take(struct findings *all, enum doctor_level level, struct findings *ret);
 /* Only other programs' packet filters. */
 void doctor_judge_foreign(const struct survey *survey, struct findings *ret);
-/* Does it need to know survey->services? */
+/* Only those that certainly block one of survey->services or survey->backends. */
+void doctor_judge_closed(const struct survey *survey, struct findings *ret);
+/* Do they need to know these two? */
 bool doctor_needs_services(const struct foreign *foreign);
 /* Only other programs that make the kernel track connections. */
 void doctor_judge_tracking(const struct foreign *foreign, struct findings *ret);
+/* Only whether the node forwards IPv4, if sluice runs. */
+void doctor_judge_forwarding(const struct survey *survey, struct findings *ret);
 /* Only a running kube-proxy. */
 void doctor_judge_proxy(const struct survey *survey, struct findings *ret);
 /* Only other programs that take connections to Services, or exclude them from connection tracking. */

@@ -71,11 +71,12 @@ static struct course follow(const struct foreign *foreign, size_t base)
 	for (size_t i = 0; i < foreign->rules.n; i++) {
 		const struct foreign_rule *rule = &foreign->rules.v[i];
 		bool known = replies && rule->states & CT_ESTABLISHED;
+		bool to_here = chain->hook == HOOK_OUTPUT && rule->no_requests; /* the backends may run on the node */
 		bool escapes = rule->verdict == FOREIGN_ACCEPT || rule->verdict == FOREIGN_RETURN || rule->is_goto;
 
 		if (rule->verdict == FOREIGN_DROP && all[rule->chain] && matches_all(rule, NULL))
 			course.drops = true;
-		if (escapes && any[rule->chain] && (replies || foreign_takes_requests(rule)))
+		if (escapes && any[rule->chain] && (replies || to_here || foreign_takes_requests(rule)))
 			course.accepts_some = true;
 		if (rule->verdict == FOREIGN_ACCEPT && all[rule->chain] && !foreign_is_narrow(rule) && (!rule->states || known))
 			course.accepts_all = true;
@@ -96,14 +97,28 @@ static bool concerns_services(const struct survey *survey, const struct foreign_
 static void add_closed(const struct foreign *foreign, size_t base, const struct closed *closed, struct findings *ret)
 {
 	char vs[VS_TEXT];
-	CLEANUP(free_p) char *what = xfmt("new connections to %s%s", vs_format(closed->first, vs), closed->more ? " and other service addresses" : "");
+	const bool out = foreign->chains.v[base].hook == HOOK_OUTPUT;
+	CLEANUP(free_p) char *what = xfmt("new connections to %s%s%s", out ? "the backend " : "", vs_format(closed->first, vs),
+					  !closed->more ? "" : out ? " and others" : " and other service addresses");
 
-	if (closed->rule && (closed->rule->goal.to.bits || closed->rule->goal.port_to))
+	if (closed->rule && (closed->rule->goal.to.bits || closed->rule->goal.port_to || closed->rule->from.bits))
 		findings_add(ret, DOCTOR_PROBLEM, foreign_rule_name(foreign, closed->rule), xfmt("this firewall rule blocks %s", what),
 			     firewall_opening(foreign, base, closed->first));
 	else
 		findings_add(ret, DOCTOR_PROBLEM, foreign_chain_name(&foreign->chains.v[base]), xfmt("no rule of this firewall accepts %s", what),
 			     firewall_opening(foreign, base, closed->first));
+}
+
+void doctor_judge_closed(const struct survey *survey, struct findings *ret)
+{
+	for (size_t i = 0; i < survey->foreign.chains.n; i++) {
+		struct closed closed = { .first = NULL };
+
+		if (is_passed(&survey->foreign.chains.v[i]))
+			closed = firewall_find_closed(survey, i);
+		if (closed.first)
+			add_closed(&survey->foreign, i, &closed, ret);
+	}
 }
 
 static bool drops_all(struct course course)
@@ -126,11 +141,11 @@ static bool judge_chain(const struct survey *survey, size_t i, struct findings *
 	const struct course course = follow(&survey->foreign, i);
 	const struct closed closed = firewall_find_closed(survey, i);
 
-	if (closed.first && !drops_all(course)) {
+	if (closed.first) {
 		add_closed(&survey->foreign, i, &closed, ret);
 		return true;
 	}
-	if (!course.drops || course.accepts_all || !concerns_services(survey, chain))
+	if (!course.drops || course.accepts_all || !concerns_services(survey, chain) || firewall_is_open(survey, i))
 		return false;
 	findings_add(ret, course.accepts_some ? DOCTOR_WARNING : DOCTOR_PROBLEM, foreign_chain_name(chain),
 		     xfmt(course.accepts_some ? "drops everything at hook %s that its rules do not accept, perhaps %s" : "drops everything at hook %s, including %s",

@@ -168,6 +168,8 @@ static void judge_drops(const struct survey *survey, struct findings *ret)
 
 		if (rule->verdict != FOREIGN_DROP || !marks[rule->chain] || !vs || rule->states == CT_INVALID)
 			continue;
+		if (survey->client.family && rule->from.bits && !cidr_has(&rule->from, &survey->client))
+			continue;
 		name = foreign_rule_name(foreign, rule);
 		if (findings_have(ret, name, DOCTOR_PROBLEM)) /* it drops all of them */
 			continue;

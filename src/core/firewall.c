@@ -22,7 +22,7 @@ static bool has_goal(const struct foreign_rule *rule)
 
 bool foreign_is_narrow(const struct foreign_rule *rule)
 {
-	return rule->vague || has_goal(rule);
+	return rule->vague || rule->from.ip.family || has_goal(rule);
 }
 
 static bool goal_has(const struct foreign_goal *goal, const struct vs_key *vs)
@@ -45,11 +45,26 @@ struct walk {
 	const struct foreign *foreign;
 	const size_t *starts;    /* for each chain, the index of its first rule */
 	const struct vs_key *vs; /* NULL: the destination that fares worst */
+	struct ip client;        /* family 0: any */
+	bool strict;             /* only rules that certainly match accept the packet */
 	size_t steps;
 	const struct foreign_rule *dropped_by;
 };
 /* The best that can happen to the packet in a chain. */
 enum fate { DROPPED, RETURNS, ACCEPTED };
+
+enum match { NEVER, PERHAPS, CERTAINLY };
+
+static enum match match_of(const struct walk *w, const struct foreign_rule *rule)
+{
+	if (rule->verdict == FOREIGN_NOTRACK || !foreign_takes_requests(rule) || (w->vs && !goal_has(&rule->goal, w->vs)))
+		return NEVER;
+	if (rule->from.ip.family && w->client.family && !cidr_has(&rule->from, &w->client))
+		return NEVER;
+	if (!rule->vague && (!rule->states || rule->states & CT_NEW) && (!rule->from.ip.family || w->client.family))
+		return CERTAINLY;
+	return w->strict && (rule->verdict == FOREIGN_ACCEPT || rule->verdict == FOREIGN_JUMP) ? NEVER : PERHAPS;
+}
 
 static enum fate walk_chain(struct walk *w, size_t chain, unsigned depth)
 {
@@ -58,15 +73,15 @@ static enum fate walk_chain(struct walk *w, size_t chain, unsigned depth)
 
 	for (size_t i = w->starts[chain]; i < foreign->rules.n && foreign->rules.v[i].chain == chain; i++) {
 		const struct foreign_rule *rule = &foreign->rules.v[i];
-		const bool certain = !rule->vague && (!rule->states || rule->states & CT_NEW);
+		const enum match match = match_of(w, rule);
 		enum fate fate = ACCEPTED;
 
 		if (++w->steps > STEPS_MAX || depth > DEPTH_MAX)
 			return ACCEPTED;
-		if (rule->verdict == FOREIGN_NOTRACK || !foreign_takes_requests(rule) || (w->vs && !goal_has(&rule->goal, w->vs)))
+		if (match == NEVER)
 			continue;
 		if (!w->vs && has_goal(rule)) {
-			if (certain && rule->verdict != FOREIGN_ACCEPT && rule->verdict != FOREIGN_DNAT)
+			if (match == CERTAINLY && rule->verdict != FOREIGN_ACCEPT && rule->verdict != FOREIGN_DNAT)
 				return best;
 			continue;
 		}
@@ -82,7 +97,7 @@ static enum fate walk_chain(struct walk *w, size_t chain, unsigned depth)
 		}
 		if (fate > best)
 			best = fate;
-		if (certain || best == ACCEPTED)
+		if (match == CERTAINLY || best == ACCEPTED)
 			return best;
 	}
 	return RETURNS;
@@ -109,11 +124,9 @@ static size_t *find_starts(const struct foreign *foreign)
 
 bool firewall_may_close(const struct foreign *foreign, size_t base)
 {
-	const enum filter_hook hook = foreign->chains.v[base].hook;
 	CLEANUP(free_p) size_t *starts = find_starts(foreign);
 
-	/* At the other hooks, a request has the address of its backend. */
-	return (hook == HOOK_INPUT || hook == HOOK_PREROUTING) && is_dropped(&(struct walk){ .foreign = foreign, .starts = starts }, base);
+	return foreign->chains.v[base].hook != HOOK_FORWARD && is_dropped(&(struct walk){ .foreign = foreign, .starts = starts }, base);
 }
 
 /* Firewalls close node ports on purpose: Kubernetes gives them to each load balancer, even if no client needs them. */
@@ -122,17 +135,46 @@ static bool is_for_others(const struct vs_key *vs)
 	return !ip_is_loopback(&vs->ip) && (vs->port < NODE_PORT_MIN || vs->port > NODE_PORT_MAX);
 }
 
+/* Where the requests go that pass this base chain. Only replies pass the hook forward. */
+static size_t list_goals(const struct survey *survey, size_t base, const struct vs_key **ret)
+{
+	const enum filter_hook hook = survey->foreign.chains.v[base].hook;
+
+	*ret = hook == HOOK_OUTPUT ? survey->backends.v : survey->services.v;
+	if (hook == HOOK_FORWARD || survey->client_here)
+		return 0;
+	return hook == HOOK_OUTPUT ? survey->backends.n : survey->services.n;
+}
+
+bool firewall_is_open(const struct survey *survey, size_t base)
+{
+	const struct foreign *foreign = &survey->foreign;
+	CLEANUP(free_p) size_t *starts = find_starts(foreign);
+	struct walk w = { .foreign = foreign, .starts = starts, .client = survey->client, .strict = true };
+	const struct vs_key *goals;
+	const size_t n = list_goals(survey, base, &goals);
+
+	for (size_t i = 0; i < n; i++) {
+		w.vs = &goals[i];
+		if (foreign_is_of_family(&foreign->chains.v[base], w.vs->ip.family) && (is_dropped(&w, base) || w.steps > STEPS_MAX))
+			return false;
+	}
+	return n > 0;
+}
+
 struct closed firewall_find_closed(const struct survey *survey, size_t base)
 {
 	const struct foreign *foreign = &survey->foreign;
 	CLEANUP(free_p) size_t *starts = find_starts(foreign);
-	struct walk w = { .foreign = foreign, .starts = starts };
+	struct walk w = { .foreign = foreign, .starts = starts, .client = survey->client };
 	struct closed closed = { .first = NULL };
+	const struct vs_key *goals;
+	const size_t n = list_goals(survey, base, &goals);
 
-	if (!firewall_may_close(foreign, base))
+	if (!w.client.family && !firewall_may_close(foreign, base))
 		return closed;
-	for (size_t i = 0; i < survey->services.n && w.steps < STEPS_MAX; i++) {
-		w.vs = &survey->services.v[i];
+	for (size_t i = 0; i < n && w.steps < STEPS_MAX; i++) {
+		w.vs = &goals[i];
 		if (closed.more && vs_cmp(w.vs, closed.first) > 0) /* the lowest is named, in whichever order they come */
 			continue;
 		if (!is_for_others(w.vs) || !foreign_is_of_family(&foreign->chains.v[base], w.vs->ip.family) || !is_dropped(&w, base))
@@ -162,14 +204,15 @@ char *firewall_opening(const struct foreign *foreign, size_t base, const struct 
 {
 	const struct foreign_chain *chain = &foreign->chains.v[base];
 	const char *proto = proto_name(vs->proto), *family = vs->ip.family == AF_INET ? "ip" : "ip6";
+	const bool out = chain->hook == HOOK_OUTPUT;
 	char ip[IP_TEXT];
 
 	(void)ip_format(&vs->ip, ip);
-	if (strcmp(chain->table, "firewalld") == 0)
-		return xfmt("firewall-cmd --add-port=%u/%s", vs->port, proto);
+	if (strcmp(chain->table, "firewalld") == 0 && !out)
+		return xfmt("firewall-cmd --add-port=%u/%s && firewall-cmd --permanent --add-port=%u/%s", vs->port, proto, vs->port, proto);
 	if (jumps_to_ufw(foreign, base) && vs->proto != PROTO_SCTP)
-		return xfmt("ufw prepend allow to %s port %u proto %s", ip, vs->port, proto);
-	if (chain->legacy || (strcmp(chain->family, "inet") != 0 && strcmp(chain->table, "filter") == 0 && strcmp(chain->name, "INPUT") == 0))
+		return xfmt("ufw prepend allow %sto %s port %u proto %s", out ? "out " : "", ip, vs->port, proto);
+	if (chain->legacy || (strcmp(chain->family, "inet") != 0 && strcmp(chain->table, "filter") == 0 && strcmp(chain->name, out ? "OUTPUT" : "INPUT") == 0))
 		return xfmt("%stables-%s -t %s -I %s -d %s -p %s --dport %u -j ACCEPT", family, chain->legacy ? "legacy" : "nft", chain->table, chain->name, ip,
 			    proto, vs->port);
 	return xfmt("nft insert rule %s %s %s %s daddr %s %s dport %u accept", chain->family, chain->table, chain->name, family, ip, proto, vs->port);

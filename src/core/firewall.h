@@ -14,8 +14,8 @@ bool foreign_may_match(const struct foreign *foreign, const struct foreign_rule 
 /* Can it match the first packet of a connection from a pod or another host? */
 bool foreign_takes_requests(const struct foreign_rule *rule);
 
-/* Services to which a base chain certainly lets no pod and no other host connect. Pointers are borrowed
- * from the survey. */
+/* Services to which a base chain certainly lets no pod and no other host connect; at the hook output,
+ * backends. Pointers are borrowed from the survey. */
 struct closed {
 	const struct vs_key *first;      /* NULL: none */
 	const struct foreign_rule *rule; /* drops its packets; NULL: the chain's policy does */
@@ -24,5 +24,7 @@ struct closed {
 struct closed firewall_find_closed(const struct survey *survey, size_t base);
 /* False: firewall_find_closed() finds nothing, whatever the Services are. */
 bool firewall_may_close(const struct foreign *foreign, size_t base);
+/* Does a rule that sluice understands accept the connections to each of them? */
+bool firewall_is_open(const struct survey *survey, size_t base);
 /* The command that lets clients connect to vs through this base chain. Owned: free(). */
 char *firewall_opening(const struct foreign *foreign, size_t base, const struct vs_key *vs);

@@ -56,7 +56,8 @@ char *refusal_advice(const char *service, enum gap_kind kind)
 	case GAP_OTHER_PORT:
 		return xstrdup("give the backends the Service's port, or remove the annotation sluice/forwarding");
 	case GAP_UNREADY:
-		return xfmt("why are the pods not ready? kubectl -n %.*s get endpointslices -l kubernetes.io/service-name=%s -o yaml", ns, service, name);
+		return xfmt("why are the pods not ready? kubectl -n %.*s get endpointslices -l kubernetes.io/service-name=%s -o yaml. With files: "
+			    "see `conditions` in the EndpointSlice", ns, service, name);
 	case GAP_ELSEWHERE:
 		return xstrdup("use a node that has an endpoint, as load balancers do, or set the traffic policy to Cluster");
 	case GAP_UNREAD:

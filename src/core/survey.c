@@ -74,6 +74,7 @@ void survey_fini(struct survey *survey)
 		free(survey->texts[i]);
 	free(survey->sysctls.v);
 	free(survey->services.v);
+	free(survey->backends.v);
 	foreign_fini(&survey->foreign);
 	free(survey->foreign_error);
 	*survey = (struct survey){ 0 };

@@ -20,6 +20,7 @@
 	X(TEXT_CONNTRACK_MAX, "proc/sys/net/netfilter/nf_conntrack_max")    \
 	X(TEXT_ARP_IGNORE, "proc/sys/net/ipv4/conf/all/arp_ignore")         \
 	X(TEXT_ARP_ANNOUNCE, "proc/sys/net/ipv4/conf/all/arp_announce")     \
+	X(TEXT_FORWARDING, "proc/sys/net/ipv4/ip_forward")                  \
 	X(TEXT_FORWARDING6, "proc/sys/net/ipv6/conf/all/forwarding")        \
 	X(TEXT_LOCAL_PORTS, "proc/sys/net/ipv4/ip_local_port_range")        \
 	X(TEXT_RESERVED_PORTS, "proc/sys/net/ipv4/ip_local_reserved_ports") \
@@ -121,9 +122,10 @@ struct foreign_rule {
 	uint32_t chain, to;  /* indexes in chains; to: the target of FOREIGN_JUMP */
 	enum foreign_verdict verdict;
 	unsigned states;     /* matches only these conntrack states (bits of enum ct_state); 0: all */
-	bool vague;          /* it has more conditions than states and goal */
+	bool vague;          /* it has more conditions than states, from and goal */
+	struct cidr from;    /* the source; .ip.family 0: any */
 	struct foreign_goal goal;
-	bool no_requests;    /* matches only packets from the node itself, or only those that a nat rule has redirected */
+	bool no_requests;    /* matches only packets on lo, or only those that a nat rule has redirected */
 	bool is_goto;        /* FOREIGN_JUMP: packets do not come back to this chain */
 };
 struct foreign {
@@ -149,6 +151,9 @@ struct survey {
 	uint64_t ipvs_rows, ipvs_connections; /* of the kernel's hash table; rows 0: no IPVS, or no virtual server */
 	enum managed managers[MANAGER_COUNT];
 	VEC(struct vs_key) services; /* virtual servers, without firewall marks; none: unknown */
+	VEC(struct vs_key) backends; /* of some of them, on other hosts or in pods; none: unknown */
+	struct ip client;            /* whose connections are followed through firewalls; family 0: anybody's */
+	bool client_here;            /* it is the node itself */
 	struct survey_process health_port; /* the process that listens on TCP port 10256 */
 	bool health_port_taken;  /* some process listens there, even if it cannot be identified */
 	struct survey_process kube_proxy; /* a process of this name */

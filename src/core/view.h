@@ -159,8 +159,8 @@ struct view {
 	struct view_problem *problems;
 	size_t n_problems;             /* those of the node come first, then those that refuse connections */
 	size_t n_refusing;             /* Services that refuse connections because of a problem */
-	const char *warning;           /* about the node: something may fail; NULL: none */
-	size_t n_warnings;
+	const char *warning;           /* something may fail; NULL: none */
+	size_t n_warnings;             /* about the node: the first one replaces one about Services */
 	struct vs_key *unclaimed;      /* virtual servers that sluice did not make and no Service wants: the first UNCLAIMED_SHOWN */
 	size_t n_unclaimed;            /* how many there are in all */
 	struct view_address *addresses;

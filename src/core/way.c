@@ -148,7 +148,8 @@ static void add_backends(const struct way_ask *ask, struct arena *arena, struct 
 	text_fini(&list);
 }
 
-static void add_masquerade(const struct way_ask *ask, struct arena *arena, struct way *way)
+/* Returns whether the backend may need a route to the client through this node. */
+static bool add_masquerade(const struct way_ask *ask, struct arena *arena, struct way *way)
 {
 	const char *node = "an address of this node", *text = "the client's own address";
 	const enum exposure exposure = ask->to != ask->vs ? EXPOSURE_CLUSTER : ask->wanted->exposure;
@@ -162,6 +163,7 @@ static void add_masquerade(const struct way_ask *ask, struct arena *arena, struc
 	else if (exposure == EXPOSURE_CLUSTER && ask->kind == CLIENT_ANY && ask->pods_known)
 		text = "the own address of a pod, and an address of this node for other clients";
 	add(way, arena, "source address", xfmt("the backend sees %s", text));
+	return exposure == EXPOSURE_CLUSTER && text != node && !ask->pods_known;
 }
 
 static void find_failing(const struct way_ask *ask, struct arena *arena, struct way *way)
@@ -198,6 +200,7 @@ void way_find(const struct way_ask *ask, struct arena *arena, struct way *ret)
 	const struct seen_vs *vs = ask->vs;
 	char text[VS_TEXT], ip[IP_TEXT];
 	const struct seen_rs *first = NULL;
+	bool needs_route;
 
 	(void)vs_format(&vs->key, text);
 	(void)ip_format(&vs->key.ip, ip);
@@ -205,14 +208,17 @@ void way_find(const struct way_ask *ask, struct arena *arena, struct way *ret)
 	find_failing(ask, arena, ret);
 	if (!ask->wanted->by_key && !vs->addr->bound) {
 		add(ret, arena, "address", xfmt("%s is not an address of this node yet, so packets leave it", ip));
-		end(ret, arena, WAY_UNKNOWN, xfmt("%s is not an address of this node yet", ip), xstrdup("`sluice status` shows whether sluice tries to add it"));
+		if (ask->problem)
+			end(ret, arena, WAY_UNKNOWN, xstrdup(ask->problem->text), ask->problem->advice ? xstrdup(ask->problem->advice) : NULL);
+		else
+			end(ret, arena, WAY_UNKNOWN, xfmt("%s is not an address of this node yet", ip), xstrdup("`sluice status` shows whether sluice tries to add it"));
 		return;
 	}
 	add(ret, arena, "address", xfmt("%s is an address of this node", ip));
 	if (!pass_ranges(ask, arena, ret) || !pass_guard(ask, arena, ret))
 		return;
 	add_backends(ask, arena, ret);
-	add_masquerade(ask, arena, ret);
+	needs_route = add_masquerade(ask, arena, ret);
 	if (ask->wanted->exposure == EXPOSURE_DIRECT && ask->kind == CLIENT_NODE) {
 		end(ret, arena, WAY_UNANSWERED, xstrdup("this node itself cannot use a Service with sluice/forwarding"), xstrdup("try it from another machine"));
 		return;
@@ -224,5 +230,6 @@ void way_find(const struct way_ask *ask, struct arena *arena, struct way *ret)
 	for (size_t i = 0; i < ask->to->n_rs && !first; i++)
 		first = ask->to->rs[i].weight ? &ask->to->rs[i] : NULL;
 	end(ret, arena, WAY_SERVED, xstrdup("new connections go to a backend"),
-	    first ? xfmt("if clients get no answer, try a backend itself from this node: %s", rs_format(&first->key, text)) : NULL);
+	    first ? xfmt("if clients get no answer, try a backend itself from this node: %s%s", rs_format(&first->key, text),
+			 needs_route ? ". If it answers, its route to the client has to go through this node (or use --masquerade-all)" : "") : NULL);
 }

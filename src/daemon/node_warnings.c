@@ -7,9 +7,13 @@
 
 #define LOOK_AGAIN_MS 2000
 
-static void add_service(void *ctx, const struct vs_key *vs)
+static void add_service(void *ctx, const struct vs_key *vs, const struct rs_key *backend)
 {
-	*vec_push(&((struct survey *)ctx)->services) = *vs;
+	struct survey *survey = ctx;
+
+	*vec_push(&survey->services) = *vs;
+	if (backend)
+		*vec_push(&survey->backends) = (struct vs_key){ .ip = backend->ip, .port = backend->port, .proto = vs->proto };
 }
 
 void node_warnings_look(struct node_warnings *w)
@@ -20,8 +24,7 @@ void node_warnings_look(struct node_warnings *w)
 	survey_read_running(&survey);
 	survey.masquerade_all = w->masquerade_all;
 	w->looked = mono_now();
-	w->served = w->reconcile && reconcile_ready(w->reconcile);
-	if (w->served && doctor_needs_services(&survey.foreign))
+	if (w->reconcile && doctor_needs_services(&survey.foreign))
 		reconcile_each_served(w->reconcile, add_service, &survey);
 	doctor_judge_daemon(&survey, &now);
 	for (size_t i = 0; i < now.rows.n; i++) {
@@ -35,17 +38,9 @@ void node_warnings_look(struct node_warnings *w)
 	w->said = now;
 }
 
-static bool is_good(const struct node_warnings *w)
-{
-	for (size_t i = 0; i < w->said.rows.n; i++)
-		if (w->said.rows.v[i].level >= DOCTOR_WARNING)
-			return false;
-	return true;
-}
-
 void node_warnings_view(struct node_warnings *w, struct view *view)
 {
-	if ((!is_good(w) || w->served != reconcile_ready(w->reconcile)) && mono_reached(mono_after(w->looked, LOOK_AGAIN_MS), mono_now()))
+	if (mono_reached(mono_after(w->looked, LOOK_AGAIN_MS), mono_now()))
 		node_warnings_look(w);
 	view_add_findings(view, &w->said);
 }

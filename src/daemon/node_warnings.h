@@ -10,9 +10,8 @@ struct node_warnings {
 	const struct reconcile *reconcile; /* set by the owner; NULL: nothing is served yet */
 	struct findings said; /* of the last check; findings_fini() */
 	struct mono looked;
-	bool served;          /* the last check knew the Services */
 };
 /* Checks the node. Logs each warning once, and again only after it was gone. */
 void node_warnings_look(struct node_warnings *w);
-/* Adds them to view. Checks again if there were some, because a person may just have mended them. */
+/* Adds them to view. Checks again if the last check is some seconds old: a person may just have changed something. */
 void node_warnings_view(struct node_warnings *w, struct view *view);

@@ -22,7 +22,7 @@ struct entry {
 };
 
 /* The flags of both families have the same numbers. */
-static void set_goal(uint8_t family, const void *address, const void *mask, unsigned proto, unsigned inverted, struct entry *ret)
+static void set_address(uint8_t family, bool source, const void *address, const void *mask, unsigned inverted, struct entry *ret)
 {
 	const size_t n = family == AF_INET ? 4 : 16;
 	struct ip ip = { .family = family };
@@ -30,18 +30,22 @@ static void set_goal(uint8_t family, const void *address, const void *mask, unsi
 
 	memcpy(ip.bytes, address, n);
 	memcpy(bits, mask, n);
-	if (!(inverted & IPT_INV_DSTIP))
-		foreign_limit_address(&ret->rule, &ip, bits);
+	if (!(inverted & (source ? IPT_INV_SRCIP : IPT_INV_DSTIP)))
+		foreign_limit_address(&ret->rule, source, &ip, bits);
+}
+
+static void set_proto(unsigned proto, unsigned inverted, struct entry *ret)
+{
 	if (proto && !(inverted & XT_INV_PROTO))
 		foreign_limit_proto(&ret->rule, (uint8_t)proto);
 }
 
-/* "-i lo": the mask covers the name with its end. */
-static bool is_lo(const char *name, const unsigned char *mask, unsigned inverted)
+/* "-i lo", "-o lo": the mask covers the name with its end. */
+static bool is_lo(const char *name, const unsigned char *mask, bool inverted)
 {
 	static const unsigned char all[sizeof("lo")] = { 0xff, 0xff, 0xff };
 
-	return !(inverted & IPT_INV_VIA_IN) && memcmp(name, "lo", sizeof("lo")) == 0 && memcmp(mask, all, sizeof(all)) == 0;
+	return !inverted && memcmp(name, "lo", sizeof("lo")) == 0 && memcmp(mask, all, sizeof(all)) == 0;
 }
 
 static struct entry entry4(const char *p)
@@ -52,10 +56,13 @@ static struct entry entry4(const char *p)
 
 	memcpy(&e, p, sizeof(e));
 	ret = (struct entry){ .matches = sizeof(e), .target = e.target_offset, .next = e.next_offset };
-	set_goal(AF_INET, &e.ip.dst, &e.ip.dmsk, e.ip.proto, e.ip.invflags, &ret);
-	ret.rule.no_requests = is_lo(e.ip.iniface, e.ip.iniface_mask, e.ip.invflags);
+	set_address(AF_INET, true, &e.ip.src, &e.ip.smsk, e.ip.invflags, &ret);
+	set_address(AF_INET, false, &e.ip.dst, &e.ip.dmsk, e.ip.invflags, &ret);
+	set_proto(e.ip.proto, e.ip.invflags, &ret);
+	ret.rule.no_requests = is_lo(e.ip.iniface, e.ip.iniface_mask, e.ip.invflags & IPT_INV_VIA_IN) ||
+			       is_lo(e.ip.outiface, e.ip.outiface_mask, e.ip.invflags & IPT_INV_VIA_OUT);
 	ret.rule.is_goto = e.ip.flags & IPT_F_GOTO;
-	e.ip.dst = e.ip.dmsk = any.dst;
+	e.ip.src = e.ip.smsk = e.ip.dst = e.ip.dmsk = any.dst;
 	e.ip.proto = 0;
 	e.ip.flags &= (uint8_t)~IPT_F_GOTO;
 	ret.rule.vague |= memcmp(&e.ip, &any, sizeof(any)) != 0;
@@ -70,10 +77,13 @@ static struct entry entry6(const char *p)
 
 	memcpy(&e, p, sizeof(e));
 	ret = (struct entry){ .matches = sizeof(e), .target = e.target_offset, .next = e.next_offset };
-	set_goal(AF_INET6, &e.ipv6.dst, &e.ipv6.dmsk, e.ipv6.proto, e.ipv6.invflags, &ret);
-	ret.rule.no_requests = is_lo(e.ipv6.iniface, e.ipv6.iniface_mask, e.ipv6.invflags);
+	set_address(AF_INET6, true, &e.ipv6.src, &e.ipv6.smsk, e.ipv6.invflags, &ret);
+	set_address(AF_INET6, false, &e.ipv6.dst, &e.ipv6.dmsk, e.ipv6.invflags, &ret);
+	set_proto(e.ipv6.proto, e.ipv6.invflags, &ret);
+	ret.rule.no_requests = is_lo(e.ipv6.iniface, e.ipv6.iniface_mask, e.ipv6.invflags & IPT_INV_VIA_IN) ||
+			       is_lo(e.ipv6.outiface, e.ipv6.outiface_mask, e.ipv6.invflags & IPT_INV_VIA_OUT);
 	ret.rule.is_goto = e.ipv6.flags & IP6T_F_GOTO;
-	e.ipv6.dst = e.ipv6.dmsk = any.dst;
+	e.ipv6.src = e.ipv6.smsk = e.ipv6.dst = e.ipv6.dmsk = any.dst;
 	e.ipv6.proto = 0;
 	e.ipv6.flags &= (uint8_t)~(IP6T_F_GOTO | IP6T_F_PROTO);
 	ret.rule.vague |= memcmp(&e.ipv6, &any, offsetof(struct ip6t_ip6, invflags) + sizeof(any.invflags)) != 0; /* then comes padding */

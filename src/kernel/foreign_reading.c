@@ -43,20 +43,20 @@ void foreign_limit_states(struct foreign_rule *rule, unsigned states)
 		rule->states = states;
 }
 
-void foreign_limit_address(struct foreign_rule *rule, const struct ip *address, const uint8_t mask[16])
+void foreign_limit_address(struct foreign_rule *rule, bool source, const struct ip *address, const uint8_t mask[16])
 {
-	struct cidr to = { *address, 0 };
+	struct cidr range = { *address, 0 }, *place = source ? &rule->from : &rule->goal.to;
 
 	for (unsigned i = 0; i < 128; i++) {
 		if (!(mask[i / 8] & 0x80 >> i % 8))
 			continue;
-		if (i != to.bits++ || rule->goal.to.ip.family) { /* a mask with a gap, or a second address */
+		if (i != range.bits++ || place->ip.family) { /* a mask with a gap, or a second address */
 			rule->vague = true;
 			return;
 		}
 	}
-	if (to.bits)
-		rule->goal.to = to;
+	if (range.bits)
+		*place = range;
 }
 
 void foreign_add(struct foreign *foreign, const struct rule_reading *reading)

@@ -24,7 +24,7 @@ void foreign_set_may_accept(struct rule_reading *ret); /* the rule may let some 
 void foreign_limit_ports(struct foreign_rule *rule, uint16_t first, uint16_t last);
 void foreign_limit_proto(struct foreign_rule *rule, uint8_t proto);
 void foreign_limit_states(struct foreign_rule *rule, unsigned states);
-void foreign_limit_address(struct foreign_rule *rule, const struct ip *address, const uint8_t mask[16]);
+void foreign_limit_address(struct foreign_rule *rule, bool source, const struct ip *address, const uint8_t mask[16]);
 
 /* Appends the rule if it has a verdict: once for each range of ports. */
 void foreign_add(struct foreign *foreign, const struct rule_reading *reading);

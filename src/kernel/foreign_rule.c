@@ -27,14 +27,15 @@
 enum content {
 	HAS_OTHER,
 	HAS_STATE, HAS_STATUS,                        /* of conntrack */
-	HAS_FAMILY, HAS_ADDRESS, HAS_PROTO, HAS_PORT, /* of the destination */
-	HAS_DEVICE, HAS_DEVICE_NAME,                  /* where the packet came in */
+	HAS_FAMILY, HAS_ADDRESS, HAS_PROTO, HAS_PORT, /* the port is the destination's */
+	HAS_DEVICE, HAS_DEVICE_NAME,                  /* where the packet comes in or leaves */
 };
 struct reading {
 	struct rule_reading *ret;
 	enum content content;
 	uint8_t mask[16]; /* these bits of it are looked at */
-	uint8_t family;   /* HAS_ADDRESS */
+	uint8_t family;   /* HAS_ADDRESS: its family … */
+	bool source;      /* … and whether it is the source, not the destination */
 	unsigned loads;   /* since the last comparison; more than one for "ip saddr . tcp dport" */
 };
 
@@ -161,9 +162,11 @@ static int see_payload(struct reading *r, const struct nlattr *data)
 		r->content = HAS_PORT;
 	if (base != NFT_PAYLOAD_NETWORK_HEADER)
 		return 0;
-	if ((offset == DADDR && len <= 4) || (offset == DADDR6 && len <= 16)) {
+	if (((offset == SADDR || offset == DADDR) && len <= 4) || (offset == DADDR6 && len <= 16) ||
+	    (offset == SADDR6 && len > 2 && len <= 16)) { /* IPv4 has its TTL and protocol there */
 		r->content = HAS_ADDRESS;
-		r->family = offset == DADDR ? AF_INET : AF_INET6;
+		r->family = offset == SADDR || offset == DADDR ? AF_INET : AF_INET6;
+		r->source = offset == SADDR || offset == SADDR6;
 	}
 	if (len == 1 && (offset == PROTOCOL || offset == PROTOCOL6))
 		r->content = HAS_PROTO;
@@ -177,6 +180,7 @@ static int see_meta(struct reading *r, const struct nlattr *data)
 		enum content content;
 	} known[] = {
 		{ NFT_META_NFPROTO, HAS_FAMILY }, { NFT_META_L4PROTO, HAS_PROTO }, { NFT_META_IIF, HAS_DEVICE }, { NFT_META_IIFNAME, HAS_DEVICE_NAME },
+		{ NFT_META_OIF, HAS_DEVICE }, { NFT_META_OIFNAME, HAS_DEVICE_NAME },
 	};
 	static const struct nl_rule rules[] = { [NFTA_META_KEY] = { 4, true, false } };
 	const struct nlattr *at[ARRAY_SIZE(rules)];
@@ -212,7 +216,7 @@ static unsigned bits_of(const struct reading *r, uint32_t op, const struct nlatt
 	return op == NFT_CMP_NEQ && !value ? mask : op == NFT_CMP_EQ ? value & mask : 0;
 }
 
-/* Returns false if the comparison is not about the destination, or is not understood. */
+/* Returns false if the comparison is not understood. */
 static bool see_goal(const struct reading *r, uint32_t op, const struct nlattr *data)
 {
 	struct foreign_rule *rule = &r->ret->rule;
@@ -227,7 +231,7 @@ static bool see_goal(const struct reading *r, uint32_t op, const struct nlattr *
 	if (r->content == HAS_PORT && (op == NFT_CMP_EQ || op == NFT_CMP_GTE || op == NFT_CMP_LTE))
 		foreign_limit_ports(rule, op == NFT_CMP_LTE ? 0 : port, op == NFT_CMP_GTE ? UINT16_MAX : port);
 	else if (r->content == HAS_ADDRESS && op == NFT_CMP_EQ)
-		foreign_limit_address(rule, &value, mask);
+		foreign_limit_address(rule, r->source, &value, mask);
 	else if (r->content == HAS_PROTO && op == NFT_CMP_EQ)
 		foreign_limit_proto(rule, value.bytes[0]);
 	else if (r->content == HAS_FAMILY && op == NFT_CMP_EQ)

@@ -12,7 +12,9 @@
 #include "kernel/sysctl.h"
 
 #include <errno.h>
+#include <ifaddrs.h>
 #include <inttypes.h>
+#include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -266,4 +268,23 @@ void survey_read_foreign(struct survey *ret)
 void survey_read_services(struct survey *ret)
 {
 	read_ipvs("", SERVICES_MAX, ret);
+}
+
+static bool is_address(const struct sockaddr *address, const struct ip *ip)
+{
+	const size_t offset = ip->family == AF_INET ? offsetof(struct sockaddr_in, sin_addr) : offsetof(struct sockaddr_in6, sin6_addr);
+
+	return address && address->sa_family == ip->family && memcmp((const char *)address + offset, ip->bytes, ip_size(ip)) == 0;
+}
+
+void survey_set_client(const struct ip *client, struct survey *ret)
+{
+	struct ifaddrs *all;
+
+	ret->client = *client;
+	if (!client->family || getifaddrs(&all) < 0)
+		return;
+	for (const struct ifaddrs *a = all; a; a = a->ifa_next)
+		ret->client_here = ret->client_here || is_address(a->ifa_addr, client);
+	freeifaddrs(all);
 }

@@ -17,3 +17,5 @@ void survey_read_running(struct survey *ret);
 void survey_read_foreign(struct survey *ret);
 /* Adds the virtual servers; only some of a large table. */
 void survey_read_services(struct survey *ret);
+/* Sets client and client_here. */
+void survey_set_client(const struct ip *client, struct survey *ret);

@@ -63,6 +63,15 @@ static void tell_all_fail(const struct reconcile *r, const char *service, const 
 		log_info("service=%s: a backend of %s passes its health checks again", service, vs_format(&vs->key, text));
 }
 
+/* A backend that is no longer checked stops failing too, but it has passed nothing. */
+static bool is_checked(const struct compiled *compiled, const struct rs_key *rs)
+{
+	for (size_t i = 0; compiled && compiled->checked && i < compiled->n_vss; i++)
+		if (wanted_vs_find(&compiled->vss[i], rs))
+			return true;
+	return false;
+}
+
 void reconcile_checked(struct reconcile *r, const char *service, const struct rs_key *rs, bool failing)
 {
 	const struct compiled *compiled = wanted_compiled(r->wanted, service);
@@ -72,7 +81,8 @@ void reconcile_checked(struct reconcile *r, const char *service, const struct rs
 	if (!failing_set(&r->failing, service, rs, failing))
 		return;
 	note = xfmt("backend %s %s its health checks", rs_format(rs, text), failing ? "fails" : "passes");
-	recorder_note(&r->recorder, service, note, pass_now(r));
+	if (failing || is_checked(compiled, rs))
+		recorder_note(&r->recorder, service, note, pass_now(r));
 	for (size_t i = 0; compiled && i < compiled->n_vss; i++) {
 		const struct wanted_vs *w = &compiled->vss[i];
 		struct seen_vs *vs = wanted_vs_find(w, rs) ? observed_vs(&r->observed, &w->key) : NULL;

@@ -10,6 +10,7 @@ struct problems {
 	struct arena *arena;
 	const char *service; /* only of this one; NULL: of all */
 	bool partial;        /* some objects could not be read at all: one of them may be a missing Service */
+	bool served;         /* some Service wants a virtual server */
 	VEC(struct view_problem) list;
 };
 
@@ -44,9 +45,10 @@ static void add_double(void *ctx, const char *object, const char *unused, const 
 
 static void add_complaints(void *ctx, const char *service, const struct compiled *compiled)
 {
-	const struct problems *p = ctx;
+	struct problems *p = ctx;
 	char text[IP_TEXT];
 
+	p->served = p->served || compiled->n_vss;
 	if (!is_asked(ctx, service))
 		return;
 	for (size_t i = 0; i < compiled->n_refused; i++)
@@ -203,6 +205,15 @@ static void sort(struct problems *p, struct view *view)
 		view->n_refusing += !i || strcmp(p->list.v[i - 1].object, p->list.v[i].object) != 0;
 }
 
+/* The traffic policy Local asks for it, so it is no problem. But unlike a load balancer, a pod cannot choose another node. */
+static void warn_elsewhere(const struct wanted_vs *w, const struct view_problem *problem, struct view *view)
+{
+	CLEANUP(free_p) char *line = w->exposure == EXPOSURE_CLUSTER && !view->warning ? xfmt("%s: %s", problem->object, problem->text) : NULL;
+
+	if (line)
+		view->warning = arena_strdup(view->arena, line);
+}
+
 void problems_view(const struct reconcile *r, const char *service, struct view *view)
 {
 	struct problems p = { .arena = view->arena, .service = service, .partial = r->lists.partial };
@@ -225,12 +236,17 @@ void problems_view(const struct reconcile *r, const char *service, struct view *
 		if (is_fine(r, vs) || (service && !(vs->service && is_asked(&p, vs->service))))
 			continue;
 		w = wanted_find(r->wanted, &vs->key, &owner);
-		if (!w || w->exposure == EXPOSURE_HOST || !is_asked(&p, owner) || !problem_of_vs(r, vs, w, owner, p.arena, &problem) ||
-		    strcmp(problem.reason, gap_word(GAP_ELSEWHERE)) == 0)
+		if (!w || w->exposure == EXPOSURE_HOST || !is_asked(&p, owner) || !problem_of_vs(r, vs, w, owner, p.arena, &problem))
 			continue;
+		if (strcmp(problem.reason, gap_word(GAP_ELSEWHERE)) == 0) {
+			warn_elsewhere(w, &problem, view);
+			continue;
+		}
 		problem.object = arena_strdup(p.arena, problem.object);
 		*vec_push(&p.list) = problem;
 	}
+	if (!p.served && !p.list.n && reconcile_ready(r) && !pass_in_doubt(r))
+		view->warning = "no Service with an address is defined, so nothing is served";
 	sort(&p, view);
 	view->problems = arena_dup(view->arena, p.list.v, p.list.n * sizeof(*p.list.v));
 	view->n_problems = p.list.n;

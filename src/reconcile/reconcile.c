@@ -254,15 +254,6 @@ static bool any(void *ctx, const struct service_entry *entry)
 	return entry->service != NULL;
 }
 
-void reconcile_each_served(const struct reconcile *r, void (*each)(void *ctx, const struct vs_key *vs), void *ctx)
-{
-	const struct seen_vs *vs;
-
-	MAP_EACH(&r->observed.vss, vs)
-		if (vs->present && vs->served && !vs_mark(&vs->key))
-			each(ctx, &vs->key);
-}
-
 size_t reconcile_servers(const struct reconcile *r)
 {
 	const struct seen_vs *vs;

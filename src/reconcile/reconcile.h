@@ -92,8 +92,9 @@ void reconcile_pod(const struct reconcile *r, const struct ip *ip, struct ips *r
 struct view *reconcile_view(const struct reconcile *r, const struct view_ask *ask);
 /* Only the problems, which is cheaper. Free it with view_free(). */
 struct view *reconcile_problems(const struct reconcile *r);
-/* The virtual servers that take new connections, without firewall marks. */
-void reconcile_each_served(const struct reconcile *r, void (*each)(void *ctx, const struct vs_key *vs), void *ctx);
+/* The virtual servers that take new connections, without firewall marks. backend: one whose address their requests have
+ * when they leave the node; NULL: none. */
+void reconcile_each_served(const struct reconcile *r, void (*each)(void *ctx, const struct vs_key *vs, const struct rs_key *backend), void *ctx);
 size_t reconcile_servers(const struct reconcile *r); /* number of virtual and real servers in the kernel */
 struct recorder *reconcile_recorder(struct reconcile *r); /* the last changes of each Service. Borrowed */
 /* The uid of a Service ("namespace/name"); "": unknown. Borrowed until the next change. */

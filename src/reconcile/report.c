@@ -231,6 +231,26 @@ size_t report_unclaimed(const struct reconcile *r, struct vs_key *ret, size_t ma
 	return n;
 }
 
+static const struct rs_key *find_backend(const struct reconcile *r, const struct seen_vs *vs)
+{
+	for (size_t i = 0; i < vs->n_rs; i++)
+		if (vs->rs[i].weight && !forwarding_is_direct(&vs->rs[i].forwarding) && !ips_have(r->facts.now.own, &vs->rs[i].key.ip))
+			return &vs->rs[i].key;
+	return NULL;
+}
+
+void reconcile_each_served(const struct reconcile *r, void (*each)(void *ctx, const struct vs_key *vs, const struct rs_key *backend), void *ctx)
+{
+	const struct seen_vs *vs;
+	size_t row = 0;
+
+	MAP_EACH(&r->observed.vss, vs) {
+		pause_at(&r->options.pause, ++row);
+		if (vs->present && vs->served && !vs_mark(&vs->key))
+			each(ctx, &vs->key, find_backend(r, vs));
+	}
+}
+
 struct view *reconcile_problems(const struct reconcile *r)
 {
 	struct arena *arena = arena_new();

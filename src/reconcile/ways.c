@@ -72,6 +72,31 @@ static void add_way(struct ways *ways, struct seen_vs *vs, const struct wanted_v
 	way_find(&ask, ways->arena, vec_push(&ways->list));
 }
 
+/* A virtual server that the kernel has, and no Service wants. */
+static void add_unwanted(struct ways *ways, const struct seen_vs *vs)
+{
+	const enum vs_state state = report_vs_state(ways->r, vs, NULL);
+	const char *service = vs->service ? vs->service : "";
+	CLEANUP(free_p) char *history = xfmt("`sluice history %s` tells when", service);
+	struct way *way = vec_push(&ways->list);
+	char text[VS_TEXT];
+
+	*way = (struct way){ .to = arena_strdup(ways->arena, vs_format(&vs->key, text)), .service = arena_strdup(ways->arena, service), .port_name = "" };
+	if (state == VS_FOREIGN) {
+		way->end = WAY_UNKNOWN;
+		way->why = "this virtual server belongs to another program";
+		way->advice = "`ipvsadm -Ln` shows its backends";
+	} else if (state == VS_HELD) {
+		way->end = vs->served ? WAY_SERVED : WAY_REFUSED;
+		way->why = "its Service could not be read since the start of sluice, so it keeps the backends that it had";
+		way->advice = "`sluice status` names what cannot be read";
+	} else {
+		way->end = WAY_REFUSED;
+		way->why = "its Service was deleted, or no longer has this address and port; only open connections go on";
+		way->advice = *service ? arena_strdup(ways->arena, history) : NULL;
+	}
+}
+
 struct refused_ask {
 	const struct ip *ip;
 	const char *service, *why;
@@ -132,7 +157,19 @@ static struct nothing no_service(const struct reconcile *r, const char *name)
 		return (struct nothing){ xfmt("%s has no cluster IP, so clients connect to its pods", name), NULL, WAY_UNKNOWN };
 	wanted_each_service(r->wanted, find_near, &near);
 	return (struct nothing){ near.name ? xfmt("there is no Service %s: did you mean %s?", name, near.name) : xfmt("there is no Service %s", name),
-				 xstrdup("`sluice status` lists the Services that have virtual servers"), WAY_UNKNOWN };
+				 xstrdup("`sluice status` lists the Services that have virtual servers, and `sluice history` knows deleted ones"), WAY_UNKNOWN };
+}
+
+/* A virtual server with a backend at this address; NULL: none. */
+static const struct seen_vs *find_by_backend(const struct reconcile *r, const struct vs_key *at)
+{
+	const struct seen_vs *vs;
+
+	MAP_EACH(&r->observed.vss, vs)
+		for (size_t i = 0; vs->service && i < vs->n_rs; i++)
+			if (ip_equal(&vs->rs[i].key.ip, &at->ip) && (!at->port || at->port == vs->rs[i].key.port))
+				return vs;
+	return NULL;
 }
 
 static struct nothing no_address(const struct reconcile *r, const struct vs_key *at)
@@ -140,6 +177,7 @@ static struct nothing no_address(const struct reconcile *r, const struct vs_key 
 	struct refused_ask refused = { .ip = &at->ip };
 	struct seen_addr *addr = observed_addr(&r->observed, &at->ip);
 	struct near_ip near = { .of = at->ip };
+	const struct seen_vs *of;
 	char ip[IP_TEXT], meant[NEAR_IP_TEXT];
 
 	(void)ip_format(&at->ip, ip);
@@ -149,19 +187,31 @@ static struct nothing no_address(const struct reconcile *r, const struct vs_key 
 	if (addr && (addr->guarded || addr->bound)) {
 		CLEANUP(free_p) char *ports = other_ports(addr);
 
+		if (mono_set(addr->linger_until))
+			return (struct nothing){ xfmt("no Service has %s any more; it refuses connections for --address-linger", ip), NULL, WAY_REFUSED };
 		return (struct nothing){ xfmt("%s is the address of a Service, but has no such port; its ports: %s", ip, ports), NULL, WAY_REFUSED };
 	}
+	if ((of = find_by_backend(r, at)))
+		return (struct nothing){ xfmt("%s is a backend of %s, not a service address", ip, of->service), xfmt("sluice why %s", of->service), WAY_UNKNOWN };
 	MAP_EACH(&r->observed.addrs, addr)
 		if (addr->bound)
 			near_ip_look(&near, &addr->ip);
-	return (struct nothing){ xfmt("no Service on this node has the address %s%s%s", ip, at->port ? " and port" : "", near_ip_text(&near, meant)),
+	return (struct nothing){ xfmt("no Service on this node has the address %s%s%s", ip, at->port ? " with this port" : "", near_ip_text(&near, meant)),
 				 xstrdup("sluice does nothing with such packets: `ip route get` shows where they go"), WAY_UNKNOWN };
+}
+
+static struct nothing find_nothing(const struct reconcile *r, const struct way_target *t)
+{
+	if (!r->lists.complete)
+		return (struct nothing){ xstrdup("sluice has not read the Services yet; the kernel serves what it had before this start"),
+					 xstrdup("`sluice status` says what sluice waits for"), WAY_UNKNOWN };
+	return *t->service ? no_service(r, t->service) : no_address(r, &t->at);
 }
 
 static void add_none(struct ways *ways)
 {
 	const struct way_target *t = ways->target;
-	struct nothing nothing = *t->service ? no_service(ways->r, t->service) : no_address(ways->r, &t->at);
+	struct nothing nothing = find_nothing(ways->r, t);
 	char ip[IP_TEXT];
 
 	*vec_push(&ways->list) = (struct way){
@@ -192,6 +242,10 @@ void ways_view(const struct reconcile *r, const struct way_target *target, struc
 		if (w && w->exposure != EXPOSURE_HOST && ways.n++ < WAYS_MAX)
 			add_way(&ways, vs, w, service);
 	}
+	if (!ways.n)
+		MAP_EACH(&r->observed.vss, vs)
+			if (vs->present && way_target_has(target, &vs->key, vs->service) && ways.n++ < WAYS_MAX)
+				add_unwanted(&ways, vs);
 	if (!ways.n)
 		add_none(&ways);
 	qsort(ways.list.v, ways.list.n, sizeof(*ways.list.v), way_cmp);

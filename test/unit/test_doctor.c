@@ -91,7 +91,7 @@ static void each_text_has_its_line(void **state)
 		{ TEXT_CONNTRACK_COUNT, "800", "connection tracking", DOCTOR_WARNING, "nf_conntrack_max=2000" },
 		{ TEXT_CONN_MAX, "126", "IPVS connections", DOCTOR_OK, NULL },
 		{ TEXT_CONN_MAX, "125", "IPVS connections", DOCTOR_WARNING, "conn_max=250" },
-		{ TEXT_CONN_MAX, "0", "IPVS connections", DOCTOR_PROBLEM, "conn_max=101" },
+		{ TEXT_CONN_MAX, "0", "IPVS connections", DOCTOR_PROBLEM, "conn_max=201" },
 		{ TEXT_ROUTE_LOCALNET, "1", "sysctl net/ipv4/conf/all/route_localnet", DOCTOR_WARNING, "route_localnet=0" },
 		{ TEXT_CONNTRACK_COUNT, "950", "connection tracking", DOCTOR_PROBLEM, "nf_conntrack_max=2000" },
 		{ TEXT_ARP_IGNORE, "0", "ARP", DOCTOR_NOTE, "--ipvs-strict-arp" },

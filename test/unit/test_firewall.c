@@ -117,7 +117,7 @@ static void the_owner_of_the_firewall_opens_it(void **state)
 	ufw = firewall_opening(&s.foreign, 0, s.services.v);
 	firewalld = firewall_opening(&s.foreign, CHAINS + 1, s.services.v);
 	assert_string_equal(ufw, "ufw prepend allow to 10.96.0.1 port 53 proto udp");
-	assert_string_equal(firewalld, "firewall-cmd --add-port=53/udp");
+	assert_string_equal(firewalld, "firewall-cmd --add-port=53/udp && firewall-cmd --permanent --add-port=53/udp");
 	survey_fini(&s);
 }
 

@@ -530,7 +530,7 @@ static void packets_of_the_node_itself(void **state)
 	static const struct {
 		void (*expressions)(struct nlmsghdr *nlh);
 		bool local;
-	} cases[] = { { on_lo, true }, { on_another, false }, { not_on_lo, false }, { by_name, true }, { by_beginning, false }, { leaves_by_lo, false } };
+	} cases[] = { { on_lo, true }, { on_another, false }, { not_on_lo, false }, { by_name, true }, { by_beginning, false }, { leaves_by_lo, true } };
 	struct kernel_side *k = *state;
 
 	put_chain(k, NFPROTO_INET, "t", "a", NF_INET_PRE_ROUTING, NF_ACCEPT);

@@ -95,9 +95,60 @@ static void a_firewall_that_accepts_only_ssh(void)
 	}
 }
 
+static void no_endpoint_on_this_node(void)
+{
+	const struct world *w = scene_new("")->w;
+
+	world_must(w, NODE, "%s example 203.0.113.77:80 192.0.2.11:8080 | sed -e s/web/near/ -e '/health-check/d; /annotations:/d'"
+			    " -e '/^spec:/a\\  internalTrafficPolicy: Local' >%s/near.yaml", sluice_path(), w->manifests);
+	await_line(w, "OK: no problem is known; warning: default/near: internalTrafficPolicy is Local, and no endpoint is on this node");
+}
+
+static void need_why(const struct world *w, const char *client, const char *part)
+{
+	CLEANUP(free_p) char *text = world_output(w, NODE, "%s why 203.0.113.10:80 --from %s --run-dir %s || true", sluice_path(), client, w->run_dir);
+
+	need(strstr(text, part), "for %s, why does not say \"%s\" but: %s", client, part, text);
+}
+
+/* Long before the next sync period. */
+static void the_way_out_and_back(void)
+{
+	struct scene *s = scene_new("--ipvs-sync-period 1h");
+	const struct world *w = s->w;
+	struct conn conn;
+
+	world_must(w, NODE, "sysctl -qw net.ipv4.ip_forward=0");
+	await_line(w, "PROBLEM: sysctl net/ipv4/ip_forward: is 0");
+	need_why(w, "198.51.100.90", "ip_forward: is 0");
+	world_must(w, NODE, "sysctl -qw net.ipv4.ip_forward=1; nft 'table ip fw { chain out { type filter hook output priority 0; policy drop;"
+			    " oif lo accept; ct state established accept; udp dport 53 accept; }; }'");
+	need(conn_open(w, CLIENT, &s->web[0], 0, 1000, &conn) == -ETIMEDOUT, "the firewall does not drop connections");
+	await_line(w, "PROBLEM: ip fw out: no rule of this firewall accepts new connections to the backend 192.0.2.11:");
+	world_must(w, NODE, "nft add rule ip fw out ip daddr 192.0.2.0/24 accept");
+	await_line(w, "OK: no problem is known");
+	conn = conn_must(w, CLIENT, &s->web[0]);
+	conn_reset(&conn);
+}
+
+static void a_firewall_for_some_clients(void)
+{
+	const struct world *w = scene_new("")->w;
+
+	world_must(w, NODE, "nft 'table ip fw { chain in { type filter hook input priority 0; policy drop;"
+			    " iif lo accept; ip saddr 10.0.0.7 drop; ip saddr 10.0.0.0/12 accept; }; }'");
+	need_why(w, "198.51.100.90", "dropped: ip fw in: no rule of this firewall accepts");
+	need_why(w, "10.0.0.7", "dropped: ip fw in handle 3: this firewall rule blocks");
+	need_why(w, "10.0.0.8", "No other program on this node is known to prevent it");
+	need_why(w, "198.51.100.1", "\nserved: ");
+}
+
 static const struct check_test tests[] = {
 	{ "the-node-itself", the_node_itself, 0, false },
 	{ "a-firewall-that-accepts-only-ssh", a_firewall_that_accepts_only_ssh, 0, false },
+	{ "the-way-out-and-back", the_way_out_and_back, 0, false },
+	{ "a-firewall-for-some-clients", a_firewall_for_some_clients, 0, false },
+	{ "no-endpoint-on-this-node", no_endpoint_on_this_node, 0, false },
 	{ "a-mistake-in-a-file", a_mistake_in_a_file, 0, false },
 };
 

@@ -47,7 +47,8 @@ static void what_it_names_stops_services_and_its_advice_helps(void)
 		const char *hook, *accept, *after;
 	} cases[] = {
 		{ "forward", "ct state established,related accept", "" },
-		{ "input", "ip daddr 203.0.113.0/24 accept", "warning" },
+		{ "input", "ip daddr 203.0.113.0/24 accept", "" },
+		{ "input", "ip saddr 198.51.100.0/24 accept", "warning" },
 		{ "output", "ip daddr 192.0.2.0/24 accept", "warning" },
 	};
 	struct scene *s = scene_new("");
