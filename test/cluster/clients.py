@@ -1,42 +1,65 @@
-"""Clients that connect all the time, and count what fails."""
+"""Clients that never stop, and count what fails."""
 import collections
+import concurrent.futures
+import http.client
 import socket
 import threading
+import time
 
-TIMEOUT = 10  # seconds
+TIMEOUT = 5  # seconds
 
 
-def connect(target):
-    """Asks the HTTP server at (address, port) for a page: "answered", or what went wrong."""
+def ask(connection):
+    """Asks for a page: None, or what went wrong."""
     try:
-        with socket.create_connection(target, TIMEOUT) as s:
-            s.sendall(b"GET /hostname HTTP/1.0\r\n\r\n")
-            answer = b""
-            while data := s.recv(4096):
-                answer += data
-        return "answered" if b" 200 OK" in answer else "cut"
+        connection.request("GET", "/hostname")
+        answer = connection.getresponse()
+        return None if answer.read() and answer.status == 200 else "wrong answer"
+    except ConnectionRefusedError:
+        return "refused"
+    except socket.timeout:
+        return "timed out"
+    except (ConnectionError, http.client.HTTPException):
+        return "cut"
     except OSError as e:
-        return e.strerror or "timed out"
+        return e.strerror
 
 
 class Clients:
-    """One for each target: connects, asks for a page, closes, and begins again after a pause in seconds."""
+    """Each target (address, port, the client's address or "") gets a new connection after each pause in seconds, also while earlier ones hang. `kept`
+    more connections to it stay open, and ask once a second. The file `log` gets a line for each failure."""
 
-    def __init__(self, targets, pause):
-        self.pause, self.results, self.over = pause, collections.Counter(), threading.Event()
-        self.threads = [threading.Thread(target=self.run, args=(target,), daemon=True) for target in targets]
+    def __init__(self, targets, pause, log, kept=0):
+        self.log, self.results, self.over = log, [], threading.Event()
+        self.threads = [threading.Thread(target=self.keep, args=(target,), daemon=True) for target in targets * kept]
+        self.threads += [threading.Thread(target=self.repeat, args=(target, pause), daemon=True) for target in targets]
         for thread in self.threads:
             thread.start()
 
-    def run(self, target):
-        while not self.over.wait(self.pause):
-            self.results[connect(target)] += 1
+    def connect(self, target, keep=False):
+        address, port, source = target
+        connection, began = http.client.HTTPConnection(address, port, TIMEOUT, (source, 0)), time.time()
+        while not (failure := ask(connection)) and keep and not self.over.wait(1):
+            began = time.time()
+        connection.close()
+        self.results.append(failure)
+        if failure:
+            with open(self.log, "a") as f:
+                print("%s.%03d %s:%d %s" % (time.strftime("%T", time.gmtime(began)), began % 1 * 1000, address, port, failure), file=f)
+
+    def keep(self, target):
+        self.connect(target, keep=True)
+
+    def repeat(self, target, pause):
+        with concurrent.futures.ThreadPoolExecutor(int(2 * TIMEOUT / pause) + 1) as pool:
+            while not self.over.wait(pause):
+                pool.submit(self.connect, target)
 
     def end(self):
         """The number of failed connections, and a text."""
         self.over.set()
         for thread in self.threads:
             thread.join()
-        failed = {result: count for result, count in self.results.items() if result != "answered"}
-        number = sum(failed.values())
-        return number, "%d connections, %d failed%s" % (sum(self.results.values()), number, "".join(" (%d %s)" % (count, result) for result, count in failed.items()))
+        failures = collections.Counter(filter(None, self.results))
+        number, kinds = sum(failures.values()), ", ".join("%d %s" % (count, kind) for kind, count in failures.most_common())
+        return number, "%d connections, %d failed%s" % (len(self.results), number, " (%s)" % kinds if kinds else "")
