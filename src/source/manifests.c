@@ -13,7 +13,7 @@
 #define BURST_QUIET_MS 50  /* scan this long after the last event … */
 #define BURST_MAX_MS 500   /* … but not later than this after the first one */
 #define LOOK_AGAIN_MS 1000 /* between scans if something cannot be watched */
-#define STEP_BYTES (256 * 1024) /* of new files that are read at once: 25 ms (measured) */
+#define STEP_BYTES (64 * 1024) /* of new files that are read at once, and the rest of the last one; a request may wait for two steps */
 #define SCAN_SHARE 10      /* repeated scans use at most a tenth of the time … */
 #define WALK_SHARE 100     /* … and those without a reason a hundredth */
 
