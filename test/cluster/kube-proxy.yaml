@@ -41,7 +41,7 @@ spec:
       - operator: Exists
       containers:
       - name: kube-proxy
-        image: k8s.gcr.io/kube-proxy:v1.20.2
+        image: registry.example/kube-proxy:test
         command:
         - /kube-proxy
         - --config=/var/lib/kube-proxy/config.conf
