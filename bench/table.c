@@ -99,12 +99,12 @@ void table_file(const struct table *t, const char *dir, const char *name, size_t
 
 void table_write(const struct table *t, const char *dir)
 {
-	const size_t shared = t->services - 1;
+	const size_t shared = t->services - 1, step = t->per_file ? t->per_file : PER_FILE;
 
-	for (size_t from = 0; from < shared; from += PER_FILE) {
-		CLEANUP(free_p) char *name = xfmt("part-%zu", from / PER_FILE);
+	for (size_t from = 0; from < shared; from += step) {
+		CLEANUP(free_p) char *name = xfmt("part-%zu", from / step);
 
-		table_file(t, dir, name, from, from + PER_FILE < shared ? from + PER_FILE : shared, 0);
+		table_file(t, dir, name, from, from + step < shared ? from + step : shared, 0);
 	}
 	table_file(t, dir, "last", shared, t->services, 0);
 }

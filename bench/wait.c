@@ -22,6 +22,7 @@
 #include <uv.h>
 
 #define ASIDE_MS 3000
+#define SYNC_MS 30000
 
 enum part { PART_TURN, PART_LOOP, PARTS }; /* turns of the reconciler; all else: reading, answering */
 
@@ -175,7 +176,7 @@ static void open_all(struct wait *w)
 	const struct reconcile_options options = {
 		.facts = { .node = "node-0", .sched = "rr", .drain = { .tcp = true, .limit_ms = LIMIT_NONE, .gone_limit_ms = LIMIT_NONE },
 			   .traffic = kernel_traffic_standard },
-		.sync_period_ms = 30000, .seed = 1, .clock = clock_now, .pause = { on_pause, w },
+		.sync_period_ms = SYNC_MS, .seed = 1, .clock = clock_now, .pause = { on_pause, w },
 	};
 	const struct web_callbacks face = { .ctx = w, .node = "node-0", .health = on_health, .metrics = on_metrics, .view = on_view };
 	const struct rs_key health = { .ip = { AF_INET, { 127, 0, 0, 1 } }, .port = HEALTH_PORT }, metrics = { .ip = health.ip, .port = METRICS_PORT };
@@ -243,15 +244,16 @@ int main(int argc, char **argv)
 	static const char *const paths[] = { "/metrics", "/v1/servers?n=25", "/v1/servers?n=25&q=.7", "/v1/events" };
 	struct wait w = { .table = { .services = argc > 1 ? strtoul(argv[1], NULL, 10) : 10000, .endpoints = argc > 2 ? strtoul(argv[2], NULL, 10) : 10, .seed = 1 } };
 	struct seen *seen = mmap(NULL, 2 * sizeof(*seen), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	struct source_sink sink = { &w, NULL, NULL, on_synced, on_report };
+	struct source_sink sink = { &w, NULL, NULL, on_synced, on_report, { on_pause, &w } };
 	CLEANUP(free_p) char *clean = NULL;
 	struct source *source;
 	struct err why;
 
-	if (argc > 4 || w.table.services < 2 || w.table.endpoints < 2 || seen == MAP_FAILED)
-		errx(2, "usage: bench_wait [SERVICES [ENDPOINTS [PRICE]]]; PRICE: of one operation on the kernel, in microseconds; the log goes to standard error");
+	if (argc > 5 || w.table.services < 2 || w.table.endpoints < 2 || seen == MAP_FAILED)
+		errx(2, "usage: bench_wait [SERVICES [ENDPOINTS [PRICE [PER-FILE]]]]; PRICE: of one operation on the kernel, in microseconds; the log goes to standard error");
 	yes_kernel_init(&w.kernel);
 	w.kernel.price_us = argc > 3 ? (unsigned)strtoul(argv[3], NULL, 10) : 10;
+	w.table.per_file = argc > 4 ? strtoul(argv[4], NULL, 10) : 0;
 	make_dirs(&w);
 	clean = xfmt("rm -rf %s", w.dir);
 	table_write(&w.table, w.all);
@@ -263,8 +265,10 @@ int main(int argc, char **argv)
 	printf("%zu Services of %zu endpoints, %u us for each operation\n", w.table.services, w.table.endpoints, w.kernel.price_us);
 	printf("answers of /healthz       longest       mean  number   longest, ms of the processor: loop, turn\n");
 	run_with(&w, "cold start", NULL, 0, seen);
-	run_with(&w, "then, at rest", NULL, ASIDE_MS, seen);
+	run_with(&w, "at rest, with an audit", NULL, SYNC_MS, seen);
 	for (size_t i = 0; i < ARRAY_SIZE(paths); i++)
 		run_with(&w, paths[i], paths[i], ASIDE_MS, seen);
+	source->v->rescan(source);
+	run_with(&w, "SIGHUP", NULL, ASIDE_MS, seen);
 	return system(clean);
 }

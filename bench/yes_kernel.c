@@ -8,6 +8,7 @@
 
 struct yes_vs {
 	struct vs_key key;
+	struct vs_attrs attrs;
 	struct kernel_rss rss;
 	UT_hash_handle hh;
 };
@@ -33,6 +34,7 @@ static void take(struct yes_kernel *k, const struct op *op)
 	if (op->kind == OP_VS_ADD) {
 		vs = xzalloc(sizeof(*vs));
 		vs->key = op->vs;
+		vs->attrs = op->attrs;
 		HASH_ADD(hh, k->vss, key, sizeof(vs->key), vs);
 	}
 	if (op->kind == OP_VS_DEL) {
@@ -87,6 +89,8 @@ static int list_rs(struct kernel *k, const struct vs_key *key, struct kernel_rss
 
 static int list_vs(struct kernel *k, struct kernel_vss *ret, struct err *err)
 {
+	for (const struct yes_vs *vs = self(k)->vss; vs; vs = vs->hh.next)
+		*vec_push(&ret->rows) = (struct vs_row){ .key = vs->key, .attrs = vs->attrs };
 	return 0;
 }
 
@@ -131,9 +135,10 @@ static int64_t count_vss(struct kernel *k)
 	return -1;
 }
 
+/* Nobody polls it. As with Linux, an audit then reads neither addresses nor filter. */
 static int event_fd(struct kernel *k)
 {
-	return -1;
+	return STDIN_FILENO;
 }
 
 static unsigned events(struct kernel *k)

@@ -52,17 +52,6 @@ void *vec_grow(void *v, size_t n, size_t *cap, size_t size)
 	return xreallocarray(v, *cap, size);
 }
 
-void *sorted_copy(const void *items, size_t n, size_t size, int (*order)(const void *, const void *))
-{
-	void *copy = xreallocarray(NULL, n, size);
-
-	if (n) {
-		memcpy(copy, items, n * size);
-		qsort(copy, n, size, order);
-	}
-	return copy;
-}
-
 size_t sorted_place(const void *key, const void *items, size_t n, size_t size, int (*order)(const void *key, const void *item))
 {
 	size_t low = 0, high = n;

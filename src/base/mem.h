@@ -36,7 +36,6 @@ static inline void close_p(int *fd)
 }
 
 /* For arrays of n items of size bytes each; an array may be NULL if n is 0. order: as for qsort() and bsearch(). */
-void *sorted_copy(const void *items, size_t n, size_t size, int (*order)(const void *, const void *)); /* owned: free() */
 size_t sorted_place(const void *key, const void *items, size_t n, size_t size,
 		    int (*order)(const void *key, const void *item)); /* the index of the first item that is not before key */
 bool arrays_equal(const void *a, size_t n_a, const void *b, size_t n_b, size_t size); /* compares bytes */

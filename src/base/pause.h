@@ -2,18 +2,31 @@
 #pragma once
 #include <stddef.h>
 
-/* The function changes nothing that the loop uses, and does not look at core/observed.h, which a plan is
- * changing. */
+/* The function changes nothing that the loop uses, does not look at core/observed.h, which a plan is
+ * changing, and does not call kernel/kernel.h. */
 struct pause {
 	void (*call)(void *ctx); /* NULL: do not interrupt */
 	void *ctx;
 };
 
-/* Pauses at row 0, and then every few milliseconds. */
+static inline void pause_now(const struct pause *pause)
+{
+	if (pause->call)
+		pause->call(pause->ctx);
+}
+
+/* Pauses at row 0, and then about every millisecond. */
 static inline void pause_at(const struct pause *pause, size_t row)
 {
-	if (pause->call && row % 1024 == 0)
-		pause->call(pause->ctx);
+	if (row % 256 == 0)
+		pause_now(pause);
+}
+
+/* The same for a loop over bytes. */
+static inline void pause_at_byte(const struct pause *pause, size_t offset)
+{
+	if ((offset + 1) % (1 << 18) == 0)
+		pause_now(pause);
 }
 
 /* Like qsort(); rows may be NULL if n is 0. */

@@ -12,7 +12,7 @@
 #include <sys/un.h>
 
 #define ANSWER_BYTES_MAX (512u << 20)
-#define TIMEOUT_S 30L
+#define TIMEOUT_S 30L /* without a byte; a large table may take longer as a whole */
 
 static size_t on_data(char *data, size_t size, size_t n, void *ctx)
 {
@@ -94,7 +94,9 @@ static int client_ask(const char *run_dir, const char *path, bool post, bool (*i
 	(void)libcurl.easy_setopt(curl, CURLOPT_UNIX_SOCKET_PATH, socket_path);
 	(void)libcurl.easy_setopt(curl, CURLOPT_PROXY, ""); /* ignore http_proxy */
 	(void)libcurl.easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http");
-	(void)libcurl.easy_setopt(curl, CURLOPT_TIMEOUT, TIMEOUT_S);
+	(void)libcurl.easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, TIMEOUT_S);
+	(void)libcurl.easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
+	(void)libcurl.easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, TIMEOUT_S);
 	(void)libcurl.easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
 	(void)libcurl.easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_data);
 	(void)libcurl.easy_setopt(curl, CURLOPT_WRITEDATA, &body);

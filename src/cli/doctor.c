@@ -81,7 +81,7 @@ void doctor_survey(const char *run_dir, struct survey *ret)
 {
 	CLEANUP(free_p) char *device = device_of(&(struct doctor_options){ .run_dir = run_dir });
 
-	survey_read(&(struct survey_options){ "", "rr", device, false }, ret);
+	survey_read(&(struct survey_options){ "", "rr", device, false, false }, ret);
 	ret->sluice_runs = true;
 }
 
@@ -98,7 +98,7 @@ static int run(void *target, const char *const *args, size_t n)
 {
 	const struct doctor_options *options = target;
 	CLEANUP(free_p) char *device = device_of(options);
-	const struct survey_options look = { "", options->sched, device, strcmp(options->tracking, "off") == 0 };
+	const struct survey_options look = { "", options->sched, device, strcmp(options->tracking, "off") == 0, true };
 	struct findings findings = { 0 };
 	struct text text = { 0 };
 	struct survey survey;

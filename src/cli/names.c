@@ -8,6 +8,7 @@
 #include <string.h>
 
 #define IPVS_FILE "/proc/net/ip_vs"
+#define BACKENDS_MAX 50000 /* for each page of that file, the kernel walks its table from the start */
 
 enum { SERVICES = 1, ADDRESSES = 2, BACKENDS = 4 };
 static const struct {
@@ -48,7 +49,7 @@ static void add_backends(struct names *names)
 	char text[IP_TEXT];
 	struct ip ip;
 
-	while (file && ipvs_backend_next(file, &ip))
+	for (int i = 0; file && i < BACKENDS_MAX && ipvs_backend_next(file, &ip); i++)
 		add(names, ip_format(&ip, text));
 	if (file)
 		(void)fclose(file);

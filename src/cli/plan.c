@@ -144,7 +144,7 @@ static int run(void *target, const char *const *args, size_t n)
 {
 	CLEANUP(config_fini_p) struct config *config = target;
 	struct gathered gathered = { .partial = false };
-	struct source_sink sink = { &gathered, NULL, NULL, on_synced, on_log };
+	struct source_sink sink = { &gathered, NULL, NULL, on_synced, on_log, { 0 } };
 	struct planner_result plan = { 0 };
 	struct err err = { "" };
 	int r, code;

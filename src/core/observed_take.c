@@ -151,9 +151,9 @@ void observed_take_vss(struct observed *o, const struct vs_row *rows, size_t n, 
 	struct seen_vs *vs;
 
 	o->vss_stale = false;
-	MAP_EACH(&o->vss, vs)
+	MAP_EACH_PAUSING(&o->vss, vs, &o->pause)
 		vs->in_list = false;
-	for (size_t i = 0; i < n; i++) {
+	for (size_t i = 0; i < n; pause_at(&o->pause, ++i)) {
 		vs = observed_vs_get(o, &rows[i].key);
 		vs->in_list = true;
 		if (!vs->present) {
@@ -168,7 +168,7 @@ void observed_take_vss(struct observed *o, const struct vs_row *rows, size_t n, 
 			changed(o, vs, NULL, "vs-attrs", listener);
 		}
 	}
-	MAP_EACH(&o->vss, vs) {
+	MAP_EACH_PAUSING(&o->vss, vs, &o->pause) {
 		if (!vs->present || vs->in_list)
 			continue;
 		if (vs->ours) {
@@ -178,6 +178,17 @@ void observed_take_vss(struct observed *o, const struct vs_row *rows, size_t n, 
 			observed_take_absent(o, vs, listener); /* another program's is never read, so the list decides */
 		}
 	}
+}
+
+/* owned: free() */
+static void *sorted_copy(const struct observed *o, const void *rows, size_t n, size_t size, int (*order)(const void *a, const void *b))
+{
+	void *copy = xreallocarray(NULL, n, size);
+
+	if (n)
+		memcpy(copy, rows, n * size);
+	pause_sort(&o->pause, copy, n, size, order);
+	return copy;
 }
 
 static bool has_ip(const struct ip *sorted, size_t n, const struct ip *ip)
@@ -204,14 +215,14 @@ static void stale_all_on(struct seen_addr *addr)
 
 size_t observed_take_addrs(struct observed *o, const struct ip *bound, size_t n)
 {
-	struct ip *sorted = sorted_copy(bound, n, sizeof(*bound), ip_order);
+	struct ip *sorted = sorted_copy(o, bound, n, sizeof(*bound), ip_order);
 	struct seen_addr *addr;
 	size_t differ = 0;
 
 	o->addrs_stale = false;
-	for (size_t i = 0; i < n; i++)
+	for (size_t i = 0; i < n; pause_at(&o->pause, ++i))
 		(void)observed_addr_get(o, &sorted[i]);
-	MAP_EACH(&o->addrs, addr) {
+	MAP_EACH_PAUSING(&o->addrs, addr, &o->pause) {
 		bool now_bound = has_ip(sorted, n, &addr->ip);
 
 		if (addr->bound == now_bound)
@@ -229,10 +240,10 @@ size_t observed_take_addrs(struct observed *o, const struct ip *bound, size_t n)
 
 void observed_take_rebinds(struct observed *o, const struct ip *other, size_t n)
 {
-	struct ip *sorted = sorted_copy(other, n, sizeof(*other), ip_order);
+	struct ip *sorted = sorted_copy(o, other, n, sizeof(*other), ip_order);
 	struct seen_addr *addr;
 
-	MAP_EACH(&o->addrs, addr) {
+	MAP_EACH_PAUSING(&o->addrs, addr, &o->pause) {
 		bool rebind = has_ip(sorted, n, &addr->ip);
 
 		if (rebind && !addr->rebind)
@@ -281,18 +292,18 @@ static bool take_elements(struct seen_elements *known, const struct vs_key *owne
 
 size_t observed_take_filter(struct observed *o, const struct filter_rows *rows)
 {
-	struct ip *guards = sorted_copy(rows->guarded, rows->n_guarded, sizeof(*guards), ip_order);
-	struct ip *pings = sorted_copy(rows->pinged, rows->n_pinged, sizeof(*pings), ip_order);
-	struct served *served = sorted_copy(rows->served, rows->n_served, sizeof(*served), served_order);
-	struct element *elements = sorted_copy(rows->elements, rows->n_elements, sizeof(*elements), owner_order);
+	struct ip *guards = sorted_copy(o, rows->guarded, rows->n_guarded, sizeof(*guards), ip_order);
+	struct ip *pings = sorted_copy(o, rows->pinged, rows->n_pinged, sizeof(*pings), ip_order);
+	struct served *served = sorted_copy(o, rows->served, rows->n_served, sizeof(*served), served_order);
+	struct element *elements = sorted_copy(o, rows->elements, rows->n_elements, sizeof(*elements), owner_order);
 	struct seen_addr *addr;
 	struct seen_vs *vs;
 	size_t differ = 0;
 
 	o->filter_stale = false;
-	for (size_t i = 0; i < rows->n_guarded; i++)
+	for (size_t i = 0; i < rows->n_guarded; pause_at(&o->pause, ++i))
 		(void)observed_addr_get(o, &guards[i]);
-	for (size_t i = 0; i < rows->n_served; i++)
+	for (size_t i = 0; i < rows->n_served; pause_at(&o->pause, ++i))
 		(void)observed_vs_get(o, &served[i].key);
 	for (size_t i = 0; i < rows->n_elements; i++)
 		if (elements[i].key.port)
@@ -301,7 +312,7 @@ size_t observed_take_filter(struct observed *o, const struct filter_rows *rows)
 		differ++;
 		observed_dirty_elements(o);
 	}
-	MAP_EACH(&o->addrs, addr) {
+	MAP_EACH_PAUSING(&o->addrs, addr, &o->pause) {
 		bool is_guarded = has_ip(guards, rows->n_guarded, &addr->ip), is_pinged = !addr->ip.family || has_ip(pings, rows->n_pinged, &addr->ip);
 
 		if (addr->guarded != is_guarded || addr->pinged != is_pinged) {
@@ -311,7 +322,7 @@ size_t observed_take_filter(struct observed *o, const struct filter_rows *rows)
 		addr->guarded = is_guarded;
 		addr->pinged = is_pinged;
 	}
-	MAP_EACH(&o->vss, vs) {
+	MAP_EACH_PAUSING(&o->vss, vs, &o->pause) {
 		const struct served key = { .key = vs->key }, *is = bsearch(&key, served, rows->n_served, sizeof(*served), served_order);
 		bool other = take_elements(&vs->elements, &vs->key, elements, rows->n_elements);
 

@@ -365,7 +365,7 @@ static void plan_vs(struct planner *p, struct seen_vs *vs)
 }
 
 /* A stable counting sort by kind. */
-static void sort_ops(struct plan *plan)
+static void sort_ops(struct plan *plan, const struct pause *pause)
 {
 	struct op *sorted = xreallocarray(NULL, plan->ops.n, sizeof(*sorted));
 	size_t place[OP_UNGUARD + 2] = { 0 }; /* where the next operation of each kind goes */
@@ -374,7 +374,7 @@ static void sort_ops(struct plan *plan)
 		place[plan->ops.v[i].kind + 1]++;
 	for (size_t kind = 1; kind < ARRAY_SIZE(place); kind++)
 		place[kind] += place[kind - 1];
-	for (size_t i = 0; i < plan->ops.n; i++)
+	for (size_t i = 0; i < plan->ops.n; pause_at(pause, ++i))
 		sorted[place[plan->ops.v[i].kind]++] = plan->ops.v[i];
 	free(plan->ops.v);
 	plan->ops.v = sorted;
@@ -469,7 +469,7 @@ void plan_make(const struct wanted *wanted, struct observed *observed, const str
 	plan_node_elements(&p);
 	plan_dirty_vss(&p);
 	plan_dirty_addrs(&p);
-	sort_ops(ret);
+	sort_ops(ret, &p.set->pause);
 	observed->fresh = ret->more;
 }
 

@@ -374,7 +374,7 @@ static void tell_start(const struct run *run, const struct err warnings[2])
 static int open_ground(struct run *run, struct err *err)
 {
 	struct kernel_options options = { .device = run->config->device, .own_filter = !run->config->shared_filter,
-					  .untracked = run->config->cluster.traffic.untracked };
+					  .untracked = run->config->cluster.traffic.untracked, .pause = { on_pause, run } };
 	struct err warnings[2] = { { "" }, { "" } };
 	int r;
 
@@ -419,7 +419,7 @@ static int open_listeners(struct run *run, struct err *err)
 
 static int start_source(struct run *run, struct err *err)
 {
-	struct source_sink sink = { run, reconcile_model(run->reconcile), on_changed, on_synced, on_report };
+	struct source_sink sink = { run, reconcile_model(run->reconcile), on_changed, on_synced, on_report, { on_pause, run } };
 	int r;
 
 	run->notices = notices_new();

@@ -340,6 +340,7 @@ int kernel_linux_open(const struct kernel_options *options, struct kernel **ret,
 		code = events_open(&l->events, &l->address, &l->filter, err);
 	if (!code)
 		code = check_device(l, err); /* also finds the device's index, to tell its addresses from the node's */
+	l->ipvs.nl.pause = l->address.nl.pause = l->filter.nl.pause = l->flows.nl.pause = options->pause;
 	l->filter.own = options->own_filter;
 	if (code) {
 		linux_free(&l->port);

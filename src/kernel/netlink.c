@@ -16,6 +16,7 @@
 #endif
 
 #define UNANSWERED 1
+#define LONG_ANSWER (16 * 1024) /* bytes in one datagram */
 
 static ssize_t fd_send(void *ctx, const void *p, size_t n)
 {
@@ -226,6 +227,8 @@ static int answer_read(struct nl_sock *nl, struct answer *a, struct err *err)
 			a->incomplete = true;
 		else if (got == GOT_MESSAGES)
 			answer_datagram(a, nl->buf, n);
+		if (!a->ended && n >= LONG_ANSWER)
+			pause_now(&nl->pause);
 	}
 	if (a->incomplete)
 		return -EAGAIN;

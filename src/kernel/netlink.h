@@ -2,6 +2,7 @@
  * Tests can replace the kernel by a transport of their own. */
 #pragma once
 #include "base/ip.h"
+#include "base/pause.h"
 
 #include <libmnl/libmnl.h>
 
@@ -29,6 +30,7 @@ struct nl_sock {
 	uint64_t retries; /* reads that were repeated because the answer was incomplete */
 	uint32_t seq;  /* of the last request */
 	char *buf;     /* owned: one datagram */
+	struct pause pause; /* between the datagrams of a long answer; must not use this socket */
 };
 
 /* bus: NETLINK_GENERIC, … owned: nl_close() */

@@ -6,6 +6,7 @@
 #include "kernel/bridge.h"
 #include "kernel/foreign.h"
 #include "kernel/foreign_legacy.h"
+#include "kernel/ipvs.h"
 #include "kernel/kernel_linux.h"
 #include "kernel/kube_proxy.h"
 #include "kernel/module.h"
@@ -22,6 +23,7 @@
 
 #define TEXT_MAX 4096
 #define RULES_MAX 2000 /* of other programs, that the daemon reads */
+#define CONN_MAX_FAR (1 << 24) /* a limit of IPVS connections that only `sluice doctor` compares with their number */
 #define SERVICES_MAX 1000 /* for each page of /proc/net/ip_vs, the kernel walks its table from the start */
 
 /* The text of a file, as one line; NULL if there is none. owned. */
@@ -123,7 +125,7 @@ static void add_service(const char *proto, const char *at, struct survey *ret)
 /* Reads /proc/net/ip_vs: "IP Virtual Server version 1.2.1 (size=4096)", "TCP  0A600005:0050 rr" and
  * "  -> 0A600005:1F90 Masq 1 3 20". The list of connections itself would be slow: for each page of it the
  * kernel walks its table from the start. */
-static void read_ipvs(const char *root, size_t max_services, struct survey *ret)
+static void read_ipvs(const char *root, struct survey *ret)
 {
 	CLEANUP(free_p) char *path = xfmt("%s/proc/net/ip_vs", root);
 	CLEANUP(free_p) char *line = NULL;
@@ -133,7 +135,7 @@ static void read_ipvs(const char *root, size_t max_services, struct survey *ret)
 	if (!f)
 		return;
 	(void)setvbuf(f, NULL, _IOFBF, 1 << 16);
-	while (ret->services.n < max_services && getline(&line, &cap, f) > 0) {
+	while (ret->services.n < SERVICES_MAX && getline(&line, &cap, f) > 0) {
 		uint64_t active, inactive;
 		const char *size = strstr(line, "(size=");
 		char proto[8], address[64];
@@ -146,6 +148,39 @@ static void read_ipvs(const char *root, size_t max_services, struct survey *ret)
 			add_service(proto, address, ret);
 	}
 	(void)fclose(f);
+}
+
+/* Replaces what read_ipvs() has found in the beginning of a large table. That stays if the kernel refuses. */
+static void read_large_ipvs(struct survey *ret)
+{
+	struct kernel_vss vss = { 0 };
+	struct kernel_rss rss = { 0 };
+	struct ipvs ipvs = { 0 };
+	struct err err;
+
+	if (ipvs_open(&ipvs, &err) < 0)
+		return;
+	if (ipvs_list_vs(&ipvs, &vss, &err) == 0)
+		ret->ipvs_connections = ret->services.n = 0;
+	for (size_t i = 0; i < vss.rows.n; i++) {
+		const struct vs_key *vs = &vss.rows.v[i].key;
+
+		rss.rows.n = 0;
+		if (ipvs_list_rs(&ipvs, vs, &rss, &err) < 0)
+			continue; /* it was deleted meanwhile */
+		if (!vs_mark(vs))
+			*vec_push(&ret->services) = *vs;
+		for (size_t k = 0; k < rss.rows.n; k++)
+			ret->ipvs_connections += (uint64_t)rss.rows.v[k].active + rss.rows.v[k].inactive;
+	}
+	kernel_rss_fini(&rss);
+	kernel_vss_fini(&vss);
+	ipvs_close(&ipvs);
+}
+
+static bool limits_connections(const struct survey *survey)
+{
+	return survey->texts[TEXT_CONN_MAX] && survey_number(survey, TEXT_CONN_MAX) < CONN_MAX_FAR;
 }
 
 /* Where a manager keeps the state of a device: a file named after the device's index, with this line if it
@@ -226,10 +261,12 @@ void survey_read(const struct survey_options *options, struct survey *ret)
 	read_texts(options->root, ret);
 	find_modules(options, ret);
 	compare_sysctls(options->root, ret);
-	read_ipvs(options->root, SIZE_MAX, ret);
+	read_ipvs(options->root, ret);
 	find_managers(options, ret);
 	if (*options->root)
 		return;
+	if (ret->services.n == SERVICES_MAX && (options->whole_table || limits_connections(ret)))
+		read_large_ipvs(ret);
 	read_foreign(ret);
 	read_legacy(SIZE_MAX, ret);
 	read_bridge(ret);
@@ -267,7 +304,7 @@ void survey_read_foreign(struct survey *ret)
 
 void survey_read_services(struct survey *ret)
 {
-	read_ipvs("", SERVICES_MAX, ret);
+	read_ipvs("", ret);
 }
 
 static bool is_address(const struct sockaddr *address, const struct ip *ip)

@@ -7,6 +7,7 @@ struct survey_options {
 	const char *sched;  /* scheduler whose module to look for */
 	const char *device; /* for service addresses */
 	bool untracked;     /* sluice runs with --connection-tracking=off */
+	bool whole_table;   /* read all virtual servers, even if that takes seconds */
 };
 
 /* Never fails: a fact that cannot be read is missing in ret, or ret says why. owned: survey_fini(ret). */

@@ -13,7 +13,7 @@ static void note_trigger(struct reconcile *r, int64_t triggered)
 {
 	struct mono now = pass_now(r), at = { now.ms - (wall_ms() - triggered * 1000) };
 
-	if (triggered && at.ms >= r->measures.born.ms && at.ms <= now.ms && r->measures.triggers.n < TRIGGERS_MAX)
+	if (at.ms >= r->measures.born.ms && at.ms <= now.ms && r->measures.triggers.n < TRIGGERS_MAX)
 		*vec_push(&r->measures.triggers) = at;
 }
 
@@ -21,7 +21,7 @@ void measure_heard(struct reconcile *r, const struct change *object)
 {
 	r->tally.service_changes += object->kind == CHANGE_SERVICE;
 	r->tally.slice_changes += object->kind == CHANGE_SLICE;
-	if (object->slice && !object->gone)
+	if (object->slice && !object->gone && object->slice->triggered)
 		note_trigger(r, object->slice->triggered);
 	r->tally.heard_at = pass_now(r);
 }
@@ -136,7 +136,6 @@ void reconcile_measure(const struct reconcile *r, size_t per_service, struct met
 {
 	struct mono now = pass_now(r);
 	struct seen_vs *vs;
-	size_t row = 0;
 
 	ret->tally = &r->tally;
 	ret->synced = r->lists.complete;
@@ -144,8 +143,7 @@ void reconcile_measure(const struct reconcile *r, size_t per_service, struct met
 	ret->mono_ms = now.ms;
 	ret->wall_ms = wall_ms();
 	ret->audit_age_ms = mono_set(r->reads.audit_done) ? now.ms - r->reads.audit_done.ms : -1;
-	MAP_EACH(&r->observed.vss, vs) {
-		pause_at(&r->options.pause, row++);
+	MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause) {
 		add_vs(r, ret, vs, now, per_service > 0);
 	}
 	wanted_each_service(r->wanted, add_service, ret);

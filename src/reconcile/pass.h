@@ -67,6 +67,7 @@ struct reads {
 	VEC(struct vs_key) audit;   /* virtual servers that this audit reads */
 	size_t audit_pos;           /* the next one */
 	struct mono audit_began, audit_next, audit_done; /* audit_done: end of the last complete one */
+	struct mono list_next;      /* no audit before then lists the virtual servers */
 	int64_t check_cost_us;      /* of checking one drain: drain_cost() */
 	int64_t ask_cost_us;        /* of asking conntrack once */
 	int64_t asked_us;           /* of all questions to conntrack */

@@ -218,7 +218,6 @@ void problems_view(const struct reconcile *r, const char *service, struct view *
 {
 	struct problems p = { .arena = view->arena, .service = service, .partial = r->lists.partial };
 	struct seen_vs *vs;
-	size_t row = 0;
 
 	wanted_each_conflict(r->wanted, add_conflict, &p);
 	wanted_each_service(r->wanted, add_complaints, &p);
@@ -227,12 +226,11 @@ void problems_view(const struct reconcile *r, const char *service, struct view *
 	add_troubles(r, &p);
 	if (r->facts.unnamed)
 		add(&p, "node", "NoNode", xfmt(NO_NODE, r->options.facts.node));
-	MAP_EACH(&r->observed.vss, vs) {
+	MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause) {
 		const char *owner;
 		const struct wanted_vs *w;
 		struct view_problem problem;
 
-		pause_at(&view->pause, row++);
 		if (is_fine(r, vs) || (service && !(vs->service && is_asked(&p, vs->service))))
 			continue;
 		w = wanted_find(r->wanted, &vs->key, &owner);

@@ -11,6 +11,11 @@
 #define COUNT_MS 500 /* IPVS sends no notifications, but the number of virtual servers costs nothing to read */
 /* An audit is spread over this part of the sync period, so that it ends in time. */
 #define AUDIT_SHARE(period) ((period) * 3 / 4)
+/* Over netlink, the kernel walks its table from the start for each part of the list of virtual servers. After a slow list, audits rely on
+ * their number for a while. */
+#define SLOW_LIST_MS 300
+#define SLOW_LIST_ROWS 1000 /* with fewer, the machine was only busy */
+#define SLOW_LIST_EVERY_MS 600000
 
 static void forget_drain(struct reconcile *r, const struct seen_vs *vs, const struct seen_rs *rs)
 {
@@ -97,11 +102,15 @@ int read_vss(struct reconcile *r)
 	const struct observed_listener listener = { r, lost, drift };
 	struct kernel_vss vss = { 0 };
 	struct err err = { 0 };
+	const struct mono began = pass_now(r);
 	int64_t count = r->kernel->v->count_vss(r->kernel); /* before the list, so that later changes are noticed */
 	int rc = r->kernel->v->list_vs(r->kernel, &vss, &err);
+	bool slow = vss.rows.n >= SLOW_LIST_ROWS && pass_now(r).ms - began.ms > SLOW_LIST_MS;
 
+	pause_now(&r->options.pause);
 	if (rc == 0) {
 		r->reads.vs_count = count;
+		r->reads.list_next = mono_after(began, slow && count >= 0 ? SLOW_LIST_EVERY_MS : 0);
 		observed_take_vss(&r->observed, vss.rows.v, vss.rows.n, &listener);
 		retry_done(&r->reads.retry);
 	} else {
@@ -171,7 +180,7 @@ int restore_filter(struct reconcile *r, bool starting)
 	for (size_t i = 0; i < r->observed.elements.list.n; i++)
 		*vec_push(&want.elements) = r->observed.elements.list.v[i];
 
-	MAP_EACH(&r->observed.addrs, addr) {
+	MAP_EACH_PAUSING(&r->observed.addrs, addr, &r->options.pause) {
 		if (starting)
 			addr->guarded = addr->bound && addr->ours;
 		if (addr->guarded)
@@ -393,12 +402,12 @@ static void audit_begin(struct reconcile *r)
 	struct mono now = pass_now(r);
 	struct seen_vs *vs;
 
-	if (retry_waits(&r->reads.retry, now) || read_vss(r) < 0 || audit_notified(r) < 0) {
+	if (retry_waits(&r->reads.retry, now) || (mono_reached(r->reads.list_next, now) && read_vss(r) < 0) || audit_notified(r) < 0) {
 		r->reads.audit_next = mono_set(r->reads.retry.at) ? r->reads.retry.at : now;
 		return;
 	}
 	r->reads.audit.n = r->reads.audit_pos = 0;
-	MAP_EACH(&r->observed.vss, vs)
+	MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause)
 		if (vs->present && vs->ours)
 			*vec_push(&r->reads.audit) = vs->key;
 	r->reads.audit_began = now;

@@ -38,8 +38,6 @@ static void heard(void *ctx, const struct change *object)
 		recorder_object(&r->recorder, object, pass_now(r));
 	measure_heard(ctx, object);
 	health_heard(ctx, object);
-	if (object->kind != CHANGE_NODE)
-		pause_at(&r->options.pause, r->tally.service_changes + r->tally.slice_changes);
 }
 
 /* Virtual servers of firewall marks that an earlier run made: they may have connections. */
@@ -59,6 +57,8 @@ struct reconcile *reconcile_new(const struct reconcile_options *options, struct 
 	r->journal = journal;
 	r->model = model_new();
 	model_listen(r->model, heard, r);
+	model_set_pause(r->model, options->pause);
+	r->observed.pause = options->pause;
 	r->wanted = wanted_new();
 	r->pass.wake = r->reads.audit_next = r->reads.audit_done = r->reads.audit_began = r->measures.busy_since = MONO_NEVER;
 	r->tally.heard_at = r->tally.done_at = r->lists.complete_at = r->lists.brake_until = r->traffic.read_at = MONO_NEVER;
@@ -117,9 +117,9 @@ static void plan_all(struct reconcile *r)
 	struct seen_vs *vs;
 	struct seen_addr *addr;
 
-	MAP_EACH(&r->observed.vss, vs)
+	MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause)
 		observed_dirty(&r->observed, vs);
-	MAP_EACH(&r->observed.addrs, addr)
+	MAP_EACH_PAUSING(&r->observed.addrs, addr, &r->options.pause)
 		observed_dirty_addr(&r->observed, addr);
 	observed_dirty_elements(&r->observed);
 }
@@ -259,7 +259,7 @@ size_t reconcile_servers(const struct reconcile *r)
 	const struct seen_vs *vs;
 	size_t n = 0;
 
-	MAP_EACH(&r->observed.vss, vs)
+	MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause)
 		n += 1 + vs->n_rs;
 	return n;
 }
@@ -330,7 +330,7 @@ static void tell_unread(struct reconcile *r, const char *service, bool unread)
 	}
 	log_info("service=%s: all its objects can be read now: removals are no longer held back", service);
 	plan_all(r);
-	MAP_EACH(&r->observed.vss, vs)
+	MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause)
 		touched(r, &vs->key); /* a key that was kept for it may belong to another Service now */
 }
 
@@ -391,7 +391,7 @@ static size_t count_removals(const struct reconcile *r, size_t *ret_all)
 	size_t gone = 0;
 
 	*ret_all = 0;
-	MAP_EACH(&r->observed.vss, vs) {
+	MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause) {
 		const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, NULL);
 
 		if (plan_holds(r->wanted, vs, w, false))

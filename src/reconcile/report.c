@@ -76,18 +76,17 @@ static void count_now(const struct reconcile *r, struct view_vs *vs)
 static void add_vss(const struct reconcile *r, struct view *view, const struct view_ask *ask)
 {
 	struct seen_vs *vs;
-	size_t n = 0, row = 0;
+	size_t n = 0;
 
-	MAP_EACH(&r->observed.vss, vs)
+	MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause)
 		n += is_asked(ask, vs->service);
 	view->vss = arena_alloc(view->arena, n * sizeof(*view->vss));
-	MAP_EACH(&r->observed.vss, vs) {
+	MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause) {
 		const char *service = vs->service;
 		const struct wanted_vs *w = is_asked(ask, vs->service) ? wanted_find(r->wanted, &vs->key, &service) : NULL;
 		struct view_problem problem;
 		struct view_vs *out;
 
-		pause_at(&view->pause, row++);
 		if (!is_asked(ask, vs->service) || !report_vs_shown(vs, w))
 			continue;
 		out = &view->vss[view->n_vss++];
@@ -109,7 +108,7 @@ static void add_vss(const struct reconcile *r, struct view *view, const struct v
 			count_now(r, out);
 	}
 	pause_sort(&view->pause, view->vss, view->n_vss, sizeof(*view->vss), view_vs_cmp);
-	pause_at(&view->pause, 0);
+	pause_now(&view->pause);
 }
 
 static void add_past(const struct reconcile *r, struct view *view, struct view_drain *drain)
@@ -207,7 +206,7 @@ static void add_addresses(const struct reconcile *r, struct view *view, bool all
 		return;
 	}
 	view->addresses = arena_alloc(view->arena, r->observed.addrs.n * sizeof(*view->addresses));
-	MAP_EACH(&r->observed.addrs, a)
+	MAP_EACH_PAUSING(&r->observed.addrs, a, &r->options.pause)
 		add_address(view, a, now);
 	pause_sort(&view->pause, view->addresses, view->n_addresses, sizeof(*view->addresses), view_addr_cmp);
 }
@@ -219,7 +218,7 @@ size_t report_unclaimed(const struct reconcile *r, struct vs_key *ret, size_t ma
 
 	if (r->phase != PHASE_RUN || pass_in_doubt(r))
 		return 0;
-	MAP_EACH(&r->observed.vss, vs) {
+	MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause) {
 		if (!vs->present || vs->ours || wanted_find(r->wanted, &vs->key, NULL) || cidrs_have(r->options.exclude, &vs->key.ip))
 			continue;
 		if (n < max)
@@ -242,10 +241,8 @@ static const struct rs_key *find_backend(const struct reconcile *r, const struct
 void reconcile_each_served(const struct reconcile *r, void (*each)(void *ctx, const struct vs_key *vs, const struct rs_key *backend), void *ctx)
 {
 	const struct seen_vs *vs;
-	size_t row = 0;
 
-	MAP_EACH(&r->observed.vss, vs) {
-		pause_at(&r->options.pause, ++row);
+	MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause) {
 		if (vs->present && vs->served && !vs_mark(&vs->key))
 			each(ctx, &vs->key, find_backend(r, vs));
 	}
@@ -300,11 +297,11 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_ask *as
 		add_vss(r, view, ask);
 	operator_view(r, view);
 	problems_view(r, ask ? ask->service : NULL, view);
-	pause_at(&view->pause, 0);
+	pause_now(&view->pause);
 	view->unclaimed = arena_alloc(arena, UNCLAIMED_SHOWN * sizeof(*view->unclaimed));
 	if (!(ask && ask->service))
 		view->n_unclaimed = report_unclaimed(r, view->unclaimed, UNCLAIMED_SHOWN);
-	pause_at(&view->pause, 0);
+	pause_now(&view->pause);
 	if (!ask || !ask->brief)
 		add_addresses(r, view, !(ask && ask->service), now);
 	return view;

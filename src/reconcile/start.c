@@ -34,6 +34,7 @@ void start_adopted(struct reconcile *r)
 }
 
 struct entries {
+	const struct pause *pause;
 	VEC(struct journal_entry) list;
 	struct arena *texts;
 };
@@ -45,6 +46,7 @@ static void collect(void *ctx, const struct journal_entry *entry)
 
 	*kept = *entry;
 	kept->service = arena_strdup(entries->texts, entry->service);
+	pause_at(entries->pause, entries->list.n);
 }
 
 static void take_wish(const struct reconcile *r, struct seen_vs *vs, const struct journal_entry *e)
@@ -155,13 +157,13 @@ static bool take_lifetime(struct reconcile *r, const struct journal_entry *e)
 
 static void each_entry(struct reconcile *r, bool (*take)(struct reconcile *r, const struct journal_entry *e))
 {
-	struct entries entries = { 0 };
+	struct entries entries = { .pause = &r->options.pause };
 
 	if (!r->journal)
 		return;
 	entries.texts = arena_new();
 	journal_each(r->journal, collect, &entries);
-	for (size_t i = 0; i < entries.list.n; i++)
+	for (size_t i = 0; i < entries.list.n; pause_at(entries.pause, ++i))
 		if (!take(r, &entries.list.v[i]))
 			journal_drop(r->journal, &entries.list.v[i]);
 	free(entries.list.v);
@@ -178,13 +180,13 @@ static void adopt_all(struct reconcile *r)
 	each_entry(r, take_owner);
 	if (!adopting(r))
 		return;
-	MAP_EACH(&r->observed.vss, vs) {
+	MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause) {
 		if (!vs->present || vs->ours || !wanted_find(r->wanted, &vs->key, NULL) || cidrs_have(r->options.exclude, &vs->key.ip))
 			continue;
 		start_adopt(r, vs);
 		n++;
 	}
-	MAP_EACH(&r->observed.addrs, addr) {
+	MAP_EACH_PAUSING(&r->observed.addrs, addr, &r->options.pause) {
 		if (!addr->bound || addr->ours || cidrs_have(r->options.exclude, &addr->ip))
 			continue;
 		addr->ours = true;
@@ -205,7 +207,7 @@ static void go_on_leaving(struct reconcile *r)
 {
 	struct seen_vs *vs;
 
-	MAP_EACH(&r->observed.vss, vs)
+	MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause)
 		for (size_t i = 0; vs->ours && i < vs->n_rs; i++)
 			if (vs->rs[i].weight == 0 && !operator_drains_find(&r->operator_drains, vs->service, &vs->rs[i].key))
 				vs->rs[i].listed = true;

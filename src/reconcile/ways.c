@@ -165,7 +165,7 @@ static const struct seen_vs *find_by_backend(const struct reconcile *r, const st
 {
 	const struct seen_vs *vs;
 
-	MAP_EACH(&r->observed.vss, vs)
+	MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause)
 		for (size_t i = 0; vs->service && i < vs->n_rs; i++)
 			if (ip_equal(&vs->rs[i].key.ip, &at->ip) && (!at->port || at->port == vs->rs[i].key.port))
 				return vs;
@@ -193,7 +193,7 @@ static struct nothing no_address(const struct reconcile *r, const struct vs_key 
 	}
 	if ((of = find_by_backend(r, at)))
 		return (struct nothing){ xfmt("%s is a backend of %s, not a service address", ip, of->service), xfmt("sluice why %s", of->service), WAY_UNKNOWN };
-	MAP_EACH(&r->observed.addrs, addr)
+	MAP_EACH_PAUSING(&r->observed.addrs, addr, &r->options.pause)
 		if (addr->bound)
 			near_ip_look(&near, &addr->ip);
 	return (struct nothing){ xfmt("no Service on this node has the address %s%s%s", ip, at->port ? " with this port" : "", near_ip_text(&near, meant)),
@@ -232,7 +232,7 @@ void ways_view(const struct reconcile *r, const struct way_target *target, struc
 	struct ways ways = { .r = r, .target = target, .arena = view->arena };
 	struct seen_vs *vs;
 
-	MAP_EACH(&r->observed.vss, vs) {
+	MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause) {
 		const char *service = NULL;
 		const struct wanted_vs *w;
 
@@ -243,7 +243,7 @@ void ways_view(const struct reconcile *r, const struct way_target *target, struc
 			add_way(&ways, vs, w, service);
 	}
 	if (!ways.n)
-		MAP_EACH(&r->observed.vss, vs)
+		MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause)
 			if (vs->present && way_target_has(target, &vs->key, vs->service) && ways.n++ < WAYS_MAX)
 				add_unwanted(&ways, vs);
 	if (!ways.n)

@@ -2,6 +2,7 @@
 #pragma once
 #include "base/err.h"
 #include "base/log.h"
+#include "base/pause.h"
 #include "core/model.h"
 #include "core/view.h"
 
@@ -18,6 +19,7 @@ struct source_sink {
 	void (*synced)(void *ctx, bool partial);
 	/* A line for the log, such as a file that does not parse or an invalid object. */
 	void (*report)(void *ctx, enum log_level level, const char *line);
+	struct pause pause; /* while files are read */
 };
 
 /* Something that happened to an object on this node, to be shown with the object at its source. */

@@ -178,7 +178,7 @@ static void on_report(void *ctx, enum log_level level, const char *line)
 
 void start(struct api *w)
 {
-	struct source_sink sink = { w, model_new(), on_changed, on_synced, on_report };
+	struct source_sink sink = { w, model_new(), on_changed, on_synced, on_report, { 0 } };
 	struct err err = { 0 };
 
 	w->model = sink.model;

@@ -98,10 +98,48 @@ static void an_address_and_the_filter(void **state)
 	assert_string_equal(again, good);
 }
 
+static struct {
+	struct fake_kernel *fake;
+	const struct kernel_vtbl *fast;
+	int lists;
+} slow;
+
+static int list_slowly(struct kernel *k, struct kernel_vss *ret, struct err *err)
+{
+	slow.lists++;
+	fake_advance(slow.fake, 2000);
+	return slow.fast->list_vs(k, ret, err);
+}
+
+static void a_slow_list_is_rare_but_changes_are_found(void **state)
+{
+	static struct kernel_vtbl calls;
+	struct audited *a = *state;
+	struct vs_key other = vs_of("192.0.2.1:1/tcp");
+	const struct vs_attrs attrs = { .sched = "rr" };
+
+	for (; other.port <= 1000; other.port++)
+		assert_int_equal(fake_vs_add(a->fake, &other, &attrs), 0);
+	slow.fake = a->fake;
+	slow.fast = fake_port(a->fake)->v;
+	calls = *slow.fast;
+	calls.list_vs = list_slowly;
+	fake_port(a->fake)->v = &calls;
+	turns(a->fake, a->r, PERIOD_MS);
+	a_changed_weight(state);
+	assert_int_equal(slow.lists, 1);
+	assert_int_equal(fake_vs_add(a->fake, &other, &attrs), 0);
+	turns(a->fake, a->r, 1000);
+	assert_int_equal(slow.lists, 2);
+	turns(a->fake, a->r, 22 * PERIOD_MS);
+	assert_int_equal(slow.lists, 3);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(a_changed_weight, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(a_slow_list_is_rare_but_changes_are_found, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(an_address_and_the_filter, set_up, tear_down),
 	};
 

@@ -29,8 +29,10 @@ static void tell_services(struct reconcile *r)
 		(void)snprintf(name, sizeof(name), "s%u", i);
 		(void)snprintf(ip, sizeof(ip), "10.96.%u.%u", i / 200, i % 200 + 1);
 		change = service_change(a_service(name, ip));
-		tell_change(r, &change);
+		(void)model_tell(reconcile_model(r), NULL, &change);
+		change_fini(&change);
 	}
+	(void)model_update(reconcile_model(r), NULL, NULL);
 }
 
 static void lists_plans_and_metrics_pause(void **state)
@@ -52,6 +54,12 @@ static void lists_plans_and_metrics_pause(void **state)
 	assert_true(pauses >= 2);
 	pauses = 0;
 	reconcile_measure(r, 0, &(struct metrics){ .each_service = false });
+	assert_true(pauses >= 2);
+	pauses = 0;
+	turns(fake, r, 30000); /* an audit */
+	assert_true(pauses >= 2);
+	pauses = 0;
+	tell_services(r); /* unchanged */
 	assert_true(pauses >= 2);
 	reconcile_free(r);
 	fake_kernel_free(fake);

@@ -23,5 +23,6 @@ static inline void turns(struct fake_kernel *fake, struct reconcile *r, int64_t 
 		if (due.ms > now.ms)
 			fake_advance(fake, due.ms - now.ms);
 	}
-	fake_advance(fake, end.ms - fake_now(fake).ms);
+	if (!mono_reached(end, fake_now(fake))) /* a turn may take time */
+		fake_advance(fake, end.ms - fake_now(fake).ms);
 }

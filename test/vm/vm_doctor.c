@@ -194,6 +194,20 @@ static void kube_proxy_is_found(void)
 	await(5000, strstr(doctor(w), "may run inside busybox"), "doctor says: %s", doctor(w));
 }
 
+/* Only the first thousand are read from /proc, so the rule names the last one there. */
+static void all_virtual_servers_of_a_large_table_are_seen(void)
+{
+	struct world *w = world_new();
+	CLEANUP(free_p) char *last = world_output(w, NODE,
+		"seq 1100 | sed 's/.*/-A -t 10.96.0.9:& -s rr/' | ipvsadm -R && printf %%d 0x$(sed -n '$s/.*:\\(....\\).*/\\1/p' /proc/net/ip_vs)");
+	CLEANUP(free_p) char *text = NULL, *address = xfmt("10.96.0.9:%s", last);
+
+	need(world_run(w, NODE, "nft 'add table ip wall; add chain ip wall in { type filter hook input priority 0; }; add rule ip wall in tcp dport %s drop'",
+		       last) == 0, "the rule was not added");
+	text = doctor(w);
+	need(strstr(text, address), "%s is not named: %s", address, text);
+}
+
 static void it_loads_no_module(void)
 {
 	static const char modules[] = "cut -d' ' -f1 /proc/modules | sort";
@@ -212,6 +226,7 @@ static const struct check_test tests[] = {
 	{ "rules-that-drop-what-is-invalid-are-named", rules_that_drop_what_is_invalid_are_named, 0, false },
 	{ "pods-behind-a-bridge-are-served-once-its-advice-is-followed", pods_behind_a_bridge_are_served_once_its_advice_is_followed, 0, false },
 	{ "rules-that-take-a-service-are-named", rules_that_take_a_service_are_named, 0, false },
+	{ "all-virtual-servers-of-a-large-table-are-seen", all_virtual_servers_of_a_large_table_are_seen, 0, false },
 	{ "kube-proxy-is-found", kube_proxy_is_found, 0, false },
 };
 
