@@ -135,7 +135,7 @@ static int64_t count_vss(struct kernel *k)
 	return -1;
 }
 
-/* Nobody polls it. As with Linux, an audit then reads neither addresses nor filter. */
+/* Never polled. A valid descriptor makes audits skip the addresses and the filter, as on Linux. */
 static int event_fd(struct kernel *k)
 {
 	return STDIN_FILENO;

@@ -167,7 +167,7 @@ static void read_large_ipvs(struct survey *ret)
 
 		rss.rows.n = 0;
 		if (ipvs_list_rs(&ipvs, vs, &rss, &err) < 0)
-			continue; /* it was deleted meanwhile */
+			continue; /* deleted since the list was read */
 		if (!vs_mark(vs))
 			*vec_push(&ret->services) = *vs;
 		for (size_t k = 0; k < rss.rows.n; k++)
