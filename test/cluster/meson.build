@@ -1,0 +1,1 @@
+test('cluster-refusals', files('refusals'), suite: 'golden')
