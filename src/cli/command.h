@@ -29,6 +29,7 @@ int say_failed(const struct err *err); /* returns EXIT_FAILED */
 int say_usage(const char *command, const char *fmt, ...) PRINTF(2, 3);
 /* Width of the terminal on standard output; 0: it is not a terminal, and lines may have any length. */
 size_t terminal_columns(void);
+size_t terminal_rows(void); /* the same for its height */
 /* Width for wrapped prose: that of the terminal, within limits. */
 size_t sentence_columns(void);
 /* Writes to standard output and reports a failure. Returns an enum exit_code. */

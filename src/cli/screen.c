@@ -10,7 +10,6 @@
 #include <jansson.h>
 #include <signal.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <time.h>
 
 const char *member_text(const json_t *object, const char *key)
@@ -117,16 +116,23 @@ void screen_paint(struct text *text)
 
 	if (!terminal_columns() || getenv("NO_COLOR"))
 		return;
-	for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
-		size_t n = strlen(words[i].word);
+	for (const char *line = text_str(text); *line;) {
+		const char *end = strchrnul(line, '\n');
 
-		if (strncmp(text_str(text), words[i].word, n) != 0)
-			continue;
-		text_add(&painted, "\033[%sm%s\033[0m%s", words[i].colour, words[i].word, text->s + n);
-		text_fini(text);
-		*text = painted;
-		return;
+		end += *end != '\0';
+		for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
+			size_t n = strlen(words[i].word);
+
+			if (strncmp(line, words[i].word, n) == 0) {
+				text_add(&painted, "\033[%sm%s\033[0m", words[i].colour, words[i].word);
+				line += n;
+			}
+		}
+		text_add_bytes(&painted, line, (size_t)(end - line));
+		line = end;
 	}
+	text_fini(text);
+	*text = painted;
 }
 
 /* ---- one picture ---- */
@@ -199,23 +205,29 @@ static void fold(const char *from, bool cut, struct text *ret)
 	}
 }
 
+int screen_put(const struct text *text)
+{
+	struct text folded = { 0 };
+
+	if (!terminal_columns())
+		return put(text_str(text));
+	fold(text_str(text), false, &folded);
+	screen_paint(&folded);
+	return put_text(&folded);
+}
+
 static int show_once(const struct screen *screen, const struct screen_options *options, const char *service)
 {
 	struct err err = { "" };
-	struct text text = { 0 }, folded = { 0 };
+	struct text text = { 0 };
 	json_t *answer;
 	int code;
 
 	if (client_get(options->run_dir, screen->path, NULL, &answer, &err) < 0)
 		return say_failed(&err);
 	code = picture(screen, options, service, answer, &text);
-	if (terminal_columns() && strcmp(options->output, "json") != 0)
-		fold(text_str(&text), false, &folded);
-	if (folded.n)
-		screen_paint(&folded);
 	if (code == EXIT_DONE)
-		code = put(text_str(folded.n ? &folded : &text));
-	text_fini(&folded);
+		code = strcmp(options->output, "json") == 0 ? put(text_str(&text)) : screen_put(&text);
 	text_fini(&text);
 	json_decref(answer);
 	return code;
@@ -229,14 +241,6 @@ bool screen_interrupted(void)
 
 	(void)sigpending(&pending);
 	return sigismember(&pending, SIGINT) || sigismember(&pending, SIGTERM);
-}
-
-/* 0: unknown. */
-static size_t terminal_rows(void)
-{
-	struct winsize size;
-
-	return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 ? size.ws_row : 0;
 }
 
 void screen_fit(const struct screen_options *options, const char *const *spare, struct table *table)

@@ -12,6 +12,7 @@ struct screen_options {
 	bool watch, no_headers;
 	bool holders; /* of `drains` only: show the clients of each drain */
 	bool brief;   /* of `status` only: the first line */
+	bool head_shown; /* of `status` only: what is wrong has been printed already */
 };
 #define SCREEN_OPTION_ROWS                                                                                                           \
 	{ "watch", 'w', OPTION_BOOL, 0, offsetof(struct screen_options, watch), NULL, NULL, NULL,                                    \
@@ -34,10 +35,11 @@ struct screen {
 	void (*filter)(struct json_t *answer, const char *service);
 };
 
-/* A text may begin with one of these words and a colon, to be coloured on a terminal. */
+/* A line may begin with one of these words and a colon, to be coloured on a terminal. */
 #define SCREEN_OK "OK"
 #define SCREEN_PROBLEM "PROBLEM"
 void screen_paint(struct text *text);
+int screen_put(const struct text *text); /* prints it, on a terminal wrapped and coloured; returns an enum exit_code */
 /* If the daemon does not know the Service, says so, and which one may be meant, as `sluice why` does. */
 bool say_unknown(const char *run_dir, const char *service);
 void say_missing(const char *run_dir, const char *service); /* the same, or that it has no virtual server */

@@ -3,6 +3,7 @@
 #include "cli/commands.h"
 #include "cli/doctor_text.h"
 #include "cli/screen.h"
+#include "cli/status_head.h"
 #include "cli/table.h"
 #include "daemon/instance.h"
 #include "serve/status_json.h"
@@ -19,7 +20,6 @@ static const struct table_column columns[] = {
 	{ "AT START", true }, { "LIMIT", true }, { "VERDICT", false }, /* of a drain; wide */
 };
 #define NARROW 8 /* columns */
-#define PROBLEMS_SHOWN 50
 
 /* Columns to drop if the terminal is too narrow, first one first. */
 static const char *const spare[] = { "VERDICT", "LIMIT", "SCHED", "AT START", "WEIGHT", "INACTIVE", NULL };
@@ -186,62 +186,6 @@ static void add_unclaimed(const json_t *answer, struct text *ret)
 		text_add(ret, "... and %.0f more\n", n - (double)i);
 }
 
-/* The daemon's texts may have names from files. */
-static void add_line(struct text *ret, const char *line)
-{
-	const size_t from = ret->n;
-
-	text_add(ret, "%s\n", line);
-	for (char *c = ret->s + from; c < ret->s + ret->n - 1; c++)
-		if ((unsigned char)*c < 0x20 || *c == 0x7f)
-			*c = '?';
-}
-
-/* "OK: …" or "PROBLEM: …". A daemon of an older version has none. */
-static bool add_verdict(const json_t *answer, struct text *ret)
-{
-	const json_t *summary = json_object_get(answer, "summary");
-	bool ok = json_is_true(json_object_get(summary, "ok"));
-	CLEANUP(free_p) char *line = xfmt("%s: %s", ok ? SCREEN_OK : SCREEN_PROBLEM, member_text(summary, "text"));
-
-	if (summary)
-		add_line(ret, line);
-	return ok;
-}
-
-/* What to do about the problem that the first line names. */
-static void add_advice(const json_t *answer, struct text *ret)
-{
-	const char *advice = member_text(json_array_get(json_object_get(answer, "problems"), 0), "advice");
-	CLEANUP(free_p) char *line = xfmt("-> %s", advice);
-
-	if (*advice)
-		add_line(ret, line);
-}
-
-/* The first line has the first problem, so a single one is not repeated. */
-static void add_problems(const json_t *answer, const char *service, bool all, struct text *ret)
-{
-	const json_t *problems = json_object_get(answer, "problems"), *problem;
-	size_t i, n = 0;
-
-	if (json_object_get(answer, "summary") && json_array_size(problems) < 2)
-		return;
-	json_array_foreach(problems, i, problem) {
-		const char *object = member_text(problem, "object");
-		CLEANUP(free_p) char *line = xfmt("  %s: %s", object, member_text(problem, "text"));
-
-		if (service && strcmp(object, service) != 0)
-			continue;
-		if (n++ == PROBLEMS_SHOWN && !all) {
-			text_add(ret, "... and %zu more: -o wide\n", json_array_size(problems) - i);
-			break;
-		}
-		text_add(ret, "%s", n == 1 ? "\nproblems:\n" : "");
-		add_line(ret, line);
-	}
-}
-
 /* Virtual servers that refuse connections by design are no problem, but who asks for the Service wants to know. */
 static void add_reasons(const json_t *answer, const char *service, struct text *ret)
 {
@@ -255,7 +199,7 @@ static void add_reasons(const json_t *answer, const char *service, struct text *
 		if (!is_of_service(vs, service) || strcmp(member_text(vs, "reason"), "NoLocalEndpoint") != 0)
 			continue;
 		text_add(ret, "\n");
-		add_line(ret, line);
+		status_add_line(ret, line);
 	}
 }
 
@@ -309,12 +253,8 @@ static bool draw(const json_t *answer, const char *service, const struct screen_
 	screen_fit(options, spare, &table);
 	if (!screen_wide(options))
 		table_fit_folded(&table, terminal_columns(), spare); /* the name of the Service may go to the next line */
-	if (!bare) {
-		(void)add_verdict(answer, ret);
-		add_advice(answer, ret);
-		add_problems(answer, service, screen_wide(options), ret);
-		text_add(ret, "%s", ret->n ? "\n" : "");
-	}
+	if (!bare && !options->head_shown)
+		status_head(answer, service, screen_wide(options), ret);
 	if (p.vs)
 		table_format(&table, !bare, ret);
 	else if (!bare)
@@ -328,6 +268,8 @@ static bool draw(const json_t *answer, const char *service, const struct screen_
 		add_unclaimed(answer, ret);
 	if (!service && !bare)
 		add_waits(answer, ret);
+	if (!bare && !options->watch)
+		status_head_repeat(answer, ret);
 	if (p.vs && !bare)
 		add_summary(&p, ret);
 	json_decref(p.drains);
@@ -338,44 +280,6 @@ static void filter(json_t *answer, const char *service)
 {
 	keep_service(json_object_get(answer, "virtualServers"), service);
 	keep_service(json_object_get(answer, "drains"), service);
-}
-
-static bool is_listed(const json_t *problems, const char *object)
-{
-	const json_t *problem;
-	size_t i;
-
-	json_array_foreach(problems, i, problem)
-		if (strcmp(member_text(problem, "object"), object) == 0)
-			return true;
-	return false;
-}
-
-/* The daemon reads other programs' packet filters only now and then, and not if they are large. Problems of this node come first: no Service works. */
-static void add_node_problems(json_t *answer)
-{
-	static struct findings found;
-	static bool looked; /* with --watch: again only until they are gone */
-	json_t *summary = json_object_get(answer, "summary"), *problems = json_object_get(answer, "problems");
-
-	if (!looked || found.rows.n) {
-		findings_fini(&found);
-		doctor_packet_problems(&found);
-	}
-	looked = true;
-	for (size_t i = found.rows.n; summary && i-- > 0;) {
-		const struct finding *f = &found.rows.v[i];
-		bool known = is_listed(problems, f->entry);
-		CLEANUP(free_p) char *text = xfmt("%s%s%s", f->found, f->advice ? "; to fix it: " : "", f->advice ? f->advice : "");
-		CLEANUP(free_p) char *line = xfmt("%s: %s%s%s", f->entry, text, json_is_true(json_object_get(summary, "ok")) ? "" : "; ",
-						  json_is_true(json_object_get(summary, "ok")) ? "" : member_text(summary, "text"));
-
-		if (known)
-			continue;
-		(void)json_array_insert_new(problems, 0, json_pack("{s:o, s:s, s:o}", "object", status_word(f->entry), "reason", "NodeProblem", "text", status_word(text)));
-		(void)json_object_set_new(summary, "ok", json_false());
-		(void)json_object_set_new(summary, "text", status_word(line));
-	}
 }
 
 /* If no sluice runs, says what would prevent its start. Returns code. */
@@ -411,14 +315,14 @@ static int run_brief(const struct screen_options *options, const char *service)
 
 	if (client_get(options->run_dir, path, NULL, &answer, &err) < 0)
 		return say_failed(&err);
-	add_node_problems(answer);
+	status_add_node_problems(answer);
 	summary = json_object_get(answer, "summary");
 	ok = json_is_true(json_object_get(summary, "ok"));
 	if (summary && strcmp(options->output, "json") == 0) {
 		status_add_json(&text, JSON_COMPACT, json_incref(summary));
 		text_add(&text, "\n");
 	} else {
-		(void)add_verdict(answer, &text);
+		(void)status_verdict(answer, &text);
 	}
 	if (!summary)
 		say("the running sluice has an older version: restart it, or use `sluice status` without --brief");
@@ -428,9 +332,32 @@ static int run_brief(const struct screen_options *options, const char *service)
 	return code ? code : ok ? EXIT_DONE : EXIT_FAILED;
 }
 
+/* A large table takes many seconds, so this prints what is wrong before asking for it. Returns an enum exit_code. */
+static int show_head_early(struct screen_options *options)
+{
+	struct err err = { "" };
+	struct text text = { 0 };
+	json_t *answer;
+	int code = EXIT_DONE;
+
+	if (client_get(options->run_dir, STATUS_PATH "?" BRIEF_KEY "=1", NULL, &answer, &err) < 0)
+		return say_failed(&err);
+	options->head_shown = json_is_true(json_object_get(answer, "large"));
+	if (options->head_shown) {
+		status_add_node_problems(answer);
+		status_head(answer, NULL, screen_wide(options), &text);
+		if (terminal_columns())
+			text_add(&text, "Reading a large table. For one Service: sluice status NAMESPACE/NAME\n\n");
+		code = screen_put(&text);
+	}
+	text_fini(&text);
+	json_decref(answer);
+	return code;
+}
+
 static int run(void *target, const char *const *args, size_t n)
 {
-	const struct screen_options *options = target;
+	struct screen_options *options = target;
 	CLEANUP(free_p) char *service = NULL, *path = NULL;
 
 	if (options->brief && options->watch)
@@ -439,8 +366,10 @@ static int run(void *target, const char *const *args, size_t n)
 		return explain(options->run_dir, EXIT_FAILED);
 	if (options->brief && screen_is_service(service))
 		return explain(options->run_dir, run_brief(options, service));
+	if (!service && !options->watch && !options->no_headers && strcmp(options->output, "json") != 0 && show_head_early(options) != EXIT_DONE)
+		return explain(options->run_dir, EXIT_FAILED);
 	path = screen_path(STATUS_PATH, service);
-	return explain(options->run_dir, screen_run(&(struct screen){ "status", path, draw, add_node_problems, filter }, options, service));
+	return explain(options->run_dir, screen_run(&(struct screen){ "status", path, draw, status_add_node_problems, filter }, options, service));
 }
 
 static const struct option_row rows[] = {

@@ -6,8 +6,10 @@
 
 void table_row(struct table *table, const char *const *cells)
 {
+	if (!table->texts)
+		table->texts = arena_new();
 	for (size_t i = 0; i < table->n_columns; i++) {
-		char *cell = xstrdup(cells[i] ? cells[i] : "");
+		char *cell = arena_strdup(table->texts, cells[i] ? cells[i] : "");
 
 		for (char *c = cell; *c; c++) /* names are input, and a terminal obeys control characters */
 			if ((unsigned char)*c < 0x20 || (unsigned char)*c >= 0x7f)
@@ -128,8 +130,7 @@ void table_format(const struct table *table, bool heads, struct text *ret)
 
 void table_fini(struct table *table)
 {
-	for (size_t i = 0; i < table->cells.n; i++)
-		free(table->cells.v[i]);
+	arena_free(TAKE(table->texts));
 	free(table->cells.v);
 	table->cells.v = NULL;
 	table->cells.n = table->cells.cap = 0;

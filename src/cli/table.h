@@ -1,5 +1,6 @@
 /* Text in columns. */
 #pragma once
+#include "base/arena.h"
 #include "base/text.h"
 
 #define TABLE_COLUMNS_MAX 16
@@ -11,7 +12,8 @@ struct table_column {
 struct table {
 	const struct table_column *columns; /* borrowed */
 	size_t n_columns;
-	VEC(char *) cells; /* owned; row by row */
+	VEC(char *) cells; /* row by row */
+	struct arena *texts; /* of the cells; NULL: none yet */
 	uint32_t hidden;   /* one bit for each column that is left out */
 	size_t room;       /* width of a line; cells that do not fit go to the next line. 0: no limit */
 };

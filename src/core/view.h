@@ -142,6 +142,7 @@ struct view {
 	struct view_source source;
 	bool synced, partial;
 	bool totals_frozen;  /* as in struct ipvs_totals */
+	bool large;          /* the whole table takes a while to send and to show */
 	uint64_t passes, ops, op_failures, drift_repairs;
 	int64_t audit_age_ms; /* since the last complete audit; < 0: none yet */
 	struct view_vs *vss;  /* by key */

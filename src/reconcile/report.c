@@ -259,6 +259,8 @@ struct view *reconcile_problems(const struct reconcile *r)
 	return view;
 }
 
+#define LARGE_VSS 1000
+
 struct view *reconcile_view(const struct reconcile *r, const struct view_ask *ask)
 {
 	const struct backend *only = ask ? ask->backend : NULL;
@@ -271,6 +273,7 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_ask *as
 	view->source.trouble_ms = -1; /* the caller knows the state of the source */
 	view->synced = r->lists.complete;
 	view->partial = pass_in_doubt(r);
+	view->large = r->observed.vss.n >= LARGE_VSS;
 	view->passes = r->tally.passes;
 	view->ops = tally_ops(&r->tally, OP_DONE) + tally_ops(&r->tally, OP_FAILED);
 	view->op_failures = tally_ops(&r->tally, OP_FAILED);

@@ -260,6 +260,8 @@ static void add_head(const void *of, size_t i, struct text *ret)
 	add_members(ret, json_pack("{s:s, s:o, s:o, s:b, s:b, s:b, s:o}", "version", SLUICE_VERSION, "summary", status_summary(view), "source", view_source(&view->source),
 		"synced", (int)view->synced, "partial", (int)view->partial, "totalsFrozen", (int)view->totals_frozen, "auditAgeSeconds",
 		status_seconds(view->audit_age_ms)));
+	if (view->large)
+		text_add(ret, ",\"large\":true");
 }
 
 static void add_unclaimed_count(const void *of, size_t i, struct text *ret)

@@ -281,12 +281,22 @@ static struct view *markup(void)
 	return view;
 }
 
+/* Short, but treated like a table that takes long. */
+static struct view *large(void)
+{
+	struct view *view = busy();
+
+	view->large = true;
+	return view;
+}
+
 struct view *scene_new(const char *name)
 {
 	static const struct {
 		const char *name;
 		struct view *(*make)(void);
-	} scenes[] = { { "empty", empty }, { "starting", starting }, { "busy", busy }, { "checked", checked }, { "elsewhere", elsewhere }, { "hostile", hostile }, { "crowd", crowd }, { "markup", markup }, { "huge", huge } };
+	} scenes[] = { { "empty", empty }, { "starting", starting }, { "busy", busy }, { "checked", checked }, { "elsewhere", elsewhere },
+		       { "hostile", hostile }, { "crowd", crowd }, { "markup", markup }, { "huge", huge }, { "large", large } };
 
 	for (size_t i = 0; i < ARRAY_SIZE(scenes); i++)
 		if (strcmp(scenes[i].name, name) == 0)

@@ -1,0 +1,15 @@
+/* The top of `sluice status`: is something wrong, what, and what to do? answer: the daemon's, whole or brief. */
+#pragma once
+#include "base/text.h"
+
+struct json_t;
+
+void status_add_node_problems(struct json_t *answer);
+/* "OK: …" (true) or "PROBLEM: …". A daemon of an older version has none. */
+bool status_verdict(const struct json_t *answer, struct text *ret);
+/* The verdict, advice, and the problems of service (NULL: of all). all: however many there are. */
+void status_head(const struct json_t *answer, const char *service, bool all, struct text *ret);
+/* Adds verdict and advice again if the text in ret scrolls them out of the terminal. */
+void status_head_repeat(const struct json_t *answer, struct text *ret);
+/* Adds a line without control characters: the daemon's texts may have names from files. */
+void status_add_line(struct text *ret, const char *line);
