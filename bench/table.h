@@ -10,7 +10,7 @@ struct table {
 	uint32_t seed;
 	bool node_ports;            /* NodePort instead of ClusterIP, as far as there are ports */
 	bool load_balancers;        /* every tenth one has a load balancer's address */
-	size_t per_file; /* Services in each file of table_write(); 0: a hundred */
+	size_t per_file;            /* Services in each file of table_write(); 0: a hundred */
 };
 
 /* Adds a Service and its slice to a list of objects in JSON. from, to: which endpoints it has now. */

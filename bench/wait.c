@@ -251,6 +251,7 @@ int main(int argc, char **argv)
 
 	if (argc > 5 || w.table.services < 2 || w.table.endpoints < 2 || seen == MAP_FAILED)
 		errx(2, "usage: bench_wait [SERVICES [ENDPOINTS [PRICE [PER-FILE]]]]; PRICE: of one operation on the kernel, in microseconds; the log goes to standard error");
+	mem_init();
 	yes_kernel_init(&w.kernel);
 	w.kernel.price_us = argc > 3 ? (unsigned)strtoul(argv[3], NULL, 10) : 10;
 	w.table.per_file = argc > 4 ? strtoul(argv[4], NULL, 10) : 0;

@@ -17,7 +17,7 @@ struct block {
  * the struct, and one allocation is usually enough. */
 struct arena {
 	struct block *blocks;
-	uint32_t total;  /* size of all blocks but the first. A new block is half as large, so the first ones are small */
+	uint32_t total;  /* size of all blocks but the first. A new block is half as large, up to MEM_LARGE */
 	uint32_t others; /* owners besides the first */
 	struct block first;
 };
@@ -44,7 +44,7 @@ void arena_share(struct arena *arena)
 	arena->others++;
 }
 
-void arena_free(struct arena *arena)
+void arena_free_pausing(struct arena *arena, const struct pause *pause)
 {
 	if (!arena || arena->others) {
 		if (arena)
@@ -53,9 +53,16 @@ void arena_free(struct arena *arena)
 	}
 	for (struct block *b = arena->blocks, *next; b != &arena->first; b = next) {
 		next = b->next;
+		if (b->used > MEM_LARGE / 2)
+			pause_now(pause);
 		free(b);
 	}
 	free(arena);
+}
+
+void arena_free(struct arena *arena)
+{
+	arena_free_pausing(arena, &(struct pause){ 0 });
 }
 
 /* A block with room for size bytes. */
@@ -66,6 +73,7 @@ static struct block *block_for(struct arena *arena, size_t size)
 
 	if (b->size - b->used >= size)
 		return b;
+	room = room > MEM_LARGE ? MEM_LARGE : room;
 	room = size > room ? size : room;
 	assert(room <= UINT32_MAX - arena->total);
 	b = xzalloc(sizeof(*b) + room);

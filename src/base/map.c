@@ -44,13 +44,12 @@ static void renew(struct map *map)
 	const struct map old = *map;
 
 	map->size = !old.size ? 4 : old.n > old.size / 4 * 3 ? 2 * old.size : old.size;
-	map->places = xreallocarray(NULL, map->size, sizeof(*map->places));
+	map->places = xreallocarray(map->places, map->size, sizeof(*map->places));
 	map->rows = xzalloc(map->size * sizeof(*map->rows));
 	map->used = 0;
 	for (uint32_t i = 0; i < old.used; i++)
-		if (old.places[i].entry)
-			append(map, old.places[i].hash, old.places[i].entry);
-	free(old.places);
+		if (map->places[i].entry)
+			append(map, map->places[i].hash, map->places[i].entry);
 	free(old.rows);
 }
 

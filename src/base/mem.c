@@ -16,7 +16,12 @@ static void *checked(void *p)
 
 void mem_init(void)
 {
+	/* JSON consists of very many small blocks. glibc would keep those that are free in lists that it goes through for each large block. */
 	(void)mallopt(M_MXFAST, 0);
+	/* A block with a mapping of its own grows without a copy, and the kernel zeroes its pages one by one, when they are used. glibc would
+	 * raise this limit to 32 MB. */
+	(void)mallopt(M_MMAP_THRESHOLD, MEM_LARGE);
+	(void)mallopt(M_TRIM_THRESHOLD, 4 * MEM_LARGE);
 }
 
 void *xmalloc(size_t size)

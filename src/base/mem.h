@@ -14,8 +14,9 @@
 /* Returns the value of a CLEANUP variable and sets the variable to NULL, so that it is not freed. */
 #define TAKE(p) ({ __typeof__(p) take_ = (p); (p) = NULL; take_; })
 
-/* Call it first in main(). JSON consists of very many small blocks. glibc keeps those that are free in lists that it has to go through for
- * each large block, so reading a file took longer the more Services there were. */
+#define MEM_LARGE (1 << 20) /* bytes that take about a millisecond to get from the kernel */
+
+/* Call it first in main(), so that allocations do not take longer with more Services. */
 void mem_init(void);
 
 void *xmalloc(size_t size);                          /* owned: free() */

@@ -31,3 +31,5 @@ static inline void pause_at_byte(const struct pause *pause, size_t offset)
 
 /* Like qsort(); rows may be NULL if n is 0. */
 void pause_sort(const struct pause *pause, void *rows, size_t n, size_t size, int (*compare)(const void *a, const void *b));
+/* Like xzalloc(), but all pages are in memory, so filling them in one call is fast. */
+void *pause_zalloc(const struct pause *pause, size_t size);

@@ -183,7 +183,7 @@ void observed_take_vss(struct observed *o, const struct vs_row *rows, size_t n, 
 /* owned: free() */
 static void *sorted_copy(const struct observed *o, const void *rows, size_t n, size_t size, int (*order)(const void *a, const void *b))
 {
-	void *copy = xreallocarray(NULL, n, size);
+	void *copy = pause_zalloc(&o->pause, n * size);
 
 	if (n)
 		memcpy(copy, rows, n * size);

@@ -1,5 +1,6 @@
 /* A hash table like base/map, but the entries themselves are in its array. There is one for each
- * endpoint, and it is hardly larger than a pointer and an allocation would be. */
+ * endpoint, and it is hardly larger than a pointer and an allocation would be.
+ * It grows by one row at a time (linear hashing), so no call has to move a million entries. */
 #include "core/pods.h"
 
 #include "base/hash.h"
@@ -7,7 +8,7 @@
 void pods_fini(struct pods *pods)
 {
 	free(pods->list.v);
-	free(pods->rows);
+	free(pods->rows.v);
 	*pods = (struct pods){ 0 };
 }
 
@@ -20,21 +21,29 @@ static uint64_t hash_of(uint8_t proto, const struct rs_key *at)
 
 static uint32_t *row_of(const struct pods *pods, uint64_t at)
 {
-	return &pods->rows[(at ^ at >> 32) & (pods->n_rows - 1)];
+	const size_t row = (at ^ at >> 32) & pods->mask;
+
+	return &pods->rows.v[row < pods->rows.n ? row : row & pods->mask / 2];
 }
 
-/* Makes more rows, because there are as many entries as rows. */
-static void grow_rows(struct pods *pods)
+/* The new row takes its entries from the row whose index differs only in the highest bit. */
+static void add_row(struct pods *pods)
 {
-	pods->n_rows = pods->n_rows ? 2 * pods->n_rows : 64;
-	free(pods->rows);
-	pods->rows = xzalloc(pods->n_rows * sizeof(*pods->rows));
-	for (size_t i = 0; i < pods->list.n; i++) {
-		struct pod *pod = &pods->list.v[i];
-		uint32_t *row = row_of(pods, pod->at);
+	const size_t index = pods->rows.n;
+	uint32_t *split, place;
+
+	*vec_push(&pods->rows) = 0;
+	pods->mask |= index;
+	split = &pods->rows.v[index & pods->mask / 2];
+	place = *split;
+	*split = 0;
+	while (place) {
+		struct pod *pod = &pods->list.v[place - 1];
+		uint32_t *row = row_of(pods, pod->at), next = pod->next;
 
 		pod->next = *row;
-		*row = (uint32_t)i + 1;
+		*row = place;
+		place = next;
 	}
 }
 
@@ -54,9 +63,8 @@ static struct pod *add(struct pods *pods, uint64_t at)
 	uint32_t place = pods->free, *row;
 	struct pod *pod;
 
-	if (!place && pods->list.n == pods->n_rows)
-		grow_rows(pods);
 	if (!place) {
+		add_row(pods);
 		(void)vec_push(&pods->list);
 		place = (uint32_t)pods->list.n;
 	}
@@ -73,7 +81,7 @@ static struct pod *add(struct pods *pods, uint64_t at)
 void pods_add(struct pods *pods, uint8_t proto, const struct rs_key *at, uint32_t uid)
 {
 	const uint64_t number = hash_of(proto, at);
-	uint32_t place = pods->n_rows ? *find(pods, number) : 0;
+	uint32_t place = pods->rows.n ? *find(pods, number) : 0;
 	struct pod *pod = place ? &pods->list.v[place - 1] : add(pods, number);
 
 	pods->changed = true;
@@ -92,7 +100,7 @@ void pods_add(struct pods *pods, uint8_t proto, const struct rs_key *at, uint32_
 
 void pods_remove(struct pods *pods, uint8_t proto, const struct rs_key *at, uint32_t uid)
 {
-	uint32_t *place = pods->n_rows ? find(pods, hash_of(proto, at)) : NULL, here;
+	uint32_t *place = pods->rows.n ? find(pods, hash_of(proto, at)) : NULL, here;
 	struct pod *pod;
 
 	pods->changed = true;
@@ -111,7 +119,7 @@ void pods_remove(struct pods *pods, uint8_t proto, const struct rs_key *at, uint
 
 bool pods_other(const struct pods *pods, uint8_t proto, const struct rs_key *at, uint32_t uid)
 {
-	uint32_t place = uid && pods->n_rows ? *find(pods, hash_of(proto, at)) : 0;
+	uint32_t place = uid && pods->rows.n ? *find(pods, hash_of(proto, at)) : 0;
 	const struct pod *pod = place ? &pods->list.v[place - 1] : NULL;
 
 	return pod && pod->uid && pod->uid != uid && pod->as_uid == pod->listed;

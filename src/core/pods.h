@@ -16,8 +16,8 @@ _Static_assert(sizeof(struct pod) <= 32, "struct pod has grown");
 
 struct pods {
 	VEC(struct pod) list;
-	uint32_t *rows;       /* hash table: index + 1 of the first entry of each row */
-	size_t n_rows;        /* a power of 2; 0: none yet */
+	VEC(uint32_t) rows;   /* hash table: index + 1 of the first entry of each row */
+	size_t mask;          /* the lowest 2^n - 1 that covers the index of each row */
 	uint32_t free;        /* index + 1 of the first free entry */
 	uint32_t generation;  /* raised by the caller between passes. The order within one generation is unknown */
 	bool changed;         /* set by each change; the caller resets it */

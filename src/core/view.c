@@ -23,8 +23,11 @@ const char *vs_state_word(enum vs_state state)
 
 void view_free(struct view *view)
 {
-	if (view)
-		arena_free(view->arena);
+	if (view) {
+		const struct pause pause = view->pause; /* the view itself is in the arena */
+
+		arena_free_pausing(view->arena, &pause);
+	}
 }
 
 static bool explain(struct view *view, const struct view_problem *mistake)

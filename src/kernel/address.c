@@ -14,6 +14,7 @@
 
 #define ROOM 256
 #define PER_SEND 200
+#define CROWDED 4096 /* addresses on the device. The kernel goes through all to change one, so from here on each is sent alone */
 #define KIND "dummy"
 
 int address_open(struct address *a, const char *device, struct err *err)
@@ -219,8 +220,9 @@ int address_list(struct address *a, struct kernel_ips *ret, struct err *err)
 		return code;
 	}
 	a->bound.list.n = 0;
-	for (size_t i = start; i < ret->rows.n; i++)
-		ips_set(&a->bound, &ret->rows.v[i], true);
+	for (size_t i = start; i < ret->rows.n; pause_at(&a->nl.pause, ++i))
+		*vec_push(&a->bound.list) = ret->rows.v[i];
+	ips_sort_pausing(&a->bound, &a->nl.pause);
 	return 0;
 }
 
@@ -303,9 +305,10 @@ static void await_local(struct address *a, const struct op *ops, size_t n, const
 	for (size_t i = 0; i < n; i++)
 		if (ops[i].kind == OP_ADDR_ADD && ops[i].vs.ip.family == AF_INET6 && results[i].code == 0)
 			last = &ops[i];
-	for (int try = 0; last && try < 8 && !is_local(a, &last->vs.ip); try++) {
-		const struct timespec moment = { 0, 1000000L << try };
+	for (int try = 0; last && try < 34 && !is_local(a, &last->vs.ip); try++) { /* a quarter of a second */
+		const struct timespec moment = { 0, 1000000L << (try < 3 ? try : 3) };
 
+		pause_now(&a->nl.pause);
 		(void)nanosleep(&moment, NULL);
 	}
 }
@@ -317,7 +320,7 @@ static void apply_once(struct address *a, const struct op *ops, size_t n, struct
 
 	for (size_t i = 0; i < n; i++)
 		address_put_op(&batch, a->index, &ops[i]);
-	nl_apply(&a->nl, &batch, PER_SEND, codes);
+	nl_apply(&a->nl, &batch, a->bound.list.n < CROWDED ? PER_SEND : 1, codes);
 	for (size_t i = 0; i < n; i++) {
 		ret[i].code = codes[i];
 		if (codes[i] == 0 || codes[i] == -EEXIST || codes[i] == -EADDRNOTAVAIL)

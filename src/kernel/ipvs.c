@@ -325,7 +325,7 @@ int ipvs_list_vs(struct ipvs *ipvs, struct kernel_vss *ret, struct err *err)
 	if (!ipvs->family)
 		return 0;
 	code = family_ask(&ipvs->nl, &ipvs->family, err); /* it gets another number whenever the module is loaded */
-	if (!code && ipvs->sockopt_fd >= 0 && ipvs_sockopt_list_vs(ipvs->sockopt_fd, &ipvs->refcount_fd, ret))
+	if (!code && ipvs->sockopt_fd >= 0 && ipvs_sockopt_list_vs(ipvs->sockopt_fd, &ipvs->refcount_fd, &ipvs->nl.pause, ret))
 		return 0;
 	if (!code) {
 		ipvs_put_list(&ask, ipvs->family, NULL);

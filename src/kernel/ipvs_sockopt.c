@@ -13,11 +13,11 @@
 #define FIRST_TRY 16 /* entries */
 #define MOST (1u << 20)
 
-size_t ipvs_sockopt_take_vs(const struct ip_vs_service_entry *entries, size_t n, struct kernel_vss *ret)
+size_t ipvs_sockopt_take_vs(const struct ip_vs_service_entry *entries, size_t n, const struct pause *pause, struct kernel_vss *ret)
 {
 	size_t i;
 
-	for (i = 0; i < n && *entries[i].sched_name; i++) {
+	for (i = 0; i < n && *entries[i].sched_name; pause_at(pause, ++i)) {
 		const struct ip_vs_service_entry *e = &entries[i];
 		struct vs_row row = { .attrs = { .flags = e->flags, .timeout_s = e->timeout } };
 
@@ -31,7 +31,7 @@ size_t ipvs_sockopt_take_vs(const struct ip_vs_service_entry *entries, size_t n,
 	return i;
 }
 
-bool ipvs_sockopt_list_vs(int fd, int *refcount_fd, struct kernel_vss *ret)
+bool ipvs_sockopt_list_vs(int fd, int *refcount_fd, const struct pause *pause, struct kernel_vss *ret)
 {
 	CLEANUP(free_p) struct ip_vs_get_services *get = NULL;
 	const int64_t refs = module_refcount("ip_vs", refcount_fd);
@@ -45,10 +45,10 @@ bool ipvs_sockopt_list_vs(int fd, int *refcount_fd, struct kernel_vss *ret)
 	    refs != (int64_t)info.num_services + module_refs_by_modules("ip_vs", "ip_vs_"))
 		return false;
 	size = (socklen_t)(sizeof(*get) + info.num_services * sizeof(*get->entrytable));
-	get = xzalloc(size);
+	get = pause_zalloc(pause, size);
 	get->num_services = info.num_services;
 	if (getsockopt(fd, SOL_IP, IP_VS_SO_GET_SERVICES, get, &size) == 0 &&
-	    ipvs_sockopt_take_vs(get->entrytable, info.num_services, ret) == info.num_services && module_refcount("ip_vs", refcount_fd) == refs)
+	    ipvs_sockopt_take_vs(get->entrytable, info.num_services, pause, ret) == info.num_services && module_refcount("ip_vs", refcount_fd) == refs)
 		return true;
 	ret->rows.n = start; /* some were added or deleted meanwhile */
 	return false;

@@ -417,6 +417,8 @@ void nl_apply(struct nl_sock *nl, const struct nl_batch *batch, size_t per_send,
 
 		(void)send_some(nl, &nlh, &p); /* the codes say so */
 		done += n;
+		if (done < batch->count)
+			pause_now(&nl->pause);
 	}
 }
 

@@ -251,7 +251,7 @@ static bool cuts(const struct reconcile *r, const struct op *op)
 	return rs && (!rs->drain->on || rs->drain->verdict != DRAIN_DELETE || rs->inactive);
 }
 
-#define CALL_US 30000 /* health checks wait no longer than one call */
+#define CALL_US 15000 /* requests wait no longer than one call */
 #define CALL_OPS_MIN 20
 
 /* Changes of the filter are one transaction, and its cost hardly depends on their number. Other operations cost time each, the more the

@@ -7,6 +7,7 @@
 #include "test/unit/turns.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define SERVICES 2100
 
@@ -30,7 +31,6 @@ static void tell_services(struct reconcile *r)
 		(void)snprintf(ip, sizeof(ip), "10.96.%u.%u", i / 200, i % 200 + 1);
 		change = service_change(a_service(name, ip));
 		(void)model_tell(reconcile_model(r), NULL, &change);
-		change_fini(&change);
 	}
 	(void)model_update(reconcile_model(r), NULL, NULL);
 }
@@ -44,6 +44,7 @@ static void lists_plans_and_metrics_pause(void **state)
 		.sync_period_ms = 30000, .clock = turns_clock, .clock_ctx = fake, .pause = { on_pause, &pauses },
 	};
 	struct reconcile *r = reconcile_new(&options, fake_port(fake), NULL);
+	struct view *view;
 
 	log_sink(drop_line, NULL);
 	tell_services(r);
@@ -61,6 +62,9 @@ static void lists_plans_and_metrics_pause(void **state)
 	pauses = 0;
 	tell_services(r); /* unchanged */
 	assert_true(pauses >= 2);
+	view = reconcile_view(r, &(struct view_ask){ .brief = true });
+	assert_true(view->large);
+	view_free(view);
 	reconcile_free(r);
 	fake_kernel_free(fake);
 	log_sink(NULL, NULL);
@@ -84,9 +88,31 @@ static void sorting_pauses(void **state)
 	assert_true(pauses >= 2);
 }
 
+static void much_memory_comes_and_goes_in_steps(void **state)
+{
+	const size_t size = 64 * (size_t)MEM_LARGE + 1;
+	unsigned pauses = 0;
+	const struct pause pause = { on_pause, &pauses };
+	CLEANUP(free_p) char *bytes = pause_zalloc(&pause, size);
+	struct arena *arena = arena_new();
+
+	assert_true(pauses >= 60);
+	assert_int_equal(bytes[0], 0);
+	assert_int_equal(memcmp(bytes, bytes + 1, size - 1), 0);
+	for (size_t i = 0; i < size / 1024; i++)
+		(void)arena_alloc(arena, 1024);
+	pauses = 0;
+	arena_free_pausing(arena, &pause);
+	assert_true(pauses >= 60);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(lists_plans_and_metrics_pause), cmocka_unit_test(sorting_pauses) };
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(lists_plans_and_metrics_pause),
+		cmocka_unit_test(sorting_pauses),
+		cmocka_unit_test(much_memory_comes_and_goes_in_steps),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
