@@ -14,6 +14,7 @@
 #define CHECKS_PER_TURN 1000 /* of drains; each turn goes through the list of drains, and plans */
 #define ASKING_US 20000 /* the time for questions to conntrack in one turn */
 #define COMPILES_PER_TURN 250
+#define COMPILES_PER_PAUSE 32
 #define PAST_DRAINS 64
 
 enum phase {

@@ -353,7 +353,8 @@ bool reconcile_compile(struct reconcile *r)
 		if (unread != was_unread && !r->dry)
 			tell_unread(r, s->name, unread);
 		model_forget(r->model, s);
-		n++;
+		if (++n % COMPILES_PER_PAUSE == 0)
+			pause_now(&r->options.pause);
 	}
 	if (wanted_local_pods(r->wanted)->changed)
 		list_elements(r);
