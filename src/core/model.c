@@ -212,7 +212,7 @@ void model_each_double(const struct model *model, void (*each)(void *ctx, const 
 
 	if (!model->n_doubles)
 		return;
-	MAP_EACH(&model->objects, object) {
+	MAP_EACH_PAUSING(&model->objects, object, &model->pause) {
 		const struct definition *def, *used = object->definitions;
 
 		while (used && !used->used)
@@ -265,7 +265,7 @@ void model_touch(struct model *model, bool (*concerns)(void *ctx, const struct s
 {
 	struct service_entry *s;
 
-	MAP_EACH(&model->entries, s)
+	MAP_EACH_PAUSING(&model->entries, s, &model->pause)
 		if (concerns(ctx, s))
 			mark_dirty(model, s);
 }
@@ -281,7 +281,7 @@ const struct service *model_service_at(const struct model *model, const struct i
 {
 	const struct service_entry *s;
 
-	MAP_EACH(&model->entries, s)
+	MAP_EACH_PAUSING(&model->entries, s, &model->pause)
 		for (size_t i = 0; s->service && i < s->service->n_cluster_ips; i++)
 			if (ip_equal(&s->service->cluster_ips[i], cluster_ip))
 				return s->service;

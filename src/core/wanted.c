@@ -28,11 +28,17 @@ struct wanted {
 	struct pods pods;
 	struct local_pods local_pods;
 	size_t n_unread;      /* claimants that are partly unread */
+	struct pause pause;
 };
 
 struct wanted *wanted_new(void)
 {
 	return xzalloc(sizeof(struct wanted));
+}
+
+void wanted_set_pause(struct wanted *wanted, struct pause pause)
+{
+	wanted->pause = pause;
 }
 
 static bool is_claimant(const void *claimant, const void *service)
@@ -389,7 +395,7 @@ void wanted_each_service(const struct wanted *wanted, void (*each)(void *ctx, co
 {
 	const struct claimant *c;
 
-	MAP_EACH(&wanted->claimants, c)
+	MAP_EACH_PAUSING(&wanted->claimants, c, &wanted->pause)
 		each(ctx, c->service, c->compiled);
 }
 
@@ -397,7 +403,7 @@ void wanted_each(const struct wanted *wanted, void (*each)(void *ctx, const stru
 {
 	const struct wanted_vs *vs;
 
-	MAP_EACH(&wanted->claims, vs)
+	MAP_EACH_PAUSING(&wanted->claims, vs, &wanted->pause)
 		if (!reserved_for(wanted, vs))
 			each(ctx, vs, vs->claimant->service);
 }
@@ -407,7 +413,7 @@ void wanted_each_conflict(const struct wanted *wanted,
 {
 	const struct wanted_vs *first;
 
-	MAP_EACH(&wanted->claims, first) {
+	MAP_EACH_PAUSING(&wanted->claims, first, &wanted->pause) {
 		const char *kept = reserved_for(wanted, first), *winner = kept ? kept : first->claimant->service;
 
 		for (const struct wanted_vs *vs = kept ? first : first->next; vs; vs = vs->next)

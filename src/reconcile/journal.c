@@ -29,6 +29,7 @@ struct journal {
 	size_t file_lines;
 	struct text pending;     /* lines not in the file yet */
 	size_t pending_lines;
+	struct pause pause;
 };
 
 static bool is_same(const void *a, const void *b)
@@ -299,7 +300,7 @@ static int rewrite(struct journal *j, struct err *err)
 
 		checked_add(&text, line);
 	}
-	MAP_EACH(&j->items, item) {
+	MAP_EACH_PAUSING(&j->items, item, &j->pause) {
 		CLEANUP(free_p) char *line = xfmt("+%s", item);
 
 		checked_add(&text, line);
@@ -432,6 +433,11 @@ void journal_adopted(struct journal *j)
 const char *journal_device(const struct journal *j)
 {
 	return j->device;
+}
+
+void journal_set_pause(struct journal *j, struct pause pause)
+{
+	j->pause = pause;
 }
 
 void journal_set_device(struct journal *j, const char *device)

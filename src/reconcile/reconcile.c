@@ -60,6 +60,9 @@ struct reconcile *reconcile_new(const struct reconcile_options *options, struct 
 	model_set_pause(r->model, options->pause);
 	r->observed.pause = options->pause;
 	r->wanted = wanted_new();
+	wanted_set_pause(r->wanted, options->pause);
+	if (journal)
+		journal_set_pause(journal, options->pause);
 	r->pass.wake = r->reads.audit_next = r->reads.audit_done = r->reads.audit_began = r->measures.busy_since = MONO_NEVER;
 	r->tally.heard_at = r->tally.done_at = r->lists.complete_at = r->lists.brake_until = r->traffic.read_at = MONO_NEVER;
 	r->start.retry.at = r->reads.retry.at = r->observed.elements_retry.at = MONO_NEVER;

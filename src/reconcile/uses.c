@@ -73,7 +73,7 @@ void reconcile_uses(const struct reconcile *r, struct use *ret, size_t n)
 		uses.hints[hint_of(&ret[i].at.ip)] = true;
 	}
 	if (ready)
-		MAP_EACH(&r->observed.vss, vs)
+		MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause)
 			look_at(r, vs, &uses);
 }
 

@@ -63,11 +63,15 @@ static void on_timer(uv_timer_t *timer)
 	n = list_uses(here, &uses);
 	here->look(here->ctx, uses, n);
 	here->free_at_us = mono_cost_us() + SHARE * (mono_cost_us() - began);
+	if (uv_is_active((uv_handle_t *)timer)) { /* a watch was added in a pause of the look, and needs the next one */
+		(void)uv_timer_stop(timer);
+		here_changed(here);
+	}
 	DL_FOREACH_SAFE(here->watches, watch, next) {
 		const struct use key = { .at = watch->at }, *found = bsearch(&key, uses, n, sizeof(key), by_address);
 
 		if (!found)
-			abort(); /* list_uses() has them all */
+			continue;
 		watch->now = *found;
 		if (!use_reached(&watch->now, watch->until))
 			continue;

@@ -11,6 +11,7 @@ unit_tests += {'plain': [check, core, base]}
 unit_tests += {'http_answer': [check, core, base]}
 unit_tests += {'wheel': [check, core, base]}
 unit_tests += {'answer': [rollout, serve, core, base]}
+unit_tests += {'here': [rollout, core, base]}
 unit_tests += {'rollout': [rollout, serve, core, base]}
 unit_tests += {'doctor': [core, base]}
 unit_tests += {'firewall': [core, base]}

@@ -44,6 +44,7 @@ static void lists_plans_and_metrics_pause(void **state)
 		.sync_period_ms = 30000, .clock = turns_clock, .clock_ctx = fake, .pause = { on_pause, &pauses },
 	};
 	struct reconcile *r = reconcile_new(&options, fake_port(fake), NULL);
+	const struct drain_order order = { .backend.at.ip = { AF_INET, { 10, 1, 0, 5 } }, .force = true };
 	struct view *view;
 
 	log_sink(drop_line, NULL);
@@ -61,6 +62,12 @@ static void lists_plans_and_metrics_pause(void **state)
 	assert_true(pauses >= 2);
 	pauses = 0;
 	tell_services(r); /* unchanged */
+	assert_true(pauses >= 2);
+	pauses = 0;
+	assert_int_equal(reconcile_order(r, &order, &(size_t){ 0 }, &(struct err){ "" }), 0);
+	assert_true(pauses >= 2);
+	pauses = 0;
+	reconcile_uses(r, &(struct use){ .at = order.backend.at }, 1);
 	assert_true(pauses >= 2);
 	view = reconcile_view(r, &(struct view_ask){ .brief = true });
 	assert_true(view->large);
