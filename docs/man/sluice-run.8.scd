@@ -38,7 +38,8 @@ kernel has been out of date for a minute, or for two sync periods if that is lon
 
 While the API server is away, sluice keeps everything as it is and goes on with its drains. *sluice status* says how long it has
 been away. Problems of a Service (an address that is not served, a conflict, a missing scheduler, a health check port in use)
-are also posted as Events, so *kubectl describe service* shows them.
+are also posted as Events, so *kubectl describe service* shows them. A Service without usable endpoints looks the same on all
+nodes, so only the first three Nodes by name post that, after it has lasted for a sync period.
 
 Nothing is changed before all Services have been read once. If an object cannot be read at the start, its Service keeps what it
 had before, until the object can be read; an unreadable EndpointSlice keeps only its backends. Other Services are not affected,

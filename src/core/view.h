@@ -105,7 +105,7 @@ struct view_problem {
 	const char *reason; /* a word for the kind of problem: "AddressConflict"; static */
 	const char *text;   /* one sentence */
 	bool refuses;       /* a virtual server refuses new connections because of it */
-	bool shared;        /* the Service's objects say it, so all nodes have it, and none posts an Event */
+	bool shared;        /* the Service's objects say it, so all nodes have it, and only a few post an Event */
 	bool file;          /* a mistake in a file */
 	const char *advice; /* what to do; NULL: text says it */
 };

@@ -2,9 +2,12 @@
 #pragma once
 #include "core/view.h"
 
+struct model;
 struct notices;
 struct notices *notices_new(void); /* owned: notices_free() */
 void notices_free(struct notices *notices); /* NULL is fine */
 
-/* Calls tell for new problems that not all nodes have, the first of each reason and object. Only a few at a time; the others follow in the next call. */
+/* Problems that all nodes share are told only by the first few Nodes by name, and only if two looks in a row find them. node: this one. */
+void notices_elect(struct notices *notices, const struct model *model, const char *node);
+/* Calls tell for new problems, the first of each reason and object. Only a few at a time; the others follow in the next call. */
 void notices_look(struct notices *notices, const struct view *view, struct mono now, void (*tell)(void *ctx, const struct view_problem *problem), void *ctx);

@@ -255,6 +255,7 @@ static void tell_problems(struct run *run)
 	if (!run->source->v->note)
 		return;
 	view = listeners_problems(run->listeners);
+	notices_elect(run->notices, reconcile_model(run->reconcile), run->node);
 	notices_look(run->notices, view, mono_now(), tell_problem, run);
 	view_free(view);
 }
@@ -358,13 +359,13 @@ static void tell_start(const struct run *run, const struct err warnings[2])
 	struct utsname host;
 	struct err warning;
 
+	for (size_t i = 0; i < 2; i++)
+		if (warnings[i].text[0])
+			log_warn("%s", warnings[i].text);
 	(void)uname(&host);
 	log_info("start version=%s kernel=%s node=%s run-dir=%s", SLUICE_VERSION, host.release, run->node, run->config->run_dir);
 	for (size_t i = 0; i < run->config->notes.n; i++)
 		log_warn("%s", run->config->notes.v[i]);
-	for (size_t i = 0; i < 2; i++)
-		if (warnings[i].text[0])
-			log_warn("%s", warnings[i].text);
 	if (process_oom_score("/proc", run->config->oom_score_adj, &warning) < 0)
 		log_warn("%s: left unchanged (--oom-score-adj)", warning.text);
 }

@@ -2,6 +2,7 @@
 #include "test/unit/unit.h"
 
 #include "base/text.h"
+#include "core/model.h"
 #include "daemon/notices.h"
 
 #include <stdio.h>
@@ -65,14 +66,36 @@ static void many_are_told_little_by_little(void **state)
 	notices_free(notices);
 }
 
-/* Each of thousands of nodes would post it. */
-static void what_all_nodes_see_is_no_event(void **state)
+static void few_nodes_tell_what_all_see(void **state)
 {
 	const struct view_problem one = { .object = "a/b", .reason = "NoReadyEndpoint", .text = "t", .refuses = true, .shared = true };
 	struct notices *notices = notices_new();
+	struct model *model = model_new();
+	static const char *const names[] = { "n4", "n2", "n1", "n3" };
 
-	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+		struct node *node = node_new();
+		struct change change;
+
+		node->name = names[i];
+		node->zone = "";
+		change = (struct change){ .kind = CHANGE_NODE, .node = node };
+		(void)model_tell(model, NULL, &change);
+	}
+	(void)model_update(model, NULL, NULL);
+	notices_elect(notices, model, "n4");
 	expect(notices, &one, 1, 1000, "");
+	expect(notices, &one, 1, 2000, "");
+	notices_elect(notices, model, "absent");
+	expect(notices, &one, 1, 3000, "");
+	expect(notices, &one, 1, 4000, "");
+	notices_elect(notices, model, "n3");
+	expect(notices, &one, 1, 5000, "");
+	expect(notices, NULL, 0, 6000, ""); /* it was short */
+	expect(notices, &one, 1, 7000, "");
+	expect(notices, &one, 1, 8000, "a/b ");
+	expect(notices, &one, 1, 9000, "");
+	model_free(model);
 	notices_free(notices);
 }
 
@@ -81,7 +104,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(once_as_long_as_it_lasts),
 		cmocka_unit_test(many_are_told_little_by_little),
-		cmocka_unit_test(what_all_nodes_see_is_no_event),
+		cmocka_unit_test(few_nodes_tell_what_all_see),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
