@@ -30,7 +30,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has not been able to read some objects since it started"
           description: Their Services keep the backends that they had before the start. The log and `sluice status` name the objects.
-      # One alert for each reason. If Services without pods are normal in your cluster, silence reason="NoEndpoint".
+      # One alert for each reason. If Services without pods are normal in your cluster, silence reason="NoEndpoint";
+      # for those with internalTrafficPolicy Local and pods on some nodes only, reason="NoEndpointOnNode".
       - alert: SluiceRefusing
         expr: max by (reason) (sluice_refusing_virtual_servers{reason!="NoLocalEndpoint"}) > 0
         for: 15m

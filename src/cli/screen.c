@@ -70,7 +70,7 @@ int say_no_service(const char *command, const char *word)
 	CLEANUP(free_p) char *name = xfmt("default/%s", word);
 
 	if (service_valid(name) && !strchr(word, '.'))
-		return say_usage(command, "\"%s\" has no namespace: did you mean %s?", word, name);
+		return say_usage(command, "\"%s\" has no namespace: write NAMESPACE/NAME, such as %s", word, name);
 	return say_usage(command, "\"%s\" is neither NAMESPACE/NAME nor an address", word);
 }
 

@@ -147,17 +147,24 @@ static void add_vs(struct table *table, struct picture *p, const json_t *vs)
 		add_rs(table, p, vs, rs);
 }
 
-/* To sort by Service, those that refuse connections first. Virtual servers of one Service stay in the daemon's order, by address. */
+/* To sort by Service, failing ones first. Virtual servers of one Service stay in the daemon's order, by address. */
 struct sorted {
 	const json_t *vs;
 	size_t at;
-	bool refuses;
+	bool failing;
 };
+
+static bool is_failing(const json_t *vs)
+{
+	const char *state = member_text(vs, "state");
+
+	return strcmp(state, "foreign") == 0 || (strcmp(state, "refusing") == 0 && strcmp(member_text(vs, "reason"), "NoLocalEndpoint") != 0);
+}
 
 static int by_service(const void *a, const void *b)
 {
 	const struct sorted *x = a, *y = b;
-	int c = y->refuses - x->refuses;
+	int c = y->failing - x->failing;
 
 	c = c ? c : strcmp(member_text(x->vs, "service"), member_text(y->vs, "service"));
 	return c ? c : (x->at > y->at) - (x->at < y->at);
@@ -244,7 +251,7 @@ static bool draw(const json_t *answer, const char *service, const struct screen_
 	CLEANUP(free_p) struct sorted *sorted = xzalloc(sizeof(*sorted) * n);
 
 	json_array_foreach(servers, i, vs)
-		sorted[i] = (struct sorted){ vs, i, !bare && strcmp(member_text(vs, "state"), "refusing") == 0 && strcmp(member_text(vs, "reason"), "NoLocalEndpoint") != 0 };
+		sorted[i] = (struct sorted){ vs, i, !bare && is_failing(vs) };
 	if (n)
 		qsort(sorted, n, sizeof(*sorted), by_service);
 	for (i = 0; i < n; i++)

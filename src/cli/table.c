@@ -24,6 +24,7 @@ static bool is_hidden(const struct table *table, size_t column)
 }
 
 #define SENTENCE_WIDTH 30
+#define INDENT 6 /* of further lines, if the first column is too wide to stay free */
 
 /* A sentence that has at least half of the line is easier to read beside the other cells than below them. */
 static bool wraps_beside(const char *cell, size_t at, size_t room)
@@ -35,7 +36,7 @@ static bool wraps_beside(const char *cell, size_t at, size_t room)
  * all rows. Only the last cell is wrapped by its own length. */
 static void add_line(const struct table *table, char *const *cells, const size_t *widths, struct text *ret)
 {
-	const size_t below = widths[0] + 2, room = table->room ? table->room : SIZE_MAX;
+	const size_t room = table->room ? table->room : SIZE_MAX, below = widths[0] > INDENT && widths[0] + 2 > room / 8 * 3 ? INDENT : widths[0] + 2;
 	size_t at = 0, written = 0, last = table->n_columns - 1;
 	bool broken = false;
 

@@ -213,7 +213,7 @@ static const struct option_row rows[] = {
 	{ "connections", 0, OPTION_BOOL, 0, offsetof(struct traffic_options, connections), NULL, NULL, NULL,
 	  "show all connections of the Service: client, backend, state, and when the kernel forgets them" },
 	{ "sort", 0, OPTION_TEXT, 0, offsetof(struct traffic_options, sort), "BY", "bytes", TRAFFIC_SORTS,
-	  "bytes or new connections a second, bytes in total, or the name of the Service" },
+	  "bytes or connections (new ones, each a second), total (bytes), or service (its name)" },
 	{ "most", 'n', OPTION_NUMBER, 0, offsetof(struct traffic_options, most), "N", "50", NULL, "show only the first N rows; 0: all" },
 	{ "output", 'o', OPTION_TEXT, 0, offsetof(struct traffic_options, output), "FORMAT", "table", "table|json", "table, or json for scripts" },
 	{ "no-headers", 0, OPTION_BOOL, 0, offsetof(struct traffic_options, no_headers), NULL, NULL, NULL, "print table rows only" },

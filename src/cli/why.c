@@ -160,6 +160,8 @@ static int run(void *target, const char *const *args, size_t n)
 		return say_no_service("why", args[0]);
 	if (o->from && ip_parse(o->from, &way.client) < 0)
 		return say_usage("why", "option --from: \"%s\" is not an IP address", o->from);
+	if (o->from && way.at.ip.family && way.at.ip.family != way.client.family)
+		return say_usage("why", "%s cannot connect to %s: one is IPv4, the other IPv6", o->from, args[0]);
 	path = xfmt(WHY_PATH "?" TO_KEY "=%s%s%s", args[0], o->from ? "&" FROM_KEY "=" : "", o->from ? o->from : "");
 	if (client_get(o->run_dir, path, NULL, &answer, &err) < 0)
 		return say_failed(&err);

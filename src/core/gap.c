@@ -130,9 +130,10 @@ static struct gap none_here(const struct gap_ask *ask, struct arena *arena)
 {
 	if (ask->found->n_known_local)
 		return none_ready(ask, ask->found->n_known_local, " on this node", arena);
-	return make(arena, GAP_ELSEWHERE, xfmt("%s is Local, and no endpoint is on this node: connections to port %u/%s from %s",
-						  ask->external ? "externalTrafficPolicy" : "internalTrafficPolicy", ask->port->port, proto_name(ask->port->proto),
-						  ask->external ? "outside the cluster are dropped here" : "this node are refused"), ask->port);
+	return make(arena, ask->external ? GAP_ELSEWHERE : GAP_NOT_HERE,
+		    xfmt("%s is Local, and no endpoint is on this node: connections to port %u/%s from %s",
+			 ask->external ? "externalTrafficPolicy" : "internalTrafficPolicy", ask->port->port, proto_name(ask->port->proto),
+			 ask->external ? "outside the cluster are dropped here" : "this node are refused"), ask->port);
 }
 
 struct gap gap_of(const struct gap_ask *ask, struct arena *arena)

@@ -10,7 +10,8 @@
 	X(GAP_OTHER_PORT, "OtherEndpointPort")                                                             \
 	X(GAP_EMPTY, "NoEndpoint")                                                                         \
 	X(GAP_UNREADY, "NoReadyEndpoint")                                                                  \
-	X(GAP_ELSEWHERE, "NoLocalEndpoint") /* by design: the traffic policy is Local, and other nodes have the endpoints */ \
+	X(GAP_ELSEWHERE, "NoLocalEndpoint") /* by design: externalTrafficPolicy is Local, and other nodes have the endpoints */ \
+	X(GAP_NOT_HERE, "NoEndpointOnNode") /* the same for internalTrafficPolicy, but pods cannot choose another node */ \
 	X(GAP_UNREAD, "Unreadable")                                                                        \
 	X(GAP_DRAINED, "DrainedByOperator") /* this and the next one: core/refusal */                      \
 	X(GAP_FAILING, "ChecksFail")                                                                       \

@@ -60,6 +60,8 @@ char *refusal_advice(const char *service, enum gap_kind kind)
 			    "see `conditions` in the EndpointSlice", ns, service, name);
 	case GAP_ELSEWHERE:
 		return xstrdup("use a node that has an endpoint, as load balancers do, or set the traffic policy to Cluster");
+	case GAP_NOT_HERE:
+		return xstrdup("run a backend on this node (nodeName of the endpoint), or set internalTrafficPolicy to Cluster");
 	case GAP_UNREAD:
 		return xstrdup("mend the object that the log names");
 	case GAP_DRAINED:

@@ -119,10 +119,7 @@ static bool pass_guard(const struct way_ask *ask, struct arena *arena, struct wa
 	empty = refusal_is(&refusal, &kind);
 	dropped = empty && kind == GAP_ELSEWHERE && ask->wanted->exposure == EXPOSURE_LOCAL;
 	add(way, arena, "packet filter", xfmt("%s new connections", dropped ? "drops" : "refuses"));
-	if (ask->to->present && !ask->to->ours)
-		end(way, arena, WAY_REFUSED, xstrdup(problem ? problem->text : "it belongs to another program"),
-		    xstrdup("if no other program needs it, delete it with ipvsadm -D: sluice then makes its own"));
-	else if (empty)
+	if (empty)
 		end(way, arena, dropped ? WAY_DROPPED : WAY_REFUSED, refusal_sentence(&refusal, kind), refusal_advice(ask->service, kind));
 	else
 		end(way, arena, WAY_REFUSED, xstrdup(problem ? problem->text : "it is about to be served"),
@@ -215,6 +212,10 @@ void way_find(const struct way_ask *ask, struct arena *arena, struct way *ret)
 		return;
 	}
 	add(ret, arena, "address", xfmt("%s is an address of this node", ip));
+	if (ask->to->present && !ask->to->ours && ask->problem) {
+		end(ret, arena, ask->to->served ? WAY_UNKNOWN : WAY_REFUSED, xstrdup(ask->problem->text), xstrdup(ask->problem->advice));
+		return;
+	}
 	if (!pass_ranges(ask, arena, ret) || !pass_guard(ask, arena, ret))
 		return;
 	add_backends(ask, arena, ret);

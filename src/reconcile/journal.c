@@ -373,7 +373,7 @@ int journal_open(const char *run_dir, struct journal **ret, struct err *ret_warn
 		return rc;
 	}
 	if (rc < 0 && !ret_warning->text[0])
-		(void)err_set(ret_warning, rc, "%s: until there is some space, the kernel gets no new virtual servers and addresses", err->text);
+		(void)err_set(ret_warning, rc, "%s: make room there; until then, the kernel gets no new virtual servers and addresses", err->text);
 	*ret = j;
 	return 0;
 }

@@ -51,8 +51,10 @@ static void add_complaints(void *ctx, const char *service, const struct compiled
 	p->served = p->served || compiled->n_vss;
 	if (!is_asked(ctx, service))
 		return;
-	for (size_t i = 0; i < compiled->n_refused; i++)
+	for (size_t i = 0; i < compiled->n_refused; i++) {
 		add(ctx, service, "AddressRefused", xfmt("address %s is not served: %s", ip_format(&compiled->refused[i].ip, text), compiled->refused[i].why));
+		p->list.v[p->list.n - 1].advice = REFUSED_ADDRESS_ADVICE;
+	}
 	for (size_t i = 0; i < compiled->n_gaps; i++)
 		if (gap_is_alone(compiled->gaps[i].kind) && !(p->partial && compiled->gaps[i].kind == GAP_NO_SERVICE))
 			add(ctx, service, gap_word(compiled->gaps[i].kind), xstrdup(compiled->gaps[i].text));
@@ -105,7 +107,7 @@ bool problem_of_vs(const struct reconcile *r, const struct seen_vs *vs, const st
 	} else if (((r->dry && !r->lists.partial) || !(vs->present && vs->served)) && refusal_is(&ask, &kind)) {
 		ret->reason = gap_word(kind);
 		ret->refuses = kind != GAP_ELSEWHERE;
-		ret->shared = kind != GAP_DRAINED && kind != GAP_FAILING;
+		ret->shared = kind != GAP_DRAINED && kind != GAP_FAILING && kind != GAP_NOT_HERE;
 		text = kind == GAP_NO_SLICE && r->lists.partial ? xstrdup("no EndpointSlice of it can be read: connections are refused") : refusal_sentence(&ask, kind);
 		advice = refusal_advice(service, kind);
 	} else if (vs->no_sched && !vs_attrs_equal(&vs->attrs, &w->attrs)) {
@@ -205,15 +207,6 @@ static void sort(struct problems *p, struct view *view)
 		view->n_refusing += !i || strcmp(p->list.v[i - 1].object, p->list.v[i].object) != 0;
 }
 
-/* The traffic policy Local asks for it, so it is no problem. But unlike a load balancer, a pod cannot choose another node. */
-static void warn_elsewhere(const struct wanted_vs *w, const struct view_problem *problem, struct view *view)
-{
-	CLEANUP(free_p) char *line = w->exposure == EXPOSURE_CLUSTER && !view->warning ? xfmt("%s: %s", problem->object, problem->text) : NULL;
-
-	if (line)
-		view->warning = arena_strdup(view->arena, line);
-}
-
 void problems_view(const struct reconcile *r, const char *service, struct view *view)
 {
 	struct problems p = { .arena = view->arena, .service = service, .partial = r->lists.partial };
@@ -236,10 +229,8 @@ void problems_view(const struct reconcile *r, const char *service, struct view *
 		w = wanted_find(r->wanted, &vs->key, &owner);
 		if (!w || w->exposure == EXPOSURE_HOST || !is_asked(&p, owner) || !problem_of_vs(r, vs, w, owner, p.arena, &problem))
 			continue;
-		if (strcmp(problem.reason, gap_word(GAP_ELSEWHERE)) == 0) {
-			warn_elsewhere(w, &problem, view);
+		if (strcmp(problem.reason, gap_word(GAP_ELSEWHERE)) == 0)
 			continue;
-		}
 		problem.object = arena_strdup(p.arena, problem.object);
 		*vec_push(&p.list) = problem;
 	}

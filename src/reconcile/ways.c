@@ -49,9 +49,10 @@ static void add_way(struct ways *ways, struct seen_vs *vs, const struct wanted_v
 {
 	const struct reconcile *r = ways->r;
 	const struct kernel_traffic *traffic = &r->facts.traffic;
+	const struct ip client = ways->target->client.family == vs->key.ip.family ? ways->target->client : (struct ip){ 0 };
 	struct way_ask ask = {
 		.vs = vs, .wanted = w, .to = vs, .to_wanted = w, .service = service, .drains = &r->operator_drains, .failing = &r->failing,
-		.client = ways->target->client, .kind = client_of(r, &ways->target->client), .masquerade_all = traffic->masquerade_all,
+		.client = client, .kind = client_of(r, &client), .masquerade_all = traffic->masquerade_all,
 		.pods_known = *traffic->pod_device || traffic->n_pod_cidrs,
 	};
 	const struct ip *mark = ask.kind == CLIENT_POD || ask.kind == CLIENT_NODE ? mark_of(w) : NULL;
@@ -88,7 +89,8 @@ static void add_unwanted(struct ways *ways, const struct seen_vs *vs)
 		way->advice = "`ipvsadm -Ln` shows its backends";
 	} else if (state == VS_HELD) {
 		way->end = vs->served ? WAY_SERVED : WAY_REFUSED;
-		way->why = "its Service could not be read since the start of sluice, so it keeps the backends that it had";
+		way->why = vs->served ? "its Service could not be read since the start of sluice, so it keeps the backends that it had" :
+					"its Service could not be read since the start of sluice, and none of the backends that it had is in service (`sluice drains`)";
 		way->advice = "`sluice status` names what cannot be read";
 	} else {
 		way->end = WAY_REFUSED;
@@ -146,11 +148,39 @@ struct nothing {
 	enum way_end end;
 };
 
+static struct nothing not_served(const char *service, const struct ip *ip, const char *why)
+{
+	char text[IP_TEXT];
+
+	return (struct nothing){ xfmt("%s wants %s, but it is not served: %s", service, ip_format(ip, text), why), xstrdup(REFUSED_ADDRESS_ADVICE), WAY_UNKNOWN };
+}
+
+struct conflict_ask {
+	const char *loser;
+	char *why; /* owned; NULL: it loses nothing */
+};
+
+static void find_conflict(void *ctx, const struct vs_key *key, const char *loser, const char *winner)
+{
+	struct conflict_ask *ask = ctx;
+	char vs[VS_TEXT];
+
+	if (!ask->why && strcmp(loser, ask->loser) == 0)
+		ask->why = xfmt("%s wants %s, but it belongs to %s", loser, vs_format(key, vs), winner);
+}
+
 static struct nothing no_service(const struct reconcile *r, const char *name)
 {
 	const struct service *s = model_service(r->model, name);
 	struct near near = { .text = name, .distance = SIZE_MAX };
+	const struct compiled *compiled = wanted_compiled(r->wanted, name);
+	struct conflict_ask conflict = { .loser = name };
 
+	if (compiled && compiled->n_refused)
+		return not_served(name, &compiled->refused[0].ip, compiled->refused[0].why);
+	wanted_each_conflict(r->wanted, find_conflict, &conflict);
+	if (conflict.why)
+		return (struct nothing){ conflict.why, xstrdup("give one of them another address or port"), WAY_UNKNOWN };
 	if (s && s->n_cluster_ips)
 		return (struct nothing){ xfmt("%s has no virtual server on this node", name), NULL, WAY_UNKNOWN };
 	if (s)
@@ -183,7 +213,7 @@ static struct nothing no_address(const struct reconcile *r, const struct vs_key 
 	(void)ip_format(&at->ip, ip);
 	wanted_each_service(r->wanted, find_refused, &refused);
 	if (refused.why)
-		return (struct nothing){ xfmt("%s wants %s, but it is not served: %s", refused.service, ip, refused.why), NULL, WAY_UNKNOWN };
+		return not_served(refused.service, &at->ip, refused.why);
 	if (addr && (addr->guarded || addr->bound)) {
 		CLEANUP(free_p) char *ports = other_ports(addr);
 

@@ -87,6 +87,7 @@ foreign ipv6-off
 service six/http [fd00::10]:80/tcp
 run 2s
 expect first-line default/six: address fd00::10 is not served: IPv6 is disabled on this node
+expect way default/six unserved disabled
 remove service six
 
 # 14. a Service cannot be read, 15. nothing has been read yet

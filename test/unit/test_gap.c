@@ -103,7 +103,7 @@ static void policy_local(void **state)
 		an_endpoint(far[i], "10.1.0.5", "rs", "n2");
 	}
 	inside->internal_local = true;
-	check(inside, far[0], "NoLocalEndpoint: internalTrafficPolicy is Local, and no endpoint is on this node: connections to port 80/tcp from this node are refused\n");
+	check(inside, far[0], "NoEndpointOnNode: internalTrafficPolicy is Local, and no endpoint is on this node: connections to port 80/tcp from this node are refused\n");
 	outside->external_local = true;
 	outside->external_ips = arena_alloc(outside->arena, sizeof(struct ip));
 	outside->external_ips[outside->n_external_ips++] = ip_of("203.0.113.10");

@@ -380,7 +380,7 @@ static void starts_on_a_full_file_system(void **state)
 	journal_put(j, &vs);
 	assert_int_equal(journal_write(j, &err), -ENOSPC);
 	assert_int_equal(setrlimit(RLIMIT_FSIZE, &old), 0);
-	assert_non_null(strstr(warning, "No space left on device: until there is some space"));
+	assert_non_null(strstr(warning, "No space left on device: make room there"));
 	written(j);
 	journal_close(j);
 	j = opened(&warning);

@@ -157,6 +157,18 @@ static void what_has_no_room_stands_below(void **state)
 	}
 }
 
+static void two_ipv6_addresses_fit(void **state)
+{
+	static const struct table_column two[] = { { "CLIENT", false }, { "SERVER", false } };
+	struct table table = { .columns = two, .n_columns = ARRAY_SIZE(two), .room = 80 };
+	CLEANUP(text_fini) struct text text = { 0 };
+
+	table_row(&table, (const char *[]){ "[2001:db8:5678:9abc:def0:1234:5678:1000]:53078", "[2001:db8:5678:9abc:def0:1234:5678:1005]:8080" });
+	table_format(&table, false, &text);
+	assert_string_equal(text_str(&text), "[2001:db8:5678:9abc:def0:1234:5678:1000]:53078\n      [2001:db8:5678:9abc:def0:1234:5678:1005]:8080\n");
+	table_fini(&table);
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -166,6 +178,7 @@ int main(void)
 		cmocka_unit_test(control_characters_are_replaced),
 		cmocka_unit_test(spare_columns_go_where_there_is_no_room),
 		cmocka_unit_test(spare_columns_make_room_for_all_but_the_last), cmocka_unit_test(what_has_no_room_stands_below),
+		cmocka_unit_test(two_ipv6_addresses_fit),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -101,7 +101,7 @@ static void no_endpoint_on_this_node(void)
 
 	world_must(w, NODE, "%s example 203.0.113.77:80 192.0.2.11:8080 | sed -e s/web/near/ -e '/health-check/d; /annotations:/d'"
 			    " -e '/^spec:/a\\  internalTrafficPolicy: Local' >%s/near.yaml", sluice_path(), w->manifests);
-	await_line(w, "OK: no problem is known; warning: default/near: internalTrafficPolicy is Local, and no endpoint is on this node");
+	await_line(w, "PROBLEM: default/near: internalTrafficPolicy is Local, and no endpoint is on this node");
 }
 
 static void need_why(const struct world *w, const char *client, const char *part)
