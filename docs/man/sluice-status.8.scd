@@ -12,10 +12,10 @@ sluice-status - show virtual servers, real servers, weights, connections and dra
 
 The first line is *OK* or *PROBLEM*, and says what is wrong. Problems of the node come first, such as a packet filter that accepts
 no new connection to a Service, or a full table of connections, then Services that refuse connections, each with its reason. At the end of the line may be a
-warning: something else on the node may break connections, such as a running kube-proxy; no Service is defined; or a Service with
-*internalTrafficPolicy: Local* has no endpoint on this node. If sluice does not run, the command says what
+warning: something else on the node may break connections, such as a running kube-proxy, or no Service is defined.
+If sluice does not run, the command says what
 prevents its start. A mistake in a file of *--manifests* is always named: its earlier version stays
-in use until the file is mended.
+in use until the file is mended. On a terminal, the line is repeated below a table that scrolls it away.
 
 Shows the virtual servers that sluice has in this node's kernel, and their real servers, like *ipvsadm*(8), with the names of the
 Services. With _NAMESPACE/NAME_, or an address of the Service: only its own. The connections are counted now, or with more than 256 virtual servers, as last counted: each second for draining servers, once in a sync
@@ -30,7 +30,7 @@ STATE of a virtual server is one of these:
 	It accepts connections.
 
 *refusing*
-	It has no backend in service. The list of problems says why. If the traffic policy of the Service is *Local* and only other nodes
+	It has no backend in service. The list of problems says why. If *externalTrafficPolicy* is *Local* and only other nodes
 	have endpoints, that is no problem.
 
 *draining*
@@ -90,6 +90,7 @@ command that removes each. *unclaimedCount*: their number.++
 *totalsFrozen*: the kernel does not update its totals of connections and bytes (the sysctl run_estimation is 0). sluice turns them off
 before Linux 6.2 if there are more than 50,000 virtual and real servers, because updating them would delay packets every two
 seconds.++
+*large*: true with 1,000 virtual servers or more, otherwise missing. The command then prints the problems before it reads the table.++
 *auditAgeSeconds*: time since the whole kernel table was last compared; null if it was not yet.++
 *version*.
 

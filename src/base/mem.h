@@ -14,7 +14,7 @@
 /* Returns the value of a CLEANUP variable and sets the variable to NULL, so that it is not freed. */
 #define TAKE(p) ({ __typeof__(p) take_ = (p); (p) = NULL; take_; })
 
-#define MEM_LARGE (1 << 20) /* bytes that take about a millisecond to get from the kernel */
+#define MEM_LARGE (1 << 20) /* bytes to allocate or free between two pauses */
 
 /* Call it first in main(), so that allocations do not take longer with more Services. */
 void mem_init(void);

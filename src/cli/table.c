@@ -24,7 +24,7 @@ static bool is_hidden(const struct table *table, size_t column)
 }
 
 #define SENTENCE_WIDTH 30
-#define INDENT 6 /* of further lines, if the first column is too wide to stay free */
+#define INDENT 6 /* of continuation lines, if the first column is very wide */
 
 /* A sentence that has at least half of the line is easier to read beside the other cells than below them. */
 static bool wraps_beside(const char *cell, size_t at, size_t room)

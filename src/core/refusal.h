@@ -19,3 +19,4 @@ char *refusal_checks_sentence(const struct vs_key *vs, bool refuse);
 /* What to do about it; NULL: nothing is known. owned: free() */
 char *refusal_advice(const char *service, enum gap_kind kind);
 #define REFUSED_ADDRESS_ADVICE "change that, or give the Service another address"
+#define CONFLICT_ADVICE "give one of them another address or port"

@@ -18,7 +18,7 @@ struct reported {
 };
 struct notices {
 	struct map reported; /* struct reported by key */
-	bool speaks;         /* for all nodes */
+	bool speaks;         /* this node posts the problems that all nodes share */
 };
 
 struct notices *notices_new(void)

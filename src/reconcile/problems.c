@@ -35,7 +35,7 @@ static void add_conflict(void *ctx, const struct vs_key *key, const char *loser,
 
 	add(p, loser, "AddressConflict", xfmt("%s also belongs to %s, which gets it: the older Service wins, then the first by name", vs_format(key, vs), winner));
 	if (p->list.n > n)
-		p->list.v[n].advice = "give one of them another address or port";
+		p->list.v[n].advice = CONFLICT_ADVICE;
 }
 
 static void add_double(void *ctx, const char *object, const char *unused, const char *used)

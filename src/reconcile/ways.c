@@ -180,7 +180,7 @@ static struct nothing no_service(const struct reconcile *r, const char *name)
 		return not_served(name, &compiled->refused[0].ip, compiled->refused[0].why);
 	wanted_each_conflict(r->wanted, find_conflict, &conflict);
 	if (conflict.why)
-		return (struct nothing){ conflict.why, xstrdup("give one of them another address or port"), WAY_UNKNOWN };
+		return (struct nothing){ conflict.why, xstrdup(CONFLICT_ADVICE), WAY_UNKNOWN };
 	if (s && s->n_cluster_ips)
 		return (struct nothing){ xfmt("%s has no virtual server on this node", name), NULL, WAY_UNKNOWN };
 	if (s)
