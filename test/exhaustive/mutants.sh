@@ -18,6 +18,7 @@ build() { # FILE…: compiled into $w/o
 }
 build "$tree"/test/exhaustive/*.c "$w"/src/core/*.c "$w"/src/base/arena.c "$w"/src/base/cidr.c "$w"/src/base/err.c "$w"/src/base/ip.c "$w"/src/base/map.c "$w"/src/base/mem.c \
 	"$w"/src/base/pause.c "$w"/src/base/text.c || { echo "0 passed, 1 failed"; exit 1; }
+cp -r "$w/o" "$w/good"
 
 mutant() { # NAME FILE SED INVARIANT WORLD
 	name=$1 file=$2 expression=$3 invariant=$4 world=$5
@@ -36,7 +37,7 @@ mutant() { # NAME FILE SED INVARIANT WORLD
 		no "$name: not found by $invariant: $(grep 'broken:' "$w/said")"
 	fi
 	cp "$tree/src/core/$file" "$w/src/core/$file"
-	build $users
+	cp "$w"/good/*.o "$w/o"
 }
 
 mutant "deletes on the first zero" drain.c 's/>= DRAIN_TWICE_MS;$/>= 0;/' I1 clients
