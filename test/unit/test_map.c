@@ -117,6 +117,23 @@ static void the_places_of_removed_ones_are_used_again(void **state)
 	map_fini(&map);
 }
 
+static void random_changes_agree_with_an_array(void **state)
+{
+	bool in[MANY] = { false };
+	struct map map = { 0 };
+	unsigned seed = 1;
+
+	for (int step = 0; step < 5 * MANY; step++) {
+		const int number = rand_r(&seed) % (1 + step / 5);
+
+		(in[number] ? take_out : add)(&map, number);
+		in[number] = !in[number];
+		for (int i = 0; i <= step / 5; i++)
+			assert_ptr_equal(find(&map, i), in[i] ? &numbers[i] : NULL);
+	}
+	map_fini(&map);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -125,6 +142,7 @@ int main(void)
 		cmocka_unit_test(they_come_in_the_order_in_which_they_were_added),
 		cmocka_unit_test(each_may_be_removed_in_its_turn),
 		cmocka_unit_test(the_places_of_removed_ones_are_used_again),
+		cmocka_unit_test(random_changes_agree_with_an_array),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
