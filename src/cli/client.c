@@ -3,6 +3,7 @@
 
 #include "base/libcurl.h"
 #include "base/text.h"
+#include "cli/deferred.h"
 #include "daemon/instance.h"
 #include "serve/control.h"
 
@@ -53,14 +54,14 @@ static int explain(CURL *curl, CURLcode result, const char *socket_path, struct 
 	return err_set(err, -EIO, "sluice on %s: %s", socket_path, libcurl.easy_strerror(result));
 }
 
-static int parse(CURL *curl, const struct text *body, const char *socket_path, json_t **ret, struct err *err)
+static int parse(CURL *curl, struct text *body, const char *deferred, const char *socket_path, json_t **ret, struct err *err)
 {
-	json_error_t error;
+	json_error_t error = { .text = "a whole object was expected" };
 	long code = 0;
 	int r;
 
 	(void)libcurl.easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &code);
-	*ret = json_loadb(text_str(body), body->n, JSON_REJECT_DUPLICATES, &error);
+	*ret = deferred ? deferred_parse(body, deferred) : json_loadb(text_str(body), body->n, JSON_REJECT_DUPLICATES, &error);
 	if (code != 200) {
 		const char *sentence = json_string_value(json_object_get(*ret, "error"));
 
@@ -74,7 +75,7 @@ static int parse(CURL *curl, const struct text *body, const char *socket_path, j
 	return 0;
 }
 
-static int client_ask(const char *run_dir, const char *path, bool post, bool (*interrupted)(void), json_t **ret, struct err *err)
+static int client_ask(const char *run_dir, const char *path, bool post, const char *deferred, bool (*interrupted)(void), json_t **ret, struct err *err)
 {
 	CLEANUP(free_p) char *socket_path = xfmt("%s/%s", run_dir, CONTROL_SOCKET);
 	CLEANUP(free_p) char *url = xfmt("http://sluice%s", path);
@@ -108,7 +109,7 @@ static int client_ask(const char *run_dir, const char *path, bool post, bool (*i
 		(void)libcurl.easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
 	}
 	result = libcurl.easy_perform(curl);
-	r = result == CURLE_OK ? parse(curl, &body, socket_path, ret, err) : explain(curl, result, socket_path, err);
+	r = result == CURLE_OK ? parse(curl, &body, deferred, socket_path, ret, err) : explain(curl, result, socket_path, err);
 	libcurl.easy_cleanup(curl);
 	text_fini(&body);
 	return r;
@@ -116,10 +117,15 @@ static int client_ask(const char *run_dir, const char *path, bool post, bool (*i
 
 int client_get(const char *run_dir, const char *path, bool (*interrupted)(void), json_t **ret, struct err *err)
 {
-	return client_ask(run_dir, path, false, interrupted, ret, err);
+	return client_ask(run_dir, path, false, NULL, interrupted, ret, err);
+}
+
+int client_get_deferred(const char *run_dir, const char *path, const char *deferred, bool (*interrupted)(void), json_t **ret, struct err *err)
+{
+	return client_ask(run_dir, path, false, deferred, interrupted, ret, err);
 }
 
 int client_post(const char *run_dir, const char *path, json_t **ret, struct err *err)
 {
-	return client_ask(run_dir, path, true, NULL, ret, err);
+	return client_ask(run_dir, path, true, NULL, NULL, ret, err);
 }

@@ -9,3 +9,6 @@ struct json_t;
 MUST_CHECK int client_get(const char *run_dir, const char *path, bool (*interrupted)(void), struct json_t **ret, struct err *err);
 /* POST path. -EREMOTEIO: the daemon refuses, and err has its reason. */
 MUST_CHECK int client_post(const char *run_dir, const char *path, struct json_t **ret, struct err *err);
+/* Like client_get(). deferred: the name of arrays to read with deferred_get(); NULL: none. */
+MUST_CHECK int client_get_deferred(const char *run_dir, const char *path, const char *deferred, bool (*interrupted)(void), struct json_t **ret,
+				   struct err *err);

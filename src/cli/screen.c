@@ -216,6 +216,11 @@ int screen_put(const struct text *text)
 	return put_text(&folded);
 }
 
+static int fetch(const struct screen *screen, const struct screen_options *options, bool (*interrupted)(void), json_t **ret, struct err *err)
+{
+	return client_get_deferred(options->run_dir, screen->path, strcmp(options->output, "json") == 0 ? NULL : screen->deferred, interrupted, ret, err);
+}
+
 static int show_once(const struct screen *screen, const struct screen_options *options, const char *service)
 {
 	struct err err = { "" };
@@ -223,7 +228,7 @@ static int show_once(const struct screen *screen, const struct screen_options *o
 	json_t *answer;
 	int code;
 
-	if (client_get(options->run_dir, screen->path, NULL, &answer, &err) < 0)
+	if (fetch(screen, options, NULL, &answer, &err) < 0)
 		return say_failed(&err);
 	code = picture(screen, options, service, answer, &text);
 	if (code == EXIT_DONE)
@@ -285,7 +290,7 @@ static int show_next(const struct screen *screen, const struct screen_options *o
 	json_t *answer = NULL;
 	int code = EXIT_DONE;
 
-	if (client_get(options->run_dir, screen->path, screen_interrupted, &answer, &err) == 0) {
+	if (fetch(screen, options, screen_interrupted, &answer, &err) == 0) {
 		(void)picture(screen, options, service, answer, &text);
 	} else if (first && !screen_interrupted()) {
 		code = say_failed(&err);

@@ -33,6 +33,7 @@ struct screen {
 	void (*amend)(struct json_t *answer);
 	/* Removes everything from the answer that does not belong to service. */
 	void (*filter)(struct json_t *answer, const char *service);
+	const char *deferred; /* the arrays that draw() reads with deferred_get(); NULL: none */
 };
 
 /* A line may begin with one of these words and a colon, to be coloured on a terminal. */

@@ -1,6 +1,7 @@
 /* `sluice status`: virtual servers and their real servers, like ipvsadm, with the names of the Services. */
 #include "cli/client.h"
 #include "cli/commands.h"
+#include "cli/deferred.h"
 #include "cli/doctor_text.h"
 #include "cli/screen.h"
 #include "cli/status_head.h"
@@ -19,6 +20,7 @@ static const struct table_column columns[] = {
 	{ "ACTIVE", true }, { "INACTIVE", true },		{ "STATE", false },	       { "SERVICE:PORT", false },
 	{ "AT START", true }, { "LIMIT", true }, { "VERDICT", false }, /* of a drain; wide */
 };
+#define SERVERS_KEY "realServers"
 #define NARROW 8 /* columns */
 
 /* Columns to drop if the terminal is too narrow, first one first. */
@@ -132,7 +134,7 @@ static void add_vs(struct table *table, struct picture *p, const json_t *vs)
 	const char *inside = member_number(vs, "firewallMark") > 0 ? " (inside)" : "";
 	CLEANUP(free_p) char *name = xfmt("%s%s%s%s%s", *service ? service : "-", *port ? ":" : "", port, persistent, inside);
 	char where[80], active_text[24], inactive_text[24];
-	const json_t *servers = json_object_get(vs, "realServers"), *rs;
+	json_t *servers = deferred_get(p->answer, vs, SERVERS_KEY), *rs;
 	size_t i;
 
 	json_array_foreach(servers, i, rs) {
@@ -145,6 +147,7 @@ static void add_vs(struct table *table, struct picture *p, const json_t *vs)
 					   number(active_text, active), number(inactive_text, inactive), member_text(vs, "state"), name, NULL, NULL, NULL });
 	json_array_foreach(servers, i, rs)
 		add_rs(table, p, vs, rs);
+	json_decref(servers);
 }
 
 /* To sort by Service, failing ones first. Virtual servers of one Service stay in the daemon's order, by address. */
@@ -376,7 +379,7 @@ static int run(void *target, const char *const *args, size_t n)
 	if (!service && !options->watch && !options->no_headers && strcmp(options->output, "json") != 0 && show_head_early(options) != EXIT_DONE)
 		return explain(options->run_dir, EXIT_FAILED);
 	path = screen_path(STATUS_PATH, service);
-	return explain(options->run_dir, screen_run(&(struct screen){ "status", path, draw, status_add_node_problems, filter }, options, service));
+	return explain(options->run_dir, screen_run(&(struct screen){ "status", path, draw, status_add_node_problems, filter, SERVERS_KEY }, options, service));
 }
 
 static const struct option_row rows[] = {

@@ -6,15 +6,14 @@
 
 void table_row(struct table *table, const char *const *cells)
 {
-	if (!table->texts)
-		table->texts = arena_new();
 	for (size_t i = 0; i < table->n_columns; i++) {
-		char *cell = arena_strdup(table->texts, cells[i] ? cells[i] : "");
+		const char *cell = cells[i] ? cells[i] : "";
+		const size_t at = table->cells.n;
 
-		for (char *c = cell; *c; c++) /* names are input, and a terminal obeys control characters */
+		text_add_bytes(&table->cells, cell, strlen(cell) + 1);
+		for (char *c = table->cells.s + at; *c; c++) /* names are input, and a terminal obeys control characters */
 			if ((unsigned char)*c < 0x20 || (unsigned char)*c >= 0x7f)
 				*c = '?';
-		*vec_push(&table->cells) = cell;
 	}
 }
 
@@ -79,9 +78,10 @@ static void measure(const struct table *table, bool heads, size_t *ret)
 	memset(ret, 0, TABLE_COLUMNS_MAX * sizeof(*ret));
 	for (size_t i = 0; heads && i < table->n_columns; i++)
 		ret[i] = strlen(table->columns[i].head);
-	for (size_t i = 0; i < table->cells.n; i++) {
-		size_t n = strlen(table->cells.v[i]), column = i % table->n_columns;
+	for (size_t i = 0, at = 0; at < table->cells.n; i++) {
+		size_t n = strlen(table->cells.s + at), column = i % table->n_columns;
 
+		at += n + 1;
 		if (n > ret[column])
 			ret[column] = n;
 	}
@@ -125,14 +125,18 @@ void table_format(const struct table *table, bool heads, struct text *ret)
 	measure(table, heads, widths);
 	if (heads)
 		add_line(table, NULL, widths, ret);
-	for (size_t i = 0; i < table->cells.n; i += table->n_columns)
-		add_line(table, table->cells.v + i, widths, ret);
+	for (size_t at = 0; at < table->cells.n;) {
+		char *row[TABLE_COLUMNS_MAX];
+
+		for (size_t i = 0; i < table->n_columns; i++) {
+			row[i] = table->cells.s + at;
+			at += strlen(row[i]) + 1;
+		}
+		add_line(table, row, widths, ret);
+	}
 }
 
 void table_fini(struct table *table)
 {
-	arena_free(TAKE(table->texts));
-	free(table->cells.v);
-	table->cells.v = NULL;
-	table->cells.n = table->cells.cap = 0;
+	text_fini(&table->cells);
 }

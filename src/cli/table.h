@@ -1,6 +1,5 @@
 /* Text in columns. */
 #pragma once
-#include "base/arena.h"
 #include "base/text.h"
 
 #define TABLE_COLUMNS_MAX 16
@@ -12,8 +11,7 @@ struct table_column {
 struct table {
 	const struct table_column *columns; /* borrowed */
 	size_t n_columns;
-	VEC(char *) cells; /* row by row */
-	struct arena *texts; /* of the cells; NULL: none yet */
+	struct text cells; /* row by row, each with its NUL */
 	uint32_t hidden;   /* one bit for each column that is left out */
 	size_t room;       /* width of a line; cells that do not fit go to the next line. 0: no limit */
 };

@@ -83,6 +83,7 @@ unit_tests += {'sums': [fake, reconcile, kernel, core, base]}
 unit_tests += {'table': [cli, base]}
 unit_tests += {'history_file': [cli, serve, reconcile, core, base]}
 unit_tests += {'names': [cli, kernel, reconcile, core, base]}
+unit_tests += {'deferred': [cli, base]}
 unit_tests += {'traffic_text': [cli, kernel, core, base]}
 unit_tests += {'doctor_text': [cli, serve, core, base]}
 unit_tests += {'plan_text': [cli, serve, core, base]}
