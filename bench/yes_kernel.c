@@ -87,7 +87,7 @@ static int list_rs(struct kernel *k, const struct vs_key *key, struct kernel_rss
 	return vs ? 0 : err_set(err, -ESRCH, "no such virtual server");
 }
 
-static int list_vs(struct kernel *k, struct kernel_vss *ret, struct err *err)
+static int list_vs(struct kernel *k, const struct vs_keys *expected, struct kernel_vss *ret, struct err *err)
 {
 	for (const struct yes_vs *vs = self(k)->vss; vs; vs = vs->hh.next)
 		*vec_push(&ret->rows) = (struct vs_row){ .key = vs->key, .attrs = vs->attrs };

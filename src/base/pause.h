@@ -22,7 +22,10 @@ static inline void pause_at(const struct pause *pause, size_t row)
 		pause_now(pause);
 }
 
-/* The same for a loop over bytes. */
+/* Loops over a linked list. next: the member that links it. */
+#define LIST_EACH_PAUSING(head, item, next, pause) for (size_t row_ = ((item) = (head), 0); (item); (item) = (item)->next, pause_at((pause), ++row_))
+
+/* Like pause_at(), for a loop over bytes. */
 static inline void pause_at_byte(const struct pause *pause, size_t offset)
 {
 	if ((offset + 1) % (1 << 18) == 0)

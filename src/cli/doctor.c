@@ -19,13 +19,21 @@ struct doctor_options {
 /* --ipvs-device, or else the device of the last run. owned: free(). */
 static char *device_of(const struct doctor_options *options)
 {
-	struct journal *journal = NULL;
-	char *device = NULL;
+	char *device = options->device ? xstrdup(options->device) : journal_peek_device(options->run_dir);
 
-	if (!options->device && journal_peek(options->run_dir, &journal, NULL) == 0 && journal_device(journal))
-		device = xstrdup(journal_device(journal));
+	return device ? device : xstrdup("kube-ipvs0");
+}
+
+static void survey_all(const struct doctor_options *options, const char *device, struct survey *ret)
+{
+	struct journal *journal = NULL;
+	struct vs_keys keys = { 0 };
+
+	if (journal_peek(options->run_dir, &journal, NULL) == 0)
+		journal_keys(journal, &keys);
 	journal_close(journal);
-	return device ? device : xstrdup(options->device ? options->device : "kube-ipvs0");
+	survey_read(&(struct survey_options){ "", options->sched, device, strcmp(options->tracking, "off") == 0, true, &keys }, ret);
+	free(keys.list.v);
 }
 
 /* Virtual servers that were there before sluice, such as a kube-proxy's node ports on 127.0.0.1. */
@@ -81,7 +89,7 @@ void doctor_survey(const char *run_dir, struct survey *ret)
 {
 	CLEANUP(free_p) char *device = device_of(&(struct doctor_options){ .run_dir = run_dir });
 
-	survey_read(&(struct survey_options){ "", "rr", device, false, false }, ret);
+	survey_read(&(struct survey_options){ "", "rr", device, false, false, NULL }, ret);
 	ret->sluice_runs = true;
 }
 
@@ -98,7 +106,6 @@ static int run(void *target, const char *const *args, size_t n)
 {
 	const struct doctor_options *options = target;
 	CLEANUP(free_p) char *device = device_of(options);
-	const struct survey_options look = { "", options->sched, device, strcmp(options->tracking, "off") == 0, true };
 	struct findings findings = { 0 };
 	struct text text = { 0 };
 	struct survey survey;
@@ -106,7 +113,7 @@ static int run(void *target, const char *const *args, size_t n)
 
 	if (!sched_valid(options->sched))
 		return say_usage("doctor", "option --ipvs-scheduler: \"%s\" cannot be the name of a scheduler", options->sched);
-	survey_read(&look, &survey);
+	survey_all(options, device, &survey);
 	survey.sluice_runs = judge_sluice(options->run_dir, &findings);
 	doctor_judge(&survey, device, &findings);
 	if (strcmp(options->output, "json") == 0)

@@ -5,6 +5,7 @@
 #include "cli/commands.h"
 #include "cli/screen.h"
 #include "core/policy.h"
+#include "kernel/ipvs_large.h"
 #include "kernel/totals.h"
 #include "reconcile/journal.h"
 #include "serve/status_json.h"
@@ -75,14 +76,43 @@ struct rows {
 	VEC(struct traffic_row) list;
 };
 
-static void add_rows(const struct ipvs_rates_list *rates, const struct names *names, const char *service, struct rows *ret)
+static void add_rows(const struct ipvs_rates_list *rates, const struct names *names, struct rows *ret)
 {
-	for (size_t i = 0; i < rates->rows.n; i++) {
-		const char *name = name_of(names, &rates->rows.v[i].vs);
+	for (size_t i = 0; i < rates->rows.n; i++)
+		*vec_push(&ret->list) = (struct traffic_row){ rates->rows.v[i], name_of(names, &rates->rows.v[i].vs) };
+}
 
-		if (!service || strcmp(name, service) == 0)
-			*vec_push(&ret->list) = (struct traffic_row){ rates->rows.v[i], name };
-	}
+/* Of the Service; NULL: of all virtual servers, also those of other programs. */
+static int find_keys(struct ipvs *ipvs, const struct names *names, const char *service, struct vs_keys *ret, struct err *err)
+{
+	struct kernel_vss all = { 0 };
+	int rc;
+
+	for (size_t i = 0; i < names->list.n; i++)
+		if (!service || strcmp(names->list.v[i].service, service) == 0)
+			*vec_push(&ret->list) = names->list.v[i].vs;
+	if (service)
+		return 0;
+	rc = ipvs_list_vs(ipvs, ret, &all, err);
+	ret->list.n = 0;
+	for (size_t i = 0; i < all.rows.n; i++)
+		*vec_push(&ret->list) = all.rows.v[i].key;
+	kernel_vss_fini(&all);
+	return rc;
+}
+
+static int read_vs_rates(struct ipvs *ipvs, const struct names *names, const char *service, struct ipvs_rates_list *ret, struct err *err)
+{
+	struct vs_keys keys = { 0 };
+	int rc;
+
+	if (!service && ipvs_count_vss(ipvs) < IPVS_LARGE)
+		return ipvs_list_rates(ipvs, NULL, ret, err);
+	rc = find_keys(ipvs, names, service, &keys, err);
+	if (rc == 0)
+		rc = ipvs_find_rates(ipvs, &keys, ret, err);
+	free(keys.list.v);
+	return rc;
 }
 
 /* The virtual servers, sorted. With a service, each is followed by its real servers, sorted too. */
@@ -90,13 +120,13 @@ static int read_rates(const struct traffic_options *o, const struct names *names
 {
 	struct ipvs_rates_list rates = { 0 };
 	struct rows servers = { 0 };
-	struct ipvs ipvs;
+	struct ipvs ipvs = { 0 };
 	int rc = ipvs_open(&ipvs, err);
 
 	if (rc < 0)
 		return rc;
-	rc = ipvs_list_rates(&ipvs, NULL, &rates, err);
-	add_rows(&rates, names, service, &servers);
+	rc = read_vs_rates(&ipvs, names, service, &rates, err);
+	add_rows(&rates, names, &servers);
 	traffic_sort(servers.list.v, servers.list.n, o->sort);
 	for (size_t i = 0; i < servers.list.n && rc == 0; i++) {
 		const size_t from = ret->list.n + 1;
@@ -105,8 +135,7 @@ static int read_rates(const struct traffic_options *o, const struct names *names
 		rates.rows.n = 0;
 		if (service)
 			rc = ipvs_list_rates(&ipvs, &servers.list.v[i].rates.vs, &rates, err);
-		if (service)
-			add_rows(&rates, names, NULL, ret);
+		add_rows(&rates, names, ret);
 		traffic_sort(ret->list.v + from, ret->list.n - from, o->sort);
 	}
 	ipvs_close(&ipvs);

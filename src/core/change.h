@@ -9,6 +9,7 @@ enum change_kind { CHANGE_SERVICE, CHANGE_SLICE, CHANGE_NODE, CHANGE_API_SERVER 
 struct change {
 	enum change_kind kind;
 	bool gone;               /* the object was deleted, or is not for us to serve */
+	bool is_new;             /* for model_listen(): the model did not have the object */
 	struct service *service; /* CHANGE_SERVICE: owned */
 	struct slice *slice;     /* CHANGE_SLICE: owned */
 	struct node *node;       /* CHANGE_NODE: owned */

@@ -8,7 +8,7 @@
 #include <sys/socket.h>
 
 #define DEPTH_MAX 16       /* of jumps, as in nf_tables */
-#define STEPS_MAX 1000000u /* rules for all Services together: the daemon answers no request meanwhile */
+#define STEPS_MAX 1000000u /* rules for all Services together: the daemon changes nothing meanwhile */
 
 bool foreign_is_of_family(const struct foreign_chain *chain, uint8_t family)
 {
@@ -154,7 +154,7 @@ bool firewall_is_open(const struct survey *survey, size_t base)
 	const struct vs_key *goals;
 	const size_t n = list_goals(survey, base, &goals);
 
-	for (size_t i = 0; i < n; i++) {
+	for (size_t i = 0; i < n; pause_at(&survey->pause, ++i)) {
 		w.vs = &goals[i];
 		if (foreign_is_of_family(&foreign->chains.v[base], w.vs->ip.family) && (is_dropped(&w, base) || w.steps > STEPS_MAX))
 			return false;
@@ -173,7 +173,7 @@ struct closed firewall_find_closed(const struct survey *survey, size_t base)
 
 	if (!w.client.family && !firewall_may_close(foreign, base))
 		return closed;
-	for (size_t i = 0; i < n && w.steps < STEPS_MAX; i++) {
+	for (size_t i = 0; i < n && w.steps < STEPS_MAX; pause_at(&survey->pause, ++i)) {
 		w.vs = &goals[i];
 		if (closed.more && vs_cmp(w.vs, closed.first) > 0) /* the lowest is named, in whichever order they come */
 			continue;

@@ -40,6 +40,7 @@ void model_free(struct model *model)
 	MAP_EACH(&model->entries, s)
 		service_entry_free(s);
 	map_fini(&model->objects);
+	map_fini(&model->nodes);
 	map_fini(&model->entries);
 	free(model);
 }
@@ -158,6 +159,7 @@ static bool update(struct model *model, struct object *object, void *now)
 	if (now || object->used)
 		replace(model, &was, &is, differs);
 	was.gone = !now;
+	is.is_new = !object->used;
 	if (differs && model->heard)
 		model->heard(model->heard_ctx, now ? &is : &was);
 	object->used = now;
@@ -186,15 +188,16 @@ bool model_update(struct model *model, model_shadowed_fn *shadowed, void *ctx)
 
 		next = object->next_touched;
 		object->touched = false;
-		if (is_open(object)) {
-			touch(model, object);
+		object->deferred = is_open(object);
+		if (object->deferred)
 			continue;
-		}
 		if (def && shadowed)
 			report_shadowed(object, def, shadowed, ctx);
 		differs = update(model, object, def ? def->content : NULL) || differs;
 		if (def)
 			continue;
+		if (object->kind == CHANGE_NODE)
+			map_remove(&model->nodes, object->name, strlen(object->name), object);
 		map_remove(&model->objects, object->name, strlen(object->name), object);
 		free(object);
 	}
@@ -300,8 +303,8 @@ void model_each_node(const struct model *model, void (*each)(void *ctx, const st
 {
 	const struct object *object;
 
-	MAP_EACH(&model->objects, object)
-		if (object->kind == CHANGE_NODE && object->used)
+	MAP_EACH(&model->nodes, object)
+		if (object->used)
 			each(ctx, object->used);
 }
 

@@ -20,6 +20,8 @@ static struct definition *add_definition(struct model *model, struct object *obj
 		object->kind = kind;
 		memcpy(object->name, name, n);
 		map_add(&model->objects, name, n, object);
+		if (kind == CHANGE_NODE)
+			map_add(&model->nodes, name, n, object);
 	}
 	def = object->first.list ? xmalloc(sizeof(*def)) : &object->first;
 	*def = (struct definition){ .object = object, .list = list };
@@ -121,10 +123,11 @@ bool is_mass_removal(size_t n_gone, size_t n_before)
 static size_t count_missing(struct model *model, const struct model_list *list, size_t *ret_before)
 {
 	struct definition *def, *next;
-	size_t missing = 0;
+	size_t missing = 0, row = 0;
 
 	*ret_before = 0;
 	DL_FOREACH_SAFE2(list->definitions, def, next, next_in_list) {
+		pause_at(&model->pause, ++row);
 		*ret_before += def->object->used != NULL;
 		if (def->round == list->round)
 			continue;
@@ -138,12 +141,15 @@ static size_t count_missing(struct model *model, const struct model_list *list, 
 
 void model_list_end(struct model *model, struct model_list *list, struct mono now)
 {
-	size_t before, missing = count_missing(model, list, &before);
+	size_t row = 0, before, missing = count_missing(model, list, &before);
 	struct definition *def, *next;
 
 	list->unnamed = list->nameless && (list->unnamed || !list->complete);
 	list->complete = true;
 	list->open = false;
+	LIST_EACH_PAUSING(list->definitions, def, next_in_list, &model->pause)
+		if (def->object->deferred)
+			touch(model, def->object);
 	list->braking = list->brake_ms && (is_mass_removal(missing, before) || (list->never_empty && missing == list->n)) &&
 			!mono_reached(list->brake_until, now);
 	list->n_braked = list->braking ? missing : 0;
@@ -153,9 +159,11 @@ void model_list_end(struct model *model, struct model_list *list, struct mono no
 		list->brake_until = mono_after(now, list->brake_ms);
 	if (!missing || list->braking)
 		return;
-	DL_FOREACH_SAFE2(list->definitions, def, next, next_in_list)
+	DL_FOREACH_SAFE2(list->definitions, def, next, next_in_list) {
+		pause_at(&model->pause, ++row);
 		if (def->round != list->round)
 			drop_definition(model, def);
+	}
 }
 
 void model_list_lose(struct model *model, struct model_list *list, bool lost)

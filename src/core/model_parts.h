@@ -26,12 +26,14 @@ struct object {
 	struct definition *definitions; /* one for each list that has it */
 	struct definition first;        /* memory for one of them, because most objects are in one list */
 	bool touched;
+	bool deferred;                  /* it was touched while one of its lists was open; the end of that list touches it again */
 	struct object *next_touched;
 	char name[];                    /* as change_object() gives it */
 };
 
 struct model {
 	struct map objects;             /* struct object by name */
+	struct map nodes;               /* those of them that are Nodes */
 	struct object *touched;         /* their definitions have changed since model_update() */
 	struct model_list rest;         /* of objects that were told without a list */
 	size_t n_doubles;               /* definitions of objects that have another one */

@@ -421,7 +421,7 @@ static void plan_dirty_vss(struct planner *p)
 		done += plan_dirty_vs(p, vs);
 	}
 	p->out->more = vs;
-	for (next = vs; next; next = next->next_dirty)
+	LIST_EACH_PAUSING(vs, next, next_dirty, &p->set->pause)
 		next->later = true;
 	LL_CONCAT2(p->observed->dirty_vss, vs, next_dirty);
 }

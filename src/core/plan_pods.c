@@ -8,7 +8,6 @@ static void supersede_rss(struct planner *p, struct seen_vs *vs)
 	const struct wanted_vs *w = wanted_find(p->wanted, &vs->key, NULL);
 	bool held = plan_holds(p->wanted, vs, w, p->set->hold);
 
-	next_row(p);
 	for (size_t i = 0, j = 0; i < vs->n_rs; i++) {
 		struct seen_rs *rs = &vs->rs[i];
 
@@ -27,12 +26,12 @@ void plan_pods(struct planner *p)
 {
 	struct seen_vs *vs;
 
-	LL_FOREACH2(p->observed->dirty_vss, vs, next_dirty)
+	LIST_EACH_PAUSING(p->observed->dirty_vss, vs, next_dirty, &p->set->pause)
 		if (vs->present && vs->ours)
 			supersede_rss(p, vs);
 	if (!wanted_pods_changed(p->wanted))
 		return; /* then the virtual servers that are not dirty have not changed either */
-	DL_FOREACH2(p->observed->draining, vs, next_draining)
+	LIST_EACH_PAUSING(p->observed->draining, vs, next_draining, &p->set->pause)
 		if (!vs->dirty)
 			supersede_rss(p, vs);
 }

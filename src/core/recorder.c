@@ -148,7 +148,8 @@ void recorder_object(struct recorder *recorder, const struct change *object, str
 
 	if (object->service) {
 		service = xfmt("%s/%s", object->service->ns, object->service->name);
-		text = xfmt("Service%s %s", version, object->gone ? "was deleted" : object->service->unread ? "cannot be read" : "has changed");
+		text = xfmt("Service%s %s", version, object->gone ? "was deleted" : object->service->unread ? "cannot be read" :
+						      object->is_new ? "was added" : "has changed");
 	} else if (slice && *slice->service) {
 		service = xfmt("%s/%s", slice->ns, slice->service);
 		text = object->gone ? xfmt("EndpointSlice %s was deleted", slice->name) : slice_text(slice, version);

@@ -1,6 +1,7 @@
 /* The facts about a node that `sluice doctor` checks. kernel/survey_read collects them. */
 #pragma once
 #include "base/cidr.h"
+#include "base/pause.h"
 #include "core/types.h"
 
 /* Files that are copied as text. */
@@ -163,6 +164,7 @@ struct survey {
 	struct foreign foreign;
 	bool legacy_read[2];     /* foreign includes the rules of iptables-legacy and ip6tables-legacy */
 	char *foreign_error;     /* owned; why foreign could not be read; NULL: it was read */
+	struct pause pause;      /* while Services are followed through firewalls; set by the caller */
 };
 
 uint64_t take_number(const char **text); /* reads the number at *text and moves *text past it; 0 if there is none */

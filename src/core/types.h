@@ -20,6 +20,9 @@ struct vs_key {
 	uint8_t proto; /* enum proto */
 	uint16_t port; /* host byte order */
 };
+struct vs_keys {
+	VEC(struct vs_key) list;
+};
 _Static_assert(sizeof(struct vs_key) == 20, "struct vs_key has padding");
 
 /* The key of a real server within its virtual server. */

@@ -181,6 +181,7 @@ struct view_ask {
 	const struct way_target *way; /* only .ways */
 	const char *history; /* only .records, of this Service */
 	bool brief;          /* leave out virtual servers and addresses */
+	bool no_drains;
 };
 void view_free(struct view *view); /* NULL is fine */
 

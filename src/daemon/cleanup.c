@@ -120,7 +120,7 @@ static void clean_objects(struct cleaning *c)
 	struct kernel_ips ips = { 0 };
 	struct err err;
 
-	if (c->kernel->v->list_vs(c->kernel, &vss, &err) < 0)
+	if (c->kernel->v->list_vs(c->kernel, NULL, &vss, &err) < 0)
 		stays(c, "virtual servers", err.text);
 	else
 		clean_kind(c, JOURNAL_VS, "virtual servers", there_vs, &vss, vss.rows.n);
@@ -249,7 +249,7 @@ static int check_proxy(struct cleaning *c, struct err *err)
 	struct survey survey = { 0 };
 	struct kernel_vss vss = { 0 };
 	bool served[2] = { false }; /* IPv4, IPv6 */
-	int code = c->kernel->v->list_vs(c->kernel, &vss, err);
+	int code = c->kernel->v->list_vs(c->kernel, NULL, &vss, err);
 
 	if (!code)
 		survey_read_foreign(&survey);
@@ -315,7 +315,7 @@ static void hand_over_vss(struct cleaning *c)
 	struct err err;
 	int failure;
 
-	if (c->kernel->v->list_vs(c->kernel, &vss, &err) < 0) {
+	if (c->kernel->v->list_vs(c->kernel, NULL, &vss, &err) < 0) {
 		stays(c, "virtual servers", err.text);
 		return;
 	}

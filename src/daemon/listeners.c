@@ -126,8 +126,10 @@ static void add_sysctl_trouble(const char *trouble, struct view *view)
 
 void listeners_answer_health(const struct listeners *l)
 {
-	if (l)
-		web_answer_health(l->web);
+	if (!l)
+		return;
+	web_answer_health(l->web);
+	health_checks_answer(l->health);
 }
 
 static struct view *on_view(void *ctx, const struct view_ask *ask)

@@ -23,6 +23,8 @@ void node_warnings_look(struct node_warnings *w)
 
 	survey_read_running(&survey);
 	survey.masquerade_all = w->masquerade_all;
+	survey.pause = w->pause;
+	pause_now(&w->pause);
 	w->looked = mono_now();
 	if (w->reconcile && doctor_needs_services(&survey.foreign))
 		reconcile_each_served(w->reconcile, add_service, &survey);

@@ -33,6 +33,7 @@
 #define ENDING_MS 20000      /* as long as a hook waits by default */
 #define ENDING_LOOK_MS 100
 #define MANY_SERVERS 50000   /* the kernel needs about 2 ms to add them up */
+#define PAUSE_EVERY_MS 2 /* at most: a pause costs system calls */
 #define LONG_WORK 50 /* turns */
 #define EVENT_ERRORS_MAX 100 /* consecutive reads without a notification: the socket is broken */
 
@@ -62,6 +63,7 @@ struct run {
 	bool source_started;
 	struct notices *notices;
 	struct node_warnings node_warnings;
+	struct mono next_pause;
 	struct rollouts *rollouts;
 	struct listeners *listeners;
 	struct checks checks;
@@ -262,7 +264,12 @@ static void tell_problems(struct run *run)
 
 static void on_pause(void *ctx)
 {
-	listeners_answer_health(((const struct run *)ctx)->listeners);
+	struct run *run = ctx;
+
+	if (!mono_reached(run->next_pause, mono_now()))
+		return;
+	listeners_answer_health(run->listeners);
+	run->next_pause = mono_after(mono_now(), PAUSE_EVERY_MS);
 }
 
 static void on_period(uv_timer_t *timer)
@@ -411,6 +418,7 @@ static int open_listeners(struct run *run, struct err *err)
 	options.pause = (struct pause){ on_pause, run };
 	run->reconcile = reconcile_new(&options, run->kernel, run->journal);
 	run->node_warnings.reconcile = run->reconcile;
+	run->node_warnings.pause = options.pause;
 	run->source = sources_new(run->config, run->node);
 	checks_init(&run->checks, &run->loop, run->reconcile, turn_at_once, run);
 	run->rollouts = rollouts_open(&run->loop, run->config, run->node, run->reconcile, run->source);

@@ -3,6 +3,7 @@
 #include "kernel/ipvs.h"
 
 #include "base/text.h"
+#include "kernel/ipvs_large.h"
 #include "kernel/ipvs_load.h"
 #include "kernel/ipvs_sockopt.h"
 #include "kernel/module.h"
@@ -280,7 +281,7 @@ int ipvs_get_rs(const struct nlmsghdr *nlh, const struct vs_key *vs, struct rs_r
 	return 0;
 }
 
-static int vs_read_row(void *ctx, const struct nlmsghdr *nlh)
+int ipvs_take_vs(void *ctx, const struct nlmsghdr *nlh)
 {
 	struct kernel_vss *ret = ctx;
 	struct vs_row row;
@@ -314,10 +315,19 @@ static int family_ask(struct nl_sock *nl, uint16_t *ret, struct err *err)
 /* Each virtual server has a reference to the module, also those of other network namespaces. */
 int64_t ipvs_count_vss(struct ipvs *ipvs)
 {
-	return module_refcount("ip_vs", &ipvs->refcount_fd);
+	const int64_t refs = module_refcount("ip_vs", &ipvs->refcount_fd);
+
+	return refs < IPVS_LARGE ? refs : ipvs_large_count();
 }
 
-int ipvs_list_vs(struct ipvs *ipvs, struct kernel_vss *ret, struct err *err)
+static bool list_without_dump(struct ipvs *ipvs, const struct vs_keys *expected, struct kernel_vss *ret)
+{
+	if (module_refcount("ip_vs", &ipvs->refcount_fd) >= IPVS_LARGE)
+		return ipvs_large_list(ipvs, expected, ret);
+	return ipvs_sockopt_list_vs(ipvs->sockopt_fd, &ipvs->refcount_fd, &ipvs->nl.pause, ret);
+}
+
+int ipvs_list_vs(struct ipvs *ipvs, const struct vs_keys *expected, struct kernel_vss *ret, struct err *err)
 {
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
 	int code;
@@ -325,11 +335,11 @@ int ipvs_list_vs(struct ipvs *ipvs, struct kernel_vss *ret, struct err *err)
 	if (!ipvs->family)
 		return 0;
 	code = family_ask(&ipvs->nl, &ipvs->family, err); /* it gets another number whenever the module is loaded */
-	if (!code && ipvs->sockopt_fd >= 0 && ipvs_sockopt_list_vs(ipvs->sockopt_fd, &ipvs->refcount_fd, &ipvs->nl.pause, ret))
+	if (!code && ipvs->sockopt_fd >= 0 && list_without_dump(ipvs, expected, ret))
 		return 0;
 	if (!code) {
 		ipvs_put_list(&ask, ipvs->family, NULL);
-		code = nl_list(&ipvs->nl, &ask, vs_read_row, ret, &ret->rows.n, err);
+		code = nl_list(&ipvs->nl, &ask, ipvs_take_vs, ret, &ret->rows.n, err);
 	}
 	if (code)
 		err_wrap(err, "list virtual servers");
@@ -378,6 +388,11 @@ static void put_question(struct nl_batch *ask, uint16_t family, uint8_t cmd, uin
 void ipvs_put_list(struct nl_batch *batch, uint16_t family, const struct vs_key *vs)
 {
 	put_question(batch, family, vs ? IPVS_CMD_GET_DEST : IPVS_CMD_GET_SERVICE, NLM_F_DUMP, vs);
+}
+
+void ipvs_put_find(struct nl_batch *batch, uint16_t family, const struct vs_key *vs)
+{
+	put_question(batch, family, IPVS_CMD_GET_SERVICE, 0, vs);
 }
 
 /* Sends a request that names vs: for its real servers, or for itself. */

@@ -20,7 +20,7 @@ MUST_CHECK int ipvs_open(struct ipvs *ipvs, struct err *err);
 void ipvs_close(struct ipvs *ipvs);
 
 /* As in kernel.h. */
-MUST_CHECK int ipvs_list_vs(struct ipvs *ipvs, struct kernel_vss *ret, struct err *err);
+MUST_CHECK int ipvs_list_vs(struct ipvs *ipvs, const struct vs_keys *expected, struct kernel_vss *ret, struct err *err);
 int64_t ipvs_count_vss(struct ipvs *ipvs);
 MUST_CHECK int ipvs_list_rs(struct ipvs *ipvs, const struct vs_key *vs, struct kernel_rss *ret, struct err *err);
 MUST_CHECK int ipvs_read_traffic(struct ipvs *ipvs, const struct vs_key *vs, struct traffic_count *ret, struct err *err);
@@ -37,12 +37,14 @@ struct forwarding ipvs_forwarding(uint32_t method, uint8_t tunnel, uint16_t port
 /* For tests, and for the other files of IPVS. op is OP_VS_* or OP_RS_*. */
 struct nlmsghdr *ipvs_put(struct nl_batch *batch, uint16_t type, uint16_t flags, uint8_t cmd, uint8_t version); /* begins a message */
 void ipvs_put_list(struct nl_batch *batch, uint16_t family, const struct vs_key *vs); /* asks for all virtual servers, or for the real servers of vs */
+void ipvs_put_find(struct nl_batch *batch, uint16_t family, const struct vs_key *vs); /* asks for vs itself */
 void ipvs_put_op(struct nl_batch *batch, uint16_t family, const struct op *op);
 /* The key for one of our firewall marks or, if mark is 0, for protocol and port (in network byte order); the
  * caller adds the address. False: struct vs_key cannot name this virtual server. */
 MUST_CHECK bool ipvs_get_key(uint16_t family, uint32_t mark, uint16_t proto, uint16_t port, struct vs_key *ret);
 /* 0: *ret is written; 1: an entry that is not ours (by its firewall mark, protocol or family); -EBADMSG. */
 MUST_CHECK int ipvs_get_vs(const struct nlmsghdr *nlh, struct vs_row *ret);
+MUST_CHECK int ipvs_take_vs(void *ctx, const struct nlmsghdr *nlh); /* for struct nl_reader: appends to a struct kernel_vss */
 struct rs_key ipvs_rs_key(const struct vs_key *vs, uint16_t port); /* without its address. port: in network byte order */
 MUST_CHECK int ipvs_get_rs(const struct nlmsghdr *nlh, const struct vs_key *vs, struct rs_row *ret);
 void ipvs_put_timeouts(struct nl_batch *batch, uint16_t family, const struct ipvs_timeouts *timeouts);

@@ -1,6 +1,8 @@
 /* Reads the statistics that IPVS sends with each virtual and real server. */
 #include "kernel/ipvs_rates.h"
 
+#include "kernel/ipvs_large.h"
+
 #include <errno.h>
 #include <linux/genetlink.h>
 #include <linux/ip_vs.h>
@@ -68,6 +70,11 @@ static int read_row(void *ctx, const struct nlmsghdr *nlh)
 	if (code == 0)
 		*vec_push(&r->ret->rows) = row;
 	return code < 0 ? code : 0;
+}
+
+int ipvs_find_rates(struct ipvs *ipvs, const struct vs_keys *keys, struct ipvs_rates_list *ret, struct err *err)
+{
+	return ipvs_find_each(ipvs, keys, read_row, &(struct reading){ NULL, ret }, err);
 }
 
 int ipvs_list_rates(struct ipvs *ipvs, const struct vs_key *vs, struct ipvs_rates_list *ret, struct err *err)

@@ -14,6 +14,8 @@ struct ipvs_rates_list {
 	VEC(struct ipvs_rates) rows;
 };
 
+/* Those of these virtual servers that exist. Appends to ret. */
+MUST_CHECK int ipvs_find_rates(struct ipvs *ipvs, const struct vs_keys *keys, struct ipvs_rates_list *ret, struct err *err);
 /* All virtual servers, or the real servers of one of them. Appends to ret. */
 MUST_CHECK int ipvs_list_rates(struct ipvs *ipvs, const struct vs_key *vs, struct ipvs_rates_list *ret, struct err *err);
 /* For tests: one row of the answer; vs as above. Returns as ipvs_get_vs(). */

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #define FIRST_TRY 16 /* entries */
+#define SPARE 16     /* entries for virtual servers that are added between two calls */
 #define MOST (1u << 20)
 
 size_t ipvs_sockopt_take_vs(const struct ip_vs_service_entry *entries, size_t n, const struct pause *pause, struct kernel_vss *ret)
@@ -31,24 +32,41 @@ size_t ipvs_sockopt_take_vs(const struct ip_vs_service_entry *entries, size_t n,
 	return i;
 }
 
-bool ipvs_sockopt_list_vs(int fd, int *refcount_fd, const struct pause *pause, struct kernel_vss *ret)
+/* -1: unknown. */
+static int64_t count_ipv4(int fd)
 {
-	CLEANUP(free_p) struct ip_vs_get_services *get = NULL;
-	const int64_t refs = module_refcount("ip_vs", refcount_fd);
-	const size_t start = ret->rows.n;
 	struct ip_vs_getinfo info;
 	socklen_t size = sizeof(info);
 
+	return getsockopt(fd, SOL_IP, IP_VS_SO_GET_INFO, &info, &size) < 0 || info.num_services > MOST ? -1 : (int64_t)info.num_services;
+}
+
+int64_t ipvs_sockopt_list_ipv4(int fd, const struct pause *pause, struct kernel_vss *ret)
+{
+	CLEANUP(free_p) struct ip_vs_get_services *get = NULL;
+	const int64_t n = count_ipv4(fd);
+	const unsigned room = (unsigned)(n + SPARE);
+	socklen_t size = (socklen_t)(sizeof(*get) + room * sizeof(*get->entrytable));
+
+	if (n <= 0)
+		return n;
+	get = pause_zalloc(pause, size);
+	get->num_services = room;
+	if (getsockopt(fd, SOL_IP, IP_VS_SO_GET_SERVICES, get, &size) < 0 || *get->entrytable[room - 1].sched_name)
+		return -1;
+	return (int64_t)ipvs_sockopt_take_vs(get->entrytable, room, pause, ret);
+}
+
+bool ipvs_sockopt_list_vs(int fd, int *refcount_fd, const struct pause *pause, struct kernel_vss *ret)
+{
+	const int64_t refs = module_refcount("ip_vs", refcount_fd), n = count_ipv4(fd);
+	const size_t start = ret->rows.n;
+
 	/* The module has one reference for each virtual server, of all families and network namespaces, and
 	 * those of other modules. */
-	if (getsockopt(fd, SOL_IP, IP_VS_SO_GET_INFO, &info, &size) < 0 || info.num_services > MOST ||
-	    refs != (int64_t)info.num_services + module_refs_by_modules("ip_vs", "ip_vs_"))
+	if (n < 0 || refs != n + module_refs_by_modules("ip_vs", "ip_vs_"))
 		return false;
-	size = (socklen_t)(sizeof(*get) + info.num_services * sizeof(*get->entrytable));
-	get = pause_zalloc(pause, size);
-	get->num_services = info.num_services;
-	if (getsockopt(fd, SOL_IP, IP_VS_SO_GET_SERVICES, get, &size) == 0 &&
-	    ipvs_sockopt_take_vs(get->entrytable, info.num_services, pause, ret) == info.num_services && module_refcount("ip_vs", refcount_fd) == refs)
+	if (ipvs_sockopt_list_ipv4(fd, pause, ret) == n && module_refcount("ip_vs", refcount_fd) == refs)
 		return true;
 	ret->rows.n = start; /* some were added or deleted meanwhile */
 	return false;

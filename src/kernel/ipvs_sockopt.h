@@ -4,6 +4,9 @@
 #include "base/pause.h"
 #include "kernel/kernel.h"
 
+/* Appends the IPv4 virtual servers to ret. Returns their number, with those that struct vs_key cannot name; -1: failed. */
+MUST_CHECK int64_t ipvs_sockopt_list_ipv4(int fd, const struct pause *pause, struct kernel_vss *ret);
+
 /* Appends all virtual servers to ret. refcount_fd: for module_refcount(). False, and nothing is appended, if
  * there may be IPv6 ones, or this kernel does not have the interface. */
 MUST_CHECK bool ipvs_sockopt_list_vs(int fd, int *refcount_fd, const struct pause *pause, struct kernel_vss *ret);

@@ -85,8 +85,9 @@ struct kernel_flows {
 };
 struct kernel;
 struct kernel_vtbl {
-	/* All virtual servers. Appends to ret. */
-	int (*list_vs)(struct kernel *k, struct kernel_vss *ret, struct err *err);
+	/* All virtual servers. Appends to ret. expected: different keys that may exist, or NULL. A large table is read much faster if
+	 * all of its IPv6 keys are among them. */
+	int (*list_vs)(struct kernel *k, const struct vs_keys *expected, struct kernel_vss *ret, struct err *err);
 
 	/* A cheap hint that virtual servers were added or deleted, by any process: each changes this number
 	 * by one. It may change for other reasons too. -1: this kernel has no such number. */

@@ -34,9 +34,9 @@ static struct kernel_linux *self(struct kernel *k)
 	return (struct kernel_linux *)k; /* port is the first member */
 }
 
-static int list_vs(struct kernel *k, struct kernel_vss *ret, struct err *err)
+static int list_vs(struct kernel *k, const struct vs_keys *expected, struct kernel_vss *ret, struct err *err)
 {
-	return ipvs_list_vs(&self(k)->ipvs, ret, err);
+	return ipvs_list_vs(&self(k)->ipvs, expected, ret, err);
 }
 
 static int64_t count_vss(struct kernel *k)

@@ -104,6 +104,23 @@ int64_t module_refs_by_modules(const char *name, const char *twice)
 	return n;
 }
 
+int64_t module_refs_to_users(const char *name)
+{
+	CLEANUP(free_p) char *path = xfmt("/sys/module/%s/holders", name);
+	DIR *dir = opendir(path);
+	const struct dirent *entry;
+	char text[24]; /* "-1" while a module is going */
+	int64_t n = 0;
+
+	if (!dir)
+		return -1;
+	while ((entry = readdir(dir)))
+		if (*entry->d_name != '.' && file_read(text, sizeof(text), "/sys/module/%s/refcnt", entry->d_name) > 0 && *text != '-')
+			n += strtoll(text, NULL, 10);
+	(void)closedir(dir);
+	return n;
+}
+
 enum module_state module_find(const char *root, const char *release, const char *name, const char *symbol)
 {
 	CLEANUP(free_p) char *loaded = xfmt("%s/sys/module/%s/initstate", root, name); /* built-in parts do not have it */

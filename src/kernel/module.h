@@ -14,6 +14,8 @@ int64_t module_refcount(const char *name, int *fd);
 /* How many of them are by other modules: two for each module whose name begins with twice, one for each
  * other. Leaves out modules that are being loaded or unloaded. */
 int64_t module_refs_by_modules(const char *name, const char *twice);
+/* The sum of the reference counts of the modules that use this one. -1: unknown. */
+int64_t module_refs_to_users(const char *name);
 
 /* The same in more detail. root: "" for this machine, or another tree. release: of the kernel. */
 enum module_state module_find(const char *root, const char *release, const char *name, const char *symbol);

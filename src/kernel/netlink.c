@@ -181,6 +181,7 @@ struct answer {
 	const struct nl_reader *reader;
 	bool incomplete; /* interrupted, truncated or overrun: ask again */
 	bool ended;
+	int64_t n_rows;
 	int code;     /* of the reader, or else of the kernel */
 	char text[128];
 };
@@ -202,6 +203,7 @@ static void answer_datagram(struct answer *a, const void *p, size_t n)
 			a->code = a->code ? a->code : code;
 		} else if (nlh->nlmsg_type >= NLMSG_MIN_TYPE && !a->code && a->reader->row) {
 			a->code = a->reader->row(a->reader->ctx, nlh);
+			a->n_rows++;
 		}
 	}
 	if (!a->ended && left > 0)
@@ -219,7 +221,7 @@ static int answer_read(struct nl_sock *nl, struct answer *a, struct err *err)
 
 		if (got == -EAGAIN && a->incomplete)
 			break;
-		if (got == -EAGAIN || (got >= 0 && mono_reached(until, mono_now())))
+		if (got == -EAGAIN || (got >= 0 && mono_reached(mono_after(until, a->n_rows), mono_now())))
 			return err_set(err, -ETIMEDOUT, "the kernel does not answer");
 		if (got < 0)
 			return err_set(err, got, "read the kernel's answer: %s", strerror(-got));
@@ -318,6 +320,7 @@ struct pending {
 	size_t n;
 	size_t last;    /* the only one that is acknowledged on success, so its answer is the last one */
 	int *codes;
+	const struct nl_reader *reader; /* NULL: no rows are expected */
 	bool transaction;
 	bool ended, lost;
 	char *text;     /* gets the explanation of the first error; 128 bytes, or NULL */
@@ -334,6 +337,8 @@ static void pending_datagram(struct pending *p, const void *data, size_t n)
 
 		if (nlh->nlmsg_type == NLMSG_OVERRUN)
 			p->lost = true;
+		if (nlh->nlmsg_type >= NLMSG_MIN_TYPE && i < p->n && p->reader)
+			p->codes[i] = p->reader->row(p->reader->ctx, nlh);
 		if (nlh->nlmsg_type != NLMSG_ERROR || i >= p->n)
 			continue;
 		if (p->codes[i] == UNANSWERED || p->codes[i] == 0)
@@ -420,6 +425,14 @@ void nl_apply(struct nl_sock *nl, const struct nl_batch *batch, size_t per_send,
 		if (done < batch->count)
 			pause_now(&nl->pause);
 	}
+}
+
+void nl_ask_each(struct nl_sock *nl, const struct nl_batch *batch, const struct nl_reader *reader, int *ret_codes)
+{
+	struct nlmsghdr *nlh = (struct nlmsghdr *)batch->p;
+	struct pending p = { .n = batch->count, .last = batch->count - 1, .codes = ret_codes, .reader = reader };
+
+	(void)send_some(nl, &nlh, &p); /* the codes say so */
 }
 
 int nl_transaction(struct nl_sock *nl, const struct nl_batch *batch, struct err *err)

@@ -7,7 +7,7 @@
 #include <libmnl/libmnl.h>
 
 #define NL_WAIT_MS 3000   /* for one datagram */
-#define NL_TOTAL_MS 15000 /* for a whole answer */
+#define NL_TOTAL_MS 15000 /* for a whole answer, and 1 ms more for each of its rows: long dumps are slow */
 #define NL_TRIES 8        /* of a read whose answer is incomplete */
 #define NL_BUF_SIZE (64 * 1024) /* the kernel makes no dump datagram above 32 kB */
 
@@ -70,6 +70,9 @@ MUST_CHECK int nl_dump(struct nl_sock *nl, uint16_t type, const void *head, size
 /* Sends all requests, at most per_send in one datagram, and writes batch->count results: 0, the kernel's
  * error, or -ETIMEDOUT if the answer is missing. A request without an answer may have been executed. */
 void nl_apply(struct nl_sock *nl, const struct nl_batch *batch, size_t per_send, int *ret_codes);
+
+/* The same in one datagram, for requests that are each answered by a row. An error of reader->row is the result of its request. */
+void nl_ask_each(struct nl_sock *nl, const struct nl_batch *batch, const struct nl_reader *reader, int *ret_codes);
 
 /* Sends a batch of nf_tables (begin, …, end) as one transaction. Returns 0, the kernel's first error, or
  * -ETIMEDOUT. */

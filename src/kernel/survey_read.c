@@ -151,7 +151,7 @@ static void read_ipvs(const char *root, struct survey *ret)
 }
 
 /* Replaces what read_ipvs() has found in the beginning of a large table. That stays if the kernel refuses. */
-static void read_large_ipvs(struct survey *ret)
+static void read_large_ipvs(const struct vs_keys *expected, struct survey *ret)
 {
 	struct kernel_vss vss = { 0 };
 	struct kernel_rss rss = { 0 };
@@ -160,7 +160,7 @@ static void read_large_ipvs(struct survey *ret)
 
 	if (ipvs_open(&ipvs, &err) < 0)
 		return;
-	if (ipvs_list_vs(&ipvs, &vss, &err) == 0)
+	if (ipvs_list_vs(&ipvs, expected, &vss, &err) == 0)
 		ret->ipvs_connections = ret->services.n = 0;
 	for (size_t i = 0; i < vss.rows.n; i++) {
 		const struct vs_key *vs = &vss.rows.v[i].key;
@@ -266,7 +266,7 @@ void survey_read(const struct survey_options *options, struct survey *ret)
 	if (*options->root)
 		return;
 	if (ret->services.n == SERVICES_MAX && (options->whole_table || limits_connections(ret)))
-		read_large_ipvs(ret);
+		read_large_ipvs(options->expected, ret);
 	read_foreign(ret);
 	read_legacy(SIZE_MAX, ret);
 	read_bridge(ret);

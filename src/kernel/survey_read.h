@@ -8,6 +8,7 @@ struct survey_options {
 	const char *device; /* for service addresses */
 	bool untracked;     /* sluice runs with --connection-tracking=off */
 	bool whole_table;   /* read all virtual servers, even if that takes seconds */
+	const struct vs_keys *expected; /* as for list_vs() in kernel.h */
 };
 
 /* Never fails: a fact that cannot be read is missing in ret, or ret says why. owned: survey_fini(ret). */

@@ -314,6 +314,8 @@ static void send_some(struct reconcile *r)
 	call_kernel(r, chunk, n, results);
 	log_hold();
 	for (size_t i = 0; i < n; i++) {
+		if (i % RESULTS_PER_PAUSE == 0)
+			pause_now(&r->options.pause);
 		if (results[i].code == 0)
 			count_own_change(r, &chunk[i]);
 		take_result(r, &chunk[i], results[i]);
@@ -327,6 +329,7 @@ void apply_step(struct reconcile *r)
 	if (!r->pass.next && are_many(r))
 		tell_sums(r);
 	send_some(r);
+	r->reads.drains_due = pass_now(r);
 	if (r->pass.next < r->pass.plan.ops.n)
 		return;
 	if (are_many(r))
@@ -372,7 +375,7 @@ void apply_journal_lifetimes(struct reconcile *r)
 	if (!r->journal || r->dry)
 		return;
 	/* A Service that is deleted or comes back while all its backends drain needs no operation, but a new deadline in the journal. */
-	DL_FOREACH2(r->observed.draining, draining, next_draining)
+	LIST_EACH_PAUSING(r->observed.draining, draining, next_draining, &r->options.pause)
 		journal_gone(r, draining);
 	for (size_t i = 0; i < r->pass.plan.ops.n; i++) {
 		const struct op *op = &r->pass.plan.ops.v[i];
@@ -384,7 +387,7 @@ void apply_journal_lifetimes(struct reconcile *r)
 			journal_linger(r, vs->addr);
 		}
 	}
-	LL_FOREACH2(r->observed.dirty_addrs, addr, next_dirty)
+	LIST_EACH_PAUSING(r->observed.dirty_addrs, addr, next_dirty, &r->options.pause)
 		journal_linger(r, addr);
 	(void)write_journal(r);
 }

@@ -30,6 +30,7 @@ struct journal {
 	struct text pending;     /* lines not in the file yet */
 	size_t pending_lines;
 	struct pause pause;
+	bool skip_entries; /* while the file is read */
 };
 
 static bool is_same(const void *a, const void *b)
@@ -112,6 +113,8 @@ static bool take_entry(struct journal *j, char *line)
 	struct journal_entry e;
 	bool gone;
 
+	if (j->skip_entries)
+		return true;
 	if (!journal_parse(line, &gone, &e))
 		return false;
 	as_now = journal_line("", &e); /* another version may have written this */
@@ -249,16 +252,29 @@ static int put_in_place(const char *tmp, const char *path)
 	return rename(tmp, path);
 }
 
+/* False: failed, with errno. */
+static bool write_pausing(int fd, const struct text *text, const struct pause *pause)
+{
+	for (size_t at = 0; at < text->n; at += MEM_LARGE) {
+		const size_t n = text->n - at < MEM_LARGE ? text->n - at : MEM_LARGE;
+
+		pause_now(pause);
+		errno = ENOSPC; /* if only a part is written */
+		if (write(fd, text->s + at, n) != (ssize_t)n)
+			return false;
+	}
+	return true;
+}
+
 /* Returns a descriptor that adds lines to the new journal; -1: failed, with errno. */
-static int replace(const char *path, const char *tmp, const struct text *text)
+static int replace(const char *path, const char *tmp, const struct text *text, const struct pause *pause)
 {
 	CLEANUP(close_p) int fd = open(tmp, O_RDWR | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0600);
-	const ssize_t n = fd < 0 ? -1 : write(fd, text->s, text->n);
 	int error;
 
-	if (n == (ssize_t)text->n && put_in_place(tmp, path) == 0)
+	if (fd >= 0 && write_pausing(fd, text, pause) && put_in_place(tmp, path) == 0)
 		return TAKE_FD(fd);
-	error = n >= 0 && n < (ssize_t)text->n ? ENOSPC : errno;
+	error = errno;
 	if (fd >= 0)
 		(void)unlink(tmp); /* it takes up space */
 	errno = error;
@@ -306,7 +322,7 @@ static int rewrite(struct journal *j, struct err *err)
 		checked_add(&text, line);
 		lines++;
 	}
-	fd = replace(path, tmp, &text);
+	fd = replace(path, tmp, &text, &j->pause);
 	rc = fd < 0 ? err_set(err, -errno, "journal %s: write: %m", path) : 0;
 	if (fd < 0)
 		fd = shrink(path, &text);
@@ -435,6 +451,17 @@ const char *journal_device(const struct journal *j)
 	return j->device;
 }
 
+char *journal_peek_device(const char *run_dir)
+{
+	struct journal *j = make(run_dir);
+	char *device;
+
+	j->skip_entries = true;
+	device = read_journal(j, NULL, NULL) == 0 ? TAKE(j->device) : NULL;
+	journal_close(j);
+	return device;
+}
+
 void journal_set_pause(struct journal *j, struct pause pause)
 {
 	j->pause = pause;
@@ -468,7 +495,7 @@ void journal_each(const struct journal *j, void (*each)(void *ctx, const struct 
 {
 	const char *item;
 
-	MAP_EACH(&j->items, item) {
+	MAP_EACH_PAUSING(&j->items, item, &j->pause) {
 		CLEANUP(free_p) char *line = xfmt("+%s", item);
 		struct journal_entry entry;
 		bool gone;
@@ -476,6 +503,17 @@ void journal_each(const struct journal *j, void (*each)(void *ctx, const struct 
 		if (journal_parse(line, &gone, &entry))
 			each(ctx, &entry);
 	}
+}
+
+static void add_key(void *ctx, const struct journal_entry *entry)
+{
+	if (entry->kind == JOURNAL_VS)
+		*vec_push(&((struct vs_keys *)ctx)->list) = entry->vs;
+}
+
+void journal_keys(const struct journal *j, struct vs_keys *ret)
+{
+	journal_each(j, add_key, ret);
 }
 
 void journal_put(struct journal *j, const struct journal_entry *entry)

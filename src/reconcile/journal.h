@@ -34,7 +34,7 @@ MUST_CHECK int journal_open(const char *run_dir, struct journal **ret, struct er
 /* For `plan`: reads the journal without taking the lock or changing anything. */
 MUST_CHECK int journal_peek(const char *run_dir, struct journal **ret, struct err *err);
 void journal_close(struct journal *journal); /* NULL is fine; keeps the file */
-void journal_set_pause(struct journal *journal, struct pause pause); /* for writing the whole file */
+void journal_set_pause(struct journal *journal, struct pause pause); /* for loops over all entries */
 
 bool journal_existed(const struct journal *journal); /* there was a journal of this boot and namespace */
 bool journal_adopting(const struct journal *journal); /* there was none, and the first lists are not complete yet */
@@ -42,6 +42,7 @@ void journal_adopted(struct journal *journal);       /* from now on only what th
 
 /* The device with our addresses; NULL: unknown. Borrowed until journal_set_device(). */
 const char *journal_device(const struct journal *journal);
+char *journal_peek_device(const char *run_dir); /* the same, much faster than by journal_peek(). owned: free() */
 void journal_set_device(struct journal *journal, const char *device);
 
 /* A kernel setting that we changed: its value before our first change, and our last value. Neither contains a blank. */
@@ -53,6 +54,7 @@ const struct journal_change *journal_changes(const struct journal *journal, size
 
 /* Calls fn for every entry. */
 void journal_each(const struct journal *journal, void (*each)(void *ctx, const struct journal_entry *entry), void *ctx);
+void journal_keys(const struct journal *journal, struct vs_keys *ret); /* appends those of all JOURNAL_VS */
 /* Adds an entry, or replaces the one with the same kind and key; removes one. In memory until journal_write(). */
 void journal_put(struct journal *journal, const struct journal_entry *entry);
 void journal_drop(struct journal *journal, const struct journal_entry *entry); /* compares kind and keys */

@@ -11,11 +11,11 @@
 #define COUNT_MS 500 /* IPVS sends no notifications, but the number of virtual servers costs nothing to read */
 /* An audit is spread over this part of the sync period, so that it ends in time. */
 #define AUDIT_SHARE(period) ((period) * 3 / 4)
-/* Over netlink, the kernel walks its table from the start for each part of the list of virtual servers. After a slow list, audits rely on
- * their number for a while. */
+/* Changes wait while the virtual servers are listed. After a slow list, audits rely on their number for a while. */
 #define SLOW_LIST_MS 300
 #define SLOW_LIST_ROWS 1000 /* with fewer, the machine was only busy */
 #define SLOW_LIST_EVERY_MS 600000
+#define TURNS_MAX 20 /* to read all virtual servers */
 
 static void forget_drain(struct reconcile *r, const struct seen_vs *vs, const struct seen_rs *rs)
 {
@@ -67,6 +67,28 @@ static int list_rss(struct reconcile *r, struct seen_vs *vs, const struct observ
 	return rc == -ESRCH ? 0 : rc;
 }
 
+/* When the next check of its drains is due. */
+static struct mono vs_due(const struct seen_vs *vs)
+{
+	struct mono due = MONO_NEVER;
+
+	for (size_t i = 0; i < vs->n_rs; i++) {
+		const struct seen_rs *rs = &vs->rs[i];
+
+		if (!rs->drain->on)
+			continue;
+		due = mono_min(due, rs->drain->next_check);
+		if (!mono_reached(rs->drain->deadline, rs->drain->counted_at)) /* a count after the deadline is enough: the plan decides now */
+			due = mono_min(due, rs->drain->deadline);
+	}
+	return due;
+}
+
+static void note_due(struct reconcile *r, const struct seen_vs *vs, struct mono now)
+{
+	r->reads.drains_due = mono_min(r->reads.drains_due, retry_waits(&vs->retry, now) ? vs->retry.at : vs_due(vs));
+}
+
 void read_vs(struct reconcile *r, struct seen_vs *vs)
 {
 	const struct observed_listener listener = { r, lost, drift };
@@ -75,9 +97,13 @@ void read_vs(struct reconcile *r, struct seen_vs *vs)
 	bool again;
 	int rc = list_rss(r, vs, &listener, &again, &err);
 
+	if (++r->reads.n_read % READS_PER_PAUSE == 0)
+		pause_now(&r->options.pause);
 	/* One dump may skip rows that exist, so a second one decides. */
 	if (rc == 0 && again)
 		rc = list_rss(r, vs, &listener, &again, &err);
+	if (vs->n_draining)
+		note_due(r, vs, pass_now(r));
 	if (rc == 0)
 		return;
 	vs->stale = true;
@@ -97,6 +123,23 @@ static int list_failed(struct reconcile *r, const char *what, int rc, const stru
 	return rc;
 }
 
+/* The first list is expected to have what the journal names. Later ones, and that of a take-over, what we have seen or want. */
+static int list_vss(struct reconcile *r, struct kernel_vss *ret, struct err *err)
+{
+	struct vs_keys expected = { 0 };
+	const struct seen_vs *vs;
+	int rc;
+
+	if (r->phase == PHASE_LIST && r->journal && !journal_adopting(r->journal))
+		journal_keys(r->journal, &expected);
+	else
+		MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause)
+			*vec_push(&expected.list) = vs->key;
+	rc = r->kernel->v->list_vs(r->kernel, &expected, ret, err);
+	free(expected.list.v);
+	return rc;
+}
+
 int read_vss(struct reconcile *r)
 {
 	const struct observed_listener listener = { r, lost, drift };
@@ -104,7 +147,7 @@ int read_vss(struct reconcile *r)
 	struct err err = { 0 };
 	const struct mono began = pass_now(r);
 	int64_t count = r->kernel->v->count_vss(r->kernel); /* before the list, so that later changes are noticed */
-	int rc = r->kernel->v->list_vs(r->kernel, &vss, &err);
+	int rc = list_vss(r, &vss, &err);
 	bool slow = vss.rows.n >= SLOW_LIST_ROWS && pass_now(r).ms - began.ms > SLOW_LIST_MS;
 
 	pause_now(&r->options.pause);
@@ -261,6 +304,14 @@ void count_own_change(struct reconcile *r, const struct op *op)
 		r->reads.vs_count += op->kind == OP_VS_ADD ? 1 : op->kind == OP_VS_DEL ? -1 : 0;
 }
 
+/* How many virtual servers to read in one turn. Each turn goes through a list from its start, so a larger table must not need more turns. */
+static size_t per_turn(const struct reconcile *r, size_t least)
+{
+	const size_t share = r->observed.vss.n / TURNS_MAX;
+
+	return share > least ? share : least;
+}
+
 bool read_stale(struct reconcile *r)
 {
 	struct observed *o = &r->observed;
@@ -272,34 +323,17 @@ bool read_stale(struct reconcile *r)
 		(void)(o->vss_stale ? read_vss(r) : o->addrs_stale ? read_addrs(r) : read_filter(r));
 		return true;
 	}
-	LL_FOREACH2(o->dirty_vss, vs, next_dirty) {
+	LIST_EACH_PAUSING(o->dirty_vss, vs, next_dirty, &r->options.pause) {
 		if (!vs->stale || retry_waits(&vs->retry, now))
 			continue;
 		if (vs->present && !vs->ours && !vs->unsure)
 			vs->stale = false; /* another program's: we do not need its real servers */
 		else
 			read_vs(r, vs);
-		if (++n == READS_PER_TURN)
+		if (++n >= per_turn(r, READS_PER_TURN))
 			break;
 	}
 	return n > 0;
-}
-
-/* When the next check of its drains is due. */
-static struct mono vs_due(const struct seen_vs *vs)
-{
-	struct mono due = MONO_NEVER;
-
-	for (size_t i = 0; i < vs->n_rs; i++) {
-		const struct seen_rs *rs = &vs->rs[i];
-
-		if (!rs->drain->on)
-			continue;
-		due = mono_min(due, rs->drain->next_check);
-		if (!mono_reached(rs->drain->deadline, rs->drain->counted_at)) /* a count after the deadline is enough: the plan decides now */
-			due = mono_min(due, rs->drain->deadline);
-	}
-	return due;
 }
 
 /* If -v is 5 or more, logs each check. Otherwise, logs once when an operator-drained backend has become empty. */
@@ -370,15 +404,20 @@ bool check_drains(struct reconcile *r)
 	const int64_t asked_us = r->reads.asked_us; /* without questions to conntrack, which have their own limit */
 	struct seen_vs *vs, *next;
 	int64_t began_us = 0;
-	size_t n = 0;
+	size_t n = 0, row = 0;
 
+	if (!mono_reached(r->reads.drains_due, now))
+		return false;
+	r->reads.drains_due = MONO_NEVER;
 	DL_FOREACH_SAFE2(r->observed.draining, vs, next, next_draining) {
+		pause_at(&r->options.pause, ++row);
+		note_due(r, vs, now); /* before its check, so that the next turn goes on with the rest */
 		if (vs->stale || retry_waits(&vs->retry, now) || !mono_reached(vs_due(vs), now))
 			continue;
 		if (!n)
 			began_us = mono_cpu_us();
 		check(r, vs);
-		if (++n == CHECKS_PER_TURN || r->reads.asked_us - asked_us > ASKING_US)
+		if (++n >= per_turn(r, CHECKS_PER_TURN) || r->reads.asked_us - asked_us > ASKING_US)
 			break;
 	}
 	if (n)
@@ -455,8 +494,7 @@ bool read_audit(struct reconcile *r)
 
 struct mono read_due(const struct reconcile *r)
 {
-	struct mono due = mono_min(mono_min(r->reads.audit_next, r->reads.vs_count < 0 ? MONO_NEVER : r->reads.count_next), flushes_due(r)), now = pass_now(r);
-	const struct seen_vs *vs;
+	struct mono due = mono_min(mono_min(r->reads.audit_next, r->reads.vs_count < 0 ? MONO_NEVER : r->reads.count_next), flushes_due(r));
 
 	if (r->observed.vss_stale || r->observed.addrs_stale || r->observed.filter_stale)
 		due = mono_min(due, r->reads.retry.at);
@@ -466,7 +504,5 @@ struct mono read_due(const struct reconcile *r)
 		due = mono_min(due, (struct mono){ (next_ms + COUNT_MS - 1) / COUNT_MS * COUNT_MS });
 		due = mono_min(due, mono_after(r->reads.audit_began, share));
 	}
-	DL_FOREACH2(r->observed.draining, vs, next_draining)
-		due = mono_min(due, retry_waits(&vs->retry, now) ? vs->retry.at : vs_due(vs));
-	return due;
+	return mono_min(due, r->reads.drains_due);
 }

@@ -233,7 +233,7 @@ void read_holders(const struct reconcile *r, struct view *view, const struct vie
 	int64_t began_us = mono_cost_us();
 	size_t asked = 0;
 
-	for (size_t i = 0; i < view->n_drains && asked < DRAINS_ASKED && mono_cost_us() - began_us < ASKING_MS * 1000; i++) {
+	for (size_t i = 0; i < view->n_drains && asked < DRAINS_ASKED; i++) {
 		CLEANUP(kernel_flows_fini) struct kernel_flows flows = { 0 };
 		struct view_drain *drain = &view->drains[i];
 
@@ -241,6 +241,9 @@ void read_holders(const struct reconcile *r, struct view *view, const struct vie
 			continue;
 		if (question->vs && question->rs && (vs_cmp(question->vs, &drain->vs) != 0 || !rs_same(question->rs, &drain->rs)))
 			continue;
+		if (mono_cost_us() - began_us >= ASKING_MS * 1000)
+			break;
+		pause_now(&view->pause);
 		asked++;
 		if (ask(r, &drain->vs, &drain->rs, FLOWS_LOOKED_AT, &flows) < 0)
 			continue;

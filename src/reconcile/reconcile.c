@@ -382,7 +382,7 @@ static void adopt_wanted(struct reconcile *r)
 
 	if (r->journal ? !journal_adopting(r->journal) : !pass_in_doubt(r))
 		return;
-	LL_FOREACH2(r->observed.dirty_vss, vs, next_dirty)
+	LIST_EACH_PAUSING(r->observed.dirty_vss, vs, next_dirty, &r->options.pause)
 		if (vs->present && !vs->ours && wanted_find(r->wanted, &vs->key, NULL) &&
 		    !cidrs_have(r->options.exclude, &vs->key.ip))
 			start_adopt(r, vs);
@@ -465,6 +465,7 @@ static void plan(struct reconcile *r)
 	wanted_next_generation(r->wanted);
 	r->pass.next = r->pass.done = 0;
 	r->pass.wake = mono_min(mono_min(r->pass.plan.wake, wake), r->lists.brake_until);
+	r->reads.drains_due = pass_now(r);
 	r->tally.passes++;
 }
 

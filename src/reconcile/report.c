@@ -127,10 +127,10 @@ static void add_drains(const struct reconcile *r, struct view *view, const struc
 	const struct seen_vs *vs;
 	size_t n = 0;
 
-	DL_FOREACH2(r->observed.draining, vs, next_draining)
+	LIST_EACH_PAUSING(r->observed.draining, vs, next_draining, &r->options.pause)
 		n += is_asked(ask, vs->service) ? vs->n_draining : 0;
 	view->drains = arena_alloc(view->arena, n * sizeof(*view->drains));
-	DL_FOREACH2(r->observed.draining, vs, next_draining)
+	LIST_EACH_PAUSING(r->observed.draining, vs, next_draining, &r->options.pause)
 		for (size_t i = 0; i < vs->n_rs && is_asked(ask, vs->service); i++) {
 			const struct seen_rs *rs = &vs->rs[i];
 			const struct drain *d = rs->drain;
@@ -138,7 +138,7 @@ static void add_drains(const struct reconcile *r, struct view *view, const struc
 
 			if (!d->on || (only && !backend_is(only, vs->service, &rs->key)))
 				continue;
-			pause_at(&view->pause, view->n_drains);
+			pause_at(&view->pause, view->n_drains + 1);
 			if (mono_set(d->silence.since))
 				limit = mono_min(limit, mono_after(d->silence.since, dead_limit_of(r, vs)));
 			view->drains[view->n_drains++] = (struct view_drain){
@@ -287,7 +287,8 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_ask *as
 		ways_view(r, ask->way, view);
 		return view;
 	}
-	add_drains(r, view, ask, now);
+	if (!ask || !ask->no_drains)
+		add_drains(r, view, ask, now);
 	if (ask && ask->holders)
 		read_holders(r, view, ask);
 	add_outcomes(r, view, ask, now);

@@ -34,7 +34,6 @@ void start_adopted(struct reconcile *r)
 }
 
 struct entries {
-	const struct pause *pause;
 	VEC(struct journal_entry) list;
 	struct arena *texts;
 };
@@ -46,7 +45,6 @@ static void collect(void *ctx, const struct journal_entry *entry)
 
 	*kept = *entry;
 	kept->service = arena_strdup(entries->texts, entry->service);
-	pause_at(entries->pause, entries->list.n);
 }
 
 static void take_wish(const struct reconcile *r, struct seen_vs *vs, const struct journal_entry *e)
@@ -157,13 +155,13 @@ static bool take_lifetime(struct reconcile *r, const struct journal_entry *e)
 
 static void each_entry(struct reconcile *r, bool (*take)(struct reconcile *r, const struct journal_entry *e))
 {
-	struct entries entries = { .pause = &r->options.pause };
+	struct entries entries = { 0 };
 
 	if (!r->journal)
 		return;
 	entries.texts = arena_new();
 	journal_each(r->journal, collect, &entries);
-	for (size_t i = 0; i < entries.list.n; pause_at(entries.pause, ++i))
+	for (size_t i = 0; i < entries.list.n; pause_at(&r->options.pause, ++i))
 		if (!take(r, &entries.list.v[i]))
 			journal_drop(r->journal, &entries.list.v[i]);
 	free(entries.list.v);
@@ -218,6 +216,16 @@ void start_lifetimes(struct reconcile *r)
 	r->start.unread_drains = false;
 	each_entry(r, take_lifetime);
 	go_on_leaving(r);
+	r->reads.drains_due = pass_now(r);
+}
+
+#define MANY_ADDRESSES 20000
+
+static void advise_routes(const struct reconcile *r)
+{
+	if (!r->dry && !r->options.facts.traffic.binding.routes && r->observed.addrs.n > MANY_ADDRESSES)
+		log_warn("%u service addresses on one device are slow, because the kernel goes through all of them to add one: use --bind-mode=route",
+			 r->observed.addrs.n);
 }
 
 static bool failed(struct reconcile *r)
@@ -249,6 +257,7 @@ bool start_step(struct reconcile *r)
 		if (!r->dry && r->reads.filter_intact && prepare_device(r) < 0)
 			return failed(r);
 		checks_start(r);
+		advise_routes(r);
 		r->phase = PHASE_RUN;
 		r->reads.audit_next = mono_after(pass_now(r), r->options.sync_period_ms);
 		return true;

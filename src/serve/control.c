@@ -36,7 +36,7 @@ static const struct route {
 } routes[] = {
 	{ .path = STATUS_PATH, .sections = status_sections },
 	{ .path = DRAINS_PATH, .sections = drains_sections },
-	{ .path = BACKEND_PATH, .text = backend_text, .backend = true },
+	{ .path = BACKEND_PATH, .sections = backend_sections, .backend = true },
 	{ .path = WHY_PATH, .text = ways_text, .way = true },
 	{ .path = HISTORY_PATH, .text = history_text, .history = true },
 	{ .path = DRAIN_PATH, .order = true, .backend = true },
@@ -140,6 +140,8 @@ static enum MHD_Result show(struct control *control, struct MHD_Connection *conn
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, err.text);
 	if (route->history && !(ask.service && service_valid(ask.service)))
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, SERVICE_KEY " is not NAMESPACE/NAME");
+	ask.no_drains = ask.brief && route->sections == status_sections;
+	ask.brief = ask.brief || route->sections == drains_sections;
 	ask.way = route->way ? &way : NULL;
 	ask.history = route->history ? ask.service : NULL;
 	view = control->callbacks.view(control->callbacks.ctx, &ask);

@@ -29,3 +29,5 @@ void health_checks_set(struct health_checks *checks, const struct health_state *
 void health_checks_problems(const struct health_checks *checks, void (*each)(void *ctx, const char *service, const char *text), void *ctx);
 /* NULL is fine. The loop's closing callbacks free the memory. */
 void health_checks_free(struct health_checks *checks);
+/* Answers the clients that are waiting, outside of the event loop: for struct pause. */
+void health_checks_answer(struct health_checks *checks);

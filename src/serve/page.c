@@ -14,9 +14,11 @@
 #include <string.h>
 #include <sys/random.h>
 #include <sys/socket.h>
+#include <uv.h>
 
 #define VIEW_MS 1000
 #define HOLDERS_PERIOD_MS 1000
+#define VIEW_COSTS 10 /* a view is used for at least so many times as long as it took to make */
 #define HOLDERS_SHOWN 50
 #define WORDS_MAX 200
 #define FROM_MAX 10000000ul
@@ -30,8 +32,8 @@ static const char page_html[] =
 struct page {
 	struct page_callbacks callbacks;
 	struct streams *streams;
-	struct view *view;     /* of the whole table; NULL: none yet */
-	struct mono viewed_at; /* when view was made */
+	struct view *view;     /* of the whole table; NULL: none */
+	uv_timer_t view_end;   /* frees it */
 	int64_t viewed_unix_ms;
 	struct mono asked_at;  /* when conntrack was last searched */
 };
@@ -146,16 +148,24 @@ static size_t number(struct MHD_Connection *connection, const char *name, size_t
 	return n < most ? n : most;
 }
 
+static void on_view_end(uv_timer_t *timer)
+{
+	view_free(TAKE(((struct page *)timer->data)->view));
+}
+
+/* Changes wait while the table is copied, so the copy of a large one is used for longer. */
 static const struct view *whole_view(struct page *page)
 {
-	struct mono now = mono_now();
+	int64_t began_us, keep_ms;
 
-	if (page->view && now.ms - page->viewed_at.ms < VIEW_MS)
+	if (page->view)
 		return page->view;
-	view_free(page->view);
-	page->view = page->callbacks.view(page->callbacks.ctx, &(struct view_ask){ 0 });
-	page->viewed_at = now;
+	began_us = mono_cpu_us();
+	page->view = page->callbacks.view(page->callbacks.ctx, &(struct view_ask){ .no_drains = true });
 	page->viewed_unix_ms = wall_ms();
+	keep_ms = VIEW_COSTS * (mono_cpu_us() - began_us) / 1000;
+	uv_update_time(page->view_end.loop);
+	(void)uv_timer_start(&page->view_end, on_view_end, (uint64_t)(keep_ms > VIEW_MS ? keep_ms : VIEW_MS), 0);
 	return page->view;
 }
 
@@ -259,9 +269,16 @@ struct page *page_new(struct uv_loop_s *loop, const struct page_callbacks *callb
 	struct page *page = xzalloc(sizeof(*page));
 
 	page->callbacks = *callbacks;
-	page->viewed_at = page->asked_at = MONO_NEVER;
+	page->asked_at = MONO_NEVER;
+	(void)uv_timer_init(loop, &page->view_end);
+	page->view_end.data = page;
 	page->streams = streams_new(loop, write_now, page, run_http, http_ctx);
 	return page;
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+	free(handle->data);
 }
 
 void page_end(struct page *page)
@@ -270,5 +287,5 @@ void page_end(struct page *page)
 		return;
 	streams_end(page->streams);
 	view_free(page->view);
-	free(page);
+	uv_close((uv_handle_t *)&page->view_end, on_closed);
 }

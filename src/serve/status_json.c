@@ -282,6 +282,14 @@ static void add_version(const void *of, size_t i, struct text *ret)
 	text_add(ret, "\"version\":\"" SLUICE_VERSION "\"");
 }
 
+static void add_backend(const void *of, size_t i, struct text *ret)
+{
+	const struct view_backend *b = &((const struct view *)of)->backend;
+
+	add_members(ret, json_pack("{s:s, s:b, s:b, s:b, s:I, s:I}", "version", SLUICE_VERSION, "ready", (int)b->ready, "known", (int)b->known,
+		"byHand", (int)b->by_operator, "inService", (json_int_t)b->in_service, "draining", (json_int_t)b->draining));
+}
+
 static void add_outcome_counts(const void *of, size_t i, struct text *ret)
 {
 	const struct view *view = of;
@@ -337,8 +345,8 @@ const struct json_section drains_sections[] = {
 	{ "waits", n_waits, add_waits },
 	{ "outcomes", n_outcomes, add_outcomes }, { NULL, NULL, add_outcome_counts }, { NULL, NULL, NULL },
 };
-static const struct json_section backend_sections[] = {
-	{ "drains", n_drains, add_drains }, { "outcomes", n_outcomes, add_outcomes }, { NULL, NULL, NULL },
+const struct json_section backend_sections[] = {
+	{ NULL, NULL, add_backend }, { "drains", n_drains, add_drains }, { "outcomes", n_outcomes, add_outcomes }, { NULL, NULL, NULL },
 };
 
 void status_text(const struct view *view, struct text *ret)
@@ -353,14 +361,7 @@ void drains_text(const struct view *view, struct text *ret)
 
 void backend_text(const struct view *view, struct text *ret)
 {
-	const struct view_backend *b = &view->backend;
-	size_t rest;
-
-	status_add_json(ret, JSON_COMPACT, json_pack("{s:s, s:b, s:b, s:b, s:I, s:I}", "version", SLUICE_VERSION, "ready", (int)b->ready,
-		"known", (int)b->known, "byHand", (int)b->by_operator, "inService", (json_int_t)b->in_service, "draining", (json_int_t)b->draining));
-	rest = --ret->n; /* without the brace: the object goes on */
 	json_whole(backend_sections, view, ret);
-	ret->s[rest] = ',';
 }
 
 static json_t *way_json(const struct way *way)

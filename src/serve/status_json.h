@@ -28,7 +28,7 @@ struct json_t;
 #define HOLDERS_MAX 1000u
 
 /* Of a view, for json_part(). */
-extern const struct json_section status_sections[], drains_sections[];
+extern const struct json_section status_sections[], drains_sections[], backend_sections[];
 
 /* Each writes one JSON object on one line. */
 void status_text(const struct view *view, struct text *ret);

@@ -17,6 +17,7 @@
 #define CALM_MS 1000     /* the log says "back" after this time without an error */
 #define TROUBLE_TRIES 3  /* failed requests in a row before the log says so */
 #define REPORTS_MAX 20   /* objects reported for each request */
+#define EVENTS_PER_PAUSE 32 /* libcurl passes on megabytes without returning to the event loop */
 
 #define NOT_FOR_US "!service.kubernetes.io/headless,!service.kubernetes.io/service-proxy-name"
 
@@ -45,7 +46,7 @@ struct kube_watcher {
 	struct mono heard;          /* when the server last proved that it sends changes */
 	int reported_code;          /* of the denial in the log; 0: none */
 	bool brake_reported;
-	size_t n_reports;
+	size_t n_reports, n_events;
 };
 
 struct kube_api {
@@ -255,6 +256,8 @@ static void on_event(void *ctx, struct kube_event *event)
 	told = kube_follow_event(&w->follow, event, mono_now());
 	if (told != TOLD_KNOWN && error && *error->reason)
 		report_object(w, kind, error, told == TOLD_KEPT);
+	if (++w->n_events % EVENTS_PER_PAUSE == 0)
+		pause_now(&w->api->sink.pause);
 }
 
 /* Tells the API server's address, which no Service may use. */

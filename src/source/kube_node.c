@@ -110,7 +110,8 @@ void kube_nodes_read(struct kube_nodes *nodes, const char *name)
 		if (strcmp(nodes->waiting[i], name) == 0)
 			return;
 	nodes->waiting[nodes->n++] = xstrdup(name);
-	read_next(nodes);
+	if (!nodes->stopped && !uv_is_active((uv_handle_t *)&nodes->pause))
+		(void)uv_timer_start(&nodes->pause, on_pause, 0, 0); /* not at once: libcurl takes no request while it passes on an answer */
 }
 
 struct kube_nodes *kube_nodes_new(struct uv_loop_s *loop, struct kube_http *http, void (*found)(void *ctx, struct change *change), void *ctx)

@@ -18,7 +18,7 @@ static void check_kinds(struct contract *c, const char *const all[], const struc
 	struct vs_attrs is;
 	size_t listed;
 
-	CHECK_INT(c, c->k->v->list_vs(c->k, &vss, NULL), 0);
+	CHECK_INT(c, c->k->v->list_vs(c->k, NULL, &vss, NULL), 0);
 	listed = vss.rows.n;
 	kernel_vss_fini(&vss);
 	CHECK_INT(c, listed, n);
@@ -54,7 +54,7 @@ static void nothing_is_listed_where_nothing_is(struct contract *c)
 	struct kernel_vss vss = { 0 };
 	size_t n;
 
-	CHECK_INT(c, c->k->v->list_vs(c->k, &vss, NULL), 0);
+	CHECK_INT(c, c->k->v->list_vs(c->k, NULL, &vss, NULL), 0);
 	CHECK_INT(c, vss.rows.n, 0);
 	kernel_vss_fini(&vss);
 	CHECK_INT(c, seen_rss(c, VS, &n), -ESRCH);
@@ -353,7 +353,7 @@ static void lists_append(struct contract *c)
 	CHECK_INT(c, do_rs(c, OP_RS_ADD, VS, RS, 1), 0);
 	for (int i = 0; i < 2; i++) {
 		(void)!c->k->v->list_rs(c->k, &vs, &rss, NULL);
-		(void)!c->k->v->list_vs(c->k, &vss, NULL);
+		(void)!c->k->v->list_vs(c->k, NULL, &vss, NULL);
 	}
 	n_rss = rss.rows.n;
 	n_vss = vss.rows.n;
@@ -400,7 +400,7 @@ static void others_are_listed_and_firewall_marks_left_out(struct contract *c)
 	hand_rs_add(c, VS, RS, 5);
 	CHECK(c, seen_vs(c, VS, &is) && !strcmp(is.sched, "wlc"));
 	CHECK_INT(c, seen_weight(c, VS, RS), 5);
-	CHECK_INT(c, c->k->v->list_vs(c->k, &vss, NULL), 0);
+	CHECK_INT(c, c->k->v->list_vs(c->k, NULL, &vss, NULL), 0);
 	n = vss.rows.n;
 	kernel_vss_fini(&vss);
 	CHECK_INT(c, n, 1);

@@ -112,7 +112,7 @@ bool seen_vs(struct contract *c, const char *vs, struct vs_attrs *ret)
 	struct kernel_vss vss = { 0 };
 	size_t found = 0;
 
-	if (c->k->v->list_vs(c->k, &vss, NULL) == 0)
+	if (c->k->v->list_vs(c->k, NULL, &vss, NULL) == 0)
 		for (size_t i = 0; i < vss.rows.n; i++) {
 			if (vs_cmp(&vss.rows.v[i].key, &key))
 				continue;

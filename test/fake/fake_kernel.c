@@ -62,7 +62,7 @@ static size_t copies(struct fake_kernel *f, const struct vs_key *vs, const struc
 	return 1;
 }
 
-static int list_vs(struct kernel *k, struct kernel_vss *ret, struct err *err)
+static int list_vs(struct kernel *k, const struct vs_keys *expected, struct kernel_vss *ret, struct err *err)
 {
 	static const struct rs_key itself;
 	struct fake_kernel *f = self(k);

@@ -12,3 +12,5 @@ run 2s
 expect history web 3 deleted (empty)
 operator drain 10.1.0.5 force
 expect history web 4 an operator ran
+service api/http 10.96.0.11:80/tcp
+expect history api 1 Service was added

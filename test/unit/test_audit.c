@@ -104,11 +104,11 @@ static struct {
 	int lists;
 } slow;
 
-static int list_slowly(struct kernel *k, struct kernel_vss *ret, struct err *err)
+static int list_slowly(struct kernel *k, const struct vs_keys *expected, struct kernel_vss *ret, struct err *err)
 {
 	slow.lists++;
 	fake_advance(slow.fake, 2000);
-	return slow.fast->list_vs(k, ret, err);
+	return slow.fast->list_vs(k, expected, ret, err);
 }
 
 static void a_slow_list_is_rare_but_changes_are_found(void **state)

@@ -395,6 +395,23 @@ static void no_descriptor_left(void **state)
 }
 
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
+static void clients_are_answered_without_the_loop(void **state)
+{
+	static const char request[] = "GET /healthz HTTP/1.0\r\n\r\n";
+	const struct mono end = mono_after(mono_now(), LIMIT_MS);
+	struct world *w = *state;
+	CLEANUP(close_p) int fd = -1;
+	char answer[64] = "";
+
+	on_port(w, "default/web", w->port, 1, 0);
+	set(w);
+	fd = client(AF_INET, 1, w->port);
+	assert_int_equal(send(fd, request, strlen(request), 0), strlen(request));
+	while (recv(fd, answer, sizeof(answer) - 1, 0) < 0 && !mono_reached(end, mono_now()))
+		health_checks_answer(w->checks);
+	assert_non_null(strstr(answer, "200 OK"));
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -410,6 +427,7 @@ int main(void)
 		TEST(a_body_without_end_is_not_read),
 		TEST(who_only_holds_connections_keeps_nobody_out),
 		TEST(no_descriptor_left),
+		TEST(clients_are_answered_without_the_loop),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

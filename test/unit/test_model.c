@@ -231,12 +231,29 @@ static void every_field_of_a_slice_counts(void **state)
 	slice_free(a);
 }
 
+static void an_open_list_costs_nothing_until_its_end(void **state)
+{
+	struct model *m = model_new();
+	struct model_list list = { .name = "services" };
+	struct change web = service_change(a_service("web", "10.96.0.10"));
+
+	model_list_begin(&list, false);
+	(void)model_tell(m, &list, &web);
+	assert_false(model_update(m, NULL, NULL));
+	assert_false(model_has_news(m));
+	model_list_end(m, &list, (struct mono){ 1 });
+	assert_true(model_update(m, NULL, NULL));
+	assert_string_equal(dirty(m), "default/web");
+	model_free(m);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(what_is_touched_is_dirty_once), cmocka_unit_test(a_slice_that_names_another_service_leaves_the_first),
 		cmocka_unit_test(forgotten_when_nothing_is_left), cmocka_unit_test(an_object_in_two_lists), cmocka_unit_test(a_service_in_two_files), cmocka_unit_test(every_field_of_a_service_counts),
 		cmocka_unit_test(every_field_of_a_slice_counts),
+		cmocka_unit_test(an_open_list_costs_nothing_until_its_end),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

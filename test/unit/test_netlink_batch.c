@@ -175,6 +175,32 @@ static void transaction_with_loss(void **state)
 	assert_int_equal(transaction(w, 2), -ETIMEDOUT);
 }
 
+static int take_row(void *ctx, const struct nlmsghdr *nlh)
+{
+	((struct world *)ctx)->n_rows++;
+	return *(const int *)mnl_nlmsg_get_payload(nlh);
+}
+
+static void each_question_has_its_row_or_its_error(void **state)
+{
+	const int expected[] = { 0, -ESRCH, -ETIMEDOUT, -EBADMSG };
+	CLEANUP(nl_batch_fini) struct nl_batch batch = { 0 };
+	struct world *w = *state;
+	int codes[ARRAY_SIZE(expected)];
+
+	for (size_t i = 0; i < ARRAY_SIZE(codes); i++)
+		nl_batch_end(&batch, nl_batch_put(&batch, ROW_TYPE, 0, NULL, 0, 0));
+	add(say(&w->script), ROW_TYPE, 4000, &expected[0], sizeof(int)); /* of an earlier request */
+	add(say(&w->script), ROW_TYPE, 1, &expected[0], sizeof(int));
+	add_error(say(&w->script), 2, -ESRCH);
+	say(&w->script)->error = -ENOBUFS;
+	add(say(&w->script), ROW_TYPE, 4, &expected[3], sizeof(int));
+	add_error(say(&w->script), 4, 0);
+	nl_ask_each(&w->nl, &batch, &(struct nl_reader){ take_row, NULL, w }, codes);
+	assert_memory_equal(codes, expected, sizeof(codes));
+	assert_int_equal(w->n_rows, 2);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -190,6 +216,7 @@ int main(void)
 		TEST(transaction_that_fails_at_its_commit),
 		TEST(transaction_without_answer),
 		TEST(transaction_with_loss),
+		TEST(each_question_has_its_row_or_its_error),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -61,7 +61,7 @@ static int teardown(void **state)
 
 static const struct survey *look(struct world *w)
 {
-	const struct survey_options options = { w->root, "wrr", "kube-ipvs0", false, false };
+	const struct survey_options options = { w->root, "wrr", "kube-ipvs0", false, false, NULL };
 
 	survey_fini(&w->survey);
 	survey_read(&options, &w->survey);

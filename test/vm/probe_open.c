@@ -4,6 +4,7 @@
 #include "world.h"
 
 #include "kernel/ipvs.h"
+#include "kernel/ipvs_large.h"
 #include "kernel/ipvs_sockopt.h"
 #include "kernel/kernel_linux.h"
 #include "kernel/module.h"
@@ -59,7 +60,7 @@ static void read_only_loads_no_module(void)
 		check_note("ip_vs, nf_tables or dummy was already loaded: only reading is tested");
 	world_enter(w, NODE);
 	need(kernel_linux_open(&options, &k, &err) == 0, "%s", err.text);
-	need(k->v->list_vs(k, &vss, &err) == 0 && vss.rows.n == 0, "virtual servers");
+	need(k->v->list_vs(k, NULL, &vss, &err) == 0 && vss.rows.n == 0, "virtual servers");
 	need(k->v->list_addrs(k, &ips, &err) == 0 && ips.rows.n == 0, "addresses");
 	need(k->v->list_filter(k, &filter, &err) == 0 && !filter.intact && filter.guarded.n == 0, "filter");
 	need(k->v->event_fd(k) == -1 && k->v->events(k) == 0, "events");
@@ -84,7 +85,7 @@ static void schedulers_are_asked_for_without_a_trace(void)
 		need(code == cases[i].code, "scheduler \"%s\": %d", cases[i].name, code);
 		need(!code || strstr(err.text, cases[i].name), "the message does not name it: %s", err.text);
 	}
-	need(s.k->v->list_vs(s.k, &vss, &err) == 0 && vss.rows.n == 0, "%zu virtual servers remain", vss.rows.n);
+	need(s.k->v->list_vs(s.k, NULL, &vss, &err) == 0 && vss.rows.n == 0, "%zu virtual servers remain", vss.rows.n);
 	s.k->v->free(s.k);
 }
 
@@ -131,6 +132,51 @@ static void the_fast_list_is_not_misled_by_modules_that_go(void)
 	s.k->v->free(s.k);
 }
 
+static void add_ipv6_servers(struct ipvs *ipvs, unsigned n, struct vs_keys *ret)
+{
+	for (unsigned i = 0; i < n; i++) {
+		const struct op op = { .kind = OP_VS_ADD, .vs = { { AF_INET6, { 0xfd, [15] = 1 } }, PROTO_TCP, (uint16_t)(i + 1) }, .attrs.sched = "rr" };
+		struct op_result result;
+
+		ipvs_apply(ipvs, &op, 1, &result);
+		need(result.code == 0, "add number %u: %d", i, result.code);
+		*vec_push(&ret->list) = op.vs;
+	}
+}
+
+/* As `ipvsadm -L` does. */
+static void begin_dump(struct ipvs *reader)
+{
+	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
+
+	ipvs_put_list(&ask, reader->family, NULL);
+	need(reader->nl.io.send(reader->nl.io.ctx, ask.p, ask.n) > 0, "send");
+}
+
+static void a_large_table_is_listed_by_its_keys(void)
+{
+	struct scene s = scene_new();
+	struct ipvs ipvs = { 0 }, reader = { 0 };
+	struct kernel_vss vss = { 0 };
+	struct vs_keys keys = { 0 };
+	struct err err;
+
+	need(ipvs_open(&ipvs, &err) == 0 && ipvs_open(&reader, &err) == 0, "%s", err.text);
+	add_ipv6_servers(&ipvs, IPVS_LARGE, &keys);
+	world_must(s.w, NODE, "ipvsadm -A -t 10.0.0.1:80 -s wrr");
+	world_must(s.w, NODE, "ipvsadm -D -t [fd00::1]:7");
+	begin_dump(&reader);
+	need(ipvs_count_vss(&ipvs) == IPVS_LARGE, "counted %d", (int)ipvs_count_vss(&ipvs));
+	need(ipvs_large_list(&ipvs, &keys, &vss) && vss.rows.n == IPVS_LARGE, "%zu rows", vss.rows.n);
+
+	vss.rows.n = 0;
+	world_must(s.w, NODE, "ipvsadm -A -t [fd00::2]:80 -s rr");
+	need(!ipvs_large_list(&ipvs, &keys, &vss) && vss.rows.n == 0, "an unexpected virtual server was not noticed");
+	need(ipvs_list_vs(&ipvs, &keys, &vss, &err) == 0 && vss.rows.n == IPVS_LARGE + 1, "the dump has %zu rows", vss.rows.n);
+	world_must(s.w, NODE, "ipvsadm -C");
+	s.k->v->free(s.k);
+}
+
 static bool unload(const char *module)
 {
 	CLEANUP(free_p) char *line = xfmt("for i in 1 2 3 4 5 6 7 8 9 10; do modprobe -r $(ls /sys/module/%s/holders 2>/dev/null) %s 2>/dev/null && exit; "
@@ -167,10 +213,10 @@ static void the_module_may_be_loaded_anew(void)
 
 	if (!unload("ip_vs"))
 		return;
-	need(s.k->v->list_vs(s.k, &vss, &err) == 0 && vss.rows.n == 0, "%s", err.text);
+	need(s.k->v->list_vs(s.k, NULL, &vss, &err) == 0 && vss.rows.n == 0, "%s", err.text);
 	s.k->v->apply(s.k, &add, 1, &result);
 	need(result.code == 0, "add: %d", result.code);
-	need(s.k->v->list_vs(s.k, &vss, &err) == 0 && vss.rows.n == 1, "%zu virtual servers", vss.rows.n);
+	need(s.k->v->list_vs(s.k, NULL, &vss, &err) == 0 && vss.rows.n == 1, "%zu virtual servers", vss.rows.n);
 	s.k->v->free(s.k);
 }
 
@@ -269,6 +315,7 @@ static const struct check_test tests[] = {
 	{ "schedulers-are-asked-for-without-a-trace", schedulers_are_asked_for_without_a_trace, 0, false },
 	{ "the-fast-list-gives-all-or-nothing", the_fast_list_gives_all_or_nothing, 0, false },
 	{ "the-fast-list-is-not-misled-by-modules-that-go", the_fast_list_is_not_misled_by_modules_that_go, 0, false },
+	{ "a-large-table-is-listed-by-its-keys", a_large_table_is_listed_by_its_keys, 0, false },
 	{ "the-module-may-be-loaded-anew", the_module_may_be_loaded_anew, 0, false },
 	{ "timeouts-are-written-if-they-differ", timeouts_are_written_if_they_differ, 0, false },
 	{ "a-foreign-device-of-our-name-is-left-alone", a_foreign_device_of_our_name_is_left_alone, 0, false },

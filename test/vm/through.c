@@ -5,9 +5,9 @@
 #include "kernel/sysctl.h"
 #include "source/manifests.h"
 
-static int list_vs(struct kernel *k, struct kernel_vss *ret, struct err *err)
+static int list_vs(struct kernel *k, const struct vs_keys *expected, struct kernel_vss *ret, struct err *err)
 {
-	return through_real(k)->v->list_vs(through_real(k), ret, err);
+	return through_real(k)->v->list_vs(through_real(k), expected, ret, err);
 }
 
 static int list_rs(struct kernel *k, const struct vs_key *vs, struct kernel_rss *ret, struct err *err)
