@@ -439,7 +439,6 @@ static int not_run_cmp(const void *a, const void *b)
 void checker_problems(const struct checker *checker, const char *service, struct view *view)
 {
 	VEC(const struct target *) list = { 0 };
-	struct view_problem *all;
 	const struct target *t;
 
 	MAP_EACH_PAUSING(&checker->targets, t, &view->pause)
@@ -448,10 +447,6 @@ void checker_problems(const struct checker *checker, const char *service, struct
 	if (!list.n)
 		return;
 	qsort(list.v, list.n, sizeof(*list.v), not_run_cmp);
-	all = arena_alloc(view->arena, (view->n_problems + list.n) * sizeof(*all));
-	if (view->n_problems)
-		memcpy(all, view->problems, view->n_problems * sizeof(*all));
-	view->problems = all;
 	for (size_t i = 0, n; i < list.n; i += n) {
 		CLEANUP(free_p) char *text = NULL;
 		char span[SPAN_TEXT];
@@ -461,8 +456,7 @@ void checker_problems(const struct checker *checker, const char *service, struct
 			n++;
 		text = xfmt("this node cannot check %zu backend%s: %s (for %s); until it can, backends stay as they are", n, n == 1 ? "" : "s",
 			    t->answer + strlen(NOT_RUN), span_format(mono_now().ms - t->not_run.ms, span));
-		all[view->n_problems++] = (struct view_problem){ .object = arena_strdup(view->arena, t->key.service), .reason = "ChecksCannotRun",
-								 .text = arena_strdup(view->arena, text) };
+		(void)view_add_problem(view, t->key.service, "ChecksCannotRun", text);
 	}
 	free(list.v);
 }

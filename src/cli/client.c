@@ -2,6 +2,7 @@
 #include "cli/client.h"
 
 #include "base/libcurl.h"
+#include "base/mono.h"
 #include "base/text.h"
 #include "cli/deferred.h"
 #include "daemon/instance.h"
@@ -9,10 +10,12 @@
 
 #include <errno.h>
 #include <jansson.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/un.h>
 
 #define ANSWER_BYTES_MAX (512u << 20)
+#define PATIENCE_S 3
 #define TIMEOUT_S 30L /* without a byte; a large table may take longer as a whole */
 
 static size_t on_data(char *data, size_t size, size_t n, void *ctx)
@@ -25,11 +28,20 @@ static size_t on_data(char *data, size_t size, size_t n, void *ctx)
 	return size * n;
 }
 
-static int on_progress(void *ctx, curl_off_t a, curl_off_t b, curl_off_t c, curl_off_t d)
-{
-	bool (*interrupted)(void) = *(bool (**)(void))ctx;
+struct progress {
+	bool (*interrupted)(void); /* may be NULL */
+	struct mono tell_at;       /* that there is no answer yet; MONO_NEVER: do not */
+};
 
-	return interrupted();
+static int on_progress(void *ctx, curl_off_t a, curl_off_t received, curl_off_t c, curl_off_t d)
+{
+	struct progress *p = ctx;
+
+	if (!received && mono_reached(p->tell_at, mono_now())) {
+		(void)fprintf(stderr, "sluice: the daemon has not answered for %d s; waiting up to %ld s\n", PATIENCE_S, TIMEOUT_S);
+		p->tell_at = MONO_NEVER;
+	}
+	return p->interrupted && p->interrupted();
 }
 
 static int explain(CURL *curl, CURLcode result, const char *socket_path, struct err *err)
@@ -50,7 +62,7 @@ static int explain(CURL *curl, CURLcode result, const char *socket_path, struct 
 		return err_set(err, -ENOENT, "sluice is not running here (connect %s: %s): start it with `sluice run`", socket_path,
 			       strerror((int)number));
 	if (result == CURLE_OPERATION_TIMEDOUT)
-		return err_set(err, -ETIMEDOUT, "sluice does not answer on %s", socket_path);
+		return err_set(err, -ETIMEDOUT, "sluice does not answer on %s: its process may be stopped or stuck. Restart it: that cuts no connection", socket_path);
 	return err_set(err, -EIO, "sluice on %s: %s", socket_path, libcurl.easy_strerror(result));
 }
 
@@ -79,6 +91,8 @@ static int client_ask(const char *run_dir, const char *path, bool post, const ch
 {
 	CLEANUP(free_p) char *socket_path = xfmt("%s/%s", run_dir, CONTROL_SOCKET);
 	CLEANUP(free_p) char *url = xfmt("http://sluice%s", path);
+	/* Commands that can be interrupted wait on purpose, or draw a screen. */
+	struct progress progress = { interrupted, interrupted || !isatty(STDERR_FILENO) ? MONO_NEVER : mono_after(mono_now(), PATIENCE_S * 1000) };
 	struct text body = { 0 };
 	CURL *curl;
 	CURLcode result;
@@ -103,11 +117,9 @@ static int client_ask(const char *run_dir, const char *path, bool post, const ch
 	(void)libcurl.easy_setopt(curl, CURLOPT_WRITEDATA, &body);
 	if (post)
 		(void)libcurl.easy_setopt(curl, CURLOPT_POSTFIELDS, "");
-	if (interrupted) {
-		(void)libcurl.easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
-		(void)libcurl.easy_setopt(curl, CURLOPT_XFERINFODATA, &interrupted);
-		(void)libcurl.easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
-	}
+	(void)libcurl.easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
+	(void)libcurl.easy_setopt(curl, CURLOPT_XFERINFODATA, &progress);
+	(void)libcurl.easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
 	result = libcurl.easy_perform(curl);
 	r = result == CURLE_OK ? parse(curl, &body, deferred, socket_path, ret, err) : explain(curl, result, socket_path, err);
 	libcurl.easy_cleanup(curl);

@@ -1,6 +1,8 @@
 /* Replaces each deferred array by its number in a list of texts. */
 #include "cli/deferred.h"
 
+#include "serve/status_json.h"
+
 #include <jansson.h>
 #include <string.h>
 
@@ -55,4 +57,36 @@ json_t *deferred_get(const json_t *answer, const json_t *object, const char *nam
 	if (!json_is_integer(member))
 		return json_incref(member);
 	return json_loads(json_string_value(json_array_get(json_object_get(answer, TEXTS_KEY), (size_t)json_integer_value(member))), 0, NULL);
+}
+
+int deferred_put(json_t *answer, const char *name, int (*put)(const char *text))
+{
+	CLEANUP(free_p) char *mark = xfmt("\"%s\":", name);
+	CLEANUP(text_fini) struct text rest = { 0 }, part = { 0 };
+	json_t *texts = json_incref(json_object_get(answer, TEXTS_KEY));
+	struct json_indent indent = { 0 };
+	const char *from, *found;
+	int code = 0;
+
+	(void)json_object_del(answer, TEXTS_KEY);
+	status_add_json(&rest, JSON_COMPACT, json_incref(answer));
+	for (from = rest.s; !code && (found = memmem(from, (size_t)(rest.s + rest.n - from), mark, strlen(mark)));) {
+		const json_t *array;
+		char *after;
+
+		found += strlen(mark);
+		array = json_array_get(texts, strtoul(found, &after, 10));
+		json_add_indented(&indent, from, (size_t)(found - from), &part);
+		if (after > found && array)
+			json_add_indented(&indent, json_string_value(array), json_string_length(array), &part);
+		from = array ? after : found;
+		if (part.n >= JSON_PART_BYTES) {
+			code = put(part.s);
+			part.n = 0;
+		}
+	}
+	json_add_indented(&indent, from, strlen(from), &part);
+	text_add(&part, "\n");
+	json_decref(texts);
+	return code ? code : put(part.s);
 }

@@ -9,3 +9,5 @@ struct json_t;
 struct json_t *deferred_parse(struct text *body, const char *name);
 /* The array that is this member of object, which is a part of answer, whether it was deferred or not. owned: json_decref(); NULL: none. */
 struct json_t *deferred_get(const struct json_t *answer, const struct json_t *object, const char *name);
+/* Gives the whole answer to put as indented JSON, in parts. Stops at the first result other than 0, and returns it. */
+int deferred_put(struct json_t *answer, const char *name, int (*put)(const char *text));

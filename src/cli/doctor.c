@@ -3,6 +3,7 @@
 #include "cli/client.h"
 #include "cli/commands.h"
 #include "cli/doctor_text.h"
+#include "cli/screen.h"
 #include "core/policy.h"
 #include "daemon/instance.h"
 #include "reconcile/journal.h"
@@ -54,21 +55,33 @@ static void judge_unclaimed(const json_t *answer, struct findings *ret)
 	text_fini(&advice);
 }
 
-/* Returns whether sluice runs on this node. */
-static bool judge_sluice(const char *run_dir, struct findings *ret)
+/* Only the daemon knows the backends, so it finds some problems that the survey does not. */
+static void judge_reported(const json_t *answer, struct findings *ret)
+{
+	const json_t *problem;
+	size_t i;
+
+	json_array_foreach(json_object_get(answer, "problems"), i, problem)
+		if (strcmp(member_text(problem, "reason"), PROBLEM_OF_NODE) == 0 && !findings_have(ret, member_text(problem, "object"), DOCTOR_PROBLEM))
+			findings_add(ret, DOCTOR_PROBLEM, xstrdup(member_text(problem, "object")), xstrdup(member_text(problem, "text")),
+				     xstrdup(json_string_value(json_object_get(problem, "advice"))));
+}
+
+/* Returns whether sluice runs on this node. ret_status: its answer; NULL: none. owned: json_decref() */
+static bool judge_sluice(const char *run_dir, struct findings *ret, json_t **ret_status)
 {
 	bool runs = instance_held();
 	struct err err = { "" };
 	json_t *answer = NULL;
 
-	if (client_get(run_dir, STATUS_PATH "?" BRIEF_KEY "=1", NULL, &answer, &err) == 0)
+	if (client_get(run_dir, BRIEF_PATH, NULL, &answer, &err) == 0)
 		findings_add(ret, DOCTOR_OK, xstrdup("sluice"), xfmt("runs, with the run directory %s", run_dir), NULL);
 	else if (runs)
 		findings_add(ret, DOCTOR_WARNING, xstrdup("sluice"), xstrdup("runs on this node, but does not answer"), xstrdup(err.text));
 	else
 		findings_add(ret, DOCTOR_NOTE, xstrdup("sluice"), xstrdup("does not run on this node"), NULL);
 	judge_unclaimed(answer, ret);
-	json_decref(answer);
+	*ret_status = answer;
 	return runs;
 }
 
@@ -109,13 +122,16 @@ static int run(void *target, const char *const *args, size_t n)
 	struct findings findings = { 0 };
 	struct text text = { 0 };
 	struct survey survey;
+	json_t *status;
 	int code;
 
 	if (!sched_valid(options->sched))
 		return say_usage("doctor", "option --ipvs-scheduler: \"%s\" cannot be the name of a scheduler", options->sched);
 	survey_all(options, device, &survey);
-	survey.sluice_runs = judge_sluice(options->run_dir, &findings);
+	survey.sluice_runs = judge_sluice(options->run_dir, &findings, &status);
 	doctor_judge(&survey, device, &findings);
+	judge_reported(status, &findings);
+	json_decref(status);
 	if (strcmp(options->output, "json") == 0)
 		doctor_json(&findings, &text);
 	else

@@ -46,7 +46,7 @@ static int run(void *target, const char *const *args, size_t n)
 	if (!screen_service(o->run_dir, args[0], &service))
 		return EXIT_FAILED;
 	if (!service_valid(service))
-		return say_no_service("history", service);
+		return say_no_service(o->run_dir, "history", service);
 	path = xfmt(HISTORY_PATH "?" SERVICE_KEY "=%s", service);
 	if (client_get(o->run_dir, path, NULL, &answer, &err) < 0) {
 		answer = history_of_file(o->run_dir, service);

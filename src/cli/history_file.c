@@ -19,7 +19,7 @@ json_t *history_of_file(const char *run_dir, const char *service)
 
 	view->arena = arena;
 	record_file_open(&file, run_dir, &recorder, &warning);
-	recorder_view(&recorder, service, mono_now(), view);
+	recorder_view(&recorder, service, false, mono_now(), view);
 	if (view->n_records) {
 		history_text(view, &text);
 		answer = json_loadb(text.s, text.n, 0, NULL);

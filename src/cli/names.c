@@ -82,3 +82,18 @@ void names_offer(const char *command, const char *prefix, const char *run_dir, s
 		free(names.list.v[i]);
 	free(names.list.v);
 }
+
+char *names_with_namespace(const char *name, const char *run_dir)
+{
+	CLEANUP(free_p) char *end = xfmt("/%s\n", name);
+	CLEANUP(text_fini) struct text all = { 0 };
+	const char *slash, *from;
+
+	names_offer(NAMES_SERVICE, "", run_dir, &all);
+	slash = strstr(text_str(&all), end);
+	if (!slash)
+		return xfmt("default/%s", name);
+	for (from = slash; from > all.s && from[-1] != '\n';)
+		from--;
+	return xfmt("%.*s/%s", (int)(slash - from), from, name);
+}

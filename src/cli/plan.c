@@ -3,10 +3,12 @@
 
 #include "cli/client.h"
 #include "cli/plan_text.h"
+#include "core/refusal.h"
 #include "options/config.h"
 #include "reconcile/journal.h"
 #include "daemon/sources.h"
 #include "kernel/kernel_linux.h"
+#include "kernel/module.h"
 #include "serve/control.h"
 #include "serve/status_json.h"
 #include "source/manifest_name.h"
@@ -14,6 +16,7 @@
 #include <ftw.h>
 #include <jansson.h>
 #include <string.h>
+#include <sys/utsname.h>
 
 #define IPVS_FILE "/proc/net/ip_vs"
 
@@ -100,13 +103,48 @@ static bool is_read_already(const struct config *config)
 	const char *name;
 	bool same;
 
-	if (client_get(config->run_dir, STATUS_PATH "?" BRIEF_KEY "=1", NULL, &answer, &err) < 0)
+	if (client_get(config->run_dir, BRIEF_PATH, NULL, &answer, &err) < 0)
 		return false;
 	name = json_string_value(json_object_get(json_object_get(answer, "source"), "name"));
 	same = name && strncmp(name, prefix, strlen(prefix)) == 0 && stat(name + strlen(prefix), &theirs) == 0 && stat(config->manifests, &ours) == 0 &&
 	       ours.st_dev == theirs.st_dev && ours.st_ino == theirs.st_ino;
 	json_decref(answer);
 	return same;
+}
+
+static bool lacks_scheduler(const char *sched)
+{
+	CLEANUP(free_p) char *module = xfmt("ip_vs_%s", sched), *symbol = xfmt("ip_vs_%s_schedule", sched);
+	struct utsname host;
+
+	return uname(&host) == 0 && module_find("", host.release, module, symbol) == MODULE_MISSING;
+}
+
+/* `run` finds that out by trying. */
+static void check_schedulers(struct planner_result *plan)
+{
+	VEC(struct view_problem) all = { 0 };
+	json_t *lacks = json_object(); /* by name: a look at the modules takes milliseconds */
+
+	for (size_t i = 0; i < plan->n_problems; i++)
+		*vec_push(&all) = plan->problems[i];
+	for (size_t i = 0; i < plan->n_ops; i++) {
+		const struct op *op = &plan->ops[i].op;
+		struct view_problem problem = { .object = plan->ops[i].service };
+
+		if (op->kind != OP_VS_ADD)
+			continue;
+		if (!json_object_get(lacks, op->attrs.sched))
+			(void)json_object_set_new(lacks, op->attrs.sched, json_boolean(lacks_scheduler(op->attrs.sched)));
+		if (!json_is_true(json_object_get(lacks, op->attrs.sched)))
+			continue;
+		refusal_scheduler(&op->vs, op->attrs.sched, NULL, plan->arena, &problem);
+		*vec_push(&all) = problem;
+	}
+	plan->problems = arena_dup(plan->arena, all.v, all.n * sizeof(*all.v));
+	plan->n_problems = all.n;
+	free(all.v);
+	json_decref(lacks);
 }
 
 /* ctx: the exit code. */
@@ -167,6 +205,8 @@ static int run(void *target, const char *const *args, size_t n)
 		r = planner_check_master(gathered.model, &err);
 	if (r == 0)
 		r = make(config, &gathered, &plan, &err);
+	if (r == 0 && !lacks_scheduler("rr")) /* a machine without IPVS is only used to check files */
+		check_schedulers(&plan);
 	code = r < 0 ? say_failed(&err) : print(config, &gathered, &plan);
 	planner_result_fini(&plan);
 	model_free(gathered.model);

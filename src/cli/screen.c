@@ -2,6 +2,8 @@
 #include "cli/screen.h"
 
 #include "cli/client.h"
+#include "cli/deferred.h"
+#include "cli/names.h"
 #include "cli/table.h"
 #include "core/way.h"
 #include "serve/status_json.h"
@@ -65,9 +67,9 @@ bool screen_is_service(const char *name)
 	return !name || (strchr(name, '/') && name[0] != '/' && strchr(name, '/')[1]);
 }
 
-int say_no_service(const char *command, const char *word)
+int say_no_service(const char *run_dir, const char *command, const char *word)
 {
-	CLEANUP(free_p) char *name = xfmt("default/%s", word);
+	CLEANUP(free_p) char *name = names_with_namespace(word, run_dir);
 
 	if (service_valid(name) && !strchr(word, '.'))
 		return say_usage(command, "\"%s\" has no namespace: write NAMESPACE/NAME, such as %s", word, name);
@@ -161,13 +163,18 @@ void say_missing(const char *run_dir, const char *service)
 		say("Service %s has no virtual server on this node", service);
 }
 
-/* Formats the answer as text or JSON. Returns an enum exit_code. */
+static bool is_json(const struct screen_options *options)
+{
+	return strcmp(options->output, "json") == 0;
+}
+
+/* Formats the answer as text or JSON. JSON with deferred arrays may be very large, so that is printed here. Returns an enum exit_code. */
 static int picture(const struct screen *screen, const struct screen_options *options, const char *service, json_t *answer,
 		   struct text *ret)
 {
 	if (screen->amend)
 		screen->amend(answer);
-	if (strcmp(options->output, "json") != 0) {
+	if (!is_json(options)) {
 		if (screen->draw(answer, service, options, ret) || options->watch)
 			return EXIT_DONE;
 		say_missing(options->run_dir, service);
@@ -175,6 +182,8 @@ static int picture(const struct screen *screen, const struct screen_options *opt
 	}
 	if (service)
 		screen->filter(answer, service);
+	if (screen->deferred && !options->watch)
+		return deferred_put(answer, screen->deferred, put);
 	status_add_json(ret, options->watch ? JSON_COMPACT : JSON_INDENT(2), json_incref(answer));
 	text_add(ret, "\n");
 	return EXIT_DONE;
@@ -218,7 +227,7 @@ int screen_put(const struct text *text)
 
 static int fetch(const struct screen *screen, const struct screen_options *options, bool (*interrupted)(void), json_t **ret, struct err *err)
 {
-	return client_get_deferred(options->run_dir, screen->path, strcmp(options->output, "json") == 0 ? NULL : screen->deferred, interrupted, ret, err);
+	return client_get_deferred(options->run_dir, screen->path, options->watch && is_json(options) ? NULL : screen->deferred, interrupted, ret, err);
 }
 
 static int show_once(const struct screen *screen, const struct screen_options *options, const char *service)
@@ -232,7 +241,7 @@ static int show_once(const struct screen *screen, const struct screen_options *o
 		return say_failed(&err);
 	code = picture(screen, options, service, answer, &text);
 	if (code == EXIT_DONE)
-		code = strcmp(options->output, "json") == 0 ? put(text_str(&text)) : screen_put(&text);
+		code = is_json(options) ? put(text_str(&text)) : screen_put(&text);
 	text_fini(&text);
 	json_decref(answer);
 	return code;
@@ -284,7 +293,7 @@ static void overdraw(const char *picture_text, struct text *ret)
  * may be restarting. */
 static int show_next(const struct screen *screen, const struct screen_options *options, const char *service, bool first)
 {
-	bool terminal = isatty(STDOUT_FILENO) && strcmp(options->output, "json") != 0;
+	bool terminal = isatty(STDOUT_FILENO) && !is_json(options);
 	struct err err = { "" };
 	struct text text = { 0 }, folded = { 0 }, screenful = { 0 };
 	json_t *answer = NULL;
@@ -306,7 +315,7 @@ static int show_next(const struct screen *screen, const struct screen_options *o
 		overdraw(text_str(&folded), &screenful);
 	}
 	if (!terminal && text.n)
-		text_add(&screenful, "%s%s", first || strcmp(options->output, "json") == 0 ? "" : "\n", text_str(&text));
+		text_add(&screenful, "%s%s", first || is_json(options) ? "" : "\n", text_str(&text));
 	if (screenful.n)
 		code = put_text(&screenful);
 	text_fini(&text);
@@ -318,7 +327,7 @@ static int show_next(const struct screen *screen, const struct screen_options *o
 static int show_until_interrupted(const struct screen *screen, const struct screen_options *options, const char *service)
 {
 	const struct timespec second = { .tv_sec = 1 };
-	bool terminal = isatty(STDOUT_FILENO) && strcmp(options->output, "json") != 0, first = true;
+	bool terminal = isatty(STDOUT_FILENO) && !is_json(options), first = true;
 	sigset_t ends;
 	int code;
 
@@ -338,6 +347,6 @@ static int show_until_interrupted(const struct screen *screen, const struct scre
 int screen_run(const struct screen *screen, const struct screen_options *options, const char *service)
 {
 	if (!screen_is_service(service))
-		return say_no_service(screen->command, service);
+		return say_no_service(options->run_dir, screen->command, service);
 	return options->watch ? show_until_interrupted(screen, options, service) : show_once(screen, options, service);
 }

@@ -45,7 +45,7 @@ int screen_put(const struct text *text); /* prints it, on a terminal wrapped and
 bool say_unknown(const char *run_dir, const char *service);
 void say_missing(const char *run_dir, const char *service); /* the same, or that it has no virtual server */
 
-int say_no_service(const char *command, const char *word); /* about a wrong argument; returns the exit code */
+int say_no_service(const char *run_dir, const char *command, const char *word); /* about a wrong argument; returns the exit code */
 bool screen_is_service(const char *name); /* "NAMESPACE/NAME", or NULL */
 /* name, or the Service that has this address; NULL stays NULL. owned: free(). False: there is none, which was said. */
 MUST_CHECK bool screen_service(const char *run_dir, const char *name, char **ret);

@@ -178,7 +178,7 @@ static void add_source(const json_t *source, struct text *ret)
 	char span[SPAN_TEXT];
 
 	if (*seconds_format(json_object_get(source, "troubleSeconds"), span))
-		text_add(ret, "\nNo contact with the %s for %s: the Services stay as last read.\n", member_text(source, "name"), span);
+		text_add(ret, "\nThe %s could not be read for %s: the Services stay as last read.\n", member_text(source, "name"), span);
 }
 
 static void add_unclaimed(const json_t *answer, struct text *ret)
@@ -215,7 +215,8 @@ static void add_reasons(const json_t *answer, const char *service, struct text *
 
 static void add_notes(const json_t *answer, struct text *ret)
 {
-	add_source(json_object_get(answer, "source"), ret);
+	if (!json_is_false(json_object_get(answer, "synced")))
+		add_source(json_object_get(answer, "source"), ret);
 	if (json_is_false(json_object_get(answer, "synced")))
 		text_add(ret, "\nThe Services are still being read. The kernel is not changed until that is complete.\n");
 	else if (json_is_true(json_object_get(answer, "partial")))
@@ -300,7 +301,7 @@ static int explain(const char *run_dir, int code)
 	struct err err;
 	json_t *answer = NULL;
 
-	if (code != EXIT_FAILED || client_get(run_dir, STATUS_PATH "?" BRIEF_KEY "=1", NULL, &answer, &err) != -ENOENT || instance_held()) {
+	if (code != EXIT_FAILED || instance_held() || client_get(run_dir, BRIEF_PATH, NULL, &answer, &err) != -ENOENT) {
 		json_decref(answer);
 		return code;
 	}
@@ -316,7 +317,7 @@ static int explain(const char *run_dir, int code)
 /* --brief: the first line alone, and whether it is good as exit code. */
 static int run_brief(const struct screen_options *options, const char *service)
 {
-	CLEANUP(free_p) char *path = screen_path(STATUS_PATH "?" BRIEF_KEY "=1", service);
+	CLEANUP(free_p) char *path = screen_path(BRIEF_PATH, service);
 	struct err err = { "" };
 	struct text text = { 0 };
 	json_t *answer, *summary;
@@ -350,7 +351,7 @@ static int show_head_early(struct screen_options *options)
 	json_t *answer;
 	int code = EXIT_DONE;
 
-	if (client_get(options->run_dir, STATUS_PATH "?" BRIEF_KEY "=1", NULL, &answer, &err) < 0)
+	if (client_get(options->run_dir, screen_wide(options) ? STATUS_PATH "?" BRIEF_KEY "=1" : BRIEF_PATH, NULL, &answer, &err) < 0)
 		return say_failed(&err);
 	options->head_shown = json_is_true(json_object_get(answer, "large"));
 	if (options->head_shown) {

@@ -31,14 +31,17 @@ bool status_verdict(const json_t *answer, struct text *ret)
 	return ok;
 }
 
-/* What to do about the problem that the first line names. */
+/* What to do about the source and the problem that the first line names. */
 static void add_advice(const json_t *answer, struct text *ret)
 {
-	const char *advice = member_text(json_array_get(json_object_get(answer, "problems"), 0), "advice");
-	CLEANUP(free_p) char *line = xfmt("-> %s", advice);
+	const json_t *const causes[] = { json_object_get(answer, "source"), json_array_get(json_object_get(answer, "problems"), 0) };
 
-	if (*advice)
-		status_add_line(ret, line);
+	for (size_t i = 0; i < ARRAY_SIZE(causes); i++) {
+		CLEANUP(free_p) char *line = xfmt("-> %s", member_text(causes[i], "advice"));
+
+		if (*member_text(causes[i], "advice"))
+			status_add_line(ret, line);
+	}
 }
 
 /* The first line has the first problem, so a single one is not repeated. */
@@ -56,7 +59,7 @@ static void add_problems(const json_t *answer, const char *service, bool all, st
 		if (service && strcmp(object, service) != 0)
 			continue;
 		if (n++ == PROBLEMS_SHOWN && !all) {
-			text_add(ret, "... and %zu more: -o wide\n", json_array_size(problems) - i);
+			text_add(ret, "... and %zu more: -o wide\n", json_array_size(problems) - i + (size_t)member_number(answer, "problemsLeftOut"));
 			break;
 		}
 		text_add(ret, "%s", n == 1 ? "\nproblems:\n" : "");
@@ -116,13 +119,13 @@ void status_add_node_problems(json_t *answer)
 	for (size_t i = found.rows.n; summary && i-- > 0;) {
 		const struct finding *f = &found.rows.v[i];
 		bool known = is_listed(problems, f->entry);
-		CLEANUP(free_p) char *text = xfmt("%s%s%s", f->found, f->advice ? "; to fix it: " : "", f->advice ? f->advice : "");
-		CLEANUP(free_p) char *line = xfmt("%s: %s%s%s", f->entry, text, json_is_true(json_object_get(summary, "ok")) ? "" : "; ",
+		CLEANUP(free_p) char *line = xfmt("%s: %s%s%s", f->entry, f->found, json_is_true(json_object_get(summary, "ok")) ? "" : "; ",
 						  json_is_true(json_object_get(summary, "ok")) ? "" : member_text(summary, "text"));
 
 		if (known)
 			continue;
-		(void)json_array_insert_new(problems, 0, json_pack("{s:o, s:s, s:o}", "object", status_word(f->entry), "reason", "NodeProblem", "text", status_word(text)));
+		(void)json_array_insert_new(problems, 0, json_pack("{s:o, s:s, s:o, s:o}", "object", status_word(f->entry), "reason", PROBLEM_OF_NODE, "text",
+								   status_word(f->found), "advice", status_word(f->advice)));
 		(void)json_object_set_new(summary, "ok", json_false());
 		(void)json_object_set_new(summary, "text", status_word(line));
 	}

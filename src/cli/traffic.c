@@ -218,7 +218,7 @@ static int run(void *target, const char *const *args, size_t n)
 	if (!screen_service(o->run_dir, n ? args[0] : NULL, &service))
 		return EXIT_FAILED;
 	if (service && !service_valid(service))
-		return say_no_service("traffic", service);
+		return say_no_service(o->run_dir, "traffic", service);
 	if (o->connections && !service)
 		return say_usage("traffic", "--connections needs the name of a Service");
 	names_read(o->run_dir, &names);

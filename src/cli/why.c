@@ -41,44 +41,97 @@ static void draw_way(const json_t *way, size_t width, struct text *ret)
 	}
 }
 
-/* What the doctor finds on this node may stop a connection that sluice would serve. */
-static void draw_node(const struct findings *found, size_t width, struct text *ret)
+static bool is_told(const json_t *answer, const char *text)
 {
-	if (!found->rows.n) {
-		text_add(ret, "\nNo other program on this node is known to prevent it (sluice doctor).\n");
-		return;
-	}
-	text_add(ret, "\nProblems of this node that may prevent it (sluice doctor):\n");
-	for (size_t i = 0; i < found->rows.n; i++) {
-		const struct finding *f = &found->rows.v[i];
-		CLEANUP(free_p) char *line = xfmt("%s: %s", f->entry, f->found);
-
-		text_add(ret, "  ");
-		text_add_wrapped(ret, line, 2, width ? width : SIZE_MAX);
-		text_add(ret, "\n");
-		if (!f->advice)
-			continue;
-		text_add(ret, "  -> ");
-		text_add_wrapped(ret, f->advice, 5, width ? width : SIZE_MAX);
-		text_add(ret, "\n");
-	}
-}
-
-/* Returns whether all ways end at a backend. */
-static bool draw(const json_t *answer, const struct findings *found, struct text *ret)
-{
-	const size_t width = terminal_columns();
-	bool served = true;
 	const json_t *way;
 	size_t i;
 
-	json_array_foreach(json_object_get(answer, "ways"), i, way) {
+	json_array_foreach(json_object_get(answer, "ways"), i, way)
+		if (strstr(member_text(way, "why"), text))
+			return true;
+	return false;
+}
+
+/* Adds one item of a list, unless a way ends with it. The title comes before the first one. advice may be NULL or "". */
+static void draw_item(const json_t *answer, const char **title, const char *object, const char *text, const char *advice, struct text *ret)
+{
+	const size_t width = terminal_columns() ? terminal_columns() : SIZE_MAX;
+	CLEANUP(free_p) char *line = xfmt("%s: %s", object, text);
+
+	if (is_told(answer, text))
+		return;
+	text_add(ret, "%s  ", *title);
+	*title = "";
+	text_add_wrapped(ret, line, 2, width);
+	text_add(ret, "\n");
+	if (!advice || !*advice)
+		return;
+	text_add(ret, "  -> ");
+	text_add_wrapped(ret, advice, 5, width);
+	text_add(ret, "\n");
+}
+
+/* found: what the doctor finds on this node may stop a connection that sluice would serve. Returns whether all ways end at a backend. */
+static bool draw(const json_t *answer, const struct findings *found, struct text *ret)
+{
+	const char *title = "\nProblems that may concern it (sluice status):\n";
+	bool served = true, dropped = false;
+	const json_t *item;
+	size_t i;
+
+	json_array_foreach(json_object_get(answer, "ways"), i, item) {
 		text_add(ret, "%s", i ? "\n" : "");
-		draw_way(way, width, ret);
-		served = served && strcmp(member_text(way, "end"), way_end_word(WAY_SERVED)) == 0;
+		draw_way(item, terminal_columns(), ret);
+		served = served && strcmp(member_text(item, "end"), way_end_word(WAY_SERVED)) == 0;
+		dropped = dropped || strcmp(member_text(item, "end"), way_end_word(WAY_DROPPED)) == 0;
 	}
-	draw_node(found, width, ret);
+	json_array_foreach(json_object_get(answer, "problems"), i, item)
+		draw_item(answer, &title, member_text(item, "object"), member_text(item, "text"), member_text(item, "advice"), ret);
+	title = "\nProblems of this node that may prevent it (sluice doctor):\n";
+	for (i = 0; i < found->rows.n; i++)
+		draw_item(answer, &title, found->rows.v[i].entry, found->rows.v[i].found, found->rows.v[i].advice, ret);
+	if (!found->rows.n && !dropped)
+		text_add(ret, "\nNo other program on this node is known to prevent it (sluice doctor).\n");
 	return served;
+}
+
+/* A problem of one of its Services, of a Service that wants the same address, or one that may concern every Service. */
+static bool concerns(const json_t *answer, const json_t *problem)
+{
+	const char *object = member_text(problem, "object"), *text = member_text(problem, "text");
+	const json_t *way;
+	size_t i;
+
+	if (!service_valid(object))
+		return strcmp(member_text(problem, "reason"), PROBLEM_OF_NODE) != 0; /* the survey finds those, for this client */
+	json_array_foreach(json_object_get(answer, "ways"), i, way) {
+		const char *to = member_text(way, "to");
+
+		if (strcmp(object, member_text(way, "service")) == 0 || strcmp(object, to) == 0 || (strchr(to, '/') && strncmp(text, to, strlen(to)) == 0))
+			return true;
+	}
+	return false;
+}
+
+/* What the kernel does may not be what was meant: the source may be away, or a file may have a mistake. */
+static void add_problems(const char *run_dir, json_t *answer)
+{
+	json_t *status = NULL, *list = json_array(), *problem;
+	const json_t *source;
+	struct err err;
+	size_t i;
+
+	(void)json_object_set_new(answer, "problems", list);
+	if (client_get(run_dir, BRIEF_PATH, NULL, &status, &err) < 0)
+		return;
+	source = json_object_get(status, "source");
+	if (*member_text(source, "trouble"))
+		(void)json_array_append_new(list, json_pack("{s:s, s:s, s:s, s:s}", "object", "source", "reason", "SourceUnreadable", "text",
+							    member_text(source, "trouble"), "advice", member_text(source, "advice")));
+	json_array_foreach(json_object_get(status, "problems"), i, problem)
+		if (concerns(answer, problem))
+			(void)json_array_append(list, problem);
+	json_decref(status);
 }
 
 static void add_service(const json_t *way, struct survey *survey)
@@ -89,21 +142,36 @@ static void add_service(const json_t *way, struct survey *survey)
 		*vec_push(&survey->services) = vs;
 }
 
-/* The daemon follows a connection only through its own rules. */
-static void end_at_firewall(json_t *way, struct survey *survey)
+static void add_backends(const json_t *way, struct survey *survey)
 {
+	const json_t *item;
+	struct rs_key rs;
+	size_t i;
+
+	json_array_foreach(json_object_get(way, "remoteBackends"), i, item)
+		if (survey->services.n && json_is_string(item) && rs_parse(json_string_value(item), &rs) == 0)
+			*vec_push(&survey->backends) = (struct vs_key){ .ip = rs.ip, .port = rs.port, .proto = survey->services.v[0].proto };
+}
+
+/* The daemon follows a connection only through its own rules. A problem of the node also explains why backends do not answer. */
+static void end_at_node(json_t *way, struct survey *survey)
+{
+	const char *end = member_text(way, "end");
 	struct findings found = { 0 };
 
 	survey->services.n = 0;
 	add_service(way, survey);
-	doctor_judge_closed(survey, &found);
-	if (found.rows.n && strcmp(member_text(way, "end"), way_end_word(WAY_SERVED)) == 0) {
+	add_backends(way, survey);
+	if (survey->services.n && (strcmp(end, way_end_word(WAY_SERVED)) == 0 || strcmp(end, way_end_word(WAY_UNANSWERED)) == 0))
+		doctor_judge_way(survey, &found);
+	if (found.rows.n) {
 		CLEANUP(free_p) char *why = xfmt("%s: %s", found.rows.v[0].entry, found.rows.v[0].found);
 
 		(void)json_object_set_new(way, "end", json_string(way_end_word(WAY_DROPPED)));
 		(void)json_object_set_new(way, "why", status_word(why));
 		(void)json_object_set_new(way, "advice", status_word(found.rows.v[0].advice));
 	}
+	survey->backends.n = 0;
 	findings_fini(&found);
 }
 
@@ -113,8 +181,6 @@ static void judge_services(const struct survey *survey, struct findings *ret)
 	struct findings all = { 0 };
 
 	doctor_judge_services(survey, &all);
-	if (!survey->client_here)
-		doctor_judge_forwarding(survey, &all);
 	for (size_t i = 0; i < all.rows.n; i++)
 		all.rows.v[i].level = DOCTOR_PROBLEM;
 	findings_take(&all, DOCTOR_PROBLEM, ret);
@@ -132,7 +198,7 @@ static void find_node_problems(const char *run_dir, const struct ip *client, jso
 	doctor_survey(run_dir, &survey);
 	survey_set_client(client, &survey);
 	json_array_foreach(ways, i, way)
-		end_at_firewall(way, &survey);
+		end_at_node(way, &survey);
 	survey.services.n = 0;
 	json_array_foreach(ways, i, way)
 		add_service(way, &survey);
@@ -157,7 +223,7 @@ static int run(void *target, const char *const *args, size_t n)
 	if (!n)
 		return say_usage("why", "the address or the name of a Service is missing");
 	if (way_target_parse(args[0], &way) < 0)
-		return say_no_service("why", args[0]);
+		return say_no_service(o->run_dir, "why", args[0]);
 	if (o->from && ip_parse(o->from, &way.client) < 0)
 		return say_usage("why", "option --from: \"%s\" is not an IP address", o->from);
 	if (o->from && way.at.ip.family && way.at.ip.family != way.client.family)
@@ -165,6 +231,7 @@ static int run(void *target, const char *const *args, size_t n)
 	path = xfmt(WHY_PATH "?" TO_KEY "=%s%s%s", args[0], o->from ? "&" FROM_KEY "=" : "", o->from ? o->from : "");
 	if (client_get(o->run_dir, path, NULL, &answer, &err) < 0)
 		return say_failed(&err);
+	add_problems(o->run_dir, answer);
 	find_node_problems(o->run_dir, &way.client, answer, &found);
 	served = draw(answer, &found, &text) && !doctor_count(&found, DOCTOR_PROBLEM);
 	if (strcmp(o->output, "json") == 0) {

@@ -6,6 +6,7 @@
 #include "core/policy.h"
 
 #include <string.h>
+#include <sys/socket.h>
 
 #define TESTED_FROM 5010u /* Linux 5.10 */
 #define NEEDED_FROM 5003u /* Linux 5.3: the first in which one nf_tables table can have nat chains for IPv4 and IPv6 */
@@ -285,21 +286,54 @@ static void judge_iptables(const struct survey *survey, struct findings *ret)
 	}
 }
 
-/* sluice does not set it, because a node that has routes from router advertisements would lose them. */
-void doctor_judge_forwarding(const struct survey *survey, struct findings *ret)
+static bool is_off(const struct survey *survey, enum survey_text id)
 {
-	if (survey->texts[TEXT_FORWARDING] && !survey_number(survey, TEXT_FORWARDING))
+	return survey->texts[id] && !survey_number(survey, id);
+}
+
+static bool has_backends(const struct survey *survey, uint8_t family)
+{
+	for (size_t i = 0; i < survey->backends.n; i++)
+		if (survey->backends.v[i].ip.family == family)
+			return true;
+	return false;
+}
+
+static void judge_forwarding4(const struct survey *survey, struct findings *ret)
+{
+	if (is_off(survey, TEXT_FORWARDING))
 		add(ret, DOCTOR_PROBLEM, "sysctl net/ipv4/ip_forward", "is 0, so replies of backends are dropped",
 		    "sysctl -w net/ipv4/ip_forward=1, and find out what changed it");
 }
 
+#define FORWARD6 "sysctl -w net/ipv6/conf/all/forwarding=1; first set accept_ra=2 on devices that get routes from router advertisements"
+
+/* sluice does not set it, because a node that has routes from router advertisements would lose them. */
 static void judge_forwarding6(const struct survey *survey, struct findings *ret)
 {
-	const char *forwarding = survey->texts[TEXT_FORWARDING6];
+	if (is_off(survey, TEXT_FORWARDING6) && has_backends(survey, AF_INET6))
+		add(ret, DOCTOR_PROBLEM, "sysctl net/ipv6/conf/all/forwarding", "is 0, so replies of IPv6 backends to other hosts and pods are dropped", FORWARD6);
+}
 
-	if (forwarding && strcmp(forwarding, "0") == 0)
-		add(ret, DOCTOR_NOTE, "IPv6", "net/ipv6/conf/all/forwarding=0: IPv6 replies of pods are dropped",
-		    "if the cluster uses IPv6: sysctl -w net/ipv6/conf/all/forwarding=1; first set accept_ra=2 on devices that get routes from router advertisements");
+static void note_forwarding6(const struct survey *survey, struct findings *ret)
+{
+	if (is_off(survey, TEXT_FORWARDING6))
+		add(ret, DOCTOR_NOTE, "IPv6", "net/ipv6/conf/all/forwarding=0: IPv6 replies of pods are dropped", "if the cluster uses IPv6: " FORWARD6);
+}
+
+void doctor_judge_way(const struct survey *survey, struct findings *ret)
+{
+	struct findings all = { 0 };
+
+	doctor_judge_closed(survey, &all);
+	if (survey->backends.n && !survey->client_here) { /* replies are forwarded */
+		if (has_backends(survey, AF_INET))
+			judge_forwarding4(survey, &all);
+		judge_forwarding6(survey, &all);
+		doctor_judge_replies(survey, &all);
+	}
+	judge_conntrack(survey, &all);
+	findings_take(&all, DOCTOR_PROBLEM, ret);
 }
 
 static void judge_arp(const struct survey *survey, struct findings *ret)
@@ -422,7 +456,8 @@ void doctor_judge_daemon(const struct survey *survey, struct findings *ret)
 
 	doctor_judge_foreign(survey, &packets); /* many firewalls cause a warning, and most are fine */
 	findings_take(&packets, DOCTOR_PROBLEM, ret);
-	doctor_judge_forwarding(survey, ret);
+	judge_forwarding4(survey, ret);
+	judge_forwarding6(survey, ret);
 	judge_conntrack(survey, ret);
 	judge_modes(survey, ret);
 	judge_bridge(survey, ret);
@@ -447,7 +482,7 @@ void doctor_judge(const struct survey *survey, const char *device, struct findin
 		doctor_judge_tracking(&survey->foreign, ret);
 	doctor_judge_neighbours(survey, ret);
 	judge_iptables(survey, ret);
-	judge_forwarding6(survey, ret);
+	note_forwarding6(survey, ret);
 	judge_arp(survey, ret);
 	judge_managers(survey, device, ret);
 	judge_ports(survey, ret);

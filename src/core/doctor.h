@@ -46,8 +46,10 @@ void doctor_judge_closed(const struct survey *survey, struct findings *ret);
 bool doctor_needs_services(const struct foreign *foreign);
 /* Only other programs that make the kernel track connections. */
 void doctor_judge_tracking(const struct foreign *foreign, struct findings *ret);
-/* Only whether the node forwards IPv4, if sluice runs. */
-void doctor_judge_forwarding(const struct survey *survey, struct findings *ret);
+/* Only those that drop all replies of backends. */
+void doctor_judge_replies(const struct survey *survey, struct findings *ret);
+/* The problems that stop a connection of survey->client to survey->services and survey->backends, in the order of its packets. */
+void doctor_judge_way(const struct survey *survey, struct findings *ret);
 /* Only a running kube-proxy. */
 void doctor_judge_proxy(const struct survey *survey, struct findings *ret);
 /* Only other programs that take connections to Services, or exclude them from connection tracking. */

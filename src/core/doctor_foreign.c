@@ -15,7 +15,7 @@ static const struct {
 	const char *word, *loses, *allow;
 } hooks[] = {
 	[HOOK_INPUT] = { "input", "requests to service addresses", "accept packets to the service addresses and node ports in this chain" },
-	[HOOK_FORWARD] = { "forward", "replies of pods", "accept them in this chain: ct state established,related accept" },
+	[HOOK_FORWARD] = { "forward", "replies of pods", NULL /* firewall_opening_for_replies() */ },
 	[HOOK_PREROUTING] = { "prerouting", "requests to service addresses and replies of pods", "accept both in this chain" },
 	[HOOK_OUTPUT] = { "output", "requests on their way to pods", "accept packets to the pods' addresses in this chain" },
 };
@@ -150,8 +150,15 @@ static bool judge_chain(const struct survey *survey, size_t i, struct findings *
 	findings_add(ret, course.accepts_some ? DOCTOR_WARNING : DOCTOR_PROBLEM, foreign_chain_name(chain),
 		     xfmt(course.accepts_some ? "drops everything at hook %s that its rules do not accept, perhaps %s" : "drops everything at hook %s, including %s",
 			  hooks[chain->hook].word, hooks[chain->hook].loses),
-		     xstrdup(hooks[chain->hook].allow));
+		     chain->hook == HOOK_FORWARD ? firewall_opening_for_replies(chain) : xstrdup(hooks[chain->hook].allow));
 	return true;
+}
+
+void doctor_judge_replies(const struct survey *survey, struct findings *ret)
+{
+	for (size_t i = 0; i < survey->foreign.chains.n; i++)
+		if (survey->foreign.chains.v[i].hook == HOOK_FORWARD)
+			(void)judge_chain(survey, i, ret);
 }
 
 /* Rules that drop packets in conntrack state "invalid". They cut live connections whose conntrack

@@ -199,6 +199,20 @@ static bool jumps_to_ufw(const struct foreign *foreign, size_t base)
 	return false;
 }
 
+/* name: that of iptables' own chain at this hook. */
+static bool is_of_iptables(const struct foreign_chain *chain, const char *name)
+{
+	return chain->legacy || (strcmp(chain->family, "inet") != 0 && strcmp(chain->table, "filter") == 0 && strcmp(chain->name, name) == 0);
+}
+
+char *firewall_opening_for_replies(const struct foreign_chain *chain)
+{
+	if (is_of_iptables(chain, "FORWARD"))
+		return xfmt("%stables-%s -t %s -I %s -m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT", chain->family, chain->legacy ? "legacy" : "nft",
+			    chain->table, chain->name);
+	return xfmt("nft insert rule %s %s %s ct state established,related accept", chain->family, chain->table, chain->name);
+}
+
 /* The program that owns the chain has to make the rule: it would remove another one's, or fail to read it. */
 char *firewall_opening(const struct foreign *foreign, size_t base, const struct vs_key *vs)
 {
@@ -212,7 +226,7 @@ char *firewall_opening(const struct foreign *foreign, size_t base, const struct 
 		return xfmt("firewall-cmd --add-port=%u/%s && firewall-cmd --permanent --add-port=%u/%s", vs->port, proto, vs->port, proto);
 	if (jumps_to_ufw(foreign, base) && vs->proto != PROTO_SCTP)
 		return xfmt("ufw prepend allow %sto %s port %u proto %s", out ? "out " : "", ip, vs->port, proto);
-	if (chain->legacy || (strcmp(chain->family, "inet") != 0 && strcmp(chain->table, "filter") == 0 && strcmp(chain->name, out ? "OUTPUT" : "INPUT") == 0))
+	if (is_of_iptables(chain, out ? "OUTPUT" : "INPUT"))
 		return xfmt("%stables-%s -t %s -I %s -d %s -p %s --dport %u -j ACCEPT", family, chain->legacy ? "legacy" : "nft", chain->table, chain->name, ip,
 			    proto, vs->port);
 	return xfmt("nft insert rule %s %s %s %s daddr %s %s dport %u accept", chain->family, chain->table, chain->name, family, ip, proto, vs->port);

@@ -28,3 +28,5 @@ bool firewall_may_close(const struct foreign *foreign, size_t base);
 bool firewall_is_open(const struct survey *survey, size_t base);
 /* The command that lets clients connect to vs through this base chain. Owned: free(). */
 char *firewall_opening(const struct foreign *foreign, size_t base, const struct vs_key *vs);
+/* The same for replies of backends, at the hook forward. */
+char *firewall_opening_for_replies(const struct foreign_chain *chain);

@@ -98,6 +98,22 @@ static struct gap none_ready(const struct gap_ask *ask, size_t n, const char *wh
 					   n == 1 ? "it is not" : "none is", ask->port->port, proto_name(ask->port->proto)), ask->port);
 }
 
+/* No endpoint of the port is in service, although it has some. */
+static struct gap none_in_service(const struct gap_ask *ask, struct arena *arena)
+{
+	const struct service_port *port = ask->port;
+
+	for (size_t i = 0; i < ask->offers->list.n; i++) {
+		const struct offer *o = &ask->offers->list.v[i];
+
+		if (o->slice->no_weight && o->slice->n_endpoints && o->slice->family == ask->family && o->port->proto == port->proto &&
+		    strcmp(o->port->name, port->name) == 0)
+			return make(arena, GAP_NO_WEIGHT, xfmt("its EndpointSlice %s has sluice/weight 0, and no other one has a ready endpoint: "
+							       "connections to port %u/%s are refused", o->slice->name, port->port, proto_name(port->proto)), port);
+	}
+	return none_ready(ask, ask->found->n_known, "", arena);
+}
+
 /* Only masquerading changes the port of packets, so endpoints with another port are left out. */
 static struct gap other_port(const struct gap_ask *ask, struct arena *arena)
 {
@@ -165,7 +181,7 @@ struct gap gap_of(const struct gap_ask *ask, struct arena *arena)
 	if (ask->local && ask->found->n_all)
 		return none_here(ask, arena);
 	if (ask->found->n_known)
-		return none_ready(ask, ask->found->n_known, "", arena);
+		return none_in_service(ask, arena);
 	return make(arena, GAP_EMPTY, xfmt("it has no endpoints: connections to port %u/%s are refused", ask->port->port,
 					      proto_name(ask->port->proto)), ask->port);
 }

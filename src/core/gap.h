@@ -10,6 +10,7 @@
 	X(GAP_OTHER_PORT, "OtherEndpointPort")                                                             \
 	X(GAP_EMPTY, "NoEndpoint")                                                                         \
 	X(GAP_UNREADY, "NoReadyEndpoint")                                                                  \
+	X(GAP_NO_WEIGHT, "ZeroWeight")                                                                     \
 	X(GAP_ELSEWHERE, "NoLocalEndpoint") /* by design: externalTrafficPolicy is Local, and other nodes have the endpoints */ \
 	X(GAP_NOT_HERE, "NoEndpointOnNode") /* the same for internalTrafficPolicy, but pods cannot choose another node */ \
 	X(GAP_UNREAD, "Unreadable")                                                                        \

@@ -36,6 +36,7 @@
 #pragma once
 #include "base/map.h"
 #include "base/pause.h"
+#include "core/answering.h"
 #include "core/compile.h"
 #include "core/drain.h"
 
@@ -51,10 +52,11 @@ struct seen_rs {
 	uint32_t active, inactive; /* connections, as the kernel counts them */
 	uint32_t uid;           /* slice_pod() of its pod; 0: unknown */
 	struct forwarding forwarding; /* for new connections. Open ones keep the way that they began with */
+	struct answering answering;
 	struct drain *drain;    /* never NULL. Shared and read-only until its first drain. drain->on: its weight is 0, because it is
 				 * unwanted or superseded, or because an operator drained it */
 };
-_Static_assert(sizeof(struct seen_rs) <= 48, "struct seen_rs has grown: there is one for each endpoint and virtual server");
+_Static_assert(sizeof(struct seen_rs) <= 64, "struct seen_rs has grown: there is one for each endpoint and virtual server");
 
 /* When to try again after a failure. */
 struct retry {
@@ -85,6 +87,8 @@ struct seen_vs {
 	bool later : 1;       /* … but planned with a later part */
 	bool in_list : 1;     /* scratch while a list is taken */
 	bool unserving : 1;   /* scratch of one plan: served before it, not after it */
+	bool unanswered : 1;  /* at its last reading, one of its real servers accepted no connections (core/answering.h) */
+	bool lacks_sched : 1; /* its last OP_VS_ADD failed, because the kernel has no such scheduler */
 	bool gone_journaled : 1; /* the journal has gone_since */
 	enum exposure exposure : 8; /* how it is served now */
 	enum exposure meant : 8; /* how it was wanted last … */

@@ -10,6 +10,7 @@
 #include <utlist.h>
 
 #define TOGETHER_MS 1000
+#define DELETED "was deleted"
 
 static bool is_service(const void *recorded, const void *name)
 {
@@ -134,6 +135,8 @@ static char *slice_text(const struct slice *slice, const char *version)
 
 	if (slice->unread)
 		return xfmt("EndpointSlice %s%s cannot be read", slice->name, version);
+	if (slice->no_weight)
+		return xfmt("EndpointSlice %s%s: sluice/weight is 0", slice->name, version);
 	for (size_t i = 0; i < slice->n_endpoints; i++)
 		ready += slice->endpoints[i].ready;
 	return xfmt("EndpointSlice %s%s: %zu of %u endpoints are ready", slice->name, version, ready, slice->n_endpoints);
@@ -148,7 +151,7 @@ void recorder_object(struct recorder *recorder, const struct change *object, str
 
 	if (object->service) {
 		service = xfmt("%s/%s", object->service->ns, object->service->name);
-		text = xfmt("Service%s %s", version, object->gone ? "was deleted" : object->service->unread ? "cannot be read" :
+		text = xfmt("Service%s %s", version, object->gone ? DELETED : object->service->unread ? "cannot be read" :
 						      object->is_new ? "was added" : "has changed");
 	} else if (slice && *slice->service) {
 		service = xfmt("%s/%s", slice->ns, slice->service);
@@ -202,13 +205,28 @@ char *record_text(const struct record *record)
 	return xstrdup(op_word((enum op_kind)record->kind));
 }
 
-void recorder_view(const struct recorder *recorder, const char *service, struct mono now, struct view *view)
+bool recorder_saw_deletion(const struct recorder *recorder, const char *service)
+{
+	const struct recorded *of = recorder_find(recorder, service);
+
+	for (const struct record *record = of ? of->first : NULL; record; record = record->next_of)
+		if (record->text && strcmp(record->text, "Service " DELETED) == 0)
+			return true;
+	return false;
+}
+
+static bool is_start_or_end(const struct record *record)
+{
+	return strncmp(record->text, RECORD_START_OR_END, strlen(RECORD_START_OR_END)) == 0;
+}
+
+void recorder_view(const struct recorder *recorder, const char *service, bool exists, struct mono now, struct view *view)
 {
 	const struct recorded *of = recorder_find(recorder, service), *own = recorder_find(recorder, RECORDS_OF_SLUICE);
-	const struct record *next = of ? of->first : NULL, *start = next && own ? own->first : NULL;
+	const struct record *next = of ? of->first : NULL, *start = (next || exists) && own ? own->first : NULL;
 	size_t left = of ? of->n : 0; /* the newest comes first */
 
-	while (start && start->number < next->number) /* starts before the first change say nothing */
+	while (start && is_start_or_end(start) && !(next && next->number < start->number)) /* starts before the first change say nothing */
 		start = start->next_of;
 	for (const struct record *later = start; later; later = later->next_of)
 		left++;

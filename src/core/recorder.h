@@ -11,7 +11,8 @@ struct view;
 #define RECORDS_OF_SERVICE 32 /* the oldest are forgotten first … */
 #define RECORDS_MAX 10000     /* … also if all Services together have more */
 
-#define RECORDS_OF_SLUICE "" /* the "Service" of records that concern all of them: starts and ends of sluice */
+#define RECORDS_OF_SLUICE "" /* the "Service" of records that concern all of them: problems of the node, and … */
+#define RECORD_START_OR_END "sluice " /* … starts and ends of sluice, whose text begins like this */
 
 /* One line: a message, or operations of one kind that were done together. */
 struct record {
@@ -55,5 +56,6 @@ void recorder_restore(struct recorder *recorder, const char *service, int64_t un
 bool record_complete(const struct record *record, struct mono now);
 const struct recorded *recorder_find(const struct recorder *recorder, const char *service); /* NULL: no records */
 char *record_text(const struct record *record); /* owned: free() */
-/* Sets view->records: those of the Service, and the starts and ends of sluice in between. */
-void recorder_view(const struct recorder *recorder, const char *service, struct mono now, struct view *view);
+bool recorder_saw_deletion(const struct recorder *recorder, const char *service);
+/* Sets view->records: those of the Service and those that concern all. exists: it is a Service even if it has no records of its own. */
+void recorder_view(const struct recorder *recorder, const char *service, bool exists, struct mono now, struct view *view);

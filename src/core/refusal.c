@@ -41,6 +41,19 @@ char *refusal_sentence(const struct refusal_ask *ask, enum gap_kind kind)
 	return xstrdup(ask->vs->gap ? ask->vs->gap->text : "");
 }
 
+void refusal_scheduler(const struct vs_key *vs, const char *sched, const char *old, struct arena *arena, struct view_problem *ret)
+{
+	char name[VS_TEXT];
+	CLEANUP(free_p) char *text = xfmt("%s: this kernel has no scheduler %s%s%s", vs_format(vs, name), sched,
+					  old ? "; it goes on with " : ": connections are refused", old ? old : "");
+	CLEANUP(free_p) char *advice = xfmt("correct the annotation sluice/scheduler, or load the module: modprobe ip_vs_%s", sched);
+
+	ret->reason = "NoScheduler";
+	ret->text = arena_strdup(arena, text);
+	ret->advice = arena_strdup(arena, advice);
+	ret->refuses = !old;
+}
+
 char *refusal_advice(const char *service, enum gap_kind kind)
 {
 	const char *name = strchr(service, '/') ? strchr(service, '/') + 1 : service;
@@ -58,16 +71,18 @@ char *refusal_advice(const char *service, enum gap_kind kind)
 	case GAP_UNREADY:
 		return xfmt("why are the pods not ready? kubectl -n %.*s get endpointslices -l kubernetes.io/service-name=%s -o yaml. With files: "
 			    "see `conditions` in the EndpointSlice", ns, service, name);
+	case GAP_NO_WEIGHT:
+		return xstrdup("remove the annotation sluice/weight from the EndpointSlice, or set it to 1 or more");
 	case GAP_ELSEWHERE:
 		return xstrdup("use a node that has an endpoint, as load balancers do, or set the traffic policy to Cluster");
 	case GAP_NOT_HERE:
 		return xstrdup("run a backend on this node (nodeName of the endpoint), or set internalTrafficPolicy to Cluster");
 	case GAP_UNREAD:
-		return xstrdup("mend the object that the log names");
+		return xstrdup("correct the object: `sluice status` or the log names its mistake");
 	case GAP_DRAINED:
 		return xfmt("`sluice drains %s` lists the operator drains, and `sluice undrain` ends one", service);
 	case GAP_FAILING:
-		return xstrdup("do the backends run, and does this node reach them? If so, correct the annotation sluice/health-check");
+		return xfmt("`sluice status %s` shows the last answer of each backend. If they are well, correct the annotation sluice/health-check", service);
 	case GAP_NO_SERVICE:
 	case GAP_LEFT_OUT:
 	case GAP_WEIGHTS:

@@ -2,6 +2,7 @@
 #pragma once
 #include "core/compile.h"
 #include "core/failing.h"
+#include "core/view.h"
 
 /* What decides about a virtual server's backends. Borrowed. */
 struct refusal_ask {
@@ -18,5 +19,7 @@ char *refusal_sentence(const struct refusal_ask *ask, enum gap_kind kind);
 char *refusal_checks_sentence(const struct vs_key *vs, bool refuse);
 /* What to do about it; NULL: nothing is known. owned: free() */
 char *refusal_advice(const char *service, enum gap_kind kind);
-#define REFUSED_ADDRESS_ADVICE "change that, or give the Service another address"
+/* The kernel has no such scheduler. Sets all of ret but its object; texts in arena. old: the one that stays in use; NULL: there is no virtual server. */
+void refusal_scheduler(const struct vs_key *vs, const char *sched, const char *old, struct arena *arena, struct view_problem *ret);
+#define REFUSED_ADDRESS_ADVICE "give the Service another address, or change the setting that forbids this one"
 #define CONFLICT_ADVICE "give one of them another address or port"

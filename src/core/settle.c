@@ -65,6 +65,7 @@ static void settle_vs(struct observed *o, struct seen_vs *vs, const struct op *o
 		return;
 	}
 	ret->done = code == 0;
+	vs->lacks_sched = add && code == -ENOENT;
 	if (code == 0) {
 		vs->attrs = op->attrs; /* keep no_sched: this may not be the scheduler that is missing */
 		if (add) {

@@ -34,6 +34,7 @@ struct slice {
 	const char *service;  /* label kubernetes.io/service-name. "": could not be read, so it may be any Service in ns */
 	bool unread;          /* it exists, but could never be read: everything below is empty */
 	bool from_endpoints;  /* made from an object of the older kind Endpoints; counts only if the Service has no other slice */
+	bool no_weight;       /* annotation sluice/weight is 0, so none of its endpoints counts as ready */
 	uint8_t family;       /* addressType: AF_INET or AF_INET6 */
 	uint16_t n_ports, n_endpoints;
 	uint16_t weight;      /* annotation sluice/weight: that of all its endpoints; 0: not set, so 1 */

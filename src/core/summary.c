@@ -5,20 +5,17 @@
 
 void summary_source_text(const struct view *view, struct text *ret)
 {
+	const struct view_source *source = &view->source;
 	char span[SPAN_TEXT];
 
+	if (source->trouble_ms >= 0 && source->trouble)
+		text_add(ret, "%s (for %s)", source->trouble, span_format(source->trouble_ms, span));
+	else if (source->trouble_ms >= 0)
+		text_add(ret, "no contact with the %s for %s", source->name ? source->name : "source of Services", span_format(source->trouble_ms, span));
 	if (!view->synced)
-		text_add(ret, "the Services are still being read, and the kernel is not changed before that is complete");
+		text_add(ret, "%sthe Services are still being read, and the kernel is not changed before that is complete", ret->n ? "; " : "");
 	else if (view->partial && !view->n_problems)
-		text_add(ret, "part of the sources cannot be read");
-	if (view->source.trouble_ms < 0)
-		return;
-	if (view->source.trouble) {
-		text_add(ret, "%s%s (for %s)", ret->n ? "; " : "", view->source.trouble, span_format(view->source.trouble_ms, span));
-		return;
-	}
-	text_add(ret, "%sno contact with the %s for %s", ret->n ? "; " : "", view->source.name ? view->source.name : "source of Services",
-		 span_format(view->source.trouble_ms, span));
+		text_add(ret, "%spart of the sources cannot be read", ret->n ? "; " : "");
 }
 
 /* The first problem as a sentence, and how many more there are. Those that refuse connections come first. The first mistake in a
@@ -27,8 +24,11 @@ static void add_problems(const struct view *view, struct text *ret)
 {
 	const struct view_problem *first = view->problems, *mistake = NULL;
 	size_t refusing = view->n_refusing, others = 0;
+	char span[SPAN_TEXT];
 
 	text_add(ret, "%s%s: %s", ret->n ? "; " : "", first->object, first->text);
+	if (first->age_ms >= PROBLEM_OLD_MS)
+		text_add(ret, " (for %s)", span_format(first->age_ms, span));
 	for (size_t i = 1; i < view->n_problems; i++) {
 		const struct view_problem *p = &view->problems[i];
 

@@ -100,14 +100,20 @@ struct view_wait {
 	size_t n;            /* hooks and others that wait for it */
 	int64_t age_ms;
 };
+#define PROBLEM_OLD_MS 60000 /* a problem's age is known to about a sync period, so people are not shown a lower one */
+#define PROBLEM_OF_NODE "NodeProblem"
+#define PROBLEM_UNANSWERED "ConnectionsFail"
 struct view_problem {
 	const char *object; /* "default/web" or "10.96.0.10:80/tcp" */
 	const char *reason; /* a word for the kind of problem: "AddressConflict"; static */
 	const char *text;   /* one sentence */
 	bool refuses;       /* a virtual server refuses new connections because of it */
-	bool shared;        /* the Service's objects say it, so all nodes have it, and only a few post an Event */
+	bool shared;        /* all nodes probably have it, so only a few post an Event */
+	bool recorded;      /* the history has it from the moment when it began */
 	bool file;          /* a mistake in a file */
 	const char *advice; /* what to do; NULL: text says it */
+	int64_t age_ms;     /* since sluice found it */
+	uint32_t place;     /* scratch of view_sort_problems() */
 };
 struct view_record {
 	int64_t age_ms;
@@ -135,6 +141,7 @@ struct view_source {
 	size_t n_kinds;         /* 0: the source gives no such sign */
 	const struct requests *requests; /* to the API server; NULL: another source. Borrowed */
 	const char *trouble;    /* why it cannot be read, as a sentence; NULL: unknown. Borrowed */
+	const char *advice;     /* what to do about that; static; NULL: nothing is known */
 };
 struct view {
 	struct arena *arena; /* holds all of it */
@@ -159,6 +166,8 @@ struct view {
 	size_t n_waits;
 	struct view_problem *problems;
 	size_t n_problems;             /* those of the node come first, then those that refuse connections */
+	size_t problems_room;          /* 0: unknown */
+	size_t n_problems_left_out;    /* the last ones, which the client has not asked for */
 	size_t n_refusing;             /* Services that refuse connections because of a problem */
 	const char *warning;           /* something may fail; NULL: none */
 	size_t n_warnings;             /* about the node: the first one replaces one about Services */
@@ -181,14 +190,21 @@ struct view_ask {
 	const struct way_target *way; /* only .ways */
 	const char *history; /* only .records, of this Service */
 	bool brief;          /* leave out virtual servers and addresses */
-	bool no_drains;
+	bool no_drains, no_problems;
 };
 void view_free(struct view *view); /* NULL is fine */
 
-/* Adds mistakes in files after the problems that refuse connections. If the same Service has the problem that something of it cannot be
- * read, the mistake is the cause, and both become one. list: borrowed, with what it points to, as long as the view. */
-void view_add_mistakes(struct view *view, const struct view_problem *list, size_t n);
+void view_reserve_problems(struct view *view, size_t more);
+/* Appends one. Copies object and text; reason is static. The result is valid until the next call. */
+struct view_problem *view_add_problem(struct view *view, const char *object, const char *reason, const char *text);
+/* The same for a mistake in a file. If its Service has the problem that something of it cannot be read, the mistake is the cause, and
+ * both become one. */
+void view_add_mistake(struct view *view, const char *object, const char *text);
+
+/* Call it after the last addition: problems of the node, those that refuse connections, mistakes in files, others. In each
+ * group the newest comes first. */
+void view_sort_problems(struct view *view);
 
 struct findings;
-/* Adds the problems and warnings of this node. Call it last. */
+/* Adds the problems and warnings of this node. */
 void view_add_findings(struct view *view, const struct findings *findings);

@@ -123,7 +123,7 @@ static bool pass_guard(const struct way_ask *ask, struct arena *arena, struct wa
 		end(way, arena, dropped ? WAY_DROPPED : WAY_REFUSED, refusal_sentence(&refusal, kind), refusal_advice(ask->service, kind));
 	else
 		end(way, arena, WAY_REFUSED, xstrdup(problem ? problem->text : "it is about to be served"),
-		    xstrdup(problem ? "`sluice doctor` finds missing modules, full tables and other reasons" : "try again in some seconds"));
+		    xstrdup(problem ? problem->advice : "try again in some seconds"));
 	return false;
 }
 
@@ -226,6 +226,10 @@ void way_find(const struct way_ask *ask, struct arena *arena, struct way *ret)
 	}
 	if (failing_all(ask->failing, ask->drains, ask->service, ask->to_wanted)) {
 		end(ret, arena, WAY_UNANSWERED, refusal_checks_sentence(&vs->key, false), refusal_advice(ask->service, GAP_FAILING));
+		return;
+	}
+	if (ask->problem && strcmp(ask->problem->reason, PROBLEM_UNANSWERED) == 0 && ask->problem->refuses) {
+		end(ret, arena, WAY_UNANSWERED, xstrdup(ask->problem->text), xstrdup(ask->problem->advice));
 		return;
 	}
 	for (size_t i = 0; i < ask->to->n_rs && !first; i++)

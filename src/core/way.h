@@ -41,6 +41,8 @@ struct way {
 	const char *advice;    /* NULL: nothing to do */
 	struct rs_key *failing; /* the backends whose health checks fail */
 	size_t n_failing;
+	struct rs_key *remote;  /* backends in service whose packets pass this node in both directions; set by the caller */
+	size_t n_remote;
 };
 
 enum way_client { CLIENT_ANY, CLIENT_OUTSIDE, CLIENT_POD, CLIENT_NODE };

@@ -2,7 +2,9 @@
 #include "daemon/listeners.h"
 
 #include "check/checker.h"
+#include "daemon/incidents.h"
 #include "daemon/node_warnings.h"
+#include "daemon/records.h"
 #include "daemon/rollouts.h"
 #include "kernel/kernel_linux.h"
 #include "kernel/totals.h"
@@ -20,6 +22,7 @@ struct listeners {
 	struct control *control;
 	struct health_checks *health;
 	struct web *web;
+	struct incidents incidents;
 	uint64_t health_version; /* the version that load balancers have */
 	bool healthy;
 };
@@ -72,44 +75,29 @@ static void on_metrics(void *ctx, struct metrics *ret)
 
 static void add_problem(void *ctx, const char *service, const char *text)
 {
-	struct view *view = ctx;
-	size_t n = view->n_problems;
-	struct view_problem *list = arena_alloc(view->arena, (n + 1) * sizeof(*list));
-
-	if (n)
-		memcpy(list, view->problems, n * sizeof(*list));
-	list[n] = (struct view_problem){ .object = arena_strdup(view->arena, service), .reason = "HealthCheckPort", .text = arena_strdup(view->arena, text) };
-	view->problems = list;
-	view->n_problems++;
+	(void)view_add_problem(ctx, service, "HealthCheckPort", text);
 }
 
 struct mistakes {
 	struct view *view;
 	const char *service; /* only those that may concern it; NULL: all */
-	VEC(struct view_problem) list;
 };
 
 static void add_mistake(void *ctx, const struct source_mistake *mistake)
 {
-	struct mistakes *m = ctx;
-	struct arena *arena = m->view->arena;
+	const struct mistakes *m = ctx;
 	CLEANUP(free_p) char *text = NULL;
 
 	if (mistake->service && m->service && strcmp(mistake->service, m->service) != 0)
 		return;
 	text = mistake->service ? xfmt("%s: %s", mistake->place, mistake->what) : xstrdup(mistake->what);
-	*vec_push(&m->list) = (struct view_problem){ .object = arena_strdup(arena, mistake->service ? mistake->service : mistake->place),
-						     .reason = "FileMistake", .text = arena_strdup(arena, text) };
+	view_add_mistake(m->view, mistake->service ? mistake->service : mistake->place, text);
 }
 
 static void add_mistakes(const struct source *source, const char *service, struct view *view)
 {
-	struct mistakes m = { .view = view, .service = service };
-
 	if (source->v->mistakes)
-		source->v->mistakes(source, add_mistake, &m);
-	view_add_mistakes(view, m.list.v, m.list.n);
-	free(m.list.v);
+		source->v->mistakes(source, add_mistake, &(struct mistakes){ view, service });
 }
 
 /* The sysctls that sluice sets in each --ipvs-sync-period. */
@@ -132,33 +120,52 @@ void listeners_answer_health(const struct listeners *l)
 	health_checks_answer(l->health);
 }
 
+static void add_source(const struct source *source, struct view *view)
+{
+	source->v->state(source, &view->source);
+	view->source.trouble = arena_strdup(view->arena, view->source.trouble); /* it may be over before the view is sent */
+}
+
+/* Adds those that the reconciler does not know. service: the view has only its problems; NULL: all. */
+static void complete_problems(struct listeners *l, const char *service, struct view *view)
+{
+	health_checks_problems(l->health, add_problem, view);
+	checker_problems(l->options.checker, service, view);
+	add_mistakes(l->options.source, service, view);
+	node_warnings_view(l->options.node_warnings, view);
+	add_sysctl_trouble(l->options.sysctl_trouble, view);
+	if (!service) {
+		incidents_note(&l->incidents, view, reconcile_recorder(l->options.reconcile), mono_now());
+		records_update(l->options.records);
+	}
+	incidents_sort(&l->incidents, view, mono_now());
+}
+
 static struct view *on_view(void *ctx, const struct view_ask *ask)
 {
-	const struct listeners *l = ctx;
-	struct view *view = reconcile_view(l->options.reconcile, ask);
+	struct listeners *l = ctx;
 	struct ipvs_totals totals = { 0 };
+	struct view *view;
 
+	if (!ask->backend && !ask->history)
+		reconcile_count_answers(l->options.reconcile);
+	view = reconcile_view(l->options.reconcile, ask);
 	checker_view(l->options.checker, view);
-	health_checks_problems(l->health, add_problem, view);
 	rollouts_view(l->options.rollouts, view);
-	l->options.source->v->state(l->options.source, &view->source);
-	view->source.trouble = arena_strdup(view->arena, view->source.trouble); /* it may be over before the view is sent */
-	if (!(ask->backend || ask->way || ask->history)) {
-		checker_problems(l->options.checker, ask->service, view);
-		add_mistakes(l->options.source, ask->service, view);
-		node_warnings_view(l->options.node_warnings, view);
-		add_sysctl_trouble(l->options.sysctl_trouble, view);
-	}
+	add_source(l->options.source, view);
+	if (!ask->backend && !ask->way && !ask->history && !ask->no_problems)
+		complete_problems(l, ask->service, view);
 	totals_read("/proc", &totals);
 	view->totals_frozen = totals.frozen;
 	return view;
 }
 
-struct view *listeners_problems(const struct listeners *l)
+struct view *listeners_problems(struct listeners *l)
 {
 	struct view *view = reconcile_problems(l->options.reconcile);
 
-	health_checks_problems(l->health, add_problem, view);
+	add_source(l->options.source, view);
+	complete_problems(l, NULL, view);
 	return view;
 }
 
@@ -237,5 +244,6 @@ void listeners_close(struct listeners *l)
 	control_stop(l->control);
 	web_close(l->web);
 	health_checks_free(l->health);
+	incidents_fini(&l->incidents);
 	free(l);
 }

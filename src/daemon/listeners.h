@@ -7,6 +7,7 @@ struct checker;
 struct kernel;
 struct node_warnings;
 struct reconcile;
+struct records;
 struct rollouts;
 struct source;
 struct uv_loop_s;
@@ -20,6 +21,7 @@ struct listeners_options {
 	struct checker *checker;
 	struct rollouts *rollouts;
 	struct node_warnings *node_warnings;
+	struct records *records;
 	const char *sysctl_trouble; /* "": none */
 	void (*wake)(void *ctx); /* an operator drain needs a turn of the reconciler */
 	void *ctx;
@@ -29,7 +31,7 @@ struct listeners;
 /* Borrows what options points to until listeners_close(). owned: listeners_close(). */
 MUST_CHECK int listeners_open(struct uv_loop_s *loop, const struct listeners_options *options, struct listeners **ret, struct err *err);
 void listeners_update(struct listeners *listeners); /* call it after each turn: load balancers learn what has changed */
-struct view *listeners_problems(const struct listeners *listeners); /* of Services, for Events; owned: view_free() */
+struct view *listeners_problems(struct listeners *listeners); /* all of them; the history notes those that begin and end. owned: view_free() */
 void listeners_close(struct listeners *listeners); /* may be NULL; run the loop afterwards for its closing callbacks */
 /* For struct pause: the health port looks at the kernel's table only later, from a timer. NULL is fine. */
 void listeners_answer_health(const struct listeners *l);

@@ -5,16 +5,9 @@
 #include "kernel/survey_read.h"
 #include "reconcile/reconcile.h"
 
+#include <sys/socket.h>
+
 #define LOOK_AGAIN_MS 2000
-
-static void add_service(void *ctx, const struct vs_key *vs, const struct rs_key *backend)
-{
-	struct survey *survey = ctx;
-
-	*vec_push(&survey->services) = *vs;
-	if (backend)
-		*vec_push(&survey->backends) = (struct vs_key){ .ip = backend->ip, .port = backend->port, .proto = vs->proto };
-}
 
 void node_warnings_look(struct node_warnings *w)
 {
@@ -27,7 +20,9 @@ void node_warnings_look(struct node_warnings *w)
 	pause_now(&w->pause);
 	w->looked = mono_now();
 	if (w->reconcile && doctor_needs_services(&survey.foreign))
-		reconcile_each_served(w->reconcile, add_service, &survey);
+		reconcile_survey(w->reconcile, 0, &survey);
+	else if (w->reconcile && !survey_number(&survey, TEXT_FORWARDING6))
+		reconcile_survey(w->reconcile, AF_INET6, &survey);
 	doctor_judge_daemon(&survey, &now);
 	for (size_t i = 0; i < now.rows.n; i++) {
 		const struct finding *f = &now.rows.v[i];

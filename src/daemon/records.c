@@ -8,7 +8,8 @@
 #define SOON_MS 2000      /* after a change. It joins those that follow */
 #define LINE_MS 10        /* on average, one line in this time, but RECORDS_MAX at once after a quiet time */
 #define RETRY_MS 60000
-#define STOPPED "sluice stopped"
+#define STARTED RECORD_START_OR_END SLUICE_VERSION " started"
+#define STOPPED RECORD_START_OR_END "stopped"
 
 void records_init(struct records *records, uv_loop_t *loop)
 {
@@ -73,8 +74,8 @@ void records_open(struct records *records, const char *run_dir, struct recorder 
 	record_file_open(&records->file, run_dir, records->recorder, &warning);
 	if (warning.text[0])
 		log_warn("%s", warning.text);
-	recorder_note(records->recorder, RECORDS_OF_SLUICE, has_crashed(records->recorder) ? "sluice " SLUICE_VERSION " started; the last one had crashed or was killed" :
-		      "sluice " SLUICE_VERSION " started", mono_now());
+	recorder_note(records->recorder, RECORDS_OF_SLUICE, has_crashed(records->recorder) ? STARTED "; the last one had crashed or was killed" : STARTED,
+		      mono_now());
 }
 
 void records_close(struct records *records)

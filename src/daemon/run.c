@@ -20,6 +20,7 @@
 #include "kernel/ipvs.h"
 #include "kernel/kernel_linux.h"
 #include "kernel/sysctl.h"
+#include "serve/metrics.h"
 #include "source/source.h"
 
 #include <errno.h>
@@ -35,6 +36,7 @@
 #define MANY_SERVERS 50000   /* the kernel needs about 2 ms to add them up */
 #define PAUSE_EVERY_MS 2 /* at most: a pause costs system calls */
 #define LONG_WORK 50 /* turns */
+#define TRIM_BYTES_MAX (64u << 20)
 #define EVENT_ERRORS_MAX 100 /* consecutive reads without a notification: the socket is broken */
 
 struct run {
@@ -49,7 +51,7 @@ struct run {
 	struct config_watch config_watch;
 	uv_poll_t kernel_events;
 	unsigned event_errors;
-	bool polling, stopping;
+	bool polling, stopping, trimmed;
 	bool ending;              /* a signal has come, but hooks of pods still wait */
 	uv_timer_t ending_look;
 	unsigned ending_looks;
@@ -81,6 +83,18 @@ static void turn_at_once(void *ctx)
 		(void)uv_idle_start(&run->turn_now, on_turn_now);
 }
 
+/* After the start and other long work, much memory is free again, but libc does not return it by itself. This cannot pause, and takes
+ * long if a large table has been deleted. */
+static void return_memory(struct run *run)
+{
+	struct process_use use = { 0 };
+
+	process_use(&use);
+	if (!run->trimmed || use.resident < TRIM_BYTES_MAX)
+		(void)malloc_trim(0);
+	run->trimmed = true;
+}
+
 static void turn(struct run *run)
 {
 	struct mono due = reconcile_turn(run->reconcile), now = mono_now();
@@ -95,8 +109,8 @@ static void turn(struct run *run)
 		turn_at_once(run);
 		return;
 	}
-	if (run->turns > LONG_WORK) /* as at the start: then most of the memory is free again, but libc does not return it by itself */
-		(void)malloc_trim(0);
+	if (run->turns > LONG_WORK)
+		return_memory(run);
 	run->turns = 0;
 	if (!mono_set(due))
 		return;
@@ -242,7 +256,7 @@ static void tell_problem(void *ctx, const struct view_problem *problem)
 	size_t ns = strcspn(problem->object, "/");
 	CLEANUP(free_p) char *name = xfmt("%.*s", (int)ns, problem->object);
 
-	if (!problem->object[ns] || !problem->object[ns + 1])
+	if (!service_valid(problem->object))
 		return;
 	run->source->v->note(run->source, &(struct source_note){
 		.kind = "Service", .ns = name, .name = problem->object + ns + 1, .uid = reconcile_uid(run->reconcile, problem->object), .node = run->node,
@@ -252,13 +266,12 @@ static void tell_problem(void *ctx, const struct view_problem *problem)
 
 static void tell_problems(struct run *run)
 {
-	struct view *view;
+	struct view *view = listeners_problems(run->listeners);
 
-	if (!run->source->v->note)
-		return;
-	view = listeners_problems(run->listeners);
-	notices_elect(run->notices, reconcile_model(run->reconcile), run->node);
-	notices_look(run->notices, view, mono_now(), tell_problem, run);
+	if (run->source->v->note) {
+		notices_elect(run->notices, reconcile_model(run->reconcile), run->node);
+		notices_look(run->notices, view, mono_now(), tell_problem, run);
+	}
 	view_free(view);
 }
 
@@ -276,7 +289,6 @@ static void on_period(uv_timer_t *timer)
 {
 	check_sysctls(timer->data);
 	set_timeouts(timer->data);
-	node_warnings_look(&((struct run *)timer->data)->node_warnings); /* a bridge may appear with the first pod */
 	tell_problems(timer->data);
 }
 
@@ -423,7 +435,7 @@ static int open_listeners(struct run *run, struct err *err)
 	checks_init(&run->checks, &run->loop, run->reconcile, turn_at_once, run);
 	run->rollouts = rollouts_open(&run->loop, run->config, run->node, run->reconcile, run->source);
 	return listeners_open(&run->loop, &(struct listeners_options){ run->config, run->node, run->reconcile, run->kernel, run->source, run->checks.checker,
-			      run->rollouts, &run->node_warnings, run->sysctl_trouble, turn_at_once, run }, &run->listeners, err);
+			      run->rollouts, &run->node_warnings, &run->records, run->sysctl_trouble, turn_at_once, run }, &run->listeners, err);
 }
 
 static int start_source(struct run *run, struct err *err)
@@ -492,6 +504,7 @@ static int start(struct run *run, struct err *err)
 		r = start_source(run, err);
 	if (r == 0) {
 		records_open(&run->records, run->config->run_dir, reconcile_recorder(run->reconcile));
+		run->records.file.pause = (struct pause){ on_pause, run };
 		start_handles(run);
 	}
 	return r;

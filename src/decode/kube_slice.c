@@ -220,7 +220,6 @@ enum object_result kube_slice_decode(const struct field *root, const struct kube
 	const char *label = kube_skip_label(meta), *service;
 	struct object_error warning = *error, *lenient = meta->accepted ? &warning : NULL;
 	struct slice *slice;
-	bool out = false;
 	size_t type;
 
 	if (label)
@@ -250,8 +249,8 @@ enum object_result kube_slice_decode(const struct field *root, const struct kube
 		slice_free(slice);
 		return OBJECT_INVALID;
 	}
-	slice->weight = kube_weight(&meta->annotations, &out, &warning);
-	for (size_t i = 0; i < slice->n_endpoints && out; i++)
+	slice->weight = kube_weight(&meta->annotations, &slice->no_weight, &warning);
+	for (size_t i = 0; i < slice->n_endpoints && slice->no_weight; i++)
 		slice->endpoints[i].ready = slice->endpoints[i].serving = false;
 	*error = warning;
 	slice->triggered = triggered_at(meta);

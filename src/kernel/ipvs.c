@@ -205,9 +205,10 @@ int ipvs_get_vs(const struct nlmsghdr *nlh, struct vs_row *ret)
 }
 
 /* stats: IPVS_SVC_ATTR_STATS64 or IPVS_DEST_ATTR_STATS64. */
-static int get_stats(const struct nlattr *stats, struct traffic_count *ret)
+static int get_stats(const struct nlattr *stats, struct traffic_count *ret, uint32_t *ret_connections)
 {
 	static const struct nl_rule counts[] = {
+		[IPVS_STATS_ATTR_CONNS] = { 8, true, false },
 		[IPVS_STATS_ATTR_INPKTS] = { 8, true, true },
 		[IPVS_STATS_ATTR_OUTPKTS] = { 8, true, true },
 		[IPVS_STATS_ATTR_INBYTES] = { 8, true, true },
@@ -217,6 +218,8 @@ static int get_stats(const struct nlattr *stats, struct traffic_count *ret)
 
 	if (nl_attrs_in(stats, counts, ARRAY_SIZE(counts), at) < 0)
 		return -EBADMSG;
+	if (ret_connections && at[IPVS_STATS_ATTR_CONNS])
+		*ret_connections = (uint32_t)mnl_attr_get_u64(at[IPVS_STATS_ATTR_CONNS]);
 	*ret = (struct traffic_count){
 		.packets = { mnl_attr_get_u64(at[IPVS_STATS_ATTR_INPKTS]), mnl_attr_get_u64(at[IPVS_STATS_ATTR_OUTPKTS]) },
 		.bytes = { mnl_attr_get_u64(at[IPVS_STATS_ATTR_INBYTES]), mnl_attr_get_u64(at[IPVS_STATS_ATTR_OUTBYTES]) },
@@ -231,7 +234,7 @@ int ipvs_get_traffic(void *ret, const struct nlmsghdr *nlh)
 
 	if (get_nest(nlh, IPVS_CMD_ATTR_SERVICE, &nest) < 0 || nl_attrs_in(nest, rules, ARRAY_SIZE(rules), stats) < 0)
 		return -EBADMSG;
-	return get_stats(stats[IPVS_SVC_ATTR_STATS64], ret);
+	return get_stats(stats[IPVS_SVC_ATTR_STATS64], ret, NULL);
 }
 
 /* Port 0 is the port of the client's packet. */
@@ -273,7 +276,7 @@ int ipvs_get_rs(const struct nlmsghdr *nlh, const struct vs_key *vs, struct rs_r
 	row.active = nl_u32(at[IPVS_DEST_ATTR_ACTIVE_CONNS]);
 	row.inactive = nl_u32(at[IPVS_DEST_ATTR_INACT_CONNS]);
 	if (nl_ip(at[IPVS_DEST_ATTR_ADDR], vs->ip.family, &row.key.ip) < 0 ||
-	    (at[IPVS_DEST_ATTR_STATS64] && get_stats(at[IPVS_DEST_ATTR_STATS64], &traffic_count) < 0))
+	    (at[IPVS_DEST_ATTR_STATS64] && get_stats(at[IPVS_DEST_ATTR_STATS64], &traffic_count, &row.connections) < 0))
 		return -EBADMSG;
 	row.packets[0] = (uint32_t)traffic_count.packets[0];
 	row.packets[1] = (uint32_t)traffic_count.packets[1];

@@ -2,6 +2,7 @@
  * before, and the first empty entry is the end. */
 #include "kernel/ipvs_sockopt.h"
 
+#include "base/long_call.h"
 #include "kernel/ipvs.h"
 #include "kernel/module.h"
 
@@ -13,6 +14,7 @@
 #define FIRST_TRY 16 /* entries */
 #define SPARE 16     /* entries for virtual servers that are added between two calls */
 #define MOST (1u << 20)
+#define LONG_LIST 20000 /* entries, which take the kernel about 10 ms */
 
 size_t ipvs_sockopt_take_vs(const struct ip_vs_service_entry *entries, size_t n, const struct pause *pause, struct kernel_vss *ret)
 {
@@ -41,18 +43,36 @@ static int64_t count_ipv4(int fd)
 	return getsockopt(fd, SOL_IP, IP_VS_SO_GET_INFO, &info, &size) < 0 || info.num_services > MOST ? -1 : (int64_t)info.num_services;
 }
 
+struct listing {
+	int fd;
+	struct ip_vs_get_services *get;
+	socklen_t size;
+	int result;
+};
+
+static void list_now(void *ctx)
+{
+	struct listing *l = ctx;
+
+	l->result = getsockopt(l->fd, SOL_IP, IP_VS_SO_GET_SERVICES, l->get, &l->size);
+}
+
 int64_t ipvs_sockopt_list_ipv4(int fd, const struct pause *pause, struct kernel_vss *ret)
 {
 	CLEANUP(free_p) struct ip_vs_get_services *get = NULL;
 	const int64_t n = count_ipv4(fd);
 	const unsigned room = (unsigned)(n + SPARE);
-	socklen_t size = (socklen_t)(sizeof(*get) + room * sizeof(*get->entrytable));
+	struct listing listing = { .fd = fd, .size = (socklen_t)(sizeof(*get) + room * sizeof(*get->entrytable)) };
 
 	if (n <= 0)
 		return n;
-	get = pause_zalloc(pause, size);
+	listing.get = get = pause_zalloc(pause, listing.size);
 	get->num_services = room;
-	if (getsockopt(fd, SOL_IP, IP_VS_SO_GET_SERVICES, get, &size) < 0 || *get->entrytable[room - 1].sched_name)
+	if (n >= LONG_LIST)
+		long_call(pause, list_now, &listing);
+	else
+		list_now(&listing);
+	if (listing.result < 0 || *get->entrytable[room - 1].sched_name)
 		return -1;
 	return (int64_t)ipvs_sockopt_take_vs(get->entrytable, room, pause, ret);
 }
@@ -81,7 +101,7 @@ size_t ipvs_sockopt_take_rs(const struct ip_vs_dest_entry *entries, size_t n, co
 		struct rs_row row = { .key = ipvs_rs_key(vs, e->port), .weight = e->weight, .active = e->activeconns,
 				      .inactive = e->inactconns,
 				      .forwarding = ipvs_forwarding(e->conn_flags, 0, 0, 0),
-				      .packets = { e->stats.inpkts, e->stats.outpkts } };
+				      .packets = { e->stats.inpkts, e->stats.outpkts }, .connections = e->stats.conns };
 
 		memcpy(row.key.ip.bytes, &e->addr, sizeof(e->addr));
 		*vec_push(&ret->rows) = row;

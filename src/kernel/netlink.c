@@ -2,9 +2,9 @@
  * IPVS, routes or nf_tables. */
 #include "kernel/netlink.h"
 
+#include "base/long_call.h"
 #include "base/mono.h"
 
-#include <arpa/inet.h>
 #include <assert.h>
 #include <errno.h>
 #include <string.h>
@@ -17,17 +17,45 @@
 
 #define UNANSWERED 1
 #define LONG_ANSWER (16 * 1024) /* bytes in one datagram */
+#define LONG_REQUEST (256 * 1024) /* such as the whole packet filter of a large table */
+
+/* One call of sendmsg() or recvmsg(). The kernel does the work of a request within them. */
+struct transfer {
+	int fd, flags;
+	struct msghdr msg;
+	ssize_t result; /* bytes, or a negative errno */
+};
+
+static void send_now(void *ctx)
+{
+	struct transfer *t = ctx;
+
+	do
+		t->result = sendmsg(t->fd, &t->msg, 0);
+	while (t->result < 0 && errno == EINTR);
+	t->result = t->result < 0 ? -errno : t->result;
+}
+
+static void recv_now(void *ctx)
+{
+	struct transfer *t = ctx;
+
+	t->result = recvmsg(t->fd, &t->msg, t->flags);
+	t->result = t->result < 0 ? -errno : t->result;
+}
 
 static ssize_t fd_send(void *ctx, const void *p, size_t n)
 {
-	const struct sockaddr_nl kernel = { .nl_family = AF_NETLINK };
 	const struct nl_sock *nl = ctx;
-	ssize_t sent;
+	struct sockaddr_nl kernel = { .nl_family = AF_NETLINK };
+	struct iovec iov = { (void *)p, n };
+	struct transfer t = { .fd = nl->fd, .msg = { .msg_name = &kernel, .msg_namelen = sizeof(kernel), .msg_iov = &iov, .msg_iovlen = 1 } };
 
-	do
-		sent = sendto(nl->fd, p, n, 0, (const struct sockaddr *)&kernel, sizeof(kernel));
-	while (sent < 0 && errno == EINTR);
-	return sent < 0 ? -errno : sent;
+	if (nl->slow || n >= LONG_REQUEST)
+		long_call(&nl->pause, send_now, &t);
+	else
+		send_now(&t);
+	return t.result;
 }
 
 static ssize_t fd_recv(void *ctx, void *p, size_t n, bool wait, struct nl_from *ret_from)
@@ -35,13 +63,16 @@ static ssize_t fd_recv(void *ctx, void *p, size_t n, bool wait, struct nl_from *
 	const struct nl_sock *nl = ctx;
 	struct sockaddr_nl from = { 0 };
 	struct iovec iov = { p, n };
-	struct msghdr msg = { .msg_name = &from, .msg_namelen = sizeof(from), .msg_iov = &iov, .msg_iovlen = 1 };
-	ssize_t got = recvmsg(nl->fd, &msg, wait ? 0 : MSG_DONTWAIT);
+	struct transfer t = { .fd = nl->fd, .flags = wait ? 0 : MSG_DONTWAIT,
+			      .msg = { .msg_name = &from, .msg_namelen = sizeof(from), .msg_iov = &iov, .msg_iovlen = 1 } };
 
-	if (got < 0)
-		return errno == EWOULDBLOCK ? -EAGAIN : -errno;
-	*ret_from = (struct nl_from){ .port = from.nl_pid, .truncated = msg.msg_flags & MSG_TRUNC };
-	return got;
+	if (nl->slow)
+		long_call(&nl->pause, recv_now, &t);
+	else
+		recv_now(&t);
+	if (t.result >= 0)
+		*ret_from = (struct nl_from){ .port = from.nl_pid, .truncated = t.msg.msg_flags & MSG_TRUNC };
+	return t.result;
 }
 
 static void set_options(int fd)
@@ -455,118 +486,4 @@ int nl_transaction(struct nl_sock *nl, const struct nl_batch *batch, struct err 
 		if (codes[i])
 			return err_set(err, -ETIMEDOUT, "the kernel does not answer");
 	return 0;
-}
-
-int nl_attrs(const void *p, size_t n, const struct nl_rule *rules, size_t n_rules, const struct nlattr **ret)
-{
-	const struct nlattr *attr = p;
-	size_t left = n;
-
-	memset(ret, 0, n_rules * sizeof(*ret));
-	while (left >= sizeof(*attr)) {
-		size_t size = MNL_ALIGN(attr->nla_len), type = mnl_attr_get_type(attr);
-
-		if (attr->nla_len < sizeof(*attr) || attr->nla_len > left)
-			return -EBADMSG;
-		if (type < n_rules && rules[type].wanted) {
-			if (mnl_attr_get_payload_len(attr) < rules[type].min)
-				return -EBADMSG;
-			ret[type] = attr;
-		}
-		left -= size < left ? size : left;
-		attr = (const struct nlattr *)((const char *)attr + size);
-	}
-	for (size_t i = 0; i < n_rules; i++)
-		if (rules[i].required && !ret[i])
-			return -EBADMSG;
-	return 0;
-}
-
-int nl_attrs_of(const struct nlmsghdr *nlh, size_t head_size, const struct nl_rule *rules, size_t n_rules,
-		const struct nlattr **ret)
-{
-	size_t n = mnl_nlmsg_get_payload_len(nlh), head = MNL_ALIGN(head_size);
-
-	if (n < head)
-		return -EBADMSG;
-	return nl_attrs((const char *)mnl_nlmsg_get_payload(nlh) + head, n - head, rules, n_rules, ret);
-}
-
-int nl_attrs_in(const struct nlattr *nest, const struct nl_rule *rules, size_t n_rules, const struct nlattr **ret)
-{
-	return nl_attrs(mnl_attr_get_payload(nest), mnl_attr_get_payload_len(nest), rules, n_rules, ret);
-}
-
-int nl_each(const struct nlattr *list, int (*row)(void *ctx, const struct nlattr *elem), void *ctx)
-{
-	const char *p = mnl_attr_get_payload(list), *end = p + mnl_attr_get_payload_len(list);
-	const struct nlattr *attr;
-	int code = 0;
-
-	for (; !code && end - p >= (ptrdiff_t)sizeof(*attr); p += MNL_ALIGN(attr->nla_len)) {
-		attr = (const struct nlattr *)p;
-		if (attr->nla_len < sizeof(*attr) || attr->nla_len > end - p)
-			return -EBADMSG;
-		if (mnl_attr_get_type(attr) == NL_LIST_ELEM)
-			code = row(ctx, attr);
-	}
-	return code;
-}
-
-void nl_put_be32(struct nlmsghdr *nlh, uint16_t type, uint32_t value)
-{
-	mnl_attr_put_u32(nlh, type, htonl(value));
-}
-
-uint8_t nl_u8(const struct nlattr *attr)
-{
-	return attr ? *(const uint8_t *)mnl_attr_get_payload(attr) : 0;
-}
-
-uint16_t nl_u16(const struct nlattr *attr)
-{
-	uint16_t v = 0;
-
-	if (attr)
-		memcpy(&v, mnl_attr_get_payload(attr), sizeof(v));
-	return v;
-}
-
-uint32_t nl_u32(const struct nlattr *attr)
-{
-	uint32_t v = 0;
-
-	if (attr)
-		memcpy(&v, mnl_attr_get_payload(attr), sizeof(v));
-	return v;
-}
-
-int nl_ip(const struct nlattr *attr, uint8_t family, struct ip *ret)
-{
-	struct ip ip = { .family = family };
-
-	if (!attr || !ip_size(&ip) || mnl_attr_get_payload_len(attr) < ip_size(&ip))
-		return -EBADMSG;
-	memcpy(ip.bytes, mnl_attr_get_payload(attr), ip_size(&ip));
-	*ret = ip;
-	return 0;
-}
-
-int nl_str(const struct nlattr *attr, char *ret, size_t size)
-{
-	size_t n = strnlen(mnl_attr_get_payload(attr), mnl_attr_get_payload_len(attr));
-
-	if (n >= size)
-		return -EBADMSG;
-	memset(ret, 0, size);
-	memcpy(ret, mnl_attr_get_payload(attr), n);
-	return 0;
-}
-
-bool nl_is(const struct nlattr *attr, const char *s)
-{
-	size_t n = strlen(s);
-
-	return attr && strnlen(mnl_attr_get_payload(attr), mnl_attr_get_payload_len(attr)) == n &&
-	       memcmp(mnl_attr_get_payload(attr), s, n) == 0;
 }

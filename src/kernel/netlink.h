@@ -1,10 +1,8 @@
 /* Netlink sockets: batches of requests with a result for each, and complete reads. No call waits for ever.
  * Tests can replace the kernel by a transport of their own. */
 #pragma once
-#include "base/ip.h"
 #include "base/pause.h"
-
-#include <libmnl/libmnl.h>
+#include "kernel/netlink_attr.h"
 
 #define NL_WAIT_MS 3000   /* for one datagram */
 #define NL_TOTAL_MS 15000 /* for a whole answer, and 1 ms more for each of its rows: long dumps are slow */
@@ -31,6 +29,7 @@ struct nl_sock {
 	uint32_t seq;  /* of the last request */
 	char *buf;     /* owned: one datagram */
 	struct pause pause; /* between the datagrams of a long answer; must not use this socket */
+	bool slow;          /* the kernel may need long for a single datagram: pause meanwhile (base/long_call.h) */
 };
 
 /* bus: NETLINK_GENERIC, … owned: nl_close() */
@@ -77,30 +76,3 @@ void nl_ask_each(struct nl_sock *nl, const struct nl_batch *batch, const struct 
 /* Sends a batch of nf_tables (begin, …, end) as one transaction. Returns 0, the kernel's first error, or
  * -ETIMEDOUT. */
 MUST_CHECK int nl_transaction(struct nl_sock *nl, const struct nl_batch *batch, struct err *err);
-
-/* How to read attributes: a table with one row for each type. Types without a row are skipped. */
-struct nl_rule {
-	uint16_t min;  /* size of the payload, at least */
-	bool wanted;   /* false: the table has no row for this type */
-	bool required;
-};
-/* Writes ret[n_rules], by type: borrowed from the message, or NULL. -EBADMSG: an attribute is truncated, too
- * short, or required and missing. */
-MUST_CHECK int nl_attrs(const void *p, size_t n, const struct nl_rule *rules, size_t n_rules, const struct nlattr **ret);
-MUST_CHECK int nl_attrs_of(const struct nlmsghdr *nlh, size_t head_size, const struct nl_rule *rules, size_t n_rules,
-			   const struct nlattr **ret);
-MUST_CHECK int nl_attrs_in(const struct nlattr *nest, const struct nl_rule *rules, size_t n_rules,
-			   const struct nlattr **ret);
-/* Calls row for each element of a list and returns its first result other than 0. -EBADMSG: the list is malformed. */
-#define NL_LIST_ELEM 1 /* the type of elements in lists of nf_tables */
-MUST_CHECK int nl_each(const struct nlattr *list, int (*row)(void *ctx, const struct nlattr *elem), void *ctx);
-void nl_put_be32(struct nlmsghdr *nlh, uint16_t type, uint32_t value); /* network byte order */
-/* The value; 0 for NULL. nl_attrs() must have checked the size. */
-uint8_t nl_u8(const struct nlattr *attr);
-uint16_t nl_u16(const struct nlattr *attr);
-uint32_t nl_u32(const struct nlattr *attr);
-/* An IP address. -EBADMSG: attr is NULL or too short for the family, or the family is unknown. */
-MUST_CHECK int nl_ip(const struct nlattr *attr, uint8_t family, struct ip *ret);
-/* Copies a string, which need not end in NUL, and fills the rest of ret with NUL. -EBADMSG: it does not fit. */
-MUST_CHECK int nl_str(const struct nlattr *attr, char *ret, size_t size);
-bool nl_is(const struct nlattr *attr, const char *s); /* is it the string s? */

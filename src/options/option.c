@@ -90,6 +90,18 @@ static bool is_choice(const char *choices, const char *value)
 	return false;
 }
 
+static int no_choice(const char *choices, const char *value, struct err *err)
+{
+	for (const char *at = choices; *at; at += *at == '|') {
+		CLEANUP(free_p) char *word = xfmt("%.*s", (int)strcspn(at, "|"), at);
+
+		if (word_is_near(value, word))
+			return err_set(err, -EINVAL, "\"%s\" is not one of %s: did you mean %s?", value, choices, word);
+		at += strlen(word);
+	}
+	return err_set(err, -EINVAL, "\"%s\" is not one of %s", value, choices);
+}
+
 int option_set(const struct option_row *row, void *target, const char *value, struct err *err)
 {
 	void *member = (char *)target + row->offset;
@@ -109,7 +121,7 @@ int option_set(const struct option_row *row, void *target, const char *value, st
 		if (row->choices && !*value)
 			value = row->standard;
 		else if (row->choices && !is_choice(row->choices, value))
-			return err_set(err, -EINVAL, "\"%s\" is not one of %s", value, row->choices);
+			return no_choice(row->choices, value, err);
 		*(const char **)member = value;
 		return 0;
 	}

@@ -339,6 +339,8 @@ static int rewrite(struct journal *j, struct err *err)
 	return 0;
 }
 
+#define NO_RUN_DIR "see that it can be written, or choose another one with --run-dir"
+
 static int make_dirs(const char *path, struct err *err)
 {
 	CLEANUP(free_p) char *part = xstrdup(path);
@@ -350,7 +352,7 @@ static int make_dirs(const char *path, struct err *err)
 			continue;
 		*slash = 0;
 		if (mkdir(part, 0755) < 0 && errno != EEXIST)
-			return err_set(err, -errno, "run directory %s: %m", part);
+			return err_set(err, -errno, "run directory %s: %m: " NO_RUN_DIR, part);
 		*slash = c;
 		if (!c)
 			return 0;
@@ -363,7 +365,7 @@ static int take_lock(struct journal *j, struct err *err)
 
 	j->lock_fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 	if (j->lock_fd < 0)
-		return err_set(err, -errno, "lock %s: %m", path);
+		return err_set(err, -errno, "lock %s: %m: " NO_RUN_DIR, path);
 	if (flock(j->lock_fd, LOCK_EX | LOCK_NB) < 0)
 		return err_set(err, errno == EWOULDBLOCK ? -EBUSY : -errno, "another sluice is running (it has locked %s)", path);
 	return 0;

@@ -138,8 +138,8 @@ static int check(const struct reconcile *r, const struct drain_order *order, str
 		return err_set(err, -EAGAIN, "sluice has just started and does not know all backends yet: try again in a moment");
 	backend_format(&order->backend.at, at);
 	if (!known(r, &order->backend))
-		return err_set(err, -ENOENT, "no virtual server%s has a server %s%s%s --force keeps it out of service when it comes",
-			       of_service(&order->backend, of), at, near_backend(r, &order->backend.at.ip, meant), *meant ? "" : ";");
+		return err_set(err, -ENOENT, "no virtual server%s has a server %s%s%s With --force, it is drained as soon as it appears",
+			       of_service(&order->backend, of), at, near_backend(r, &order->backend.at.ip, meant), *meant ? "" : ".");
 	if (effect.emptied)
 		return err_set(err, -EBUSY, "%s is the last server in service of %s (%s)%s: new connections would be refused; --force drains it all the same", at,
 			       vs_format(&effect.first, vs), effect.service, effect.emptied > 1 ? " and of others" : "");

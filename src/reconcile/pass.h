@@ -18,6 +18,7 @@
 #define COMPILES_PER_PAUSE 32
 #define RESULTS_PER_PAUSE 128
 #define PAST_DRAINS 64
+#define COUNTED_NOW 256 /* up to this many virtual servers are read for a view; more only by the audit */
 
 enum phase {
 	PHASE_LIST,   /* read the kernel's virtual servers, addresses and filter */
@@ -69,6 +70,7 @@ struct reads {
 	size_t n_read;              /* calls of read_vs() */
 	struct mono drains_due;     /* no drain needs a check before; a plan or an operation sets it to the present */
 	struct mono count_next;
+	struct mono answers_next;   /* reconcile_count_answers() does nothing before */
 	VEC(struct vs_key) audit;   /* virtual servers that this audit reads */
 	size_t audit_pos;           /* the next one */
 	struct mono audit_began, audit_next, audit_done; /* audit_done: end of the last complete one */
@@ -152,6 +154,7 @@ void pass_ended_drain(struct reconcile *r, const struct seen_vs *vs, const struc
 /* report.c */
 enum vs_state report_vs_state(const struct reconcile *r, const struct seen_vs *vs, const struct wanted_vs *w); /* w: NULL if it is not wanted */
 bool report_vs_shown(const struct seen_vs *vs, const struct wanted_vs *w); /* do status and the page show it? */
+bool report_is_remote(const struct reconcile *r, const struct seen_rs *rs); /* it is in service, and its packets pass this node in both directions */
 size_t report_unclaimed(const struct reconcile *r, struct vs_key *ret, size_t max); /* unclaimed virtual servers, as in struct view; ret has room for max */
 
 /* problems.c */
@@ -159,6 +162,11 @@ size_t report_unclaimed(const struct reconcile *r, struct vs_key *ret, size_t ma
 bool problem_of_vs(const struct reconcile *r, const struct seen_vs *vs, const struct wanted_vs *w, const char *service,
 		   struct arena *arena, struct view_problem *ret);
 void problems_view(const struct reconcile *r, const char *service, struct view *view); /* sets problems and n_refusing; service: only its problems; NULL: all */
+
+/* answers.c */
+void answers_note(struct reconcile *r, struct seen_vs *vs, const struct kernel_rss *read); /* after each reading of its real servers */
+/* Sets all of ret but its object; texts in arena. False: no backend in service is known to fail. */
+bool answers_problem(const struct seen_vs *vs, struct arena *arena, struct view_problem *ret);
 
 /* ways.c */
 void ways_view(const struct reconcile *r, const struct way_target *target, struct view *view); /* sets ways */

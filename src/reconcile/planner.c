@@ -86,13 +86,14 @@ static void take_wanted(struct reconcile *r, struct planner_result *ret)
 
 static void take_problems(struct reconcile *r, struct planner_result *ret)
 {
-	struct view *view = reconcile_view(r, NULL);
+	struct view *view = reconcile_problems(r);
 
 	ret->problems = arena_alloc(ret->arena, view->n_problems * sizeof(*ret->problems));
 	for (size_t i = 0; i < view->n_problems; i++)
 		ret->problems[ret->n_problems++] = (struct view_problem){
 			.object = arena_strdup(ret->arena, view->problems[i].object), .reason = view->problems[i].reason,
 			.text = arena_strdup(ret->arena, view->problems[i].text), .refuses = view->problems[i].refuses,
+			.advice = arena_strdup(ret->arena, view->problems[i].advice),
 		};
 	view_free(view);
 }

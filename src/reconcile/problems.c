@@ -56,8 +56,10 @@ static void add_complaints(void *ctx, const char *service, const struct compiled
 		p->list.v[p->list.n - 1].advice = REFUSED_ADDRESS_ADVICE;
 	}
 	for (size_t i = 0; i < compiled->n_gaps; i++)
-		if (gap_is_alone(compiled->gaps[i].kind) && !(p->partial && compiled->gaps[i].kind == GAP_NO_SERVICE))
+		if (gap_is_alone(compiled->gaps[i].kind) && !(p->partial && compiled->gaps[i].kind == GAP_NO_SERVICE)) {
 			add(ctx, service, gap_word(compiled->gaps[i].kind), xstrdup(compiled->gaps[i].text));
+			p->list.v[p->list.n - 1].recorded = true;
+		}
 	if (compiled->unread)
 		add(ctx, service, gap_word(GAP_UNREAD), xstrdup(pass_unread_text(service, compiled)));
 }
@@ -107,13 +109,13 @@ bool problem_of_vs(const struct reconcile *r, const struct seen_vs *vs, const st
 	} else if (((r->dry && !r->lists.partial) || !(vs->present && vs->served)) && refusal_is(&ask, &kind)) {
 		ret->reason = gap_word(kind);
 		ret->refuses = kind != GAP_ELSEWHERE;
-		ret->shared = kind != GAP_DRAINED && kind != GAP_FAILING && kind != GAP_NOT_HERE;
+		ret->recorded = kind != GAP_DRAINED && kind != GAP_FAILING;
+		ret->shared = ret->recorded && kind != GAP_NOT_HERE;
 		text = kind == GAP_NO_SLICE && r->lists.partial ? xstrdup("no EndpointSlice of it can be read: connections are refused") : refusal_sentence(&ask, kind);
 		advice = refusal_advice(service, kind);
-	} else if (vs->no_sched && !vs_attrs_equal(&vs->attrs, &w->attrs)) {
-		ret->reason = "NoScheduler";
-		text = xfmt("%s: this kernel has no scheduler %s; it goes on with %s", name, w->attrs.sched, vs->attrs.sched);
-		advice = xfmt("modprobe ip_vs_%s, or choose another one (sluice/scheduler)", w->attrs.sched);
+	} else if (vs->present ? vs->no_sched && !vs_attrs_equal(&vs->attrs, &w->attrs) : vs->lacks_sched) {
+		refusal_scheduler(&vs->key, w->attrs.sched, vs->present ? vs->attrs.sched : NULL, arena, ret);
+		return true;
 	} else if (failing_all(&r->failing, &r->operator_drains, service, w)) {
 		ret->reason = gap_word(GAP_FAILING);
 		text = refusal_checks_sentence(&vs->key, r->failing.refuse);
@@ -128,7 +130,7 @@ bool problem_of_vs(const struct reconcile *r, const struct seen_vs *vs, const st
 		ret->reason = gap_word(GAP_FAILING);
 		text = xfmt("%s: %zu of %u backends fail their health checks", name, count_failing(r, service, w), w->n_rs);
 	} else {
-		return false;
+		return answers_problem(vs, arena, ret);
 	}
 	ret->text = arena_strdup(arena, text);
 	ret->advice = arena_strdup(arena, advice);
@@ -138,7 +140,7 @@ bool problem_of_vs(const struct reconcile *r, const struct seen_vs *vs, const st
 /* Does not need its Service, which takes most of the time with many virtual servers. */
 static bool is_fine(const struct reconcile *r, const struct seen_vs *vs)
 {
-	return !r->dry && vs->present && vs->ours && vs->served && !vs->no_sched && !vs->retry.tries && !r->failing.backends.n;
+	return !r->dry && vs->present && vs->ours && vs->served && !vs->no_sched && !vs->unanswered && !vs->retry.tries && !r->failing.backends.n;
 }
 
 /* Failures that concern no single virtual server. */
@@ -237,7 +239,8 @@ void problems_view(const struct reconcile *r, const char *service, struct view *
 	if (!p.served && !p.list.n && reconcile_ready(r) && !pass_in_doubt(r))
 		view->warning = "no Service with an address is defined, so nothing is served";
 	sort(&p, view);
-	view->problems = arena_dup(view->arena, p.list.v, p.list.n * sizeof(*p.list.v));
-	view->n_problems = p.list.n;
+	view_reserve_problems(view, p.list.n);
+	for (size_t i = 0; i < p.list.n; pause_at(&view->pause, ++i))
+		view->problems[view->n_problems++] = p.list.v[i];
 	free(p.list.v);
 }

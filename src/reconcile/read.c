@@ -62,9 +62,11 @@ static int list_rss(struct reconcile *r, struct seen_vs *vs, const struct observ
 	*ret_again = false;
 	if (rc == -ESRCH)
 		observed_take_absent(&r->observed, vs, listener);
-	else if (rc == 0)
-		*ret_again = observed_take_rss(&r->observed, vs, r->reads.rss.rows.v, r->reads.rss.rows.n, began, pass_drain_period(r), listener);
-	return rc == -ESRCH ? 0 : rc;
+	if (rc < 0)
+		return rc == -ESRCH ? 0 : rc;
+	*ret_again = observed_take_rss(&r->observed, vs, r->reads.rss.rows.v, r->reads.rss.rows.n, began, pass_drain_period(r), listener);
+	answers_note(r, vs, &r->reads.rss);
+	return 0;
 }
 
 /* When the next check of its drains is due. */

@@ -14,6 +14,7 @@ struct journal;
 struct metrics;
 struct model;
 struct recorder;
+struct survey;
 struct view;
 struct view_ask;
 
@@ -88,13 +89,14 @@ void reconcile_uses(const struct reconcile *r, struct use *ret, size_t n);
 /* The addresses of a pod of this node that is a backend of some Service, ip among them. Appends to ret; nothing: it is none. */
 void reconcile_pod(const struct reconcile *r, const struct ip *ip, struct ips *ret);
 
+/* Call it before a view of the problems: reads whether backends accept connections, if the table is small and that was not just done. */
+void reconcile_count_answers(struct reconcile *r);
 /* The state for status, drains and the page. ask: what to ask the kernel for; may be NULL. Free it with view_free(). */
 struct view *reconcile_view(const struct reconcile *r, const struct view_ask *ask);
 /* Only the problems, which is cheaper. Free it with view_free(). */
 struct view *reconcile_problems(const struct reconcile *r);
-/* The virtual servers that take new connections, without firewall marks. backend: one whose address their requests have
- * when they leave the node; NULL: none. */
-void reconcile_each_served(const struct reconcile *r, void (*each)(void *ctx, const struct vs_key *vs, const struct rs_key *backend), void *ctx);
+/* Adds to the survey the virtual servers that take new connections, without firewall marks, and their backends. family 0: of both. */
+void reconcile_survey(const struct reconcile *r, uint8_t family, struct survey *ret);
 size_t reconcile_servers(const struct reconcile *r); /* number of virtual and real servers in the kernel */
 struct recorder *reconcile_recorder(struct reconcile *r); /* the last changes of each Service. Borrowed */
 /* The uid of a Service ("namespace/name"); "": unknown. Borrowed until the next change. */

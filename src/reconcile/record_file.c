@@ -123,7 +123,7 @@ int record_file_write(struct record_file *file, struct recorder *recorder, bool 
 
 	if (anew)
 		text_add(&text, RECORD_LINES_HEADER "\n");
-	for (; next && (all || record_complete(next, now)) && (anew || all || n < RECORDS_AT_ONCE); next = next->next, n++)
+	for (; next && (all || record_complete(next, now)) && (anew || all || n < RECORDS_AT_ONCE); next = next->next, pause_at(&file->pause, (size_t)++n))
 		record_line_add(&text, next, next->unix_ms ? next->unix_ms : booted_ms + next->at.ms);
 	if (n && is_full(file->dir))
 		rc = err_set(err, -ENOSPC, "%s: less than %u MB are free, which are left for the journal", path, FREE_BYTES >> 20);

@@ -2,6 +2,7 @@
 #include "reconcile/pass.h"
 
 #include "core/refusal.h"
+#include "core/survey.h"
 
 #include <string.h>
 
@@ -46,8 +47,6 @@ static bool is_asked(const struct view_ask *ask, const char *service)
 {
 	return !ask || !ask->service || (service && strcmp(ask->service, service) == 0);
 }
-
-#define COUNTED_NOW 256 /* virtual servers */
 
 static int view_rs_cmp(const void *a, const void *b)
 {
@@ -98,7 +97,7 @@ static void add_vss(const struct reconcile *r, struct view *view, const struct v
 			.state = vs_state_word(report_vs_state(r, vs, w)),
 			.rs = arena_alloc(view->arena, vs->n_rs * sizeof(*out->rs)),
 		};
-		if (w && !vs->served && problem_of_vs(r, vs, w, service, view->arena, &problem)) {
+		if (w && (!vs->served || vs->unanswered) && problem_of_vs(r, vs, w, service, view->arena, &problem)) {
 			out->reason = problem.reason;
 			out->text = problem.text;
 		}
@@ -230,21 +229,26 @@ size_t report_unclaimed(const struct reconcile *r, struct vs_key *ret, size_t ma
 	return n;
 }
 
-static const struct rs_key *find_backend(const struct reconcile *r, const struct seen_vs *vs)
+bool report_is_remote(const struct reconcile *r, const struct seen_rs *rs)
 {
-	for (size_t i = 0; i < vs->n_rs; i++)
-		if (vs->rs[i].weight && !forwarding_is_direct(&vs->rs[i].forwarding) && !ips_have(r->facts.now.own, &vs->rs[i].key.ip))
-			return &vs->rs[i].key;
-	return NULL;
+	return rs->weight && !forwarding_is_direct(&rs->forwarding) && !ips_have(r->facts.now.own, &rs->key.ip);
 }
 
-void reconcile_each_served(const struct reconcile *r, void (*each)(void *ctx, const struct vs_key *vs, const struct rs_key *backend), void *ctx)
+#define BACKENDS_SURVEYED 20000 /* beyond them, one of each virtual server */
+
+void reconcile_survey(const struct reconcile *r, uint8_t family, struct survey *ret)
 {
 	const struct seen_vs *vs;
 
 	MAP_EACH_PAUSING(&r->observed.vss, vs, &r->options.pause) {
-		if (vs->present && vs->served && !vs_mark(&vs->key))
-			each(ctx, &vs->key, find_backend(r, vs));
+		const size_t before = ret->backends.n;
+
+		if (!vs->present || !vs->served || vs_mark(&vs->key) || (family && family != vs->key.ip.family))
+			continue;
+		*vec_push(&ret->services) = vs->key;
+		for (size_t i = 0; i < vs->n_rs && (ret->backends.n == before || ret->backends.n < BACKENDS_SURVEYED); i++)
+			if (report_is_remote(r, &vs->rs[i]))
+				*vec_push(&ret->backends) = (struct vs_key){ .ip = vs->rs[i].key.ip, .port = vs->rs[i].key.port, .proto = vs->key.proto };
 	}
 }
 
@@ -280,7 +284,7 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_ask *as
 	view->drift_repairs = r->tally.drift_repairs;
 	view->audit_age_ms = mono_set(r->reads.audit_done) ? now.ms - r->reads.audit_done.ms : -1;
 	if (ask && ask->history) {
-		recorder_view(&r->recorder, ask->history, now, view);
+		recorder_view(&r->recorder, ask->history, model_service(r->model, ask->history) != NULL, now, view);
 		return view;
 	}
 	if (ask && ask->way) {
@@ -300,7 +304,8 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_ask *as
 	if (!ask || !ask->brief)
 		add_vss(r, view, ask);
 	operator_view(r, view);
-	problems_view(r, ask ? ask->service : NULL, view);
+	if (!ask || !ask->no_problems)
+		problems_view(r, ask ? ask->service : NULL, view);
 	pause_now(&view->pause);
 	view->unclaimed = arena_alloc(arena, UNCLAIMED_SHOWN * sizeof(*view->unclaimed));
 	if (!(ask && ask->service))

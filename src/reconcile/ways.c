@@ -10,6 +10,7 @@
 #include <string.h>
 
 #define WAYS_MAX 50
+#define REMOTE_MAX 1000 /* backends of one way */
 
 struct ways {
 	const struct reconcile *r;
@@ -45,6 +46,14 @@ static const struct ip *mark_of(const struct wanted_vs *w)
 	return NULL;
 }
 
+static void add_remote(const struct ways *ways, const struct seen_vs *vs, struct way *way)
+{
+	way->remote = arena_alloc(ways->arena, vs->n_rs * sizeof(*way->remote));
+	for (size_t i = 0; i < vs->n_rs && way->n_remote < REMOTE_MAX; i++)
+		if (report_is_remote(ways->r, &vs->rs[i]))
+			way->remote[way->n_remote++] = vs->rs[i].key;
+}
+
 static void add_way(struct ways *ways, struct seen_vs *vs, const struct wanted_vs *w, const char *service)
 {
 	const struct reconcile *r = ways->r;
@@ -71,6 +80,7 @@ static void add_way(struct ways *ways, struct seen_vs *vs, const struct wanted_v
 	if (problem_of_vs(r, ask.to, ask.to_wanted, service, ways->arena, &problem))
 		ask.problem = &problem;
 	way_find(&ask, ways->arena, vec_push(&ways->list));
+	add_remote(ways, ask.to, &ways->list.v[ways->list.n - 1]);
 }
 
 /* A virtual server that the kernel has, and no Service wants. */
@@ -185,6 +195,8 @@ static struct nothing no_service(const struct reconcile *r, const char *name)
 		return (struct nothing){ xfmt("%s has no virtual server on this node", name), NULL, WAY_UNKNOWN };
 	if (s)
 		return (struct nothing){ xfmt("%s has no cluster IP, so clients connect to its pods", name), NULL, WAY_UNKNOWN };
+	if (recorder_saw_deletion(&r->recorder, name))
+		return (struct nothing){ xfmt("there is no Service %s any more: it was deleted", name), xfmt("`sluice history %s` tells when", name), WAY_UNKNOWN };
 	wanted_each_service(r->wanted, find_near, &near);
 	return (struct nothing){ near.name ? xfmt("there is no Service %s: did you mean %s?", name, near.name) : xfmt("there is no Service %s", name),
 				 xstrdup("`sluice status` lists the Services that have virtual servers, and `sluice history` knows deleted ones"), WAY_UNKNOWN };

@@ -9,6 +9,7 @@
 #include "serve/status_json.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <microhttpd.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -108,6 +109,14 @@ static struct view_ask wanted_ask(struct MHD_Connection *connection, const struc
 	};
 }
 
+static void leave_out_problems(struct MHD_Connection *connection, struct view *view)
+{
+	const char *text = argument(connection, PROBLEMS_KEY);
+	const unsigned long most = text ? strtoul(text, NULL, 10) : ULONG_MAX;
+
+	view->n_problems_left_out = view->n_problems > most ? view->n_problems - most : 0;
+}
+
 /* A view that is being sent. */
 struct shown {
 	struct view *view;
@@ -141,10 +150,12 @@ static enum MHD_Result show(struct control *control, struct MHD_Connection *conn
 	if (route->history && !(ask.service && service_valid(ask.service)))
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, SERVICE_KEY " is not NAMESPACE/NAME");
 	ask.no_drains = ask.brief && route->sections == status_sections;
+	ask.no_problems = route->sections != status_sections;
 	ask.brief = ask.brief || route->sections == drains_sections;
 	ask.way = route->way ? &way : NULL;
 	ask.history = route->history ? ask.service : NULL;
 	view = control->callbacks.view(control->callbacks.ctx, &ask);
+	leave_out_problems(connection, view);
 	if (route->sections) {
 		struct shown *shown = xzalloc(sizeof(*shown));
 

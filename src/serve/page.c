@@ -161,7 +161,7 @@ static const struct view *whole_view(struct page *page)
 	if (page->view)
 		return page->view;
 	began_us = mono_cpu_us();
-	page->view = page->callbacks.view(page->callbacks.ctx, &(struct view_ask){ .no_drains = true });
+	page->view = page->callbacks.view(page->callbacks.ctx, &(struct view_ask){ .no_drains = true, .no_problems = true });
 	page->viewed_unix_ms = wall_ms();
 	keep_ms = VIEW_COSTS * (mono_cpu_us() - began_us) / 1000;
 	uv_update_time(page->view_end.loop);
@@ -200,7 +200,7 @@ static enum MHD_Result show_holders(struct page *page, struct MHD_Connection *co
 	const char *vs_text = argument(connection, "vs"), *rs_text = argument(connection, "rs");
 	struct mono now = mono_now();
 	struct text body = { 0 };
-	struct view_ask ask = { .holders = HOLDERS_SHOWN, .brief = true };
+	struct view_ask ask = { .holders = HOLDERS_SHOWN, .brief = true, .no_problems = true };
 	struct view *view;
 	struct vs_key vs;
 	struct rs_key rs;

@@ -74,14 +74,15 @@ static json_t *ended_json(const struct view *view, int64_t now_ms)
 	return list;
 }
 
-static json_t *problems_json(const struct view *view)
+static json_t *problems_json(const struct view *view, int64_t now_ms)
 {
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < view->n_problems && i < PROBLEMS_MAX; i++)
-		(void)json_array_append_new(list, json_pack("{s:o, s:o, s:o, s:b}", "object", status_word(view->problems[i].object), "text",
+		(void)json_array_append_new(list, json_pack("{s:o, s:o, s:o, s:b, s:o}", "object", status_word(view->problems[i].object), "text",
 							    status_word(view->problems[i].text), "advice", status_word(view->problems[i].advice), "refuses",
-							    (int)view->problems[i].refuses));
+							    (int)view->problems[i].refuses, "since", view->problems[i].age_ms >= PROBLEM_OLD_MS ?
+							    json_integer((now_ms - view->problems[i].age_ms + 500) / 1000 * 1000) : json_null()));
 	return list;
 }
 
@@ -119,11 +120,13 @@ void page_now_text(const char *node, const struct view *view, const struct metri
 	for (size_t i = 0; i < view->n_problems; i++)
 		others += !view->problems[i].refuses;
 	summary_source_text(view, &source);
-	status_add_json(ret, JSON_COMPACT, json_pack("{s:o, s:s, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "node", status_word(node),
+	status_add_json(ret, JSON_COMPACT, json_pack("{s:o, s:s, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "node", status_word(node),
 		"version", SLUICE_VERSION, "synced", (int)view->synced, "partial", (int)view->partial, "totals", totals_json(metrics),
 		"drains", drains_json(view, metrics->wall_ms), "drainsLeftOut", beyond(view->n_drains, DRAINS_MAX),
-		"waits", waits_json(view, metrics->wall_ms), "ended", ended_json(view, metrics->wall_ms), "problems", problems_json(view), "problemsLeftOut", beyond(view->n_problems, PROBLEMS_MAX),
-		"refusing", number(view->n_refusing), "otherProblems", number(others), "source", status_word(text_str(&source)), "warning", status_word(view->warning)));
+		"waits", waits_json(view, metrics->wall_ms), "ended", ended_json(view, metrics->wall_ms), "problems", problems_json(view, metrics->wall_ms),
+		"problemsLeftOut", beyond(view->n_problems, PROBLEMS_MAX),
+		"refusing", number(view->n_refusing), "otherProblems", number(others), "source", status_word(text_str(&source)),
+		"sourceAdvice", status_word(view->source.trouble_ms < 0 ? NULL : view->source.advice), "warning", status_word(view->warning)));
 	text_fini(&source);
 }
 

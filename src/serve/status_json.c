@@ -187,6 +187,8 @@ json_t *status_problem(const struct view_problem *problem)
 
 	if (problem->advice)
 		(void)json_object_set_new(json, "advice", status_word(problem->advice));
+	if (problem->age_ms)
+		(void)json_object_set_new(json, "ageSeconds", status_seconds(problem->age_ms));
 	return json;
 }
 
@@ -226,12 +228,17 @@ void status_add_json(struct text *text, size_t flags, json_t *json)
 /* {"name": …, "troubleSeconds": null, "heardSecondsAgo": {"Service": 2.5}} */
 static json_t *view_source(const struct view_source *source)
 {
-	json_t *heard = json_object();
+	json_t *heard = json_object(), *json;
 
 	for (size_t i = 0; i < source->n_kinds; i++)
 		(void)json_object_set_new(heard, source->kinds[i].kind, status_seconds(source->kinds[i].heard_ms));
-	return json_pack("{s:o, s:o, s:o}", "name", status_word(source->name), "troubleSeconds", status_seconds(source->trouble_ms), "heardSecondsAgo",
+	json = json_pack("{s:o, s:o, s:o}", "name", status_word(source->name), "troubleSeconds", status_seconds(source->trouble_ms), "heardSecondsAgo",
 			 heard);
+	if (source->trouble_ms >= 0 && source->trouble)
+		(void)json_object_set_new(json, "trouble", status_word(source->trouble));
+	if (source->trouble_ms >= 0 && source->advice)
+		(void)json_object_set_new(json, "advice", status_word(source->advice));
+	return json;
 }
 
 json_t *status_summary(const struct view *view)
@@ -262,6 +269,8 @@ static void add_head(const void *of, size_t i, struct text *ret)
 		status_seconds(view->audit_age_ms)));
 	if (view->large)
 		text_add(ret, ",\"large\":true");
+	if (view->n_problems_left_out)
+		text_add(ret, ",\"problemsLeftOut\":%zu", view->n_problems_left_out);
 }
 
 static void add_unclaimed_count(const void *of, size_t i, struct text *ret)
@@ -318,8 +327,14 @@ static json_t *status_wait(const struct view_wait *wait)
 ROWS(drains, view_drain)
 ROWS(outcomes, view_outcome)
 ROWS(operator_drains, view_operator_drain)
-ROWS(problems, status_problem)
 ROWS(waits, status_wait)
+
+static size_t n_problems(const void *of) { return ((const struct view *)of)->n_problems - ((const struct view *)of)->n_problems_left_out; }
+
+static void add_problems(const void *of, size_t i, struct text *ret)
+{
+	status_add_json(ret, JSON_COMPACT, status_problem(&((const struct view *)of)->problems[i]));
+}
 
 static size_t n_vss(const void *of) { return ((const struct view *)of)->n_vss; }
 
@@ -366,13 +381,16 @@ void backend_text(const struct view *view, struct text *ret)
 
 static json_t *way_json(const struct way *way)
 {
-	json_t *steps = json_array();
+	json_t *steps = json_array(), *backends = json_array();
+	char rs[RS_TEXT];
 
+	for (size_t i = 0; i < way->n_remote; i++)
+		(void)json_array_append_new(backends, json_string(rs_format(&way->remote[i], rs)));
 	for (size_t i = 0; i < way->n_steps; i++)
 		(void)json_array_append_new(steps, json_pack("{s:s, s:o}", "at", way->steps[i].at, "text", status_word(way->steps[i].text)));
-	return json_pack("{s:o, s:o, s:o, s:o, s:s, s:o, s:o}", "to", status_word(way->to), "service", status_word(way->service), "portName",
+	return json_pack("{s:o, s:o, s:o, s:o, s:s, s:o, s:o, s:o}", "to", status_word(way->to), "service", status_word(way->service), "portName",
 			 status_word(way->port_name), "steps", steps, "end", way_end_word(way->end), "why", status_word(way->why), "advice",
-			 way->advice ? status_word(way->advice) : json_null());
+			 way->advice ? status_word(way->advice) : json_null(), "remoteBackends", backends);
 }
 
 void ways_text(const struct view *view, struct text *ret)

@@ -24,6 +24,8 @@ struct json_t;
 #define FORCE_KEY "force"
 #define HOLDERS_KEY "holders"
 #define BRIEF_KEY "brief" /* of STATUS_PATH: without virtual servers and addresses */
+#define PROBLEMS_KEY "problems" /* of STATUS_PATH: only this many of them; "problemsLeftOut" counts the others */
+#define BRIEF_PATH STATUS_PATH "?" BRIEF_KEY "=1&" PROBLEMS_KEY "=100"
 #define SERVICE_KEY "service"
 #define HOLDERS_MAX 1000u
 

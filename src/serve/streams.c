@@ -11,6 +11,7 @@
 
 #define STREAMS_MAX 16
 #define PERIOD_MS 1000
+#define PERIOD_COSTS 5   /* a text that takes long to write is used for this many times as long: changes wait while it is written */
 #define SILENCE_MS 15000 /* then an empty event is sent, which fails if the client has gone */
 #define SLOW_MS 10000    /* a client that has not read a text after this time is disconnected */
 #define BLOCK_BYTES 8192
@@ -32,7 +33,7 @@ struct streams {
 	void *http_ctx;
 	struct stream *list; /* the oldest first */
 	size_t n;
-	struct text last;    /* the current text, at most PERIOD_MS old while the timer runs */
+	struct text last;    /* the current text, written again in each period while the timer runs */
 };
 
 static void wake(struct stream *s)
@@ -100,13 +101,19 @@ static void update(struct stream *s, const struct text *news, struct mono now)
 		send_event(s, NULL, now);
 }
 
-/* Writes the text again. Returns whether it has changed. */
+static void on_timer(uv_timer_t *timer);
+
+/* Writes the text again, and sets the timer. Returns whether it has changed. */
 static bool refresh(struct streams *all)
 {
 	struct text text = { 0 };
+	int64_t period_ms = -mono_cpu_us();
 	bool changed;
 
 	all->write(all->ctx, &text);
+	period_ms = PERIOD_COSTS * (period_ms + mono_cpu_us()) / 1000;
+	uv_update_time(all->timer.loop);
+	(void)uv_timer_start(&all->timer, on_timer, (uint64_t)(period_ms > PERIOD_MS ? period_ms : PERIOD_MS), 0);
 	changed = strcmp(text_str(&text), text_str(&all->last)) != 0;
 	text_fini(&all->last);
 	all->last = text;
@@ -120,10 +127,8 @@ static void on_timer(uv_timer_t *timer)
 	struct stream *s, *next;
 	bool changed;
 
-	if (!all->list) {
-		(void)uv_timer_stop(timer);
+	if (!all->list)
 		return;
-	}
 	changed = refresh(all);
 	DL_FOREACH_SAFE(all->list, s, next)
 		update(s, changed ? &all->last : NULL, now);
@@ -178,10 +183,8 @@ enum MHD_Result streams_add(struct streams *all, struct MHD_Connection *connecti
 		on_gone(s);
 		return MHD_NO;
 	}
-	if (!uv_is_active((uv_handle_t *)&all->timer)) {
+	if (!uv_is_active((uv_handle_t *)&all->timer))
 		(void)refresh(all);
-		(void)uv_timer_start(&all->timer, on_timer, PERIOD_MS, PERIOD_MS);
-	}
 	send_event(s, &all->last, mono_now());
 	(void)MHD_add_response_header(response, "Content-Type", "text/event-stream");
 	(void)MHD_add_response_header(response, "Cache-Control", "no-store");

@@ -15,6 +15,7 @@
 
 #define BURST_MS 10      /* changes within this time go to the sink together */
 #define CALM_MS 1000     /* the log says "back" after this time without an error */
+#define FIRST_ANSWER_MS 3000 /* after which `sluice status` names the server; requests time out much later */
 #define TROUBLE_TRIES 3  /* failed requests in a row before the log says so */
 #define REPORTS_MAX 20   /* objects reported for each request */
 #define EVENTS_PER_PAUSE 32 /* libcurl passes on megabytes without returning to the event loop */
@@ -69,6 +70,9 @@ struct kube_api {
 	enum sync_state sync;
 	struct mono started, trouble_since;
 	char *trouble;              /* the present one; NULL: none */
+	int trouble_code;
+	char *silence;              /* the sentence for a server that has sent nothing since the start */
+	bool answered;              /* it has, if only with an error */
 	bool lost;                  /* the log has said that the server does not answer */
 	char stale[ERR_TEXT_MAX];   /* the reported error of the credentials' files */
 };
@@ -182,6 +186,7 @@ static void check_troubles(struct kube_api *api)
 	if (first) {
 		free(api->trouble);
 		api->trouble = kube_trouble_line(kube_http_server(api->http), first->follow.kind, &first->follow.trouble);
+		api->trouble_code = first->follow.trouble.code;
 	}
 	if (!api->running)
 		return;
@@ -276,6 +281,7 @@ static void on_begun(void *ctx, int status, const char *type, const char *peer)
 	bool protobuf = strstr(type, "protobuf"), json = strstr(type, "json");
 
 	w->status = status;
+	w->api->answered = true;
 	if (protobuf || json)
 		w->stream = kube_stream_new(protobuf ? KUBE_PROTOBUF : KUBE_JSON, w->watch && status == 200, w->follow.kind->kind, on_event, w);
 	if (status != 200 || !w->stream)
@@ -406,6 +412,7 @@ static int api_start(struct source *source, struct uv_loop_s *loop, const struct
 		return r;
 	free(api->name);
 	api->name = xfmt("API server %s", access.server);
+	api->silence = xfmt("%s has not answered yet", api->name);
 	r = kube_http_new(loop, &access, &api->http, err);
 	if (r < 0)
 		return r;
@@ -467,6 +474,7 @@ static void api_free(struct source *source)
 	free(api->others);
 	free(api->kubeconfig);
 	free(api->master);
+	free(api->silence);
 	free(api->name);
 	free(api);
 }
@@ -479,7 +487,12 @@ static void api_state(const struct source *source, struct view_source *ret)
 	struct mono now = mono_now();
 
 	*ret = (struct view_source){ api->name, mono_set(api->trouble_since) ? now.ms - api->trouble_since.ms : -1, .n_kinds = SOURCE_KINDS,
-				     .requests = api->http ? kube_http_requests(api->http) : NULL, .trouble = api->trouble };
+				     .requests = api->http ? kube_http_requests(api->http) : NULL, .trouble = api->trouble,
+				     .advice = kube_trouble_advice(api->trouble_code) };
+	if (api->running && !api->answered && ret->trouble_ms < 0 && now.ms - api->started.ms >= FIRST_ANSWER_MS) {
+		ret->trouble_ms = now.ms - api->started.ms;
+		ret->trouble = api->silence;
+	}
 	for (size_t i = 0; i < SOURCE_KINDS; i++) {
 		ret->kinds[i].kind = kinds[i].kind;
 		ret->kinds[i].heard_ms = api->running && mono_set(api->watchers[i].heard) ? now.ms - api->watchers[i].heard.ms : -1;

@@ -34,6 +34,19 @@ char *kube_trouble_line(const char *server, const struct kube_kind *kind, const 
 	return xfmt("API server %s does not answer: %s", server, trouble->text);
 }
 
+const char *kube_trouble_advice(int code)
+{
+	if (code == 401)
+		return "renew the token or certificate of the kubeconfig or service account; sluice reads its file again by itself";
+	if (code == 403)
+		return "bind sluice's user or service account to the ClusterRole system:node-proxier";
+	if (code == 404)
+		return "correct the server's address in the kubeconfig, or --master";
+	if (code && code != 200)
+		return "look at the API server's own health and log: kubectl get --raw '/readyz?verbose'";
+	return "does the API server run, and can this node reach that address? sluice keeps trying, and open connections are not affected";
+}
+
 char *kube_object_line(const struct kube_kind *kind, const struct object_error *error, bool kept)
 {
 	return xfmt("%s %s: %s%s%s%s", kind->kind, *error->name ? error->name : "without a name", error->path, *error->path ? " " : "",

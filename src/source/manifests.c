@@ -18,8 +18,8 @@
 #define WALK_SHARE 100     /* … and those without a reason a hundredth */
 
 #define EMPTY_AT_START                                                                                                                        \
-	"there is no manifest. If it had some before this start, it may not be mounted, so nothing is withdrawn until there is one. SIGHUP " \
-	"confirms that they are deleted"
+	"there is no manifest (a file that ends in .yaml, .yml or .json). If it had some before this start, it may not be mounted, so "      \
+	"nothing is withdrawn until there is one. SIGHUP confirms that they are deleted"
 
 enum sync_state { SYNC_NONE, SYNC_PARTIAL, SYNC_DONE };
 
@@ -261,7 +261,8 @@ static void m_state(const struct source *source, struct view_source *ret)
 {
 	const struct manifests *m = (const struct manifests *)source;
 
-	*ret = (struct view_source){ .name = m->name, .trouble_ms = m->lost ? mono_now().ms - m->lost_since.ms : -1 };
+	*ret = (struct view_source){ .name = m->name, .trouble_ms = m->lost ? mono_now().ms - m->lost_since.ms : -1,
+				     .advice = "see that the directory exists and can be read" };
 }
 
 static void m_mistakes(const struct source *source, void (*each)(void *ctx, const struct source_mistake *mistake), void *ctx)

@@ -49,7 +49,7 @@ static bool is_on(const struct fake_conn *c, const struct vs_key *vs, const stru
 void conn_counts(const struct fake_kernel *f, const struct vs_key *vs, const struct fake_rs *rs, struct rs_row *ret)
 {
 	*ret = (struct rs_row){ .key = rs->key, .forwarding = rs->forwarding, .weight = rs->weight, .active = rs->active, .inactive = rs->inactive,
-				.packets = { rs->packets[0], rs->packets[1] } };
+				.packets = { rs->packets[0], rs->packets[1] }, .connections = rs->connections };
 	for (size_t i = 0; i < f->conns.n; i++) {
 		const struct fake_conn *c = &f->conns.v[i];
 
@@ -415,6 +415,7 @@ enum fake_answer fake_connect(struct fake_kernel *f, const char *name, const cha
 		return FAKE_REFUSED;
 	c = open_conn(f, name, client, &vs->key, &rs->key);
 	c->to = *to;
+	rs->connections++;
 	carry(f, vs, c, 2);
 	if (ret_rs)
 		*ret_rs = rs->key;

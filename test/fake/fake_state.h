@@ -17,6 +17,7 @@ struct fake_rs {
 	uint32_t active, inactive; /* set by fake_counters() */
 	bool foreign;              /* added by another program, and never touched by sluice */
 	uint32_t packets[2];       /* to the server, and back */
+	uint32_t connections;      /* all so far */
 	UT_hash_handle hh;
 };
 struct fake_vs {

@@ -83,7 +83,9 @@ static struct view *busy(void)
 	server = add_vs(view, "10.96.0.10:53/udp", "kube-system/kube-dns", "dns", "refusing");
 	server->reason = "NoReadyEndpoint";
 	server->text = "it has 2 endpoints, and none is ready: connections to port 53/udp are refused";
-	view->problems[view->n_problems++] = (struct view_problem){ "kube-system/kube-dns", server->reason, server->text, true, true, false, "why are the pods not ready?" };
+	view->problems[view->n_problems++] = (struct view_problem){
+		.object = "kube-system/kube-dns", .reason = server->reason, .text = server->text, .refuses = true, .advice = "why are the pods not ready?",
+	};
 	view->n_refusing = 1;
 	server = add_vs(view, "10.96.0.77:443/tcp", "default/old", "", "draining");
 	add_rs(server, "10.1.0.9:8443", 0, 0, 2);
@@ -227,7 +229,7 @@ static struct view *crowd(void)
 		if (i % 997 == 5) {
 			server->reason = "NoReadyEndpoint";
 			server->text = "it has 2 endpoints, and none is ready: connections to port 80/tcp are refused";
-			view->problems[view->n_problems++] = (struct view_problem){ server->service, server->reason, server->text, true, true, false, NULL };
+			view->problems[view->n_problems++] = (struct view_problem){ .object = server->service, .reason = server->reason, .text = server->text, .refuses = true };
 			view->n_refusing++;
 		}
 		server->n_rs = i % 997 == 5 ? 0 : i % 500 == 7 ? 30 : 1 + (size_t)i % 4;

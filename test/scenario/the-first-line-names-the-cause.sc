@@ -33,7 +33,7 @@ service web/http 10.96.0.10:80/tcp health-check tcp
 pass
 check 10.1.0.5:8080 of web fails
 pass
-expect first-line default/web: all backends of 10.96.0.10:80/tcp fail their health checks; advice do the backends run, and does this node reach them? If so, correct the annotation sluice/health-check
+expect first-line default/web: all backends of 10.96.0.10:80/tcp fail their health checks; advice `sluice status default/web` shows the last answer of each backend
 check 10.1.0.5:8080 of web passes
 pass
 expect first-line no problem is known
@@ -50,6 +50,13 @@ fail vs-set ENOENT 100000
 service web/http 10.96.0.10:80/tcp scheduler sh
 run 5s
 expect problem this kernel has no scheduler sh
+heal
+fail vs-add ENOENT 100000
+service odd/http 10.96.0.19:80/tcp scheduler wrrr
+endpoint odd/http 10.1.0.19:8080
+run 5s
+expect first-line default/odd: 10.96.0.19:80/tcp: this kernel has no scheduler wrrr: connections are refused; advice annotation sluice/scheduler
+remove service odd
 heal
 run 31s
 service new/http 10.96.0.12:80/tcp
@@ -117,6 +124,8 @@ endpoint closed/http 10.1.0.11:8080
 run 2s
 expect first-line default/closed: no client can connect to 203.0.113.17: loadBalancerSourceRanges has no valid range for IPv4
 remove service closed
+run 2m
+expect way default/closed unserved deleted
 
 # 18. the disk of the run directory is full
 journal full

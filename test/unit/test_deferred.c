@@ -31,6 +31,24 @@ static void expect_list(const json_t *answer, const json_t *object, const json_t
 	json_decref(list);
 }
 
+static struct text printed;
+
+static int print(const char *text)
+{
+	text_add(&printed, "%s", text);
+	return 0;
+}
+
+static void expect_printed(json_t *answer, const json_t *original)
+{
+	CLEANUP(free_p) char *json = json_dumps(original, JSON_INDENT(2)), *line = xfmt("%s\n", json);
+
+	printed = (struct text){ 0 };
+	assert_int_equal(deferred_put(answer, "list", print), 0);
+	assert_string_equal(printed.s, line);
+	text_fini(&printed);
+}
+
 static void random_answers(void **state)
 {
 	unsigned seed = 1;
@@ -45,6 +63,7 @@ static void random_answers(void **state)
 		expect_list(answer, answer, whole);
 		expect_list(answer, json_object_get(answer, "in"), json_object_get(whole, "in"));
 		expect_list(whole, whole, whole);
+		expect_printed(answer, whole);
 		assert_null(parse(json, (size_t)rand_r(&seed) % strlen(json)));
 		json_decref(answer);
 		json_decref(whole);

@@ -154,8 +154,8 @@ static void no_file_at_the_start(void **state)
 	struct world *w = *state;
 
 	start(w);
-	await_mistakes(w, "- /m: there is no manifest. If it had some before this start, it may not be mounted, so nothing is withdrawn until there is one. "
-			  "SIGHUP confirms that they are deleted\n");
+	await_mistakes(w, "- /m: there is no manifest (a file that ends in .yaml, .yml or .json). If it had some before this start, it may not be mounted, "
+			  "so nothing is withdrawn until there is one. SIGHUP confirms that they are deleted\n");
 	put(w, "a.yaml", SVC("a", "10.0.0.1"));
 	await_mistakes(w, "");
 }

@@ -233,7 +233,7 @@ static void an_empty_directory_at_the_start_withdraws_nothing(void **state)
 
 	start(w);
 	assert_int_equal(w->partial, true);
-	assert_true(said(w, "/m: there is no manifest."));
+	assert_true(said(w, "/m: there is no manifest ("));
 	w->source->v->rescan(w->source);
 	(void)run_until(w, never, NULL, 200);
 	assert_int_equal(w->partial, false);

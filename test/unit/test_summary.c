@@ -22,7 +22,7 @@ static void the_source(void **state)
 	view.source.trouble_ms = 95000;
 	check(&view, false, "no contact with the API server https://a for 95s");
 	view.synced = false;
-	check(&view, false, "the Services are still being read, and the kernel is not changed before that is complete; no contact with the API server https://a for 95s");
+	check(&view, false, "no contact with the API server https://a for 95s; the Services are still being read, and the kernel is not changed before that is complete");
 	view = (struct view){ .synced = true, .source = { .trouble_ms = 12000, .trouble = "API server https://a does not allow sluice to read services (403)" } };
 	check(&view, false, "API server https://a does not allow sluice to read services (403) (for 12s)");
 	view = (struct view){ .synced = true, .partial = true, .source.trouble_ms = -1 };
@@ -48,6 +48,8 @@ static void the_first_problem_and_how_many_more(void **state)
 	view.n_problems = 2;
 	view.n_refusing = 0;
 	check(&view, false, "c/web: z; 1 other problem");
+	view.problems[0].age_ms = 3 * 3600000 + 1234;
+	check(&view, false, "c/web: z (for 3h00m); 1 other problem");
 }
 
 /* Whoever has just edited a file looks at the first line, so it names the first mistake even if something is worse. */
@@ -64,15 +66,18 @@ static void a_mistake_in_a_file_is_always_named(void **state)
 	};
 	struct view view = { .arena = arena_new(), .synced = true, .source.trouble_ms = -1 };
 
-	view_add_mistakes(&view, mistakes, 1);
+	view_add_mistake(&view, mistakes[0].object, mistakes[0].text);
 	check(&view, false, "d/web: /m/d.yaml:1:2: x; its earlier version stays in use");
 	view.problems = arena_dup(view.arena, before, sizeof(before));
 	view.n_problems = ARRAY_SIZE(before);
 	view.n_refusing = 1;
-	view_add_mistakes(&view, mistakes, ARRAY_SIZE(mistakes));
-	check(&view, false, "a/web: it has no endpoints; d/web: /m/d.yaml:1:2: x; its earlier version stays in use; 2 other problems");
+	view.problems_room = 0;
+	for (size_t i = 0; i < ARRAY_SIZE(mistakes); i++)
+		view_add_mistake(&view, mistakes[i].object, mistakes[i].text);
+	view_sort_problems(&view);
+	check(&view, false, "a/web: it has no endpoints; b/web: /m/b.yaml:1:2: y; what the Service had before this start stays until it can be read; 2 other problems");
 	assert_int_equal(view.n_problems, 4); /* the mistake in b/web is why it cannot be read */
-	assert_string_equal(view.problems[2].text, "/m/b.yaml:1:2: y; what the Service had before this start stays until it can be read");
+	assert_string_equal(view.problems[2].text, "/m/d.yaml:1:2: x; its earlier version stays in use");
 	assert_string_equal(view.problems[3].object, "c/web");
 	arena_free(view.arena);
 }
@@ -84,7 +89,7 @@ static void the_node_comes_first(void **state)
 		{ DOCTOR_OK, "kernel", "6.1", NULL }, { DOCTOR_WARNING, "bridge cni0", "a hangs", "do b" }, { DOCTOR_WARNING, "kube-proxy", "runs", "stop it" },
 		{ DOCTOR_PROBLEM, "ip filter INPUT", "drops everything", "accept it" },
 	};
-	struct view_problem refuses = { .object = "a/web", .text = "it has no endpoints", .refuses = true };
+	struct view_problem refuses = { .object = "a/web", .reason = "NoEndpoint", .text = "it has no endpoints", .refuses = true };
 	struct view view = { .arena = arena_new(), .synced = true, .source.trouble_ms = -1 };
 	struct findings findings = { .rows = { rows, 2, 0 } };
 
@@ -93,7 +98,9 @@ static void the_node_comes_first(void **state)
 	view = (struct view){ .arena = view.arena, .synced = true, .source.trouble_ms = -1, .problems = &refuses, .n_problems = 1, .n_refusing = 1 };
 	findings.rows.n = 4;
 	view_add_findings(&view, &findings);
-	check(&view, false, "ip filter INPUT: drops everything; to fix it: accept it; 1 Service refuses connections; "
+	view_sort_problems(&view);
+	assert_string_equal(view.problems[0].advice, "accept it");
+	check(&view, false, "ip filter INPUT: drops everything; 1 Service refuses connections; "
 			    "warning: bridge cni0: a hangs; to fix it: do b; 1 more: `sluice doctor`");
 	arena_free(view.arena);
 }

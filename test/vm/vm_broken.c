@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include <sys/socket.h>
 
 /* owned: free() */
 static char *first_line(const struct world *w)
@@ -85,9 +86,9 @@ static void a_firewall_that_accepts_only_ssh(void)
 	need(conn_open(w, CLIENT, &s->web[0], 0, 1000, &conn) == -ETIMEDOUT, "the firewall does not drop connections");
 	await_line(w, "PROBLEM: inet fw in: no rule of this firewall accepts new connections to 203.0.113.10:80/tcp and other");
 	await(CHANGE_MS + START_MS, page_says(w, "no rule of this firewall accepts new connections"), "the page does not name the firewall");
-	world_must(w, NODE, "%s status --brief --run-dir %s | sed -n 's/.*to fix it: //p' | sh -e", sluice_path(), w->run_dir);
-	await_line(w, "connections to [2001:db8:2::10]:80/tcp;");
-	world_must(w, NODE, "%s status --brief --run-dir %s | sed -n 's/.*to fix it: //p' | sh -e", sluice_path(), w->run_dir);
+	world_must(w, NODE, "%s status --run-dir %s | sed -n 's/^-> //p' | sh -e", sluice_path(), w->run_dir);
+	await_line(w, "connections to [2001:db8:2::10]:80/tcp\n");
+	world_must(w, NODE, "%s status --run-dir %s | sed -n 's/^-> //p' | sh -e", sluice_path(), w->run_dir);
 	await_line(w, "OK: no problem is known");
 	for (int i = 0; i < 2; i++) {
 		conn = conn_must(w, CLIENT, &s->web[i]);
@@ -102,6 +103,9 @@ static void no_endpoint_on_this_node(void)
 	world_must(w, NODE, "%s example 203.0.113.77:80 192.0.2.11:8080 | sed -e s/web/near/ -e '/health-check/d; /annotations:/d'"
 			    " -e '/^spec:/a\\  internalTrafficPolicy: Local' >%s/near.yaml", sluice_path(), w->manifests);
 	await_line(w, "PROBLEM: default/near: internalTrafficPolicy is Local, and no endpoint is on this node");
+	world_must(w, NODE, "%s example 203.0.113.78:80 192.0.2.11:8080 --name zero | sed -e '/health-check/d; /annotations:/d'"
+			    " -e '/^ *labels:/i\\  annotations: {sluice/weight: \"0\"}' >%s/zero.yaml", sluice_path(), w->manifests);
+	await_line(w, "PROBLEM: default/zero: its EndpointSlice zero-1 has sluice/weight 0"); /* the newer one comes first */
 }
 
 static void need_why(const struct world *w, const char *client, const char *part)
@@ -116,19 +120,73 @@ static void the_way_out_and_back(void)
 {
 	struct scene *s = scene_new("--ipvs-sync-period 1h");
 	const struct world *w = s->w;
+	CLEANUP(free_p) char *history = NULL;
 	struct conn conn;
 
 	world_must(w, NODE, "sysctl -qw net.ipv4.ip_forward=0");
 	await_line(w, "PROBLEM: sysctl net/ipv4/ip_forward: is 0");
-	need_why(w, "198.51.100.90", "ip_forward: is 0");
+	need_why(w, "198.51.100.90", "dropped: sysctl net/ipv4/ip_forward: is 0");
 	world_must(w, NODE, "sysctl -qw net.ipv4.ip_forward=1; nft 'table ip fw { chain out { type filter hook output priority 0; policy drop;"
 			    " oif lo accept; ct state established accept; udp dport 53 accept; }; }'");
 	need(conn_open(w, CLIENT, &s->web[0], 0, 1000, &conn) == -ETIMEDOUT, "the firewall does not drop connections");
 	await_line(w, "PROBLEM: ip fw out: no rule of this firewall accepts new connections to the backend 192.0.2.11:");
+	need_why(w, "198.51.100.90", "dropped: ip fw out: no rule of this firewall accepts");
+	world_must(w, NODE, "%s status --run-dir %s | sed -n 's/^-> //p' | sh -e", sluice_path(), w->run_dir);
+	await_line(w, "to the backend 192.0.2.12:");
 	world_must(w, NODE, "nft add rule ip fw out ip daddr 192.0.2.0/24 accept");
+	scene_others(s, AF_INET, BACKENDS, 0);
 	await_line(w, "OK: no problem is known");
-	conn = conn_must(w, CLIENT, &s->web[0]);
-	conn_reset(&conn);
+	world_must(w, NODE, "sysctl -qw net.ipv6.conf.all.forwarding=0");
+	await_line(w, "PROBLEM: sysctl net/ipv6/conf/all/forwarding: is 0");
+	need_why(w, "198.51.100.90", "\nserved: ");
+	world_must(w, NODE, "sysctl -qw net.ipv6.conf.all.forwarding=1; iptables-nft -P FORWARD DROP");
+	await_line(w, "PROBLEM: ip filter FORWARD: ");
+	need_why(w, "198.51.100.90", "dropped: ip filter FORWARD: ");
+	world_must(w, NODE, "%s status --run-dir %s | sed -n 's/^-> //p' | sh -e", sluice_path(), w->run_dir);
+	await_line(w, "OK: no problem is known");
+	scene_others(s, AF_INET, 1, 0);
+	history = sluice_says(w, "history default/web");
+	need(strstr(history, "problem: ip fw out: ") && strstr(history, "over: sysctl net/ipv4/ip_forward: "), "the history is: %s", history);
+}
+
+static void fail_to_connect(const struct scene *s, int family, int error)
+{
+	struct conn conn;
+
+	for (int i = 0; i < BACKENDS; i++) {
+		const int rc = conn_open(s->w, CLIENT, &s->web[family == AF_INET6], 0, error == -ETIMEDOUT ? 500 : START_MS, &conn);
+
+		need(rc == error, "a connection ends with %d, not %d", rc, error);
+	}
+}
+
+/* The counters must not mix good connections with failed ones, so this lets sluice read them first. */
+static void await_counted(const struct world *w)
+{
+	world_must(w, NODE, "sleep 3");
+	await_line(w, "OK: no problem is known");
+}
+
+static void backends_without_health_checks(void)
+{
+	struct scene *s = scene_new("");
+	const struct world *w = s->w;
+
+	await_counted(w);
+	for (int i = 0; i < BACKENDS; i++)
+		server_close(s->servers[i]);
+	fail_to_connect(s, AF_INET6, -ECONNREFUSED);
+	await_line(w, "PROBLEM: default/web: [2001:db8:2::10]:80/tcp: recent connections failed at all 3 backends; [2001:db8:1::11]:8080 refused them");
+	need(page_says(w, "does a program listen at"), "the page does not say what to do");
+	for (int i = 0; i < BACKENDS; i++)
+		server_listen(s->servers[i]);
+	scene_others(s, AF_INET6, BACKENDS, 0);
+	await_counted(w);
+	for (enum place backend = BACKEND1; backend <= BACKEND3; backend++)
+		world_must(w, backend, "ip route add blackhole 198.51.100.0/24");
+	fail_to_connect(s, AF_INET, -ETIMEDOUT);
+	await_line(w, "failed at all 3 backends; 192.0.2.11:8080 did not answer through this node");
+	need_why(w, "198.51.100.90", "unanswered: ");
 }
 
 static void a_firewall_for_some_clients(void)
@@ -147,6 +205,7 @@ static const struct check_test tests[] = {
 	{ "the-node-itself", the_node_itself, 0, false },
 	{ "a-firewall-that-accepts-only-ssh", a_firewall_that_accepts_only_ssh, 0, false },
 	{ "the-way-out-and-back", the_way_out_and_back, 0, false },
+	{ "backends-without-health-checks", backends_without_health_checks, 0, false },
 	{ "a-firewall-for-some-clients", a_firewall_for_some_clients, 0, false },
 	{ "no-endpoint-on-this-node", no_endpoint_on_this_node, 0, false },
 	{ "a-mistake-in-a-file", a_mistake_in_a_file, 0, false },
