@@ -94,7 +94,7 @@ Each line begins with its level:
 
 *IPv6*
 	Whether the node forwards IPv6; if not, replies of pods are dropped. sluice does not enable it, because the node may then lose
-	routes that it has from router advertisements.
+	routes that it has from router advertisements. It is a problem if the running sluice has IPv6 backends on other hosts or in pods.
 
 *ARP, network managers, local ports*
 	Whether the node answers ARP requests for service addresses on all its networks; whether NetworkManager or systemd-networkd may
@@ -125,8 +125,8 @@ A chain is a *problem* if it drops the connection either way, or if it accepts n
 Service, for *ufw*, *firewalld*, *iptables* or *nft*; with the last two, it lasts only until the firewall is loaded again. In a cluster,
 accept the whole range of service addresses instead. Connections of the node itself and node ports (30000-32767) do not count.
 
-Any other chain that drops what it does not accept is a *warning*, unless it certainly accepts all Services. *sluice status* follows
-connections at the hook *output* too, to one backend of each virtual server. Rules of *iptables-legacy* are identified by number, because they have
+Any other chain that drops what it does not accept is a *warning*, unless it certainly accepts all Services. A running sluice follows
+connections at the hook *output* too: to 20,000 backends, and beyond them to one of each virtual server. Rules of *iptables-legacy* are identified by number, because they have
 no handles.
 
 # EXIT STATUS

@@ -13,6 +13,9 @@ sluice-history - show the last changes of a Service, and what caused them
 Shows the last changes of a Service, the newest first: its objects in the cluster or in files, health checks, operator drains, and what
 sluice did in the kernel. It also shows when sluice was stopped and started in between. Times are in UTC, as in the log.
 
+*problem:* and *over:* are the begin and the end of a problem that *sluice-status*(8) names, also of the node or the API server. sluice
+looks for these once in each sync period (30 s) and whenever it is asked for its status, and notes 20 new ones at most each time.
+
 The last 32 changes of each Service are kept, and 10,000 in all, also over a restart or an upgrade of sluice. Operations of one kind that
 follow each other within a second are one change.
 

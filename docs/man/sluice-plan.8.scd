@@ -177,7 +177,7 @@ null if the operation has none. rs-add, rs-raise and rs-zero also have weight, a
 persistenceTimeoutSeconds.++
 *connections*: open connections of the real servers in these operations.++
 *connectionsCut*: how many of them would be cut.++
-*problems*: list of {object, reason, text}; reason is one word for each kind of problem.++
+*problems*: list of {object, reason, text, advice}, as in *sluice-status*(8).++
 *wanted*: {virtualServers, boundAddresses, servedKeys}: the state that the Services need. virtualServers is a list as in
 *sluice-status*(8), with address, port and weight of the realServers. servedKeys are the keys that accept new connections, such as
 "10.96.0.10:80/tcp".++

@@ -11,11 +11,15 @@ sluice-status - show virtual servers, real servers, weights, connections and dra
 # DESCRIPTION
 
 The first line is *OK* or *PROBLEM*, and says what is wrong. Problems of the node come first, such as a packet filter that accepts
-no new connection to a Service, or a full table of connections, then Services that refuse connections, each with its reason. At the end of the line may be a
+no new connection to a Service, or a full table of connections, then Services that refuse connections, each with its reason; in each group the newest comes first. A line that begins with *->* says what
+to do. At the end of the line may be a
 warning: something else on the node may break connections, such as a running kube-proxy, or no Service is defined.
 If sluice does not run, the command says what
 prevents its start. A mistake in a file of *--manifests* is always named: its earlier version stays
 in use until the file is mended. On a terminal, the line is repeated below a table that scrolls it away.
+
+Backends that refuse or do not answer TCP connections are a problem too, even without health checks: sluice sees that in the counters of
+IPVS, once clients have tried.
 
 Shows the virtual servers that sluice has in this node's kernel, and their real servers, like *ipvsadm*(8), with the names of the
 Services. With _NAMESPACE/NAME_, or an address of the Service: only its own. The connections are counted now, or with more than 256 virtual servers, as last counted: each second for draining servers, once in a sync
@@ -71,16 +75,17 @@ STATE of a virtual server is one of these:
 
 *virtualServers*: list of {address, port, firewallMark, protocol, scheduler, persistenceTimeoutSeconds, service, portName, state,
 reason, text, realServers}. It has either address and port, or firewallMark; the others are empty or 0. *reason* and *text* say why it
-does not serve, as in *problems*; they are missing if it does.++
+does not serve, or that its backends fail, as in *problems*; otherwise they are missing.++
 *realServers*: list of {address, port, weight, activeConnections, inactiveConnections, draining}, and forwarding ("route", "ipip",
 "gue:6080", "gre") unless it masquerades.++
 *drains*: as in *sluice-drains*(8).++
-*source*: {name, troubleSeconds, heardSecondsAgo}: where the Services come from; how long the source has been failing (null: it is
-not); and for each kind of object, how long ago the API server last proved that it sends changes.++
+*source*: {name, troubleSeconds, heardSecondsAgo, trouble, advice}: where the Services come from; how long the source has been failing (null: it is
+not); and for each kind of object, how long ago the API server last proved that it sends changes. *trouble* and *advice* say why it fails and what to
+do, and may be missing.++
 *summary*: {ok, text, refusingServices}: whether nothing is wrong, the sentence of the first line, and how many Services refuse
 connections because of a problem.++
-*problems*: list of {object, reason, text, advice}; reason is one word for each kind of problem. *advice* says what to do, and may be
-missing.++
+*problems*: list of {object, reason, text, advice, ageSeconds}; reason is one word for each kind of problem. *advice* says what to do.
+*ageSeconds* is the time since sluice found it, which may be up to a sync period after it began. Both may be missing.++
 *unclaimed*: list of {virtualServer, remove}: virtual servers that sluice did not create and no Service needs, 20 at most, and the
 command that removes each. *unclaimedCount*: their number.++
 *addresses*: list of {address, bound, guarded, lingerSecondsLeft}.++

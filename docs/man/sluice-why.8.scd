@@ -33,9 +33,10 @@ The steps are those of a packet:
 	the backends that fail them, each with its last answer
 
 Then come the end of the way, its reason, and what to do. *served*: the connection goes to a backend. *refused*: the client gets an
-error at once. *dropped*: this node ignores it, or its firewall blocks it. *unanswered*: it gets through, but no answer comes back. *unserved*: the address belongs to no Service, so sluice does nothing.
+error at once. *dropped*: this node ignores it, or a firewall or setting of the node stops it or its reply. *unanswered*: it gets through, but no backend
+accepts it. *unserved*: the address belongs to no Service, so sluice does nothing.
 
-Below are rules of other programs that redirect or drop connections to this address, and the problems that *sluice-doctor*(8) finds on
+Below are the problems of *sluice-status*(8) that may concern it, such as an API server that is away. Then come rules of other programs that redirect or drop connections to this address, and the problems that *sluice-doctor*(8) finds on
 this node. Its warnings about packet filters and connection tracking follow: a firewall with the policy drop may accept only some
 clients. With *--from*, rules for clients' addresses are followed too.
 
@@ -55,7 +56,9 @@ clients. With *--from*, rules for clients' addresses are followed too.
 
 # JSON
 
-*ways*: list of {to, service, portName, steps, end, why, advice}; steps is a list of {at, text}.++
+*ways*: list of {to, service, portName, steps, end, why, advice, remoteBackends}; steps is a list of {at, text}. remoteBackends are those in
+service whose replies this node forwards, 1,000 at most.++
+*problems*: list of {object, reason, text, advice}, as in *sluice-status*(8).++
 *node*: problems and warnings of this node: list of {level, subject, found, advice}.++
 *version*.
 

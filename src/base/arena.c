@@ -53,7 +53,7 @@ void arena_free_pausing(struct arena *arena, const struct pause *pause)
 	}
 	for (struct block *b = arena->blocks, *next; b != &arena->first; b = next) {
 		next = b->next;
-		if (b->used > MEM_LARGE / 2)
+		if (arena->total > MEM_LARGE)
 			pause_now(pause);
 		free(b);
 	}

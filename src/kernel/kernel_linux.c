@@ -341,6 +341,7 @@ int kernel_linux_open(const struct kernel_options *options, struct kernel **ret,
 	if (!code)
 		code = check_device(l, err); /* also finds the device's index, to tell its addresses from the node's */
 	l->ipvs.nl.pause = l->address.nl.pause = l->filter.nl.pause = l->flows.nl.pause = options->pause;
+	l->address.nl.slow = true; /* another program may hold the kernel's lock for devices and routes */
 	l->filter.own = options->own_filter;
 	if (code) {
 		linux_free(&l->port);

@@ -17,7 +17,7 @@
 
 #define UNANSWERED 1
 #define LONG_ANSWER (16 * 1024) /* bytes in one datagram */
-#define LONG_REQUEST (256 * 1024) /* such as the whole packet filter of a large table */
+#define LONG_REQUEST 2048       /* bytes: tens of operations, each of which may have to wait or to search a long list */
 
 /* One call of sendmsg() or recvmsg(). The kernel does the work of a request within them. */
 struct transfer {

@@ -54,6 +54,7 @@ static void add_rs(struct metrics *m, const struct seen_rs *rs, struct mono now)
 	m->inactive += rs->inactive;
 	if (!rs->drain->on) {
 		m->servers += rs->weight > 0;
+		m->unanswering += rs->weight > 0 && rs->answering.fails;
 		return;
 	}
 	m->draining++;

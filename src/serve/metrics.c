@@ -145,6 +145,7 @@ WRITE(real_servers)
 }
 
 WRITE(connections) { two(s, "state", connection_states, (const uint64_t[]){ m->active, m->inactive }); }
+WRITE_VALUE(unanswering, m->unanswering)
 WRITE_VALUE(refused, m->refused)
 WRITE_VALUE(conflicts, m->conflicts)
 
@@ -305,6 +306,7 @@ static const struct {
 	{ "sluice_refusing_virtual_servers", GAUGE, refusing,
 	  "Virtual servers that refuse all new connections, by reason, as in `sluice status -o json`. NoLocalEndpoint is normal: other nodes serve them." },
 	{ "sluice_real_servers", GAUGE, real_servers, "Real servers, counted once for each virtual server." },
+	{ "sluice_unanswering_real_servers", GAUGE, unanswering, "Real servers in service that refused or did not answer all their recent TCP connections." },
 	{ "sluice_connections", GAUGE, connections, "Connections of all real servers, as last counted by the kernel." },
 	{ "sluice_refused_addresses", GAUGE, refused, "Service addresses that are not served; `sluice status` says why." },
 	{ "sluice_conflicts", GAUGE, conflicts, "Virtual servers that more than one Service claims." },
