@@ -271,5 +271,11 @@ int main(int argc, char **argv)
 		run_with(&w, paths[i], paths[i], ASIDE_MS, seen);
 	source->v->rescan(source);
 	run_with(&w, "SIGHUP", NULL, ASIDE_MS, seen);
+	w.table.endpoints = 0;
+	table_write(&w.table, w.all);
+	run_with(&w, "all endpoints leave", NULL, (int64_t)w.table.services, seen); /* a millisecond for each */
+	if (reconcile_servers(w.reconcile) != w.table.services)
+		errx(1, "some real servers are not deleted yet");
+	run_with(&w, "... then /v1/events", "/v1/events", ASIDE_MS, seen);
 	return system(clean);
 }
