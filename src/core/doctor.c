@@ -303,7 +303,7 @@ static void judge_forwarding4(const struct survey *survey, struct findings *ret)
 {
 	if (is_off(survey, TEXT_FORWARDING))
 		add(ret, DOCTOR_PROBLEM, "sysctl net/ipv4/ip_forward", "is 0, so replies of backends are dropped",
-		    "sysctl -w net/ipv4/ip_forward=1, and find out what changed it");
+		    "sysctl -w net/ipv4/ip_forward=1 # and find out what changed it");
 }
 
 #define FORWARD6 "sysctl -w net/ipv6/conf/all/forwarding=1; first set accept_ra=2 on devices that get routes from router advertisements"

@@ -103,7 +103,7 @@ static void add_closed(const struct foreign *foreign, size_t base, const struct 
 
 	if (closed->rule && (closed->rule->goal.to.bits || closed->rule->goal.port_to || closed->rule->from.bits))
 		findings_add(ret, DOCTOR_PROBLEM, foreign_rule_name(foreign, closed->rule), xfmt("this firewall rule blocks %s", what),
-			     firewall_opening(foreign, base, closed->first));
+			     out && closed->more ? foreign_rule_removal(foreign, closed->rule) : firewall_opening(foreign, base, closed->first));
 	else
 		findings_add(ret, DOCTOR_PROBLEM, foreign_chain_name(&foreign->chains.v[base]), xfmt("no rule of this firewall accepts %s", what),
 			     firewall_opening(foreign, base, closed->first));

@@ -56,7 +56,7 @@ struct seen_rs {
 	struct drain *drain;    /* never NULL. Shared and read-only until its first drain. drain->on: its weight is 0, because it is
 				 * unwanted or superseded, or because an operator drained it */
 };
-_Static_assert(sizeof(struct seen_rs) <= 64, "struct seen_rs has grown: there is one for each endpoint and virtual server");
+_Static_assert(sizeof(struct seen_rs) <= 72, "struct seen_rs has grown: there is one for each endpoint and virtual server");
 
 /* When to try again after a failure. */
 struct retry {

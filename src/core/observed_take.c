@@ -22,6 +22,7 @@ static void take_row(struct observed *o, struct seen_vs *vs, const struct rs_row
 		rs = seen_rs_insert(vs, &row->key);
 		rs->weight = weight;
 		rs->forwarding = row->forwarding;
+		answering_begin(&rs->answering, row);
 		changed(o, vs, rs, "rs-added", listener);
 	} else if (rs->weight != weight) {
 		if (weight != 0)

@@ -82,7 +82,7 @@ char *refusal_advice(const char *service, enum gap_kind kind)
 	case GAP_DRAINED:
 		return xfmt("`sluice drains %s` lists the operator drains, and `sluice undrain` ends one", service);
 	case GAP_FAILING:
-		return xfmt("`sluice status %s` shows the last answer of each backend. If they are well, correct the annotation sluice/health-check", service);
+		return xfmt("repair the backends, or correct the annotation sluice/health-check: `sluice status %s` shows the last answer of each backend", service);
 	case GAP_NO_SERVICE:
 	case GAP_LEFT_OUT:
 	case GAP_WEIGHTS:

@@ -96,7 +96,7 @@ struct rs_row {
 	int32_t weight;
 	uint32_t active, inactive; /* ActiveConn, InActConn */
 	uint32_t packets[2]; /* to the server, and back; the kernel updates them every 2 s */
-	uint32_t connections; /* all that it has got so far; updated together with the packets */
+	uint32_t bytes[2], connections; /* all so far; updated together with the packets */
 	struct forwarding forwarding;
 };
 /* A virtual server in a dump of the kernel. */

@@ -278,8 +278,10 @@ int ipvs_get_rs(const struct nlmsghdr *nlh, const struct vs_key *vs, struct rs_r
 	if (nl_ip(at[IPVS_DEST_ATTR_ADDR], vs->ip.family, &row.key.ip) < 0 ||
 	    (at[IPVS_DEST_ATTR_STATS64] && get_stats(at[IPVS_DEST_ATTR_STATS64], &traffic_count, &row.connections) < 0))
 		return -EBADMSG;
-	row.packets[0] = (uint32_t)traffic_count.packets[0];
-	row.packets[1] = (uint32_t)traffic_count.packets[1];
+	for (int i = 0; i < 2; i++) {
+		row.packets[i] = (uint32_t)traffic_count.packets[i];
+		row.bytes[i] = (uint32_t)traffic_count.bytes[i];
+	}
 	*ret = row;
 	return 0;
 }

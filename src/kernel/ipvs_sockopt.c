@@ -101,7 +101,8 @@ size_t ipvs_sockopt_take_rs(const struct ip_vs_dest_entry *entries, size_t n, co
 		struct rs_row row = { .key = ipvs_rs_key(vs, e->port), .weight = e->weight, .active = e->activeconns,
 				      .inactive = e->inactconns,
 				      .forwarding = ipvs_forwarding(e->conn_flags, 0, 0, 0),
-				      .packets = { e->stats.inpkts, e->stats.outpkts }, .connections = e->stats.conns };
+				      .packets = { e->stats.inpkts, e->stats.outpkts }, .connections = e->stats.conns,
+				      .bytes = { (uint32_t)e->stats.inbytes, (uint32_t)e->stats.outbytes } };
 
 		memcpy(row.key.ip.bytes, &e->addr, sizeof(e->addr));
 		*vec_push(&ret->rows) = row;

@@ -183,6 +183,9 @@ static void touched(void *ctx, const struct vs_key *key)
 		if (vs->present && vs->ours)
 			apply_journal_vs(r, vs); /* written before the next operations are sent */
 	}
+	if (vs->lacks_sched) /* its scheduler may have been corrected */
+		retry_done(&vs->retry);
+	vs->lacks_sched = false;
 	observed_dirty(&r->observed, vs);
 }
 

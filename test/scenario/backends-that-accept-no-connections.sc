@@ -19,6 +19,14 @@ connect c 10.96.0.10:80/tcp to 10.1.0.5:8080
 connect d 10.96.0.10:80/tcp to 10.1.0.6:8080
 run 60s
 expect first-line failed at all 2 backends; advice ip route get 10.1.0.5; way 10.96.0.10:80 unanswered; ops none
+# After a restart it is unknown how old the counters are.
+restart
+run 70s
+expect first-line no problem is known
+connect f 10.96.0.10:80/tcp to 10.1.0.5:8080
+connect g 10.96.0.10:80/tcp to 10.1.0.6:8080
+run 60s
+expect first-line failed at all 2 backends
 mute 10.1.0.5:8080 no
 connect e 10.96.0.10:80/tcp to 10.1.0.5:8080
 # A backend that leaves is no problem any more.
@@ -30,3 +38,5 @@ reset b
 reset c
 reset d
 reset e
+reset f
+reset g

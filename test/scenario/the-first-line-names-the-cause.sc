@@ -56,8 +56,10 @@ service odd/http 10.96.0.19:80/tcp scheduler wrrr
 endpoint odd/http 10.1.0.19:8080
 run 5s
 expect first-line default/odd: 10.96.0.19:80/tcp: this kernel has no scheduler wrrr: connections are refused; advice annotation sluice/scheduler
-remove service odd
 heal
+service odd/http 10.96.0.19:80/tcp scheduler rr
+pass
+expect served 10.96.0.19:80/tcp
 run 31s
 service new/http 10.96.0.12:80/tcp
 endpoint new/http 10.1.0.7:8080

@@ -13,7 +13,7 @@ static struct backend a_backend(void)
 {
 	struct backend b = { .row = { .weight = 1, .connections = UINT32_MAX - 1, .packets = { UINT32_MAX, UINT32_MAX - 2 } }, .now = { 65534000 } };
 
-	answering_note(&b.answering, &b.row, b.now);
+	answering_begin(&b.answering, &b.row);
 	return b;
 }
 
@@ -36,6 +36,22 @@ static void no_answer_and_resets(void **state)
 	assert_true(fails_after(&b, 30, 1000, 1000, 1001)); /* read between a packet and its answer */
 	assert_true(b.answering.refuses);
 	assert_false(fails_after(&b, 30, 1, 6, 4));
+}
+
+/* The numbers are from Linux 6.1, with a backend that does not answer ARP. */
+static void a_host_that_is_down(void **state)
+{
+	struct backend b = a_backend();
+
+	b.row.bytes[0] += 540;
+	b.row.bytes[1] += 704;
+	assert_true(fails_after(&b, 30, 3, 9, 8));
+	assert_false(b.answering.refuses);
+	b.row.bytes[1] += 88; /* an error for a SYN of the last reading */
+	assert_true(fails_after(&b, 1, 0, 0, 1));
+	b.row.bytes[0] += 60 + 8 * 52;
+	b.row.bytes[1] += 704;
+	assert_false(fails_after(&b, 30, 1, 9, 8));
 }
 
 static void good_traffic_never_fails(void **state)
@@ -89,7 +105,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(no_answer_and_resets), cmocka_unit_test(good_traffic_never_fails), cmocka_unit_test(one_connection_may_be_in_its_handshake),
-		cmocka_unit_test(a_failure_is_forgotten), cmocka_unit_test(what_the_counters_cannot_tell),
+		cmocka_unit_test(a_host_that_is_down), cmocka_unit_test(a_failure_is_forgotten), cmocka_unit_test(what_the_counters_cannot_tell),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

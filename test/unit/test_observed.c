@@ -41,7 +41,7 @@ static struct seen_vs *a_vs(struct observed *o)
 
 static bool take(struct observed *o, struct seen_vs *vs, int n, int64_t at)
 {
-	const struct rs_row rows[] = { { rs_of("10.1.0.1:8080"), 1, 5, 0, { 0 }, 0, { 0 } }, { rs_of("10.1.0.2:8080"), 0, 1, 2, { 0 }, 0, { 0 } } };
+	const struct rs_row rows[] = { { rs_of("10.1.0.1:8080"), 1, 5, 0, { 0 }, { 0 }, 0, { 0 } }, { rs_of("10.1.0.2:8080"), 0, 1, 2, { 0 }, { 0 }, 0, { 0 } } };
 
 	return observed_take_rss(o, vs, rows, (size_t)n, (struct mono){ at }, 1000, &listener);
 }
@@ -62,7 +62,7 @@ static void counters_are_taken(void **state)
 /* The kernel lists real servers in its own order. */
 static void weights_that_changed_places_are_found(void **state)
 {
-	struct rs_row rows[] = { { rs_of("10.1.0.2:8080"), 3, 0, 0, { 0 }, 0, { 0 } }, { rs_of("10.1.0.1:8080"), 1, 0, 0, { 0 }, 0, { 0 } } };
+	struct rs_row rows[] = { { rs_of("10.1.0.2:8080"), 3, 0, 0, { 0 }, { 0 }, 0, { 0 } }, { rs_of("10.1.0.1:8080"), 1, 0, 0, { 0 }, { 0 }, 0, { 0 } } };
 	struct vs_key key = vs_of("10.96.0.10:80/tcp");
 	struct observed o = { 0 };
 	struct seen_vs *vs = observed_vs_get(&o, &key);
@@ -119,7 +119,7 @@ static void a_weight_changed_by_hand_ends_the_proof_of_a_drain(void **state)
 {
 	struct observed o = { 0 };
 	struct seen_vs *vs = a_vs(&o);
-	const struct rs_row rows[] = { { rs_of("10.1.0.1:8080"), 1, 0, 0, { 0 }, 0, { 0 } }, { rs_of("10.1.0.2:8080"), 7, 0, 0, { 0 }, 0, { 0 } } };
+	const struct rs_row rows[] = { { rs_of("10.1.0.1:8080"), 1, 0, 0, { 0 }, { 0 }, 0, { 0 } }, { rs_of("10.1.0.2:8080"), 7, 0, 0, { 0 }, { 0 }, 0, { 0 } } };
 
 	(void)state;
 	(void)observed_take_rss(&o, vs, rows, 2, (struct mono){ 1010 }, 1000, &listener);
