@@ -29,7 +29,7 @@ struct nl_sock {
 	uint32_t seq;  /* of the last request */
 	char *buf;     /* owned: one datagram */
 	struct pause pause; /* between the datagrams of a long answer; must not use this socket */
-	bool slow;          /* the kernel may need long for a single datagram: pause meanwhile (base/long_call.h) */
+	bool slow;          /* a single datagram may take the kernel a long time, so pause during it (base/long_call.h) */
 };
 
 /* bus: NETLINK_GENERIC, … owned: nl_close() */
