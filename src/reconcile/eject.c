@@ -1,9 +1,9 @@
 /* Runs the rounds of probes for suspect backends, and has their Services compiled again when a verdict changes
- * (core/eject/suspects.h). daemon/second_try.c brings the reports and makes the probes. */
+ * (core/health/suspects.h). daemon/second_try.c brings the reports and makes the probes. */
 #include "reconcile/pass.h"
 
 #include "base/text.h"
-#include "core/eject/targets.h"
+#include "core/health/targets.h"
 
 #include <string.h>
 

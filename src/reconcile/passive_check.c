@@ -1,4 +1,4 @@
-/* Backends in service that accept no connections: notes their counters, and says what is wrong (core/drain/passive_check.h). */
+/* Backends in service that accept no connections: notes their counters, and says what is wrong (core/health/passive_check.h). */
 #include "reconcile/pass.h"
 
 #include "base/text.h"

@@ -4,7 +4,7 @@
 #include "base/cidr.h"
 #include "base/mono.h"
 #include "core/drain/backend_state.h"
-#include "core/eject/suspects.h"
+#include "core/health/suspects.h"
 #include "core/wanted/listing.h"
 #include "reconcile/node_facts.h"
 

@@ -1,7 +1,7 @@
 /* Writes views as JSON for the status page. Every list has a limit, and the number that is left out. */
 #include "serve/page_json.h"
 
-#include "core/drain/weight.h"
+#include "core/weight/weight.h"
 #include "core/status/summary.h"
 #include "serve/status_json.h"
 

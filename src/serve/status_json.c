@@ -1,7 +1,7 @@
 /* Writes a view as JSON. */
 #include "serve/status_json.h"
 
-#include "core/drain/weight.h"
+#include "core/weight/weight.h"
 #include "core/status/summary.h"
 #include "core/status/trace.h"
 

@@ -2,7 +2,7 @@
 #include "golden/scenes.h"
 
 #include "base/text.h"
-#include "core/drain/weight.h"
+#include "core/weight/weight.h"
 #include "core/status/trace.h"
 #include "serve/metrics.h"
 

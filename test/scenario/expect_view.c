@@ -1,5 +1,5 @@
 /* Clauses of "expect …" about what commands and the log show. */
-#include "core/drain/weight.h"
+#include "core/weight/weight.h"
 #include "core/status/summary.h"
 #include "core/status/trace.h"
 #include "scenario/statement.h"

@@ -26,7 +26,7 @@
  *        drain.
  *   I2   No real server is deleted because of a count from before its weight became 0.
  *   I3   Nothing waits for ever: whatever is not done yet has a time when it is looked at again.
- *   I4   No wanted real server stays at weight 0, unless core/drain/weight gives a reason.
+ *   I4   No wanted real server stays at weight 0, unless core/weight/weight gives a reason.
  *   I5   Planning twice gives no operation the second time.
  *   I6   Operations come in the order of enum op_kind, and each only after what it needs was acknowledged.
  *   I7   If no more errors occur, the kernel becomes what is wanted.
@@ -35,7 +35,7 @@
  *   I10  What cannot be read after a restart stays as it was, in service or draining. */
 #pragma once
 #include "base/map.h"
-#include "core/drain/passive_check.h"
+#include "core/health/passive_check.h"
 #include "core/wanted/compile.h"
 #include "core/drain/drain.h"
 
@@ -84,7 +84,7 @@ struct seen_vs {
 	bool later : 1;       /* … but planned with a later part */
 	bool in_list : 1;     /* scratch while a list is taken */
 	bool unserving : 1;   /* scratch of one plan: served before it, not after it */
-	bool unanswered : 1;  /* at its last reading, one of its real servers accepted no connections (core/drain/passive_check.h) */
+	bool unanswered : 1;  /* at its last reading, one of its real servers accepted no connections (core/health/passive_check.h) */
 	bool lacks_sched : 1; /* its last OP_VS_ADD failed, because the kernel has no such scheduler */
 	bool gone_journaled : 1; /* the journal has gone_since */
 	enum exposure exposure : 8; /* how it is served now */

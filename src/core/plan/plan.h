@@ -2,7 +2,7 @@
  * operations of one pass and the time of the next one. Pure. Besides its result it updates what
  * observed remembers: drains, limits, lingering addresses. */
 #pragma once
-#include "core/drain/weight.h"
+#include "core/weight/weight.h"
 #include "core/plan/observed.h"
 #include "core/plan/op.h"
 #include "core/wanted/wanted.h"

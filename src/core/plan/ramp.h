@@ -1,6 +1,6 @@
 /* Begins, advances and ends the slow starts of backends. Pure. */
 #pragma once
-#include "core/drain/weight.h"
+#include "core/weight/weight.h"
 #include "core/plan/observed.h"
 
 /* Call it before each plan_make(). It makes virtual servers dirty whose next step is due, and brings the ramps of all dirty ones

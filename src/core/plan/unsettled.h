@@ -1,7 +1,7 @@
 /* Picks the real servers of a virtual server that a plan has to look at. Most of them are *settled*: they serve as their Service
  * wants, so no plan would change them or what is known of them. Pure, and remembers nothing between two plans. */
 #pragma once
-#include "core/drain/weight.h"
+#include "core/weight/weight.h"
 #include "core/plan/observed.h"
 
 struct unsettled { /* {0}; both are sorted by rs_cmp() */

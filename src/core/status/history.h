@@ -3,7 +3,7 @@
 #pragma once
 #include "base/map.h"
 #include "base/mono.h"
-#include "core/eject/suspects.h"
+#include "core/health/suspects.h"
 #include "core/plan/op.h"
 
 struct change;

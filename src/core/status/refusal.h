@@ -1,7 +1,7 @@
 /* Says why a virtual server refuses new connections: it has no backends, or all are out of service. Pure. */
 #pragma once
 #include "core/wanted/compile.h"
-#include "core/drain/weight.h"
+#include "core/weight/weight.h"
 #include "core/status/view.h"
 
 /* False: it has a backend in service. */

@@ -1,6 +1,6 @@
 /* Chooses the endpoints that serve a Service port on this node. Pure. */
 #pragma once
-#include "core/eject/suspects.h"
+#include "core/health/suspects.h"
 #include "core/model/node_facts.h"
 #include "core/model/model.h"
 
@@ -66,7 +66,7 @@ struct endpoints {
 
 /* Chooses the ready endpoints, or, if there are none, those that terminate but still serve. If all that it
  * would choose are ejected, it adds the next best ones: of the zone, of the cluster, or terminating. Backups
- * are chosen in the same way, and always added: core/drain/weight decides when they serve. The
+ * are chosen in the same way, and always added: core/weight/weight decides when they serve. The
  * lists are allocated in arena. ret->local is filled only if with_local is true: a Service without
  * a Local policy does not need it. */
 void endpoints_choose(const struct offers *offers, uint8_t family, const struct service_port *port, const struct node_facts *facts,

@@ -1,6 +1,6 @@
 /* Listens to what the packet filter reports of refused and unanswered connections (nfnetlink_log). */
 #pragma once
-#include "core/eject/suspects.h"
+#include "core/health/suspects.h"
 #include "kernel/netlink.h"
 
 struct reports {

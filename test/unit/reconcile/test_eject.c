@@ -3,7 +3,7 @@
 #include "test/unit/support/objects.h"
 
 #include "base/log.h"
-#include "core/eject/targets.h"
+#include "core/health/targets.h"
 #include "reconcile/pass.h"
 #include "test/unit/support/turns.h"
 

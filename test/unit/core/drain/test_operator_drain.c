@@ -1,6 +1,6 @@
 /* The list of operator drains: which servers each one covers, and which virtual servers it would
  * leave without any. */
-#include "core/drain/weight.h"
+#include "core/weight/weight.h"
 #include "core/wanted/wanted.h"
 #include "test/unit/support/objects.h"
 

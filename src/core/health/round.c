@@ -1,5 +1,5 @@
 /* Sends the probes of a round, and judges their answers. */
-#include "core/eject/round.h"
+#include "core/health/round.h"
 
 #include <assert.h>
 

@@ -1,4 +1,4 @@
-/* The backends whose weight still rises (sluice/slow-start). core/plan/ramp keeps the list, and core/drain/weight reads it. */
+/* The backends whose weight still rises (sluice/slow-start). core/plan/ramp keeps the list, and core/weight/weight reads it. */
 #pragma once
 #include "base/map.h"
 #include "base/mono.h"

@@ -1,5 +1,5 @@
 /* A map of Services, each with a map of backends: a Service without failing backends pays nothing for those of others. */
-#include "core/drain/failed_checks.h"
+#include "core/health/verdicts.h"
 
 #include <string.h>
 

@@ -6,10 +6,10 @@
  *    it works, or nothing      it works; after a relapse, it has
  *    can be proved             to work for a while
  *
- * core/wanted/locality marks ejected endpoints, and core/drain/weight gives them their weight. */
+ * core/wanted/locality marks ejected endpoints, and core/weight/weight gives them their weight. */
 #pragma once
 #include "base/map.h"
-#include "core/eject/round.h"
+#include "core/health/round.h"
 
 #define SUSPECTS_MAX 512          /* further reports are ignored: each suspect may need sockets */
 #define SUSPECT_RELAPSE_MS 60000  /* an ejection this soon after a return doubles the time that it has to work … */

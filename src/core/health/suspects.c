@@ -1,5 +1,5 @@
 /* Decides when a backend is ejected, and when it returns. */
-#include "core/eject/suspects.h"
+#include "core/health/suspects.h"
 
 #include "base/text.h"
 #include "core/model/slice.h"

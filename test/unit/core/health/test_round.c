@@ -1,5 +1,5 @@
 /* What a round of probes finds, when, and at what cost, for each way in which its targets answer. */
-#include "core/eject/round.h"
+#include "core/health/round.h"
 #include "test/unit/support/unit.h"
 
 #include <string.h>

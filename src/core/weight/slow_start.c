@@ -1,5 +1,5 @@
 /* Finds and frees the ramps of virtual servers. */
-#include "core/drain/slow_start.h"
+#include "core/weight/slow_start.h"
 
 void slow_starts_fini(struct slow_starts *all)
 {

@@ -1,5 +1,5 @@
 /* Backends that accept no connections, as the counters of IPVS show them. */
-#include "core/drain/passive_check.h"
+#include "core/health/passive_check.h"
 #include "test/unit/support/unit.h"
 
 struct backend {

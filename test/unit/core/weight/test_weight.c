@@ -1,5 +1,5 @@
 /* Which weight a real server gets, and why, for each combination of operator drains, failed checks and ejections. */
-#include "core/drain/weight.h"
+#include "core/weight/weight.h"
 #include "test/unit/support/objects.h"
 
 #include <string.h>

@@ -1,5 +1,5 @@
 /* The one place that decides the weight of a real server. */
-#include "core/drain/weight.h"
+#include "core/weight/weight.h"
 
 static bool has_turn(const struct weights *weights, const struct wanted_rs *rs)
 {

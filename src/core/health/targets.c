@@ -1,5 +1,5 @@
 /* Finds the targets of a round in the Service's slices and among the Nodes. */
-#include "core/eject/targets.h"
+#include "core/health/targets.h"
 
 #include <string.h>
 

@@ -1,4 +1,4 @@
-/* The backends whose health checks fail, by Service. core/drain/weight decides what follows from that. Pure. */
+/* The backends whose health checks fail, by Service. core/weight/weight decides what follows from that. Pure. */
 #pragma once
 #include "base/map.h"
 #include "core/model/types.h"

@@ -3,9 +3,9 @@
  * The planner makes the kernel follow this answer; status, `sluice why` and the hooks of roll-outs report it. A further reason is
  * a member of struct weight_overrides, a value of enum weight_reason and a case in decide(). */
 #pragma once
-#include "core/drain/failed_checks.h"
+#include "core/health/verdicts.h"
 #include "core/drain/operator_drain.h"
-#include "core/drain/slow_start.h"
+#include "core/weight/slow_start.h"
 #include "core/wanted/wanted.h"
 
 /* What this node knows about backends besides what their Services say. */
@@ -25,7 +25,7 @@ enum weight_reason {
 	WEIGHT_DRAINED, /* 0: an operator drained it */
 	WEIGHT_FAILING, /* 0: it fails its health checks */
 	WEIGHT_UNCHECKED, /* 0: it waits for the first one */
-	WEIGHT_EJECTED, /* 0: it takes no connections (core/eject). That is no drain: no limit cuts its open ones */
+	WEIGHT_EJECTED, /* 0: it takes no connections (core/health). That is no drain: no limit cuts its open ones */
 	WEIGHT_PASSIVE, /* 0: this node is a standby director and a backend, so it schedules only to itself. No drain either */
 	WEIGHT_STANDBY, /* 0: a backup while another backend serves. It is deleted once it is empty */
 	WEIGHT_LEAVING, /* 0: it is not wanted. It is deleted once it is empty */

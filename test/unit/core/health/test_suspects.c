@@ -1,5 +1,5 @@
 /* How findings eject a suspect and bring it back. */
-#include "core/eject/suspects.h"
+#include "core/health/suspects.h"
 #include "test/unit/support/unit.h"
 
 #define BACKENDS 4

@@ -1,6 +1,6 @@
 /* Compares two readings of a real server's counters. A connection that was accepted has at least two packets from its client, and one
  * from the backend. */
-#include "core/drain/passive_check.h"
+#include "core/health/passive_check.h"
 
 #include <sys/socket.h>
 

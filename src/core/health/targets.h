@@ -1,6 +1,6 @@
 /* Chooses whom a round of probes asks: the suspect, its node, some siblings and some other nodes. Pure. */
 #pragma once
-#include "core/eject/suspects.h"
+#include "core/health/suspects.h"
 #include "core/model/model.h"
 
 #define NODE_PROBE_PORT 10256 /* the service proxy's health port. A refusal is as good as an answer */
