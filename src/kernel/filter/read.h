@@ -1,5 +1,6 @@
 /* Reads the filter's table from the kernel. Private to the filter. */
 #pragma once
+#include "kernel/filter/messages.h"
 #include "kernel/filter/rules.h"
 
 /* The table without its elements. */

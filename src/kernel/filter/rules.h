@@ -1,33 +1,65 @@
-/* Messages that create the filter's table, its chains and rules. Private to the filter. */
+/* The chains and rules of the filter's table, as data. messages.c sends them. Private to the filter. */
 #pragma once
-#include "kernel/filter/sets.h"
-#include "kernel/kernel.h"
+#include "kernel/filter/step.h"
 
-void filter_put_begin(struct nl_batch *batch);
-void filter_put_end(struct nl_batch *batch);
-void filter_put_table(struct nl_batch *batch, uint32_t flags); /* creates the table, or sets its flags (NFT_TABLE_F_*) */
-void filter_put_delete_table(struct nl_batch *batch);
-/* Creates another table, which has only the chains that old kernels cannot create. */
-void filter_put_trial(struct nl_batch *batch);
-/* Creates another table, with one rule. Returns the module that has the rule's expression; NULL: there is no i-th one. */
-const char *filter_put_sample(struct nl_batch *batch, size_t i);
-/* Creates a table that keeps conntrack and address translation switched on, and changes no packet. */
-void filter_put_tracker(struct nl_batch *batch);
-/* Creates sets, chains and rules, but no elements. sets[id]: create this optional set, and the chains and
- * rules that use it. */
-enum filter_content {
-	CONTENT_WITHOUT_NAT, /* leave out the nat chains */
-	CONTENT_NEW,
-	CONTENT_RENEW,       /* the table may have our sets and chains already; they stay, and their rules are replaced */
-};
-void filter_put_content(struct nl_batch *batch, const struct kernel_traffic *traffic, const bool sets[SET_COUNT], enum filter_content content);
-bool filter_has_chain(const char *chain); /* does this version have a chain with that name? */
-void filter_put_flush_chain(struct nl_batch *batch, const char *chain);
-void filter_put_delete_chain(struct nl_batch *batch, const char *chain); /* it must be empty, and no rule may lead to it */
-void filter_put_yield(struct nl_batch *batch); /* deletes the chains that kernel_traffic.yields leaves out */
-/* Deletes the chains and sets that CONTENT_RENEW has left without a use. Source ranges keep their sets. */
-void filter_put_delete_unused(struct nl_batch *batch, const bool sets[SET_COUNT]);
-
-
+#define CHAIN_INPUT "ipvs-filter"
+#define CHAIN_OUTPUT "ipvs-filter-out"
+#define CHAIN_GUARD "guard"
+#define CHAIN_GUARD_OUT "guard-out"
+#define CHAIN_CLUSTER "cluster-ip"
+#define CHAIN_RANGES "source-ranges-firewall"
+#define CHAIN_BEHIND "behind-ipvs"
+#define CHAIN_LEFT "left-by-ipvs"
+#define CHAIN_POD "from-pod"
+#define CHAIN_MARK "mark-for-masquerade"
+#define CHAIN_PRE "prerouting"
+#define CHAIN_OUT "output"
+#define CHAIN_KEEP "keep-destination"
+#define CHAIN_HOOKS "pod-hooks"
+#define CHAIN_LEAVING "filter-postrouting" /* released versions have a nat chain "postrouting", which cannot change its type */
+#define CHAIN_REPLIES "replies"
+#define CHAIN_RESTORE "restore-source"
+#define CHAIN_UNANSWERED "unanswered"
+#define CHAIN_REFUSALS "refusals"
 #define CHAIN_HOLD "hold-back" /* its counters count the refusals that were held back */
-void filter_put_second_try_trial(struct nl_batch *batch); /* like filter_put_trial() */
+#define CHAIN_POST "nat-postrouting"
+#define CHAIN_MASQUERADE "masquerading" /* no name may be a keyword of nft, or a saved ruleset does not load */
+/* After conntrack (-200); before the host's firewalls (0), which may still drop what we accept; and before
+ * IPVS (98). */
+#define PRIORITY_INPUT (-10)
+#define PRIORITY_BEHIND 200    /* after IPVS */
+#define PRIORITY_OUTPUT (-110) /* before IPVS */
+/* Before the nat table of iptables (100). If a rule there masqueraded first, our bit would stay in the mark, and the outer
+ * packet of a tunnel would inherit it. */
+#define PRIORITY_SRCNAT 99
+/* Just before the nat chains (-100) of CNI plugins (hostPort), Docker (published ports) and others. They
+ * translate connections to local addresses, and service addresses are local. Netfilter translates a
+ * destination only once, so the first rule wins. */
+#define PRIORITY_KEEP (-101)
+
+enum when {
+	WHEN_ALWAYS,
+	WHEN_RANGES,          /* a Service has source ranges */
+	WHEN_HOOKS,           /* this node has pods whose hooks sluice answers */
+	WHEN_SECOND_TRY,      /* a virtual server has a backend to spare */
+	WHEN_MASQUERADE_SOME, /* masquerade_all is off */
+	WHEN_TRACKED,         /* untracked is off */
+	WHEN_UNTRACKED,
+	WHEN_SCTP_CHECKSUM,   /* no_sctp_checksum is off */
+	WHEN_PODS_KNOWN,      /* masquerade_all, or we can tell pods of the family in the first step from other clients */
+};
+
+#define FILTER_CHAINS_MAX 40
+struct filter_chain {
+	const char *name, *type; /* type NULL: no hook, only other chains lead here */
+	int hook, priority;
+	enum when when;
+};
+struct filter_rule {
+	const char *chain, *comment;
+	struct step steps[7];
+	enum when when;
+};
+extern const struct filter_chain filter_chains[];
+extern const struct filter_rule filter_rules[];
+extern const size_t filter_n_chains, filter_n_rules;

@@ -1,0 +1,302 @@
+/* Turns the chains and rules of rules.c into messages. Sends and reads nothing. */
+#include "kernel/filter/messages.h"
+
+#include "kernel/filter/rules.h"
+
+#include <arpa/inet.h>
+#include <assert.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <string.h>
+
+#define ROOM 2048
+
+static void put_message(struct nl_batch *batch, uint16_t type)
+{
+	const struct nfgenmsg head = { .version = NFNETLINK_V0, .res_id = htons(NFNL_SUBSYS_NFTABLES) };
+
+	nl_batch_end(batch, nl_batch_put(batch, type, 0, &head, sizeof(head), 0));
+}
+
+void filter_put_begin(struct nl_batch *batch)
+{
+	put_message(batch, NFNL_MSG_BATCH_BEGIN);
+}
+
+void filter_put_end(struct nl_batch *batch)
+{
+	put_message(batch, NFNL_MSG_BATCH_END);
+}
+
+/* A comment in the format of nft: type 0, length, text. */
+static void put_comment(struct nlmsghdr *nlh, uint16_t attr, const char *text)
+{
+	uint8_t data[64] = { 0, (uint8_t)(strlen(text) + 1) };
+
+	assert(strlen(text) + 3 <= sizeof(data));
+	strcpy((char *)data + 2, text);
+	mnl_attr_put(nlh, attr, strlen(text) + 3, data);
+}
+
+static void put_table(struct nl_batch *batch, const char *table, uint32_t flags)
+{
+	struct nlmsghdr *nlh = filter_put(batch, NFT_MSG_NEWTABLE, NLM_F_CREATE, ROOM);
+
+	mnl_attr_put_strz(nlh, NFTA_TABLE_NAME, table);
+	if (flags)
+		nl_put_be32(nlh, NFTA_TABLE_FLAGS, flags);
+	put_comment(nlh, NFTA_TABLE_USERDATA, "managed by sluice");
+	nl_batch_end(batch, nlh);
+}
+
+void filter_put_table(struct nl_batch *batch, uint32_t flags)
+{
+	put_table(batch, FILTER_TABLE, flags);
+}
+
+void filter_put_delete_table(struct nl_batch *batch)
+{
+	struct nlmsghdr *nlh = filter_put(batch, NFT_MSG_DELTABLE, 0, ROOM);
+
+	mnl_attr_put_strz(nlh, NFTA_TABLE_NAME, FILTER_TABLE);
+	nl_batch_end(batch, nlh);
+}
+
+static void put_chain(struct nl_batch *batch, const char *table, size_t i)
+{
+	struct nlmsghdr *nlh = filter_put(batch, NFT_MSG_NEWCHAIN, NLM_F_CREATE, ROOM);
+	struct nlattr *nest;
+
+	mnl_attr_put_strz(nlh, NFTA_CHAIN_TABLE, table);
+	mnl_attr_put_strz(nlh, NFTA_CHAIN_NAME, filter_chains[i].name);
+	if (filter_chains[i].type) {
+		nest = mnl_attr_nest_start(nlh, NFTA_CHAIN_HOOK);
+		nl_put_be32(nlh, NFTA_HOOK_HOOKNUM, (uint32_t)filter_chains[i].hook);
+		nl_put_be32(nlh, NFTA_HOOK_PRIORITY, (uint32_t)filter_chains[i].priority);
+		mnl_attr_nest_end(nlh, nest);
+		nl_put_be32(nlh, NFTA_CHAIN_POLICY, NF_ACCEPT);
+		mnl_attr_put_strz(nlh, NFTA_CHAIN_TYPE, filter_chains[i].type);
+	}
+	nl_batch_end(batch, nlh);
+}
+
+static bool is_nat(size_t chain)
+{
+	return filter_chains[chain].type && strcmp(filter_chains[chain].type, "nat") == 0;
+}
+
+void filter_put_trial(struct nl_batch *batch)
+{
+	put_table(batch, FILTER_TABLE "-trial", 0);
+	for (size_t i = 0; i < filter_n_chains; i++)
+		if (is_nat(i))
+			put_chain(batch, FILTER_TABLE "-trial", i);
+}
+
+static size_t chain_of(const struct filter_rule *rule)
+{
+	size_t i = 0;
+
+	while (strcmp(filter_chains[i].name, rule->chain) != 0)
+		i++;
+	return i;
+}
+
+static void put_rule(struct nl_batch *batch, const char *table, const struct filter_rule *rule,
+		     const struct kernel_traffic *traffic, size_t nth)
+{
+	struct nlmsghdr *nlh = filter_put(batch, NFT_MSG_NEWRULE, NLM_F_CREATE | NLM_F_APPEND, ROOM);
+	struct nlattr *nest;
+
+	mnl_attr_put_strz(nlh, NFTA_RULE_TABLE, table);
+	mnl_attr_put_strz(nlh, NFTA_RULE_CHAIN, rule->chain);
+	nest = mnl_attr_nest_start(nlh, NFTA_RULE_EXPRESSIONS);
+	for (const struct step *step = rule->steps; step->kind != STEP_END; step++)
+		filter_put_step(nlh, step, traffic, nth);
+	mnl_attr_nest_end(nlh, nest);
+	if (*rule->comment)
+		put_comment(nlh, NFTA_RULE_USERDATA, rule->comment);
+	nl_batch_end(batch, nlh);
+}
+
+/* One rule that asks for the conntrack state, in a chain that no packet enters, and one nat chain without
+ * rules are enough. */
+void filter_put_tracker(struct nl_batch *batch)
+{
+	static const struct filter_rule state = { CHAIN_GUARD, "", { CT(CT_KNOWN) }, 0 };
+
+	put_table(batch, FILTER_TRACKER, NFT_TABLE_F_OWNER);
+	for (size_t i = 0; i < filter_n_chains; i++)
+		if (strcmp(filter_chains[i].name, CHAIN_GUARD) == 0 || strcmp(filter_chains[i].name, CHAIN_POST) == 0)
+			put_chain(batch, FILTER_TRACKER, i);
+	put_rule(batch, FILTER_TRACKER, &state, &kernel_traffic_standard, 0);
+}
+
+const char *filter_put_sample(struct nl_batch *batch, size_t i)
+{
+	static const struct {
+		const char *module;
+		struct filter_rule rule;
+	} samples[] = {
+		{ "nft_ct", { CHAIN_GUARD, "", { CT(CT_KNOWN) }, 0 } },
+		{ "nft_reject_inet", { CHAIN_GUARD, "", { REJECT }, 0 } },
+		{ "nft_nat", { CHAIN_KEEP, "", { KEEP(NFPROTO_IPV4) }, 0 } },
+		{ "nft_masq", { CHAIN_MASQUERADE, "", { STEP(STEP_MASQUERADE) }, 0 } },
+	};
+
+	if (i >= ARRAY_SIZE(samples))
+		return NULL;
+	put_table(batch, FILTER_TABLE "-trial", 0);
+	put_chain(batch, FILTER_TABLE "-trial", chain_of(&samples[i].rule));
+	put_rule(batch, FILTER_TABLE "-trial", &samples[i].rule, &kernel_traffic_standard, 0);
+	return samples[i].module;
+}
+
+void filter_put_second_try_trial(struct nl_batch *batch)
+{
+	static const struct filter_rule report = { CHAIN_HOLD, "", { REPORT_TCP(SET_REPORTED4) }, 0 };
+
+	put_table(batch, FILTER_TABLE "-trial", 0);
+	filter_put_set_in(batch, FILTER_TABLE "-trial", SET_REPORTED4);
+	put_chain(batch, FILTER_TABLE "-trial", chain_of(&report));
+	put_rule(batch, FILTER_TABLE "-trial", &report, &kernel_traffic_standard, 0);
+}
+
+static bool knows_pods(const struct kernel_traffic *traffic, uint32_t nfproto)
+{
+	for (size_t i = 0; i < traffic->n_pod_cidrs; i++)
+		if (traffic->pod_cidrs[i].ip.family == (nfproto == NFPROTO_IPV6 ? AF_INET6 : AF_INET))
+			return true;
+	return *traffic->pod_device;
+}
+
+/* Each of these steps makes the kernel track all connections of the node. */
+static bool needs_tracking(const struct filter_rule *rule)
+{
+	for (const struct step *step = rule->steps; step->kind != STEP_END; step++)
+		if (step->kind == STEP_CT || step->kind == STEP_STATUS || step->kind == STEP_KEEP ||
+		    step->kind == STEP_REPLY || step->kind == STEP_MASQUERADE || step->kind == STEP_MASQUERADE_PORTS)
+			return true;
+	return false;
+}
+
+/* The number of rules that this row makes now. */
+static size_t count_rules(const struct filter_rule *rule, const struct kernel_traffic *traffic)
+{
+	size_t pods = *traffic->pod_device ? 1 : traffic->n_pod_cidrs;
+
+	if (traffic->untracked ? rule->when == WHEN_TRACKED || needs_tracking(rule) : rule->when == WHEN_UNTRACKED)
+		return 0;
+	if ((rule->when == WHEN_MASQUERADE_SOME && traffic->masquerade_all) ||
+	    (rule->when == WHEN_SCTP_CHECKSUM && traffic->no_sctp_checksum) ||
+	    (rule->when == WHEN_PODS_KNOWN && !traffic->masquerade_all && !knows_pods(traffic, rule->steps[0].number)))
+		return 0;
+	if (rule->steps[0].kind == STEP_TO_RANGE || rule->steps[0].kind == STEP_FROM_RANGE)
+		return traffic->binding.n_ranges;
+	return rule->steps[0].kind == STEP_FROM_POD ? pods : 1;
+}
+
+void filter_put_flush_chain(struct nl_batch *batch, const char *chain)
+{
+	struct nlmsghdr *nlh = filter_put(batch, NFT_MSG_DELRULE, 0, ROOM);
+
+	mnl_attr_put_strz(nlh, NFTA_RULE_TABLE, FILTER_TABLE);
+	mnl_attr_put_strz(nlh, NFTA_RULE_CHAIN, chain);
+	nl_batch_end(batch, nlh);
+}
+
+void filter_put_delete_chain(struct nl_batch *batch, const char *chain)
+{
+	struct nlmsghdr *nlh = filter_put(batch, NFT_MSG_DELCHAIN, 0, ROOM);
+
+	mnl_attr_put_strz(nlh, NFTA_CHAIN_TABLE, FILTER_TABLE);
+	mnl_attr_put_strz(nlh, NFTA_CHAIN_NAME, chain);
+	nl_batch_end(batch, nlh);
+}
+
+bool filter_has_chain(const char *chain)
+{
+	for (size_t i = 0; i < filter_n_chains; i++)
+		if (strcmp(filter_chains[i].name, chain) == 0)
+			return true;
+	return false;
+}
+
+static void put_rules(struct nl_batch *batch, const struct filter_rule *rule, const struct kernel_traffic *traffic,
+		      const bool sets[SET_COUNT])
+{
+	if (rule->steps[0].kind == STEP_FROM_SOURCE) {
+		for (size_t id = SET_SOURCES; id < SET_COUNT; id++)
+			if (sets[id])
+				put_rule(batch, FILTER_TABLE, rule, traffic, id);
+		return;
+	}
+	for (size_t nth = 0; nth < count_rules(rule, traffic); nth++)
+		put_rule(batch, FILTER_TABLE, rule, traffic, nth);
+}
+
+static bool applies(enum when when, const bool sets[SET_COUNT])
+{
+	if (when == WHEN_SECOND_TRY)
+		return sets[SET_SECOND_TRY4];
+	return when == WHEN_RANGES ? sets[SET_FIREWALL4] : when != WHEN_HOOKS || sets[SET_HOOK4];
+}
+
+static bool has_set(const bool sets[SET_COUNT], enum filter_set_id id)
+{
+	return !filter_set_is_optional(id) || sets[filter_set_is_dynamic(id) ? SET_SECOND_TRY4 : id];
+}
+
+static bool keeps_destinations(size_t chain)
+{
+	return is_nat(chain) && filter_chains[chain].priority == PRIORITY_KEEP;
+}
+
+void filter_put_yield(struct nl_batch *batch)
+{
+	for (size_t i = 0; i < filter_n_chains; i++)
+		if (keeps_destinations(i)) {
+			filter_put_flush_chain(batch, filter_chains[i].name);
+			filter_put_delete_chain(batch, filter_chains[i].name);
+		}
+}
+
+void filter_put_content(struct nl_batch *batch, const struct kernel_traffic *traffic, const bool sets[SET_COUNT],
+			enum filter_content content)
+{
+	bool there[FILTER_CHAINS_MAX] = { 0 };
+
+	for (int id = 0; id < SET_COUNT; id++)
+		if (has_set(sets, (enum filter_set_id)id))
+			filter_put_set(batch, (enum filter_set_id)id);
+	for (size_t i = 0; i < filter_n_chains; i++) {
+		there[i] = applies(filter_chains[i].when, sets) &&
+			   !((content == CONTENT_WITHOUT_NAT || traffic->untracked) && is_nat(i)) &&
+			   !(traffic->untracked && filter_chains[i].when == WHEN_TRACKED) &&
+			   !(traffic->yields && keeps_destinations(i));
+		if (there[i])
+			put_chain(batch, FILTER_TABLE, i);
+		if (there[i] && content == CONTENT_RENEW)
+			filter_put_flush_chain(batch, filter_chains[i].name);
+	}
+	for (size_t i = 0; i < filter_n_rules; i++)
+		if (there[chain_of(&filter_rules[i])] && applies(filter_rules[i].when, sets))
+			put_rules(batch, &filter_rules[i], traffic, sets);
+}
+
+void filter_put_delete_unused(struct nl_batch *batch, const bool sets[SET_COUNT])
+{
+	for (size_t i = 0; i < filter_n_chains; i++)
+		if (!applies(filter_chains[i].when, sets)) {
+			put_chain(batch, FILTER_TABLE, i); /* deleting a missing one would fail */
+			filter_put_flush_chain(batch, filter_chains[i].name);
+			filter_put_delete_chain(batch, filter_chains[i].name);
+		}
+	for (int id = 0; id < SET_SOURCES; id++)
+		if (!has_set(sets, (enum filter_set_id)id)) {
+			char name[FILTER_SET_NAME];
+
+			filter_put_set(batch, (enum filter_set_id)id);
+			filter_put_delete_set(batch, filter_set_name((enum filter_set_id)id, name));
+		}
+}
