@@ -154,7 +154,7 @@ const char *filter_put_sample(struct nl_batch *batch, size_t i)
 
 void filter_put_second_try_trial(struct nl_batch *batch)
 {
-	static const struct filter_rule report = { CHAIN_HOLD, "", { REPORT_TCP(SET_REPORTED4) }, 0 };
+	static const struct filter_rule report = { CHAIN_HOLD, "", { REPORT(SET_REPORTED4, 1, 1) }, 0 };
 
 	put_table(batch, FILTER_TABLE "-trial", 0);
 	filter_put_set_in(batch, FILTER_TABLE "-trial", SET_REPORTED4);
