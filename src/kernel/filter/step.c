@@ -85,6 +85,14 @@ static void step_to_port(struct nlmsghdr *nlh, uint16_t port)
 	expr_cmp(nlh, NFT_CMP_EQ, &port_be, sizeof(port_be));
 }
 
+static void step_from_low_port(struct nlmsghdr *nlh)
+{
+	const uint16_t limit_be = htons(IPPORT_RESERVED);
+
+	expr_payload(nlh, NFT_PAYLOAD_TRANSPORT_HEADER, 0, sizeof(limit_be), NFT_REG_1);
+	expr_cmp(nlh, NFT_CMP_LT, &limit_be, sizeof(limit_be));
+}
+
 static void step_masquerade(struct nlmsghdr *nlh, const struct kernel_traffic *traffic, bool ports)
 {
 	struct expr e;
@@ -241,6 +249,9 @@ void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct
 		return;
 	case STEP_TO_HOOK_PORT:
 		step_to_port(nlh, traffic->hook_port);
+		return;
+	case STEP_FROM_LOW_PORT:
+		step_from_low_port(nlh);
 		return;
 	case STEP_REDIRECT:
 		expr_end(nlh, expr_start(nlh, "redir"));
