@@ -1,21 +1,18 @@
 """The guest as a node: its network with a client and the pods, and its counters. Its clock counts instructions."""
 import contextlib
-import ctypes
-import os
 import re
 import socket
 import struct
 import subprocess
 import time
 from pathlib import Path
-from typing import Iterator
 
 import layout
+import rig
 
 CLIENT = "10.244.1.2"
-CLONE_NEWNET, ETH_P_IP = 0x40000000, 0x0800
+ETH_P_IP = 0x0800
 SMALLEST_EVENT = 400  # bytes; bookmarks and the frames of HTTP/2 itself are shorter
-LIBC = ctypes.CDLL(None, use_errno=True)
 
 
 def run(*words: str, text: str | None = None) -> str:
@@ -52,25 +49,15 @@ def possible_cpus() -> int:
     return int(Path("/sys/devices/system/cpu/possible").read_text().split("-")[-1]) + 1
 
 
-class Namespace:
+class Namespace(rig.Namespace):
     """A pod's network, behind a device of the node."""
 
     def __init__(self, name: str, gateway: str, address: str) -> None:
-        self.name = name
         run("ip", "-batch", "-", text=f"netns add {name}\nlink add {name} up type veth peer name eth0 netns {name}\n"
                                       f"addr add {gateway}/24 dev {name}\n")
         run("ip", "-n", name, "-batch", "-", text=f"link set lo up\nlink set eth0 up\naddr add {address}/24 dev eth0\n"
                                                   f"route add default via {gateway}\n")
-        self.inside, self.outside = (os.open(path, os.O_RDONLY) for path in ("/run/netns/" + name, "/proc/self/ns/net"))
-
-    @contextlib.contextmanager
-    def entered(self) -> Iterator[None]:
-        if LIBC.setns(self.inside, CLONE_NEWNET):
-            raise OSError(ctypes.get_errno(), "setns")
-        try:
-            yield
-        finally:
-            LIBC.setns(self.outside, CLONE_NEWNET)
+        super().__init__("/run/netns/" + name)
 
 
 class Node:

@@ -7,7 +7,6 @@
 Everything but sluice runs in this process. A socket belongs to the namespace that its thread was in when it made it."""
 import collections
 import contextlib
-import ctypes
 import json
 import os
 import queue
@@ -18,6 +17,8 @@ import sys
 import threading
 import time
 
+from rig import Namespace, until
+
 HERE = os.path.dirname(os.path.realpath(__file__))
 API_SERVER = os.path.join(HERE, "../api/server.py")
 SLUICE = os.environ["SLUICE"]
@@ -26,28 +27,14 @@ VIP = "10.96.0.10"
 PORT = 8080
 HOOK_PORT = 10261
 HEALTH_PORT = 10256
-CLONE_NEWNET = 0x40000000
-libc = ctypes.CDLL(None, use_errno=True)
-HOME = os.open("/proc/self/ns/net", os.O_RDONLY)
 
 
 def must(command):
     subprocess.run(command, shell=True, check=True)
 
 
-def enter(ns):
-    fd = os.open("/run/netns/" + ns, os.O_RDONLY)
-    result = libc.setns(fd, CLONE_NEWNET)
-    os.close(fd)
-    assert result == 0, "setns " + ns
-
-
 def socket_in(ns, kind=socket.SOCK_STREAM):
-    enter(ns)
-    try:
-        return socket.socket(type=kind)
-    finally:
-        assert libc.setns(HOME, CLONE_NEWNET) == 0
+    return Namespace.named(ns).socket(kind=kind)
 
 
 def connect(ns, address, timeout, source=None):
@@ -90,13 +77,6 @@ def visit(ns):
             return name, None if name else "closed"
     except OSError as e:
         return None, e.strerror or str(e)
-
-
-def until(condition, complaint, timeout=60):
-    end = time.time() + timeout
-    while not condition():
-        assert time.time() < end, complaint
-        time.sleep(0.01)
 
 
 class Api:

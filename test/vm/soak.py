@@ -3,7 +3,6 @@
 First it is also stopped, killed and robbed of its run directory; then it has to run on with flat memory and descriptors.
 Needs root, IPVS and the cpu controller of cgroup v2. SLUICE names the program. STEPS: of each half, at least 3."""
 import contextlib
-import ctypes
 import glob
 import itertools
 import json
@@ -23,19 +22,16 @@ import threading
 import time
 import traceback
 
+from rig import Namespace, run
+
 STEPS = int(os.environ.get("STEPS", 30))
 CHECKED, BACKENDS, BULK = 12, 6, 40  # Services with checks; backends of each; backends of the Service that is replaced whole
 SHARE, RATION = 5, 0.9  # per cent of a processor; on a slow one, this part of what the daemon uses while nothing changes
-PORT, CLONE_NEWNET = 8080, 0x40000000
+PORT = 8080
 CHANGE_S, VERDICT_S, START_S, LASTING_S = 60, 240, 300, 10  # with room for an emulated processor
 MORE_KB = 256  # by which the last third of the calm half may exceed the third before it
 MORE_FDS = 2  # by which the end of the calm half may exceed its beginning
 ROUTINE = re.compile(r" info +(rs-|drain |filter |unfilter )")  # lines of the log that a failure does not show
-
-
-def run(command, text=None):
-    done = subprocess.run(command.split(), input=text, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-    assert done.returncode == 0, "%s: %s" % (command, done.stdout)
 
 
 def write(path, text):
@@ -322,7 +318,7 @@ class Soak:
 
 
 def passes(seed):
-    assert ctypes.CDLL(None).unshare(CLONE_NEWNET) == 0, "cannot make a network namespace"
+    Namespace.new()
     began, directory = time.monotonic(), tempfile.mkdtemp()
     root = directory + "/cgroups"
     soak = Soak(seed, directory, "%s/sluice-soak-%d" % (root, os.getpid()))

@@ -5,15 +5,14 @@
   here 10.244.0.3 ──┘                                   MTU 1300 └── outside 198.51.100.7
 
 The namespaces have no names, and end with the process."""
-import contextlib
-import ctypes
 import json
 import os
 import socket
 import subprocess
 import time
 
-CLONE_NEWNET = 0x40000000
+from rig import Namespace, run, sysctl
+
 FAMILIES = (4, 6)
 PROTOCOLS = ("tcp", "udp", "sctp")
 CLIENTS = ("pod", "here", "node", "outside")
@@ -34,19 +33,6 @@ GATEWAY = {"pod": both("10.244.0.1", "2001:db8:a::1"), "there": both("10.244.1.1
            "outside": both("198.51.100.1", "2001:db8:3::1")}
 GATEWAY["here"] = GATEWAY["pod"]
 LINK_BITS = both(24, 64)
-
-libc = ctypes.CDLL(None, use_errno=True)
-
-
-def run(command, text=None):
-    done = subprocess.run(command.split(), input=text, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-    assert done.returncode == 0, "%s: %s" % (command, done.stdout)
-    return done.stdout
-
-
-def sysctl(key, value):
-    with open("/proc/sys/net/" + key, "w") as f:
-        f.write(str(value))
 
 
 def service_of(backend, local):
@@ -96,8 +82,7 @@ class Network:
     def __init__(self, directory):
         self.directory, self.sluice, self.spaces, self.last_port = directory, None, {}, 11000
         for name in ("pod", "here", "there", "outside", "router", "node"):
-            assert libc.unshare(CLONE_NEWNET) == 0, os.strerror(ctypes.get_errno())
-            self.spaces[name] = os.open("/proc/self/ns/net", os.O_RDONLY)
+            self.spaces[name] = Namespace.new()
             for key in ("ipv4/conf/all/rp_filter", "ipv4/conf/default/rp_filter", "ipv4/icmp_ratelimit", "ipv6/icmp/ratelimit",
                         "ipv6/conf/default/accept_dad", "ipv6/conf/default/router_solicitations"):
                 sysctl(key, 0)
@@ -105,21 +90,15 @@ class Network:
                 sysctl(key, 1)
         self.wire()
 
-    @contextlib.contextmanager
     def inside(self, name):
-        assert libc.setns(self.spaces[name], CLONE_NEWNET) == 0
-        try:
-            yield
-        finally:
-            assert libc.setns(self.spaces["node"], CLONE_NEWNET) == 0
+        return self.spaces[name].entered()
 
     def ip(self, name, lines):
-        with self.inside(name):
-            run("ip -batch -", "\n".join(lines) + "\n")
+        self.spaces[name].ip(lines)
 
     def wire(self):
         def link(device, name):
-            return "link add %s up type veth peer name eth0 netns /proc/%d/fd/%d" % (device, os.getpid(), self.spaces[name])
+            return "link add %s up type veth peer name eth0 netns %s" % (device, self.spaces[name].path)
 
         up = ["link set lo up", "link set eth0 up"]
         self.ip("node", [link("eth0", "router"), *up, *uplink("node", "router")])

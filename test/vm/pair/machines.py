@@ -6,7 +6,6 @@
 A director also has its own /run, /etc/keepalived, /etc/sluice and /etc/default, so commands work as the guide prints them."""
 import collections
 import contextlib
-import ctypes
 import json
 import os
 import signal
@@ -16,21 +15,17 @@ import subprocess
 import threading
 import time
 
+import rig
+
 HERE = os.path.dirname(os.path.realpath(__file__))
-CLONE_NEWNET = 0x40000000
 WAIT_S, ANSWER_S = 120, 30  # on the slowest machine
 WEB, WEB6, DNS, NAT = "203.0.113.10", "2001:db8:2::10", "203.0.113.53", "203.0.113.11"
 PRIVATE = "/run /etc/keepalived /etc/sluice /etc/default"
 
-libc = ctypes.CDLL(None, use_errno=True)
-
 
 def until(condition, what):
     """what: the message, or a function that makes it."""
-    end = time.monotonic() + WAIT_S
-    while (began := time.monotonic()) and not condition():
-        assert began < end, what() if callable(what) else what
-        time.sleep(0.2 + min(time.monotonic() - began, 2))  # leaves time for others on a slow machine
+    rig.until(condition, what, WAIT_S, 0.2, polite=True)
 
 
 def thread(function, *args):
@@ -66,8 +61,7 @@ class Machine:
 
     def socket(self, family=socket.AF_INET, kind=socket.SOCK_STREAM):
         """Leaves this thread in the machine's network."""
-        with open("/proc/%d/ns/net" % self.holder.pid) as net:
-            assert libc.setns(net.fileno(), CLONE_NEWNET) == 0
+        rig.Namespace("/proc/%d/ns/net" % self.holder.pid).enter()
         return socket.socket(family, kind)
 
     def end(self):

@@ -5,7 +5,6 @@
 
 The namespaces have no names, and end with the process. A socket belongs to the one that the process was in when it made it."""
 import collections
-import ctypes
 import json
 import os
 import select
@@ -13,7 +12,8 @@ import socket
 import subprocess
 import time
 
-CLONE_NEWNET = 0x40000000
+from rig import Namespace, run, sysctl
+
 FAMILIES = (4, 6)
 PROTOCOLS = ("tcp", "udp")
 TARGET_PORT, DIRECT_PORT, VXLAN_PORT = 8080, 8081, 4789
@@ -40,19 +40,6 @@ ALL_PODS = both("10.244.0.0/16", "2001:db8:a::/48")
 OUR_PODS, FAR_PODS = both("10.244.0.0/24", "2001:db8:a::/64"), both("10.244.1.0/24", "2001:db8:a:1::/64")
 NODES, CLUSTER_IPS = both("192.0.2.0/24", "2001:db8:1::/64"), both("10.96.0.0/24", "2001:db8:5::/112")
 KINDS = ("cluster-ip", "node-port", "balancer", "node-port-local", "balancer-local")
-
-libc = ctypes.CDLL(None, use_errno=True)
-
-
-def run(command, text=None):
-    done = subprocess.run(command.split(), input=text, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-    assert done.returncode == 0, "%s: %s" % (command, done.stdout)
-    return done.stdout
-
-
-def sysctl(key, value):
-    with open("/proc/sys/net/" + key, "w") as f:
-        f.write(str(value))
 
 
 def service_of(place, local):
@@ -101,8 +88,7 @@ class Node:
         self.directory, self.sluice, self.next_port = directory, None, 11000
         self.spaces, self.servers = {}, {}
         for name in (*PODS, "far", "node"):
-            assert libc.unshare(CLONE_NEWNET) == 0, os.strerror(ctypes.get_errno())
-            self.spaces[name] = os.open("/proc/self/ns/net", os.O_RDONLY)
+            self.spaces[name] = Namespace.new()
             sysctl("ipv4/conf/all/rp_filter", 0)
             sysctl("ipv4/conf/default/rp_filter", 0)
             sysctl("ipv6/conf/default/accept_dad", 0)
@@ -113,11 +99,11 @@ class Node:
         self.enter("node")
 
     def enter(self, name):
-        assert libc.setns(self.spaces[name], CLONE_NEWNET) == 0
+        self.spaces[name].enter()
 
     def wire(self, bridge):
         def peer(name):
-            return "type veth peer name eth0 netns /proc/%d/fd/%d" % (os.getpid(), self.spaces[name])
+            return "type veth peer name eth0 netns " + self.spaces[name].path
 
         def machine(me, other, tunnel, other_end, pods):
             return ["link set lo up", "link set eth0 up", *addresses("eth0", me, both(24, 64)),
