@@ -163,7 +163,8 @@ static void cancel(struct target *t)
 }
 
 /* An old connection may be dead although the backend is well, so it gets only the time of a quick answer. A new one gets the rest of the time-out: a
- * backend that hangs is noticed as soon as without the old one. Time in which sluice stood still does not count. */
+ * backend that hangs is noticed as soon as without the old one. The two queries of a plain dns check share the time in the same
+ * way. Time in which sluice stood still does not count. */
 static void on_late(struct target *t)
 {
 	struct mono end = mono_after(t->began, t->check.timeout_ms + t->checker->awake.lost_ms - t->lost_ms);
@@ -209,7 +210,6 @@ static bool begin(struct target *t, struct err *err)
 static void run(struct target *t)
 {
 	struct checker *checker = t->checker;
-	bool old = t->kept;
 	struct err err;
 
 	t->began = checker->now;
@@ -218,7 +218,8 @@ static void run(struct target *t)
 		take_answer(t, PROBE_NOT_RUN, err.text);
 		return;
 	}
-	wheel_set(&checker->wheel, &t->timer, old ? quick_end(t) : mono_after(t->began, t->check.timeout_ms));
+	wheel_set(&checker->wheel, &t->timer,
+		  t->plain && plain_probe_can_renew(t->plain) ? quick_end(t) : mono_after(t->began, t->check.timeout_ms));
 }
 
 static struct target *target_of(struct queue_entry *entry)

@@ -1,4 +1,13 @@
-/* The datagrams of the checks dns and udp. DNS messages are those of RFC 1035, section 4.1. */
+/* The datagrams of the checks dns and udp. DNS messages are those of RFC 1035, section 4.1.
+ *
+ * A plain `dns` asks whether the server itself lives, so its query must not go to an upstream. dnsmasq and CoreDNS forward a
+ * query even if it does not ask for recursion, and there is none that all servers keep to themselves:
+ *
+ *                                        BIND, Unbound, Knot   dnsmasq, PowerDNS Recursor   CoreDNS with `forward`
+ *   id.server, TXT, class CH (RFC 4892)  respond               respond                      forwards
+ *   no question                          respond               drop                         responds
+ *
+ * So the first is sent, and the second only if that stays without a response. */
 #include "check/datagram.h"
 
 #include <stdio.h>
@@ -9,6 +18,9 @@
 #define DNS_RECURSE 0x01     /* in byte 2 */
 #define DNS_RCODE 0x0f       /* in byte 3 */
 #define DNS_CLASS_IN 1
+#define DNS_CLASS_CH 3
+#define DNS_SOA 6 /* also the type of a check that names none */
+#define DNS_TXT 16
 
 static uint8_t *put16(uint8_t *at, uint16_t value)
 {
@@ -17,12 +29,16 @@ static uint8_t *put16(uint8_t *at, uint16_t value)
 	return at + 2;
 }
 
-static size_t dns_query(const struct check *check, uint16_t id, uint8_t *ret)
+static uint8_t *put_head(uint8_t *at, uint16_t id, uint8_t flags, uint8_t questions)
 {
-	const uint8_t head[DNS_HEAD] = { (uint8_t)(id >> 8), (uint8_t)id, DNS_RECURSE, 0, 0, 1 /* question */ };
-	uint8_t *at = mempcpy(ret, head, sizeof(head));
+	const uint8_t head[DNS_HEAD] = { (uint8_t)(id >> 8), (uint8_t)id, flags, 0, 0, questions };
 
-	for (const char *label = check->host; *label && *label != '.';) {
+	return mempcpy(at, head, sizeof(head));
+}
+
+static uint8_t *put_question(uint8_t *at, const char *name, uint16_t type, uint16_t class)
+{
+	for (const char *label = name; *label && *label != '.';) {
 		size_t n = strcspn(label, ".");
 
 		*at++ = (uint8_t)n;
@@ -30,12 +46,26 @@ static size_t dns_query(const struct check *check, uint16_t id, uint8_t *ret)
 		label += n + (label[n] == '.');
 	}
 	*at++ = 0;
-	return (size_t)(put16(put16(at, check->dns_type), DNS_CLASS_IN) - ret);
+	return put16(put16(at, type), class);
+}
+
+bool datagram_has_second(const struct check *check)
+{
+	return check->kind == CHECK_DNS && !*check->host && check->dns_type == DNS_SOA;
+}
+
+size_t datagram_second_request(uint16_t id, uint8_t ret[CHECK_PAYLOAD_MAX])
+{
+	return (size_t)(put_head(ret, id, 0, 0) - ret);
 }
 
 size_t datagram_request(const struct check *check, uint16_t id, uint8_t ret[CHECK_PAYLOAD_MAX])
 {
-	return check->kind == CHECK_DNS ? dns_query(check, id, ret) : check_payload(check, ret);
+	if (check->kind != CHECK_DNS)
+		return check_payload(check, ret);
+	if (datagram_has_second(check))
+		return (size_t)(put_question(put_head(ret, id, 0, 1), "id.server", DNS_TXT, DNS_CLASS_CH) - ret);
+	return (size_t)(put_question(put_head(ret, id, DNS_RECURSE, 1), check->host, check->dns_type, DNS_CLASS_IN) - ret);
 }
 
 static enum datagram_verdict say(bool passes, const char *text, char ret[DATAGRAM_SAYS])

@@ -17,7 +17,8 @@ typedef void probe_ended_fn(void *ctx, enum probe_end end, const char *answer);
 enum probe_end probe_timed_out(const struct check *check, char *ret_answer, size_t size); /* what silence means for this check */
 bool probe_needs_curl(const struct check *check); /* it is for tls_probe_new(), not for plain_probe_new() */
 
-/* tcp: connects to the backend. http: also asks for a page. Connections end by a reset. dns, udp: sends one datagram. */
+/* tcp: sends a SYN, and resets the connection in place of the handshake's last ACK. http: connects, asks for a page, and ends by
+ * a reset too. dns, udp: sends a datagram. */
 struct plain_probes;
 struct plain_probe;
 /* spare: how many sockets may stay open beside those of running probes. */
@@ -35,7 +36,10 @@ size_t plain_probes_open(const struct plain_probes *probes); /* NULL: 0 */
 struct plain_probe *plain_probe_new(struct plain_probes *probes, const struct check *check, const struct rs_key *to, struct plain_probe **keep,
 				    probe_ended_fn *ended, void *ctx, struct err *err);
 void plain_probe_cancel(struct plain_probe *probe);
-void plain_probe_renew(struct plain_probe *probe); /* if it uses the connection of the check before, it begins again with a new one */
+/* The probe has another way to ask, for when no quick answer comes: a new connection in place of that of the check before, or a
+ * second DNS query. plain_probe_renew() takes it, if there is one. */
+bool plain_probe_can_renew(const struct plain_probe *probe);
+void plain_probe_renew(struct plain_probe *probe);
 void plain_probe_drop(struct plain_probe *kept);   /* closes a connection that waits for the next check; NULL is fine */
 
 /* https, and http with a text, by libcurl. ended() is called from the loop; the rest as above. */

@@ -13,6 +13,7 @@
 
 #include <errno.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -32,7 +33,7 @@ struct plain_probe {
 	bool udp;
 	uint16_t id;     /* of the DNS query */
 	bool old;        /* the connection served a check before */
-	bool asked;      /* the HTTP request was sent */
+	bool asked;      /* the HTTP request was sent; dns: the second query */
 	bool ready;      /* in the list ready, because of events or error */
 	uint32_t events; /* of epoll */
 	int error;       /* of connect() */
@@ -232,13 +233,25 @@ static int send_datagram(struct plain_probe *probe)
 	return send(probe->fd, bytes, n, 0) < 0 ? -errno : 0;
 }
 
+/* The kernel then holds back the handshake's last ACK for 200 ms, and our reset comes first: the server's program never gets the
+ * connection. Some count those that end before a login, and block the client. A disconnect() clears the option. */
+static void hold_back_ack(const struct plain_probe *probe)
+{
+	const int off = 0;
+
+	(void)setsockopt(probe->fd, SOL_TCP, TCP_QUICKACK, &off, sizeof(off));
+}
+
 /* Fails at once only if this machine cannot even begin, because it has no route. What the network or the backend says comes later. */
 static int begin(struct plain_probe *probe)
 {
 	struct sockaddr_storage address;
 	socklen_t size = address_of(&probe->to, &address);
-	int error = connect(probe->fd, (const struct sockaddr *)&address, size) < 0 ? errno : 0;
+	int error;
 
+	if (probe->check->kind == CHECK_TCP)
+		hold_back_ack(probe);
+	error = connect(probe->fd, (const struct sockaddr *)&address, size) < 0 ? errno : 0;
 	if (probe->udp)
 		return error ? -error : send_datagram(probe);
 	probe->old = probe->asked = false;
@@ -323,23 +336,43 @@ static void end(struct plain_probe *probe, enum probe_end how, const char *answe
 	ended(ctx, how, answer);
 }
 
+bool plain_probe_can_renew(const struct plain_probe *probe)
+{
+	return probe->old || (!probe->asked && datagram_has_second(probe->check));
+}
+
+static void fail(struct plain_probe *probe, int error)
+{
+	end(probe, PROBE_FAILED, error == ECONNREFUSED ? PROBE_REFUSED : strerror(error));
+}
+
+/* send() also takes an ICMP error that the first query has caused since the last look. */
+static void send_second_query(struct plain_probe *probe)
+{
+	uint8_t bytes[CHECK_PAYLOAD_MAX];
+
+	probe->asked = true;
+	if (send(probe->fd, bytes, datagram_second_request(probe->id, bytes), 0) < 0 &&
+	    (errno == ECONNREFUSED || errno == EHOSTUNREACH))
+		fail(probe, errno);
+}
+
 void plain_probe_renew(struct plain_probe *probe)
 {
 	int r;
 
-	if (!probe->old)
+	if (!plain_probe_can_renew(probe))
 		return;
+	if (probe->udp) {
+		send_second_query(probe);
+		return;
+	}
 	if (probe->ready)
 		unset_ready(probe);
 	probe->old = false;
 	r = begin_again(probe);
 	if (r < 0)
 		end(probe, PROBE_NOT_RUN, strerror(-r));
-}
-
-static void fail(struct plain_probe *probe, int error)
-{
-	end(probe, PROBE_FAILED, error == ECONNREFUSED ? PROBE_REFUSED : strerror(error));
 }
 
 /* The backend has passed. Its connection waits for the next check if it may, and if nothing on it is left to read. */

@@ -67,16 +67,27 @@ def serve_udp(udp):
             udp.sendto(query[:2] + (b"\x81\x80" if b"\7example\3org\0" in query else b"\x81\x85") + query[4:], client)
 
 
+def serve_forwarder(udp, is_its_own):
+    """A name server whose upstream is silent. It ignores the bit that asks for recursion, as dnsmasq and CoreDNS do."""
+    while True:
+        query, client = udp.recvfrom(2048)
+        if is_its_own(query):
+            udp.sendto(query[:2] + b"\x80\x04" + query[4:], client)
+
+
 context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
 with tempfile.TemporaryDirectory() as folder:
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj",
                     "/CN=x", "-keyout", "key", "-out", "crt"], cwd=folder, check=True, capture_output=True)
     context.load_cert_chain(folder + "/crt", folder + "/key")
 plain, secure = (socket.create_server(("127.0.0.1", 0)) for _ in range(2))
-datagrams = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-datagrams.bind(("127.0.0.1", 0))
+datagrams, dnsmasq, coredns = (socket.socket(socket.AF_INET, socket.SOCK_DGRAM) for _ in range(3))
+for each in datagrams, dnsmasq, coredns:
+    each.bind(("127.0.0.1", 0))
+thread(serve_forwarder, dnsmasq, lambda query: query.endswith(b"\6server\0\0\x10\0\3"))  # TXT in the class CH
+thread(serve_forwarder, coredns, lambda query: query[4:] == bytes(8))  # no question
 thread(serve, plain, None)
 thread(serve, secure, context)
 thread(serve_udp, datagrams)
-print(*(s.getsockname()[1] for s in (plain, secure, datagrams)), flush=True)
+print(*(s.getsockname()[1] for s in (plain, secure, datagrams, dnsmasq, coredns)), flush=True)
 sys.stdin.read()

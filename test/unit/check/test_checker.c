@@ -106,8 +106,7 @@ static void a_listener_that_closes_and_opens(void **state)
 	begin(&b);
 	list_one(&b, &check, &server.at, false);
 	assert_string_equal(seen(&b, &server.at)->state, "unknown");
-	run_until(&b, &server, server.accepted >= 3);
-	assert_string_equal(seen(&b, &server.at)->state, "passing");
+	run_until(&b, &server, strcmp(seen(&b, &server.at)->state, "passing") == 0);
 	assert_int_equal(b.changes, 0);
 	server_close(&server);
 	run_until(&b, &server, b.changes == 1);
@@ -269,7 +268,6 @@ static void a_check_that_cannot_run_fails_nobody(void **state)
 	assert_int_equal(getrlimit(RLIMIT_NOFILE, &was), 0);
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
 		struct check check = check_of(kinds[i]);
-		unsigned accepted = server.accepted;
 		struct mono until;
 		struct bench b;
 
@@ -285,8 +283,7 @@ static void a_check_that_cannot_run_fails_nobody(void **state)
 		assert_non_null(problem(&b));
 		assert_string_equal(problem(&b)->object, "default/web");
 		assert_non_null(strstr(problem(&b)->text, "cannot check 1 backend: Too many open files; "));
-		run_until(&b, &server, server.accepted > accepted + 2);
-		assert_string_equal(seen(&b, &server.at)->state, "passing");
+		run_until(&b, &server, strcmp(seen(&b, &server.at)->state, "passing") == 0);
 		assert_null(problem(&b));
 		assert_int_equal(b.changes, 0);
 		end(&b);

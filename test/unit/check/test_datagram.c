@@ -28,7 +28,7 @@ static void queries_are_those_of_the_rfc(void **state)
 	static const char a[] = "\x12\x34\1\0\0\1\0\0\0\0\0\0\7example\3org\0\0\1\0\1";
 	static const char root[] = "\x12\x34\1\0\0\1\0\0\0\0\0\0\0\0\6\0\1";
 	const struct check checks[] = { check_of("dns://example.org?type=A"), check_of("dns:///example.org.?type=a"),
-					check_of("dns"), check_of("dns://.") };
+					check_of("dns://.") };
 	uint8_t bytes[CHECK_PAYLOAD_MAX];
 
 	for (size_t i = 0; i < ARRAY_SIZE(checks); i++) {
@@ -36,7 +36,26 @@ static void queries_are_those_of_the_rfc(void **state)
 
 		assert_int_equal(n, (i < 2 ? sizeof(a) : sizeof(root)) - 1);
 		assert_memory_equal(bytes, i < 2 ? a : root, n);
+		assert_false(datagram_has_second(&checks[i]));
 	}
+}
+
+static void only_a_chosen_question_asks_for_recursion(void **state)
+{
+	static const char first[] = "\x12\x34\0\0\0\1\0\0\0\0\0\0\2id\6server\0\0\x10\0\3";
+	static const char second[] = "\x12\x34\0\0\0\0\0\0\0\0\0\0";
+	static const char root_ns[] = "\x12\x34\1\0\0\1\0\0\0\0\0\0\0\0\2\0\1";
+	const struct check plain = check_of("dns://:5353"), typed = check_of("dns://?type=NS"), udp = check_of("udp");
+	uint8_t bytes[CHECK_PAYLOAD_MAX];
+
+	assert_int_equal(datagram_request(&plain, 0x1234, bytes), sizeof(first) - 1);
+	assert_memory_equal(bytes, first, sizeof(first) - 1);
+	assert_true(datagram_has_second(&plain));
+	assert_int_equal(datagram_second_request(0x1234, bytes), sizeof(second) - 1);
+	assert_memory_equal(bytes, second, sizeof(second) - 1);
+	assert_int_equal(datagram_request(&typed, 0x1234, bytes), sizeof(root_ns) - 1);
+	assert_memory_equal(bytes, root_ns, sizeof(root_ns) - 1);
+	assert_false(datagram_has_second(&typed) || datagram_has_second(&udp));
 }
 
 /* A name is taken exactly if DNS can carry it, and the query has its labels. */
@@ -171,6 +190,7 @@ int main(void)
 		cmocka_unit_test(queries_are_those_of_the_rfc), cmocka_unit_test(random_names),
 		cmocka_unit_test(random_payloads),		cmocka_unit_test(every_code_of_a_name_server),
 		cmocka_unit_test(random_lists_of_statuses),	cmocka_unit_test(host_headers),
+		cmocka_unit_test(only_a_chosen_question_asks_for_recursion),
 	};
 	int failed;
 

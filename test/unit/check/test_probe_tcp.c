@@ -1,7 +1,9 @@
-/* Checks through the connection that the check before left open, on a real server. Such a check may pass, but only a new connection may fail it. */
+/* Probes of a real server. One through the connection that the check before left open may pass, but only a new connection may
+ * fail. */
 #include "check/probe.h"
 #include "test/unit/support/server.h"
 
+#include <poll.h>
 
 #define OK "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
 
@@ -197,12 +199,67 @@ static void descriptors_are_left(void **state)
 	server_close(&server);
 }
 
+/* The kernel completes the handshake of a probe that stays open for 200 ms, so one that was held up proves nothing. Probes of
+ * both kinds take turns on one socket. */
+static void the_server_does_not_see_a_tcp_probe(void **state)
+{
+	static const struct check tcp = { .kind = CHECK_TCP };
+	struct server server = server_new(OK);
+	struct plain_probes *probes = probes_new();
+
+	for (unsigned quick = 0; quick < 20;) {
+		const struct mono held_up = mono_after(mono_now(), 100);
+		const unsigned before = server.accepted;
+		struct ended ended = { 0 };
+
+		assert_non_null(plain_probe_new(probes, &tcp, &server.at, NULL, on_ended, &ended, NULL));
+		while (!ended.yes)
+			plain_probes_read(probes);
+		assert_int_equal(ended.how, PROBE_PASSED);
+		serve(&server);
+		if (mono_reached(held_up, mono_now()))
+			continue;
+		assert_int_equal(server.accepted, before);
+		if (++quick % 2)
+			continue;
+		ended = ask(probes, &server, NULL, 0);
+		assert_passed(&ended);
+	}
+	plain_probes_free(probes);
+	server_close(&server);
+}
+
+/* The kernel responds to a SYN for a server that hangs, but only until clients have filled its queue. */
+static void a_full_queue_gets_no_pass(void **state)
+{
+	static const struct check tcp = { .kind = CHECK_TCP };
+	struct server server = server_new(NULL);
+	struct sockaddr_in at = { AF_INET, htons(server.at.port), { htonl(INADDR_LOOPBACK) }, { 0 } };
+	CLEANUP(close_p) int client = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	struct plain_probes *probes = probes_new();
+	struct ended ended = { 0 };
+	struct plain_probe *probe;
+
+	assert_int_equal(listen(server.fd, 0), 0);
+	assert_int_equal(connect(client, (struct sockaddr *)&at, sizeof(at)), 0);
+	assert_int_equal(poll(&(struct pollfd){ .fd = server.fd, .events = POLLIN }, 1, LIMIT_MS), 1);
+	probe = plain_probe_new(probes, &tcp, &server.at, NULL, on_ended, &ended, NULL);
+	assert_non_null(probe);
+	(void)usleep(50000);
+	plain_probes_read(probes);
+	assert_false(ended.yes);
+	plain_probe_cancel(probe);
+	plain_probes_free(probes);
+	server_close(&server);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(every_second_check_connects),	     cmocka_unit_test(only_new_connections_fail),
 		cmocka_unit_test(a_closed_connection_does_not_wait), cmocka_unit_test(a_dead_backend_fails_at_once),
 		cmocka_unit_test(answers_that_end_the_connection),   cmocka_unit_test(descriptors_are_left),
+		cmocka_unit_test(the_server_does_not_see_a_tcp_probe), cmocka_unit_test(a_full_queue_gets_no_pass),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -8,7 +8,7 @@
 #include <sys/wait.h>
 
 static struct {
-	uint16_t http, https, udp;
+	uint16_t http, https, udp, dnsmasq, coredns;
 } ports;
 
 struct example {
@@ -116,6 +116,17 @@ static void datagrams(void **state)
 		assert_result("", &examples[i], ports.udp);
 }
 
+static void a_silent_upstream_fails_no_name_server(void **state)
+{
+	static const struct example alive = { "", "passing: responded", .timeout_ms = 5000 };
+	static const struct example named = { "://example.org", "failing: no answer within 200ms", .timeout_ms = 200 };
+
+	assert_result("dns", &alive, ports.dnsmasq);
+	assert_result("dns", &alive, ports.coredns);
+	assert_result("dns", &named, ports.dnsmasq);
+	assert_result("dns", &named, ports.coredns);
+}
+
 /* A connected socket holds the port, and refuses all other senders. */
 static void a_closed_udp_port(void **state)
 {
@@ -132,7 +143,7 @@ static void a_closed_udp_port(void **state)
 /* Returns the socket that is its standard input and output; -1: it did not start. */
 static int start_backend(char **argv, pid_t *ret_pid)
 {
-	uint16_t *const each[] = { &ports.http, &ports.https, &ports.udp };
+	uint16_t *const each[] = { &ports.http, &ports.https, &ports.udp, &ports.dnsmasq, &ports.coredns };
 	posix_spawn_file_actions_t actions;
 	char line[64] = "", *at = line;
 	int pair[2], error;
@@ -156,6 +167,7 @@ int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = { cmocka_unit_test(http_and_https_judge_alike), cmocka_unit_test(datagrams),
 					    cmocka_unit_test(a_closed_udp_port),
+					    cmocka_unit_test(a_silent_upstream_fails_no_name_server),
 					    cmocka_unit_test(an_endless_status_line_is_named) };
 	pid_t pid = 0;
 	int failed, backend = argc == 2 ? start_backend(argv + 1, &pid) : -1;
