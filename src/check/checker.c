@@ -196,6 +196,10 @@ static bool begin(struct target *t, struct err *err)
 	struct checker *checker = t->checker;
 	struct rs_key to = t->key.rs;
 
+	if (t->check.kind == CHECK_SUSPENDED) {
+		(void)err_set(err, -EINVAL, "an annotation of the check is wrong");
+		return false;
+	}
 	to.port = t->check.port ? t->check.port : to.port;
 	if (probe_needs_curl(&t->check)) {
 		if (!checker->tls && tls_probes_new(checker->loop, &checker->tls, err) < 0)
@@ -504,7 +508,7 @@ void checker_problems(struct checker *checker, const struct problem_check *check
 	if (!checker->any_not_run)
 		return;
 	MAP_EACH(&checker->targets, t)
-		if (mono_set(t->not_run))
+		if (mono_set(t->not_run) && t->check.kind != CHECK_SUSPENDED) /* the wrong value is the problem */
 			*vec_push(&list) = t;
 	checker->any_not_run = list.n;
 	if (!list.n)

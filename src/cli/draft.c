@@ -110,14 +110,22 @@ static bool begins_slice(const struct draft *d, size_t at)
 	return true;
 }
 
+static void keep_first(void *ctx, const struct object_error *error)
+{
+	struct err *first = ctx;
+
+	if (!*first->text)
+		(void)err_set(first, -EINVAL, "%s%s%s", error->path, *error->path ? " " : "", error->reason);
+}
+
 static void check_object(void *ctx, struct json_t *tree, unsigned index)
 {
 	struct object_error error;
 	struct change change;
-	struct err *first = ctx;
 
-	if ((kube_object_decode(tree, &change, &error) != OBJECT_OK || *error.reason) && !*first->text)
-		(void)err_set(first, -EINVAL, "%s%s%s", error.path, *error.path ? " " : "", error.reason);
+	if (kube_object_decode(tree, &change, &error) != OBJECT_OK || *error.reason)
+		keep_first(ctx, &error);
+	kube_object_wrong(&change, &error, keep_first, ctx);
 	change_fini(&change);
 }
 

@@ -23,6 +23,23 @@ static void three_kinds_are_listed_and_followed(void **state)
 	no_warning(w);
 }
 
+static void a_wrong_annotation_keeps_its_earlier_value(void **state)
+{
+	static const char *const steps[][2] = { { "10.0.0.2", "5s" }, { "10.0.0.3", "slowly" } };
+	struct api *w = *state;
+
+	follow_three(w);
+	for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
+		CLEANUP(free_p) char *known = xfmt("a=%s n@10.9.0.1 s/2 ", steps[i][0]);
+
+		say(w, "object services {\"metadata\": {\"name\": \"a\", \"namespace\": \"default\", \"annotations\": "
+		       "{\"sluice/slow-start\": \"%s\"}}, \"spec\": {\"clusterIP\": \"%s\", \"ports\": [{\"port\": 80}]}}",
+		    steps[i][1], steps[i][0]);
+		await_known(w, known);
+		assert_int_equal(model_service(w->model, "default/a")->slow_start_ms, 5000);
+	}
+}
+
 static void follow_and_take_nodes(struct api *w)
 {
 	follow_three(w);
@@ -527,6 +544,7 @@ int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
 		CLEAR(three_kinds_are_listed_and_followed),
+		CLEAR(a_wrong_annotation_keeps_its_earlier_value),
 		CLEAR(a_lone_change_does_not_wait),
 		CLEAR(half_of_a_pair_and_a_burst_wait_for_more),
 		CLEAR(a_list_comes_in_pages),

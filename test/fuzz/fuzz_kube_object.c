@@ -32,6 +32,12 @@ static void check_slice(struct slice *s)
 	assert(slice_equal(s, s));
 }
 
+static void check_warning(void *ctx, const struct object_error *warning)
+{
+	assert(*warning->path && *warning->reason);
+}
+
+/* A wrong value may take its earlier one from the document before. */
 static void use(void *ctx, struct json_t *tree, unsigned index)
 {
 	struct object_error error;
@@ -39,10 +45,13 @@ static void use(void *ctx, struct json_t *tree, unsigned index)
 
 	switch (kube_object_decode(tree, &change, &error)) {
 	case OBJECT_OK:
+		kube_object_keep(&change, ctx);
+		kube_object_wrong(&change, &error, check_warning, NULL);
 		if (change.kind == CHANGE_SERVICE)
 			check_service(change.service);
 		else
 			check_slice(change.slice);
+		(void)model_tell(ctx, NULL, &change);
 		break;
 	case OBJECT_INVALID:
 	case OBJECT_SKIPPED:
@@ -56,8 +65,10 @@ static void use(void *ctx, struct json_t *tree, unsigned index)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
 	struct document_error error = { 0 };
+	struct model *model = model_new();
 
-	if (document_parse((const char *)data, n, false, use, NULL, &error) < 0)
+	if (document_parse((const char *)data, n, false, use, model, &error) < 0)
 		assert(*error.reason);
+	model_free(model);
 	return 0;
 }

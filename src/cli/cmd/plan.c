@@ -26,13 +26,17 @@ struct gathered {
 	struct model *model;
 	size_t n_services;
 	bool partial;
+	bool wrong;     /* an annotation cannot be understood */
 	bool no_kernel; /* it cannot be read, so only the Services are checked */
 	size_t n_warnings;
 };
 
 static void on_object(void *ctx, const struct change *object)
 {
-	((struct gathered *)ctx)->n_services += object->kind == CHANGE_SERVICE;
+	struct gathered *gathered = ctx;
+
+	gathered->n_services += object->kind == CHANGE_SERVICE;
+	gathered->wrong = gathered->wrong || change_wrong(object);
 }
 
 static void on_synced(void *ctx, bool partial)
@@ -168,7 +172,8 @@ static void put_json(void *ctx, const struct text *text)
 static int print(const struct config *config, const struct gathered *gathered, const struct dry_run_result *plan)
 {
 	bool empty = config->manifests && !gathered->n_services && !plan->incomplete;
-	int code = plan->incomplete ? EXIT_FAILED : EXIT_DONE, put_code, json_code = EXIT_DONE;
+	const bool unread = plan->incomplete || (config->manifests && gathered->wrong);
+	int code = unread ? EXIT_FAILED : EXIT_DONE, put_code, json_code = EXIT_DONE;
 	const size_t n_warnings = gathered->n_warnings + plan->n_problems + empty;
 	struct text text = { 0 };
 
@@ -179,7 +184,7 @@ static int print(const struct config *config, const struct gathered *gathered, c
 	}
 	for (size_t i = 0; i < plan->n_problems; i++)
 		say("%s: %s", plan->problems[i].object, plan->problems[i].text);
-	if (plan->incomplete && config->manifests && is_read_already(config))
+	if (unread && config->manifests && is_read_already(config))
 		say("this plan is for a new start. The running sluice keeps the earlier version of what cannot be read, "
 		    "until the file is mended; it withdraws only a Service that is too large");
 	if (empty)

@@ -20,6 +20,11 @@ bool change_unread(const struct change *change)
 	return change->slice ? change->slice->unread : change->name && !change->gone;
 }
 
+struct wrong_value *change_wrong(const struct change *change)
+{
+	return change->service ? change->service->wrong : change->slice ? change->slice->wrong : NULL;
+}
+
 char *change_object(const struct change *change)
 {
 	static const char *const kinds[] = { "Service", "EndpointSlice", "Node" };

@@ -20,6 +20,7 @@ struct change {
 
 void change_fini(struct change *change); /* frees what it still owns, and zeroes it */
 bool change_unread(const struct change *change); /* it exists, but nothing but its name could be read */
+struct wrong_value *change_wrong(const struct change *change); /* of its object; NULL: none */
 /* "Service default/web", "Node n1"; owned: free() */
 char *change_object(const struct change *change);
 /* "default/web", the Service that it is or belongs to; for a Node as above. Of a change with an object. owned: free() */

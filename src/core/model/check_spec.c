@@ -13,7 +13,8 @@
 #define DNS_SOA 6
 
 static const char *const words[] = { [CHECK_NONE] = "",       [CHECK_TCP] = "tcp", [CHECK_HTTP] = "http",
-				     [CHECK_HTTPS] = "https", [CHECK_DNS] = "dns", [CHECK_UDP] = "udp" };
+				     [CHECK_HTTPS] = "https", [CHECK_DNS] = "dns", [CHECK_UDP] = "udp",
+				     [CHECK_SUSPENDED] = "suspended" };
 
 const char *check_word(enum check_kind kind)
 {
@@ -26,7 +27,7 @@ static enum check_kind kind_of(const char *text, const char **ret_rest)
 	size_t n = strcspn(text, ":");
 
 	*ret_rest = text + n;
-	for (int kind = CHECK_TCP; kind < (int)ARRAY_SIZE(words); kind++) {
+	for (int kind = CHECK_TCP; kind < CHECK_SUSPENDED; kind++) {
 		size_t same = 0;
 
 		while (same < n && words[kind][same] && (text[same] | 0x20) == words[kind][same])
@@ -128,7 +129,7 @@ static uint16_t dns_type_of(const char *text)
 	return 0;
 }
 
-int check_parse(const char *text, struct arena *arena, struct check *ret)
+static int parse_url(const char *text, struct arena *arena, struct check *ret)
 {
 	const char *host, *path;
 	enum check_kind kind = kind_of(text, &host);
@@ -137,7 +138,7 @@ int check_parse(const char *text, struct arena *arena, struct check *ret)
 	size_t n_host, n_port;
 	uint16_t port = 0, dns_type = 0;
 
-	if (kind == CHECK_NONE || (*host ? strncmp(host, "://", 3) != 0 : http))
+	if (kind == CHECK_NONE || (*host && strncmp(host, "://", 3) != 0))
 		return -EINVAL;
 	host += *host ? 3 : 0;
 	n_host = strspn(host, NAME_CHARS);
@@ -170,6 +171,21 @@ int check_parse(const char *text, struct arena *arena, struct check *ret)
 	return 0;
 }
 
+/* "/healthz", ":8080/healthz", "tcp:8080", "http:8080/healthz" and "https /healthz" have no host. */
+int check_parse(const char *text, struct arena *arena, struct check *ret)
+{
+	const size_t n = strcspn(text, ":/ ");
+	const char *rest = text + n + strspn(text + n, " ");
+	CLEANUP(free_p) char *url = NULL;
+
+	if (!*rest || strncmp(rest, "://", 3) == 0)
+		return parse_url(text, arena, ret);
+	if ((*rest != ':' && *rest != '/') || strncmp(rest, "//", 2) == 0 || (!n && !strchr(rest, '/')))
+		return -EINVAL;
+	url = xfmt("%.*s%s://%s", (int)n, text, n ? "" : "http", rest);
+	return parse_url(url, arena, ret);
+}
+
 char *check_format(const struct check *check)
 {
 	CLEANUP(free_p) char *port = check->port ? xfmt(":%u", check->port) : xstrdup("");
@@ -197,15 +213,27 @@ static unsigned take_status(const char **text)
 	return status >= 200 && status <= 599 ? status : 0;
 }
 
+/* "2xx", and the blanks after it. Returns its first status; 0: it is something else. */
+static unsigned take_class(const char **text)
+{
+	const char *at = *text + strspn(*text, " ");
+
+	if (*at < '2' || *at > '5' || strspn(at + 1, "xX") != 2)
+		return 0;
+	*text = at + 3 + strspn(at + 3, " ");
+	return (unsigned)(*at - '0') * 100;
+}
+
 /* Is status in this list? Commas or blanks separate its entries. -EINVAL: it is no list. */
 static int statuses_have(const char *text, unsigned status)
 {
 	bool found = false;
 
 	for (;;) {
-		unsigned from = take_status(&text), to = from;
+		const unsigned class = take_class(&text), from = class ? class : take_status(&text);
+		unsigned to = class ? class + 99 : from;
 
-		if (*text == '-') {
+		if (!class && *text == '-') {
 			text++;
 			to = take_status(&text);
 		}

@@ -8,7 +8,10 @@
 #define CHECK_TEXT_MAX 1024
 #define CHECK_STATUSES "200-399"
 
-enum check_kind { CHECK_NONE, CHECK_TCP, CHECK_HTTP, CHECK_HTTPS, CHECK_DNS, CHECK_UDP };
+enum check_kind {
+	CHECK_NONE, CHECK_TCP, CHECK_HTTP, CHECK_HTTPS, CHECK_DNS, CHECK_UDP,
+	CHECK_SUSPENDED, /* its annotations cannot be understood, so no check is made, and no verdict changes */
+};
 struct check {
 	enum check_kind kind;
 	uint16_t port;       /* 0: the backend's own */
@@ -21,10 +24,12 @@ struct check {
 	const char *statuses;    /* those that pass: "200,300-399"; NULL: CHECK_STATUSES */
 	const char *text;        /* the page or the datagram has to contain it; NULL: none */
 };
-#define CHECK_STANDARD ((struct check){ .rise = 2, .fall = 3, .interval_ms = 5000, .timeout_ms = 2000, .host = "", .path = "" })
+#define CHECK_STANDARD CHECK_OF_KIND(CHECK_NONE)
+#define CHECK_OF_KIND(k) \
+	((struct check){ .kind = (k), .rise = 2, .fall = 3, .interval_ms = 5000, .timeout_ms = 2000, .host = "", .path = "" })
 
-/* "tcp", "tcp://:8080", "http://:8080/healthz", "dns://example.org?type=A", "udp:///ping". Sets only kind, port, dns_type,
- * host and path, in arena. -EINVAL. */
+/* "tcp", "tcp://:8080", "http://:8080/healthz", "dns://example.org?type=A", "udp:///ping", and short forms like "/healthz" or
+ * "tcp:8080". Sets only kind, port, dns_type, host and path, in arena. -EINVAL. */
 MUST_CHECK int check_parse(const char *text, struct arena *arena, struct check *ret);
 char *check_format(const struct check *check); /* the inverse; owned: free() */
 bool check_statuses_valid(const char *text);

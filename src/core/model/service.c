@@ -50,7 +50,7 @@ static bool drain_annotations_equal(const struct drain_annotations *a, const str
 
 bool service_equal(const struct service *a, const struct service *b)
 {
-	_Static_assert(sizeof(void *) != 8 || sizeof(struct service) == 264, "compare the new member too, and change test_model.c");
+	_Static_assert(sizeof(void *) != 8 || sizeof(struct service) == 280, "compare the new member too, and change test_model.c");
 	/* In the order of the struct. */
 	return strcmp(a->ns, b->ns) == 0 &&
 	       strcmp(a->name, b->name) == 0 &&
@@ -73,5 +73,7 @@ bool service_equal(const struct service *a, const struct service *b)
 	       a->hash_port == b->hash_port &&
 	       strcmp(a->sched, b->sched) == 0 &&
 	       drain_annotations_equal(&a->drain, &b->drain) &&
-	       check_equal(&a->check, &b->check);
+	       check_equal(&a->check, &b->check) &&
+	       a->checks_suspended == b->checks_suspended &&
+	       wrong_values_equal(a->wrong, b->wrong);
 }

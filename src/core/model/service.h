@@ -4,6 +4,7 @@
 #include "base/cidr.h"
 #include "core/model/check_spec.h"
 #include "core/model/policy.h"
+#include "core/model/wrong_value.h"
 
 #define CREATED_UNKNOWN INT64_MAX /* sorts as the youngest */
 #define SLOW_START_MIN_MS 1000
@@ -43,6 +44,8 @@ struct service {
 	const char *sched;     /* annotation sluice/scheduler; "": the node's scheduler */
 	struct drain_annotations drain; /* annotations sluice/drain-limit and the like */
 	struct check check;    /* annotations sluice/health-check and the like */
+	bool checks_suspended; /* check is only a guess, because of a wrong value */
+	struct wrong_value *wrong; /* NULL: none */
 };
 
 struct service *service_new(void); /* zeroed, in a fresh arena; owned: service_free() */

@@ -2,6 +2,7 @@
 #pragma once
 #include "base/arena.h"
 #include "core/model/types.h"
+#include "core/model/wrong_value.h"
 
 #define SLICE_ENDPOINTS_MAX 20000 /* the API server allows 1,000 */
 #define SLICE_PORTS_MAX 20000     /* the API server's limit */
@@ -42,6 +43,7 @@ struct slice {
 	struct slice_port *ports;
 	struct slice_endpoint *endpoints;
 	int64_t triggered;    /* annotation endpoints.kubernetes.io/last-change-trigger-time, in Unix seconds; 0: none */
+	struct wrong_value *wrong; /* NULL: none */
 };
 
 struct slice *slice_new(void); /* zeroed, in a fresh arena; owned: slice_free() */

@@ -110,7 +110,7 @@ static struct wanted_vs *add_vs(struct layout *l, const struct ip *ip, uint16_t 
 		.drain = drain_policy(&l->facts->drain, &l->service->drain, l->port->proto),
 		.serving = from->serving,
 		.slow_start_ms = l->offers.in_steps ? l->service->slow_start_ms : 0,
-		.check_first = l->service->check.kind != CHECK_NONE && l->service->check_first,
+		.check_first = l->service->check.kind != CHECK_NONE && l->service->check_first && !l->service->checks_suspended,
 		.second_try = l->offers.suspects && l->port->proto != PROTO_SCTP,
 	};
 	give_backends(vs, local ? &from->local : &from->all);
@@ -450,7 +450,7 @@ struct compiled *compile(const struct service_entry *entry, const struct node_fa
 	c->unread = too_large || is_unread(entry);
 	c->unread_keys = too_large || (s && s->unread);
 	list_pods(c, entry, facts);
-	if (facts->from_files && gap_of_nobody(entry, arena, &gap))
+	if (facts->from_files ? gap_of_nobody(entry, arena, &gap) : gap_of_wrong_values(entry, arena, &gap))
 		(void)keep_gap(c, &gap);
 	if (!s || too_large) {
 		free(offers.list.v);
@@ -478,7 +478,9 @@ struct compiled *compile(const struct service_entry *entry, const struct node_fa
 	free(l.offers.list.v);
 	free(l.external);
 	sort_vss(c);
-	if (s->check.kind != CHECK_NONE)
+	if (s->checks_suspended)
+		c->checked = checked_new(c, &CHECK_OF_KIND(CHECK_SUSPENDED));
+	else if (s->check.kind != CHECK_NONE)
 		c->checked = checked_new(c, &s->check);
 	for (int i = 0; i < 2 && s->health_port; i++)
 		c->ready_here[i] = endpoints_ready_here(entry, i ? AF_INET6 : AF_INET, facts);

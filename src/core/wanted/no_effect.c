@@ -1,4 +1,4 @@
-/* Compares a Service port with the EndpointSlices that serve it. */
+/* Finds settings of a Service and its EndpointSlices that do not have the effect that they name. */
 #include "core/wanted/no_effect.h"
 
 #include "base/text.h"
@@ -96,4 +96,33 @@ bool gap_of_slips(const struct gap_ask *ask, const char *sched, bool from_files,
 	if (text)
 		*ret = (struct gap){ .kind = PROBLEM_NO_EFFECT, .text = arena_strdup(arena, text) };
 	return text;
+}
+
+bool gap_of_wrong_values(const struct service_entry *entry, struct arena *arena, struct gap *ret)
+{
+	const struct wrong_value *wrong = entry->service ? entry->service->wrong : NULL;
+	CLEANUP(text_fini) struct text text = { 0 };
+	const struct slice *slice = NULL; /* the first by name, so that all nodes say the same */
+	size_t n = 0;
+
+	for (const struct wrong_value *w = wrong; w; w = w->next)
+		n++;
+	for (size_t i = 0; i < entry->slices.n; i++) {
+		const struct slice *s = entry->slices.v[i];
+
+		for (const struct wrong_value *w = s->wrong; w; w = w->next)
+			n++;
+		if (!wrong && s->wrong && (!slice || strcmp(s->name, slice->name) < 0))
+			slice = s;
+	}
+	wrong = slice ? slice->wrong : wrong;
+	if (!wrong)
+		return false;
+	if (slice)
+		text_add(&text, "EndpointSlice %s: ", slice->name);
+	text_add(&text, "%s %s: %s", wrong->name, wrong->what, wrong->instead);
+	if (n > 1)
+		text_add(&text, "; %zu more %s wrong", n - 1, n > 2 ? "annotations are" : "annotation is");
+	*ret = (struct gap){ .kind = PROBLEM_WRONG_VALUE, .text = arena_strdup(arena, text_str(&text)) };
+	return true;
 }

@@ -2,7 +2,7 @@
  * server. */
 #pragma once
 #include "base/err.h"
-#include "core/model/change.h"
+#include "core/model/model.h"
 
 struct json_t;
 
@@ -12,7 +12,7 @@ struct object_error {
 	char path[OBJECT_PATH_MAX]; /* "spec.ports[0].port"; "": the object itself */
 	char kind[32];              /* "Service"; "": unknown */
 	char name[320];             /* "namespace/name"; "": unknown */
-	char reason[256];           /* "must be a number from 1 to 65535, is 70000" */
+	char reason[320];           /* "must be a number from 1 to 65535, is 70000" */
 };
 enum object_result {
 	OBJECT_OK,      /* ret_change is set. If error has a reason, it is a warning about a part that was ignored */
@@ -49,6 +49,12 @@ void kube_object_unknown(const struct json_t *json, const struct object_error *o
 /* The same for valid settings that have no effect, or another one than it seems. change: what json was decoded to. */
 void kube_object_slips(const struct json_t *json, const struct change *change, const struct object_error *object,
 		       object_warning_fn *each, void *ctx);
+
+/* Call this before model_tell(). Each annotation with a wrong value gets the one that the object has in the model. If a way of
+ * forwarding is wrong and has no earlier one, the Service becomes unread. */
+void kube_object_keep(struct change *change, const struct model *model);
+/* Calls each() for these annotations, with what is used in their place. */
+void kube_object_wrong(const struct change *change, const struct object_error *object, object_warning_fn *each, void *ctx);
 
 #define KUBE_FROM_ENDPOINTS "sluice/from-endpoints" /* a label of these slices */
 /* For Endpoints (v1): a list of EndpointSlices that say the same; they may be invalid. NULL: another kind. owned: json_decref() */

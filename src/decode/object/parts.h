@@ -63,8 +63,8 @@ const char *annotation_meant(const char *word);
 /* For a Service from the API server: sets warning to the first slip in its labels and annotations, unless it has a reason. */
 void kube_service_slips(const struct field *root, const struct service *service, struct object_error *warning);
 
-/* Read the annotations sluice/…, and ignore a wrong one with a warning. False: the way of forwarding is invalid, and so is the
- * Service. */
-bool kube_service_annotations(const struct field *annotations, struct service *service, struct object_error *error,
+/* Read the annotations sluice/…, and list wrong values in the object. False: the way of forwarding in a file is invalid, and so is
+ * the Service. */
+bool kube_service_annotations(const struct kube_meta *meta, struct service *service, struct object_error *error,
 			      struct object_error *warning);
 void kube_slice_annotations(const struct field *annotations, struct slice *slice, struct object_error *warning);

@@ -241,7 +241,7 @@ enum object_result kube_service_decode(const struct field *root, const struct ku
 	service->uid = arena_strdup(service->arena, meta->uid);
 	service->created = meta->created;
 	if (!read_spec(&spec, &ip, &ips, service, error, lenient) || !kube_external(root, &spec, meta, type == 2, service, error, &warning) ||
-	    !kube_service_annotations(&meta->annotations, service, error, &warning)) {
+	    !kube_service_annotations(meta, service, error, &warning)) {
 		service_free(service);
 		return OBJECT_INVALID;
 	}

@@ -250,8 +250,6 @@ enum object_result kube_slice_decode(const struct field *root, const struct kube
 		return OBJECT_INVALID;
 	}
 	kube_slice_annotations(&meta->annotations, slice, &warning);
-	for (size_t i = 0; i < slice->n_endpoints && slice->no_weight; i++)
-		slice->endpoints[i].ready = slice->endpoints[i].terminating = false; /* never chosen, but it may still serve */
 	*error = warning;
 	slice->triggered = triggered_at(meta);
 	*ret_change = (struct change){ .kind = CHANGE_SLICE, .slice = slice };

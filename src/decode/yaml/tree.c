@@ -13,6 +13,7 @@
 #include <yaml.h>
 
 #define TAG_PREFIX "tag:yaml.org,2002:"
+#define OWN_KEYS "sluice/"
 #define DIRECTIVES_MAX 1000
 
 /* The size of a node with everything below it and all aliases expanded. height is 0 for a scalar. */
@@ -164,13 +165,13 @@ static bool type_fits(const char *tag, const json_t *value)
 	       (strcmp(name, "int") == 0 && json_is_integer(value)) || (strcmp(name, "float") == 0 && json_is_number(value));
 }
 
-static int scalar_value(struct builder *b, const yaml_event_t *event, json_t **ret_value)
+static int scalar_value(struct builder *b, const yaml_event_t *event, bool as_typed, json_t **ret_value)
 {
 	static const char *const names[] = { "null", "bool", "int", "float" }, *const str[] = { "str" };
 	const char *text = (const char *)event->data.scalar.value, *tag = (const char *)event->data.scalar.tag;
 	const char *why = "the text is not valid UTF-8";
 	size_t n = event->data.scalar.length;
-	bool plain = !tag && event->data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
+	bool plain = !as_typed && !tag && event->data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
 	json_t *value;
 
 	if (memchr(text, 0, n))
@@ -224,6 +225,15 @@ static int on_key(struct builder *b, const yaml_event_t *event)
 	return 0;
 }
 
+/* An annotation is a text, whatever it looks like: 007 is not 7. */
+static bool is_as_typed(const struct builder *b, const yaml_event_t *event)
+{
+	const char *key = b->depth ? b->levels[b->depth - 1].key : NULL, *text = (const char *)event->data.scalar.value;
+
+	return key && strncmp(key, OWN_KEYS, strlen(OWN_KEYS)) == 0 && !event->data.scalar.tag && *text &&
+	       strcmp(text, "~") != 0 && strcmp(text, "null") != 0;
+}
+
 static int on_scalar(struct builder *b, const yaml_event_t *event)
 {
 	const char *anchor = (const char *)event->data.scalar.anchor;
@@ -233,12 +243,16 @@ static int on_scalar(struct builder *b, const yaml_event_t *event)
 	if (wants_key(b))
 		return on_key(b, event);
 	r = count(b, event, 1);
+	if (r == 0 && anchor) { /* an alias may stand where the type matters */
+		r = scalar_value(b, event, false, &value);
+		if (r == 0)
+			anchor_set(b, xstrdup(anchor), value, (struct extent){ 1, 0 });
+		json_decref(TAKE(value));
+	}
 	if (r == 0)
-		r = scalar_value(b, event, &value);
+		r = scalar_value(b, event, is_as_typed(b, event), &value);
 	if (r < 0)
 		return r;
-	if (anchor)
-		anchor_set(b, xstrdup(anchor), value, (struct extent){ 1, 0 });
 	attach(b, value, (struct extent){ 1, 0 });
 	return 0;
 }

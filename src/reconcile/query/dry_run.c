@@ -1,6 +1,7 @@
 /* A reconciler that reads the kernel, plans one pass and stops before the first operation. */
 #include "reconcile/query/dry_run.h"
 
+#include "core/wanted/backends.h"
 #include "reconcile/pass.h"
 
 #include <errno.h>
@@ -98,8 +99,9 @@ static void take_check(void *ctx, const char *service, const struct compiled *co
 	const struct service *s = compiled && compiled->checked ? model_service(list->model, service) : NULL;
 
 	if (s)
-		*vec_push(&list->found) = (struct dry_run_check){ arena_strdup(arena, service), check_copy(&s->check, arena),
-								  s->check_first };
+		*vec_push(&list->found) = (struct dry_run_check){
+			arena_strdup(arena, service), check_copy(&compiled->checked->check, arena), s->check_first,
+		};
 	else if (compiled && compiled->n_vss)
 		list->ret->n_unchecked++;
 }

@@ -185,6 +185,13 @@ static void report_unknown(void *ctx, const struct object_error *warning)
 	report_invalid(unknown->loader, unknown->spot, warning, false, strstr(warning->reason, "did you mean") ? unknown->service : NULL);
 }
 
+static void report_wrong(void *ctx, const struct object_error *warning)
+{
+	const struct unknown *in = ctx;
+
+	report_invalid(in->loader, in->spot, warning, false, in->service);
+}
+
 static void report_slip(void *ctx, const struct object_error *warning)
 {
 	const struct unknown *in = ctx;
@@ -258,6 +265,8 @@ static void take_object(struct loader *l, const json_t *json, const struct spot 
 	switch (result) {
 	case OBJECT_OK:
 		kube_object_slips(json, &change, &error, report_slip, &(struct unknown){ l, spot, service });
+		kube_object_keep(&change, l->sink->model);
+		kube_object_wrong(&change, &error, report_wrong, &(struct unknown){ l, spot, service });
 		define(l, spot, &change);
 		if (*error.reason)
 			report_invalid(l, spot, &error, false, service);

@@ -177,6 +177,7 @@ static enum told take_object(struct kube_follow *f, struct kube_event *event)
 		set_text(&f->version, event->version);
 	change->version = version;
 	f->changed = version > f->changed ? version : f->changed;
+	kube_object_keep(change, f->model);
 	return model_tell(f->model, &f->list, change);
 }
 

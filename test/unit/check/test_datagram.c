@@ -141,14 +141,17 @@ static void every_code_of_a_name_server(void **state)
 
 static void random_lists_of_statuses(void **state)
 {
-	static const char *const bad[] = { "", " ", "200,", ",200", "200-", "-200", "300-200", "199", "600", "2000", "20", "2xx",
-					   "200,,204", "200-300-400", "200;204" };
+	static const char *const bad[] = { "", " ", "200,", ",200", "200-", "-200", "300-200", "199", "600", "2000", "20",
+					   "2x", "1xx", "2xx-3xx", "200,,204", "200-300-400", "200;204" };
 	static const char *const between[] = { ",", " ", ", " };
 	uint32_t seed = 9110;
 
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++)
 		if (check_statuses_valid(bad[i]))
 			fail_msg("\"%s\" was taken", bad[i]);
+	for (unsigned status = 100; status < 600; status++)
+		assert_int_equal(check_status_passes(&(struct check){ .statuses = "2xx, 401 5XX" }, status),
+				 status / 100 == 2 || status == 401 || status >= 500);
 	for (int round = 0; round < ROUNDS / 20; round++) {
 		struct check check = CHECK_STANDARD;
 		struct text list = { 0 };

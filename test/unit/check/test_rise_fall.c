@@ -26,9 +26,9 @@ static void annotations_for_checks(void **state)
 		{ "udp", { .kind = CHECK_UDP, .host = "", .path = "" } },
 		{ "udp://:7/ping%0a", { .kind = CHECK_UDP, .port = 7, .host = "", .path = "ping%0a" } },
 	};
-	static const char *const bad[] = { "", "http", "https", "icmp", "tc", "tcpx", "tcp:8080", "tcp://host:80", "tcp://:80/", "http:/healthz", "http://:0/",
+	static const char *const bad[] = { "", "suspended", ":80", "//a/b", "http//a", "icmp", "tc", "tcpx", "tcp://host:80", "tcp://:80/", "http://:0/",
 					   "http://:65536/", "http://:/", "http://:80x/", "http://:123456/", "http://a b/", "http://:80/a b", "http://:80/a\nb",
-					   "http://u@host/", "http://:80/#top", "tcp ", "/healthz",
+					   "http://u@host/", "http://:80/#top", "tcp ",
 					   "dns://a..b", "dns://.a", "dns://192.0.2.1/a.org", "dns://a?type=", "dns://a?type=B",
 					   "dns://a?class=IN", "dns:///a/b", "udp://host", "udp:///%", "udp:///%0", "udp:///%0g" };
 	struct arena *arena = arena_new();

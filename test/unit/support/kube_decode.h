@@ -25,12 +25,21 @@ struct outcome {
 	char sentence[1024]; /* path and reason */
 };
 
+static inline void note_wrong(void *ctx, const struct object_error *warning)
+{
+	struct object_error *first = ctx;
+
+	if (!*first->reason)
+		*first = *warning;
+}
+
 static inline void decode_tree(void *ctx, struct json_t *tree, unsigned index)
 {
 	struct outcome *o = ctx;
 
 	(void)index;
 	o->result = kube_object_decode(tree, &o->change, &o->error);
+	kube_object_wrong(&o->change, &o->error, note_wrong, &o->error);
 }
 
 static inline void decode(const char *yaml, struct outcome *o)

@@ -144,7 +144,7 @@ static void every_field_of_a_service_counts(void **state)
 	struct cidr ranges[] = { { ips[0], 32 } };
 
 	(void)state;
-	for (int field = 0; field <= 43; field++) {
+	for (int field = 0; field <= 45; field++) {
 		struct service *b = a_service("web", "10.96.0.10");
 
 		switch (field) {
@@ -163,6 +163,8 @@ static void every_field_of_a_service_counts(void **state)
 		case 40: b->check_first = true; break;
 		case 41: b->drain.udp = DRAIN_UDP_ON; break;
 		case 42: b->hash_port = HASH_PORT_ON; break;
+		case 44: b->checks_suspended = true; break;
+		case 45: b->wrong = arena_alloc(b->arena, sizeof(*b->wrong)); break;
 		case 43: b->slow_start_ms = 1000; break;
 		case 11: b->uid = "other"; break;
 		case 12: b->unread = true; break;
@@ -208,7 +210,7 @@ static void every_field_of_a_slice_counts(void **state)
 	(void)state;
 	an_endpoint(a, "10.1.0.1", "rs", "n1");
 	a->endpoints[0].hints = &hints;
-	for (int field = 0; field <= 19; field++) {
+	for (int field = 0; field <= 20; field++) {
 		struct slice *b = a_slice("x", "web", AF_INET);
 
 		an_endpoint(b, "10.1.0.1", "rs", "n1");
@@ -234,6 +236,7 @@ static void every_field_of_a_slice_counts(void **state)
 		case 17: b->endpoints[0].hints = &others; break;
 		case 18: b->weight = 3; break;
 		case 19: b->backup = true; break;
+		case 20: b->wrong = arena_alloc(b->arena, sizeof(*b->wrong)); break;
 		}
 		assert_int_equal(slice_equal(a, b), field == 0);
 		slice_free(b);

@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 
+#define SUSPENDED "no check is made, and backends keep their last verdict"
 #define ANNOTATED(annotations) META("name: web, namespace: shop, annotations: {" annotations "}")
 
 static void annotations_are_wishes(void **state)
@@ -86,42 +87,36 @@ static void annotations_for_weights(void **state)
 static void wrong_annotations_are_warnings(void **state)
 {
 	static const struct refusal cases[] = {
-		{ ANNOTATED("sluice/health-check: ping"), "metadata.annotations.sluice/health-check must be tcp, udp, dns, or a URL "
-		  "like http://:8080/healthz or dns://example.org, is \"ping\": the backends are not checked" },
-		{ ANNOTATED("sluice/health-check-interval: 5"), "metadata.annotations.sluice/health-check-interval must be a duration like 5s or 500ms, is 5: "
-								"using 5s" },
+		{ ANNOTATED("sluice/health-check: ping"), "metadata.annotations.sluice/health-check must be tcp, http, udp, dns, a path like "
+		  "/healthz, or a URL like http://:8080/healthz or dns://example.org, is \"ping\": " SUSPENDED },
 		{ ANNOTATED("sluice/health-check-timeout: 1ms"), "metadata.annotations.sluice/health-check-timeout must be a duration like 5s or 500ms, is "
 								 "\"1ms\": using 2s" },
-		{ ANNOTATED("sluice/health-check: 'http:///', sluice/health-check-status: 2xx"),
+		{ ANNOTATED("sluice/health-check: 'http:///', sluice/health-check-status: 2x"),
 		  "metadata.annotations.sluice/health-check-status must be statuses from 200 to 599, like 200,300-399, "
-		  "is \"2xx\": using 200-399" },
+		  "is \"2x\": " SUSPENDED },
 		{ ANNOTATED("sluice/health-check: 'http:///', sluice/health-check-host: 'a b'"),
 		  "metadata.annotations.sluice/health-check-host must be a host name, with or without a port, is \"a b\": "
-		  "ignored" },
+		  SUSPENDED },
 		{ ANNOTATED("sluice/health-check: tcp, sluice/health-check-status: 200"),
-		  "metadata.annotations.sluice/health-check-status needs an http or https check, is 200: ignored" },
+		  "metadata.annotations.sluice/health-check-status needs an http or https check, is \"200\": ignored" },
 		{ ANNOTATED("sluice/health-check: dns, sluice/health-check-text: ok"),
 		  "metadata.annotations.sluice/health-check-text needs an http, https or udp check, is \"ok\": ignored" },
-		{ ANNOTATED("sluice/health-check-rise: 0"), "metadata.annotations.sluice/health-check-rise must be a number from 1 to 100, is 0: using 2" },
+		{ ANNOTATED("sluice/health-check-rise: 0"), "metadata.annotations.sluice/health-check-rise must be a number from 1 to 100, is \"0\": using 2" },
 		{ ANNOTATED("sluice/health-check-fall: '101'"), "metadata.annotations.sluice/health-check-fall must be a number from 1 to 100, is \"101\": using 3" },
 		{ ANNOTATED("sluice/drain-limit: soon"), "metadata.annotations.sluice/drain-limit must be a duration like 30s or 1m30s, or none, is "
-							 "\"soon\": using the node's setting" },
-		{ ANNOTATED("sluice/drain-limit: 30"), "metadata.annotations.sluice/drain-limit must be a duration like 30s or 1m30s, or none, is 30: "
-						       "using the node's setting" },
+							 "\"soon\": using none" },
 		{ ANNOTATED("sluice/drain-limit: -1s"), "metadata.annotations.sluice/drain-limit must be a duration like 30s or 1m30s, or none, is "
-							"\"-1s\": using the node's setting" },
+							"\"-1s\": using none" },
 		{ ANNOTATED("sluice/scheduler: round-robin-with-a-name-that-is-long"), "metadata.annotations.sluice/scheduler must be the name of a "
 		  "scheduler, is \"round-robin-with-a-name-that-is-long\": using the node's setting" },
 		{ ANNOTATED("sluice/scheduler: ''"), "metadata.annotations.sluice/scheduler must be the name of a scheduler, is \"\": using the node's setting" },
 		{ ANNOTATED("sluice/drain-until: never"), "metadata.annotations.sluice/drain-until must be \"empty\" or \"ignore-time-wait\", is "
-							  "\"never\": ignored" },
+							  "\"never\": using empty" },
 		{ ANNOTATED("sluice/drain-limits: 1m"), "metadata.annotations.sluice/drain-limits is not an annotation that sluice "
-							"knows (did you mean sluice/drain-limit?), is \"1m\": ignored" },
+							"knows (did you mean sluice/drain-limit?): using none" },
 		{ ANNOTATED("sluice/colour: red"), "metadata.annotations.sluice/colour is not an annotation that sluice knows, is "
 						   "\"red\": ignored" },
 		{ ANNOTATED("sluice/weight: '3'"), "metadata.annotations.sluice/weight belongs to an EndpointSlice, is \"3\": ignored" },
-		{ ANNOTATED("sluice/drain-until: [], sluice/scheduler: 'a b'"), "metadata.annotations.sluice/drain-until must be \"empty\" or "
-		  "\"ignore-time-wait\", is a list: ignored; sluice/scheduler must be the name of a scheduler" },
 	};
 
 	(void)state;
@@ -168,7 +163,7 @@ static void a_wrong_way_is_an_error(void **state)
 		  "metadata.annotations.sluice/tunnel-type must be ipip, gue or gre, is \"vxlan\"" },
 		{ ANNOTATED("sluice/forwarding: tunnel, sluice/tunnel-type: gue"), "metadata.annotations.sluice/tunnel-port is missing: sluice/tunnel-type gue needs it" },
 		{ ANNOTATED("sluice/forwarding: tunnel, sluice/tunnel-type: gue, sluice/tunnel-port: 0"),
-		  "metadata.annotations.sluice/tunnel-port must be a port from 1 to 65535, is 0" },
+		  "metadata.annotations.sluice/tunnel-port must be a port from 1 to 65535, is \"0\"" },
 		{ ANNOTATED("sluice/forwarding: tunnel, sluice/tunnel-type: gue, sluice/tunnel-port: 80a"),
 		  "metadata.annotations.sluice/tunnel-port must be a port from 1 to 65535, is \"80a\"" },
 		{ ANNOTATED("sluice/forwarding: tunnel, sluice/tunnel-port: 80"), "metadata.annotations.sluice/tunnel-port belongs to sluice/tunnel-type gue" },

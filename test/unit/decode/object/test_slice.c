@@ -261,7 +261,7 @@ static void one_weight_for_all_endpoints(void **state)
 		{ "sluice/weight: 3 kg", 0, "metadata.annotations.sluice/weight must be a number from 0 to 65535, is \"3 kg\": using 1" },
 		{ "sluice/weight: [3]", 0, "metadata.annotations.sluice/weight must be a number from 0 to 65535, is a list: using 1" },
 		{ "sluice/wieght: '3'", 0, "metadata.annotations.sluice/wieght is not an annotation of EndpointSlices "
-					   "(did you mean sluice/weight?), is \"3\": ignored" },
+					   "(did you mean sluice/weight?): using 1" },
 		{ "sluice/forwarding: direct", 0, "metadata.annotations.sluice/forwarding is not an annotation of EndpointSlices, "
 						  "is \"direct\": ignored" },
 		{ "sluice/wait: '3'", 0, "metadata.annotations.sluice/wait is not an annotation of EndpointSlices, is \"3\": ignored" },
@@ -313,7 +313,7 @@ static void backups(void **state)
 		struct outcome o;
 
 		decode(yaml, &o);
-		assert_int_equal(o.change.slice->backup, i < 2);
+		assert_int_equal(o.change.slice->backup, i < 2 || i == 4);
 		assert_int_equal(strstr(o.sentence, "must be \"true\" or \"false\"") != NULL, i == 4);
 		change_fini(&o.change);
 	}

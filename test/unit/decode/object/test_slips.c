@@ -26,7 +26,7 @@ static const struct {
 	{ NOTED("example.org/weight: a, sluice.io/owner: b, height-of-it: c, slices/x: d"), NULL, false },
 	{ OBJECT("labels: {sluice/forwarding: route}", TCP, ""), "as a label: write sluice/forwarding under", true },
 	{ OBJECT("labels: {weight: heavy, app: sluice}", TCP, ""), NULL, false },
-	{ NOTED("sluice/scheduler: WRR"), "is WRR, which is no scheduler of Linux: did you mean wrr?", true },
+	{ NOTED("sluice/scheduler: wrrr"), "is wrrr, which is no scheduler of Linux: did you mean wrr?", true },
 	{ NOTED("sluice/scheduler: loadbalance"), "no scheduler of Linux: the usual ones are", true },
 	{ NOTED("sluice/scheduler: twos"), NULL, false },
 	{ NOTED("sluice/health-check-interval: 6s, sluice/health-check-fall: '1'"), "without sluice/health-check", true },

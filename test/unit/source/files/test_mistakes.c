@@ -115,6 +115,11 @@ static void a_single_file_is_followed_without_its_neighbours(void **state)
 	await_mistakes(w, "");
 }
 
+static bool starts_slowly(const struct world *w, const char *arg)
+{
+	return w->known[0].service->slow_start_ms;
+}
+
 /* The object is used, but not as somebody meant it. */
 static void a_misspelt_field_is_named(void **state)
 {
@@ -129,10 +134,12 @@ static void a_misspelt_field_is_named(void **state)
 			  "Without it, every client can connect\n");
 	put(w, "a.yaml", MISSPELT("fieldOfTomorrow: 1", ""));
 	await_mistakes(w, "");
-	put(w, "a.yaml", MISSPELT("type: ClusterIP", "sluice/health-check: 'http:/healthz'"));
-	await_mistakes(w, "default/a /m/a.yaml:1:88: metadata.annotations.sluice/health-check must be tcp, udp, dns, or a URL "
-		  "like http://:8080/healthz or dns://example.org, is \"http:/healthz\": "
-			  "the backends are not checked\n");
+	put(w, "a.yaml", MISSPELT("type: ClusterIP", "sluice/slow-start: 5"));
+	assert_true(run_until(w, starts_slowly, NULL, LIMIT_MS));
+	put(w, "a.yaml", MISSPELT("type: ClusterIP", "sluice/slow-start: five"));
+	await_mistakes(w, "default/a /m/a.yaml:1:86: metadata.annotations.sluice/slow-start must be a duration from 1s to 24h, or none, "
+			  "is \"five\": the earlier value stays in use\n");
+	assert_int_equal(w->known[0].service->slow_start_ms, 5000);
 }
 
 static void a_slice_is_named_with_its_service(void **state)
