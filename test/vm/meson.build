@@ -44,5 +44,7 @@ custom_target(output: 'vm_pair', input: 'pair/pair.py', build_by_default: true,
   command: ['ln', '-sf', meson.current_source_dir() / 'pair/pair.py', '@OUTPUT@'])
 custom_target(output: 'vm_differential', input: 'differential/compare.py', build_by_default: true,
   command: ['ln', '-sf', meson.current_source_dir() / 'differential/compare.py', '@OUTPUT@'])
+custom_target(output: 'vm_worlds', input: 'worlds/worlds.py', build_by_default: true,
+  command: ['ln', '-sf', meson.current_source_dir() / 'worlds/worlds.py', '@OUTPUT@'])
 custom_target(output: 'vm_soak', input: 'soak.py', build_by_default: true,
   command: ['ln', '-sf', meson.current_source_dir() / 'soak.py', '@OUTPUT@'])

@@ -1,0 +1,165 @@
+"""The rules that the run with the second try has to keep, beside the one without. Each yields its complaints."""
+import collections
+import math
+
+from world import ALWAYS, CALM_S, RETURN_S, SHORT_S, describe
+
+PROBE_PAUSE_S = 10  # between two probes of a pod or node, on average, while all is well
+
+
+def between(attempts, begin, end):
+    return [attempt for attempt in attempts if begin <= attempt.began < end]
+
+
+def failed(attempts, begin=0, end=ALWAYS):
+    return sum(attempt.pod is None for attempt in between(attempts, begin, end))
+
+
+def streams(world, on, off):
+    for service in world.services:
+        for index, clients in enumerate(service.clients):
+            key = service.name, index
+            yield "%s, %s" % (service.name, describe(clients)), service, clients, on.attempts[key], off.attempts[key]
+
+
+def noise(service, count):
+    """Chance decides which attempts meet a failed backend, and whose. In an overload, it also decides how many fail."""
+    return 1 + (2 if len(service.clients) == 1 else 3) * math.sqrt(count) + (3 + count / 4 if service.capacity else 0)
+
+
+def no_more_failures(world, on, off):
+    """In all, and between each two changes: a gain in an outage does not excuse a loss afterwards. Members are judged only in
+    all, because one that has rightly moved meets other faults from then on."""
+    for name, service, clients, with_it, without in streams(world, on, off):
+        times = sorted({0, world.end()} | {t for fault in world.faults_of(service) for t in (fault.begin, fault.end)} - {ALWAYS})
+        for begin, end in sorted({(0, world.end()), *(() if clients.members else zip(times, times[1:]))}):
+            ours, theirs = failed(with_it, begin, end), failed(without, begin, end)
+            if ours > theirs + noise(service, theirs):
+                yield "%s: %d fail from %g to %g s, and %d without the second try" % (name, ours, begin, end, theirs)
+
+
+def it_helps(world, on, off):
+    """Patient TCP clients that are free to go anywhere, in an outage that leaves a backend and is the Service's only trouble."""
+    for name, service, clients, with_it, without in streams(world, on, off):
+        if failed(with_it) > clients.most:
+            yield "%s: %d fail" % (name, failed(with_it))
+        if service.protocol != "TCP" or service.affinity or service.capacity or clients.patience < 5:
+            continue
+        if any(fault.kind in ("no-node", "no-stranger") for fault in world.faults) and clients.place != "pod":
+            continue
+        faults = [fault for fault in world.faults_of(service) if fault.kind != "withdrawn"]
+        for fault in faults:
+            alone = not any(f is not fault and f.begin < fault.end + clients.patience and fault.begin < f.end for f in faults)
+            ours, theirs = failed(with_it, fault.begin, fault.end), failed(without, fault.begin, fault.end)
+            if fault.is_outage() and alone and not all(map(fault.hits, service.pods)) and ours > 1 + theirs / 4:
+                yield "%s: %d fail in the %s at %g s, and %d without the second try" % (
+                    name, ours, fault.kind, fault.begin, theirs)
+
+
+def may_leave(world, address, since, until):
+    """Was there a reason to give up this pod between these times? Faults that follow closely count as one long silence."""
+    faults = [f for f in world.faults if f.hits(address) and f.begin <= until and since <= f.end + RETURN_S]
+    quiet = [f for f in faults if f.kind in ("silence", "pause")]
+    return (any(f.is_outage() and (f not in quiet or f.begin + SHORT_S <= until) for f in faults) or
+            any(a is not b and a.begin <= b.begin <= min(a.end + 2, until) for a in quiet for b in quiet))
+
+
+def needless_moves(world, attempts):
+    last = {}
+    for attempt in sorted((a for a in attempts if a.pod), key=lambda a: a.began + a.took):
+        before = last.get(attempt.member, attempt)
+        if before.pod != attempt.pod and not may_leave(world, before.pod, before.began, attempt.began + attempt.took):
+            yield "member %d from %s at %.1f s" % (attempt.member, before.pod, attempt.began)
+        last[attempt.member] = attempt
+
+
+def needless_backups(world, service, attempts):
+    return [a for a in attempts if a.pod in service.backups and
+            not all(may_leave(world, address, a.began, a.began + a.took) for address in service.pods)]
+
+
+def nothing_moves(world, on, off):
+    for name, service, clients, with_it, without in streams(world, on, off):
+        if clients.members:
+            ours, theirs = list(needless_moves(world, with_it)), list(needless_moves(world, without))
+            if len(ours) > len(theirs):
+                yield "%s: %d needless moves (%s), and %d without the second try" % (name, len(ours), ours[0], len(theirs))
+        ours, theirs = needless_backups(world, service, with_it), needless_backups(world, service, without)
+        if len(ours) > len(theirs) + bool(theirs) * noise(service, len(theirs)):
+            yield "%s: a backup serves %d without need (at %.1f s), and %d without the second try" % (
+                name, len(ours), ours[0].began, len(theirs))
+
+
+def probes_are_unseen(world, on, off):
+    assert not off.intrusions, "a server takes a client for a probe"
+    if on.intrusions:
+        yield "the backends' programs have seen %d probes, the first at %.1f s in %s" % (len(on.intrusions), *on.intrusions[0])
+
+
+def probes_are_rare(world, on, off):
+    most = (len(world.pods()) + world.nodes) * CALM_S / PROBE_PAUSE_S
+    if on.probes - off.probes > most:
+        yield "%d probes in the last %d s, while all is well; %d would do" % (on.probes - off.probes, CALM_S, most)
+
+
+def only_the_faulty_are_ejected(world, on, off):
+    """Each Service has a client that no policy keeps out. So a pod without a fault serves somebody."""
+    wrong = collections.defaultdict(list)
+    for when, service, address, cause in on.ejected:
+        if not any(fault.hits(address) and fault.begin <= when <= fault.end + RETURN_S for fault in world.faults):
+            wrong[service, address, cause].append(when)
+    for (service, address, cause), times in wrong.items():
+        yield "%s: %s works, and is ejected (%s) at %d looks from %.0f to %.0f s" % (
+            service, address, cause, len(times), times[0], times[-1])
+
+
+def backends_return(world, on, off):
+    for service in (s for s in world.services if not s.affinity):
+        ours, theirs = (collections.Counter(
+            attempt.pod for index, clients in enumerate(service.clients) if not clients.members
+            for attempt in between(record.attempts[service.name, index], world.calm(), ALWAYS)) for record in (on, off))
+        for address in service.pods:
+            if ours[address] < theirs[address] // 4:
+                yield "%s: %s serves %d in the last %d s, and %d without the second try" % (
+                    service.name, address, ours[address], CALM_S, theirs[address])
+
+
+def the_world_works(world, on, off):
+    """Or the comparison would show nothing."""
+    for name, service, clients, _, without in streams(world, on, off):
+        if clients.place == "pod" and not service.capacity and failed(without, world.calm()):
+            yield "%s: %d fail in the calm end without the second try" % (name, failed(without, world.calm()))
+
+
+RULES = (the_world_works, no_more_failures, it_helps, nothing_moves, probes_are_unseen, probes_are_rare,
+         only_the_faulty_are_ejected, backends_return)
+
+
+def complaints(world, on, off):
+    return ["%s: %s" % (rule.__name__.replace("_", " "), text) for rule in RULES for text in rule(world, on, off)]
+
+
+def spans(times):
+    """Whole seconds, as ranges."""
+    ranges = []
+    for second in sorted({int(t) for t in times}):
+        if ranges and ranges[-1][1] == second - 1:
+            ranges[-1][1] = second
+        else:
+            ranges.append([second, second])
+    return " ".join("%d" % a if a == b else "%d-%d" % (a, b) for a, b in ranges)
+
+
+def figures(world, on, off):
+    for name, _, _, with_it, without in streams(world, on, off):
+        yield "%s: %d attempts" % (name, len(with_it))
+        for mode, attempts in (("on ", with_it), ("off", without)):
+            errors = collections.Counter(a.error for a in attempts if not a.pod)
+            yield "    %s slowest answer %.2f s; %d failed%s" % (
+                mode, max((a.took for a in attempts if a.pod), default=0), failed(attempts),
+                " %s at %s s" % (dict(errors), spans(a.began for a in attempts if not a.pod)) if errors else "")
+    ejected = collections.defaultdict(list)
+    for when, *what in on.ejected:
+        ejected["%s: %s is ejected (%s)" % tuple(what)].append(when)
+    yield from ("%s at %s s" % (what, spans(times)) for what, times in sorted(ejected.items()))
+    yield "%d probes in the last %d s" % (on.probes - off.probes, CALM_S)

@@ -1,0 +1,80 @@
+"""Worlds in which a second try easily does harm, or fails to help."""
+from world import Clients, Fault, Service, World, pod
+
+FLAWLESS = (Clients(most=0),)
+THREE, FOUR = tuple(map(pod, (1, 2, 3))), tuple(map(pod, (1, 2, 3, 4)))
+TWELVE = tuple(pod(n % 6 + 1, n // 6) for n in range(12))
+MIXED = (pod(0), pod(1), pod(2))
+ALL_PLACES = tuple(Clients(place, 2, 0.5, most=0) for place in ("pod", "node", "outside"))
+
+NAMED = {
+    # Much of the others at once, for `make test`.
+    "in-brief": World(4, (
+        Service("crashing", MIXED, (Clients(rate=2, patience=0.5, most=0),), family=6),
+        Service("silent", (pod(1, 1), pod(2, 1), pod(0, 1), pod(1, 2)), (Clients(rate=2, most=0), Clients("stranger", 0.5))),
+        Service("game", (pod(3), pod(2, 2)), (Clients(rate=2, patience=1, members=4),), "UDP"),
+        Service("shop", (pod(3), pod(2, 2)), (Clients(rate=2, members=4, most=0),), affinity=True),
+        Service("metrics", (pod(4), pod(2, 3)), (Clients(rate=1, patience=1, one_way=True, most=0),), "UDP"),
+    ), (Fault("no-node", pods=(pod(1), pod(2), pod(4)), how="drop"), Fault("closed-port", nodes=(4,), how="drop"),
+        Fault("no-stranger", pods=(pod(1, 2),), how="drop"), Fault("crash", 1, 8, (pod(0),)),
+        Fault("silence", 1, 8, (pod(1, 1), pod(2, 1))), Fault("pause", 4, 7, nodes=(3,)))),
+
+    "a-refusal-costs-no-second": World(2, (
+        Service("four", MIXED, ALL_PLACES),
+        Service("six", MIXED, ALL_PLACES, family=6),
+    ), (Fault("crash", 2, 6, (pod(1),)), Fault("crash", 16, 20, (pod(0),)))),
+
+    "short-pauses": World(3, (
+        Service("web", THREE, FLAWLESS),
+        Service("game", THREE, (Clients(rate=6, patience=1, members=9),), "UDP"),
+        Service("shop", THREE, (Clients(members=9, most=0),), affinity=True),
+        Service("database", (pod(1, 1),), (Clients(rate=3, most=0),), backups=(pod(2, 1),)),
+    ), tuple(Fault("pause", at, at + 2.5, nodes=(1,)) for at in (4, 14, 24))),
+
+    "a-blocked-pod-keeps-trying": World(3, (
+        Service("database", THREE, (*FLAWLESS, Clients("stranger", 2))),
+    ), (Fault("no-stranger", pods=THREE, how="drop"), Fault("crash", 10, 15, (pod(2),)))),
+
+    "an-overload-ends-with-its-peak": World(2, (
+        Service("web", (pod(1), pod(2)), (Clients(rate=8),), capacity=5),
+    ), (Fault("peak", 2, 22, (pod(1), pod(2)), how=3.1),)),
+
+    "a-lost-syn-where-probes-are-blocked": World(4, (
+        Service("web", FOUR, (Clients(rate=8, most=0),)),
+    ), (Fault("no-node", pods=THREE, how="drop"), Fault("loss", 1, 10, THREE, how="syn"), Fault("crash", 20, 25, (pod(4),)))),
+
+    "a-closed-health-port": World(3, (
+        Service("web", (pod(1), pod(2)), (Clients(rate=2, most=0),)),
+        Service("metrics", (pod(1, 1), pod(3, 1)), (Clients(rate=2, patience=1, one_way=True, most=0),), "UDP"),
+        Service("names", (pod(2, 1), pod(3, 2)), (Clients(rate=4, patience=1, most=0),), "UDP"),
+    ), (Fault("closed-port", nodes=(1,), how="drop"), Fault("no-node", pods=(pod(1, 1), pod(3, 1)), how="drop"),
+        Fault("crash", 15, 20, (pod(2),)))),
+
+    "crashes-under-a-policy": World(2, (
+        Service("web", MIXED, (Clients(rate=8, most=0),)),
+    ), (Fault("no-node", pods=MIXED, how="drop"), Fault("crash", 2, 17, (pod(0),)), Fault("crash", 30, 40, (pod(1),)))),
+
+    "the-first-five-are-silent": World(6, (
+        Service("web", TWELVE, FLAWLESS),
+    ), (Fault("silence", 2, 22, TWELVE[:5]),)),
+
+    "a-route-is-gone": World(2, (
+        Service("four", MIXED, (Clients(rate=3, most=0), Clients("outside", 1, most=0), Clients("node", 1))),
+        Service("six", MIXED, (Clients(rate=3, most=0),), family=6),
+    ), (Fault("no-route", 3, 18, (pod(0),)),)),
+
+    "a-pod-in-four-services": World(3, tuple(
+        Service("web%d" % n, THREE, (Clients(rate=4, most=0),)) for n in range(4)
+    ), (Fault("silence", 2, 10, (pod(1),)),)),
+
+    "a-node-loses-power": World(3, (
+        Service("web", THREE, FLAWLESS),
+        Service("names", (pod(1, 1), pod(2, 1)), (Clients(patience=1, most=10),), "UDP"),
+        Service("shop", THREE, (Clients(rate=3, members=6, most=15),), affinity=True),
+    ), (Fault("pause", 4, 34, nodes=(1,)),)),
+
+    "a-blocked-pod-where-probes-are-blocked-too": World(3, (
+        Service("web", THREE, (Clients(rate=3, most=0), Clients("stranger", 6))),
+    ), (Fault("no-node", pods=THREE[:2], how="drop"), Fault("no-stranger", 2, 10, THREE[:1], how="drop"),
+        Fault("no-stranger", 12, 20, THREE[1:2], how="reset"))),
+}
