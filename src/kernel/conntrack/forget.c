@@ -14,7 +14,8 @@
 #define ROOM 256 /* bytes of attributes in a request */
 
 struct forgetting {
-	const struct op *ops;
+	const struct op *ops;     /* NULL: the connections without masquerading to … */
+	const struct vs_key *vss; /* … these */
 	size_t n;
 	struct nl_batch deletes;
 };
@@ -24,8 +25,17 @@ static bool asks(const struct op *op)
 	return op->kind == OP_SERVE ? op->vs.proto == PROTO_UDP : op->forget;
 }
 
+static int key_order(const void *a, const void *b)
+{
+	return vs_cmp(a, b);
+}
+
 static bool is_asked(const struct forgetting *f, const struct tuple *orig, const struct tuple *reply, uint32_t status)
 {
+	if (!f->ops)
+		return !(status & (IPS_SEEN_REPLY | IPS_NAT_MASK)) &&
+		       bsearch(&(struct vs_key){ orig->dst, orig->proto, orig->dst_port }, f->vss, f->n,
+			       sizeof(*f->vss), key_order);
 	if (f->ops[0].kind != OP_SERVE && status & IPS_SEEN_REPLY)
 		return false;
 	for (const struct op *op = f->ops; op < f->ops + f->n; op++) {
@@ -85,36 +95,61 @@ static void forget_restart(void *ctx)
 	f->deletes.n = f->deletes.count = 0;
 }
 
-/* Of the family and protocol of the first operation. Old kernels ignore the filters. */
+static struct nlmsghdr *put_dump(struct nl_batch *ask, uint8_t family, bool unanswered)
+{
+	const struct nfgenmsg head = { .nfgen_family = family, .version = NFNETLINK_V0 };
+	const uint16_t type = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET;
+	struct nlmsghdr *nlh = nl_batch_put(ask, type, NLM_F_DUMP, &head, sizeof(head), ROOM);
+
+	if (unanswered) {
+		nl_put_be32(nlh, CTA_STATUS, 0);
+		nl_put_be32(nlh, CTA_STATUS_MASK, IPS_SEEN_REPLY);
+	}
+	return nlh;
+}
+
+/* Old kernels ignore the filters of a dump. */
+static size_t delete_asked(struct flows *flows, const struct nl_batch *ask, struct forgetting *f)
+{
+	size_t done = 0;
+
+	if (nl_read(&flows->nl, ask, &(struct nl_reader){ forget_row, forget_restart, f }, NULL) == 0 && f->deletes.count) {
+		CLEANUP(free_p) int *codes = xreallocarray(NULL, f->deletes.count, sizeof(*codes));
+
+		nl_apply(&flows->nl, &f->deletes, 200, codes);
+		for (size_t i = 0; i < f->deletes.count; i++)
+			done += codes[i] == 0;
+	}
+	nl_batch_fini(&f->deletes);
+	return done;
+}
+
+/* Of the family and protocol of the first operation. */
 static size_t forget(struct flows *flows, const struct op *ops, size_t n)
 {
-	const struct nfgenmsg head = { .nfgen_family = ops->vs.ip.family, .version = NFNETLINK_V0 };
-	const uint16_t type = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET;
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
-	struct nlmsghdr *nlh = nl_batch_put(&ask, type, NLM_F_DUMP, &head, sizeof(head), ROOM);
-	struct forgetting f = { .ops = ops, .n = n };
-	const struct nl_reader reader = { forget_row, forget_restart, &f };
+	struct nlmsghdr *nlh = put_dump(&ask, ops->vs.ip.family, ops->kind != OP_SERVE);
 	struct nlattr *nest;
-	size_t done = 0;
 
 	tuple_put_side(nlh, CTA_TUPLE_ORIG, false, &ops->vs.ip, ops->vs.proto, 0);
 	nest = mnl_attr_nest_start(nlh, CTA_FILTER);
 	mnl_attr_put_u32(nlh, CTA_FILTER_ORIG_FLAGS, BY_PROTO);
 	mnl_attr_nest_end(nlh, nest);
-	if (ops->kind != OP_SERVE) {
-		nl_put_be32(nlh, CTA_STATUS, 0);
-		nl_put_be32(nlh, CTA_STATUS_MASK, IPS_SEEN_REPLY);
-	}
 	nl_batch_end(&ask, nlh);
-	if (nl_read(&flows->nl, &ask, &reader, NULL) == 0 && f.deletes.count) {
-		CLEANUP(free_p) int *codes = xreallocarray(NULL, f.deletes.count, sizeof(*codes));
+	return delete_asked(flows, &ask, &(struct forgetting){ .ops = ops, .n = n });
+}
 
-		nl_apply(&flows->nl, &f.deletes, 200, codes);
-		for (size_t i = 0; i < f.deletes.count; i++)
-			done += codes[i] == 0;
-	}
-	nl_batch_fini(&f.deletes);
-	return done;
+void flows_forget_unmasqueraded(struct flows *flows, const struct served *served, size_t n)
+{
+	CLEANUP(free_p) struct vs_key *vss = xreallocarray(NULL, n + 1, sizeof(*vss));
+	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
+
+	for (size_t i = 0; i < n; i++)
+		vss[i] = served[i].key;
+	qsort(vss, n, sizeof(*vss), key_order);
+	nl_batch_end(&ask, put_dump(&ask, AF_UNSPEC, true));
+	if (n)
+		(void)delete_asked(flows, &ask, &(struct forgetting){ .vss = vss, .n = n });
 }
 
 size_t flows_forget(struct flows *flows, const struct op *ops, size_t n)

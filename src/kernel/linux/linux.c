@@ -32,6 +32,8 @@ struct kernel_linux {
 	uint64_t forgotten; /* unanswered connections that were let go */
 	bool read_only, removes;
 	bool yielded;  /* the filter was last written with traffic.yields */
+	bool filled;   /* the filter has been written, with these rules and its elements … */
+	bool damaged;  /* … and another program has changed it since */
 	bool prepared; /* prepare() has been called */
 };
 
@@ -68,8 +70,10 @@ static void set_rules(struct kernel_linux *l)
 
 	traffic.no_sctp_checksum = uname(&host) == 0 && strverscmp(host.release, "5.10") < 0;
 	binding_ranges(&l->binding, &traffic.binding);
-	if (!kernel_traffic_equal(&traffic, &l->filter.traffic))
-		filter_set_traffic(&l->filter, &traffic);
+	if (kernel_traffic_equal(&traffic, &l->filter.traffic))
+		return;
+	filter_set_traffic(&l->filter, &traffic);
+	l->filled = false;
 }
 
 /* No route says which addresses of a range are bound, so take those that an earlier run has guarded. */
@@ -121,7 +125,11 @@ static int list_addrs(struct kernel *k, struct kernel_ips *ret, struct err *err)
 
 static int list_filter(struct kernel *k, struct kernel_filter *ret, struct err *err)
 {
-	return filter_list(&self(k)->filter, ret, err);
+	struct kernel_linux *l = self(k);
+	const int code = filter_list(&l->filter, ret, err);
+
+	l->damaged = l->damaged || (!code && l->filled && !ret->intact);
+	return code;
 }
 
 static int list_flows(struct kernel *k, const struct vs_key *vs, const struct rs_key *rs, size_t max, struct kernel_flows *ret, struct err *err)
@@ -188,7 +196,11 @@ static int prepare(struct kernel *k, const struct filter_rows *want, struct err 
 		binding_take_guarded(&l->binding, want->guarded, want->n_guarded);
 		if (l->yielded && !l->traffic.yields)
 			take_flows(l, want);
+		if (l->damaged && !l->traffic.untracked)
+			flows_forget_unmasqueraded(&l->flows, want->served, want->n_served);
 		l->yielded = l->traffic.yields;
+		l->filled = true;
+		l->damaged = false;
 	}
 	if (!code)
 		code = binding_prepare(&l->binding, err);

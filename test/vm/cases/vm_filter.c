@@ -1,8 +1,9 @@
 /* The packet filter: its text in `nft list`, its size, and what happens to flows and neighbours
  * that existed before it. */
-#include "vm/harness/scene.h"
+#include "vm/harness/reach.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -266,6 +267,31 @@ static void masqueraded_connections_survive_a_flush(void)
 		check_note("not on this kernel");
 }
 
+/* The backends have no way back to the client, so a connection works only with masquerading. */
+static void connections_that_begin_during_a_flush_are_served(void)
+{
+	struct scene *s = scene_new("--shared-filter --masquerade-all");
+	struct pollfd clients[2];
+
+	for (enum place backend = BACKEND1; backend < PLACES; backend++)
+		world_must(s->w, backend, "ip route add blackhole 198.51.100.0/24; ip route add blackhole 2001:db8:3::/64");
+	need(kill(s->daemon->pid, SIGSTOP) == 0, "sluice cannot be stopped");
+	world_must(s->w, NODE, "nft 'flush ruleset; table inet other { chain c { type nat hook postrouting priority 100; "
+			       "ip saddr 192.0.2.99 masquerade; }; }'");
+	for (size_t i = 0; i < ARRAY_SIZE(clients); i++) {
+		struct sockaddr_storage to;
+		socklen_t size;
+
+		clients[i] = (struct pollfd){ .fd = world_socket(s->w, CLIENT, FAMILY(i), SOCK_STREAM), .events = POLLIN };
+		reach_sockaddr(&s->web[i].ip, s->web[i].port, &to, &size);
+		need(connect(clients[i].fd, (struct sockaddr *)&to, size) < 0 && errno == EINPROGRESS, "cannot connect");
+	}
+	need(poll(clients, ARRAY_SIZE(clients), 300) == 0, "there is an answer without the filter");
+	need(kill(s->daemon->pid, SIGCONT) == 0, "sluice does not go on");
+	for (size_t i = 0; i < ARRAY_SIZE(clients); i++)
+		await(16000, poll(&clients[i], 1, 0) == 1 && clients[i].revents == POLLIN, "connection %zu hangs", i);
+}
+
 static const struct check_test tests[] = {
 	{ "rules-are-as-written-down", rules_are_as_written_down, 0, true },
 	{ "a-saved-ruleset-loads", a_saved_ruleset_loads, 0, true },
@@ -273,6 +299,7 @@ static const struct check_test tests[] = {
 	{ "a-flush-of-others-passes-by", a_flush_of_others_passes_by, 0, true },
 	{ "busy-connections-survive-a-flush", busy_connections_survive_a_flush, 0, true },
 	{ "masqueraded-connections-survive-a-flush", masqueraded_connections_survive_a_flush, 0, false },
+	{ "connections-that-begin-during-a-flush-are-served", connections_that_begin_during_a_flush_are_served, 0, false },
 	{ "a-table-of-another-make-is-replaced", a_table_of_another_make_is_replaced, 0, false },
 	{ "a-table-of-an-older-version-is-changed-in-place", a_table_of_an_older_version_is_changed_in_place, 0, false },
 	{ "what-others-delete-opens-no-port", what_others_delete_opens_no_port, 0, false },
