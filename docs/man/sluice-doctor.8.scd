@@ -92,8 +92,17 @@ Each line begins with its level:
 	Whether a file in _/etc/cni/net.d_ names this chain, which nothing makes once kube-proxy is gone.
 
 *nat rules*
-	The first rule of another program that redirects connections to a Service before IPVS sees them. While sluice runs, its own nat
-	chain protects Services from rules for local addresses (hostPort, published ports), so only chains before that one are shown.
+	Each DNAT or REDIRECT rule of another program that names a service address, and has no effect because sluice's own nat chain
+	comes first. A rule for any address is a warning. Also the first rule that takes connections to a Service before IPVS sees them.
+
+*ip rule*
+	A rule of policy routing by device or source that IPVS would need to reach a backend. Rules by mark are not checked.
+
+*IPsec*
+	A policy in tunnel mode that refuses replies to the node's own connections. Those with a mark or a device are not checked.
+
+*early_demux*
+	Whether another program has switched it on again while sluice runs.
 
 *notrack*
 	The first rule that excludes a Service's address from conntrack, as node-local DNS does.
@@ -138,7 +147,8 @@ hooks:
 
 So a network policy has to judge requests to Services at *input* or *output*, as Calico and kube-router do.
 
-The node is judged as it will be without kube-proxy: what its chains accept does not count. If replies pass only because of
+The node is judged as it will be without kube-proxy: what its chains accept does not count, and before a take-over
+its rules say which Services and backends there are. If replies pass only because of
 KUBE-FORWARD, that is a warning.
 
 At the hooks *prerouting* and *input*, the doctor follows a new connection to each Service through the rules, in their order. It understands

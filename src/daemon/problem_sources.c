@@ -6,6 +6,7 @@
 #include "core/status/trace.h"
 #include "kernel/inspect/host_info.h"
 #include "kernel/inspect/kube_proxy.h"
+#include "kernel/inspect/ways.h"
 #include "reconcile/reconcile.h"
 #include "serve/routes.h"
 #include "serve/service_health.h"
@@ -86,11 +87,12 @@ static void check_node(struct problem_sources *s, bool all_rules)
 	int64_t took_ms;
 
 	host_info_read_running(all_rules, &s->rules, &host);
+	ways_read(s->device, &host);
 	host.health_port_not_ours = s->web && !web_listens_at(s->web, KUBE_PROXY_PORT);
 	if (host.health_port_not_ours)
 		kube_proxy_find_port(&host); /* a container, or a unit without CAP_SYS_PTRACE, does not see its process */
 	host.masquerade_all = s->masquerade_all;
-	if (doctor_needs_services(&host.foreign))
+	if (doctor_needs_services(&host.foreign) || doctor_needs_addresses(&host))
 		reconcile_host_info(s->reconcile, 0, &host);
 	else if (!host_info_number(&host, TEXT_FORWARDING6))
 		reconcile_host_info(s->reconcile, AF_INET6, &host);
@@ -140,6 +142,7 @@ void problem_sources_trace(const struct problem_sources *s, const struct ip *cli
 	struct host_info host;
 
 	host_info_read_running(true, NULL, &host);
+	ways_read(s->device, &host);
 	host_info_set_client(client, &host);
 	for (size_t i = 0; i < view->n_traces; i++)
 		trace_end_at_node(&view->traces[i], &host, view->arena);

@@ -15,6 +15,7 @@ struct problem_sources { /* borrows its parts */
 	struct checker *checker;
 	const struct service_health *service_health; /* NULL: not there */
 	const struct web *web;                       /* the same */
+	const char *device;                          /* for service addresses */
 	bool masquerade_all;
 	uint64_t scans;    /* of the source, when its mistakes were raised */
 	bool all_rules;    /* a problem was found that the usual look at the node might miss */

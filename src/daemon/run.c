@@ -468,7 +468,8 @@ static int open_listeners(struct run *run, struct err *err)
 	run->source = sources_new(run->config, run->node);
 	checks_init(&run->checks, &run->loop, run->reconcile, turn_at_once, run);
 	run->problem_sources = (struct problem_sources){ run->reconcile, run->source, run->checks.checker,
-							 .masquerade_all = run->config->masquerade_all };
+							 .masquerade_all = run->config->masquerade_all,
+							 .device = run->config->device };
 	run->rollouts = rollouts_open(&run->loop, run->config, run->node, run->reconcile, run->source);
 	return listeners_open(&run->loop, &(struct listeners_options){ run->config, run->node, run->reconcile, run->kernel, run->source, run->checks.checker,
 			      run->rollouts, &run->problem_sources, turn_at_once, run, on_reload }, &run->listeners, err);

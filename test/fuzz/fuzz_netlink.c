@@ -6,11 +6,13 @@
 #include "kernel/conntrack/flows.h"
 #include "kernel/conntrack/reports.h"
 #include "kernel/inspect/nft_rule.h"
+#include "kernel/inspect/ways.h"
 #include "kernel/ipvs/ipvs.h"
 #include "kernel/ipvs/sync.h"
 #include "kernel/address/route.h"
 
 #include <assert.h>
+#include <errno.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
@@ -75,6 +77,57 @@ static void read_rule(const struct nlmsghdr *nlh)
 		assert(!reading.has_verdict || reading.rule.verdict <= FOREIGN_OFFLOAD);
 }
 
+/* A kernel that answers each request with one row. */
+struct one_row {
+	const struct nlmsghdr *row;
+	uint32_t seq;
+	int left; /* datagrams */
+};
+
+static ssize_t take_request(void *ctx, const void *p, size_t n)
+{
+	struct one_row *k = ctx;
+
+	*k = (struct one_row){ k->row, ((const struct nlmsghdr *)p)->nlmsg_seq, 2 };
+	return (ssize_t)n;
+}
+
+static ssize_t give_answer(void *ctx, void *p, size_t n, bool wait, struct nl_from *ret_from)
+{
+	struct one_row *k = ctx;
+	struct nlmsghdr *nlh = p;
+	const bool row = k->left == 2;
+	const uint32_t size = row ? k->row->nlmsg_len & ~3u : NLMSG_LENGTH(sizeof(int));
+
+	if (!k->left)
+		return -EAGAIN;
+	k->left--;
+	memset(p, 0, size);
+	if (row)
+		memcpy(p, k->row, size);
+	*nlh = (struct nlmsghdr){ .nlmsg_len = size, .nlmsg_type = row ? NLMSG_MIN_TYPE : NLMSG_DONE, .nlmsg_seq = k->seq };
+	*ret_from = (struct nl_from){ .port = 0 };
+	return size;
+}
+
+/* Rules and routes have the same form, so a message can be both. */
+static void read_ways(const struct nlmsghdr *nlh)
+{
+	struct one_row kernel = { .row = nlh };
+	struct host_info host = { .net_admin = true };
+	struct nl_sock nl;
+
+	nl_open_io(&nl, &(struct nl_io){ take_request, give_answer, &kernel });
+	ways_read_routes(&nl, AF_INET, &host.ways);
+	ways_read_tunnels(&nl, &host.ways);
+	for (size_t i = 0; i < host.ways.routes.n; i++)
+		assert(host.ways.routes.v[i].to.bits <= 8 * ip_size(&host.ways.routes.v[i].to.ip));
+	for (size_t i = 0; i < host.ways.tunnels.n; i++)
+		assert(host.ways.tunnels.v[i].from.bits <= 8 * ip_size(&host.ways.tunnels.v[i].from.ip));
+	host_info_fini(&host);
+	nl_close(&nl);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
 	const struct address address = { .device = "kube-ipvs0", .index = 7 };
@@ -95,6 +148,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 		assert(ip_size(&route.to.ip) && route.to.bits <= ip_size(&route.to.ip) * 8);
 	(void)filter_foreign(&filter, nlh);
 	read_rule(nlh);
+	read_ways(nlh);
 	read_flow(nlh);
 	read_report(nlh);
 	free(nlh);

@@ -125,7 +125,7 @@ static void find_node_problems(const char *run_dir, const struct ip *client, con
 
 	doctor_host_info(run_dir, &host_info);
 	host_info_set_client(client, &host_info);
-	host_info.services.n = 0;
+	host_info.services.n = host_info.ways.backends.n = 0; /* the daemon has followed the ways to its backends */
 	json_array_foreach(traces, i, trace)
 		add_service(trace, &host_info);
 	doctor_problems(run_dir, &host_info, ret);

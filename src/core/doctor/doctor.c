@@ -347,6 +347,9 @@ void doctor_judge_trace(const struct host_info *host_info, struct findings *ret)
 		judge_forwarding6(host_info, &all);
 		doctor_judge_replies(host_info, &all);
 	}
+	doctor_judge_routes(host_info, &all);
+	if (host_info->client_here)
+		doctor_judge_tunnels(host_info, &all);
 	judge_conntrack(host_info, &all);
 	findings_take(&all, DOCTOR_PROBLEM, ret);
 }
@@ -362,6 +365,21 @@ static void judge_arp(const struct host_info *host_info, struct findings *ret)
 		     strict ? xstrdup("the node does not answer ARP requests for service addresses")
 			    : xfmt("arp_ignore=%s, arp_announce=%s: the node answers ARP requests for service addresses on all its networks", ignore, announce),
 		     strict ? NULL : xstrdup("if another program announces load balancer addresses by ARP (MetalLB): sluice run --ipvs-strict-arp"));
+}
+
+/* sluice sets them to 0 only when it starts, because a firewall that asks for a packet's socket needs them. */
+static void judge_early_demux(const struct host_info *host_info, struct findings *ret)
+{
+	const char *proto = host_info_number(host_info, TEXT_TCP_DEMUX) ? "tcp" : "udp";
+
+	if (!host_info->sluice_runs || !host_info->foreign.own_nat[HOOK_OUTPUT])
+		return;
+	if (host_info_number(host_info, TEXT_TCP_DEMUX) || host_info_number(host_info, TEXT_UDP_DEMUX))
+		findings_add(ret, DOCTOR_WARNING, xfmt("sysctl net/ipv4/%s_early_demux", proto),
+			     xstrdup("is 1: if the node itself reaches a pod from one port both directly and through a Service, "
+				     "one of these connections can hang"),
+			     xfmt("sysctl -w net/ipv4/%s_early_demux=0, unless firewall rules match sockets. AWS's network "
+				  "plugin sets it unless its init container has DISABLE_TCP_EARLY_DEMUX=true", proto));
 }
 
 static void judge_calico(const struct host_info *host_info, struct findings *ret)
@@ -461,6 +479,7 @@ void doctor_judge_daemon(const struct host_info *host_info, struct findings *ret
 	struct findings packets = { 0 };
 
 	doctor_judge_foreign(host_info, &packets); /* many firewalls cause a warning, and most are fine */
+	doctor_judge_lost_nat(host_info, &packets);
 	findings_take(&packets, DOCTOR_PROBLEM, ret);
 	doctor_judge_replies(host_info, &packets);
 	findings_take(&packets, DOCTOR_WARNING, ret);
@@ -469,6 +488,9 @@ void doctor_judge_daemon(const struct host_info *host_info, struct findings *ret
 	judge_conntrack(host_info, ret);
 	judge_modes(host_info, ret);
 	judge_bridge(host_info, ret);
+	doctor_judge_routes(host_info, ret);
+	doctor_judge_tunnels(host_info, ret);
+	judge_early_demux(host_info, ret);
 	judge_calico(host_info, ret);
 	doctor_judge_proxy(host_info, ret);
 }
@@ -491,7 +513,11 @@ void doctor_judge(const struct host_info *host_info, const char *device, struct 
 	judge_filters(host_info, ret);
 	if (host_info->untracked && !host_info->foreign_error)
 		doctor_judge_tracking(&host_info->foreign, ret);
+	doctor_judge_lost_nat(host_info, ret);
 	doctor_judge_neighbours(host_info, ret);
+	doctor_judge_routes(host_info, ret);
+	doctor_judge_tunnels(host_info, ret);
+	judge_early_demux(host_info, ret);
 	if (host_info->services.n && (host_info->sluice_runs || host_info->foreign.own_nat[HOOK_OUTPUT]))
 		judge_calico(host_info, ret); /* not before sluice serves: a kube-proxy in iptables mode needs no such device */
 	judge_iptables(host_info, ret);

@@ -58,6 +58,18 @@ void doctor_judge_proxy(const struct host_info *host_info, struct findings *ret)
 void doctor_judge_neighbours(const struct host_info *host_info, struct findings *ret);
 /* Only rules of other programs that redirect, drop or do not track connections to survey->services. */
 void doctor_judge_services(const struct host_info *host_info, struct findings *ret);
+/* Only nat rules of other programs that sluice's own chain keeps from connections to Services. */
+void doctor_judge_lost_nat(const struct host_info *host_info, struct findings *ret);
+bool doctor_may_lose_nat(const struct foreign *foreign); /* false: there is none, whatever the Services are */
+/* Only rules of policy routing that IPVS would need to reach a backend. */
+void doctor_judge_routes(const struct host_info *host_info, struct findings *ret);
+/* Only tunnels of IPsec that refuse the replies to the node's own connections. */
+void doctor_judge_tunnels(const struct host_info *host_info, struct findings *ret);
+/* Do these three need to know Services, backends and the node's addresses? */
+bool doctor_needs_addresses(const struct host_info *host_info);
+/* Before a take-over from kube-proxy's iptables or nftables mode: adds the Services and backends that its rules name, and
+ * forgets the rules by which it refuses them. */
+void doctor_learn_from_proxy(struct host_info *host_info);
 /* Follows the jumps from the marked chains for which takes() is true, and marks their targets. marks: one for each
  * chain; takes NULL: all jumps. */
 void foreign_follow(const struct foreign *foreign, bool *marks, bool (*takes)(const struct foreign_rule *rule, const void *ctx), const void *ctx);

@@ -259,7 +259,8 @@ static void judge_policy(const struct foreign *foreign, const bool *forwarded, s
 	for (size_t i = 0; i < foreign->rules.n; i++) {
 		const struct foreign_rule *rule = &foreign->rules.v[i];
 
-		if (rule->verdict != FOREIGN_DROP || !forwarded[rule->chain] || rule->states == CT_INVALID)
+		if (rule->verdict != FOREIGN_DROP || !forwarded[rule->chain] || rule->states == CT_INVALID ||
+		    strcmp(foreign->chains.v[rule->chain].table, "kube-proxy") == 0)
 			continue;
 		findings_add(ret, DOCTOR_NOTE, xstrdup("network policy"), xfmt("%s %s filters at hook forward", foreign->chains.v[rule->chain].family,
 									       foreign->chains.v[rule->chain].table),

@@ -56,6 +56,11 @@ bool doctor_sees_proxy_rules(const struct foreign *foreign, uint8_t family)
 	return false;
 }
 
+static bool begins(const char *text, const char *prefix)
+{
+	return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
 bool doctor_sees_nat_mode(const struct foreign *foreign)
 {
 	bool services = false;
@@ -65,10 +70,37 @@ bool doctor_sees_nat_mode(const struct foreign *foreign)
 
 		if (strcmp(name, "KUBE-NODE-PORT") == 0) /* of IPVS mode; the others may be left from before */
 			return false;
-		services = services || strncmp(name, "KUBE-SVC-", strlen("KUBE-SVC-")) == 0 ||
-			   strcmp(foreign->chains.v[i].table, "kube-proxy") == 0;
+		services = services || begins(name, "KUBE-SVC-") || strcmp(foreign->chains.v[i].table, "kube-proxy") == 0;
 	}
 	return services;
+}
+
+static bool is_one_address(const struct cidr *range)
+{
+	return range->bits && range->bits == 8 * ip_size(&range->ip);
+}
+
+/* The chain of each endpoint masquerades the endpoint's own connections. The nftables mode has its Services in a map. */
+void doctor_learn_from_proxy(struct host_info *host_info)
+{
+	struct foreign *foreign = &host_info->foreign;
+	size_t kept = 0;
+
+	for (size_t i = 0; i < foreign->rules.n; i++) {
+		const struct foreign_rule *rule = &foreign->rules.v[i];
+		const struct foreign_chain *chain = &foreign->chains.v[rule->chain];
+		const struct foreign_goal *to = &rule->goal;
+		const bool nft = strcmp(chain->table, "kube-proxy") == 0;
+		const bool its = nft || foreign_is_of_kube_proxy(chain) || strcmp(chain->name, "KUBE-EXTERNAL-SERVICES") == 0;
+
+		if (its && rule->verdict == FOREIGN_JUMP && !nft && is_one_address(&to->to) && to->proto && to->port_to)
+			*vec_push(&host_info->services) = (struct vs_key){ to->to.ip, to->proto, to->port_to };
+		if (begins(chain->name, nft ? "endpoint-" : "KUBE-SEP-") && is_one_address(&rule->from))
+			*vec_push(&host_info->ways.backends) = rule->from.ip;
+		if (!its || rule->verdict != FOREIGN_DROP || !to->to.bits)
+			foreign->rules.v[kept++] = *rule;
+	}
+	foreign->rules.n = kept;
 }
 
 static void judge_leftovers(const struct host_info *host_info, struct findings *ret)
@@ -124,12 +156,18 @@ static bool is_before_ours(const struct foreign *foreign, const struct foreign_c
 	return !foreign->own_nat[chain->hook] || chain->priority < foreign->own_priority[chain->hook];
 }
 
+static bool is_meant(const struct foreign_rule *rule)
+{
+	return rule->goal.to.bits && !rule->by_route;
+}
+
 /* Reports the first nat rule that redirects packets to Services. If sluice's nat chain is missing
  * but kube-proxy's rules are there, those protect Services in the same way. */
 static void judge_nat(const struct host_info *host_info, struct findings *ret)
 {
 	const struct foreign *foreign = &host_info->foreign;
 	CLEANUP(free_p) bool *marks = xzalloc(foreign->chains.n + 1);
+	CLEANUP(free_p) char *name = NULL;
 	const struct foreign_rule *first = NULL;
 	char vs[VS_TEXT];
 	size_t n = 0;
@@ -140,16 +178,27 @@ static void judge_nat(const struct host_info *host_info, struct findings *ret)
 	for (size_t i = 0; i < foreign->chains.n; i++)
 		marks[i] = is_before_ipvs(&foreign->chains.v[i]) && is_before_ours(foreign, &foreign->chains.v[i]);
 	foreign_follow(foreign, marks, takes_services, host_info);
-	for (size_t i = 0; i < foreign->rules.n; i++)
-		if (foreign->rules.v[i].verdict == FOREIGN_DNAT && marks[foreign->rules.v[i].chain] && find_service(host_info, &foreign->rules.v[i]) && !n++)
-			first = &foreign->rules.v[i];
+	for (size_t i = 0; i < foreign->rules.n; i++) {
+		const struct foreign_rule *rule = &foreign->rules.v[i];
+
+		if (rule->verdict != FOREIGN_DNAT || !marks[rule->chain] || !find_service(host_info, rule))
+			continue;
+		if (!n++ || (is_meant(first) && !is_meant(rule)))
+			first = rule;
+	}
 	if (!first)
 		return;
-	findings_add(ret, DOCTOR_WARNING, foreign_rule_name(foreign, first),
+	name = foreign_rule_name(foreign, first);
+	if (findings_have(ret, name, DOCTOR_PROBLEM) || findings_have(ret, name, DOCTOR_WARNING)) /* as one that will be lost */
+		return;
+	findings_add(ret, is_meant(first) ? DOCTOR_NOTE : DOCTOR_WARNING, TAKE(name),
 		     xfmt("redirects connections to %s before IPVS sees them%s", vs_format(find_service(host_info, first), vs),
 			  n > 1 ? "; other nat rules do the same to Services" : ""),
-		     xstrdup(ours ? "limit the rule to the node's own addresses, or give its chain a priority of dstnat or later"
-				  : "start sluice: while it runs, nat rules for local addresses (hostPort, published ports) do not affect Services"));
+		     xstrdup(is_meant(first) ? "if that is not intended, delete the rule" :
+			     ours ? "limit the rule to the node's own addresses, or give its chain a priority of "
+				    "dstnat or later" :
+				    "start sluice: while it runs, nat rules for local addresses (hostPort, published ports) "
+				    "do not affect Services"));
 }
 
 /* Reports the first rule that drops packets to the address of a Service. Rules without an address are the firewall's own matter. */

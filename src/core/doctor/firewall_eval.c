@@ -131,8 +131,7 @@ static bool is_dropped(struct walk *w, size_t base)
 	return fate == DROPPED || (fate == RETURNS && w->foreign->chains.v[base].drops);
 }
 
-/* Owned: free(). */
-static size_t *find_starts(const struct foreign *foreign)
+size_t *foreign_find_starts(const struct foreign *foreign)
 {
 	size_t *starts = xzalloc(foreign->chains.n * sizeof(*starts));
 
@@ -143,7 +142,7 @@ static size_t *find_starts(const struct foreign *foreign)
 
 bool firewall_may_close(const struct foreign *foreign, size_t base)
 {
-	CLEANUP(free_p) size_t *starts = find_starts(foreign);
+	CLEANUP(free_p) size_t *starts = foreign_find_starts(foreign);
 
 	return foreign->chains.v[base].hook != HOOK_FORWARD && is_dropped(&(struct walk){ .foreign = foreign, .starts = starts }, base);
 }
@@ -168,7 +167,7 @@ static size_t list_goals(const struct host_info *host_info, size_t base, const s
 bool firewall_is_open(const struct host_info *host_info, size_t base)
 {
 	const struct foreign *foreign = &host_info->foreign;
-	CLEANUP(free_p) size_t *starts = find_starts(foreign);
+	CLEANUP(free_p) size_t *starts = foreign_find_starts(foreign);
 	struct walk w = { .foreign = foreign, .starts = starts, .client = host_info->client, .strict = true };
 	const struct vs_key *goals;
 	const size_t n = list_goals(host_info, base, &goals);
@@ -184,7 +183,7 @@ bool firewall_is_open(const struct host_info *host_info, size_t base)
 struct closed firewall_find_closed(const struct host_info *host_info, size_t base)
 {
 	const struct foreign *foreign = &host_info->foreign;
-	CLEANUP(free_p) size_t *starts = find_starts(foreign);
+	CLEANUP(free_p) size_t *starts = foreign_find_starts(foreign);
 	struct walk w = { .foreign = foreign, .starts = starts, .client = host_info->client };
 	struct closed closed = { .first = NULL };
 	const struct vs_key *goals;
@@ -232,6 +231,16 @@ char *firewall_opening_for_replies(const struct foreign_chain *chain)
 	return xfmt("nft insert rule %s %s %s ct state established,related accept", chain->family, chain->table, chain->name);
 }
 
+/* --add-port would open the port on all addresses of the node. */
+static char *firewalld_opening(const char *ip, const struct vs_key *vs)
+{
+	CLEANUP(free_p) char *rule = xfmt("--add-rich-rule='rule family=ipv%d destination address=%s "
+					  "port port=%u protocol=%s accept'",
+					  vs->ip.family == AF_INET ? 4 : 6, ip, vs->port, proto_name(vs->proto));
+
+	return xfmt("firewall-cmd %s && firewall-cmd --permanent %s", rule, rule);
+}
+
 /* The program that owns the chain has to make the rule: it would remove another one's, or fail to read it. */
 char *firewall_opening(const struct foreign *foreign, size_t base, const struct vs_key *vs)
 {
@@ -242,7 +251,7 @@ char *firewall_opening(const struct foreign *foreign, size_t base, const struct 
 
 	(void)ip_format(&vs->ip, ip);
 	if (strcmp(chain->table, "firewalld") == 0 && !out)
-		return xfmt("firewall-cmd --add-port=%u/%s && firewall-cmd --permanent --add-port=%u/%s", vs->port, proto, vs->port, proto);
+		return firewalld_opening(ip, vs);
 	if (jumps_to_ufw(foreign, base) && vs->proto != PROTO_SCTP)
 		return xfmt("ufw prepend allow %sto %s port %u proto %s", out ? "out " : "", ip, vs->port, proto);
 	if (is_of_iptables(chain, out ? "OUTPUT" : "INPUT"))

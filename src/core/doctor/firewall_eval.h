@@ -18,6 +18,8 @@ bool foreign_is_narrow(const struct foreign_rule *rule);
 bool foreign_may_match(const struct foreign *foreign, const struct foreign_rule *rule, const struct vs_key *vs);
 /* Can it match the first packet of a connection from a pod or another host? */
 bool foreign_takes_requests(const struct foreign_rule *rule);
+/* For each chain, the index of its first rule; 0 if it has none. Owned: free(). */
+size_t *foreign_find_starts(const struct foreign *foreign);
 
 /* Services to which a base chain certainly lets no pod and no other host connect; at the hook output,
  * backends. Pointers are borrowed from the survey. */

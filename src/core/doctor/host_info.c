@@ -21,6 +21,14 @@ uint64_t host_info_number(const struct host_info *host_info, enum host_info_text
 	return text ? take_number(&text) : 0;
 }
 
+bool host_info_is_own(const struct host_info *host_info, const struct ip *ip)
+{
+	for (size_t i = 0; i < host_info->ways.own.n; i++)
+		if (ip_equal(&host_info->ways.own.v[i], ip))
+			return true;
+	return false;
+}
+
 static const char *legacy_tool(const struct foreign_chain *chain)
 {
 	return strcmp(chain->family, "ip6") == 0 ? "ip6tables-legacy" : "iptables-legacy";
@@ -76,6 +84,10 @@ void host_info_fini(struct host_info *host_info)
 	free(host_info->services.v);
 	free(host_info->backends.v);
 	free(host_info->hairpins.rows.v);
+	free(host_info->ways.routes.v);
+	free(host_info->ways.tunnels.v);
+	free(host_info->ways.own.v);
+	free(host_info->ways.backends.v);
 	foreign_fini(&host_info->foreign);
 	free(host_info->foreign_error);
 	free(host_info->mark_chain_user);

@@ -23,6 +23,8 @@
 	X(TEXT_ARP_ANNOUNCE, "proc/sys/net/ipv4/conf/all/arp_announce")     \
 	X(TEXT_FORWARDING, "proc/sys/net/ipv4/ip_forward")                  \
 	X(TEXT_FORWARDING6, "proc/sys/net/ipv6/conf/all/forwarding")        \
+	X(TEXT_TCP_DEMUX, "proc/sys/net/ipv4/tcp_early_demux")              \
+	X(TEXT_UDP_DEMUX, "proc/sys/net/ipv4/udp_early_demux")              \
 	X(TEXT_LOCAL_PORTS, "proc/sys/net/ipv4/ip_local_port_range")        \
 	X(TEXT_RESERVED_PORTS, "proc/sys/net/ipv4/ip_local_reserved_ports") \
 	X(TEXT_IPTABLES, "proc/net/ip_tables_names")                        \
@@ -126,6 +128,7 @@ struct foreign_rule {
 	struct foreign_goal goal;
 	bool no_requests;    /* matches only packets on lo, or only those that a nat rule has redirected */
 	bool no_replies;     /* matches only packets in the direction of a connection's first one */
+	bool by_route;       /* asks whether an address is local, as the rules for host ports do */
 	bool is_goto;        /* FOREIGN_JUMP: packets do not come back to this chain */
 };
 struct foreign {
@@ -142,6 +145,26 @@ struct host_info_hairpin {
 };
 struct host_info_hairpins {
 	VEC(struct host_info_hairpin) rows;
+};
+
+/* A route, and the rule of policy routing that leads to its table. */
+struct host_info_route {
+	struct cidr to;
+	enum { ROUTE_FOR_ALL, ROUTE_BY_DEVICE, ROUTE_BY_SOURCE } kind; /* the rule's condition */
+	uint32_t rule, table; /* rule: its priority */
+	uint32_t device;      /* index; 0: several */
+	struct ip gateway;
+};
+/* A policy of IPsec for packets that arrive through a tunnel. */
+struct host_info_tunnel {
+	struct cidr from, to;
+};
+/* What decides the way to backends and back. */
+struct host_info_ways {
+	VEC(struct host_info_route) routes; /* none unless a rule may keep one from IPVS */
+	VEC(struct host_info_tunnel) tunnels;
+	VEC(struct ip) own;      /* the node's addresses, without those of sluice's device; only if doctor_needs_addresses() */
+	VEC(struct ip) backends; /* from the kernel's table or kube-proxy's rules, where host_info.backends is unknown */
 };
 
 /* pid 0: none. */
@@ -174,6 +197,7 @@ struct host_info {
 	char calico[16];         /* a device of Calico, if there is no kube-ipvs0; otherwise "" */
 	char *mark_chain_user;   /* owned; a file of CNI that names kube-proxy's chain KUBE-MARK-MASQ; NULL: none */
 	bool masquerade_all;     /* every answer comes to this node, even if client and backend share a bridge */
+	struct host_info_ways ways;
 	struct foreign foreign;
 	bool legacy_read[2];     /* foreign includes the rules of iptables-legacy and ip6tables-legacy */
 	char *foreign_error;     /* owned; why foreign could not be read; NULL: it was read */
@@ -182,6 +206,8 @@ struct host_info {
 uint64_t take_number(const char **text); /* reads the number at *text and moves *text past it; 0 if there is none */
 /* The number at the start of a text; 0 if there is none. */
 uint64_t host_info_number(const struct host_info *host_info, enum host_info_text id);
+
+bool host_info_is_own(const struct host_info *host_info, const struct ip *ip); /* is it in ways.own? */
 
 /* Names as nft or iptables-legacy show them. owned: free(). */
 char *foreign_chain_name(const struct foreign_chain *chain);

@@ -316,6 +316,22 @@ static void end_at_bridge(struct trace *trace, const struct host_info *host, str
 	findings_fini(&found);
 }
 
+/* Without a client, the trace is for the node too. */
+static bool end_at_tunnel(struct trace *trace, const struct host_info *host, struct arena *arena)
+{
+	struct findings found = { 0 };
+	bool any;
+
+	if (!host->client.family)
+		doctor_judge_tunnels(host, &found);
+	any = found.rows.n;
+	if (any)
+		end(trace, arena, trace->end, xfmt("%s, but %s %s", trace->why, found.rows.v[0].entry, found.rows.v[0].found),
+		    xstrdup(found.rows.v[0].advice));
+	findings_fini(&found);
+	return any;
+}
+
 /* A problem of the node also explains why backends do not answer. */
 void trace_end_at_node(struct trace *trace, struct host_info *host, struct arena *arena)
 {
@@ -333,7 +349,7 @@ void trace_end_at_node(struct trace *trace, struct host_info *host, struct arena
 	if (found.rows.n)
 		end(trace, arena, TRACE_DROPPED, xfmt("%s: %s", found.rows.v[0].entry, found.rows.v[0].found),
 		    xstrdup(found.rows.v[0].advice));
-	else
+	else if (!end_at_tunnel(trace, host, arena))
 		end_at_bridge(trace, host, arena);
 	findings_fini(&found);
 }

@@ -3,11 +3,13 @@
 
 #include "base/file.h"
 #include "base/text.h"
+#include "core/doctor/doctor.h"
 #include "kernel/inspect/bridge.h"
 #include "kernel/address/calico.h"
 #include "kernel/inspect/features.h"
 #include "kernel/inspect/nft.h"
 #include "kernel/inspect/iptables_legacy.h"
+#include "kernel/inspect/ways.h"
 #include "kernel/ipvs/ipvs.h"
 #include "kernel/linux/linux.h"
 #include "kernel/inspect/kube_proxy.h"
@@ -108,7 +110,7 @@ static void compare_sysctls(const char *root, struct host_info *ret)
 }
 
 /* at: address and port in hex digits, "0A600005:0050" or "[2001:0db8:…]:0050". */
-static void add_service(const char *proto, const char *at, struct host_info *ret)
+static struct vs_key parse_hex(const char *at)
 {
 	struct vs_key vs = { .ip.family = *at == '[' ? AF_INET6 : AF_INET };
 	size_t n = 0;
@@ -122,6 +124,13 @@ static void add_service(const char *proto, const char *at, struct host_info *ret
 	}
 	at += *at == ']';
 	vs.port = *at == ':' ? (uint16_t)strtoul(at + 1, NULL, 16) : 0;
+	return vs;
+}
+
+static void add_service(const char *proto, const char *at, struct host_info *ret)
+{
+	struct vs_key vs = parse_hex(at);
+
 	if (vs.port && proto_parse(proto, &vs.proto) == 0)
 		*vec_push(&ret->services) = vs;
 }
@@ -144,12 +153,14 @@ static void read_ipvs(const char *root, struct host_info *ret)
 		const char *size = strstr(line, "(size=");
 		char proto[8], address[64];
 
-		if (size)
+		if (size) {
 			ret->ipvs_rows = strtoull(size + strlen("(size="), NULL, 10);
-		else if (sscanf(line, " -> %*s %*s %*d %" SCNu64 " %" SCNu64, &active, &inactive) == 2)
+		} else if (sscanf(line, " -> %63s %*s %*d %" SCNu64 " %" SCNu64, address, &active, &inactive) == 3) {
 			ret->ipvs_connections += active + inactive;
-		else if (sscanf(line, "%7[A-Z] %63s", proto, address) == 2)
+			*vec_push(&ret->ways.backends) = parse_hex(address).ip;
+		} else if (sscanf(line, "%7[A-Z] %63s", proto, address) == 2) {
 			add_service(proto, address, ret);
+		}
 	}
 	(void)fclose(f);
 }
@@ -165,7 +176,7 @@ static void read_large_ipvs(const struct vs_keys *expected, struct host_info *re
 	if (ipvs_open(&ipvs, &err) < 0)
 		return;
 	if (ipvs_list_vs(&ipvs, expected, &vss, &err) == 0)
-		ret->ipvs_connections = ret->services.n = 0;
+		ret->ipvs_connections = ret->services.n = ret->ways.backends.n = 0;
 	for (size_t i = 0; i < vss.rows.n; i++) {
 		const struct vs_key *vs = &vss.rows.v[i].key;
 
@@ -174,8 +185,10 @@ static void read_large_ipvs(const struct vs_keys *expected, struct host_info *re
 			continue; /* deleted since the list was read */
 		if (!vs_mark(vs))
 			*vec_push(&ret->services) = *vs;
-		for (size_t k = 0; k < rss.rows.n; k++)
+		for (size_t k = 0; k < rss.rows.n; k++) {
 			ret->ipvs_connections += (uint64_t)rss.rows.v[k].active + rss.rows.v[k].inactive;
+			*vec_push(&ret->ways.backends) = rss.rows.v[k].key.ip;
+		}
 	}
 	kernel_rss_fini(&rss);
 	kernel_vss_fini(&vss);
@@ -252,6 +265,22 @@ static void read_legacy(size_t max_rules, struct host_info *ret)
 			ret->legacy_read[i] = foreign_legacy_read(kinds[i].family, ret->texts[kinds[i].tables], max_rules, &ret->foreign, &err) == 0;
 }
 
+/* IPVS does not know the Services of kube-proxy's other modes. */
+static void read_proxy_services(struct host_info *ret)
+{
+	struct nl_sock nl = { .fd = -1 };
+	struct err err;
+
+	if (ret->foreign.own_nat[HOOK_OUTPUT] || !doctor_sees_nat_mode(&ret->foreign))
+		return;
+	doctor_learn_from_proxy(ret);
+	if (module_present("nf_tables", "nf_tables_newtable") && nl_open(&nl, NETLINK_NETFILTER, &err) == 0) {
+		foreign_read_proxy_services(&nl, AF_INET, ret);
+		foreign_read_proxy_services(&nl, AF_INET6, ret);
+	}
+	nl_close(&nl);
+}
+
 /* An error counts as "no bridge": nothing else depends on it. */
 static void read_bridge(struct host_info *ret)
 {
@@ -297,6 +326,8 @@ void host_info_read(const struct host_info_options *options, struct host_info *r
 		read_large_ipvs(options->expected, ret);
 	read_foreign(ret);
 	read_legacy(SIZE_MAX, ret);
+	read_proxy_services(ret);
+	ways_read(options->device, ret);
 	read_bridge(ret);
 	read_hairpins(NULL, ret);
 	(void)calico_lacks_device(ret->calico);

@@ -2,6 +2,7 @@
  * objects that change between these reads. */
 #include "kernel/inspect/nft.h"
 
+#include "kernel/filter/expr.h"
 #include "kernel/filter/filter.h"
 #include "kernel/filter/sets.h"
 #include "kernel/inspect/nft_set.h"
@@ -254,6 +255,52 @@ int foreign_read(struct nl_sock *nl, struct foreign *ret, struct err *err)
 	size_t n_rows;
 
 	return read_some(nl, SIZE_MAX, ret, &n_rows, err);
+}
+
+struct proxy_reading {
+	uint8_t family;
+	struct host_info *ret;
+};
+
+/* The key is address . protocol . port, each padded to 4 bytes. */
+static int proxy_service_row(void *ctx, const struct nlattr *elem)
+{
+	static const struct nl_rule rules[] = { [NFTA_SET_ELEM_KEY] = { 4, true, true } };
+	const struct proxy_reading *r = ctx;
+	const struct nlattr *at[ARRAY_SIZE(rules)];
+	struct vs_key vs = { .ip.family = r->family };
+	const size_t n = ip_size(&vs.ip);
+	uint8_t key[sizeof(vs.ip.bytes) + 8];
+
+	if (nl_attrs_in(elem, rules, ARRAY_SIZE(rules), at) < 0 || filter_get_value(at[NFTA_SET_ELEM_KEY], key, n + 8) < 0)
+		return -EBADMSG;
+	memcpy(vs.ip.bytes, key, n);
+	vs.proto = key[n];
+	vs.port = (uint16_t)(key[n + 4] << 8 | key[n + 5]);
+	if (vs.proto == PROTO_TCP || vs.proto == PROTO_UDP || vs.proto == PROTO_SCTP)
+		*vec_push(&r->ret->services) = vs;
+	return 0;
+}
+
+static int proxy_services_row(void *ctx, const struct nlmsghdr *nlh)
+{
+	static const struct nl_rule rules[] = { [NFTA_SET_ELEM_LIST_ELEMENTS] = { 0, true, false } };
+	const struct nlattr *at[ARRAY_SIZE(rules)];
+
+	if (nl_attrs_of(nlh, sizeof(struct nfgenmsg), rules, ARRAY_SIZE(rules), at) < 0)
+		return -EBADMSG;
+	return at[NFTA_SET_ELEM_LIST_ELEMENTS] ? nl_each(at[NFTA_SET_ELEM_LIST_ELEMENTS], proxy_service_row, ctx) : 0;
+}
+
+void foreign_read_proxy_services(struct nl_sock *nl, uint8_t family, struct host_info *ret)
+{
+	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
+	struct nlmsghdr *nlh = put(&ask, NFT_MSG_GETSETELEM, family); /* NFPROTO_IPV4 is AF_INET, NFPROTO_IPV6 is AF_INET6 */
+
+	mnl_attr_put_strz(nlh, NFTA_SET_ELEM_LIST_TABLE, "kube-proxy");
+	mnl_attr_put_strz(nlh, NFTA_SET_ELEM_LIST_SET, "service-ips");
+	nl_batch_end(&ask, nlh);
+	(void)!nl_list(nl, &ask, proxy_services_row, &(struct proxy_reading){ family, ret }, &ret->services.n, NULL);
 }
 
 void foreign_cache_fini(struct foreign_cache *cache)

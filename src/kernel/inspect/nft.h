@@ -7,6 +7,9 @@
 /* Leaves out our own table. nl: of NETLINK_NETFILTER. ret must be {0}, and is {0} again after a failure. */
 MUST_CHECK int foreign_read(struct nl_sock *nl, struct foreign *ret, struct err *err);
 
+/* Appends the keys of the map in which kube-proxy's nftables mode has its Services; none if it cannot be read. */
+void foreign_read_proxy_services(struct nl_sock *nl, uint8_t family, struct host_info *ret);
+
 /* The last read. {0}: none. */
 struct foreign_cache {
 	bool valid;

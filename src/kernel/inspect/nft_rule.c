@@ -398,6 +398,7 @@ static int see_expression(void *ctx, const struct nlattr *elem)
 			return 0;
 		}
 	r->ret->rule.vague = true;
+	r->ret->rule.by_route |= nl_is(at[NFTA_EXPR_NAME], "fib");
 	load(r, HAS_OTHER);
 	return 0;
 }

@@ -95,6 +95,7 @@ void foreign_match_read(const struct xt_part *match, struct rule_reading *ret)
 		return;
 	ret->tracks = ret->tracks || is_named(match, "conntrack") || is_named(match, "state") || is_named(match, "connmark") ||
 		      is_named(match, "connlimit") || is_named(match, "connbytes") || is_named(match, "helper");
+	ret->rule.by_route = ret->rule.by_route || is_named(match, "addrtype");
 	if (is_named(match, "conntrack") && match->size >= sizeof(struct xt_conntrack_mtinfo2))
 		read_states(match, ret);
 	else if (is_named(match, "multiport"))

@@ -447,6 +447,7 @@ static void nat_rules_that_take_a_service(void **state)
 
 		serve(&s, "nat", hook, cases[i / 2].priority, "CNI-DN");
 		add_rule(&s, FOREIGN_DNAT, cases[i / 2].to, cases[i / 2].proto, cases[i / 2].port);
+		s.foreign.rules.v[1].by_route = true;
 		s.foreign.own_nat[HOOK_PREROUTING] = s.foreign.own_nat[HOOK_OUTPUT] = cases[i / 2].ours;
 		s.foreign.own_priority[HOOK_PREROUTING] = s.foreign.own_priority[HOOK_OUTPUT] = OURS;
 		text = only(&s, cases[i / 2].told ? "ip nat CNI-DN handle 7" : NULL, DOCTOR_WARNING);
@@ -533,7 +534,7 @@ static void kube_proxy_and_what_it_left(void **state)
 		serve(&s, "nat", HOOK_PREROUTING, DNAT_PRIORITY, cases[i].rules ? "KUBE-SERVICES" : "KUBE-MARK-MASQ");
 		if (cases[i].rules) { /* a host port: kube-proxy's rules come first */
 			*vec_push(&s.foreign.chains) = (struct foreign_chain){ "ip", xstrdup("nat"), xstrdup("CNI"), HOOK_PREROUTING, DNAT_PRIORITY, false, false, false };
-			*vec_push(&s.foreign.rules) = (struct foreign_rule){ .chain = 2, .verdict = FOREIGN_DNAT };
+			*vec_push(&s.foreign.rules) = (struct foreign_rule){ .chain = 2, .verdict = FOREIGN_DNAT, .by_route = 1 };
 		}
 		s.kube_proxy = *cases[i].named;
 		s.health_port = *cases[i].listens;

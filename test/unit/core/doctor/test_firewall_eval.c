@@ -109,6 +109,8 @@ static void jumps_in_a_circle(void **state)
 	host_info_fini(&s);
 }
 
+#define RICH_RULE "--add-rich-rule='rule family=ipv4 destination address=10.96.0.1 port port=53 protocol=udp accept'"
+
 static void the_owner_of_the_firewall_opens_it(void **state)
 {
 	struct host_info s = host_info_of(true, "10.96.0.1:53/udp");
@@ -120,7 +122,7 @@ static void the_owner_of_the_firewall_opens_it(void **state)
 	ufw = firewall_opening(&s.foreign, 0, s.services.v);
 	firewalld = firewall_opening(&s.foreign, CHAINS + 1, s.services.v);
 	assert_string_equal(ufw, "ufw prepend allow to 10.96.0.1 port 53 proto udp");
-	assert_string_equal(firewalld, "firewall-cmd --add-port=53/udp && firewall-cmd --permanent --add-port=53/udp");
+	assert_string_equal(firewalld, "firewall-cmd " RICH_RULE " && firewall-cmd --permanent " RICH_RULE);
 	host_info_fini(&s);
 }
 

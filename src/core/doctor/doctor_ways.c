@@ -1,0 +1,123 @@
+/* Checks the way to backends and back, where it is another one with IPVS than with a nat rule: policy routing and IPsec. */
+#include "core/doctor/doctor.h"
+
+#include "base/text.h"
+
+#include <sys/socket.h>
+
+#define STEPS_MAX 5000000u /* routes or policies for all backends together */
+
+bool doctor_needs_addresses(const struct host_info *host_info)
+{
+	return host_info->ways.routes.n || host_info->ways.tunnels.n || doctor_may_lose_nat(&host_info->foreign);
+}
+
+/* NULL: there is no i-th one. */
+static const struct ip *backend_at(const struct host_info *host_info, size_t i)
+{
+	if (host_info->backends.n)
+		return i < host_info->backends.n ? &host_info->backends.v[i].ip : NULL;
+	return i < host_info->ways.backends.n ? &host_info->ways.backends.v[i] : NULL;
+}
+
+static const struct host_info_route *best_route(const struct host_info_ways *ways, const struct ip *to, bool for_all)
+{
+	const struct host_info_route *best = NULL;
+
+	for (size_t i = 0; i < ways->routes.n; i++) {
+		const struct host_info_route *route = &ways->routes.v[i];
+
+		if ((route->kind == ROUTE_FOR_ALL) == for_all && cidr_has(&route->to, to) &&
+		    (!best || route->to.bits > best->to.bits))
+			best = route;
+	}
+	return best;
+}
+
+/* IPVS asks for a route as for a packet of the node without a source. If it gets any, the packet is routed again by its source.
+ * A route to one address is that of a pod with a network card of its own, which the node reaches from outside. */
+static bool is_missed(const struct host_info_route *special, const struct host_info_route *usual)
+{
+	return !usual || (special->kind == ROUTE_BY_DEVICE && special->to.bits > usual->to.bits &&
+			  special->to.bits < 8 * ip_size(&special->to.ip) &&
+			  (special->device != usual->device || !ip_equal(&special->gateway, &usual->gateway)));
+}
+
+static void add_missed(const struct host_info_route *route, const struct ip *backend, bool has_other, struct findings *ret)
+{
+	const char *tool = backend->family == AF_INET6 ? "ip -6" : "ip";
+	const struct cidr range = route->to.bits ? route->to : (struct cidr){ *backend, (uint8_t)(8 * ip_size(backend)) };
+	char to[IP_TEXT], first[IP_TEXT];
+
+	findings_add(ret, DOCTOR_PROBLEM, xfmt("%s rule %u", tool, route->rule),
+		     xfmt("leads to the backend %s (table %u), but IPVS does not follow this rule, and %s",
+			  ip_format(backend, to), route->table, has_other ? "sends its packets another way" : "has no route"),
+		     xfmt("%s rule add iif lo to %s/%u lookup %u, or add that route to the table main", tool,
+			  ip_format(&range.ip, first), range.bits, route->table));
+}
+
+void doctor_judge_routes(const struct host_info *host_info, struct findings *ret)
+{
+	const struct host_info_ways *ways = &host_info->ways;
+	const struct ip *backend;
+
+	for (size_t i = 0; ways->routes.n && i < STEPS_MAX / ways->routes.n && (backend = backend_at(host_info, i)); i++) {
+		const struct host_info_route *special = best_route(ways, backend, false);
+		const struct host_info_route *usual = special ? best_route(ways, backend, true) : NULL;
+
+		if (special && is_missed(special, usual) && !host_info_is_own(host_info, backend)) {
+			add_missed(special, backend, usual, ret);
+			return;
+		}
+	}
+}
+
+static bool ends_here(const struct host_info *host_info, const struct host_info_tunnel *tunnel)
+{
+	for (size_t i = 0; i < host_info->ways.own.n; i++)
+		if (cidr_has(&tunnel->to, &host_info->ways.own.v[i]))
+			return true;
+	return false;
+}
+
+/* Does a policy admit packets from this address to the node itself through a tunnel? */
+static bool is_tunnelled(const struct host_info *host_info, const struct ip *from)
+{
+	for (size_t i = 0; i < host_info->ways.tunnels.n; i++)
+		if (cidr_has(&host_info->ways.tunnels.v[i].from, from) && ends_here(host_info, &host_info->ways.tunnels.v[i]))
+			return true;
+	return false;
+}
+
+/* IPVS gives a decrypted reply the Service's address as its source, and the kernel then finds no policy that admits it. */
+static void judge_tunnels_of(const struct host_info *host_info, uint8_t family, struct findings *ret)
+{
+	const size_t most = STEPS_MAX / host_info->ways.tunnels.n;
+	const char *any = family == AF_INET ? "0.0.0.0" : "::";
+	const struct ip *backend = NULL, *service = NULL, *ip;
+	char from[IP_TEXT], to[IP_TEXT];
+
+	for (size_t i = 0; i < most && !backend && (ip = backend_at(host_info, i)); i++)
+		if (ip->family == family && is_tunnelled(host_info, ip) && !host_info_is_own(host_info, ip))
+			backend = ip;
+	for (size_t i = 0; i < most && backend && !service && i < host_info->services.n; i++) {
+		ip = &host_info->services.v[i].ip;
+		if (ip->family == family && !is_tunnelled(host_info, ip) && !host_info_is_own(host_info, ip))
+			service = ip;
+	}
+	if (service)
+		findings_add(ret, DOCTOR_PROBLEM, xstrdup(family == AF_INET ? "IPsec" : "IPsec for IPv6"),
+			     xfmt("has a tunnel to the backend %s: through IPVS, the node itself gets no replies from there, "
+				  "because no policy admits them from service addresses such as %s", ip_format(backend, from),
+				  ip_format(service, to)),
+			     xfmt("for each range of service addresses: ip xfrm policy add src RANGE dst %s/0 dir in "
+				  "tmpl src %s dst %s proto esp mode tunnel level use", any, any, any));
+}
+
+void doctor_judge_tunnels(const struct host_info *host_info, struct findings *ret)
+{
+	if (!host_info->ways.tunnels.n)
+		return;
+	judge_tunnels_of(host_info, AF_INET, ret);
+	judge_tunnels_of(host_info, AF_INET6, ret);
+}
