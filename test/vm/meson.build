@@ -46,5 +46,7 @@ custom_target(output: 'vm_differential', input: 'differential/compare.py', build
   command: ['ln', '-sf', meson.current_source_dir() / 'differential/compare.py', '@OUTPUT@'])
 custom_target(output: 'vm_worlds', input: 'worlds/worlds.py', build_by_default: true,
   command: ['ln', '-sf', meson.current_source_dir() / 'worlds/worlds.py', '@OUTPUT@'])
+custom_target(output: 'vm_oracle', input: 'differential/oracle.py', build_by_default: true,
+  command: ['ln', '-sf', meson.current_source_dir() / 'differential/oracle.py', '@OUTPUT@'])
 custom_target(output: 'vm_soak', input: 'soak.py', build_by_default: true,
   command: ['ln', '-sf', meson.current_source_dir() / 'soak.py', '@OUTPUT@'])

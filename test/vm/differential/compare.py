@@ -5,22 +5,20 @@ limits that docs/services.md names.
     compare.py [-s SEED] [-n CASES] [TALK…]    as root on a kernel with IPVS; SLUICE names the program
 
 For each bind mode and talk it draws CASES (default 8) combinations of way, protocol, family, client, backend and the talk's
-details. The talk "limits" instead shows that each limit still exists."""
+details. oracle.py shows that each limit still exists."""
 import argparse
 import itertools
-import os
 import random
-import re
 import sys
 import tempfile
 import time
 import traceback
 
+import differences
 import network
 import talks
 from talks import Case
 
-DOCS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../../docs/services.md")
 MODES = {"address": "", "route": "--bind-mode route --service-cidr 10.96.0.0/24,2001:db8:5::/112"}
 ALL, STREAMS = network.PROTOCOLS, ("tcp", "sctp")
 SIZES = (1, 1200, 1400, 4000, 60000)
@@ -45,49 +43,6 @@ TALKS = {
 }
 
 
-def sends_much(case):
-    """From the node, more than the smallest MTU in one packet."""
-    size = 5000 if case.talk is talks.half_close else case.detail if case.talk in (talks.upload, talks.first_datagram) else 0
-    return case.client == "node" and case.backend != "node" and size > 1200
-
-
-def is_masqueraded(case):
-    return case.client in ("node", case.backend) or not (
-        case.way.endswith("local") or case.client != "outside" and case.way in ("cluster-ip", "other-port"))
-
-
-# The name in the docs: which cases it excuses, and one of them that has to fail.
-LIMITS = {
-    "Idle connection": (
-        lambda c: c.talk is talks.idle and c.detail > 1,
-        Case(talks.idle, 1.5, "cluster-ip", "tcp", 4, "pod", "here")),
-    "Half-closed connection": (
-        lambda c: c.talk is talks.half_close and c.detail[0] == "client" and c.detail[1] > 60,
-        Case(talks.half_close, ("client", 70), "cluster-ip", "tcp", 4, "pod", "here")),
-    "Close of a twin": (
-        lambda c: c.talk is talks.two_ways_idle and c.detail == "direct",
-        Case(talks.two_ways_idle, "direct", "cluster-ip", "tcp", 4, "pod", "here")),
-    "SCTP port used again": (
-        lambda c: c.talk is talks.port_again and c.protocol == "sctp",
-        Case(talks.port_again, "client-resets", "cluster-ip", "sctp", 4, "pod", "there")),
-    "Large IPv6 datagram": (
-        lambda c: sends_much(c) and c.protocol == "udp" and c.family == 6,
-        Case(talks.upload, 4000, "cluster-ip", "udp", 6, "node", "here")),
-    "Large IPv4 datagram": (
-        lambda c: sends_much(c) and c.talk is talks.first_datagram,
-        Case(talks.first_datagram, 4000, "cluster-ip", "udp", 4, "node", "here")),
-    "No path MTU": (
-        lambda c: sends_much(c) and c.way.startswith("node-port"),
-        Case(talks.upload, 60000, "node-port", "tcp", 4, "node", "there")),
-    "UDP server without an address": (
-        lambda c: c.talk is talks.any_address and c.protocol == "udp" and c.backend == "node",
-        Case(talks.any_address, None, "cluster-ip", "udp", 4, "pod", "node")),
-    "Lost address": (
-        lambda c: c.talk is talks.renewal and (is_masqueraded(c) or c.way.startswith("node-port") or c.backend == "node"),
-        Case(talks.renewal, None, "balancer", "tcp", 4, "pod", "there")),
-}
-
-
 def is_possible(case):
     ways = [case.way]
     if case.talk in (talks.two_ways, talks.two_ways_idle):
@@ -101,7 +56,7 @@ def draw(talk, seed, n):
     choices = (details, network.WAYS, protocols, network.FAMILIES, network.CLIENTS, network.BACKENDS)
     dice = random.Random("%s %s" % (seed, talk.__name__))
     cases = (Case(talk, *map(dice.choice, choices)) for _ in itertools.count())
-    wanted = (c for c in cases if is_possible(c) and not any(excuses(c) for excuses, _ in LIMITS.values()))
+    wanted = (c for c in cases if is_possible(c) and not differences.is_excused(c, *differences.TABLES.values()))
     return itertools.islice(wanted, max(1, round(n * share)))
 
 
@@ -124,18 +79,6 @@ def wrong_cases(net, cases):
             yield "%s: %s" % (describe(case), text)
 
 
-def wrong_limits(net):
-    with open(DOCS) as f:
-        section = f.read().split("\n## Limits\n")[1].split("\n## ")[0]
-    named = set(re.findall(r"^\| \*\*(.*?)\.\*\*", section, re.M))
-    if named != set(LIMITS):
-        yield "the docs and this test differ in %s" % sorted(named ^ set(LIMITS))
-    for name, (excuses, case) in LIMITS.items():
-        assert excuses(case), name
-        if not talks.result(net, case, False).startswith("fails"):
-            yield "%s is no limit any more: %s" % (name, describe(case))
-
-
 def report(name, results):
     began, wrong = time.monotonic(), list(results)
     print("%s %s (%.1f s)" % ("FAIL" if wrong else "ok  ", name, time.monotonic() - began), *wrong, sep="\n     ", flush=True)
@@ -151,8 +94,6 @@ def passes(mode, names, options):
                 if talk.__name__ in names:
                     cases = draw(talk, "%d %s" % (options.seed, mode), options.cases)
                     yield report("%s, %s mode" % (talk.__name__, mode), wrong_cases(net, cases))
-            if "limits" in names and mode == "address":
-                yield report("limits", wrong_limits(net))
         except AssertionError:
             yield report(mode + " mode", [traceback.format_exc(), net.log()[-2000:]])
         finally:
@@ -160,7 +101,7 @@ def passes(mode, names, options):
 
 
 def main():
-    known = [talk.__name__ for talk in TALKS] + ["limits"]
+    known = [talk.__name__ for talk in TALKS]
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("-s", dest="seed", type=int, default=1)
     parser.add_argument("-n", dest="cases", type=int, default=8)

@@ -20,6 +20,9 @@ BACKENDS = ("here", "there", "node")
 WAYS = ("cluster-ip", "other-port", "node-port", "balancer", "node-port-local", "balancer-local")
 TARGET_PORT, SPARE_PORT = 8080, 8081
 START_S = 120  # on the slowest machine
+SPREAD_BALANCER = "203.0.113.30"  # of a Service with the policy Local, and backends on two nodes
+OPTIONS = """--hostname-override node --cluster-cidr 10.244.0.0/16,2001:db8:a::/48
+             --nodeport-addresses 192.0.2.0/24,2001:db8:1::/64"""
 
 
 def both(v4, v6):
@@ -52,13 +55,23 @@ def destination(way, backend, family):
 
 
 def objects():
+    yield {"apiVersion": "v1", "kind": "Service", "metadata": {"name": "spread"},
+           "spec": {"type": "LoadBalancer", "clusterIP": "10.96.0.30", "ports": [{"port": 80, "protocol": "TCP"}],
+                    "externalTrafficPolicy": "Local"},
+           "status": {"loadBalancer": {"ingress": [{"ip": SPREAD_BALANCER}]}}}
+    yield {"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "addressType": "IPv4",
+           "metadata": {"name": "spread", "labels": {"kubernetes.io/service-name": "spread"}},
+           "ports": [{"name": "", "protocol": "TCP", "port": TARGET_PORT}],
+           "endpoints": [{"addresses": [ADDRESS["here"][4]], "nodeName": "node"},
+                         {"addresses": [ADDRESS["there"][4]], "nodeName": "far"}]}
     for backend, local in ((b, local) for b in BACKENDS for local in (False, True)):
         name = backend + "-local" * local
         cluster_ip, balancer, node_port = service_of(backend, local)
         ports = [{"name": p, "protocol": p.upper(), "port": 80, "nodePort": node_port} for p in PROTOCOLS]
         ports += [{"name": p + "2", "protocol": p.upper(), "port": 81} for p in PROTOCOLS]
         yield {"apiVersion": "v1", "kind": "Service", "metadata": {"name": name},
-               "spec": {"type": "LoadBalancer", "clusterIPs": list(cluster_ip.values()), "ports": ports,
+               "spec": {"type": "LoadBalancer", "clusterIP": cluster_ip[4], "clusterIPs": list(cluster_ip.values()),
+                        "ipFamilies": ["IPv4", "IPv6"], "ports": ports,
                         "externalTrafficPolicy": "Local" if local else "Cluster"},
                "status": {"loadBalancer": {"ingress": [{"ip": ip} for ip in balancer.values()]}}}
         for family in FAMILIES:
@@ -132,8 +145,7 @@ class Network:
         os.mkdir(self.directory + "/manifests")
         with open(self.directory + "/manifests/all.yaml", "w") as f:
             f.write("".join("---\n%s\n" % json.dumps(thing) for thing in objects()))
-        line = f"""run --manifests {self.directory}/manifests --run-dir {self.directory}/run --hostname-override node
-                   --cluster-cidr 10.244.0.0/16,2001:db8:a::/48 --nodeport-addresses 192.0.2.0/24,2001:db8:1::/64 {options}"""
+        line = f"run --manifests {self.directory}/manifests --run-dir {self.directory}/run {OPTIONS} {options}"
         with open(self.directory + "/log", "w") as log:
             self.sluice = subprocess.Popen([os.environ["SLUICE"], *line.split()], stdout=log, stderr=log)
         self.await_served()

@@ -28,6 +28,12 @@ class Talk(contextlib.ExitStack):
         self.stream = case.protocol != "udp"
         self.servers = {port: self.listen(port) for port in (network.TARGET_PORT, network.SPARE_PORT)}
 
+    def result(self):
+        try:
+            return self.case.talk(self, self.case.detail) or "works"
+        except OSError as error:
+            return "fails: %s" % error
+
     def socket(self, place):
         s = self.enter_context(self.net.socket(place, self.case.family, self.case.protocol))
         s.settimeout(ANSWER_S)
@@ -245,7 +251,4 @@ def renewal(t, _):
 
 def result(net, case, direct):
     with Talk(net, case, direct) as t:
-        try:
-            return case.talk(t, case.detail) or "works"
-        except OSError as error:
-            return "fails: %s" % error
+        return t.result()

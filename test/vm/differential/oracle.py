@@ -1,0 +1,197 @@
+#!/usr/bin/python3 -B
+"""Compares sluice with kube-proxy in nftables mode. Each difference has to be a row of a table in docs/services.md, each row has
+to be a difference, and `sluice doctor` has to name it where the row says so.
+
+    oracle.py [-q] [TALK…]    as root on a kernel with IPVS; SLUICE names the program
+
+kube-proxy's results come from kube-proxy.txt. With KUBERNETES=FOLDER, the kube-proxy there runs first, and has to give the same
+results; --record writes them instead. doctor is then also asked beside it, as before a take-over."""
+import argparse
+import itertools
+import json
+import os
+import subprocess
+import sys
+import tempfile
+import time
+
+import compare
+import differences
+import habits
+import network
+import talks
+from differences import FROM_KUBE_PROXY, SHARED
+from rig import until
+from talks import Case
+
+FOLDER = os.path.dirname(os.path.realpath(__file__))
+RECORD = os.path.join(FOLDER, "kube-proxy.txt")
+LOOK_S = 2.1  # the daemon looks at the node again if it is asked after that time
+
+# Other programs' settings, and remedies of the docs, with which both proxies do the same. doctor must find no problem.
+HARMLESS = [
+    Case(habits.nat_rule, ("any local address", -100), "cluster-ip", "tcp", 4, "pod", "here"),
+    Case(habits.nat_rule, ("any local address", -100), "balancer", "udp", 6, "outside", "here"),
+    Case(habits.nat_rule, ("other port", -100), "node-port", "tcp", 4, "outside", "here"),
+    Case(habits.nat_rule, ("address", -110), "cluster-ip", "udp", 4, "pod", "here"),
+    Case(habits.nat_rule, ("address", -110), "cluster-ip", "tcp", 6, "node", "here"),
+    Case(habits.nat_rule, ("other port", -110), "balancer", "tcp", 4, "outside", "here"),
+    Case(habits.source_nat, None, "cluster-ip", "tcp", 4, "pod", "there"),
+    Case(habits.source_nat, None, "cluster-ip", "udp", 6, "pod", "here"),
+    Case(habits.policy_routing, ("source", "default route"), "cluster-ip", "tcp", 4, "pod", "there"),
+    Case(habits.policy_routing, ("iif, and lo", "none"), "cluster-ip", "tcp", 4, "pod", "there"),
+    Case(habits.policy_routing, ("iif, and lo", "default route"), "cluster-ip", "tcp", 6, "pod", "there"),
+    Case(habits.ftp, None, "balancer", "tcp", 4, "outside", "here"),
+    Case(habits.ipsec, True, "cluster-ip", "tcp", 4, "node", "there"),
+    Case(habits.ipsec, True, "node-port", "udp", 4, "node", "there"),
+]
+
+
+def sources():
+    """Each way, client and backend from a low and a high port. Protocols and families take turns."""
+    turns = itertools.cycle([*itertools.product(network.PROTOCOLS, network.FAMILIES), ("udp", 4)])
+    places = itertools.product(network.WAYS, network.CLIENTS, network.BACKENDS, ("low", "high"))
+    cases = (Case(habits.seen, kind, way, *next(turns), client, backend) for way, client, backend, kind in places)
+    return [case for case in cases if compare.is_possible(case)]
+
+
+def all_cases():
+    return sources() + HARMLESS + [case for table in (FROM_KUBE_PROXY, SHARED) for row in table.values() for case in row.examples]
+
+
+class KubeProxyNetwork(network.Network):
+    api = proxy = None
+
+    def start(self, program):
+        self.api = subprocess.Popen([sys.executable, FOLDER + "/../../api/server.py"], stdin=subprocess.PIPE,
+                                    stdout=subprocess.PIPE, text=True)
+        port = int(self.api.stdout.readline().split()[1])
+        node = {"kind": "Node", "metadata": {"name": "node"},
+                "status": {"addresses": [{"type": "InternalIP", "address": a} for a in network.ADDRESS["node"].values()]}}
+        for thing in (node, *network.objects()):
+            thing["metadata"].update({} if thing is node else {"namespace": "default"})
+            print("object %ss %s" % (thing["kind"].lower(), json.dumps(thing)), file=self.api.stdin, flush=True)
+            assert self.api.stdout.readline() == "ok\n"
+        line = f"""--proxy-mode nftables --master http://127.0.0.1:{port} --kube-api-content-type application/json
+                   --conntrack-max-per-core 0 {network.OPTIONS}"""
+        with open(self.directory + "/log", "w") as log:
+            self.proxy = subprocess.Popen([program, *line.split()], stdout=log, stderr=log)
+        self.await_served()
+
+    def await_served(self):
+        def serves():
+            assert self.proxy.poll() is None, self.log()[-2000:]
+            text = subprocess.run("nft list ruleset".split(), text=True, capture_output=True).stdout
+            return all("dnat to " + habits.endpoint(a, network.TARGET_PORT) in text for a in network.ADDRESS["there"].values())
+
+        until(serves, lambda: "kube-proxy does not serve:\n" + self.log()[-2000:], network.START_S, 1)
+
+    def stop(self):
+        for process in filter(None, (self.proxy, self.api)):
+            process.terminate()
+            process.wait()
+
+
+def ask_doctor(net):
+    time.sleep(LOOK_S)
+    command = [os.environ["SLUICE"], "doctor", "--output=json", "--run-dir=%s/run" % net.directory]
+    checks = json.loads(subprocess.run(command, text=True, stdout=subprocess.PIPE).stdout)["checks"]
+    return ["%(level)s: %(subject)s: %(found)s" % check for check in checks if check["level"] != "ok"]
+
+
+def wrong_doctor(net, case, usual):
+    """usual: what it says without the case's settings."""
+    words = next((row.doctor for row in FROM_KUBE_PROXY.values() if case in row.examples), None)
+    if case.talk is habits.early_demux and isinstance(net, KubeProxyNetwork):
+        return None  # sluice has yet to change the setting
+    if not words and case not in HARMLESS:
+        return None
+    said = [line for line in ask_doctor(net) if line not in usual]
+    if words and not any(words in line for line in said):
+        return "doctor does not say \"%s\", but %s" % (words, said)
+    return not words and any(line.startswith("problem") or "this nat rule" in line for line in said) and "doctor says %s" % said
+
+
+def results(net, cases, with_doctor, complaints):
+    usual = ask_doctor(net) if with_doctor else []
+    complaints += ["doctor says " + line for line in usual if line.startswith("problem")]
+    for case in cases:
+        with talks.Talk(net, case, False) as t:
+            result = t.result()
+            if with_doctor and (text := wrong_doctor(net, case, usual)):
+                complaints.append("%s: %s" % (compare.describe(case), text))
+        yield compare.describe(case), "fails" if result.startswith("fails") else result
+
+
+def try_out(kind, argument, cases, with_doctor):
+    """Returns the results by the description of their case, and what is wrong with doctor."""
+    with tempfile.TemporaryDirectory() as directory:
+        net, complaints = kind(directory), []
+        try:
+            net.start(argument)
+            return dict(results(net, cases, with_doctor, complaints)), complaints
+        finally:
+            net.stop()
+
+
+def read_record():
+    with open(RECORD) as f:
+        return dict(line.rstrip("\n").split(" => ") for line in f if not line.startswith("#"))
+
+
+def write_record(program, theirs):
+    version = network.run(program + " --version").split()[-1]
+    with open(RECORD, "w") as f:
+        f.write("# kube-proxy %s in nftables mode, on Linux %s. Written by oracle.py --record.\n" % (version, os.uname().release))
+        f.writelines("%s => %s\n" % row for row in theirs.items())
+
+
+def wrong_results(cases, ours, theirs, mode):
+    for case in cases:
+        name = compare.describe(case)
+        if ours[name] != theirs.get(name) and not differences.is_excused(case, FROM_KUBE_PROXY):
+            yield "%s: with sluice \"%s\", with kube-proxy \"%s\"" % (name, ours[name], theirs.get(name, "not recorded"))
+        elif case in HARMLESS and ours[name] in ("fails", "refused"):
+            yield "%s: with both \"%s\"" % (name, ours[name])
+    for title, row in {**FROM_KUBE_PROXY, **SHARED}.items() if mode == "address" else ():
+        for name in filter(ours.get, map(compare.describe, row.examples)):
+            if ours[name] != "fails" if title in SHARED else ours[name] == theirs.get(name):
+                yield "the row \"%s\" is out of date: %s: with both \"%s\"" % (title, name, ours[name])
+
+
+def passes(cases, options):
+    yield compare.report("the tables of the docs", differences.wrong_docs())
+    if "KUBERNETES" in os.environ:
+        program = os.environ["KUBERNETES"] + "/kube-proxy"
+        theirs, complaints = try_out(KubeProxyNetwork, program, cases, not options.quick)
+        if options.record:
+            write_record(program, theirs)
+        yield compare.report("kube-proxy does as recorded", ["%s => %s" % row for row in theirs.items() - read_record().items()])
+        yield compare.report("doctor before a take-over", complaints)
+    for mode in ["address"] if options.quick else compare.MODES:
+        some = [case for case in cases if mode == "address" or not differences.is_excused(case, FROM_KUBE_PROXY, SHARED)]
+        with_doctor = mode == "address" and not options.quick
+        ours, complaints = try_out(network.Network, compare.MODES[mode], some, with_doctor)
+        yield compare.report("%d cases, %s mode" % (len(some), mode), wrong_results(some, ours, read_record(), mode))
+        if with_doctor:
+            yield compare.report("doctor while sluice runs", complaints)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("-q", dest="quick", action="store_true", help="only what the server sees, in one bind mode")
+    parser.add_argument("--record", action="store_true")
+    parser.add_argument("names", nargs="*", metavar="TALK")
+    options = parser.parse_args()
+    cases = [c for c in (sources() if options.quick else all_cases()) if c.talk.__name__ in options.names or not options.names]
+    if not set(options.names) <= {case.talk.__name__ for case in cases}:
+        parser.error("the talks are " + ", ".join(dict.fromkeys(case.talk.__name__ for case in all_cases())))
+    if options.record and (options.quick or options.names or "KUBERNETES" not in os.environ):
+        parser.error("--record needs KUBERNETES, and all cases")
+    verdicts = list(passes(cases, options))
+    print("%d passed, %d failed" % (sum(verdicts), len(verdicts) - sum(verdicts)))
+    return not all(verdicts)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
