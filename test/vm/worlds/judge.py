@@ -22,6 +22,12 @@ def streams(world, on, off):
             yield "%s, %s" % (service.name, describe(clients)), service, clients, on.attempts[key], off.attempts[key]
 
 
+def is_kept_out(world, service, clients):
+    """By a policy, from some backend. Clients on the node and outside are masqueraded."""
+    kind = {"pod": None, "stranger": "no-stranger"}.get(clients.place, "no-node")
+    return any(fault.kind == kind and set(fault.pods) & set(service.backends()) for fault in world.faults)
+
+
 def noise(service, count):
     """Chance decides which attempts meet a failed backend, and whose. In an overload, it also decides how many fail."""
     return 1 + (2 if len(service.clients) == 1 else 3) * math.sqrt(count) + (3 + count / 4 if service.capacity else 0)
@@ -45,7 +51,7 @@ def it_helps(world, on, off):
             yield "%s: %d fail" % (name, failed(with_it))
         if service.protocol != "TCP" or service.affinity or service.capacity or clients.patience < 5:
             continue
-        if any(fault.kind in ("no-node", "no-stranger") for fault in world.faults) and clients.place != "pod":
+        if is_kept_out(world, service, clients):
             continue
         faults = [fault for fault in world.faults_of(service) if fault.kind != "withdrawn"]
         for fault in faults:
@@ -127,7 +133,7 @@ def backends_return(world, on, off):
 def the_world_works(world, on, off):
     """Or the comparison would show nothing."""
     for name, service, clients, _, without in streams(world, on, off):
-        if clients.place == "pod" and not service.capacity and failed(without, world.calm()):
+        if not is_kept_out(world, service, clients) and not service.capacity and failed(without, world.calm()):
             yield "%s: %d fail in the calm end without the second try" % (name, failed(without, world.calm()))
 
 

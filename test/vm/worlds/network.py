@@ -114,7 +114,7 @@ class Network:
             here += each("address add {}/{bits} dev " + name, net % 1)
             there[name] += each("address add {}/{bits} dev eth0", net % 2) + each("route add default via {}", net % 1)
         for address in (STRANGER, *MEMBERS[:max(c.members for s in self.world.services for c in s.clients)]):
-            there["pod"] += each("address add {} dev lo", address)
+            there["pod"] += each("address add {} dev eth0 preferred_lft 0", address)  # only for sockets that ask for it
         link(0, "pods up")
         here += each("address add {} dev pods", "169.254.1.1") + each("route add blackhole {}/{bits}", "10.244.0.0")
         there[0] += each("route add default via {} dev eth0 onlink", "169.254.1.1")
