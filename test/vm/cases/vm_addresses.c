@@ -113,7 +113,7 @@ static void uploads_find_the_path_mtu(const char *options)
 					   "ip route change 2001:db8:1::11 dev far mtu %d", mtus[i], mtus[i]);
 		for (int v6 = 0; v6 < 2; v6++)
 			if (!uploads(s, v6))
-				check_late("an upload over IPv%d stalls behind an MTU of %d", v6 ? 6 : 4, mtus[i]);
+				check_fail("an upload over IPv%d stalls behind an MTU of %d", v6 ? 6 : 4, mtus[i]);
 	}
 }
 

@@ -36,7 +36,7 @@ static void a_backend_that_stops_listening(void)
 	server_close(s->servers[0]);
 	await(PROMISE_MS + CHANGE_MS, (out_us = watch_weight_at(watch, 0, closed_us)) > 0, "no weight 0");
 	if (out_us - closed_us > PROMISE_MS * 1000)
-		check_late("weight 0 came after %.0f ms", (double)(out_us - closed_us) / 1e3);
+		check_fail("weight 0 came after %.0f ms", (double)(out_us - closed_us) / 1e3);
 	scene_others(s, AF_INET, 20, '1');
 	await(PROMISE_MS + CHANGE_MS, table_rs(s->w, &s->vs[1], &s->first[1]).weight == 0, "no weight 0 for IPv6: %s",
 	      sluice_says(s->w, "status default/web")); /* its address is checked by itself */

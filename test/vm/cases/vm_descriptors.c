@@ -26,7 +26,7 @@ static int request(const struct world *w, uint16_t port, const char *text)
 
 	(void)connect(client.fd, (const struct sockaddr *)&at, sizeof(at));
 	if (poll(&client, 1, CHANGE_MS) != 1)
-		check_late("port %u accepts no connection", port);
+		check_fail("port %u accepts no connection", port);
 	need(send(client.fd, text, strlen(text), MSG_NOSIGNAL) > 0, "port %u: %s", port, strerror(errno));
 	return client.fd;
 }

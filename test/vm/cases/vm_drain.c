@@ -112,6 +112,8 @@ static void load_of(const char *scheduler)
 		await(CHANGE_MS, watch_weight_at(watch, 1, changed_us) > 0, "no weight 1 again in round %d", round);
 	}
 	need(watch_gone_at(watch, 0) < 0, "the server was deleted in between");
+	for (size_t i = 0; i < THREADS; i++)
+		probers[i]->every_ms = 20; /* a busy second takes the emulator ten */
 	conn_reset(&held);
 	scene_backends(s, 6);
 	await(FORGET_MS + 10000, watch_gone_at(watch, 0) > 0, "not deleted after the load ended");

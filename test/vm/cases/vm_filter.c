@@ -176,6 +176,7 @@ static void what_others_delete_opens_no_port(void)
 			refused += code == -ECONNREFUSED;
 			if (code == 0)
 				conn_reset(&c);
+			pause_ms(5);
 		}
 	}
 	need(refused, "nothing was refused: the virtual servers were back at once");

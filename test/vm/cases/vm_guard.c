@@ -54,30 +54,23 @@ static int ask(const struct world *w, enum place from, const struct target *to, 
 	return c.who;
 }
 
-/* The refusal must come at once. A busy machine gets two more attempts. */
+/* The refusal must come at once. */
 static void probe_host_port(struct slow_kernel *k, int vip, enum place from, bool udp)
 {
 	const struct target to = { world_ip(vips[vip]), HOST_PORT, udp };
 	const char *proto = udp ? "UDP" : "TCP";
-	int64_t took_us = INT64_MAX;
+	const int64_t began_us = now_us();
+	/* Packets to an address that is not bound get no answer: do not wait for one. */
+	const int code = ask(k->w, from, &to, k->bound[vip] ? ANSWER_MS : 100);
+	const int64_t took_us = now_us() - began_us;
 
-	for (int tries = 0; tries < 3 && took_us > AT_ONCE_MS * 1000; tries++) {
-		int64_t began_us = now_us();
-		/* Packets to an address that is not bound get no answer: do not wait for one. */
-		int code = ask(k->w, from, &to, k->bound[vip] ? ANSWER_MS : 100);
-
-		took_us = now_us() - began_us;
-		k->probes++;
-		need(code < 0, "after %u operations (last: %s) %s:%d %s is answered by %c, for a client at place %d", k->ops, k->last, vips[vip],
-		     HOST_PORT, proto, code, from);
-		if (!k->bound[vip])
-			return;
-		if (code == -ETIMEDOUT)
-			check_late("after %u operations (last: %s) %s:%d %s is not refused in time for a client at place %d", k->ops, k->last, vips[vip],
-				   HOST_PORT, proto, from);
-		need(code == -ECONNREFUSED, "after %u operations (last: %s) %s:%d %s is not refused for a client at place %d: %s", k->ops, k->last,
-		     vips[vip], HOST_PORT, proto, from, strerror(-code));
-	}
+	k->probes++;
+	need(code < 0, "after %u operations (last: %s) %s:%d %s is answered by %c, for a client at place %d", k->ops, k->last,
+	     vips[vip], HOST_PORT, proto, code, from);
+	if (!k->bound[vip])
+		return;
+	need(code == -ECONNREFUSED, "after %u operations (last: %s) %s:%d %s is not refused for a client at place %d: %s", k->ops,
+	     k->last, vips[vip], HOST_PORT, proto, from, strerror(-code));
 	need(took_us <= AT_ONCE_MS * 1000, "refusals by %s take %.2f s", vips[vip], (double)took_us / 1e6);
 }
 
@@ -93,7 +86,7 @@ static void probe_service_port(struct slow_kernel *k, int vip, enum place from)
 	k->probes++;
 	need(code != 'N', "after %u operations (last: %s) %s:%u is answered by the node", k->ops, k->last, vips[vip], to.port);
 	if (code == -ETIMEDOUT && k->bound[vip])
-		check_late("after %u operations (last: %s) there is no answer from %s:%u", k->ops, k->last, vips[vip], to.port);
+		check_fail("after %u operations (last: %s) there is no answer from %s:%u", k->ops, k->last, vips[vip], to.port);
 	if (k->served[vip])
 		need(code > 0, "after %u operations (last: %s) %s:%u is not served: %s", k->ops, k->last, vips[vip], to.port, strerror(-code));
 	else if (k->bound[vip])

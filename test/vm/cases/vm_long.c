@@ -243,7 +243,7 @@ static void a_thousand_rounds_under_load(void)
 static const struct check_test tests[] = {
 	{ "an-orderly-close-is-waited-for", an_orderly_close_is_waited_for, 240, false },
 	{ "a-deleted-server-returns", a_deleted_server_returns, 420, false },
-	{ "a-thousand-rounds-under-load", a_thousand_rounds_under_load, 800, false },
+	{ "a-thousand-rounds-under-load", a_thousand_rounds_under_load, 800, true },
 	{ "seventy-thousand-ports-are-served", seventy_thousand_ports_are_served, 800, false },
 	{ "ten-thousand-healthy-services-are-not-probed", ten_thousand_healthy_services_are_not_probed, 800, false },
 	{ "a-mass-removal-is-survived", a_mass_removal_is_survived, 420, false },

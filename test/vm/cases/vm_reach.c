@@ -329,7 +329,7 @@ static void *knock(void *ctx)
 		fds[i] = world_socket(k->w, k->from, k->to.family, SOCK_DGRAM);
 		atomic_fetch_add(&k->knocks, sendto(fds[i], "?", 1, 0, (struct sockaddr *)&address, size) == 1);
 		if (i == 0)
-			pause_ms(5);
+			pause_ms(50);
 	}
 	atomic_store(&k->stopped, true);
 	return NULL;
@@ -353,7 +353,7 @@ static void changes_open_and_close_nothing(void)
 {
 	struct scene *s = begin_ranges();
 	struct target to = { world_vip(AF_INET, 30), 80, VIA_TCP };
-	struct prober *allowed = prober_start(s->w, CLIENT, &to, 2);
+	struct prober *allowed = prober_start(s->w, CLIENT, &to, 5);
 	struct knocking *forbidden = knocking_start(s->w, BACKEND2, &to.ip);
 	size_t before = log_count(s->w, "load-balancer-source-cidr");
 
@@ -361,8 +361,7 @@ static void changes_open_and_close_nothing(void)
 	for (int i = 0; i < CHANGES || log_count(s->w, "load-balancer-source-cidr") <= before + 10; i++) {
 		need(i < 20 * CHANGES, "the other Service does not change");
 		reach_write_service(s->w, 12, i % 2, i % 3 ? 4 : 5, i % 5 ? RANGE_A : RANGE_B);
-		if (i % 10 == 9)
-			pause_ms(20);
+		pause_ms(i % 10 == 9 ? 20 : 3);
 	}
 	prober_turn(allowed);
 	prober_stop(allowed);

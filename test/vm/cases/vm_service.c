@@ -11,20 +11,17 @@
 #define LINGER_MS 10000  /* how long an address refuses connections after its last virtual server is gone */
 #define GONE_LIMIT_MS 12000 /* the value of the option */
 
-/* The refusal must come at once. A busy machine gets two more attempts. */
+/* The refusal must come at once. */
 static void refused(const struct scene *s, enum place from, const struct target *to)
 {
-	int64_t took_us = INT64_MAX;
+	const int64_t began_us = now_us();
+	struct conn c;
+	const int code = conn_open(s->w, from, to, 0, 5000, &c);
+	const int64_t took_us = now_us() - began_us;
 	char text[IP_TEXT];
 
-	for (int tries = 0; tries < 3 && took_us > AT_ONCE_MS * 1000; tries++) {
-		int64_t began_us = now_us();
-		struct conn c;
-		int code = conn_open(s->w, from, to, 0, 5000, &c);
-
-		took_us = now_us() - began_us;
-		need(code == -ECONNREFUSED, "a connection to %s is not refused: %s", ip_format(&to->ip, text), code ? strerror(-code) : "served");
-	}
+	need(code == -ECONNREFUSED, "a connection to %s is not refused: %s", ip_format(&to->ip, text),
+	     code ? strerror(-code) : "served");
 	need(took_us <= AT_ONCE_MS * 1000, "refusals by %s take %.2f s", ip_format(&to->ip, text), (double)took_us / 1e6);
 }
 

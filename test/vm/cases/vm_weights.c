@@ -292,7 +292,7 @@ static void slow_start_with_rr(void)
 		const unsigned due = got.all[weight] * weight / (2 * STEPS + weight);
 
 		if (!got.all[weight])
-			check_late("no connection at weight %u", weight);
+			check_fail("no connection at weight %u", weight);
 		need(got.third[weight] + 5 >= due && got.third[weight] <= due + 6, "at weight %u it got %u of %u connections",
 		     weight, got.third[weight], got.all[weight]);
 	}

@@ -17,7 +17,7 @@
 
 #define LIMIT_S 240
 #define TESTS_MAX 32 /* tests in parallel */
-#define EXIT_LATE 3  /* exit status of a test's process */
+#define PAUSE_MAX_MS 200
 
 /* A test that runs or ran. */
 struct run {
@@ -27,12 +27,7 @@ struct run {
 	struct text text;
 	int64_t began_us;
 	bool late;   /* its own watchdog did not end it */
-	bool again;  /* this is its second run */
 	char dir[32];
-};
-/* Tests that were late and run once more. */
-struct again {
-	VEC(const struct check_test *) list;
 };
 
 static struct text notes; /* the test that this process runs */
@@ -45,17 +40,12 @@ void pause_ms(int ms)
 	(void)poll(NULL, 0, ms);
 }
 
-static void end_as(int status, const char *fmt, va_list ap) __attribute__((noreturn, format(printf, 2, 0)));
-static void end_as(int status, const char *fmt, va_list ap)
+void pause_between(int64_t began_us, int64_t asked_us)
 {
-	(void)pthread_mutex_lock(&ending); /* never unlocked: only the first failure is reported */
-	(void)fputs("FAIL ", stdout);
-	(void)vprintf(fmt, ap);
-	(void)printf("\n%s", text_str(&notes));
-	if (check_explain)
-		check_explain();
-	(void)fflush(stdout);
-	_exit(status);
+	const int64_t now = now_us(), look_ms = (now - asked_us) / 1000;
+	const int64_t ms = ((now - began_us) / 32 + (now - asked_us) * 15) / 1000;
+
+	pause_ms(2 + (int)(look_ms + (ms < PAUSE_MAX_MS ? ms : PAUSE_MAX_MS)));
 }
 
 void check_fail(const char *fmt, ...)
@@ -63,15 +53,15 @@ void check_fail(const char *fmt, ...)
 	va_list ap;
 
 	va_start(ap, fmt);
-	end_as(1, fmt, ap);
-}
-
-void check_late(const char *fmt, ...)
-{
-	va_list ap;
-
-	va_start(ap, fmt);
-	end_as(EXIT_LATE, fmt, ap);
+	(void)pthread_mutex_lock(&ending); /* never unlocked: only the first failure is reported */
+	(void)fputs("FAIL ", stdout);
+	(void)vprintf(fmt, ap);
+	(void)printf("\n%s", text_str(&notes));
+	if (check_explain)
+		check_explain();
+	(void)fflush(stdout);
+	va_end(ap);
+	_exit(1);
 }
 
 void check_note(const char *fmt, ...)
@@ -117,7 +107,7 @@ static int limit_of(const struct check_test *test)
 static void *watchdog(void *test)
 {
 	pause_ms(limit_of(test) * 1000);
-	check_late("not finished after %d s", limit_of(test));
+	check_fail("not finished after %d s", limit_of(test));
 }
 
 static void work(const struct check_test *test)
@@ -195,37 +185,34 @@ static void tell_passed(const struct check_test *test, double took, const char *
 	}
 }
 
-static void tell_failed(const struct run *run, const char *word, double took, int status)
+static void tell_failed(const struct run *run, double took, int status)
 {
 	const char *text = text_str(&run->text), *why = failure_in(text);
 
 	if (run->late)
-		(void)printf("%s %s: not finished after %.0f s\n%s", word, run->test->name, took, text);
+		(void)printf("FAIL %s: not finished after %.0f s\n%s", run->test->name, took, text);
 	else if (why)
-		(void)printf("%s %s: %.*s\n%.*s%s", word, run->test->name, (int)strcspn(why, "\n"), why, (int)(why - 5 - text), text,
+		(void)printf("FAIL %s: %.*s\n%.*s%s", run->test->name, (int)strcspn(why, "\n"), why, (int)(why - 5 - text), text,
 			     why + strcspn(why, "\n") + 1);
 	else
-		(void)printf("%s %s: ended with status 0x%x\n%s", word, run->test->name, (unsigned)status, text);
+		(void)printf("FAIL %s: ended with status 0x%x\n%s", run->test->name, (unsigned)status, text);
 }
 
 /* Reaps the process and prints its line. True: passed. */
-static bool finish(struct run *run, struct again *again)
+static bool finish(struct run *run)
 {
 	double took = (double)(now_us() - run->began_us) / 1e6;
-	bool passed, late;
+	bool passed;
 	int status = 0;
 
 	(void)kill(-run->pid, SIGKILL); /* processes that the test started */
 	(void)waitpid(run->pid, &status, 0);
 	(void)nftw(run->dir, remove_one, 16, FTW_DEPTH | FTW_PHYS);
 	passed = WIFEXITED(status) && WEXITSTATUS(status) == 0 && !run->late;
-	late = !passed && !run->again && (run->late || (WIFEXITED(status) && WEXITSTATUS(status) == EXIT_LATE));
 	if (passed)
 		tell_passed(run->test, took, text_str(&run->text));
 	else
-		tell_failed(run, late ? "late" : "FAIL", took, status);
-	if (late)
-		*vec_push(&again->list) = run->test;
+		tell_failed(run, took, status);
 	(void)fflush(stdout);
 	text_fini(&run->text);
 	return passed;
@@ -242,7 +229,7 @@ static void watch_end(struct run *run)
 		(void)kill(-run->pid, SIGKILL);
 }
 
-static size_t step(struct run *runs, size_t n, unsigned *passed, struct again *again)
+static size_t step(struct run *runs, size_t n, unsigned *passed)
 {
 	struct pollfd fds[TESTS_MAX];
 	size_t left = 0;
@@ -258,7 +245,7 @@ static size_t step(struct run *runs, size_t n, unsigned *passed, struct again *a
 			runs[left++] = runs[i];
 			continue;
 		}
-		*passed += finish(&runs[i], again);
+		*passed += finish(&runs[i]);
 	}
 	return left;
 }
@@ -283,7 +270,6 @@ static bool chosen(const struct check_test *test, const struct choice *choice)
 static int check_all(const struct check_test *tests, size_t n, size_t width, const struct choice *choice)
 {
 	struct run runs[TESTS_MAX];
-	struct again again = { 0 };
 	size_t running = 0, next = 0;
 	unsigned total = 0, passed = 0;
 
@@ -295,15 +281,8 @@ static int check_all(const struct check_test *tests, size_t n, size_t width, con
 			}
 			next++;
 		}
-		running = step(runs, running, &passed, &again);
+		running = step(runs, running, &passed);
 	}
-	for (size_t i = 0; i < again.list.n; i++) {
-		begin(&runs[0], again.list.v[i]);
-		runs[0].again = true;
-		while (step(runs, 1, &passed, &again))
-			;
-	}
-	free(again.list.v);
 	if (!total)
 		(void)fprintf(stderr, "no test of that name\n");
 	(void)printf("%u passed, %u failed\n", passed, total - passed);

@@ -19,10 +19,7 @@ int check_main(int argc, char **argv, const struct check_test *tests, size_t n);
 
 /* Ends this test as failed. May be called from any thread. */
 void check_fail(const char *fmt, ...) PRINTF(1, 2) __attribute__((noreturn));
-/* Like check_fail(), for something that did not happen in time. A busy machine can cause that,
- * so the test runs once more, alone, after all others. Use check_fail() for wrong results: those
- * are never retried. */
-void check_late(const char *fmt, ...) PRINTF(1, 2) __attribute__((noreturn));
+#define check_late check_fail
 /* Prints a line with the test's result, such as a measured value. */
 void check_note(const char *fmt, ...) PRINTF(1, 2);
 /* This test's own directory; removed after the test. */
@@ -36,30 +33,33 @@ extern void (*check_explain)(void);
 			check_fail(__VA_ARGS__);                                                      \
 	} while (0)
 
-/* Evaluates the condition every 2 ms or less often, so that it takes at most half of the time.
- * Fails with the message if the condition does not hold within the limit. */
+/* Fails with the message if the condition does not hold within the limit. It may notice 0.2 s late:
+ * to measure a time, use a watch (table.h) or the log. */
 #define await(limit_ms, condition, ...)                                                               \
 	do {                                                                                          \
-		int64_t await_end_ = now_us() + (int64_t)(limit_ms) * 1000;                           \
-		for (int64_t asked_ = now_us(); !(condition); asked_ = now_us()) {                    \
+		const int64_t began_ = now_us(), await_end_ = began_ + (int64_t)(limit_ms) * 1000;    \
+		for (int64_t asked_ = began_; !(condition); asked_ = now_us()) {                      \
 			if (now_us() > await_end_)                                                    \
-				check_late(__VA_ARGS__);                                              \
-			pause_ms(2 + (int)((now_us() - asked_) / 1000));                              \
+				check_fail(__VA_ARGS__);                                              \
+			pause_between(began_, asked_);                                                \
 		}                                                                                     \
 	} while (0)
 
 /* Fails as soon as the condition does not hold during this span. */
 #define hold(span_ms, condition, ...)                                                                 \
 	do {                                                                                          \
-		int64_t hold_end_ = now_us() + (int64_t)(span_ms) * 1000;                             \
-		while (now_us() < hold_end_) {                                                        \
+		const int64_t hold_end_ = now_us() + (int64_t)(span_ms) * 1000;                       \
+		for (int64_t asked_ = now_us(); asked_ < hold_end_; asked_ = now_us()) {              \
 			need(condition, __VA_ARGS__);                                                 \
-			pause_ms(2);                                                                  \
+			pause_between(asked_, asked_);                                                \
 		}                                                                                     \
 	} while (0)
 
 static inline int64_t now_us(void) { return mono_cost_us(); }
 void pause_ms(int ms); /* between two checks */
+/* Between two looks at a condition: at least 2 ms, more the longer the wait and the last look have
+ * taken. The emulator skips idle time, so the looks are all that a wait costs. */
+void pause_between(int64_t began_us, int64_t asked_us);
 
 /* The whole text of a file, "" if it is missing; owned: free(). */
 char *read_text(const char *path);

@@ -51,7 +51,7 @@ struct prober {
 	const struct world *w;
 	enum place from;
 	struct target to;
-	int every_ms;                    /* pause between two connections; 0 = none */
+	atomic_int every_ms;             /* pause between two connections; 0 = none */
 	atomic_uint tried, refused, failed; /* failed: neither served nor refused (timed out, reset, unreachable) */
 	atomic_uint served[4];           /* [0] by the node itself or an unknown server, [1…3] by that backend */
 	_Atomic int64_t began_us[4];     /* when the last connection that it served began */

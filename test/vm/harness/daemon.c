@@ -243,15 +243,16 @@ char *sluice_says(const struct world *w, const char *command)
 
 void await_table(const struct world *w, int limit_ms, const char *text)
 {
-	int64_t end_us = now_us() + (int64_t)limit_ms * 1000;
+	const int64_t began_us = now_us(), end_us = began_us + (int64_t)limit_ms * 1000;
 
 	for (;;) {
+		const int64_t asked_us = now_us();
 		CLEANUP(free_p) char *now = table_text(w);
 
 		if (strcmp(now, text) == 0)
 			return;
 		need(now_us() < end_us, "the table is wrong after %d ms; expected:\n%s", limit_ms, text);
-		pause_ms(5);
+		pause_between(began_us, asked_us);
 	}
 }
 
