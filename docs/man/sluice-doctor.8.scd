@@ -172,7 +172,9 @@ no handles.
 # JSON
 
 *problems*, *warnings*: their numbers.++
-*checks*: list of {level, subject, found, advice}; advice is null if there is nothing to do.
+*checks*: list of {level, subject, found, advice}; advice is null if there is nothing to do. The sentences may change.
+Checks that a move from kube-proxy depends on also have a stable _id_: *ProxyRuns*, *ProxyRules*, *PortmapNeedsChain*, *CalicoDevice*,
+*StrictArp*, *SysctlSetByRun*, *SysctlReadOnly* and *OtherNodes*.
 
 # SEE ALSO
 

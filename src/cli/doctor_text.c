@@ -73,9 +73,9 @@ json_t *doctor_findings_json(const struct findings *findings)
 	for (size_t i = 0; i < findings->rows.n; i++) {
 		const struct finding *f = &findings->rows.v[i];
 
-		(void)json_array_append_new(checks, json_pack("{s:s, s:o, s:o, s:o}", "level", doctor_level_word(f->level), "subject",
+		(void)json_array_append_new(checks, json_pack("{s:s, s:o, s:o, s:o, s:s*}", "level", doctor_level_word(f->level), "subject",
 							      status_word(f->entry), "found", status_word(f->found), "advice",
-							      f->advice ? status_word(f->advice) : json_null()));
+							      f->advice ? status_word(f->advice) : json_null(), "id", f->id));
 	}
 	return checks;
 }

@@ -87,6 +87,7 @@ static void judge_other_nodes(const char *run_dir, struct findings *ret)
 			     xfmt("hooks cannot ask all: %.*s", (int)strcspn(why, "\n"), why),
 			     xstrdup(n > 0 ? problem_info(PROBLEM_HOOK_NODE)->advice :
 				     "`sluice status` says whether Nodes can be read"));
+		findings_name(ret, "OtherNodes");
 	} else if (n > 0) {
 		findings_add(ret, DOCTOR_OK, xstrdup("other nodes"),
 			     n > 1 ? xfmt("hooks can ask all %.0f other nodes", n) : xstrdup("hooks can ask the other node"), NULL);

@@ -147,6 +147,7 @@ static void judge_sysctls(const struct host_info *host_info, struct findings *re
 		findings_add(ret, s->writable ? DOCTOR_WARNING : DOCTOR_PROBLEM, xfmt("sysctl %s", s->key), xfmt("is %s, should be %s", s->found, s->wanted),
 			     s->writable ? xstrdup("`sluice run` sets it; if sluice is running, another program has changed it back")
 					 : xfmt("not writable from here; on the node: sysctl -w %s=%s", s->key, s->wanted));
+		findings_name(ret, s->writable ? "SysctlSetByRun" : "SysctlReadOnly");
 	}
 	if (!host_info->sysctls.n)
 		add(ret, DOCTOR_OK, "sysctls", "all as sluice needs them", NULL);
@@ -365,6 +366,7 @@ static void judge_arp(const struct host_info *host_info, struct findings *ret)
 		     strict ? xstrdup("the node does not answer ARP requests for service addresses")
 			    : xfmt("arp_ignore=%s, arp_announce=%s: the node answers ARP requests for service addresses on all its networks", ignore, announce),
 		     strict ? NULL : xstrdup("if another program announces load balancer addresses by ARP (MetalLB): sluice run --ipvs-strict-arp"));
+	findings_name(ret, "StrictArp");
 }
 
 /* sluice sets them to 0 only when it starts, because a firewall that asks for a packet's socket needs them. */
@@ -384,11 +386,13 @@ static void judge_early_demux(const struct host_info *host_info, struct findings
 
 static void judge_calico(const struct host_info *host_info, struct findings *ret)
 {
-	if (*host_info->calico)
-		findings_add(ret, DOCTOR_PROBLEM, xstrdup("Calico"),
-			     xfmt("has devices here (%s), but kube-ipvs0 is missing, so it is not in its IPVS mode: "
-				  "NetworkPolicy lets the wrong connections to Services pass, and stops others", host_info->calico),
-			     xstrdup("modprobe dummy; ip link add kube-ipvs0 type dummy"));
+	if (!*host_info->calico)
+		return;
+	findings_add(ret, DOCTOR_PROBLEM, xstrdup("Calico"),
+		     xfmt("has devices here (%s), but kube-ipvs0 is missing, so it is not in its IPVS mode: "
+			  "NetworkPolicy lets the wrong connections to Services pass, and stops others", host_info->calico),
+		     xstrdup("modprobe dummy; ip link add kube-ipvs0 type dummy"));
+	findings_name(ret, "CalicoDevice");
 }
 
 static void judge_managers(const struct host_info *host_info, const char *device, struct findings *ret)
@@ -493,6 +497,8 @@ void doctor_judge_daemon(const struct host_info *host_info, struct findings *ret
 	judge_early_demux(host_info, ret);
 	judge_calico(host_info, ret);
 	doctor_judge_proxy(host_info, ret);
+	if (doctor_sees_proxy_rules(&host_info->foreign, AF_INET) || doctor_sees_proxy_rules(&host_info->foreign, AF_INET6))
+		doctor_judge_leftovers(host_info, ret);
 }
 
 void doctor_judge(const struct host_info *host_info, const char *device, struct findings *ret)

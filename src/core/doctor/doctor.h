@@ -20,6 +20,7 @@ struct finding {
 	enum doctor_level level;
 	char *entry, *found; /* owned: what was checked, and the result */
 	char *advice;        /* owned; NULL: nothing to do */
+	const char *id;      /* static; a stable word for scripts; NULL: it has none */
 };
 struct findings {
 	VEC(struct finding) rows;
@@ -27,6 +28,7 @@ struct findings {
 void findings_fini(struct findings *findings);
 /* Takes the three texts. */
 void findings_add(struct findings *findings, enum doctor_level level, char *entry, char *found, char *advice);
+void findings_name(struct findings *findings, const char *id); /* gives the last one its id */
 
 /* Runs all checks and appends their findings. device: the one with the service addresses. */
 void doctor_judge(const struct host_info *host_info, const char *device, struct findings *ret);
@@ -54,6 +56,8 @@ void doctor_judge_hairpin(const struct host_info *host_info, struct findings *re
 void doctor_judge_trace(const struct host_info *host_info, struct findings *ret);
 /* Only a running kube-proxy. */
 void doctor_judge_proxy(const struct host_info *host_info, struct findings *ret);
+/* Only the rules of one that has stopped. */
+void doctor_judge_leftovers(const struct host_info *host_info, struct findings *ret);
 /* Only other programs that take connections to Services, or exclude them from connection tracking. */
 void doctor_judge_neighbours(const struct host_info *host_info, struct findings *ret);
 /* Only rules of other programs that redirect, drop or do not track connections to survey->services. */

@@ -29,10 +29,12 @@ void doctor_judge_proxy(const struct host_info *host_info, struct findings *ret)
 	else if (host_info->health_port_taken && !host_info->health_port.pid &&
 		 (!host_info->sluice_runs || host_info->health_port_not_ours))
 		found = xstrdup("may run: a process that cannot be identified from here listens on its health port 10256");
-	if (found)
-		findings_add(ret, host_info->sluice_runs ? DOCTOR_WARNING : DOCTOR_NOTE, xstrdup("kube-proxy"), found,
-			     xstrdup(host_info->sluice_runs ? "stop it: it changes the same virtual servers as sluice"
-							 : "stop it before you start sluice, but do not remove its rules or virtual servers"));
+	if (!found)
+		return;
+	findings_add(ret, host_info->sluice_runs ? DOCTOR_WARNING : DOCTOR_NOTE, xstrdup("kube-proxy"), found,
+		     xstrdup(host_info->sluice_runs ? "stop it: it changes the same virtual servers as sluice"
+						 : "stop it before you start sluice, but do not remove its rules or virtual servers"));
+	findings_name(ret, "ProxyRuns");
 }
 
 /* One of kube-proxy's chains; NULL: there is none. */
@@ -103,25 +105,29 @@ void doctor_learn_from_proxy(struct host_info *host_info)
 	foreign->rules.n = kept;
 }
 
-static void judge_leftovers(const struct host_info *host_info, struct findings *ret)
+void doctor_judge_leftovers(const struct host_info *host_info, struct findings *ret)
 {
 	const struct foreign_chain *first = find_leftover(&host_info->foreign);
 	CLEANUP(free_p) char *name = first ? foreign_chain_name(first) : NULL;
 
-	if (first && !find_proxy(host_info))
-		findings_add(ret, DOCTOR_WARNING, xstrdup("kube-proxy's rules"),
-			     xfmt("still there (%s): they block ports and source ranges of Services that changed since kube-proxy stopped", name),
-			     xstrdup("once sluice serves: `kubectl sluice take-over NODE`, or on the node "
-				     "kube-proxy-leftovers --remove (in /usr/share/doc/sluice/examples)"));
+	if (!first || find_proxy(host_info))
+		return;
+	findings_add(ret, DOCTOR_WARNING, xstrdup("kube-proxy's rules"),
+		     xfmt("still there (%s): they block ports and source ranges of Services that changed since kube-proxy stopped", name),
+		     xstrdup("once sluice serves: `kubectl sluice take-over NODE`, or on the node "
+			     "kube-proxy-leftovers --remove (in /usr/share/doc/sluice/examples)"));
+	findings_name(ret, "ProxyRules");
 }
 
 static void judge_portmap(const struct host_info *host_info, struct findings *ret)
 {
-	if (host_info->mark_chain_user)
-		findings_add(ret, DOCTOR_WARNING, xstrdup("KUBE-MARK-MASQ"),
-			     xfmt("%s names this chain of kube-proxy: after a reboot it is missing, and no pod with a host port starts",
-				  host_info->mark_chain_user),
-			     xstrdup("remove externalSetMarkChain from that file: the plugin portmap then has a chain of its own"));
+	if (!host_info->mark_chain_user)
+		return;
+	findings_add(ret, DOCTOR_WARNING, xstrdup("KUBE-MARK-MASQ"),
+		     xfmt("%s names this chain of kube-proxy: after a reboot it is missing, and no pod with a host port starts",
+			  host_info->mark_chain_user),
+		     xstrdup("remove externalSetMarkChain from that file: the plugin portmap then has a chain of its own"));
+	findings_name(ret, "PortmapNeedsChain");
 }
 
 /* The first Service whose packets the rule can match; NULL: none. */
@@ -275,7 +281,7 @@ void doctor_judge_neighbours(const struct host_info *host_info, struct findings 
 {
 	doctor_judge_proxy(host_info, ret);
 	judge_localnet(host_info, ret);
-	judge_leftovers(host_info, ret);
+	doctor_judge_leftovers(host_info, ret);
 	judge_portmap(host_info, ret);
 	doctor_judge_services(host_info, ret);
 }

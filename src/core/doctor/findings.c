@@ -16,7 +16,12 @@ const char *doctor_level_word(enum doctor_level level)
 
 void findings_add(struct findings *findings, enum doctor_level level, char *entry, char *found, char *advice)
 {
-	*vec_push(&findings->rows) = (struct finding){ level, entry, found, advice };
+	*vec_push(&findings->rows) = (struct finding){ level, entry, found, advice, NULL };
+}
+
+void findings_name(struct findings *findings, const char *id)
+{
+	findings->rows.v[findings->rows.n - 1].id = id;
 }
 
 void findings_fini(struct findings *findings)
@@ -43,8 +48,10 @@ void findings_take(struct findings *all, enum doctor_level level, struct finding
 	for (size_t i = 0; i < all->rows.n; i++) {
 		struct finding *f = &all->rows.v[i];
 
-		if (f->level == level && !findings_have(ret, f->entry, level))
-			findings_add(ret, f->level, TAKE(f->entry), TAKE(f->found), TAKE(f->advice));
+		if (f->level != level || findings_have(ret, f->entry, level))
+			continue;
+		findings_add(ret, f->level, TAKE(f->entry), TAKE(f->found), TAKE(f->advice));
+		findings_name(ret, f->id);
 	}
 	findings_fini(all);
 }

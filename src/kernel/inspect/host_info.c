@@ -223,15 +223,17 @@ static void find_managers(const struct host_info_options *options, struct host_i
 	}
 }
 
+/* The chart's pod sees the node's files through its first process. */
 static void find_mark_chain_user(const char *root, struct host_info *ret)
 {
-	CLEANUP(free_p) char *pattern = xfmt("%s/etc/cni/net.d/*.{conf,conflist,json}", root), *text = xmalloc(CNI_FILE_MAX);
+	CLEANUP(free_p) char *pattern = xfmt("%s{,/proc/1/root}/etc/cni/net.d/*.{conf,conflist,json}", root);
+	CLEANUP(free_p) char *text = xmalloc(CNI_FILE_MAX);
 	glob_t files = { 0 };
 
 	if (glob(pattern, GLOB_BRACE, NULL, &files) == 0)
 		for (size_t i = 0; i < files.gl_pathc && !ret->mark_chain_user; i++)
 			if (file_read(text, CNI_FILE_MAX, "%s", files.gl_pathv[i]) > 0 && strstr(text, "KUBE-MARK-MASQ"))
-				ret->mark_chain_user = xstrdup(files.gl_pathv[i] + strlen(root));
+				ret->mark_chain_user = xstrdup(strstr(files.gl_pathv[i] + strlen(root), "/etc/cni/"));
 	globfree(&files);
 }
 
