@@ -40,6 +40,13 @@ and run the command again.
 *--wait*
 	With *--hand-over*: try again until sluice has stopped, kube-proxy has its rules, and nothing stays because of connections.
 
+*--kube-proxy-tables*
+	Remove nothing of sluice's, but the tables that kube-proxy's nftables mode has left. Refuses while kube-proxy runs.
+
+*-o*, *--output* *text*|*json*
+	*json* prints a line for each outcome, whose _state_ is *waiting*, *draining*, *done* or *failed*. With *--kube-proxy-tables*,
+	_removed_ lists their families.
+
 *--ipvs-device* _NAME_
 	Dummy device to clean up if no journal names one (default *kube-ipvs0*).
 

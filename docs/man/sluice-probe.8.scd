@@ -6,13 +6,16 @@ sluice-probe - tell by the exit code whether sluice serves, for the probes of a 
 
 # SYNOPSIS
 
-*sluice probe ready*|*live* [_OPTIONS_]
+*sluice probe ready*|*live*|*up*|_ADDR:PORT_ [_OPTIONS_]
 
 # DESCRIPTION
 
 *live* succeeds while sluice keeps up with changes, as */livez* does. *ready* also needs that the kernel has had all Services since
 this sluice started. Neither fails because a Service has a problem, or because the API server goes away later:
 *sluice status --brief* tells that.
+
+*up* is like *ready*, but also succeeds while sluice watches and kube-proxy serves (*--serve*). _ADDR:PORT_ succeeds if a TCP
+connection from this node is accepted within 4 seconds.
 
 The command asks at sluice's own socket, so it works with any *--healthz-bind-address*, and without one. It prints nothing but the
 reason of a failure, which the kubelet copies into an Event of the pod.
@@ -22,12 +25,17 @@ reason of a failure, which the kubelet copies into an Event of the pod.
 *--run-dir* _DIR_
 	Run directory of the daemon to talk to (default _/run/sluice_).
 
+*-o*, *--output* *text*|*json*
+	*json* also prints the _state_: *serving*, *not-serving* or *watching*; for an address, *connected* or *failed*. A sluice that
+	watches adds its _reason_, kube-proxy's process as _proxy_, and in _handOver_ the state of *sluice-cleanup*(8), or null if it
+	has left nothing.
+
 *-h*, *--help*
 	Show a summary.
 
 # EXIT STATUS
 
-*0*: ready or live, as asked. *1*: it is not, or sluice does not answer. *2*: wrong usage.
+*0*: yes. *1*: no, or sluice does not answer. *2*: wrong usage.
 
 # SEE ALSO
 

@@ -267,6 +267,12 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 *--logging-format* *text*|*json*
 	Log lines as text with key=value (the default), or as JSON objects with _ts_, _level_ and _msg_.
 
+*--serve* *always*|*if-given*|*if-alone*
+	With *if-given*, as the chart sets it, sluice only watches while the node is kube-proxy's: it opens no port and changes nothing.
+	If kube-proxy starts, or the Node gets the label *sluice/back*, sluice stops serving and hands the node over.
+	*if-alone* also takes a node whose kube-proxy has stopped, without the label *sluice/serve=yes*. Both need to see the node's
+	processes; *docs/kubernetes.md* has the rules. The default is *always*.
+
 *--init-only*
 	Load the modules, set sysctls and IPVS timeouts, and exit: for an init container that has more rights than the main one. Needs no
 	source of Services.

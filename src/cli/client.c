@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "cli/deferred.h"
 #include "daemon/instance.h"
+#include "daemon/standby_file.h"
 #include "serve/control.h"
 
 #include <errno.h>
@@ -67,6 +68,18 @@ static int explain(CURL *curl, CURLcode result, const char *socket_path, struct 
 	return err_set(err, -EIO, "sluice on %s: %s", socket_path, libcurl.easy_strerror(result));
 }
 
+/* Leaves err as it is unless a sluice watches here. */
+static int explain_standby(const char *run_dir, struct err *err)
+{
+	json_t *state = standby_file_read(run_dir);
+	const char *why = json_string_value(json_object_get(state, "text"));
+
+	if (why)
+		(void)err_set(err, -ENOENT, "sluice only watches here: %s. `kubectl sluice take-over` gives it the node", why);
+	json_decref(state);
+	return -ENOENT;
+}
+
 static int parse(CURL *curl, struct text *body, const char *deferred, const char *socket_path, json_t **ret, struct err *err)
 {
 	json_error_t error = { .text = "a whole object was expected" };
@@ -123,6 +136,8 @@ static int client_ask(const char *run_dir, const char *path, bool post, const ch
 	(void)libcurl.easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
 	result = libcurl.easy_perform(curl);
 	r = result == CURLE_OK ? parse(curl, &body, deferred, socket_path, ret, err) : explain(curl, result, socket_path, err);
+	if (r == -ENOENT)
+		r = explain_standby(run_dir, err);
 	libcurl.easy_cleanup(curl);
 	text_fini(&body);
 	return r;

@@ -490,6 +490,13 @@ static void hand_over_to_nat(struct cleaning *c)
 		clean(c);
 }
 
+const char *cleanup_word(int result)
+{
+	if (result == -EBUSY || result == -EAGAIN)
+		return "waiting";
+	return result == CLEANUP_LATER ? "draining" : result ? "failed" : "done";
+}
+
 int cleanup(const struct cleanup_options *options, struct text *said, struct err *err)
 {
 	struct kernel_options kernel = { .read_only = true, .removes = true };

@@ -15,6 +15,8 @@ struct cleanup_options {
 	bool wait;          /* the caller tries again by itself */
 };
 enum { CLEANUP_STAYS = 1 /* something stays, and its line says why */, CLEANUP_LATER /* only what has connections stays */ };
+/* For scripts, of a result of cleanup(): "done", "waiting", "draining" or "failed". */
+const char *cleanup_word(int result);
 /* Adds one line to said for each kind of object. 0: everything was removed. -EBUSY: a sluice is running. -EAGAIN: kube-proxy is
  * not ready. On an error nothing was changed. */
 MUST_CHECK int cleanup(const struct cleanup_options *options, struct text *said, struct err *err);

@@ -24,6 +24,7 @@
 #include "reconcile/reconcile.h"
 #include "daemon/sources.h"
 #include "daemon/status_line.h"
+#include "daemon/tenure.h"
 #include "kernel/inspect/host_info.h"
 #include "kernel/ipvs/ipvs.h"
 #include "kernel/linux/linux.h"
@@ -79,10 +80,12 @@ struct run {
 	struct history_saver records;
 	struct run_dir dir;
 	struct status_line status_line;
+	struct tenure tenure;
 };
 
 static void on_turn_now(uv_idle_t *idle);
 static void on_turn_at(uv_timer_t *timer);
+static void stop(struct run *run);
 
 static void turn_at_once(void *ctx)
 {
@@ -117,8 +120,10 @@ static void turn(struct run *run)
 
 static void on_turn_now(uv_idle_t *idle)
 {
+	struct run *run = idle->data;
+
 	(void)uv_idle_stop(idle);
-	turn(idle->data);
+	(tenure_ends(&run->tenure, model_node(reconcile_model(run->reconcile), run->node)) ? stop : turn)(run);
 }
 
 static void on_turn_at(uv_timer_t *timer)
@@ -302,6 +307,7 @@ static void stop(struct run *run)
 	if (run->source_started)
 		run->source->v->stop(run->source);
 	run_dir_stop(&run->dir);
+	tenure_stop(&run->tenure);
 	rollouts_close(TAKE(run->rollouts));
 	listeners_close(TAKE(run->listeners));
 	checker_stop(run->checks.checker);
@@ -516,6 +522,8 @@ static void start_handles(struct run *run)
 	(void)uv_timer_start(&run->sysctls, on_period, period, period);
 	if (run->config->file)
 		(void)uv_timer_start(&run->config_look, on_config_look, CONFIG_LOOK_MS, CONFIG_LOOK_MS);
+	if (strcmp(run->config->serve, "always") != 0)
+		tenure_start(&run->tenure, &run->loop, turn_at_once, run);
 	notify_watchdog(&run->watchdog);
 	notify_ready(&run->ready);
 	status_line_start(&run->status_line, &run->problem_sources);
@@ -586,5 +594,5 @@ int daemon_run(const struct config *config, struct err *err)
 	journal_close(run.journal);
 	close_p(&run.instance);
 	free(run.node);
-	return r;
+	return r < 0 || run.ending ? r : run.tenure.end;
 }

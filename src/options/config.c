@@ -33,6 +33,9 @@ const struct option_row config_rows[] = {
 	  "if a new list from the API server lacks more than half of the known objects of a kind, and at least 20, keep them for a minute and ask again" },
 	{ "run-dir", 0, OPTION_TEXT, 0, MEMBER(run_dir), "DIR", "/run/sluice", NULL, "directory for the journal, the lock and the control socket" },
 	{ "hostname-override", 0, OPTION_TEXT, 0, MEMBER(hostname_override), "NAME", NULL, NULL, "name of this node; the default is the host's name" },
+	{ "serve", 0, OPTION_TEXT, CONFIG_RUN, MEMBER(serve), "WHEN", "always", "always|if-given|if-alone",
+	  "if-given: only watch while the node is kube-proxy's, and hand it over if kube-proxy returns; "
+	  "if-alone: the same, but a node whose kube-proxy is gone needs no label" },
 	{ "ipvs-scheduler", 0, OPTION_TEXT, 0, MEMBER(sched), "NAME", "rr", NULL, "scheduler for Services without the annotation sluice/scheduler" },
 	{ "ipvs-device", 0, OPTION_TEXT, 0, MEMBER(device), "NAME", "kube-ipvs0", NULL, "dummy device for the service addresses" },
 	{ "bind-mode", 0, OPTION_TEXT, 0, MEMBER(bind_mode), "address|route|vrrp", "address", "address|route|vrrp",
@@ -238,6 +241,8 @@ static int check_values(struct config *config, enum config_command command, stru
 	config->master = or_standard(config->master, NULL);
 	if (config->manifests && (config->kubeconfig || config->master))
 		return config_refuse(config, err, config->kubeconfig ? "kubeconfig" : "master", "--manifests is another source of Services: use only one of them");
+	if (config->manifests && config->serve && strcmp(config->serve, "always") != 0)
+		return config_refuse(config, err, "serve", "%s needs a cluster: leave it out with --manifests", config->serve);
 	config->hostname_override = or_standard(config->hostname_override, NULL);
 	if (strcmp(config->proxy_mode, "nftables") == 0) /* its default: the change to sluice must not open node ports elsewhere */
 		config->node_port_addresses = or_standard(config->node_port_addresses, "primary");

@@ -88,6 +88,7 @@ struct config {
 	bool bind_hard_fail;
 	int metrics_per_service;       /* the largest number of Services */
 	int oom_score_adj;             /* -1000 to 1000 */
+	const char *serve;             /* "always", "if-given", "if-alone" */
 	bool init_only;                /* prepare the node and exit */
 	int verbosity;
 	bool brief;                    /* of plan: leave out the operations */

@@ -15,7 +15,7 @@ unit_tests = {
   'decode/object': ['annotation', 'object', 'slice', 'slips', 'unknown_fields', 'values'],
   'decode/stream': ['formats', 'stream'],
   'source/files': ['hostile', 'inotify', 'manifests', 'mistakes', 'slips'],
-  'source/kube': ['kubeconfig', 'list_watch'],
+  'source/kube': ['claims_read', 'kubeconfig', 'list_watch'],
   'kernel': ['netlink', 'netlink_batch', 'sysctl'],
   'kernel/address': ['address', 'route'],
   'kernel/filter': ['rules'],
@@ -29,7 +29,7 @@ unit_tests = {
   'reconcile': ['audit', 'eject', 'healthz', 'large_table', 'rebind', 'remembered', 'sums', 'too_large'],
   'reconcile/query': ['traffic'],
   'options': ['config', 'config_file', 'option'],
-  'daemon': ['history_saver', 'kube_events', 'process', 'sd_notify'],
+  'daemon': ['history_saver', 'kube_events', 'process', 'sd_notify', 'standby_verdict'],
   'cli': ['deferred', 'doctor_text', 'names', 'plan_text', 'saved_history', 'table', 'traffic_text'],
 }
 # A test links the library of its folder, and these.

@@ -2,42 +2,108 @@
 #include "cli/cmd/commands.h"
 
 #include "cli/client.h"
+#include "cli/screen.h"
+#include "core/model/types.h"
+#include "daemon/standby_file.h"
+#include "daemon/standby_verdict.h"
 #include "serve/status_json.h"
 
+#include <errno.h>
 #include <jansson.h>
+#include <netdb.h>
 #include <string.h>
+#include <sys/time.h>
+
+#define CONNECT_S 4 /* enough for a second try */
 
 struct probe_options {
-	const char *run_dir;
+	const char *run_dir, *output;
 };
+
+static int probe_connection(const char *target, struct err *err)
+{
+	const struct addrinfo hints = { .ai_flags = AI_NUMERICHOST | AI_NUMERICSERV, .ai_socktype = SOCK_STREAM };
+	const struct timeval limit = { .tv_sec = CONNECT_S };
+	CLEANUP(free_p) char *port = NULL;
+	CLEANUP(close_p) int fd = -1;
+	struct addrinfo *to;
+	char ip[IP_TEXT];
+	struct rs_key key;
+	int r = 0;
+
+	if (rs_parse(target, &key) < 0)
+		return -EINVAL;
+	port = xfmt("%u", key.port);
+	if (getaddrinfo(ip_format(&key.ip, ip), port, &hints, &to) != 0)
+		return -EINVAL;
+	fd = socket(to->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof(limit)) < 0 ||
+	    connect(fd, to->ai_addr, to->ai_addrlen) < 0)
+		r = err_set(err, -EIO, "connect to %s: %s", target, strerror(errno == EINPROGRESS ? ETIMEDOUT : errno));
+	freeaddrinfo(to);
+	return r;
+}
+
+/* ret_state: always set. owned: json_decref() */
+static int probe_sluice(const char *run_dir, const char *what, json_t **ret_state, struct err *err)
+{
+	json_t *answer, *state = standby_file_read(run_dir);
+	const bool live = strcmp(what, "live") == 0;
+	int r;
+
+	*ret_state = state;
+	if (state && (live || (strcmp(what, "up") == 0 && !strcmp(member_text(state, "reason"), standby_word(STANDBY_PROXY)))))
+		return 0;
+	if (state)
+		return err_set(err, -EAGAIN, "does not serve yet: %s", member_text(state, "text"));
+	r = client_get(run_dir, live ? LIVE_PATH : READY_PATH, NULL, &answer, err);
+	if (r == 0)
+		json_decref(answer);
+	*ret_state = json_pack("{s:s, s:o}", "state", r == 0 ? "serving" : "not-serving",
+			       "text", status_word(r == 0 ? "sluice serves this node" : err->text));
+	return r;
+}
 
 static int run(void *target, const char *const *args, size_t n)
 {
 	const struct probe_options *o = target;
-	const bool ready = n && strcmp(args[0], "ready") == 0, live = n && strcmp(args[0], "live") == 0;
+	const char *what = n ? args[0] : "";
+	struct text text = { 0 };
 	struct err err = { "" };
-	json_t *answer;
+	json_t *state;
+	int r;
 
-	if (!ready && !live)
-		return say_usage("probe", "give what to ask: sluice probe ready|live");
-	if (client_get(o->run_dir, ready ? READY_PATH : LIVE_PATH, NULL, &answer, &err) < 0)
-		return say_failed(&err);
-	json_decref(answer);
-	return EXIT_DONE;
+	if (strcmp(what, "ready") == 0 || strcmp(what, "live") == 0 || strcmp(what, "up") == 0) {
+		r = probe_sluice(o->run_dir, what, &state, &err);
+	} else {
+		r = probe_connection(what, &err);
+		if (r == -EINVAL)
+			return say_usage("probe", "give what to ask: sluice probe ready|live|up|ADDR:PORT");
+		state = json_pack("{s:s}", "state", r == 0 ? "connected" : "failed");
+	}
+	if (strcmp(o->output, "json") == 0) {
+		status_add_json(&text, JSON_COMPACT, json_incref(state));
+		text_add(&text, "\n");
+	}
+	json_decref(state);
+	return put_text(&text) != EXIT_DONE ? EXIT_FAILED : r < 0 ? say_failed(&err) : EXIT_DONE;
 }
 
 static const struct option_row rows[] = {
 	{ "run-dir", 0, OPTION_TEXT, 0, offsetof(struct probe_options, run_dir), "DIR", "/run/sluice", NULL,
 	  "run directory of the daemon to talk to" },
+	{ "output", 'o', OPTION_TEXT, 0, offsetof(struct probe_options, output), "FORMAT", "text", "text|json",
+	  "json: also print the state, for scripts" },
 	{ 0 },
 };
 
 const struct command command_probe = {
 	.name = "probe",
-	.args = "ready|live",
+	.args = "ready|live|up|ADDR:PORT",
 	.max_args = 1,
 	.brief = "tell by the exit code whether sluice serves, for the probes of a pod",
 	.text = "live: sluice keeps up with changes, as for /livez. ready: and the kernel has had all Services since its start.\n"
+		"up: it is ready, or watches while kube-proxy serves. ADDR:PORT: a TCP connection from this node is accepted.\n"
 		"Exit code 0: yes; 1: no, with the reason. It asks at sluice's own socket, so it needs no health address.",
 	.options.rows = rows,
 	.size = sizeof(struct probe_options),

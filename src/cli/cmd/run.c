@@ -4,6 +4,9 @@
 #include "base/log.h"
 #include "daemon/run.h"
 #include "daemon/sources.h"
+#include "daemon/standby.h"
+
+#include <string.h>
 
 static int run(void *target, const char *const *args, size_t n)
 {
@@ -14,7 +17,7 @@ static int run(void *target, const char *const *args, size_t n)
 		return say_usage("run", "%s", err.text);
 	if (!config->init_only && sources_check(config, &err) < 0)
 		return say_usage("run", "%s", err.text);
-	if (daemon_run(config, &err) < 0) {
+	if ((config->init_only || strcmp(config->serve, "always") == 0 ? daemon_run : standby_run)(config, &err) < 0) {
 		log_error("%s", err.text); /* logged, not said: log collectors need it in the format of the other lines */
 		return EXIT_FAILED;
 	}

@@ -4,6 +4,8 @@
 #include "base/cidr.h"
 
 #define NODE_CIDRS_MAX 64
+#define NODE_LABEL_SERVE "sluice/serve" /* "yes": the node was given to sluice */
+#define NODE_LABEL_BACK "sluice/back"   /* with any value: it is kube-proxy's */
 
 struct node {
 	struct arena *arena;    /* holds the struct itself and all it points to */
@@ -13,6 +15,7 @@ struct node {
 	size_t n_ips;
 	struct cidr *pod_cidrs; /* spec.podCIDRs */
 	size_t n_pod_cidrs;
+	bool back;              /* it has NODE_LABEL_BACK */
 	bool leaving;           /* it is being deleted, or the autoscaler is about to: tell load balancers to use other nodes */
 };
 

@@ -99,6 +99,7 @@ enum object_result kube_node_decode(const struct field *root, const struct kube_
 	node = node_new();
 	node->name = arena_strdup(node->arena, meta->name);
 	node->zone = text ? arena_strdup(node->arena, text) : "";
+	node->back = field_key(&meta->labels, NODE_LABEL_BACK).json != NULL;
 	if (!read_addresses(root, node, error, &warning) || !read_pod_cidrs(root, node, error, &warning) ||
 	    !read_leaving(root, &node->leaving, error)) {
 		node_free(node);

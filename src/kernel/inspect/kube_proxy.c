@@ -8,10 +8,12 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define LISTENS 0x0a /* TCP_LISTEN */
 #define LINK_MAX 256
+#define COMMAND_LINE_MAX 65536
 
 struct search {
 	char net[LINK_MAX];     /* our network namespace, as its link in /proc names it */
@@ -70,20 +72,40 @@ static bool has_listener(int pid, const struct search *search)
 
 /* The name is that of the program's file, not of the link by which it was started: sluice may be called
  * kube-proxy. */
-static void check_process(int pid, const struct search *search, struct host_info *ret)
+static struct host_info_process identify(int pid)
 {
-	CLEANUP(free_p) char *net = xfmt("/proc/%d/ns/net", pid), *exe = xfmt("/proc/%d/exe", pid);
+	CLEANUP(free_p) char *exe = xfmt("/proc/%d/exe", pid);
 	struct host_info_process process = { .pid = pid };
 	char target[LINK_MAX];
-	const char *slash;
+	const char *slash, *name;
+
+	read_link(exe, target);
+	slash = strrchr(target, '/');
+	name = slash ? slash + 1 : "?";
+	(void)snprintf(process.name, sizeof(process.name), "%.*s", (int)strcspn(name, " "), name);
+	return process;
+}
+
+/* Any user can start a program of that name, but only root's can change the kernel. */
+static bool is_privileged(int pid)
+{
+	CLEANUP(free_p) char *path = xfmt("/proc/%d", pid);
+	struct stat st;
+
+	return stat(path, &st) == 0 && (st.st_uid == 0 || st.st_uid == geteuid());
+}
+
+static void check_process(int pid, const struct search *search, struct host_info *ret)
+{
+	CLEANUP(free_p) char *net = xfmt("/proc/%d/ns/net", pid);
+	struct host_info_process process;
+	char target[LINK_MAX];
 
 	read_link(net, target);
 	if (!*target || strcmp(target, search->net) != 0)
 		return;
-	read_link(exe, target);
-	slash = strrchr(target, '/');
-	(void)snprintf(process.name, sizeof(process.name), "%.*s", (int)strcspn(slash ? slash + 1 : "?", " "), slash ? slash + 1 : "?");
-	if (strcmp(process.name, "kube-proxy") == 0)
+	process = identify(pid);
+	if (strcmp(process.name, "kube-proxy") == 0 && is_privileged(pid))
 		ret->kube_proxy = process;
 	if (has_listener(pid, search))
 		ret->health_port = process;
@@ -132,4 +154,25 @@ void kube_proxy_find_program(struct host_info *ret)
 	struct search search = { .net = "" };
 
 	check_processes(&search, getpid(), ret);
+}
+
+bool kube_proxy_lives(const struct host_info_process *process)
+{
+	const struct host_info_process now = identify(process->pid);
+
+	return strcmp(now.name, "?") != 0 && strcmp(now.name, process->name) == 0;
+}
+
+void kube_proxy_command_line(const struct host_info_process *process, struct text *ret)
+{
+	CLEANUP(free_p) char *path = xfmt("/proc/%d/cmdline", process->pid);
+	FILE *f = fopen(path, "re");
+	char part[4096];
+	size_t n;
+
+	if (!f)
+		return;
+	while (ret->n < COMMAND_LINE_MAX && (n = fread(part, 1, sizeof(part), f)) > 0)
+		text_add_bytes(ret, part, n);
+	(void)fclose(f);
 }
