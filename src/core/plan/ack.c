@@ -30,17 +30,6 @@ static void end_drain(struct observed *o, struct seen_vs *vs, struct seen_rs *rs
 	seen_drain_end(o, vs, rs);
 }
 
-static enum drain_outcome delete_outcome(const struct seen_vs *vs, const struct seen_rs *rs, const struct op *op)
-{
-	if (op_moves_flows(op))
-		return OUTCOME_NOT_SERVING;
-	if (rs->drain->verdict == DRAIN_SUPERSEDE)
-		return OUTCOME_SUPERSEDED;
-	if (rs->drain->verdict == DRAIN_FORCE)
-		return seen_rs_limit(vs, rs);
-	return rs->drain->dropped_at_once ? OUTCOME_IDLE_EXPIRED : OUTCOME_EMPTY;
-}
-
 static void sched_missing(struct seen_vs *vs, const char *name, struct mono now)
 {
 	if (!vs->no_sched)
@@ -144,7 +133,7 @@ static void settle_rs(struct observed *o, struct seen_vs *vs, const struct op *o
 		return;
 	}
 	if (rs) {
-		end_drain(o, vs, rs, code == 0 ? delete_outcome(vs, rs, op) : OUTCOME_LOST, ret);
+		end_drain(o, vs, rs, code < 0 ? OUTCOME_LOST : op_moves_flows(op) ? OUTCOME_NOT_SERVING : op->outcome, ret);
 		if (rs->drain->verdict == DRAIN_DELETE)
 			ret->active = ret->inactive = 0; /* only closed connections were left */
 		if (rs->superseded || (ret->drain_ended && mono_reached(rs->drain->deadline, now)))
