@@ -1,4 +1,4 @@
-"""failure_events.py PROXY: one run of ./failures, inside its virtual machine. Prints a line of JSON with the figures.
+"""failure_events.py PROXY [EVENT...]: one run of ./failures, inside its virtual machine. Prints a line of JSON with the figures.
 
 It plays the kubelet and the node controller; docs/dev/testing.md explains their timings."""
 import collections
@@ -16,6 +16,7 @@ import threading
 import time
 
 sys.dont_write_bytecode = True
+import idle_events  # noqa: E402
 import world as w  # noqa: E402 (no __pycache__ in the tree)
 from traffic import Client, Traffic  # noqa: E402
 
@@ -219,6 +220,13 @@ def blocked(cluster):
     return result
 
 
+def idle(cluster):
+    return {**idle_events.waiting(cluster, GRACE), **idle_events.living(cluster)}
+
+
+EVENTS = {event.__name__: event for event in (crash, roll_out, outage, blocked, idle)}
+
+
 def prepare(proxy):
     """Takes what the events need from the host now. Later, the clock would run on while a proxy waits for a file."""
     with open("/proc/sys/kernel/randomize_va_space", "w") as f:
@@ -246,7 +254,7 @@ def main():
     try:
         cluster.await_answers()
         time.sleep(35)  # a start has been followed by a periodic sync
-        for event in (crash, roll_out, outage, blocked):
+        for event in (EVENTS[name] for name in sys.argv[2:] or EVENTS):
             cluster.await_answers()
             print("%s: %s" % (proxy, event.__name__), file=sys.stderr, flush=True)
             before = [cluster.metric(name) for name in syncs] if event == roll_out else None
