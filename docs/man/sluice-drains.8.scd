@@ -30,7 +30,7 @@ A terminal that is too narrow gets fewer columns, first without CHECK and VIRTUA
 	it.
 
 Below the table are the operator drains (see *sluice-drain*(8)) and the last drains that ended. CUT is the number of connections that
-were cut. OUTCOME is one of these:
+were cut, NOTIFIED that of the clients that are told so. OUTCOME is one of these:
 
 *empty*
 	It had no connections left.
@@ -67,7 +67,7 @@ reset, and 60 to 120 after one side has closed it. It forgets a connection that 
 even if both ends still have it.
 
 A client that disappeared without closing its connection can hold a drain for that long. A pod that disappeared that way is
-found *dead* if its clients keep sending, and their connections are reset.
+found *dead*.
 
 UDP and SCTP servers are deleted at once, unless *--drain-protocols* of *sluice-run*(8) includes them. Their clients' next datagrams
 go to another backend.
@@ -114,7 +114,8 @@ and other.++
 *byHand*: the operator drains: list of {backend, service, ageSeconds, limited, limitSecondsLeft}. service is "" for all Services.
 limited is false if the limit of the Service or the node applies. limitSecondsLeft is null then, and if there is no limit.++
 *outcomeCounts*: number of drains that ended since the start, by outcome.++
-*outcomes*: list of {virtualServer, realServer, service, outcome, endedSecondsAgo, tookSeconds, connectionsCut}, newest first.
+*outcomes*: list of {virtualServer, realServer, service, outcome, endedSecondsAgo, tookSeconds, connectionsCut,
+clientsNotified}, newest first.
 
 # SEE ALSO
 

@@ -128,6 +128,9 @@ and mean the same as for the daemon, whose man page describes them in full:
 *--second-try* *on*|*off*
 	Whether the daemon gives connections a second try. The command sends no probes, so it plans to put ejected backends back.
 
+*--notify-clients* *on*|*off*
+	Has no effect on a plan.
+
 *--health-checks* *auto*|*on*|*off*
 	Whether the daemon makes health checks. The command makes none itself: a checked backend that is out of service stays so.
 

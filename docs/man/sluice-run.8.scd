@@ -236,8 +236,12 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	The same after a Service or one of its ports was deleted (default *60s*).
 
 *--dead-drain-limit* _TIME_|*none*
-	Delete a draining backend that has not answered any client for this long, although they sent data, and reset its
-	connections (default *30s*). Backends that answer, or whose clients are idle, are not affected, ready or not. TCP only.
+	Delete a draining backend that has answered neither its clients' data nor keepalives in their name for this long (default
+	*30s*). Backends that answer are not affected, ready or not. TCP only.
+
+*--notify-clients* *on*|*off*
+	Send TCP segments that reset the clients of cut connections, test the idle connections of withdrawn backends, and end those of
+	vanished clients. The default is *on*. It needs CAP_NET_RAW; without that, sluice warns once. See *docs/drain.md*.
 
 *--address-linger* _TIME_
 	How long an address keeps refusing connections after its last Service is gone (default *10s*).

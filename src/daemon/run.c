@@ -17,6 +17,7 @@
 #include "daemon/sd_notify.h"
 #include "daemon/second_try.h"
 #include "daemon/listeners.h"
+#include "daemon/notify_clients.h"
 #include "daemon/process.h"
 #include "daemon/history_saver.h"
 #include "daemon/rollouts.h"
@@ -424,6 +425,7 @@ static void open_reconcile(struct run *run)
 		err_wrap(&err, "connections get no second try (--second-try=off accepts that)");
 	}
 	options.facts.traffic.yields = !options.facts.traffic.untracked && proxy_translates();
+	options.wire = notify_clients_open(run->config);
 	options.before_cut = check_sysctls;
 	options.before_cut_ctx = run;
 	run->reconcile = reconcile_new(&options, run->kernel, run->journal);

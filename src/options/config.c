@@ -106,6 +106,8 @@ const struct option_row config_rows[] = {
 	{ "second-try", 0, OPTION_TEXT, 0, MEMBER(second_try), "on|off", "on", "on|off",
 	  "give a new connection that a backend refuses or does not answer to another one, and eject backends and nodes that fail; "
 	  "annotation sluice/second-try" },
+	{ "notify-clients", 0, OPTION_TEXT, 0, MEMBER(notify_clients), "on|off", "on", "on|off",
+	  "reset clients whose connection is cut, even if they only wait; test idle connections of withdrawn backends" },
 	{ "health-checks", 0, OPTION_TEXT, 0, MEMBER(health_checks), "WHEN", "auto", "auto|on|off",
 	  "check backends of Services with the annotation sluice/health-check; auto: only with --manifests, because in a cluster the kubelet does" },
 	{ "if-all-fail", 0, OPTION_TEXT, 0, MEMBER(if_all_fail), "WHAT", "keep", "keep|refuse",

@@ -76,6 +76,7 @@ struct config {
 	const char *feature_gates;     /* "A=true,B=false" */
 	const char *skipped;           /* "10.96.0.10/32" */
 	const char *second_try;
+	const char *notify_clients;
 	bool shared_filter;            /* other programs may change the filter's table */
 	struct config_cluster cluster; /* the same; set by config_check() */
 	int64_t ipvs_tcp_ms, ipvs_tcp_fin_ms, ipvs_udp_ms; /* 0: the kernel's value */

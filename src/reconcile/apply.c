@@ -124,13 +124,13 @@ static void describe(const struct reconcile *r, const struct op *op, struct text
 		text_add(to, " service=%s", vs->service);
 }
 
-static void tell_done(const struct op *op, const struct ack *s, const char *text, struct mono now)
+static void tell_done(const struct op *op, const struct ack *s, uint32_t notified, const char *text, struct mono now)
 {
 	char took[SPAN_TEXT];
 
 	if (op->kind == OP_RS_DEL && s->drain_ended)
-		log_info("%s outcome=%s after=%s cut=%u", text, drain_outcome_word(s->outcome), span_format(now.ms - s->since.ms, took),
-			 s->active + s->inactive);
+		log_info("%s outcome=%s after=%s cut=%u notified=%u", text, drain_outcome_word(s->outcome),
+			 span_format(now.ms - s->since.ms, took), s->active + s->inactive, notified);
 	else if (s->drain_ended)
 		log_info("%s outcome=%s after=%s", text, drain_outcome_word(s->outcome), span_format(now.ms - s->since.ms, took));
 	else
@@ -195,7 +195,7 @@ static enum ejection ejection_of(const struct reconcile *r, const struct op *op)
 	return rs ? rs->ejected : EJECTED_NOT;
 }
 
-static void record(struct reconcile *r, const char *service, const struct op *op, const struct ack *s)
+static void record(struct reconcile *r, const char *service, const struct op *op, const struct ack *s, uint32_t notified)
 {
 	const uint32_t cut = op->kind == OP_RS_DEL && s->drain_ended ? s->active + s->inactive : 0;
 	const enum ejection ejected = ejection_of(r, op);
@@ -211,12 +211,13 @@ static void record(struct reconcile *r, const char *service, const struct op *op
 		history_op(&r->history, service, &with_outcome, pass_now(r));
 	if (!cut || !service)
 		return;
-	CLEANUP(free_p) char *text = xfmt("%" PRIu32 " connections cut", cut);
+	CLEANUP(free_p) char *text = notified ? xfmt("%" PRIu32 " connections cut, %" PRIu32 " clients notified", cut, notified) :
+						xfmt("%" PRIu32 " connections cut", cut);
 
 	history_note(&r->history, service, text, pass_now(r));
 }
 
-static void take_result(struct reconcile *r, const struct op *op, struct op_result result)
+static void take_result(struct reconcile *r, const struct op *op, struct op_result result, uint32_t notified)
 {
 	const bool many = are_many(r);
 	struct mono now = pass_now(r);
@@ -237,7 +238,7 @@ static void take_result(struct reconcile *r, const struct op *op, struct op_resu
 		log_info("%s: already done", text_str(&text));
 	} else if (s.done) {
 		if (!many || (op->kind == OP_RS_DEL && s.active + s.inactive))
-			tell_done(op, &s, text_str(&text), now);
+			tell_done(op, &s, notified, text_str(&text), now);
 	} else {
 		end = OP_FAILED;
 		if (!s.foreign)
@@ -248,9 +249,9 @@ static void take_result(struct reconcile *r, const struct op *op, struct op_resu
 	r->counters.ops[op->kind][end]++;
 	r->pass.done += end == OP_DONE;
 	if (s.drain_ended && vs)
-		pass_ended_drain(r, vs, &op->rs, s.outcome, s.since, op->kind == OP_RS_DEL ? s.active + s.inactive : 0);
+		pass_ended_drain(r, vs, &op->rs, s.outcome, s.since, op->kind == OP_RS_DEL ? s.active + s.inactive : 0, notified);
 	if (s.done && pass_is_change(r))
-		record(r, deleted_of ? deleted_of : vs ? vs->service : NULL, op, &s);
+		record(r, deleted_of ? deleted_of : vs ? vs->service : NULL, op, &s, notified);
 	forget_done(r, op, &s);
 	text_fini(&text);
 }
@@ -305,6 +306,7 @@ static void send_some(struct reconcile *r)
 {
 	struct op *ops = r->pass.plan.ops.v, chunk[KERNEL_OPS_MAX];
 	struct op_result results[KERNEL_OPS_MAX];
+	struct notice_list clients[KERNEL_OPS_MAX];
 	enum op_kind kind = ops[r->pass.next].kind;
 	size_t n = 0, most = call_size(r, kind);
 	bool cut = false;
@@ -335,12 +337,13 @@ static void send_some(struct reconcile *r)
 		return;
 	}
 	memset(results, 0, n * sizeof(*results));
+	notices_list(r, chunk, n, clients);
 	call_kernel(r, chunk, n, results);
 	log_hold();
 	for (size_t i = 0; i < n; i++) {
 		if (results[i].code == 0)
 			count_own_change(r, &chunk[i]);
-		take_result(r, &chunk[i], results[i]);
+		take_result(r, &chunk[i], results[i], notices_queue(r, &chunk[i], results[i].code == 0, &clients[i]));
 	}
 	log_release();
 	address_use_after(r, chunk, n);

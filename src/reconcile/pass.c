@@ -37,7 +37,7 @@ bool pass_is_change(const struct reconcile *r)
 }
 
 void pass_ended_drain(struct reconcile *r, const struct seen_vs *vs, const struct rs_key *rs, enum drain_outcome outcome,
-	       struct mono since, uint32_t cut)
+	       struct mono since, uint32_t cut, uint32_t notified)
 {
 	struct past_drain *p = &r->ended.list[r->ended.n++ % PAST_DRAINS];
 	struct mono now = pass_now(r);
@@ -47,7 +47,7 @@ void pass_ended_drain(struct reconcile *r, const struct seen_vs *vs, const struc
 	r->counters.cut += cut;
 	histogram_add(&r->counters.drains[outcome], scale_drain(), (double)(now.ms - since.ms) / 1000);
 	free(p->service);
-	*p = (struct past_drain){ vs->key, *rs, xstrdup(vs->service), outcome, now, now.ms - since.ms, cut };
+	*p = (struct past_drain){ vs->key, *rs, xstrdup(vs->service), outcome, now, now.ms - since.ms, cut, notified };
 }
 
 void reconcile_drift(struct reconcile *r, unsigned areas)

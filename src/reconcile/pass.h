@@ -6,6 +6,7 @@
 #include "core/plan/ack.h"
 #include "core/status/counters.h"
 #include "store/journal.h"
+#include "reconcile/clients.h"
 #include "reconcile/reconcile.h"
 #include "core/status/drain_samples.h"
 
@@ -30,7 +31,7 @@ struct past_drain {
 	enum drain_outcome outcome;
 	struct mono ended;
 	int64_t took_ms;
-	uint32_t cut;
+	uint32_t cut, notified;
 };
 
 /* What the sources listed first, after the start (reconcile.c). Until they have listed everything, nothing is written. */
@@ -148,6 +149,7 @@ struct reconcile {
 	struct starting start;
 	struct pass pass;
 	struct reads reads;
+	struct clients clients;
 	struct ended ended;
 	struct measures measures;
 	struct health health;
@@ -165,7 +167,7 @@ bool pass_is_change(const struct reconcile *r); /* for the history: is an operat
 const char *pass_unread_text(const char *service, const struct compiled *compiled); /* says that part of this Service ("namespace/name") cannot be read */
 int64_t pass_drain_period(const struct reconcile *r); /* between two checks of one drain */
 void pass_ended_drain(struct reconcile *r, const struct seen_vs *vs, const struct rs_key *rs, enum drain_outcome outcome,
-	       struct mono since, uint32_t cut);
+	       struct mono since, uint32_t cut, uint32_t notified);
 
 /* query/view.c */
 enum vs_state pass_vs_state(const struct reconcile *r, const struct seen_vs *vs, const struct wanted_vs *w); /* w: NULL if it is not wanted */
@@ -224,7 +226,7 @@ struct mono read_due(const struct reconcile *r);
 /* read_conntrack.c: questions to conntrack. */
 void check_closed(struct reconcile *r, struct seen_vs *vs); /* are its drains' remaining connections closed? After read_vs() */
 void check_dead_backends(struct reconcile *r, struct seen_vs *vs); /* do its draining backends still answer? */
-void check_gone_pods(struct reconcile *r, struct seen_vs *vs); /* do only entries that nobody will close hold its drains? */
+void check_idle(struct reconcile *r, struct seen_vs *vs); /* have the connections of its drains been idle for too long? */
 int64_t dead_limit_of(const struct reconcile *r, const struct seen_vs *vs); /* how long a draining backend may leave all clients without an answer; LIMIT_NONE */
 bool check_flushes(struct reconcile *r);      /* true: the kernel has forgotten the connections of a deleted server */
 struct mono flushes_due(const struct reconcile *r);

@@ -48,7 +48,7 @@ static void lost(void *ctx, const struct seen_vs *vs, const struct seen_rs *rs)
 	char vs_text[VS_TEXT], rs_text[RS_TEXT];
 
 	log_warn("drain outcome=lost vs=%s rs=%s: deleted by another process", vs_format(&vs->key, vs_text), rs_format(&rs->key, rs_text));
-	pass_ended_drain(r, vs, &rs->key, OUTCOME_LOST, rs->drain->since, rs->active + rs->inactive);
+	pass_ended_drain(r, vs, &rs->key, OUTCOME_LOST, rs->drain->since, rs->active + rs->inactive, 0);
 	forget_drain(r, vs, rs);
 }
 
@@ -398,7 +398,7 @@ static void check(struct reconcile *r, struct seen_vs *vs)
 	read_rss(r, vs, true);
 	check_closed(r, vs);
 	check_dead_backends(r, vs);
-	check_gone_pods(r, vs);
+	check_idle(r, vs);
 	after_check(r, vs);
 	observed_weigh(&r->observed, vs);
 }

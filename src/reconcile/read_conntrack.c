@@ -111,6 +111,9 @@ static void ask_whether_dead(struct reconcile *r, struct seen_vs *vs, struct see
 		flows.rows.n = 0;
 	if (dead_backend_check(&rs->drain->dead_backend, flows.rows.v, flows.rows.n, limit_ms, pass_now(r)))
 		observed_dirty(&r->observed, vs);
+	r->reads.asked_us -= mono_cpu_us();
+	keepalives_start(r, vs, rs, &flows);
+	r->reads.asked_us += mono_cpu_us();
 }
 
 void check_dead_backends(struct reconcile *r, struct seen_vs *vs)
@@ -119,17 +122,17 @@ void check_dead_backends(struct reconcile *r, struct seen_vs *vs)
 	struct seen_rs *rs;
 
 	SEEN_EACH_DRAIN(vs, rs) {
-		if (vs->key.proto != PROTO_TCP || r->reads.asked_us - began_us > ASKING_US)
+		if (vs->key.proto != PROTO_TCP || r->reads.asked_us - began_us > ASKING_US || !keepalives_have_room(r))
 			return;
 		if (rs->active && !forwarding_is_direct(&rs->attrs.forwarding) &&
-		    dead_backend_due(&rs->drain->dead_backend, limit_ms, least_ms, pass_now(r))) {
+		    dead_backend_due(&rs->drain->dead_backend, limit_ms, least_ms, keepalives_allowed(r, rs), pass_now(r))) {
 			dead_backend_resume(&rs->drain->dead_backend, limit_ms, least_ms + pass_drain_period(r), pass_now(r));
 			ask_whether_dead(r, vs, rs, limit_ms);
 		}
 	}
 }
 
-/* ---- pods that are gone ---- */
+/* ---- idle connections ---- */
 
 /* Kubernetes lists a pod until it has ended, ready or not. */
 static bool may_be_listed(const struct reconcile *r, const struct seen_vs *vs, const struct seen_rs *rs)
@@ -158,20 +161,32 @@ static void ask_whether_expired(struct reconcile *r, struct seen_vs *vs, struct 
 		observed_dirty(&r->observed, vs);
 }
 
-void check_gone_pods(struct reconcile *r, struct seen_vs *vs)
+/* IPVS forgets these by itself, and tells nobody. */
+static void ask_whether_expiring(struct reconcile *r, const struct seen_vs *vs, struct seen_rs *rs)
+{
+	CLEANUP(kernel_flows_fini) struct kernel_flows flows = { 0 };
+
+	look(r, vs, rs, &flows);
+	notices_queue_expiring(r, vs, rs, &flows);
+	rs->drain->gone_pod.next_look = notices_next_look(flows.rows.v, flows.rows.n, pass_now(r));
+}
+
+void check_idle(struct reconcile *r, struct seen_vs *vs)
 {
 	const int64_t began_us = r->reads.asked_us;
 	const struct mono now = pass_now(r);
 	struct seen_rs *rs;
 
-	if (!r->options.keeps_idle || vs->key.proto != PROTO_TCP || vs->stale)
+	if ((!r->options.keeps_idle && !r->options.wire) || vs->key.proto != PROTO_TCP || vs->stale)
 		return;
 	SEEN_EACH_DRAIN(vs, rs) {
 		if (r->reads.asked_us - began_us > ASKING_US)
 			return;
 		if (!rs->active || !mono_reached(rs->drain->gone_pod.next_look, now))
 			continue;
-		if (may_be_listed(r, vs, rs))
+		if (!r->options.keeps_idle)
+			ask_whether_expiring(r, vs, rs);
+		else if (may_be_listed(r, vs, rs))
 			gone_pod_listed(&rs->drain->gone_pod, now);
 		else
 			ask_whether_expired(r, vs, rs);

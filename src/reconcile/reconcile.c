@@ -54,6 +54,11 @@ void reconcile_free(struct reconcile *r)
 	checks_forget_news(r);
 	suspects_fini(&r->suspects);
 	kernel_rss_fini(&r->reads.rss);
+	if (r->options.wire)
+		r->options.wire->v->free(r->options.wire);
+	notices_fini(&r->clients.notices);
+	free(r->clients.probes.v);
+	free(r->clients.prompted_at.v);
 	observed_fini(&r->observed);
 	wanted_free(r->wanted);
 	facts_fini(&r->facts);
@@ -467,5 +472,5 @@ struct mono reconcile_turn(struct reconcile *r)
 		r->open.update_at = mono_after(now, PROBLEMS_LATE_MS);
 	if (!mono_set(r->open.started_at) && mono_set(r->counters.done_at))
 		r->open.started_at = now;
-	return due;
+	return mono_min(mono_min(due, notices_step(r)), mono_min(keepalives_step(r), vanished_step(r)));
 }

@@ -19,6 +19,7 @@ struct history;
 struct host_info;
 struct view;
 struct view_query;
+struct wire;
 
 struct reconcile_options {
 	struct facts_options facts;     /* facts.drain: which protocols drain, and their limits */
@@ -33,6 +34,7 @@ struct reconcile_options {
 	bool second_try;                /* hold refusals back, and eject backends: see reconcile_report() */
 	bool synced;                    /* connections of other directors count here too */
 	bool keeps_idle;                /* IPVS keeps idle connections longer than by default: see core/drain/gone_pod.h */
+	struct wire *wire;              /* the reconciler takes it; NULL: clients are sent nothing */
 	bool verbose;                   /* log each check of each drain */
 	/* Makes sure that the kernel resets connections of deleted servers (sysctl expire_nodest_conn). Called before real servers are deleted that
 	 * may have connections; may be NULL. */

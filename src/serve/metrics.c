@@ -219,6 +219,8 @@ WRITE(drain_duration)
 }
 
 WRITE_VALUE(cut, m->counters->cut)
+WRITE_VALUE(notified, m->counters->notified)
+WRITE_VALUE(vanished, m->counters->vanished)
 
 /* If the kernel does not update its totals, they are left out: their rate would be 0, which looks
  * like no traffic. */
@@ -344,6 +346,9 @@ static const struct {
 	{ "sluice_drain_oldest_seconds", GAUGE, drain_oldest, "Age of the oldest drain, except empty operator drains; 0 if there is none." },
 	{ "sluice_drain_duration_seconds", HISTOGRAM, drain_duration, "Duration of drains that have ended, by outcome." },
 	{ "sluice_drain_connections_cut_total", COUNTER, cut, "Connections that were cut when their drain ended." },
+	{ "sluice_drain_clients_notified_total", COUNTER, notified, "Clients that were notified that their connection is gone." },
+	{ "sluice_vanished_connections_total", COUNTER, vanished,
+	  "Connections that IPVS was made to forget, because an end had vanished." },
 	{ "sluice_ipvs_totals_frozen", GAUGE, totals_frozen,
 	  "1 if the kernel does not update its totals (sysctl net.ipv4.vs.run_estimation is 0); then the metrics below are missing." },
 	{ "sluice_ipvs_connections_total", COUNTER, total_connections, "Connections through all virtual servers, as counted by the kernel." },

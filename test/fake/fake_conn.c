@@ -70,7 +70,7 @@ void conn_counts(const struct fake_kernel *f, const struct vs_key *vs, const str
 
 /* The address and port in the client's text; without one, an address of the benchmark networks
  * (198.18.0.0/15) generated from the connection's index. */
-static void client_of(const struct fake_kernel *f, const struct fake_conn *c, struct flow *ret)
+void conn_client(const struct fake_kernel *f, const struct fake_conn *c, struct flow *ret)
 {
 	uint64_t hash = hash_bytes(HASH_START, c->client, strlen(c->client));
 	struct ip ip = { AF_INET, { 198, 18, (uint8_t)(hash >> 8), (uint8_t)hash } };
@@ -88,6 +88,26 @@ static void client_of(const struct fake_kernel *f, const struct fake_conn *c, st
 	}
 }
 
+bool conn_flow(const struct fake_kernel *f, const struct fake_conn *c, struct flow *ret)
+{
+	const bool stalled = c->stalled && c->state == CONN_OPEN;
+	int64_t left_ms;
+
+	if (!has_entry(c) || c->untracked)
+		return false;
+	left_ms = c->expires.ms - life_ms(f, c) + (stalled ? 300000 : clocks_of(c)->conntrack_ms) - f->now.ms;
+	if (left_ms <= 0)
+		return false;
+	*ret = (struct flow){ .state = (uint8_t)clocks_of(c)->word, .tracked_s = (uint32_t)(left_ms / 1000), .stalled = stalled,
+			      .unanswered = c->unanswered, .client_quiet = c->client_quiet, .server_quiet = c->server_quiet };
+	conn_client(f, c, ret);
+	if (ret->state == FLOW_ESTABLISHED) /* computed from the IPVS timeout, which ends first */
+		left_ms = c->expires.ms - f->now.ms;
+	ret->left_s = c->vs.proto == PROTO_TCP ? (uint32_t)(left_ms / 1000) : 0;
+	ret->idle_s = (uint32_t)((f->now.ms - c->heard.ms + 999) / 1000);
+	return true;
+}
+
 bool conn_flows(const struct fake_kernel *f, const struct vs_key *vs, const struct rs_key *rs, size_t max, struct kernel_flows *ret)
 {
 	const size_t start = ret->rows.n;
@@ -96,25 +116,13 @@ bool conn_flows(const struct fake_kernel *f, const struct vs_key *vs, const stru
 		return false; /* conntrack shows addresses, not firewall marks */
 	for (size_t i = 0; i < f->conns.n; i++) {
 		const struct fake_conn *c = &f->conns.v[i];
-		struct flow flow = { 0 };
-		int64_t left_ms;
+		struct flow flow;
 
-		if (!has_entry(c) || vs_cmp(&c->vs, vs) || memcmp(&c->rs, rs, sizeof(*rs)) || c->untracked)
+		if (vs_cmp(&c->vs, vs) || memcmp(&c->rs, rs, sizeof(*rs)) || !conn_flow(f, c, &flow))
 			continue;
-		left_ms = c->expires.ms - life_ms(f, c) + clocks_of(c)->conntrack_ms - f->now.ms;
-		if (left_ms <= 0)
-			continue;
-		flow.state = (uint8_t)clocks_of(c)->word;
 		ret->n[flow.state]++;
-		if (ret->rows.n - start >= max)
-			continue;
-		client_of(f, c, &flow);
-		if (flow.state == FLOW_ESTABLISHED) /* computed from the IPVS timeout, which ends first */
-			left_ms = c->expires.ms - f->now.ms;
-		flow.left_s = c->vs.proto == PROTO_TCP ? (uint32_t)(left_ms / 1000) : 0;
-		flow.idle_s = (uint32_t)((f->now.ms - c->heard.ms + 999) / 1000);
-		flow.unanswered = c->unanswered;
-		*vec_push(&ret->rows) = flow;
+		if (ret->rows.n - start < max)
+			*vec_push(&ret->rows) = flow;
 	}
 	return true;
 }
@@ -299,7 +307,7 @@ static struct fake_rs *pick_persistent(struct fake_kernel *f, const struct fake_
 	return rs;
 }
 
-static struct fake_conn *find(const struct fake_kernel *f, const char *name)
+struct fake_conn *conn_find(const struct fake_kernel *f, const char *name)
 {
 	for (size_t i = f->conns.n; i-- > 0;)
 		if (!strcmp(f->conns.v[i].name, name))
@@ -338,13 +346,26 @@ void fake_mute(struct fake_kernel *f, const struct rs_key *rs, bool mute)
 		f->mutes.v[i] = f->mutes.v[--f->mutes.n];
 }
 
+bool conn_is_mute(const struct fake_kernel *f, const struct fake_conn *c)
+{
+	return find_mute(f, &c->rs) < f->mutes.n;
+}
+
+void conn_renew(struct fake_kernel *f, struct fake_conn *c)
+{
+	c->heard = f->now;
+	c->expires = mono_after(f->now, life_ms(f, c));
+}
+
 /* Small packets, each with an answer if the server answers. */
 static void carry(const struct fake_kernel *f, struct fake_vs *vs, struct fake_conn *c, uint32_t packets)
 {
 	struct fake_rs *rs = table_rs(vs, &c->rs);
 
 	c->heard = f->now;
-	c->unanswered = find_mute(f, &c->rs) < f->mutes.n;
+	c->unanswered = conn_is_mute(f, c);
+	c->client_quiet = false;
+	c->server_quiet = c->server_quiet && c->unanswered;
 	for (int i = 0; i < (c->unanswered ? 1 : 2); i++) {
 		vs->traffic_count.packets[i] += packets;
 		vs->traffic_count.bytes[i] += packets * 60;
@@ -421,7 +442,7 @@ int fake_straggler(struct fake_kernel *f, const char *name, const struct vs_key 
 
 void fake_leaves(struct fake_kernel *f, const char *name, int64_t ms)
 {
-	struct fake_conn *c = find(f, name);
+	struct fake_conn *c = conn_find(f, name);
 
 	if (c)
 		c->leaves = mono_after(f->now, ms);
@@ -429,7 +450,7 @@ void fake_leaves(struct fake_kernel *f, const char *name, int64_t ms)
 
 static int end_conn(struct fake_kernel *f, const char *name, enum conn_state state)
 {
-	struct fake_conn *c = find(f, name);
+	struct fake_conn *c = conn_find(f, name);
 
 	if (!c || !live(c))
 		return -ENOENT;
@@ -455,7 +476,7 @@ int fake_fin(struct fake_kernel *f, const char *name)
 
 int fake_untrack(struct fake_kernel *f, const char *name)
 {
-	struct fake_conn *c = find(f, name);
+	struct fake_conn *c = conn_find(f, name);
 
 	if (!c)
 		return -ENOENT;
@@ -465,7 +486,7 @@ int fake_untrack(struct fake_kernel *f, const char *name)
 
 int fake_send(struct fake_kernel *f, const char *name)
 {
-	struct fake_conn *c = find(f, name);
+	struct fake_conn *c = conn_find(f, name);
 	struct fake_vs *vs = c ? table_vs(f, &c->vs) : NULL;
 	struct fake_rs *rs = c && c->state == CONN_MOVED && vs ? pick(f, vs) : NULL;
 
@@ -513,7 +534,7 @@ const char *fake_answer_word(enum fake_answer answer)
 
 const char *fake_conn_word(const struct fake_kernel *f, const char *name)
 {
-	const struct fake_conn *c = find(f, name);
+	const struct fake_conn *c = conn_find(f, name);
 
 	if (!c)
 		return "none";
@@ -540,7 +561,7 @@ const char *fake_conn_word(const struct fake_kernel *f, const char *name)
 
 const struct rs_key *fake_conn_rs(const struct fake_kernel *f, const char *name)
 {
-	const struct fake_conn *c = find(f, name);
+	const struct fake_conn *c = conn_find(f, name);
 
 	return c ? &c->rs : NULL;
 }

@@ -5,6 +5,7 @@
 #pragma once
 #include "base/text.h"
 #include "kernel/kernel.h"
+#include "kernel/wire.h"
 
 struct fake_kernel;
 
@@ -85,6 +86,13 @@ int fake_untrack(struct fake_kernel *f, const char *name); /* conntrack does not
  * another one), "cut", "none". */
 const char *fake_conn_word(const struct fake_kernel *f, const char *name);
 const struct rs_key *fake_conn_rs(const struct fake_kernel *f, const char *name); /* NULL: no such connection */
+
+/* ---- segments from sluice ---- */
+struct wire *fake_wire(struct fake_kernel *f);           /* borrowed; its free() does nothing */
+int fake_deafen(struct fake_kernel *f, const char *name); /* the client's firewall drops them */
+int fake_stall(struct fake_kernel *f, const char *name);  /* the server sends data, gets no answer, and gives up */
+const char *fake_notified_word(const struct fake_kernel *f, const char *name); /* "nobody", "client", "both" */
+size_t fake_segments(const struct fake_kernel *f);       /* all that were sent */
 
 /* ---- failures on request ----
  * n counts operations from now on, the first is 1. A prepare() that writes counts too. */

@@ -59,6 +59,11 @@ struct fake_conn {
 	bool unanswered;          /* its last packet got no answer */
 	struct mono heard;        /* time of its last packet */
 	bool untracked;           /* conntrack does not show it */
+	bool client_quiet, server_quiet; /* as in struct flow */
+	bool deaf;                /* its client answers no prompt */
+	bool stalled;             /* its server has given up: conntrack forgets it five minutes after its last packet */
+	bool acked;               /* its client has answered a prompt, and sluice has not read that yet */
+	bool notified, server_notified;
 	bool stranded;            /* another program removed the virtual server or the address */
 	struct mono expires;
 	struct mono leaves;       /* when its client resets it; MONO_NEVER */
@@ -87,6 +92,8 @@ struct row_rule {
 
 struct fake_kernel {
 	struct kernel port;
+	struct wire wire;
+	size_t segments;
 	struct mono now;
 	struct fake_vs *vss;
 	struct fake_addr *addrs;
@@ -153,6 +160,12 @@ void conn_readopt(struct fake_kernel *f, const struct vs_key *vs, struct fake_rs
 void conn_strand(struct fake_kernel *f, const struct vs_key *vs);
 /* False: vs is a firewall mark that no address uses. */
 bool conn_flows(const struct fake_kernel *f, const struct vs_key *vs, const struct rs_key *rs, size_t max, struct kernel_flows *ret);
+/* False: conntrack does not show it. */
+bool conn_flow(const struct fake_kernel *f, const struct fake_conn *c, struct flow *ret);
+struct fake_conn *conn_find(const struct fake_kernel *f, const char *name); /* NULL: none */
+bool conn_is_mute(const struct fake_kernel *f, const struct fake_conn *c);  /* its server */
+void conn_renew(struct fake_kernel *f, struct fake_conn *c);                /* a packet has passed */
+void conn_client(const struct fake_kernel *f, const struct fake_conn *c, struct flow *ret); /* sets client and port */
 void conn_unbound(struct fake_kernel *f, const struct ip *ip);
 void conn_tick(struct fake_kernel *f);
 

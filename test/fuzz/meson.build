@@ -12,6 +12,7 @@ fuzz_targets = {
   'manifest_text': [source, decode, http, core, base],
   'netlink': [kernel, core, base],
   'record_lines': [reconcile, store, core, base],
+  'segment': [kernel, base],
 }
 fuzz_clang = find_program('clang', required: false)
 

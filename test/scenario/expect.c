@@ -332,6 +332,22 @@ static bool ex_conn(struct play *p, char **a, size_t n)
 	return rs && word_is(n > 2 ? a[2] : NULL, text) ? true : play_fail(p, "%s is on %s", a[0], rs ? text : "none");
 }
 
+/* notified NAME nobody|client|both */
+static bool ex_notified(struct play *p, char **a, size_t n)
+{
+	const char *word = n == 2 ? fake_notified_word(p->w.fake, a[0]) : "?";
+
+	return n == 2 && word_is(a[1], word) ? true : play_fail(p, "notified: %s", word);
+}
+
+/* segments N */
+static bool ex_segments(struct play *p, char **a, size_t n)
+{
+	const size_t sent = fake_segments(p->w.fake);
+
+	return n == 1 && strtoul(a[0], NULL, 10) == sent ? true : play_fail(p, "%zu segments were sent", sent);
+}
+
 static bool answer(struct play *p, char **a, size_t n, enum fake_answer want)
 {
 	enum fake_answer is;
@@ -449,7 +465,7 @@ static const struct {
 	{ "unreachable", ex_unreachable },                      { "cut", ex_cut },         { "exposed", ex_exposed },
 	{ "backend", ex_backend }, { "drain", ex_drain },     { "outcome", ex_outcome },   { "state", ex_state },     { "reason", ex_reason }, { "way", ex_way }, { "first-line", ex_first_line }, { "advice", ex_advice }, { "history", ex_history },     { "problem", ex_problem },
 	{ "ejected", ex_ejected }, { "note", ex_note }, { "step", ex_step },
-	{ "unclaimed", ex_unclaimed },
+	{ "unclaimed", ex_unclaimed },                          { "notified", ex_notified }, { "segments", ex_segments },
 	{ "log", ex_log },         { "journal", ex_journal },
 };
 

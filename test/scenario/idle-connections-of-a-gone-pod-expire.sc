@@ -1,6 +1,7 @@
 # A pod has left its slice, and nobody closes its connections. They count for 15 minutes after the last packet of any of them.
 no-fault it lasts long, and its deletion is like any other at a limit
 option keep-idle on
+option notify off
 service web/http 10.96.0.10:80/tcp
 endpoint web/http 10.1.0.5:8080
 endpoint web/http 10.1.0.6:8080

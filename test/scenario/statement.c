@@ -158,6 +158,16 @@ static bool st_send(struct play *p, char **a, size_t n)
 	return on_conn(p, a, n, fake_send);
 }
 
+static bool st_deafen(struct play *p, char **a, size_t n)
+{
+	return on_conn(p, a, n, fake_deafen);
+}
+
+static bool st_stall(struct play *p, char **a, size_t n)
+{
+	return on_conn(p, a, n, fake_stall);
+}
+
 /* mute RS [no] */
 static bool st_mute(struct play *p, char **a, size_t n)
 {
@@ -336,6 +346,7 @@ static const struct {
 	{ "sync", st_sync },           { "option", st_option },         { "pass", st_pass },           { "clock", st_clock },
 	{ "run", st_run },             { "counters", st_counters },     { "connect", st_connect },     { "straggler", st_straggler },
 	{ "close", st_close },         { "reset", st_reset },           { "fin", st_fin },             { "untrack", st_untrack },             { "send", st_send },
+	{ "deafen", st_deafen },       { "stall", st_stall },
 	{ "mute", st_mute },           { "probes", st_probes },         { "report", st_report },
 	{ "foreign", st_foreign },     { "quietly", st_quietly },       { "ours", st_ours },           { "theirs", st_theirs },
 	{ "fail", st_fail },           	{ "silent", st_silent },       { "die", st_die },               { "heal", st_heal },           { "interrupt", st_interrupt },

@@ -376,6 +376,10 @@ bool st_option(struct play *p, char **a, size_t n)
 		o->second_try = word_is(a[1], "on");
 		return true;
 	}
+	if (word_is(a[0], "notify")) {
+		o->wire = word_is(a[1], "on") ? fake_wire(p->w.fake) : NULL;
+		return true;
+	}
 	if (word_is(a[0], "keep-idle")) {
 		o->keeps_idle = word_is(a[1], "on");
 		fake_tcp_timeout(p->w.fake, o->keeps_idle ? 86400000 : 0);

@@ -77,6 +77,7 @@ void world_init(struct world *w, const char *tmp_dir)
 		.address_linger_ms = 10000,
 		.check_backends = true,
 		.seed = 7,
+		.wire = fake_wire(w->fake),
 		.verbose = true,
 		.clock = clock_of,
 		.clock_ctx = w,

@@ -50,3 +50,5 @@ custom_target(output: 'vm_oracle', input: 'differential/oracle.py', build_by_def
   command: ['ln', '-sf', meson.current_source_dir() / 'differential/oracle.py', '@OUTPUT@'])
 custom_target(output: 'vm_soak', input: 'soak.py', build_by_default: true,
   command: ['ln', '-sf', meson.current_source_dir() / 'soak.py', '@OUTPUT@'])
+custom_target(output: 'vm_waiting', input: 'plugins/waiting.py', build_by_default: true,
+  command: ['ln', '-sf', meson.current_source_dir() / 'plugins/waiting.py', '@OUTPUT@'])

@@ -18,7 +18,7 @@ static const struct table_column operator_columns[] = { { "BACKEND", false }, { 
 static const struct table_column failing_columns[] = { { "SERVICE", false }, { "VIRTUAL SERVER", false }, { "REAL SERVER", false }, { "CHECK", false }, { "SINCE", false }, { "ANSWER", false } };
 static const struct table_column ended_columns[] = {
 	{ "SERVICE", false }, { "VIRTUAL SERVER", false }, { "REAL SERVER", false }, { "ENDED", false },
-	{ "TOOK", true },     { "CUT", true },		   { "OUTCOME", false },
+	{ "TOOK", true },     { "CUT", true },		   { "OUTCOME", false },     { "NOTIFIED", true },
 };
 
 static const struct table_column holder_columns[] = {
@@ -27,7 +27,7 @@ static const struct table_column holder_columns[] = {
 
 /* Columns to drop if the terminal is too narrow, first one first. */
 static const char *const now_spare[] = { "CHECK", "STATES", "VIRTUAL SERVER", "VERDICT", "LIMIT", "AGE", NULL };
-static const char *const ended_spare[] = { "TOOK", "VIRTUAL SERVER", "CUT", NULL };
+static const char *const ended_spare[] = { "NOTIFIED", "TOOK", "VIRTUAL SERVER", "CUT", NULL };
 static const char *const operator_spare[] = { "LIMIT", "SINCE", NULL };
 static const char *const failing_spare[] = { "SINCE", "VIRTUAL SERVER", NULL };
 static const char *const holder_spare[] = { "FORGOTTEN IN", "VIRTUAL SERVER", "SERVICE", NULL };
@@ -138,11 +138,12 @@ static void add_ended(struct table *table, const json_t *outcome)
 	char ago[SPAN_TEXT], took[SPAN_TEXT];
 	CLEANUP(free_p) char *ended = xfmt("%s ago", seconds_format(json_object_get(outcome, "endedSecondsAgo"), ago));
 	CLEANUP(free_p) char *cut = xfmt("%.0f", member_number(outcome, "connectionsCut"));
+	CLEANUP(free_p) char *notified = xfmt("%.0f", member_number(outcome, "clientsNotified"));
 
 	table_row(table, (const char *[]){ name_of(outcome), member_text(outcome, "virtualServer"),
 					   member_text(outcome, "realServer"), ended,
 					   seconds_format(json_object_get(outcome, "tookSeconds"), took),
-					   cut, member_text(outcome, "outcome") });
+					   cut, member_text(outcome, "outcome"), notified });
 }
 
 /* Adds the table under a title, unless it is empty, and frees it. */

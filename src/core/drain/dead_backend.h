@@ -1,10 +1,10 @@
 /* Does a draining real server still answer its clients? If its node died, it closes no connection,
  * and its clients keep trying for a quarter of an hour. If it only fails its readiness probe, it
- * still answers. The API server reports both alike, so this file decides by packets. Pure. */
+ * still answers. The API server reports both alike, so this file decides by packets: those
+ * of its clients, and keepalives in the name of idle ones. Pure. */
 #pragma once
 #include "base/mono.h"
-#include "core/drain/flow.h"
-#include "core/model/types.h"
+#include "core/drain/keepalives.h"
 
 /* Part of a drain. */
 struct dead_backend {
@@ -14,12 +14,14 @@ struct dead_backend {
 	bool waiting;             /* the last look found clients that wait for an answer, and none that got one */
 	struct mono since;        /* all looks since then found it silent; MONO_NEVER: it answers */
 	struct mono dead_at;      /* it was silent for the whole limit, and counts as dead; MONO_NEVER */
+	struct keepalives keepalives;
 };
-#define DEAD_BACKEND_NONE ((struct dead_backend){ .looked_at = MONO_NEVER, .since = MONO_NEVER, .dead_at = MONO_NEVER })
+struct dead_backend dead_backend_begin(struct mono now);
 
-/* Is a look at its connections due? Not if no client has sent anything since the last one. limit_ms: how long
- * it may be silent; LIMIT_NONE. least_ms: the least time between two looks, because they are expensive. */
-bool dead_backend_due(const struct dead_backend *dead_backend, int64_t limit_ms, int64_t least_ms, struct mono now);
+/* Is a look at its connections due? Not if nothing was sent since the last one, and no round of keepalives is
+ * due. limit_ms: how long it may be silent; LIMIT_NONE. least_ms: the least time between two looks, because they
+ * are expensive. tests: keepalives may be sent. */
+bool dead_backend_due(const struct dead_backend *dead_backend, int64_t limit_ms, int64_t least_ms, bool tests, struct mono now);
 /* Call it before a look. If that comes far too late and packets have come back meanwhile, the server may have answered while
  * nobody looked: its silence counts anew. */
 void dead_backend_resume(struct dead_backend *dead_backend, int64_t limit_ms, int64_t least_ms, struct mono now);

@@ -53,7 +53,7 @@ void drain_begin(struct drain *drain, struct mono since, struct mono now, int64_
 		.next_ask = now,
 		.zero_before = MONO_NEVER,
 		.over_at = MONO_NEVER,
-		.dead_backend = DEAD_BACKEND_NONE,
+		.dead_backend = dead_backend_begin(now),
 		.gone_pod = gone_pod_begin(now),
 		.verdict = DRAIN_SETTLE,
 	};

@@ -2,7 +2,7 @@
  * those of IPVS, so only the counters of IPVS decide whether a server is empty, except with
  * ignore-time-wait: see drain_over(). */
 #pragma once
-#include "base/ip.h"
+#include "core/model/types.h"
 
 #define FLOW_STATES_OF(X)                                                              \
 	X(FLOW_SYN, "syn")                 /* not open yet */                          \
@@ -26,4 +26,21 @@ struct flow {
 	bool picked_up;  /* conntrack saw only the later part, so it does not know what was acknowledged: unanswered is false */
 	uint32_t left_s; /* until the kernel forgets it if no packet comes; 0: unknown (UDP, SCTP) */
 	uint32_t idle_s; /* whole seconds since its last packet; 0: unknown */
+	uint32_t tracked_s; /* until conntrack forgets it */
+	bool stalled;       /* that is only minutes instead of hours, because an end has not answered the other */
+	bool client_quiet, server_quiet; /* conntrack has accepted no segment of this end since wire_vtbl.mark() */
+	struct ip seen_as;  /* the client as the server sees it */
+	uint16_t seen_port;
 };
+
+struct connection {
+	struct vs_key vs;
+	struct rs_key rs;
+	struct flow flow;
+};
+
+/* Can an end still wait for data? */
+static inline bool flow_is_open(const struct flow *flow)
+{
+	return flow->state == FLOW_ESTABLISHED || flow->state == FLOW_FIN_WAIT || flow->state == FLOW_CLOSE_WAIT;
+}

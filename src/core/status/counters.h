@@ -33,6 +33,8 @@ struct counters {
 	uint64_t services_done, slices_done;      /* … and done in the kernel */
 	struct histogram drains[OUTCOMES];        /* how long drains took */
 	uint64_t cut;                             /* connections that were cut by the end of a drain */
+	uint64_t notified;                        /* clients that were told so */
+	uint64_t vanished;                        /* connections that were ended, because an end had vanished */
 	struct mono heard_at, done_at;            /* the last reported change; when everything was done last; MONO_NEVER */
 };
 

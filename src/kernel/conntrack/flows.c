@@ -15,7 +15,6 @@
 
 #define MODULE "/sys/module/nf_conntrack_netlink"
 #define ROOM 256 /* bytes of attributes in a request */
-#define CLOCKS "/proc/sys/net/netfilter"
 
 void flows_put(struct nl_batch *batch, const struct vs_key *vs, const struct rs_key *rs)
 {
@@ -104,18 +103,13 @@ static int get_state(const struct nlattr *info, uint8_t proto, struct flow *ret)
 		ret->unanswered = client & IP_CT_TCP_FLAG_DATA_UNACKNOWLEDGED && !ret->picked_up;
 		ret->unheard = (ret->picked_up ? client | server : server) & IP_CT_TCP_FLAG_DATA_UNACKNOWLEDGED;
 		ret->client_ended = client & IP_CT_TCP_FLAG_CLOSE_INIT;
+		ret->client_quiet = !(client & IP_CT_TCP_FLAG_MAXACK_SET); /* see entry_mark() */
+		ret->server_quiet = !(server & IP_CT_TCP_FLAG_MAXACK_SET);
 	}
 	return 0;
 }
 
-/* Is the connection from a client to vs, answered by rs? */
-static bool leads_through(const struct tuple *orig, const struct tuple *reply, const struct vs_key *vs, const struct rs_key *rs)
-{
-	return orig->proto == vs->proto && orig->dst_port == vs->port && ip_equal(&orig->dst, &vs->ip) && reply->proto == vs->proto &&
-	       reply->src_port == rs->port && ip_equal(&reply->src, &rs->ip);
-}
-
-int flows_get(const struct nlmsghdr *nlh, const struct vs_key *vs, const struct rs_key *rs, struct flow *ret)
+int flows_get_any(const struct nlmsghdr *nlh, uint8_t family, struct connection *ret)
 {
 	static const struct nl_rule rules[] = {
 		[CTA_TUPLE_ORIG] = { 4, true, true },
@@ -132,17 +126,32 @@ int flows_get(const struct nlmsghdr *nlh, const struct vs_key *vs, const struct 
 	    nl_attrs_of(nlh, sizeof(head), rules, ARRAY_SIZE(rules), at) < 0)
 		return -EBADMSG;
 	memcpy(&head, mnl_nlmsg_get_payload(nlh), sizeof(head));
-	if (head.nfgen_family != vs->ip.family)
+	if (family ? head.nfgen_family != family : head.nfgen_family != AF_INET && head.nfgen_family != AF_INET6)
 		return 1;
 	if (tuple_get(at[CTA_TUPLE_ORIG], head.nfgen_family, &orig) < 0 || tuple_get(at[CTA_TUPLE_REPLY], head.nfgen_family, &reply) < 0 ||
 	    get_state(at[CTA_PROTOINFO], orig.proto, &flow) < 0)
 		return -EBADMSG;
-	if (!leads_through(&orig, &reply, vs, rs))
+	if (orig.proto != reply.proto)
 		return 1;
 	flow.client = orig.src;
 	flow.port = orig.src_port;
-	flow.left_s = ntohl(nl_u32(at[CTA_TIMEOUT]));
-	*ret = flow;
+	flow.seen_as = reply.dst;
+	flow.seen_port = reply.dst_port;
+	flow.left_s = flow.tracked_s = ntohl(nl_u32(at[CTA_TIMEOUT]));
+	*ret = (struct connection){ { orig.dst, orig.proto, orig.dst_port }, { .ip = reply.src, .port = reply.src_port }, flow };
+	return 0;
+}
+
+int flows_get(const struct nlmsghdr *nlh, const struct vs_key *vs, const struct rs_key *rs, struct flow *ret)
+{
+	struct connection c;
+	const int code = flows_get_any(nlh, vs->ip.family, &c);
+
+	if (code)
+		return code;
+	if (memcmp(&c.vs, vs, sizeof(*vs)) != 0 || c.rs.port != rs->port || !ip_equal(&c.rs.ip, &rs->ip))
+		return 1;
+	*ret = c.flow;
 	return 0;
 }
 
@@ -200,7 +209,7 @@ int flows_list(struct flows *flows, const struct vs_key *vs, const struct rs_key
 	if (flows->absent && access(MODULE, F_OK) < 0)
 		return says_absent(err);
 	if (max)
-		idle_times_read(CLOCKS, &flows->ipvs, &r.clocks);
+		idle_times_read(IDLE_TIMES_DIR, &flows->ipvs, &r.clocks);
 	flows_put(&ask, vs, rs);
 	code = nl_read(&flows->nl, &ask, &reader, err);
 	if (code)

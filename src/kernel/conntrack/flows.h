@@ -30,3 +30,5 @@ void flows_forget_unmasqueraded(struct flows *flows, const struct served *served
 void flows_put(struct nl_batch *batch, const struct vs_key *vs, const struct rs_key *rs);
 /* 0: *ret is written; 1: not a connection through this real server; -EBADMSG. */
 MUST_CHECK int flows_get(const struct nlmsghdr *nlh, const struct vs_key *vs, const struct rs_key *rs, struct flow *ret);
+/* The same for any connection of a family; family 0: of both. */
+MUST_CHECK int flows_get_any(const struct nlmsghdr *nlh, uint8_t family, struct connection *ret);

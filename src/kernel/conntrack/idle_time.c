@@ -60,6 +60,8 @@ void idle_time(const struct idle_times *clocks, struct flow *flow)
 		 * keepalive without an answer, or one side has paused (its window is 0). */
 		given_s = clocks->repeated_s;
 	}
+	flow->stalled = flow->state == FLOW_ESTABLISHED && !flow->picked_up &&
+			less(clocks->given_s[FLOW_ESTABLISHED], given_s) > IPVS_DEFAULT_IDLE_S;
 	flow->idle_s = less(given_s, flow->left_s);
 	flow->left_s = less(life_s, flow->idle_s);
 }

@@ -4,6 +4,8 @@
 #pragma once
 #include "core/drain/flow.h"
 
+#define IDLE_TIMES_DIR "/proc/sys/net/netfilter"
+
 struct ipvs_timeouts;
 
 struct idle_times {
@@ -14,5 +16,5 @@ struct idle_times {
 
 /* Reads DIR/nf_conntrack_tcp_timeout_…; the kernel's default for a missing file. */
 void idle_times_read(const char *dir, const struct ipvs_timeouts *ipvs, struct idle_times *ret);
-/* Turns left_s of conntrack into left_s of IPVS. Sets idle_s too. */
+/* Turns left_s of conntrack into left_s of IPVS. Sets idle_s and stalled too. */
 void idle_time(const struct idle_times *clocks, struct flow *flow);

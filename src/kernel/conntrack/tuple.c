@@ -19,6 +19,22 @@ void tuple_put_side(struct nlmsghdr *nlh, uint16_t tuple, bool src, const struct
 	mnl_attr_nest_end(nlh, nest);
 }
 
+void tuple_put(struct nlmsghdr *nlh, uint16_t type, const struct tuple *tuple)
+{
+	const bool v4 = tuple->src.family == AF_INET;
+	struct nlattr *nest = mnl_attr_nest_start(nlh, type), *part = mnl_attr_nest_start(nlh, CTA_TUPLE_IP);
+
+	mnl_attr_put(nlh, v4 ? CTA_IP_V4_SRC : CTA_IP_V6_SRC, ip_size(&tuple->src), tuple->src.bytes);
+	mnl_attr_put(nlh, v4 ? CTA_IP_V4_DST : CTA_IP_V6_DST, ip_size(&tuple->dst), tuple->dst.bytes);
+	mnl_attr_nest_end(nlh, part);
+	part = mnl_attr_nest_start(nlh, CTA_TUPLE_PROTO);
+	mnl_attr_put_u8(nlh, CTA_PROTO_NUM, tuple->proto);
+	mnl_attr_put_u16(nlh, CTA_PROTO_SRC_PORT, htons(tuple->src_port));
+	mnl_attr_put_u16(nlh, CTA_PROTO_DST_PORT, htons(tuple->dst_port));
+	mnl_attr_nest_end(nlh, part);
+	mnl_attr_nest_end(nlh, nest);
+}
+
 static int get_ips(const struct nlattr *nest, uint8_t family, struct tuple *ret)
 {
 	static const struct nl_rule rules[] = {

@@ -26,7 +26,8 @@ static struct view full(void)
 					 "keep", true, false, { 0 }, NULL, 0, NULL, 0, NULL };
 	drains[1] = (struct view_drain){ vs_of("[fd00::10]:53/tcp"), rs_of("[fd00::5]:53"), "", 0, 0, 0, 0, 0, 59650, 250, -1, "settle",
 					 false, false, { 0 }, NULL, 0, NULL, 0, NULL };
-	outcomes[0] = (struct view_outcome){ vs_of("10.96.0.10:80/tcp"), rs_of("10.1.0.7:8080"), "default/web", "limit", 4000, 131250, 7 };
+	outcomes[0] = (struct view_outcome){ vs_of("10.96.0.10:80/tcp"), rs_of("10.1.0.7:8080"), "default/web", "limit",
+					     4000, 131250, 7, 6 };
 	problems[0] = (struct view_problem){ .object = "default/copy", .kind = PROBLEM_CONFLICT, .text = "10.96.0.10:80/tcp belongs to default/web" };
 	addresses[0] = (struct view_address){ ip_of("10.96.0.10"), true, true, -1 };
 	addresses[1] = (struct view_address){ ip_of("fd00::10"), true, false, 4500 };
@@ -112,7 +113,8 @@ static void drains_have_their_promised_form(void **state)
 	       "{\"version\":\"" SLUICE_VERSION "\",\"drains\":[],\"byHand\":[{\"backend\":\"10.1.0.9:80\",\"service\":\"default/web\",\"ageSeconds\":1.5,"
 	       "\"limited\":true,\"limitSecondsLeft\":null}],\"waits\":[],\"outcomes\":[{\"virtualServer\":\"10.96.0.10:80/tcp\","
 	       "\"realServer\":\"10.1.0.7:8080\",\"service\":\"default/web\",\"outcome\":\"limit\",\"endedSecondsAgo\":4.0,"
-	       "\"tookSeconds\":131.25,\"connectionsCut\":7}],\"outcomeCounts\":{\"empty\":0,\"idle-expired\":0,\"limit\":9,\"undrained\":0,"
+	       "\"tookSeconds\":131.25,\"connectionsCut\":7,\"clientsNotified\":6}],"
+	       "\"outcomeCounts\":{\"empty\":0,\"idle-expired\":0,\"limit\":9,\"undrained\":0,"
 	       "\"superseded\":0,\"service-gone\":0,\"lost\":0,\"dead\":0,\"not-serving\":0}}");
 }
 

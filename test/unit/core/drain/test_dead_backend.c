@@ -15,7 +15,7 @@ static struct flow flow(enum flow_state state, bool unanswered, uint32_t idle_s)
  * backend. Returns when it was found dead; -1: never. */
 static int64_t found_dead(const struct flow *flows, size_t n, uint32_t back)
 {
-	struct dead_backend s = DEAD_BACKEND_NONE;
+	struct dead_backend s = dead_backend_begin((struct mono){ 0 });
 
 	for (int64_t ms = 0; ms <= 60000; ms += 7500) {
 		s.packets[0] = (uint32_t)(1 + ms);
@@ -57,7 +57,7 @@ static void what_proves_it(void **state)
 static void a_burst_of_errors_is_no_answer(void **state)
 {
 	const struct flow stuck = flow(FLOW_ESTABLISHED, true, 2);
-	struct dead_backend s = DEAD_BACKEND_NONE;
+	struct dead_backend s = dead_backend_begin((struct mono){ 0 });
 
 	for (int64_t ms = 0; ms <= 4000; ms += 1000) {
 		s.packets[1] += ms % 3000 ? 0 : 6;
@@ -68,7 +68,7 @@ static void a_burst_of_errors_is_no_answer(void **state)
 static void an_answer_begins_it_anew(void **state)
 {
 	const struct flow stuck = flow(FLOW_ESTABLISHED, true, 12), answered = flow(FLOW_ESTABLISHED, false, 1);
-	struct dead_backend s = DEAD_BACKEND_NONE;
+	struct dead_backend s = dead_backend_begin((struct mono){ 0 });
 
 	assert_false(dead_backend_check(&s, &stuck, 1, LIMIT_MS, (struct mono){ 0 }));
 	assert_false(dead_backend_check(&s, &answered, 1, LIMIT_MS, (struct mono){ 29000 }));
@@ -91,7 +91,7 @@ static void a_silence_that_nobody_watched(void **state)
 	const struct flow stuck = flow(FLOW_ESTABLISHED, true, 2);
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct dead_backend s = DEAD_BACKEND_NONE;
+		struct dead_backend s = dead_backend_begin((struct mono){ 0 });
 
 		assert_false(dead_backend_check(&s, &stuck, 1, LIMIT_MS, (struct mono){ 0 }));
 		s.packets[1] = cases[i].back;
@@ -103,36 +103,94 @@ static void a_silence_that_nobody_watched(void **state)
 /* Each look makes the kernel walk its connections. */
 static void a_short_limit_does_not_cost_more(void **state)
 {
-	struct dead_backend s = DEAD_BACKEND_NONE;
+	struct dead_backend s = dead_backend_begin((struct mono){ 0 });
 
 	s.packets[0] = 5;
 	s.looked_at = (struct mono){ 0 };
-	assert_false(dead_backend_due(&s, 2000, 0, (struct mono){ 999 }));
-	assert_true(dead_backend_due(&s, 2000, 0, (struct mono){ 1000 }));
+	assert_false(dead_backend_due(&s, 2000, 0, false, (struct mono){ 999 }));
+	assert_true(dead_backend_due(&s, 2000, 0, false, (struct mono){ 1000 }));
 }
 
 static void looks_are_few(void **state)
 {
 	const struct flow answered = flow(FLOW_ESTABLISHED, false, 1);
-	struct dead_backend s = DEAD_BACKEND_NONE;
+	struct dead_backend s = dead_backend_begin((struct mono){ 0 });
 
-	assert_false(dead_backend_due(&s, LIMIT_MS, 0, (struct mono){ 0 })); /* no client has sent anything */
+	assert_false(dead_backend_due(&s, LIMIT_MS, 0, false, (struct mono){ 0 })); /* no client has sent anything */
 	s.packets[0] = 5;
-	assert_true(dead_backend_due(&s, LIMIT_MS, 0, (struct mono){ 0 }));
-	assert_false(dead_backend_due(&s, LIMIT_NONE, 0, (struct mono){ 0 }));
+	assert_true(dead_backend_due(&s, LIMIT_MS, 0, false, (struct mono){ 0 }));
+	assert_false(dead_backend_due(&s, LIMIT_NONE, 0, false, (struct mono){ 0 }));
 	assert_false(dead_backend_check(&s, &answered, 1, LIMIT_MS, (struct mono){ 0 }));
-	assert_false(dead_backend_due(&s, LIMIT_MS, 0, (struct mono){ 60000 })); /* no client has sent anything since */
+	assert_false(dead_backend_due(&s, LIMIT_MS, 0, false, (struct mono){ 60000 })); /* no client has sent anything since */
 	s.packets[0]++;
-	assert_false(dead_backend_due(&s, LIMIT_MS, 0, (struct mono){ 7000 }));
-	assert_true(dead_backend_due(&s, LIMIT_MS, 0, (struct mono){ 7500 }));
-	assert_false(dead_backend_due(&s, LIMIT_MS, 20000, (struct mono){ 7500 })); /* lists are too expensive now */
+	assert_false(dead_backend_due(&s, LIMIT_MS, 0, false, (struct mono){ 7000 }));
+	assert_true(dead_backend_due(&s, LIMIT_MS, 0, false, (struct mono){ 7500 }));
+	assert_false(dead_backend_due(&s, LIMIT_MS, 20000, false, (struct mono){ 7500 })); /* lists are too expensive now */
+}
+
+/* Runs for two minutes. flows[0] and flows[1] are idle, and are chosen in each round: their keepalives are sent if `sent`, and
+ * then they look like this. Returns when the backend was found dead; -1: never. */
+static int64_t tested_dead(const struct flow flows[3], bool sent, uint32_t back)
+{
+	const struct flow idle[2] = { { .state = FLOW_ESTABLISHED, .idle_s = 9, .port = 1 },
+				      { .state = FLOW_ESTABLISHED, .idle_s = 9, .port = 2 } };
+	struct dead_backend s = dead_backend_begin((struct mono){ 0 });
+	size_t chosen[KEEPALIVES_MAX];
+
+	for (struct mono now = { 1000 }; now.ms <= 120000; now.ms += 1000) {
+		s.packets[1] += back;
+		if (!dead_backend_due(&s, LIMIT_MS, 1000, true, now))
+			continue;
+		if (dead_backend_check(&s, flows, 3, LIMIT_MS, now))
+			return now.ms;
+		if (!mono_reached(s.keepalives.next, now))
+			continue;
+		assert_int_equal(keepalives_choose(&s.keepalives, idle, 2, LIMIT_MS, now, chosen), 2);
+		for (size_t i = 0; i < 2 && sent; i++)
+			keepalives_sent(&s.keepalives, &idle[i]);
+	}
+	return -1;
+}
+
+static void what_keepalives_prove(void **state)
+{
+#define FLOW(number, ...) { .state = FLOW_ESTABLISHED, .port = (number), __VA_ARGS__ }
+#define SILENT(number) FLOW(number, .server_quiet = true)
+#define INVALID(number) FLOW(number, .server_quiet = true, .client_quiet = true)
+	static const struct {
+		const char *what;
+		struct flow flows[3];
+		bool sent;
+		uint32_t back;
+		int64_t dead_ms;
+	} cases[] = {
+		{ "no answer", { SILENT(1), SILENT(2), FLOW(3, .idle_s = 800) }, true, 0, LIMIT_MS + 2000 },
+		{ "only prompts and ICMP errors come back", { SILENT(1), SILENT(2) }, true, 4, LIMIT_MS + 2000 },
+		{ "another client sends keepalives in vain", { SILENT(1), SILENT(2), SILENT(3) }, true, 0, LIMIT_MS + 2000 },
+		{ "one of them is answered", { SILENT(1), FLOW(2, .idle_s = 800) }, true, 0, -1 },
+		{ "another client gets answers", { SILENT(1), SILENT(2), FLOW(3, .idle_s = 1) }, true, 0, -1 },
+		{ "another client uploads", { SILENT(1), SILENT(2), FLOW(3, .unanswered = true) }, true, 100, -1 },
+		{ "none was sent", { SILENT(1), SILENT(2) }, false, 0, -1 },
+		{ "conntrack finds their numbers wrong", { INVALID(1), INVALID(2) }, true, 0, -1 },
+		{ "conntrack has lost track", { FLOW(1, .server_quiet = true, .picked_up = true, .idle_s = 800) }, true, 0, -1 },
+		{ "conntrack shows nothing", { { .state = FLOW_CLOSE } }, true, 0, -1 },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		const int64_t dead_ms = tested_dead(cases[i].flows, cases[i].sent, cases[i].back);
+
+		if (dead_ms != cases[i].dead_ms)
+			fail_msg("%s: dead at %lld ms", cases[i].what, (long long)dead_ms);
+	}
 }
 
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_silence_that_nobody_watched),
-		cmocka_unit_test(what_proves_it), cmocka_unit_test(an_answer_begins_it_anew), cmocka_unit_test(a_short_limit_does_not_cost_more), cmocka_unit_test(looks_are_few),
+		cmocka_unit_test(what_proves_it), cmocka_unit_test(what_keepalives_prove),
+		cmocka_unit_test(an_answer_begins_it_anew),
+		cmocka_unit_test(a_short_limit_does_not_cost_more), cmocka_unit_test(looks_are_few),
 		cmocka_unit_test(a_burst_of_errors_is_no_answer),
 	};
 

@@ -1,0 +1,11 @@
+/* Changes to the entry of one TCP connection, which is found by its client and service address. They return 0 or
+ * the kernel's error. */
+#pragma once
+#include "core/drain/flow.h"
+#include "kernel/netlink.h"
+
+/* As wire_vtbl.track() and mark(). */
+int entry_track(struct nl_sock *nl, const struct connection *connection);
+int entry_mark(struct nl_sock *nl, const struct connection *connection);
+/* From now on conntrack accepts any sequence number in it, also that of a reset. */
+int entry_trust(struct nl_sock *nl, const struct connection *connection);

@@ -1,0 +1,17 @@
+/* Reads the whole table of conntrack in parts, so that other work goes on between them. A connection may be
+ * missing or come twice. */
+#pragma once
+#include "kernel/conntrack/idle_time.h"
+#include "kernel/netlink.h"
+#include "kernel/wire.h"
+
+/* {0}: not begun. */
+struct walk {
+	struct nl_sock nl;
+	struct idle_times clocks;
+	bool running;
+};
+
+/* As wire_vtbl.sweep(). An error ends the walk. */
+bool walk_step(struct walk *walk, connection_fn *each, void *ctx);
+void walk_end(struct walk *walk);

@@ -1,0 +1,159 @@
+/* Implements kernel/wire.h: gives each segment its addresses and numbers.
+ *
+ * No segment with SYN may go to the service address. IPVS takes it for a new connection, and if the server's weight is 0, it ends
+ * the old one (ip_vs_in_hook()). None may go to the server of a live connection either: if the server's host translates
+ * addresses, it finds the segment invalid and answers with a reset, which IPVS believes. */
+#include "kernel/linux/wire.h"
+
+#include "kernel/conntrack/entry.h"
+#include "kernel/conntrack/walk.h"
+#include "kernel/segment/raw.h"
+
+#define RECEIVES_MAX 2000 /* in one call */
+_Static_assert(2 * WIRE_PROBES_MAX <= RAW_PORTS_MAX, "the filter is too short");
+
+struct wire_linux {
+	struct wire port;
+	struct raw raw;
+	struct nl_sock nl;
+	struct walk sweep;
+};
+
+static struct wire_linux *self(struct wire *w)
+{
+	return (struct wire_linux *)w; /* port is the first member */
+}
+
+static void list(struct wire *w, connection_fn *each, void *ctx)
+{
+	struct walk walk = { 0 };
+
+	while (walk_step(&walk, each, ctx))
+		;
+}
+
+static bool sweep(struct wire *w, connection_fn *each, void *ctx)
+{
+	return walk_step(&self(w)->sweep, each, ctx);
+}
+
+static bool track(struct wire *w, const struct connection *connection)
+{
+	return entry_track(&self(w)->nl, connection) == 0;
+}
+
+static void mark(struct wire *w, const struct connection *connection)
+{
+	(void)entry_mark(&self(w)->nl, connection);
+}
+
+/* A window of 0 would make conntrack forget the connection after five minutes. */
+static struct segment between(const struct ip *src, uint16_t src_port, const struct ip *dst, uint16_t dst_port, uint8_t flags)
+{
+	return (struct segment){ *src, *dst, src_port, dst_port, .seq = 1, .window = 1, .flags = flags };
+}
+
+static bool send_segment(struct wire *w, const struct connection *c, enum wire_segment kind)
+{
+	const uint8_t syn_ack = SEGMENT_SYN | SEGMENT_ACK;
+	const struct flow *f = &c->flow;
+	struct segment s = { 0 };
+
+	switch (kind) {
+	case WIRE_NOTICE:
+	case WIRE_PLAIN_NOTICE:
+		s = between(&c->vs.ip, c->vs.port, &f->client, f->port, kind == WIRE_NOTICE ? syn_ack : SEGMENT_ACK);
+		break;
+	case WIRE_SERVER_NOTICE:
+		s = between(&f->seen_as, f->seen_port, &c->rs.ip, c->rs.port, syn_ack);
+		break;
+	case WIRE_PROMPT: /* conntrack and IPVS translate it as a reply */
+		s = between(&c->rs.ip, c->rs.port, &f->seen_as, f->seen_port, syn_ack);
+		break;
+	case WIRE_END:
+		if (entry_trust(&self(w)->nl, c) < 0)
+			return false;
+		s = between(&f->client, f->port, &c->vs.ip, c->vs.port, SEGMENT_RST);
+		break;
+	}
+	return raw_send(&self(w)->raw, &s);
+}
+
+static void listen_to(struct wire *w, const struct wire_probe *probes, size_t n)
+{
+	uint16_t ports[2 * WIRE_PROBES_MAX];
+
+	for (size_t i = 0; i < n; i++) {
+		ports[2 * i] = probes[i].connection.flow.port;
+		ports[2 * i + 1] = probes[i].connection.flow.seen_port;
+	}
+	raw_listen(&self(w)->raw, ports, 2 * n);
+}
+
+static bool is_between(const struct segment *s, const struct ip *src, uint16_t src_port, const struct ip *dst, uint16_t dst_port)
+{
+	return s->src_port == src_port && s->dst_port == dst_port && ip_equal(&s->src, src) && ip_equal(&s->dst, dst);
+}
+
+/* As TCP's own keepalive: no data, and the number of a byte that the server has already. */
+static bool send_keepalive(struct wire *w, const struct connection *c, struct segment ack)
+{
+	ack.src = c->flow.client;
+	ack.src_port = c->flow.port;
+	ack.dst = c->vs.ip;
+	ack.dst_port = c->vs.port;
+	ack.seq--;
+	return raw_send(&self(w)->raw, &ack);
+}
+
+/* If the node itself is the client, its ACK appears only on the way to the server. */
+static void take_ack(struct wire *w, struct wire_probe *probe, const struct segment *s)
+{
+	const struct connection *c = &probe->connection;
+	const bool leaves = is_between(s, &c->flow.seen_as, c->flow.seen_port, &c->rs.ip, c->rs.port);
+
+	if (!probe->repeated && (leaves || is_between(s, &c->flow.client, c->flow.port, &c->vs.ip, c->vs.port))) {
+		probe->repeated = send_keepalive(w, c, *s);
+		probe->seq = s->seq;
+	}
+	probe->ack_left = probe->ack_left || (leaves && s->seq == probe->seq);
+	probe->keepalive_left = probe->keepalive_left || (leaves && s->seq == probe->seq - 1);
+}
+
+/* A rule after IPVS may drop only what the node itself has made, and sendto() does not report that. If the
+ * client's ACK does not leave either, there is no way to the server, for example because it does not answer ARP. */
+static void keep_alive(struct wire *w, struct wire_probe *probes, size_t n)
+{
+	int left = RECEIVES_MAX;
+	struct segment s;
+
+	for (; left && raw_receive(&self(w)->raw, &s); left--)
+		for (size_t i = 0; i < n && s.flags == SEGMENT_ACK; i++)
+			take_ack(w, &probes[i], &s);
+	for (size_t i = 0; i < n && left; i++)
+		probes[i].sent = probes[i].repeated && (probes[i].keepalive_left || !probes[i].ack_left);
+}
+
+static void wire_free(struct wire *w)
+{
+	walk_end(&self(w)->sweep);
+	nl_close(&self(w)->nl);
+	raw_close(&self(w)->raw);
+	free(w);
+}
+
+int wire_linux_open(struct wire **ret, struct err *err)
+{
+	static const struct wire_vtbl vtbl = { list, sweep, track, mark, send_segment, listen_to, keep_alive, wire_free };
+	struct wire_linux *l = xzalloc(sizeof(*l));
+	int code = raw_open(&l->raw, err);
+
+	l->port.v = &vtbl;
+	if (!code)
+		code = nl_open(&l->nl, NETLINK_NETFILTER, err);
+	if (code)
+		wire_free(&l->port);
+	else
+		*ret = &l->port;
+	return code;
+}

@@ -1,0 +1,22 @@
+/* Sends segments with any addresses, and receives those of some source ports. Needs CAP_NET_RAW. No call blocks. */
+#pragma once
+#include "kernel/segment/segment.h"
+
+#define RAW_PORTS_MAX 250 /* a jump of classic BPF has 8 bits */
+
+struct raw {
+	int v4, v6; /* v6: -1 on a kernel without IPv6 */
+	int tap;    /* -1: not listening */
+};
+
+/* owned: raw_close(), also after a failure. */
+MUST_CHECK int raw_open(struct raw *raw, struct err *err);
+void raw_close(struct raw *raw);
+
+/* The segment passes the output hooks like a packet of the node. False: it was not sent. */
+bool raw_send(const struct raw *raw, const struct segment *segment);
+
+/* Collects the segments that come from these ports, on all devices and in both directions. n 0 ends that. */
+void raw_listen(struct raw *raw, const uint16_t *ports, size_t n);
+/* False: no more have come. ret is all 0 for a packet that segment_read() does not take. */
+MUST_CHECK bool raw_receive(const struct raw *raw, struct segment *ret);

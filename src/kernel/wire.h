@@ -1,0 +1,54 @@
+/* The interface for single TCP connections through IPVS: segments to their ends, and their entries in conntrack.
+ * linux/wire.h implements it; the tests have a fake one. It makes no decisions. No call waits for the network, and a failure
+ * only means that less is sent or found. */
+#pragma once
+#include "core/drain/flow.h"
+
+/* TCP answers a segment outside its window with an ACK, and one with SYN too (RFC 5961). So nobody needs a sequence number. */
+enum wire_segment {
+	/* To the client of a connection that the node has forgotten, from the service address. The node resets the answer. */
+	WIRE_NOTICE,       /* with SYN and ACK, which Linux' conntrack passes whatever its numbers are */
+	WIRE_PLAIN_NOTICE, /* only ACK: before 6.1, Linux answers only 1,000 SYNs a second. Needs an entry from track() */
+	WIRE_SERVER_NOTICE, /* to its server, from the client as that knows it */
+	/* For a connection that IPVS and conntrack still have. */
+	WIRE_PROMPT,       /* to the client, on the way of the server's segments */
+	WIRE_END,          /* a reset in the client's name, which ends both entries. The server ignores it */
+};
+
+/* A prompted connection. */
+struct wire_probe {
+	struct connection connection;
+	bool sent; /* its keepalive has come as far as the client's own ACK */
+	/* For the implementation; 0 at first. */
+	bool repeated, ack_left, keepalive_left;
+	uint32_t seq;
+};
+#define WIRE_PROBES_MAX 125
+
+typedef void connection_fn(void *ctx, const struct connection *connection);
+
+struct wire;
+struct wire_vtbl {
+	/* Calls each() for the open TCP connections of the node that have another server than their destination. */
+	void (*list)(struct wire *w, connection_fn *each, void *ctx);
+	/* The same in parts. False: this was the last part, and the next call begins again. */
+	bool (*sweep)(struct wire *w, connection_fn *each, void *ctx);
+
+	/* Lets a notice and its answer pass this node's firewalls: gives conntrack a closed connection between client and service
+	 * address, for some seconds. False: it has an entry for them already, or cannot make one. */
+	bool (*track)(struct wire *w, const struct connection *connection);
+	/* Sets client_quiet and server_quiet of the connection. Changes neither its state nor its timeout. */
+	void (*mark)(struct wire *w, const struct connection *connection);
+	/* False: it was not sent, perhaps because a rule of this node has dropped it. */
+	bool (*send)(struct wire *w, const struct connection *connection, enum wire_segment segment);
+
+	/* From now on collects the ACKs of these clients, and no others. Each packet of the node costs more until n is 0. */
+	void (*listen)(struct wire *w, const struct wire_probe *probes, size_t n);
+	/* Repeats each ACK that has come as a keepalive in the client's name, and sets sent. */
+	void (*keep_alive)(struct wire *w, struct wire_probe *probes, size_t n);
+
+	void (*free)(struct wire *w);
+};
+struct wire {
+	const struct wire_vtbl *v;
+};

@@ -1,0 +1,294 @@
+#!/usr/bin/python3 -B
+"""waiting.py [-l] [NAME...]: clients that only wait hear when their connection is cut, and idle ones that live stay. The
+cases of a plugin use every kind of Service, client and backend, by IPv4 and IPv6, beside its rules. -l lists the cases.
+Needs root and IPVS; SLUICE names the program. CLIENTS: for the case many-clients."""
+import collections
+import functools
+import itertools
+import json
+import os
+import re
+import resource
+import select
+import socket
+import subprocess
+import sys
+import time
+import traceback
+
+import matrix
+import rules
+from node import ALL_PODS, BACKENDS, FAMILIES, KINDS, NODES, OUTSIDE, TARGET_PORT, Call, Node, destination, new_socket, objects
+from rig import run, sysctl, until
+
+API = os.path.dirname(os.path.realpath(__file__)) + "/../../api/server.py"
+TCP_REPAIR = 19
+# Like Calico on the backend's node with a policy that admits nobody any more: only open connections pass.
+FIREWALL = "ct state established accept; ct state invalid drop; tcp dport %d drop" % TARGET_PORT
+SILENT = "tcp dport %d drop" % TARGET_PORT
+
+Pair = collections.namedtuple("Pair", "call client server")
+
+
+class Cluster(Node):
+    """sluice reads the objects from an API server."""
+
+    def begin_to_serve(self, options, wrapper=""):
+        self.api = subprocess.Popen([API], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        port = self.api.stdout.readline().split()[1]
+        self.publish("Service")
+        self.publish("EndpointSlice")
+        line = f"""{wrapper} {os.environ["SLUICE"]} run --master http://127.0.0.1:{port} --run-dir {self.directory}/run
+                   --hostname-override node --cluster-cidr {ALL_PODS[4]},{ALL_PODS[6]} --conntrack-max-per-core 0
+                   --nodeport-addresses {NODES[4]},{NODES[6]} --kube-api-content-type application/json {options}"""
+        with open(self.directory + "/log", "w") as log:
+            self.sluice = subprocess.Popen(line.split(), stdout=log, stderr=log)
+        self.await_served()
+
+    def order(self, line):
+        print(line, file=self.api.stdin, flush=True)
+        self.api.stdout.readline()
+
+    def publish(self, kind, ready=True):
+        for thing in (thing for thing in objects() if thing["kind"] == kind):
+            thing["metadata"]["namespace"] = "default"
+            for endpoint in thing.get("endpoints", []):
+                endpoint["conditions"] = {"ready": ready}
+            self.order("object %ss %s" % (kind.lower(), json.dumps(thing)))
+
+    def withdraw(self):
+        self.publish("EndpointSlice", ready=False)
+
+    def restore(self):
+        def served():
+            servers = self.ask("status")["virtualServers"]
+            return all(server["state"] == "serving" for server in servers) and not self.ask("drains")["drains"]
+
+        self.publish("EndpointSlice")
+        until(served, "the backends do not return", polite=True)
+
+    def ask(self, command):
+        return json.loads(run("%s %s -o json --run-dir %s/run" % (os.environ["SLUICE"], command, self.directory)))
+
+    def metric(self, name):
+        with socket.create_connection(("127.0.0.1", 10249)) as s:
+            s.sendall(b"GET /metrics HTTP/1.0\r\n\r\n")
+            return int(re.search(r"^%s (\d+)" % name, s.makefile().read(), re.MULTILINE)[1])
+
+    def filter(self, where, text):
+        """Replaces the input rules of these namespaces."""
+        for name in where:
+            self.spaces[name].run("nft -f -", "table inet t {}; delete table inet t; table inet t { chain in { "
+                                              "type filter hook input priority 0; %s; }; }" % (text or "accept"))
+
+    def connect(self, call, source=None):
+        listener = next(s for s in self.servers.values() if s.type == socket.SOCK_STREAM and
+                        s.getsockname()[:2] == (BACKENDS[call.place][call.family], TARGET_PORT))
+        with self.spaces["far" if call.client == "outside" else call.client].entered():
+            client = new_socket(call.family, "tcp")
+        if not source:
+            source = (OUTSIDE[call.family] if call.client == "outside" else "", *self.number([call]))
+        if call.family == 6:
+            client.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 1)
+        client.bind(source)
+        client.settimeout(30)
+        client.connect(destination(call))
+        listener.settimeout(30)
+        server = listener.accept()[0]
+        listener.setblocking(False)
+        server.settimeout(30)
+        return Pair(call, client, server)
+
+    def connect_all(self, plugin):
+        case = matrix.Case(plugin, None, False, None)
+        calls = itertools.starmap(Call, itertools.product(("free", "node", "outside"), KINDS, BACKENDS, FAMILIES, ["tcp"]))
+        return [self.connect(call) for call in calls if matrix.connects(case, call)]
+
+
+def need_alive(pairs):
+    for pair in pairs:
+        try:
+            for sender, receiver in (pair.server, pair.client), (pair.client, pair.server):
+                sender.send(b"x")
+                assert receiver.recv(1) == b"x"
+        except OSError as error:
+            raise AssertionError("%s: %s" % (matrix.describe(pair.call), error)) from error
+
+
+def await_resets(pairs, end, limit_s=60):
+    """end: client or server. It sends nothing."""
+    waiting, deadline = {getattr(pair, end).fileno(): pair for pair in pairs}, time.monotonic() + limit_s
+    with select.epoll() as poll:
+        for fd in waiting:
+            poll.register(fd, select.EPOLLERR | select.EPOLLONESHOT)
+        while waiting and time.monotonic() < deadline:
+            for fd, _ in poll.poll(1):
+                del waiting[fd]
+    assert not waiting, "%d of %d %ss still wait:\n%s" % (
+        len(waiting), len(pairs), end, "\n".join(matrix.describe(pair.call) for pair in list(waiting.values())[:30]))
+
+
+def prompts_received(node):
+    """By the pod `free`: Linux counts each SYN in an open connection."""
+    with node.spaces["free"].entered(), open("/proc/thread-self/net/netstat") as f:
+        names, values = (line.split() for line in f.readlines()[:2])
+    return int(values[names.index("TCPSYNChallenge")])
+
+
+def beside(plugin, mode, node):
+    node.begin_to_serve("--dead-drain-limit 2s --service-drain-limit 1s --bind-mode " + mode)
+    if matrix.PLUGINS[plugin]:
+        rules.load(matrix.PLUGINS[plugin])
+    node.filter(["far", "backend"], "ct state invalid drop")
+    pairs = node.connect_all(plugin)
+    time.sleep(2)
+    assert not prompts_received(node), "the clients of a backend in service were sent something"
+
+    node.filter(["far", "backend"], FIREWALL)
+    node.withdraw()
+    until(lambda: prompts_received(node), "no client is prompted")
+    time.sleep(8)
+    need_alive(pairs)
+    node.filter(["far", "backend"], "")
+    node.restore()
+
+    node.filter(["far", "backend"], SILENT)
+    node.withdraw()
+    await_resets(pairs, "client")
+    notified = re.findall(r"outcome=dead .* notified=(\d+)", node.log())
+    assert sum(map(int, notified)) == len(pairs) == node.metric("sluice_drain_clients_notified_total"), notified
+    node.filter(["far", "backend"], "")
+    node.restore()
+
+    pairs = node.connect_all(plugin)
+    for thing in (thing for thing in objects() if thing["kind"] == "Service"):
+        node.order("del services " + thing["metadata"]["name"])
+    await_resets(pairs, "client")
+    assert any(outcome["clientsNotified"] for outcome in node.ask("drains")["outcomes"])
+    if not matrix.PLUGINS[plugin]:  # a plugin drops the segment to a backend as invalid
+        await_resets(pairs, "server")
+
+
+SOME = [Call(client, "cluster-ip", "there", family, "tcp") for client in ("free", "node", "outside") for family in FAMILIES]
+
+
+def without_notices(options, wrapper, warnings, node):
+    node.begin_to_serve("--drain-limit 1s " + options, wrapper)
+    pairs = [node.connect(call) for call in SOME]
+    node.withdraw()
+    until(lambda: len(re.findall("outcome=limit .* cut=3 notified=0", node.log())) == 2, "the drains do not end")
+    assert not select.select([pair.client for pair in pairs], [], [], 2)[0], "a client was reset"
+    assert node.log().count("CAP_NET_RAW") == warnings
+
+
+def a_pause_cuts_nothing(node):
+    node.begin_to_serve("--dead-drain-limit 20s")
+    pairs = [node.connect(call) for call in SOME]
+    node.filter(["far"], SILENT)
+    node.withdraw()
+    until(lambda: any(drain["silentSeconds"] for drain in node.ask("drains")["drains"]), "the silence is not noticed", pause_s=1)
+    node.filter(["far"], "")
+    time.sleep(25)
+    need_alive(pairs)
+
+
+def a_backend_that_answers_no_arp_is_dead(node):
+    node.begin_to_serve("--dead-drain-limit 5s")
+    pairs = [node.connect(call._replace(place="host")) for call in SOME if call.client != "outside"]
+    node.spaces["far"].run("ip address flush dev eth0")
+    run("ip neighbour flush dev eth0")
+    node.withdraw()
+    await_resets(pairs, "client", 30)
+
+
+def no_keepalive_proves_nothing(node):
+    """The node's firewall drops the keepalives, before IPVS or after it, or the clients' firewalls drop the prompts."""
+    node.begin_to_serve("--dead-drain-limit 2s")
+    pairs = [node.connect(Call("free", "cluster-ip", "there", family, "tcp")) for family in FAMILIES]
+    pairs.append(node.connect(Call("free", "cluster-ip", "here", 4, "tcp")))
+    run("nft -f -", f"""table ip t {{
+        chain in {{ type filter hook input priority 0; meta priority set 1:1; }}
+        chain before {{ type filter hook output priority -150; ip daddr {destination(pairs[0].call)[0]} drop; }}
+        chain after {{ type filter hook postrouting priority 0; tcp dport {TARGET_PORT} meta priority != 1:1 drop; }}
+    }}""")
+    node.filter(["free"], "meta nfproto ipv6 tcp flags & syn == syn drop")
+    node.withdraw()
+    time.sleep(12)
+    need_alive(pairs)
+
+
+def vanished_clients_are_forgotten(node):
+    def active():
+        with open("/proc/thread-self/net/ip_vs") as f:
+            return sum(int(line.split()[-2]) for line in f if " Masq " in line)
+
+    node.begin_to_serve("--ipvs-sync-period 5s")
+    rules.load(matrix.PLUGINS["calico"])
+    calls = [Call("outside", "node-port", "there", family, "tcp") for family in FAMILIES]
+    idle, paused, gone = ([node.connect(call) for call in calls] for _ in range(3))
+    ports = [pair.client.getsockname()[1] for pair in paused + gone]
+    node.filter(["far"], "tcp dport { %s } drop" % ", ".join(map(str, ports)))
+    for pair in paused + gone:
+        pair.server.send(b"x")
+        pair.server.setsockopt(socket.IPPROTO_TCP, TCP_REPAIR, 1)
+        pair.server.close()  # as after its last retransmission: without FIN or reset
+    node.filter(["far"], "tcp dport { %s } drop" % ", ".join(map(str, ports[2:])))
+    for port, pair in zip(ports, paused + gone):  # instead of waiting for minutes
+        run("conntrack -U -f ipv%d -p tcp --sport %d -t %d" % (pair.call.family, port, 74 if pair in gone else 160))
+    assert active() == 6
+    await_resets(paused, "client", 90)
+    until(lambda: active() == 2, "IPVS still counts the clients that have vanished", pause_s=1)
+    assert node.metric("sluice_vanished_connections_total") == 2
+    need_alive(idle)
+
+
+def many_clients(node):
+    """Prints how long the cut takes, and the slowest answer of sluice meanwhile."""
+    count, call = int(os.environ.get("CLIENTS", 3000)), Call("free", "cluster-ip", "there", 6, "tcp")
+    with open("/proc/sys/net/netfilter/nf_conntrack_max") as f:
+        assert int(f.read()) > count, "the machine has too little memory"
+    resource.setrlimit(resource.RLIMIT_NOFILE, (2 * count + 1000,) * 2)
+    node.begin_to_serve("--drain-limit 0s")
+    calls = [call, call._replace(family=4)]
+    pairs = [node.connect(calls[i % 2], ("", 12000 + i // 2)) for i in range(count)]
+    node.withdraw()
+    began, slowest = time.monotonic(), 0.0
+    for notified in iter(lambda: node.metric("sluice_drain_clients_notified_total"), count):
+        assert time.monotonic() < began + 120, "only %d clients were notified" % notified
+        time.sleep(0.02)
+        asked = time.monotonic()
+        node.metric("sluice_drain_clients_notified_total")
+        slowest = max(slowest, time.monotonic() - asked)
+    took = time.monotonic() - began
+    await_resets(pairs, "client")
+    print("     %d clients in %.1f s; the slowest answer of sluice took %.2f s" % (count, took, slowest))
+
+
+CASES = {"%s-%s" % (plugin, mode): functools.partial(beside, plugin, mode)
+         for plugin in matrix.PLUGINS for mode in ("address", "route")}
+CASES["switched-off"] = functools.partial(without_notices, "--notify-clients off", "", 0)
+CASES["without-the-capability"] = functools.partial(without_notices, "", "setpriv --bounding-set -net_raw", 1)
+CASES.update((case.__name__.replace("_", "-"), case) for case in (
+    a_pause_cuts_nothing, a_backend_that_answers_no_arp_is_dead, no_keepalive_proves_nothing,
+    vanished_clients_are_forgotten, many_clients))
+
+
+def passes(name):
+    began, directory, wrong = time.monotonic(), run("mktemp -d").strip(), None
+    node = Cluster(directory, bridge=name.startswith(("flannel", "kube-router")))
+    sysctl("ipv4/ip_local_port_range", "2000 9999")  # the clients' ports are above
+    try:
+        CASES[name](node)
+    except (AssertionError, OSError):
+        wrong = traceback.format_exc() + node.log()[-2000:]
+    finally:
+        node.stop()
+        run("rm -r " + directory)
+    print("%s %s (%.1f s)" % ("FAIL" if wrong else "ok  ", name, time.monotonic() - began), flush=True)
+    if wrong:
+        print(wrong, flush=True)
+    return not wrong
+
+
+if __name__ == "__main__":
+    sys.exit(matrix.main(sys.argv[1:], __doc__, CASES, (), passes))
