@@ -90,7 +90,7 @@ go to another backend.
 	Print table rows only.
 
 *--holders*
-	Show how many connections each drain has in which state, and the clients of its oldest ones (20 at most) with the time after which
+	Show how many connections each drain has in which state, and the clients of its oldest ones (20 at most; a line counts the rest) with the time after which
 	the kernel forgets an idle connection. For an open connection that is its last packet plus the time that
 	*ipvsadm -L --timeout* shows. UDP and SCTP connections have no such time.
 	For this, the kernel has to search all connections in conntrack. So sluice checks only the 32 oldest drains (of the given Service),
@@ -116,6 +116,11 @@ limited is false if the limit of the Service or the node applies. limitSecondsLe
 *outcomeCounts*: number of drains that ended since the start, by outcome.++
 *outcomes*: list of {virtualServer, realServer, service, outcome, endedSecondsAgo, tookSeconds, connectionsCut,
 clientsNotified}, newest first.
+
+# EXIT STATUS
+
+*0*, also if nothing drains. *1* if the daemon cannot be asked, or, except with *-o json*, has neither the given Service nor a
+drain of it.
 
 # SEE ALSO
 

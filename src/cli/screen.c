@@ -167,22 +167,31 @@ void screen_paint(struct text *text)
 
 /* ---- one picture ---- */
 
-bool say_unknown(const char *run_dir, const char *service)
+char *unknown_reason(const char *run_dir, const char *service)
 {
 	CLEANUP(free_p) char *path = xfmt(WHY_PATH "?" TO_KEY "=%s", service);
 	const json_t *trace;
 	json_t *answer = NULL;
+	char *reason = NULL;
 	struct err err;
-	bool unknown;
 
 	if (!service_valid(service) || client_get(run_dir, path, NULL, &answer, &err) < 0)
-		return false;
+		return NULL;
 	trace = json_array_get(json_object_get(answer, "ways"), 0);
-	unknown = *member_text(trace, "why") && strcmp(member_text(trace, "end"), trace_end_word(TRACE_UNKNOWN)) == 0;
-	if (unknown)
-		say("%s", member_text(trace, "why"));
+	if (*member_text(trace, "why") && !*member_text(trace, "service") &&
+	    strcmp(member_text(trace, "end"), trace_end_word(TRACE_UNKNOWN)) == 0)
+		reason = xstrdup(member_text(trace, "why"));
 	json_decref(answer);
-	return unknown;
+	return reason;
+}
+
+bool say_unknown(const char *run_dir, const char *service)
+{
+	CLEANUP(free_p) char *reason = unknown_reason(run_dir, service);
+
+	if (reason)
+		say("%s", reason);
+	return reason;
 }
 
 void say_missing(const char *run_dir, const char *service)

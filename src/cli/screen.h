@@ -46,6 +46,7 @@ void screen_paint(struct text *text);
 int screen_put(const struct text *text); /* prints it, on a terminal wrapped and coloured; returns an enum exit_code */
 /* If the daemon does not know the Service, says so, and which one may be meant, as `sluice why` does. */
 bool say_unknown(const char *run_dir, const char *service);
+char *unknown_reason(const char *run_dir, const char *service); /* what that says; NULL: nothing. owned: free() */
 void say_missing(const char *run_dir, const char *service); /* the same, or that it has no virtual server */
 
 /* An argument as "NAMESPACE/NAME" or as an address; NULL stays NULL. A name alone is in ns or, if that is NULL, in the only

@@ -93,10 +93,13 @@ static void add_operator_drain(struct table *table, const json_t *by_operator)
 					   json_is_true(json_object_get(by_operator, "limited")) ? "none" : "default" });
 }
 
-static void add_holders(struct table *table, const json_t *drain)
+/* Returns how many of its connections the answer does not list. */
+static size_t add_holders(struct table *table, const json_t *drain)
 {
-	const json_t *holder;
-	size_t i;
+	const size_t listed = json_array_size(json_object_get(drain, "holders"));
+	const json_t *holder, *n;
+	const char *state;
+	size_t i, all = 0;
 
 	json_array_foreach(json_object_get(drain, "holders"), i, holder) {
 		bool v6 = strchr(member_text(holder, "client"), ':');
@@ -108,6 +111,9 @@ static void add_holders(struct table *table, const json_t *drain)
 						   member_text(holder, "state"),
 						   seconds_format(json_object_get(holder, "forgottenInSeconds"), left) });
 	}
+	json_object_foreach(json_object_get(drain, "states"), state, n)
+		all += (size_t)json_number_value(n);
+	return all > listed ? all - listed : 0;
 }
 
 /* "default/web 10.96.0.10:80/tcp 10.1.0.5:8080: established 3, time-wait 20"; nothing if the answer
@@ -172,8 +178,6 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 		n_long += kept_long(item);
 		n_silent += json_is_number(json_object_get(item, "silentSeconds"));
 	}
-	if (!now.cells.n && service && !options->watch)
-		(void)say_unknown(options->run_dir, service);
 	if (!now.cells.n && !options->no_headers)
 		text_add(ret, "no backend%s%s is draining\n", service ? " of " : "", service ? service : "");
 	put_table(&now, "", now_spare, options, ret);
@@ -191,12 +195,12 @@ static void draw_holders(const json_t *answer, const char *service, const struct
 	struct table holders = { .columns = holder_columns, .n_columns = ARRAY_SIZE(holder_columns) };
 	struct text states = { 0 };
 	const json_t *item;
-	size_t i, n_unread = 0;
+	size_t i, n_unread = 0, n_unlisted = 0;
 
 	json_array_foreach(json_object_get(answer, "drains"), i, item) {
 		if (!is_of_service(item, service))
 			continue;
-		add_holders(&holders, item);
+		n_unlisted += add_holders(&holders, item);
 		add_states(item, &states);
 		n_unread += !json_object_get(item, "states");
 	}
@@ -205,6 +209,9 @@ static void draw_holders(const json_t *answer, const char *service, const struct
 	if (states.n && n_unread && !bare)
 		text_add(ret, "... and %zu more drains: name a Service to see theirs\n", n_unread);
 	put_table(&holders, "\n", holder_spare, options, ret);
+	if (n_unlisted && !bare)
+		text_add(ret, "... and %zu more: the " HOLDERS_TEXT " oldest of each drain are shown; `ipvsadm -Lnc` lists all\n",
+			 n_unlisted);
 	text_fini(&states);
 }
 
@@ -261,8 +268,31 @@ static void draw_ended(const json_t *answer, const char *service, const struct s
 		text_add(ret, "... and %zu more: -o json shows them\n", n - ENDED_SHOWN);
 }
 
+static bool has_service(const json_t *list, const char *service)
+{
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (strcmp(member_text(json_array_get(list, i), "service"), service) == 0)
+			return true;
+	return false;
+}
+
+/* A deleted Service is known as long as there is something to show. */
+static bool is_unknown(const json_t *answer, const char *service, const char *run_dir)
+{
+	static const char *const lists[] = { "drains", "outcomes", "byHand" };
+	CLEANUP(free_p) char *reason = NULL;
+
+	for (size_t i = 0; i < ARRAY_SIZE(lists); i++)
+		if (has_service(json_object_get(answer, lists[i]), service))
+			return false;
+	reason = unknown_reason(run_dir, service);
+	return reason;
+}
+
 static bool draw(const json_t *answer, const char *service, const struct screen_options *options, struct text *ret)
 {
+	if (service && !options->watch && is_unknown(answer, service, options->run_dir))
+		return false;
 	draw_now(answer, service, options, ret);
 	if (options->holders)
 		draw_holders(answer, service, options, ret);
