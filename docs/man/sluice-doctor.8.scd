@@ -72,7 +72,8 @@ Each line begins with its level:
 
 *virtual servers*
 	Those that the running sluice did not create and no Service needs, for example from an earlier proxy, with the commands that
-	remove them.
+	remove them. One with a firewall mark is a problem if a rule gives that mark to a Service's packets, and a warning if a rule
+	may, or none is found. One with port 0 is a warning at a Service's address.
 
 *tables*
 	How long the chains in the IPVS connection table are; how full it is (conn_max, Linux 7.2 and later), and how full conntrack is.

@@ -14,11 +14,11 @@ Prints a Service and its EndpointSlices for each virtual server in the kernel, w
 made it: address, port, scheduler, persistence, forwarding, servers and weights. Changes nothing, loads no module, and needs
 root.
 
-With these manifests, *sluice run* takes the virtual servers over as they are: *sluice plan* lists only operations on addresses
-and the packet filter. A Service is named by protocol and port, like *tcp-80*. If several addresses have that port, the address
-is added: *tcp-80-203-0-113-10*.
+With these manifests, *sluice run* takes the virtual servers over as they are. Only *sh* and *mh* gain the fallback flag, with a
+note: it matters for the clients of a server with weight 0, which get another server instead of a refusal.
 
-Notes are comments in the output. If the output is no terminal, they go to standard error too.
+A Service is named by protocol and port, like *tcp-80*, or *tcp-80-203-0-113-10* if several addresses have that port. Notes are
+comments in the output. If that is no terminal, they go to standard error too.
 
 # WHAT THE TABLE DOES NOT HAVE
 
@@ -26,18 +26,22 @@ Health checks
 	A Service has its check as a comment. Remove the *#*, or write another check.
 
 Servers that are out of service
-	Add those that fail their checks now, and sorry servers. A sorry server that is in use looks like any other server.
+	Add those that fail their checks now, and sorry servers. A sorry server that is in use is exported as an ordinary server:
+	give its EndpointSlice the annotation *sluice/backup*.
 
 The weight of a server with weight 0
 	It is exported with 0, so sluice drains and deletes it; for UDP, at once. If it only fails a check, write its weight.
 
 # WHAT MANIFESTS CANNOT EXPRESS
 
-These virtual servers are *left out*, because sluice would change them. Their Service is a comment, as near as possible, and
-sluice leaves them alone until you remove the *#*:
+A virtual server with a *firewall mark* or *port 0* gets a *sluice example* command with its servers, and the steps that end it.
+Services alone do not: IPVS prefers the mark. *sluice plan*, *status*, *why* and *doctor* name one that can take the
+connections of a Service, and the rule that sets its mark.
 
-- firewall marks, and port 0; these have no Service at all
-- one-packet scheduling (*ops*), persistence for more than a day, and *sh* or *mh* without the fallback flag, which sluice always sets
+These are *left out* too, because sluice would change them. Their Service is a comment, and sluice leaves them alone until you
+remove the *#*:
+
+- one-packet scheduling (*ops*), and persistence for more than a day
 - servers with different ways of forwarding, with another address family, or with a loopback address
 - with direct routing or a tunnel, a server whose port is not that of the virtual server
 

@@ -3,6 +3,7 @@
 #include "cli/export_text.h"
 
 #include "cli/draft.h"
+#include "core/doctor/catch_all.h"
 #include "core/model/policy.h"
 
 #include <linux/ip_vs.h>
@@ -14,7 +15,8 @@
 #define COMMENT_COLUMNS 98
 
 #define UNKNOWN \
-	"The table does not have health checks, servers that fail theirs now, or sorry servers that are not in use: add them."
+	"The table does not have health checks, servers that fail theirs now, or sorry servers that are not in use: add them. " \
+	"A sorry server that is in use looks like any other server: give its EndpointSlice the annotation sluice/backup."
 
 enum effect {
 	EFFECT_NONE,     /* the Service says what the kernel has */
@@ -25,7 +27,7 @@ enum effect {
 struct writer {
 	struct text *out, *notes;
 	bool complete;
-	char subject[VS_TEXT]; /* the current virtual server */
+	char subject[CATCH_ALL_TEXT]; /* the current virtual server */
 	bool left_out;
 };
 
@@ -72,9 +74,11 @@ static void take_attrs(struct writer *w, const struct survey_vs *vs, struct draf
 	draft_annotate(d, "scheduler", sched);
 	if (usual != sched_flags(sched, port))
 		draft_annotate(d, "scheduler-flags", port == HASH_PORT_OFF ? "none" : "sh-port");
-	if (flags != sched_flags(sched, port))
-		note(w, EFFECT_LEFT_OUT, "its scheduler has other flags (ipvsadm -b) than sluice gives %s%s", sched,
-		     usual ? ", which always gets the fallback flag" : "");
+	if (usual && (flags | IP_VS_SVC_F_SCHED_SH_FALLBACK) == sched_flags(sched, port) && flags != sched_flags(sched, port))
+		note(w, EFFECT_NONE, "sluice adds the flag %s-fallback (vs-set in its plan). Clients keep their server; "
+		     "those of a server with weight 0 get another one, and are no longer refused", sched);
+	else if (flags != sched_flags(sched, port))
+		note(w, EFFECT_LEFT_OUT, "its scheduler has other flags (ipvsadm -b) than sluice gives %s", sched);
 	if (vs->entry.attrs.flags & IP_VS_SVC_F_ONEPACKET)
 		note(w, EFFECT_LEFT_OUT, "sluice has no one-packet scheduling (ops)");
 	if (vs->entry.attrs.flags & VS_FLAG_PERSISTENT)
@@ -194,6 +198,63 @@ static void add_service(struct writer *w, struct survey_vs *vs, bool shares_port
 		text_add(w->out, "%s", text_str(&text));
 }
 
+/* The command that prints a Service with its settings and servers. ADDRESS and PORT are for the reader to fill in. */
+static void add_example(const struct survey_vs *vs, struct text *ret)
+{
+	const struct vs_entry *e = &vs->entry;
+	const struct forwarding way = usual_way(vs);
+	const bool v6 = e->key.ip.family == AF_INET6;
+	char ip[IP_TEXT];
+
+	text_add(ret, "sluice example --name NAME --scheduler %s", e->attrs.sched);
+	if (e->attrs.flags & VS_FLAG_PERSISTENT)
+		text_add(ret, " --persistence %us", e->attrs.timeout_s);
+	if (forwarding_is_direct(&way))
+		text_add(ret, " --forwarding %s", way.method == FORWARD_ROUTE ? "route" : "tunnel");
+	if (way.method == FORWARD_GUE)
+		text_add(ret, " --tunnel-type gue --tunnel-port %u", way.port);
+	else if (way.method == FORWARD_GRE)
+		text_add(ret, " --tunnel-type gre");
+	if (way.checksum)
+		text_add(ret, " --tunnel-checksum %s", way.checksum == IP_VS_TUNNEL_ENCAP_FLAG_CSUM ? "csum" : "remcsum");
+	text_add(ret, v6 ? " [%s]:PORT" : " %s:PORT", e->mark ? "ADDRESS" : ip_format(&e->key.ip, ip));
+	if (!e->mark && e->key.proto != PROTO_TCP)
+		text_add(ret, "/%s", proto_name(e->key.proto));
+	for (const struct rs_entry *rs = vs->servers.v; rs && rs < vs->servers.v + vs->servers.n; rs++) {
+		text_add(ret, rs->row.key.ip.family == AF_INET6 ? " [%s]:" : " %s:", ip_format(&rs->row.key.ip, ip));
+		if (rs->row.key.port && !forwarding_is_direct(&way))
+			text_add(ret, "%u", rs->row.key.port);
+		else
+			text_add(ret, "PORT");
+		if (rs->weight != 1)
+			text_add(ret, "=%u", rs->weight);
+	}
+}
+
+/* Services alone do not end it, so all steps are named. */
+static void add_catch_all(struct writer *w, struct survey_vs *vs)
+{
+	const struct catch_all it = { vs->entry.key, vs->entry.mark };
+	CLEANUP(text_fini) struct text example = { 0 };
+	CLEANUP(free_p) char *last = NULL;
+	char key[CATCH_ALL_TEXT];
+
+	sort_rows(vs->servers.v, vs->servers.n, sizeof(*vs->servers.v), server_order);
+	(void)catch_all_name(&it, w->subject);
+	note(w, EFFECT_LEFT_OUT, "%s. First write a Service for each %s:",
+	     it.mark ? "sluice has no firewall marks" : "port 0 means all ports, and a Service has to list its ports",
+	     it.mark ? "address and port that gets this mark" : "port that clients use");
+	add_example(vs, &example);
+	text_add(w->notes, "  %s\n", example.s);
+	text_add(w->out, "#   %s\n", example.s); /* in one line, to be copied */
+	(void)catch_all_ipvsadm(&it, key);
+	last = xfmt("%s When `ipvsadm -Ln %s` counts no connection, delete it: ipvsadm -D %s", it.mark ?
+		    "Once sluice serves them, delete the rule that sets the mark, also in the firewall's files: until then this "
+		    "virtual server takes their connections, whatever is drained or fails. `sluice doctor` names the rule." :
+		    "Once sluice has bound the address, it refuses new connections to all other ports.", key, key);
+	add_note(w, last);
+}
+
 static void add_timeouts(struct writer *w, const struct ipvs_timeouts *t)
 {
 	const struct {
@@ -240,16 +301,12 @@ bool export_text(struct survey *survey, struct text *ret, struct text *ret_notes
 
 		text_add(ret, "---\n");
 		w.left_out = false;
-		if (vs->entry.mark) {
-			(void)snprintf(w.subject, sizeof(w.subject), "firewall mark %u", vs->entry.mark);
-			note(&w, EFFECT_LEFT_OUT, "write a Service for each address and port that gets this mark");
+		if (vs->entry.mark || !vs->entry.key.port) {
+			add_catch_all(&w, vs);
 			continue;
 		}
 		(void)vs_format(&vs->entry.key, w.subject);
-		if (vs->entry.key.port)
-			add_service(&w, vs, (i && !port_cmp(vs, vs - 1)) || (i + 1 < n && !port_cmp(vs, vs + 1)));
-		else
-			note(&w, EFFECT_LEFT_OUT, "port 0 means all ports, and a Service has to list its ports");
+		add_service(&w, vs, (i && !port_cmp(vs, vs - 1)) || (i + 1 < n && !port_cmp(vs, vs + 1)));
 	}
 	return w.complete;
 }

@@ -92,7 +92,8 @@ static void check_node(struct problem_sources *s, bool all_rules)
 	if (host.health_port_not_ours)
 		kube_proxy_find_port(&host); /* a container, or a unit without CAP_SYS_PTRACE, does not see its process */
 	host.masquerade_all = s->masquerade_all;
-	if (doctor_needs_services(&host.foreign) || doctor_needs_addresses(&host))
+	catch_alls_copy(reconcile_catch_alls(s->reconcile), &host.catch_alls);
+	if (doctor_needs_services(&host.foreign) || doctor_needs_addresses(&host) || host.catch_alls.list.n)
 		reconcile_host_info(s->reconcile, 0, &host);
 	else if (!host_info_number(&host, TEXT_FORWARDING6))
 		reconcile_host_info(s->reconcile, AF_INET6, &host);
@@ -144,6 +145,7 @@ void problem_sources_trace(const struct problem_sources *s, const struct ip *cli
 	host_info_read_running(true, NULL, &host);
 	ways_read(s->device, &host);
 	host_info_set_client(client, &host);
+	catch_alls_copy(reconcile_catch_alls(s->reconcile), &host.catch_alls);
 	for (size_t i = 0; i < view->n_traces; i++)
 		trace_end_at_node(&view->traces[i], &host, view->arena);
 	host_info_fini(&host);

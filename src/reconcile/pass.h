@@ -64,6 +64,7 @@ struct pass {
 struct reads {
 	struct retry retry;         /* of lists */
 	struct kernel_rss rss;      /* kept for its memory */
+	struct catch_alls catch_alls; /* of the last list */
 	bool filter_intact;         /* result of the last read of the filter */
 	int64_t vs_count;           /* how many virtual servers the kernel should have, if no other process made or deleted any */
 	struct mono drains_due;     /* no drain needs a check before; a plan or an operation sets it to the present */

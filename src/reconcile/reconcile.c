@@ -59,6 +59,7 @@ void reconcile_free(struct reconcile *r)
 	notices_fini(&r->clients.notices);
 	free(r->clients.probes.v);
 	free(r->clients.prompted_at.v);
+	free(r->reads.catch_alls.list.v);
 	observed_fini(&r->observed);
 	wanted_free(r->wanted);
 	facts_fini(&r->facts);

@@ -113,6 +113,7 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_query *
 struct problems *reconcile_problems(struct reconcile *r); /* for other producers, and listeners. Borrowed */
 /* Adds to the survey the virtual servers that take new connections and their backends. family 0: of both. */
 void reconcile_host_info(const struct reconcile *r, uint8_t family, struct host_info *ret);
+const struct catch_alls *reconcile_catch_alls(const struct reconcile *r); /* borrowed until the next turn */
 size_t reconcile_servers(const struct reconcile *r); /* number of virtual and real servers in the kernel */
 struct history *reconcile_history(struct reconcile *r); /* the last changes of each Service. Borrowed */
 /* The uid of a Service ("namespace/name"); "": unknown. Borrowed until the next change. */

@@ -8,7 +8,7 @@ unit_tests = {
   'core/health': ['passive_check', 'round', 'suspects'],
   'core/weight': ['weight'],
   'core/plan': ['ack', 'observed'],
-  'core/doctor': ['doctor', 'features', 'firewall_eval', 'take_over'],
+  'core/doctor': ['catch_all', 'doctor', 'features', 'firewall_eval', 'take_over'],
   'core/status': ['drain_samples', 'history', 'search', 'summary', 'traffic'],
   'http': ['line_parser', 'port', 'response'],
   'decode/yaml': ['document'],

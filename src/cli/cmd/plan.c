@@ -3,11 +3,13 @@
 
 #include "cli/client.h"
 #include "cli/plan_text.h"
+#include "core/doctor/doctor.h"
 #include "core/status/refusal.h"
 #include "options/config.h"
 #include "store/journal.h"
 #include "daemon/sources.h"
 #include "kernel/empty.h"
+#include "kernel/inspect/host_info.h"
 #include "kernel/linux/linux.h"
 #include "kernel/module.h"
 #include "serve/control.h"
@@ -160,6 +162,32 @@ static void check_schedulers(struct dry_run_result *plan)
 	json_decref(lacks);
 }
 
+/* Only if there are any, because it reads all packet filters. */
+static void check_catch_alls(struct dry_run_result *plan)
+{
+	struct findings found = { 0 };
+	struct view_problem *all;
+	struct host_info host;
+
+	host_info_read_running(true, NULL, &host);
+	catch_alls_copy(&plan->catch_alls, &host.catch_alls);
+	for (size_t i = 0; i < plan->n_vss; i++)
+		*vec_push(&host.services) = plan->vss[i].key;
+	doctor_judge_catch_alls(&host, &found);
+	all = arena_alloc(plan->arena, (plan->n_problems + found.rows.n) * sizeof(*all));
+	for (size_t i = 0; i < plan->n_problems; i++)
+		all[i] = plan->problems[i];
+	plan->problems = all;
+	for (const struct finding *f = found.rows.v; f && f < found.rows.v + found.rows.n; f++)
+		all[plan->n_problems++] = (struct view_problem){
+			.kind = f->level == DOCTOR_PROBLEM ? PROBLEM_NODE : PROBLEM_NODE_WARNING,
+			.object = arena_strdup(plan->arena, f->entry), .text = arena_strdup(plan->arena, f->found),
+			.advice = arena_strdup(plan->arena, f->advice),
+		};
+	findings_fini(&found);
+	host_info_fini(&host);
+}
+
 /* ctx: the exit code. */
 static void put_json(void *ctx, const struct text *text)
 {
@@ -237,6 +265,8 @@ static int run(void *target, const char *const *args, size_t n)
 		r = make(config, &gathered, &plan, &err);
 	if (r == 0 && !gathered.no_kernel && !lacks_scheduler("rr")) /* a machine without IPVS is only used to check files */
 		check_schedulers(&plan);
+	if (r == 0 && plan.catch_alls.list.n)
+		check_catch_alls(&plan);
 	code = r < 0 ? say_failed(&err) : print(config, &gathered, &plan);
 	dry_run_result_fini(&plan);
 	model_free(gathered.model);

@@ -499,6 +499,7 @@ void doctor_judge_daemon(const struct host_info *host_info, struct findings *ret
 	doctor_judge_proxy(host_info, ret);
 	if (doctor_sees_proxy_rules(&host_info->foreign, AF_INET) || doctor_sees_proxy_rules(&host_info->foreign, AF_INET6))
 		doctor_judge_leftovers(host_info, ret);
+	doctor_judge_catch_alls(host_info, ret);
 }
 
 void doctor_judge(const struct host_info *host_info, const char *device, struct findings *ret)
@@ -521,6 +522,7 @@ void doctor_judge(const struct host_info *host_info, const char *device, struct 
 		doctor_judge_tracking(&host_info->foreign, ret);
 	doctor_judge_lost_nat(host_info, ret);
 	doctor_judge_neighbours(host_info, ret);
+	doctor_judge_catch_alls(host_info, ret);
 	doctor_judge_routes(host_info, ret);
 	doctor_judge_tunnels(host_info, ret);
 	judge_early_demux(host_info, ret);

@@ -76,7 +76,8 @@ static enum match match_of(const struct walk *w, const struct foreign_rule *rule
 {
 	if (!foreign_takes_requests(rule) || (w->vs && !goal_has(&rule->goal, w->vs)))
 		return NEVER;
-	if (rule->verdict == FOREIGN_NOTRACK || rule->verdict == FOREIGN_OFFLOAD || foreign_accepts_for_now(w->foreign, rule))
+	if (rule->verdict == FOREIGN_NOTRACK || rule->verdict == FOREIGN_OFFLOAD || rule->verdict == FOREIGN_MARK ||
+	    foreign_accepts_for_now(w->foreign, rule))
 		return NEVER;
 	if (rule->from.ip.family && w->client.family && !cidr_has(&rule->from, &w->client))
 		return NEVER;

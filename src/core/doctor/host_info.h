@@ -1,7 +1,7 @@
 /* The facts about a node that `sluice doctor` checks. kernel/inspect/host_info collects them. */
 #pragma once
 #include "base/cidr.h"
-#include "core/model/types.h"
+#include "core/doctor/catch_all.h"
 
 /* Files that are copied as text. */
 #define HOST_INFO_TEXTS(X)                                                     \
@@ -109,6 +109,7 @@ enum foreign_verdict {
 	FOREIGN_DNAT,    /* to another address or port */
 	FOREIGN_NOTRACK,
 	FOREIGN_OFFLOAD, /* adds the connection to a flowtable */
+	FOREIGN_MARK,    /* sets the packet's mark, and goes on */
 };
 enum ct_state { CT_INVALID = 1, CT_ESTABLISHED = 2, CT_RELATED = 4, CT_NEW = 8 };
 /* The destination that a rule matches, as far as sluice understands the rule. {0}: any. */
@@ -122,6 +123,7 @@ struct foreign_rule {
 	uint64_t handle;     /* of nft; for iptables-legacy the number of the rule in its chain, from 1 */
 	uint32_t chain, to;  /* indexes in chains; to: the target of FOREIGN_JUMP */
 	enum foreign_verdict verdict;
+	uint32_t mark;       /* FOREIGN_MARK: what a packet without a mark gets */
 	unsigned states;     /* matches only these conntrack states (bits of enum ct_state); 0: all */
 	bool vague;          /* it has more conditions than states, from and goal */
 	struct cidr from;    /* the source; .ip.family 0: any */
@@ -185,6 +187,7 @@ struct host_info {
 	enum managed managers[MANAGER_COUNT];
 	VEC(struct vs_key) services; /* virtual servers, without firewall marks; none: unknown */
 	VEC(struct vs_key) backends; /* of some of them, on other hosts or in pods; none: unknown */
+	struct catch_alls catch_alls;
 	struct ip client;            /* whose connections are followed through firewalls; family 0: anybody's */
 	bool client_here;            /* it is the node itself */
 	struct host_info_process health_port; /* the process that listens on TCP port 10256 */

@@ -332,6 +332,22 @@ static bool end_at_tunnel(struct trace *trace, const struct host_info *host, str
 	return any;
 }
 
+/* Returns whether a firewall mark takes the connection away from sluice. */
+static bool end_at_mark(struct trace *trace, const struct host_info *host, struct arena *arena)
+{
+	struct findings all = { 0 }, found = { 0 };
+	bool taken;
+
+	doctor_judge_catch_alls(host, &all);
+	findings_take(&all, DOCTOR_PROBLEM, &found);
+	taken = found.rows.n;
+	if (taken)
+		end(trace, arena, TRACE_UNKNOWN, xfmt("%s %s", found.rows.v[0].entry, found.rows.v[0].found),
+		    xstrdup(found.rows.v[0].advice));
+	findings_fini(&found);
+	return taken;
+}
+
 /* A problem of the node also explains why backends do not answer. */
 void trace_end_at_node(struct trace *trace, struct host_info *host, struct arena *arena)
 {
@@ -349,7 +365,7 @@ void trace_end_at_node(struct trace *trace, struct host_info *host, struct arena
 	if (found.rows.n)
 		end(trace, arena, TRACE_DROPPED, xfmt("%s: %s", found.rows.v[0].entry, found.rows.v[0].found),
 		    xstrdup(found.rows.v[0].advice));
-	else if (!end_at_tunnel(trace, host, arena))
+	else if (!end_at_mark(trace, host, arena) && !end_at_tunnel(trace, host, arena))
 		end_at_bridge(trace, host, arena);
 	findings_fini(&found);
 }

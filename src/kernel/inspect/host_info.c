@@ -127,26 +127,29 @@ static struct vs_key parse_hex(const char *at)
 	return vs;
 }
 
-static void add_service(const char *proto, const char *at, struct host_info *ret)
+/* False: it has a mark, or port 0. */
+static bool add_service(const char *proto, const char *at, struct host_info *ret)
 {
 	struct vs_key vs = parse_hex(at);
 
 	if (vs.port && proto_parse(proto, &vs.proto) == 0)
 		*vec_push(&ret->services) = vs;
+	return vs.port;
 }
 
 /* Reads /proc/net/ip_vs: "IP Virtual Server version 1.2.1 (size=4096)", "TCP  0A600005:0050 rr" and
  * "  -> 0A600005:1F90 Masq 1 3 20". The list of connections itself would be slow: for each page of it the
- * kernel walks its table from the start. */
-static void read_ipvs(const char *root, struct host_info *ret)
+ * kernel walks its table from the start. Returns whether it has seen a catch-all. */
+static bool read_ipvs(const char *root, struct host_info *ret)
 {
 	CLEANUP(free_p) char *path = xfmt("%s/proc/net/ip_vs", root);
 	CLEANUP(free_p) char *line = NULL;
 	size_t cap = 0;
 	FILE *f = fopen(path, "re");
+	bool any = false;
 
 	if (!f)
-		return;
+		return false;
 	(void)setvbuf(f, NULL, _IOFBF, 1 << 16);
 	while (ret->services.n < SERVICES_MAX && getline(&line, &cap, f) > 0) {
 		uint64_t active, inactive;
@@ -158,14 +161,16 @@ static void read_ipvs(const char *root, struct host_info *ret)
 		} else if (sscanf(line, " -> %63s %*s %*d %" SCNu64 " %" SCNu64, address, &active, &inactive) == 3) {
 			ret->ipvs_connections += active + inactive;
 			*vec_push(&ret->ways.backends) = parse_hex(address).ip;
-		} else if (sscanf(line, "%7[A-Z] %63s", proto, address) == 2) {
-			add_service(proto, address, ret);
+		} else if (sscanf(line, "%7[A-Z] %63s", proto, address) == 2 && strlen(proto) > 2) { /* not the titles */
+			any = !add_service(proto, address, ret) || any;
 		}
 	}
 	(void)fclose(f);
+	return any;
 }
 
-/* Replaces what read_ipvs() has found in the beginning of a large table. That stays if the kernel refuses. */
+/* Replaces what read_ipvs() has found in the beginning of a large table, and adds catch-alls. The former stays if
+ * the kernel refuses. */
 static void read_large_ipvs(const struct vs_keys *expected, struct host_info *ret)
 {
 	struct kernel_vss vss = { 0 };
@@ -190,6 +195,7 @@ static void read_large_ipvs(const struct vs_keys *expected, struct host_info *re
 			*vec_push(&ret->ways.backends) = rss.rows.v[k].key.ip;
 		}
 	}
+	catch_alls_copy(&vss.others, &ret->catch_alls);
 	kernel_rss_fini(&rss);
 	kernel_vss_fini(&vss);
 	ipvs_close(&ipvs);
@@ -315,16 +321,18 @@ static bool is_clock_unsynced(void)
 
 void host_info_read(const struct host_info_options *options, struct host_info *ret)
 {
+	bool catch_alls;
+
 	*ret = (struct host_info){ .untracked = options->untracked, .net_admin = kernel_linux_net_admin(), .clock_unsynced = is_clock_unsynced() };
 	read_texts(options->root, ret);
 	find_modules(options, ret);
 	compare_sysctls(options->root, ret);
-	read_ipvs(options->root, ret);
+	catch_alls = read_ipvs(options->root, ret);
 	find_managers(options, ret);
 	find_mark_chain_user(options->root, ret);
 	if (*options->root)
 		return;
-	if (ret->services.n == SERVICES_MAX && (options->whole_table || limits_connections(ret)))
+	if (ret->services.n == SERVICES_MAX ? options->whole_table || limits_connections(ret) : catch_alls)
 		read_large_ipvs(options->expected, ret);
 	read_foreign(ret);
 	read_legacy(SIZE_MAX, ret);

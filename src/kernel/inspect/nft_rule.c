@@ -28,12 +28,14 @@ enum content {
 	HAS_OTHER,
 	HAS_STATE, HAS_STATUS, HAS_DIRECTION,         /* of conntrack */
 	HAS_FAMILY, HAS_ADDRESS, HAS_PROTO, HAS_PORT, /* the port is the destination's */
+	HAS_NUMBER,                                   /* a constant, or what becomes of the mark 0 */
 	HAS_DEVICE, HAS_DEVICE_NAME,                  /* where the packet comes in or leaves */
 };
 struct reading {
 	struct rule_reading *ret;
 	enum content content;
 	uint8_t mask[16]; /* these bits of it are looked at */
+	uint32_t number;  /* HAS_NUMBER */
 	uint8_t family;   /* HAS_ADDRESS: its family … */
 	bool source;      /* … and whether it is the source, not the destination */
 	unsigned loads;   /* since the last comparison; more than one for "ip saddr . tcp dport" */
@@ -43,6 +45,7 @@ static void load(struct reading *r, enum content content)
 {
 	r->content = content;
 	r->loads++;
+	r->number = 0;
 	memset(r->mask, 0xff, sizeof(r->mask));
 }
 
@@ -90,6 +93,8 @@ static int see_immediate(struct reading *r, const struct nlattr *data)
 	if (ntohl(nl_u32(at[NFTA_IMMEDIATE_DREG])) == NFT_REG_VERDICT)
 		return foreign_verdict_read(at[NFTA_IMMEDIATE_DATA], r->ret);
 	load(r, HAS_OTHER);
+	if (filter_get_value(at[NFTA_IMMEDIATE_DATA], &r->number, sizeof(r->number)) == 0)
+		r->content = HAS_NUMBER;
 	return 0;
 }
 
@@ -138,6 +143,10 @@ static int see_bitwise(struct reading *r, const struct nlattr *data)
 	if (nl_attrs_in(data, rules, ARRAY_SIZE(rules), at) < 0)
 		return -EBADMSG;
 	(void)read_bytes(at[NFTA_BITWISE_XOR], flips, sizeof(flips));
+	if (r->content == HAS_NUMBER && !r->number) {
+		memcpy(&r->number, flips, sizeof(r->number));
+		return 0;
+	}
 	if ((r->content != HAS_ADDRESS && r->content != HAS_STATE && r->content != HAS_STATUS) || memcmp(flips, none, sizeof(none)) != 0 ||
 	    !read_bytes(at[NFTA_BITWISE_MASK], r->mask, sizeof(r->mask)))
 		r->content = HAS_OTHER;
@@ -182,13 +191,15 @@ static int see_meta(struct reading *r, const struct nlattr *data)
 		enum content content;
 	} known[] = {
 		{ NFT_META_NFPROTO, HAS_FAMILY }, { NFT_META_L4PROTO, HAS_PROTO }, { NFT_META_IIF, HAS_DEVICE }, { NFT_META_IIFNAME, HAS_DEVICE_NAME },
-		{ NFT_META_OIF, HAS_DEVICE }, { NFT_META_OIFNAME, HAS_DEVICE_NAME },
+		{ NFT_META_OIF, HAS_DEVICE }, { NFT_META_OIFNAME, HAS_DEVICE_NAME }, { NFT_META_MARK, HAS_NUMBER },
 	};
-	static const struct nl_rule rules[] = { [NFTA_META_KEY] = { 4, true, false } };
+	static const struct nl_rule rules[] = { [NFTA_META_KEY] = { 4, true, false }, [NFTA_META_SREG] = { 4, true, false } };
 	const struct nlattr *at[ARRAY_SIZE(rules)];
 
 	if (nl_attrs_in(data, rules, ARRAY_SIZE(rules), at) < 0)
 		return -EBADMSG;
+	if (at[NFTA_META_SREG] && ntohl(nl_u32(at[NFTA_META_KEY])) == NFT_META_MARK && r->content == HAS_NUMBER)
+		r->ret->mark = r->number;
 	load(r, HAS_OTHER);
 	for (size_t i = 0; i < ARRAY_SIZE(known) && at[NFTA_META_KEY]; i++)
 		if (ntohl(nl_u32(at[NFTA_META_KEY])) == known[i].key)

@@ -60,10 +60,8 @@ void foreign_limit_address(struct foreign_rule *rule, bool source, const struct 
 		*place = range;
 }
 
-void foreign_add(struct foreign *foreign, const struct rule_reading *reading)
+static void add_ranges(struct foreign *foreign, const struct rule_reading *reading)
 {
-	if (!reading->has_verdict)
-		return;
 	if (!reading->n_ranges)
 		*vec_push(&foreign->rules) = reading->rule;
 	for (size_t i = 0; i < reading->n_ranges; i++) {
@@ -72,4 +70,18 @@ void foreign_add(struct foreign *foreign, const struct rule_reading *reading)
 		foreign_limit_ports(&rule, reading->ranges[i][0], reading->ranges[i][1]);
 		*vec_push(&foreign->rules) = rule;
 	}
+}
+
+void foreign_add(struct foreign *foreign, const struct rule_reading *reading)
+{
+	if (reading->mark) {
+		struct rule_reading marking = *reading;
+
+		marking.rule.verdict = FOREIGN_MARK;
+		marking.rule.mark = reading->mark;
+		marking.rule.is_goto = false;
+		add_ranges(foreign, &marking);
+	}
+	if (reading->has_verdict)
+		add_ranges(foreign, reading);
 }

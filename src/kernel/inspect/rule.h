@@ -9,6 +9,7 @@ enum set_keys { KEYS_STATES, KEYS_PORTS, KEYS_PROTOS };
 struct rule_reading {
 	struct foreign_rule rule;
 	bool has_verdict;
+	uint32_t mark;          /* it gives this one to a packet that has none; 0: it does not, or nobody knows which */
 	bool tracks;            /* it makes the kernel track connections */
 	char to[FOREIGN_NAME];  /* FOREIGN_JUMP of nf_tables: the chain */
 	char set[FOREIGN_NAME]; /* the rule is only for the elements of this set; "": none */
@@ -26,5 +27,5 @@ void foreign_limit_proto(struct foreign_rule *rule, uint8_t proto);
 void foreign_limit_states(struct foreign_rule *rule, unsigned states);
 void foreign_limit_address(struct foreign_rule *rule, bool source, const struct ip *address, const uint8_t mask[16]);
 
-/* Appends the rule if it has a verdict: once for each range of ports. */
+/* Appends the rule if it has a verdict, after one for its mark: once for each range of ports. */
 void foreign_add(struct foreign *foreign, const struct rule_reading *reading);

@@ -109,6 +109,8 @@ void foreign_target_read(const struct xt_part *target, struct rule_reading *ret)
 	uint16_t flags = 0; /* struct xt_ct_target_info begins with them */
 
 	copy_info(target, &flags, sizeof(flags));
+	if (is_named(target, "MARK"))
+		copy_info(target, &ret->mark, sizeof(ret->mark)); /* struct xt_mark_tginfo2 begins with it */
 	if (is_named(target, "REJECT"))
 		foreign_set_verdict(ret, FOREIGN_DROP);
 	if (is_named(target, "NFQUEUE") || is_named(target, "TPROXY") || is_named(target, "SYNPROXY"))

@@ -323,11 +323,14 @@ int ipvs_get_rs(const struct nlmsghdr *nlh, const struct vs_key *vs, struct rs_r
 int ipvs_take_vs(void *ctx, const struct nlmsghdr *nlh)
 {
 	struct kernel_vss *ret = ctx;
+	struct vs_entry other;
 	struct vs_row row;
 	int code = ipvs_get_vs(nlh, &row);
 
 	if (code == 0)
 		*vec_push(&ret->rows) = row;
+	else if (code == 1 && ipvs_get_vs_entry(nlh, &other) == 0)
+		catch_alls_add(&ret->others, &other.key, other.mark);
 	return code < 0 ? code : 0;
 }
 

@@ -4,7 +4,7 @@
 
 struct survey_vs {
 	struct vs_entry entry;
-	VEC(struct rs_entry) servers; /* not read for a mark or port 0 */
+	VEC(struct rs_entry) servers;
 };
 struct survey {
 	VEC(struct survey_vs) list;

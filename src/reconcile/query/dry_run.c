@@ -176,6 +176,7 @@ int dry_run_make(const struct reconcile_options *options, struct kernel *kernel,
 		take_wanted(r, ret);
 		take_checks(r, ret);
 		take_problems(r, ret);
+		catch_alls_copy(&r->reads.catch_alls, &ret->catch_alls);
 		ret->incomplete = pass_in_doubt(r);
 	}
 	reconcile_free(r);
@@ -185,6 +186,7 @@ int dry_run_make(const struct reconcile_options *options, struct kernel *kernel,
 void dry_run_result_fini(struct dry_run_result *result)
 {
 	arena_free(result->arena);
+	free(result->catch_alls.list.v);
 	*result = (struct dry_run_result){ 0 };
 }
 

@@ -45,6 +45,7 @@ struct dry_run_result {
 	struct dry_run_check *checks; /* by Service */
 	size_t n_checks, n_unchecked; /* n_unchecked: the other Services that have a virtual server */
 	bool checks_off;              /* the daemon would not make them (--health-checks) */
+	struct catch_alls catch_alls; /* in the kernel */
 	bool incomplete; /* some objects could not be read */
 };
 

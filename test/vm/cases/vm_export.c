@@ -26,7 +26,12 @@ static const struct {
 	const char *table, *note;
 } others[] = {
 	{ "-A -f 7 -s rr\n-a -f 7 -r 192.0.2.11 -g\n", "firewall mark 7 is left out" },
+	{ "", "--scheduler rr --forwarding route ADDRESS:PORT 192.0.2.11:PORT\n" },
+	{ "", "ipvsadm -D -f 7" },
 	{ "-A -t 203.0.113.20:0 -s rr -p 60\n", "203.0.113.20:0/tcp is left out: port 0" },
+	{ "-A -u [2001:db8:2::20]:0 -s rr -p 60\n-a -u [2001:db8:2::20]:0 -r [2001:db8:1::11]:0 -m -w 2\n",
+	  "--persistence 60s [2001:db8:2::20]:PORT/udp [2001:db8:1::11]:PORT=2\n" },
+	{ "", "ipvsadm -D -u [2001:db8:2::20]:0" },
 	{ "-A -u 203.0.113.21:53 -s rr -o\n-a -u 203.0.113.21:53 -r 192.0.2.11 -g\n",
 	  "21:53/udp is left out: sluice has no one-packet" },
 	{ "-A -t 203.0.113.22:80 -s rr -p 90000\n", "22:80/tcp is left out: its timeout is 90000 s" },
@@ -98,10 +103,23 @@ static void what_cannot_be_expressed_is_named(void)
 		need(strstr(notes, others[i].note), "\"%s\" is not among the notes:\n%s", others[i].note, notes);
 }
 
+/* As `lb_algo sh` makes it. */
+static void sh_gets_its_fallback_flag(void)
+{
+	struct world *w = world_new();
+
+	restore(w, "-A -t 203.0.113.10:80 -s sh\n-a -t 203.0.113.10:80 -r 192.0.2.11:80 -g\n");
+	world_must(w, NODE, "%s export >%s/lvs.yaml 2>%s/notes", sluice_path(), w->manifests, w->dir);
+	world_must(w, NODE, "grep -q 'adds the flag sh-fallback' %s/notes", w->dir);
+	(void)daemon_start(w, "");
+	await(START_MS, strstr(saved(w), "-s sh -b sh-fallback\n"), "the table is\n%s", saved(w));
+}
+
 int main(int argc, char **argv)
 {
 	static const struct check_test tests[] = {
 		{ "the-table-stays-and-comes-back", the_table_stays_and_comes_back, 0, false },
+		{ "sh-gets-its-fallback-flag", sh_gets_its_fallback_flag, 0, false },
 		{ "what-cannot-be-expressed-is-named", what_cannot_be_expressed_is_named, 0, false },
 	};
 
