@@ -1,14 +1,13 @@
-"""Two directors with keepalived and sluice, their servers and a client, each in a network namespace.
+"""Two directors with systemd, keepalived and sluice, their servers and a client, each in a network namespace.
 
   203.0.113.0/24 and 2001:db8:2::/64 (eth0): client, d1, d2, and the servers that answer directly
-  192.0.2.0/24 (eth1):                       d1, d2, and the servers behind NAT, whose gateway 192.0.2.254 moves with VRRP
+  192.0.2.0/24 and 2001:db8:1::/64 (eth1):   d1, d2, and the servers behind NAT, whose gateway 192.0.2.254 moves with VRRP
 
-A director also has its own /run, /etc/keepalived, /etc/sluice and /etc/default, so commands work as the guide prints them."""
+A director also has its own processes, /run and configuration (see boot), so commands work as the guide prints them."""
 import collections
 import contextlib
 import json
 import os
-import signal
 import socket
 import struct
 import subprocess
@@ -18,9 +17,10 @@ import time
 import rig
 
 HERE = os.path.dirname(os.path.realpath(__file__))
-WAIT_S, ANSWER_S = 120, 30  # on the slowest machine
+WAIT_S = int(os.environ.get("WAIT_S", 120))  # on the slowest machine
+ANSWER_S = WAIT_S / 4
 WEB, WEB6, DNS, NAT = "203.0.113.10", "2001:db8:2::10", "203.0.113.53", "203.0.113.11"
-PRIVATE = "/run /etc/keepalived /etc/sluice /etc/default"
+CGROUPS = "/sys/fs/cgroup"
 
 
 def until(condition, what):
@@ -37,36 +37,40 @@ def thread(function, *args):
 class Machine:
     all = []
 
-    def __init__(self, name):
+    def __init__(self, name, holder=("unshare", "--net", "--mount", "sh", "-c", "echo $$; exec cat")):
+        """holder: makes the namespaces, and prints the id of a process in them."""
         self.name = name
-        self.holder = subprocess.Popen(["unshare", "--net", "--mount", "sh", "-c", "echo; exec cat"],
-                                       stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-        self.holder.stdout.readline()
+        self.holder = subprocess.Popen(holder, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        self.pid = int(self.holder.stdout.readline())
+        self.children = [self.holder]
         Machine.all.append(self)
         self.sh("ip link set lo up")
 
     def attempt(self, script):
-        path = "%s:%s:%s" % (HERE, os.path.dirname(os.environ["SLUICE"]), os.environ["PATH"])
-        return subprocess.run(["nsenter", "--target", str(self.holder.pid), "--net", "--mount", "sh", "-ec", script], text=True,
+        return subprocess.run(["nsenter", "--target", str(self.pid), "--all", "sh", "-ec", script], text=True,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                              env=dict(os.environ, PATH=path), timeout=2 * WAIT_S)
+                              env={"PATH": "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"}, timeout=2 * WAIT_S)
 
     def sh(self, script):
         done = self.attempt(script)
         assert done.returncode == 0, "%s: %s\n%s" % (self.name, script, done.stdout)
         return done.stdout
 
+    def spawn(self, *words):
+        self.children.append(subprocess.Popen(["nsenter", "--target", str(self.pid), "--net", "--mount", *words]))
+
     def write(self, path, text):
         self.sh("cat >%s <<'END-OF-FILE'\n%s\nEND-OF-FILE" % (path, text.rstrip("\n")))
 
     def socket(self, family=socket.AF_INET, kind=socket.SOCK_STREAM):
         """Leaves this thread in the machine's network."""
-        rig.Namespace("/proc/%d/ns/net" % self.holder.pid).enter()
+        rig.Namespace("/proc/%d/ns/net" % self.pid).enter()
         return socket.socket(family, kind)
 
     def end(self):
-        self.holder.kill()
-        self.holder.wait()
+        for child in self.children:
+            child.kill()
+            child.wait()
 
 
 class Network(Machine):
@@ -75,9 +79,10 @@ class Network(Machine):
         self.sh("for b in lan back; do ip link add $b up type bridge mcast_snooping 0; done")
 
     def plug(self, machine, bridge, number, device="eth0"):
-        self.sh(f"ip link add {machine.name}{bridge} up master {bridge} type veth peer {device} netns {machine.holder.pid}")
-        machine.sh(f"ip link set {device} up; " + (f"ip addr add 192.0.2.{number}/24 dev {device}" if bridge == "back" else
-                   f"ip addr add 203.0.113.{number}/24 dev eth0; ip addr add 2001:db8:2::{number}/64 dev eth0 nodad"))
+        self.sh(f"ip link add {machine.name}{bridge} up master {bridge} type veth peer {device} netns {machine.pid}")
+        v4, v6 = ("192.0.2.", "2001:db8:1::") if bridge == "back" else ("203.0.113.", "2001:db8:2::")
+        machine.sh(f"ip link set {device} up; ip addr add {v4}{number}/24 dev {device}; "
+                   f"ip addr add {v6}{number}/64 dev {device} nodad")
         return machine
 
     def cable(self, director, state):
@@ -86,15 +91,21 @@ class Network(Machine):
 
 class Director(Machine):
     def __init__(self, network, number):
-        super().__init__("d%d" % number)
+        inside = f"mount -t tmpfs -o mode=755 none /run; read -r pid _ </proc/self/stat; echo $pid; " \
+                 f"mount -t proc none /proc; exec {HERE}/boot"
+        super().__init__("d%d" % number, ["sh", "-ec", f"""
+            mountpoint -q {CGROUPS} || mount -t cgroup2 none {CGROUPS}
+            mkdir {CGROUPS}/director$$; echo $$ >{CGROUPS}/director$$/cgroup.procs
+            exec unshare --net --mount --cgroup --pid --fork --kill-child sh -ec '{inside}'"""])
         network.plug(self, "lan", 100 + number)
         network.plug(self, "back", number, "eth1")
-        self.sh(f"for d in {PRIVATE}; do mkdir -p $d; mount -t tmpfs none $d; done")
+        until(lambda: self.attempt("systemctl is-active sysinit.target").returncode == 0, "systemd does not start")
 
     def start_sluice(self, options, manifests):
         self.write("/etc/sluice/all.yaml", manifests)
         self.write("/etc/default/sluice", 'SLUICE_OPTIONS="--manifests /etc/sluice %s"' % options)
         self.sh("systemctl start sluice")
+        until(lambda: self.states() and self.states() <= {"serving", "standby"}, "sluice does not serve")
 
     def status(self):
         return json.loads(self.attempt("sluice status -o json").stdout)
@@ -116,11 +127,16 @@ class Director(Machine):
     def log(self, unit):
         return self.attempt("cat /run/%s.log" % unit).stdout
 
-    def end(self):
-        for unit in ("sluice", "keepalived"):
-            with contextlib.suppress(ValueError, ProcessLookupError):
-                os.killpg(int(self.attempt("cat /run/%s.main" % unit).stdout), signal.SIGKILL)
-        super().end()
+
+def service(name, address, backends, annotations="", port=80):
+    return f"""---
+{{apiVersion: v1, kind: Service, metadata: {{name: {name}, annotations: {{{annotations}}}}},
+ spec: {{clusterIP: "{address}", ports: [{{port: {port}}}]}}}}
+---
+{{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, addressType: IPv{6 if ":" in address else 4}, ports: [{{port: {port}}}],
+ metadata: {{name: {name}, labels: {{kubernetes.io/service-name: {name}}}}},
+ endpoints: [{", ".join('{addresses: ["%s"]}' % backend for backend in backends)}]}}
+"""
 
 
 class Server:
@@ -128,6 +144,7 @@ class Server:
 
     def __init__(self, machine, udp=()):
         self.machine, self.name, self.well = machine, machine.name.encode(), True
+        self.status, self.delay_s = 200, 0  # of its page, while it is well
         listener = machine.socket(socket.AF_INET6)
         listener.bind(("::", 80))
         listener.listen(100)
@@ -145,7 +162,8 @@ class Server:
         with conn, contextlib.suppress(OSError):
             while request := conn.recv(4096):
                 if request.startswith(b"GET"):
-                    conn.sendall(b"HTTP/1.0 %d X\r\nContent-Length: 2\r\n\r\nok" % (200 if self.well else 503))
+                    time.sleep(self.delay_s)
+                    conn.sendall(b"HTTP/1.0 %d X\r\nContent-Length: 2\r\n\r\nok" % (self.status if self.well else 503))
                     return
                 if request == b"reset\n":
                     reset(conn)

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""pair.py [-l] [CASE...]: two directors with the real keepalived, as docs/directors.md describes them. $SLUICE is the program."""
+"""pair.py [-l] [CASE...]: two directors with the real keepalived and systemd, as docs/directors.md describes them.
+
+$SLUICE is the program. Only for a virtual machine: it leaves control groups behind."""
 import os
 import re
 import sys
@@ -7,8 +9,9 @@ import time
 import traceback
 
 sys.dont_write_bytecode = True
+import single  # noqa: E402
 from machines import (DNS, HERE, NAT, WEB, WEB6, Director, Held, Machine, Network, Server, call, calls, load, reset,  # noqa: E402
-                      until)
+                      service, until)
 
 GUIDE = os.path.join(HERE, "../../../docs/directors.md")
 CONF, MANIFESTS = "/etc/keepalived/keepalived.conf", "/etc/sluice/lvs.yaml"
@@ -22,11 +25,11 @@ def block(heading, language):
 
 
 def patched(text, diff):
-    """Each part of the diff adds lines after its context, or at the end."""
+    """Each part of the diff adds lines around its context, or at the end."""
     for part in diff.split("\n\n"):
-        context, added = ("".join(line[1:] + "\n" for line in part.splitlines() if line[0] == sign) for sign in " +")
-        assert context in text, "the export lacks:\n" + context
-        text = text.replace(context, context + added, 1) if context else text + added
+        context, whole = ("".join(line[1:] + "\n" for line in part.splitlines() if line[0] in signs) for signs in (" ", " +"))
+        assert context in text, "the file lacks:\n" + context
+        text = text.replace(context, whole, 1) if context else text + whole
     return text
 
 
@@ -34,17 +37,6 @@ def direct_server(machine):
     machine.sh("sysctl -w net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2; "
                f"for a in {WEB}/32 {DNS}/32 {WEB6}/128; do ip addr add $a dev lo; done")
     return machine
-
-
-def service(name, address, backends, annotations=""):
-    return f"""---
-{{apiVersion: v1, kind: Service, metadata: {{name: {name}, annotations: {{{annotations}}}}},
- spec: {{clusterIP: "{address}", ports: [{{port: 80}}]}}}}
----
-{{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, addressType: IPv{6 if ":" in address else 4}, ports: [{{port: 80}}],
- metadata: {{name: {name}, labels: {{kubernetes.io/service-name: {name}}}}},
- endpoints: [{", ".join('{addresses: ["%s"]}' % backend for backend in backends)}]}}
-"""
 
 
 class Pair:
@@ -93,9 +85,7 @@ def the_guide():
     export, compare, change, back = (block(h, "sh") for h in ("1. Export the table", "2. Compare", "3. Change over", "Back"))
     r1, r2, _ = (Server(direct_server(p.network.plug(Machine(name), "lan", n)), (DNS, "203.0.113.%d" % n))
                      for name, n in (("r1", 21), ("r2", 22), ("sorry", 29)))
-    typed = diff.count("\n+") + (export + 2 * (compare + change)).count("\n") + 1  # the last one copies the file
-    print("     %d lines are typed on both directors; keepalived.conf has %d" % (typed, conf.count("\n")))
-    assert typed < conf.count("\n")
+    tracking, reload = (block("4. Let VRRP follow sluice", language) for language in ("diff", "sh"))
     p.start_keepalived(conf, WEB)
     until(lambda: len(p.d1.table()) == len(p.d2.table()) == 6, "keepalived does not fill the table")
     busy, idle = Held(p.client, [WEB] * 4), Held(p.client, [WEB] * 4)
@@ -110,6 +100,11 @@ def the_guide():
             assert not re.search(r"\b[rv]s-[a-z]+", plan), plan
         for director in reversed(p.both):
             director.sh(change)
+        for director in reversed(p.both):
+            director.write(CONF, patched(director.sh("cat " + CONF), tracking))
+            director.sh(reload)
+            assert director.sh("systemctl is-active keepalived") == "active\n"
+            until(lambda: "VRRP_Script(sluice) succeeded" in director.log("keepalived"), "VRRP does not follow sluice")
         p.await_roles(p.d1, p.d2)
         await_sync(p.d2, idle)
     assert p.d1.table() == p.d2.table() == table
@@ -130,7 +125,11 @@ def the_guide():
     until(lambda: [row.split()[4] for row in p.d2.table() if row.startswith("-a -u")] == ["203.0.113.21:53"] and
           call(p.client, WEB) == "r1", "the first server does not return alone")
     assert calls(p.client, DNS, 6) == {"r1": 6}
-    r2.well = True
+    r1.status = 302
+    until(lambda: call(p.client, WEB) == "sorry", "a redirect passes the check, unlike with keepalived")
+    r1.status, r1.delay_s, r2.well = 200, 3, True
+    until(lambda: set(calls(p.client, WEB, 4)) == {"r1", "r2"}, "a slow server fails the check, unlike with keepalived")
+    r1.delay_s = 0
     p.d1.sh("systemctl stop keepalived")  # it waits for the connections, as with preempt_delay
     p.network.cable(p.d1, "up")
     await_sync(p.d1, later)
@@ -139,6 +138,18 @@ def the_guide():
     p.await_roles(p.d1, p.d2)
     for held in (busy, idle, later):
         held.use("after the first director's return")
+
+    await_sync(p.d2, later)
+    with load(p.client, (WEB, DNS), busy, "a restart of sluice"):
+        p.d1.sh("systemctl restart sluice")
+    p.d1.sh("systemctl stop sluice")
+    until(lambda: p.d2.has(WEB) and not p.d1.has(WEB), "a director without sluice keeps the address")
+    assert p.d2.log("keepalived").count("Entering MASTER") == 2, "a restart of sluice has moved the address"
+    p.d2.sh("systemctl stop sluice")
+    until(lambda: p.d1.has(WEB) and not p.d2.has(WEB), "without any sluice, nobody has the address")
+    for director in p.both:
+        director.sh("systemctl start sluice")
+    p.await_roles(p.d1, p.d2)
 
     with load(p.client, (WEB, DNS), busy, "the way back"):
         for director in reversed(p.both):
@@ -254,9 +265,9 @@ def the_daemons():
     assert "Connection sync on sync0, id 51: sends and receives." in director.sh("sluice status")
     director.sh("ipvsadm --stop-daemon backup")
     await_running()
-    director.sh("kill -STOP $(cat /run/sluice.main); ip link del sync0")
+    director.sh("systemctl kill -s STOP sluice; ip link del sync0")
     plug()
-    director.sh("kill -CONT $(cat /run/sluice.main)")
+    director.sh("systemctl kill -s CONT sluice")
     until(lambda: director.log("sluice").count("started the kernel's sync") == 3, "they stay on the deleted device")
     await_running()
     director.sh("systemctl stop sluice")
@@ -266,7 +277,8 @@ def the_daemons():
 
 
 CASES = {case.__name__.replace("_", "-"): case
-         for case in (the_guide, both_are_servers, nat_and_drains, a_reset_by_the_backend, quiet_connections, the_daemons)}
+         for case in (the_guide, both_are_servers, nat_and_drains, a_reset_by_the_backend, quiet_connections, the_daemons,
+                      *single.CASES)}
 
 
 def passes(name):
