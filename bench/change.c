@@ -3,6 +3,7 @@
 #include "api_rig.h"
 
 #include "base/text.h"
+#include "reconcile/health/detectors.h"
 
 #include <arpa/inet.h>
 #include <err.h>
@@ -78,9 +79,9 @@ static __attribute__((noinline)) size_t step_verdict(struct rig *b)
 {
 	const struct rs_key rs = backend(1);
 
-	reconcile_checked(b->reconcile, "bench/s0", &rs, true);
+	checks_result(reconcile_detectors(b->reconcile), "bench/s0", &rs, true);
 	rig_settle(b);
-	reconcile_checked(b->reconcile, "bench/s0", &rs, false);
+	checks_result(reconcile_detectors(b->reconcile), "bench/s0", &rs, false);
 	rig_settle(b);
 	return 2;
 }

@@ -29,6 +29,7 @@
 #define CLOCK_EVERY 8      /* checks that begin */
 #define LATE_MIN_MS 1000   /* a check is late if it has waited for its interval, and at least this long */
 #define LATE_SHOWN_MS 15000
+#define ICMP_GAP_MS 1000   /* Linux sends one address one error in this time (icmp_ratelimit) */
 
 /* A backend of one Service, as the key of a map. Only the first two members are hashed. */
 struct checked_key {
@@ -49,6 +50,7 @@ struct target {
 	struct mono began;      /* the last check; MONO_NEVER: none yet */
 	int64_t lost_ms;        /* of the checker's clock, at that time */
 	struct mono not_run;    /* since when its checks cannot run; MONO_NEVER: they can */
+	struct mono refused_at; /* a client from this node's address got "port unreachable"; MONO_NEVER */
 	uint64_t phase;         /* of the interval */
 	struct plain_probe *plain; /* the running check; both NULL: none */
 	struct tls_probe *tls;
@@ -177,7 +179,10 @@ static void on_late(struct target *t)
 		return;
 	}
 	cancel(t);
-	take_answer(t, probe_timed_out(&t->check, answer, sizeof(answer)), answer);
+	if (check_silence_passes(&t->check) && mono_set(t->refused_at) && t->refused_at.ms >= t->began.ms - ICMP_GAP_MS)
+		take_answer(t, PROBE_REFUSED, PROBE_REFUSED_TEXT);
+	else
+		take_answer(t, probe_timed_out(&t->check, answer, sizeof(answer)), answer);
 }
 
 /* This check may leave its connection to the next one. In each interval half of the backends may, so that the load is even. Those that are new, fail or
@@ -408,7 +413,7 @@ void checker_put(struct checker *checker, const char *service, const struct chec
 	t->checker = checker;
 	t->key = checked_key(service, rs);
 	t->key.service = xstrdup(service);
-	t->began = t->not_run = MONO_NEVER;
+	t->began = t->not_run = t->refused_at = MONO_NEVER;
 	t->verdict = (struct rise_fall){ .failing = failing, .since = checker->now };
 	set_check(t, check);
 	t->phase = t->key.hash ^ hash_bytes(HASH_START, &t->key.rs, sizeof(t->key.rs));
@@ -429,6 +434,14 @@ void checker_ask(struct checker *checker, const char *service, const struct rs_k
 	t->began = MONO_NEVER;
 	if (!t->queued.waits)
 		plan_next(t);
+}
+
+void checker_refused(struct checker *checker, const char *service, const struct rs_key *rs)
+{
+	struct target *t = find(checker, service, rs);
+
+	if (t && (!t->check.port || t->check.port == rs->port))
+		t->refused_at = mono_now();
 }
 
 void checker_drop(struct checker *checker, const char *service, const struct rs_key *rs)

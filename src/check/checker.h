@@ -23,6 +23,8 @@ void checker_put(struct checker *checker, const char *service, const struct chec
 void checker_ask(struct checker *checker, const char *service, const struct rs_key *rs);
 void checker_drop(struct checker *checker, const char *service, const struct rs_key *rs); /* an unknown one is fine */
 void checker_wake(struct checker *checker); /* call it after any number of these three */
+/* A masqueraded client got "port unreachable" from it. A check then gets none, because the backend limits its errors. */
+void checker_refused(struct checker *checker, const char *service, const struct rs_key *rs);
 
 /* Adds the checks to the real servers, drains and ways in view. */
 void checker_view(const struct checker *checker, struct view *view);

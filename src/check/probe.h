@@ -8,14 +8,16 @@ struct uv_loop_s;
 enum probe_end {
 	PROBE_PASSED,
 	PROBE_FAILED,
+	PROBE_REFUSED, /* it has failed too: by a reset, or "port unreachable" */
 	PROBE_NOT_RUN, /* this machine could not make the check, which says nothing about the backend */
 };
-#define PROBE_REFUSED "connection refused"
-/* answer: "connected", "status 503", PROBE_REFUSED; borrowed for the call. */
+#define PROBE_REFUSED_TEXT "connection refused"
+/* answer: "connected", "status 503", PROBE_REFUSED_TEXT; borrowed for the call. */
 typedef void probe_ended_fn(void *ctx, enum probe_end end, const char *answer);
 
 enum probe_end probe_timed_out(const struct check *check, char *ret_answer, size_t size); /* what silence means for this check */
 bool probe_needs_curl(const struct check *check); /* it is for tls_probe_new(), not for plain_probe_new() */
+bool probe_can_send(const struct rs_key *to);     /* this machine has a route there; sends nothing */
 
 /* tcp: sends a SYN, and resets the connection in place of the handshake's last ACK. http: connects, asks for a page, and ends by
  * a reset too. dns, udp: sends a datagram. */

@@ -44,8 +44,8 @@ void tls_probe_cancel(struct tls_probe *probe)
 	free(probe);
 }
 
-/* Could this machine send something there? Connecting a UDP socket only looks for a route. */
-static bool can_send(const struct rs_key *to)
+/* Connecting a UDP socket only looks for a route. */
+bool probe_can_send(const struct rs_key *to)
 {
 	CLEANUP(close_p) int fd = socket(to->ip.family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	struct sockaddr_in v4 = { .sin_family = AF_INET, .sin_port = htons(to->port) };
@@ -53,7 +53,8 @@ static bool can_send(const struct rs_key *to)
 
 	memcpy(&v4.sin_addr, to->ip.bytes, sizeof(v4.sin_addr));
 	memcpy(&v6.sin6_addr, to->ip.bytes, sizeof(v6.sin6_addr));
-	return fd >= 0 && (to->ip.family == AF_INET ? connect(fd, (struct sockaddr *)&v4, sizeof(v4)) : connect(fd, (struct sockaddr *)&v6, sizeof(v6))) == 0;
+	return fd >= 0 && (to->ip.family == AF_INET ? connect(fd, (struct sockaddr *)&v4, sizeof(v4)) :
+						      connect(fd, (struct sockaddr *)&v6, sizeof(v6))) == 0;
 }
 
 static void on_ended(CURL *easy, CURLcode code)
@@ -78,10 +79,10 @@ static void on_ended(CURL *easy, CURLcode code)
 	} else if (code == CURLE_OUT_OF_MEMORY) { /* libcurl's word for a line beyond CURL_MAX_HTTP_HEADER */
 		answer = xstrdup("no end of a header line in 100 kB");
 	} else if (code == CURLE_COULDNT_CONNECT && cause) {
-		end = cause == ECONNREFUSED || can_send(&probe->to) ? PROBE_FAILED : PROBE_NOT_RUN;
+		end = cause == ECONNREFUSED || probe_can_send(&probe->to) ? PROBE_FAILED : PROBE_NOT_RUN;
 		answer = xstrdup(cause == ECONNREFUSED ? "connection refused" : strerror((int)cause));
 	} else {
-		end = code != CURLE_COULDNT_CONNECT || can_send(&probe->to) ? PROBE_FAILED : PROBE_NOT_RUN;
+		end = code != CURLE_COULDNT_CONNECT || probe_can_send(&probe->to) ? PROBE_FAILED : PROBE_NOT_RUN;
 		answer = xstrdup(libcurl.easy_strerror(code));
 	}
 	ended = probe->ended;

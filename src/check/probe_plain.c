@@ -343,7 +343,10 @@ bool plain_probe_can_renew(const struct plain_probe *probe)
 
 static void fail(struct plain_probe *probe, int error)
 {
-	end(probe, PROBE_FAILED, error == ECONNREFUSED ? PROBE_REFUSED : strerror(error));
+	if (error == ECONNREFUSED)
+		end(probe, PROBE_REFUSED, PROBE_REFUSED_TEXT);
+	else
+		end(probe, PROBE_FAILED, strerror(error));
 }
 
 /* send() also takes an ICMP error that the first query has caused since the last look. */

@@ -103,6 +103,7 @@ static void turn(struct run *run)
 	listeners_update(run->listeners);
 	problem_sources_poll(&run->problem_sources);
 	checks_update(&run->checks);
+	second_try_update(run->second_try);
 	history_saver_update(&run->records);
 	rollouts_update(run->rollouts);
 	(void)uv_timer_stop(&run->turn_at);
@@ -430,8 +431,6 @@ static void open_reconcile(struct run *run)
 	options.before_cut_ctx = run;
 	run->reconcile = reconcile_new(&options, run->kernel, run->journal);
 	check_setting(run, "second try", PROBLEM_NODE_WARNING, &err);
-	if (run->second_try)
-		second_try_start(run->second_try, &run->loop, run->reconcile, turn_at_once, run);
 }
 
 /* Opens everything that the daemon needs. Changes sysctls, and nothing else in the kernel. If a start is impossible, the reason is the
@@ -475,6 +474,8 @@ static int open_listeners(struct run *run, struct err *err)
 {
 	run->source = sources_new(run->config, run->node);
 	checks_init(&run->checks, &run->loop, run->reconcile, turn_at_once, run);
+	if (run->second_try)
+		second_try_start(run->second_try, &run->loop, &run->checks);
 	run->problem_sources = (struct problem_sources){ run->reconcile, run->source, run->checks.checker,
 							 .masquerade_all = run->config->masquerade_all,
 							 .device = run->config->device };

@@ -4,12 +4,12 @@
 #include "base/descriptors.h"
 #include "base/timer.h"
 #include "check/probe.h"
+#include "daemon/checks.h"
 #include "kernel/conntrack/reports.h"
 #include "kernel/linux/linux.h"
-#include "reconcile/reconcile.h"
+#include "reconcile/health/detectors.h"
 
 #include <errno.h>
-#include <string.h>
 #include <utlist.h>
 #include <uv.h>
 
@@ -26,9 +26,8 @@ struct second_try {
 	struct plain_probes *probes;
 	struct open_probe *open; /* the oldest first */
 	size_t open_max;
-	struct reconcile *reconcile; /* NULL: not started */
-	void (*wake)(void *ctx);
-	void *ctx;
+	struct checks *checks; /* NULL: not started */
+	struct prober prober;
 	uv_poll_t reports_poll, answers_poll;
 	uv_timer_t timer;
 };
@@ -60,12 +59,18 @@ static void forget(struct second_try *t, struct open_probe *open)
 static void on_ended(void *ctx, enum probe_end end, const char *text)
 {
 	struct open_probe *open = ctx;
-	enum answer answer = end == PROBE_PASSED ? ANSWER_ACCEPTED : ANSWER_NOT_RUN;
+	static const enum answer answers[] = {
+		[PROBE_PASSED] = ANSWER_ACCEPTED, [PROBE_FAILED] = ANSWER_UNREACHABLE, [PROBE_REFUSED] = ANSWER_REFUSED,
+		[PROBE_NOT_RUN] = ANSWER_NOT_RUN,
+	};
 
-	if (end == PROBE_FAILED)
-		answer = strcmp(text, PROBE_REFUSED) == 0 ? ANSWER_REFUSED : ANSWER_UNREACHABLE;
-	reconcile_probed(open->owner->reconcile, &open->to, answer);
+	ejections_probed(open->owner->checks->detectors, &open->to, answers[end]);
 	forget(open->owner, open);
+}
+
+static bool has_route(void *ctx, const struct rs_key *to)
+{
+	return probe_can_send(to);
 }
 
 static enum answer probe(void *ctx, const struct rs_key *to)
@@ -78,7 +83,7 @@ static enum answer probe(void *ctx, const struct rs_key *to)
 	if (plain_probes_open(t->probes) >= t->open_max)
 		return ANSWER_NOT_RUN;
 	open = xzalloc(sizeof(*open));
-	*open = (struct open_probe){ .owner = t, .to = *to, .until = mono_after(mono_now(), ROUND_MS) };
+	*open = (struct open_probe){ .owner = t, .to = *to, .until = mono_after(mono_now(), PROBE_LIFE_MS) };
 	open->probe = plain_probe_new(t->probes, &tcp, to, NULL, on_ended, open, NULL);
 	if (open->probe) {
 		DL_APPEND(t->open, open);
@@ -86,7 +91,7 @@ static enum answer probe(void *ctx, const struct rs_key *to)
 	}
 	no_route = errno == ENETUNREACH || errno == EHOSTUNREACH || errno == EINVAL; /* the last: a blackhole route */
 	free(open);
-	return no_route ? ANSWER_UNREACHABLE : ANSWER_NOT_RUN;
+	return no_route ? ANSWER_NO_ROUTE : ANSWER_NOT_RUN;
 }
 
 /* until MONO_NEVER: all. */
@@ -111,9 +116,9 @@ static void run(struct second_try *t)
 
 	plain_probes_read(t->probes);
 	cancel_probes(t, mono_now());
-	due = reconcile_suspects(t->reconcile, probe, t, &changed);
+	due = ejections_run(t->checks->detectors, &t->prober, &changed);
 	if (changed)
-		t->wake(t->ctx);
+		t->checks->wake(t->checks->ctx);
 	if (plain_probes_ready(t->probes))
 		due = mono_now();
 	if (t->open)
@@ -135,22 +140,30 @@ static void on_answers(uv_poll_t *poll, int status, int events)
 
 static void take_report(void *ctx, const struct report *report)
 {
-	reconcile_report(ctx, report);
+	struct second_try *t = ctx;
+
+	checks_report(t->checks, report);
+	ejections_report(t->checks->detectors, report, &t->prober);
 }
 
 static void on_reports(uv_poll_t *poll, int status, int events)
 {
 	struct second_try *t = poll->data;
 
-	reports_read(&t->reports, take_report, t->reconcile);
+	reports_read(&t->reports, take_report, t);
 	run(t);
 }
 
-void second_try_start(struct second_try *t, uv_loop_t *loop, struct reconcile *reconcile, void (*wake)(void *ctx), void *ctx)
+void second_try_update(struct second_try *t)
 {
-	t->reconcile = reconcile;
-	t->wake = wake;
-	t->ctx = ctx;
+	if (t && ejections_want_run(t->checks->detectors))
+		timer_once(&t->timer, on_timer, 0);
+}
+
+void second_try_start(struct second_try *t, uv_loop_t *loop, struct checks *checks)
+{
+	t->checks = checks;
+	t->prober = (struct prober){ probe, has_route, t };
 	(void)uv_timer_init(loop, &t->timer);
 	(void)uv_poll_init(loop, &t->reports_poll, t->reports.nl.fd);
 	(void)uv_poll_init(loop, &t->answers_poll, plain_probes_fd(t->probes));
@@ -161,7 +174,7 @@ void second_try_start(struct second_try *t, uv_loop_t *loop, struct reconcile *r
 
 void second_try_stop(struct second_try *t)
 {
-	if (!t || !t->reconcile)
+	if (!t || !t->checks)
 		return;
 	cancel_probes(t, MONO_NEVER);
 	uv_close((uv_handle_t *)&t->timer, NULL);

@@ -187,27 +187,17 @@ static void tell_sums(const struct reconcile *r)
 	text_fini(&text);
 }
 
-static enum ejection ejection_of(const struct reconcile *r, const struct op *op)
-{
-	const struct wanted_vs *w = op->why == CAUSE_EJECTED ? wanted_find(r->wanted, &op->vs, NULL) : NULL;
-	const struct wanted_rs *rs = w ? wanted_vs_find(w, &op->rs) : NULL;
-
-	return rs ? rs->ejected : EJECTED_NOT;
-}
-
 static void record(struct reconcile *r, const char *service, const struct op *op, const struct ack *s, uint32_t notified)
 {
 	const uint32_t cut = op->kind == OP_RS_DEL && s->drain_ended ? s->active + s->inactive : 0;
-	const enum ejection ejected = ejection_of(r, op);
 	struct op with_outcome = *op;
 
 	if (op->kind == OP_RS_DEL && s->drain_ended) {
 		with_outcome.why = CAUSE_DRAIN_ENDED;
 		with_outcome.outcome = s->outcome;
 	}
-	if (ejected && service)
-		history_ejection(&r->history, service, op, ejected, pass_now(r));
-	else if (op->why != CAUSE_SLOW_START) /* its first and last weight are enough */
+	/* The first and last weight of a slow start are enough. An ejection has its note, and its trials would fill the history. */
+	if (op->why != CAUSE_SLOW_START && op->why != CAUSE_EJECTED && op->why != CAUSE_TRIAL)
 		history_op(&r->history, service, &with_outcome, pass_now(r));
 	if (!cut || !service)
 		return;
@@ -265,13 +255,10 @@ static bool cuts(const struct reconcile *r, const struct op *op)
 	return rs && (!rs->drain->on || rs->drain->verdict != DRAIN_DELETE || rs->inactive);
 }
 
-/* Also if a suspect leaves before its round is over. Asking conntrack is too expensive to do it for each backend that leaves. */
+/* Also if a suspect leaves before it is ejected. Asking conntrack is too expensive to do it for each backend that leaves. */
 static bool has_waiting_clients(const struct reconcile *r, const struct op *op)
 {
-	const struct seen_vs *vs = observed_vs(&r->observed, &op->vs);
-	const struct suspect *suspect = vs->service ? suspects_find(&r->suspects, vs->service, op->vs.proto, &op->rs) : NULL;
-
-	return op->vs.proto == PROTO_TCP && (op->why == CAUSE_EJECTED || suspect);
+	return op->vs.proto == PROTO_TCP && (op->why == CAUSE_EJECTED || ejections_clients_wait(&r->detectors, &op->rs));
 }
 
 #define CALL_US 15000 /* requests wait no longer than one call */

@@ -111,8 +111,10 @@ static size_t touch(struct reconcile *r, const struct backend *backend, const ch
 			continue;
 		observed_dirty(&r->observed, vs);
 		service_problems_recheck_vs(r, &vs->key);
-		if (vs->service)
+		if (vs->service) {
 			history_note(&r->history, vs->service, note, pass_now(r));
+			detectors_reconsider(&r->detectors, vs->service);
+		}
 		n++;
 	}
 	return n;

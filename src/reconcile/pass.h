@@ -7,6 +7,7 @@
 #include "core/status/counters.h"
 #include "store/journal.h"
 #include "reconcile/clients.h"
+#include "reconcile/health/detectors.h"
 #include "reconcile/reconcile.h"
 #include "core/status/drain_samples.h"
 
@@ -47,7 +48,6 @@ struct first_lists {
 struct starting {
 	struct retry retry;
 	bool unread_drains; /* the journal has drains of virtual servers that could not be read yet */
-	struct failing verdicts; /* of the last run, for backends that no Service has asked to check yet */
 };
 
 /* The pass that is under way (reconcile.c plans it, apply.c sends it). */
@@ -102,12 +102,6 @@ struct health {
 	bool had_node;          /* this node's Node object has been seen */
 };
 
-/* Backends of a Service whose health checks begin, change or end. One may come more than once. */
-struct check_news {
-	char *service;
-	VEC(struct rs_key) backends;
-};
-
 /* traffic.c */
 struct traffic_reads {
 	struct map of;       /* struct service_traffic: Services that metrics have asked for */
@@ -141,9 +135,8 @@ struct reconcile {
 	struct wanted *wanted;   /* what follows from it */
 	struct observed observed; /* what the kernel has */
 	struct facts facts;      /* about nodes */
-	struct weight_overrides overrides; /* operator_drain.c, checks.c, first_check.c, core/plan/ramp.c */
-	struct suspects suspects; /* eject.c */
-	VEC(struct check_news) check_news; /* checks.c: what the checker has not heard yet */
+	struct weight_overrides overrides; /* operator_drain.c, the detectors, core/plan/ramp.c */
+	struct detectors detectors; /* of backends that fail */
 	struct elements elements; /* what the filter needs for the node as a whole */
 
 	struct first_lists lists;
@@ -181,7 +174,7 @@ size_t start_unclaimed(const struct reconcile *r, struct vs_key *ret, size_t max
 bool problem_of_vs(const struct reconcile *r, const struct seen_vs *vs, const struct wanted_vs *w, const char *service,
 		   struct arena *arena, struct view_problem *ret);
 /* Then only the node's problem is raised: a node may have backends of hundreds of Services. */
-bool problem_is_of_dead_node(enum problem_kind kind, const struct wanted_vs *w);
+bool problem_is_of_dead_node(enum problem_kind kind, const struct weights *weights);
 void service_problems_recheck(void *r, const char *service); /* at the next service_problems_update() */
 void service_problems_recheck_vs(struct reconcile *r, const struct vs_key *key); /* all Services that claim it */
 void service_problems_update(struct reconcile *r);
@@ -198,9 +191,6 @@ void problem_log(void *ctx, const struct problem *problem, bool begins, struct m
 void passive_checks_note(struct reconcile *r, struct seen_vs *vs, const struct kernel_rss *read); /* after each reading of its real servers */
 /* Sets all of ret but its object; texts in arena. False: no backend in service is known to fail. */
 bool passive_checks_problem(const struct seen_vs *vs, struct arena *arena, struct view_problem *ret);
-
-/* eject.c. Sets all of ret but its object; text in arena. False: no probe has found fault with its backends. */
-bool ejections_problem(const struct weights *weights, struct arena *arena, struct view_problem *ret);
 
 /* query/trace.c */
 void traces_view(const struct reconcile *r, const struct trace_target *target, struct view *view); /* sets ways */
@@ -254,17 +244,6 @@ void operator_load(struct reconcile *r); /* from the journal */
 void operator_note_loss(struct reconcile *r); /* at the start: is the journal of an earlier run missing? */
 void operator_view(const struct reconcile *r, struct view *view);
 void operator_view_backend(const struct reconcile *r, const struct backend *backend, struct view_backend *ret);
-
-/* checks.c */
-/* was: NULL if it is new. */
-void checks_compare(struct reconcile *r, const char *service, const struct compiled *was, const struct compiled *now);
-void checks_start(struct reconcile *r); /* takes over the verdicts of the last run */
-void checks_forget_news(struct reconcile *r);
-void checks_drop_unused(struct reconcile *r); /* those of them that no Service has asked for, once all Services are known */
-
-/* first_check.c */
-void first_checks_compare(struct reconcile *r, const char *service, const struct compiled *was, const struct compiled *now);
-void first_checks_start(struct reconcile *r); /* when the kernel has been read */
 
 /* healthz.c */
 void health_received(struct reconcile *r, const struct change *object);

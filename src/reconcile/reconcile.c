@@ -32,9 +32,17 @@ struct reconcile *reconcile_new(const struct reconcile_options *options, struct 
 	r->pass.wake = r->reads.audit_next = r->reads.audit_done = r->reads.audit_began = r->measures.busy_since = MONO_NEVER;
 	r->counters.heard_at = r->counters.done_at = r->lists.complete_at = r->lists.brake_until = r->traffic.read_at = MONO_NEVER;
 	r->start.retry.at = r->reads.retry.at = r->observed.elements_retry.at = MONO_NEVER;
-	r->overrides.failing.refuse = options->refuse_if_all_fail;
+	r->overrides.refuse = options->refuse_if_all_fail;
 	facts_init(&r->facts, &r->options.facts);
-	r->facts.now.suspects = options->second_try ? &r->suspects : NULL;
+	r->facts.now.verdicts = &r->overrides.verdicts;
+	r->facts.now.drains = &r->overrides.drains;
+	r->facts.now.second_try = options->second_try;
+	r->detectors = (struct detectors){
+		.verdicts = &r->overrides.verdicts, .facts = &r->facts.now, .model = r->model, .wanted = r->wanted,
+		.observed = &r->observed, .journal = journal, .history = &r->history, .problems = &r->problems,
+		.clock = options->clock, .clock_ctx = options->clock_ctx, .recheck = service_problems_recheck, .recheck_ctx = r,
+		.makes_checks = options->check_backends,
+	};
 	r->open.started_at = r->open.update_at = MONO_NEVER;
 	problems_listen(&r->problems, (struct problem_listener){ problem_log, r });
 	operator_load(r);
@@ -50,9 +58,7 @@ void reconcile_free(struct reconcile *r)
 	for (size_t i = 0; i < PAST_DRAINS; i++)
 		free(r->ended.list[i].service);
 	weight_overrides_fini(&r->overrides);
-	failing_fini(&r->start.verdicts);
-	checks_forget_news(r);
-	suspects_fini(&r->suspects);
+	detectors_fini(&r->detectors);
 	kernel_rss_fini(&r->reads.rss);
 	if (r->options.wire)
 		r->options.wire->v->free(r->options.wire);
@@ -82,6 +88,11 @@ void reconcile_free(struct reconcile *r)
 struct model *reconcile_model(struct reconcile *r)
 {
 	return r->model;
+}
+
+struct detectors *reconcile_detectors(struct reconcile *r)
+{
+	return &r->detectors;
 }
 
 struct history *reconcile_history(struct reconcile *r)
@@ -236,6 +247,7 @@ bool reconcile_facts(struct reconcile *r)
 	}
 	retry_done(&r->facts.retry);
 	check_node_name(r);
+	ejections_see_nodes(&r->detectors);
 	if (changes & FACTS_EXPOSURE)
 		r->health.changes++; /* load balancers may use another address for their checks */
 	if (changes & (FACTS_NEAR | FACTS_EXPOSURE))
@@ -280,14 +292,17 @@ bool reconcile_compile(struct reconcile *r)
 	size_t n = 0;
 
 	while (n < COMPILES_PER_TURN && (s = model_next_dirty(r->model))) {
-		struct compiled *compiled = compile(s, &r->facts.now);
 		const struct compiled *before = wanted_compiled(r->wanted, s->name);
-		bool was_unread = before && before->unread, unread = compiled->unread;
+		const bool was_unread = before && before->unread;
+		struct compiled *compiled;
+		bool unread;
 
+		detectors_before_compile(&r->detectors, s);
+		compiled = compile(s, &r->facts.now);
+		unread = compiled->unread;
 		service_problems_recheck(r, s->name);
 		health_compare(r, before, compiled);
-		checks_compare(r, s->name, before, compiled);
-		first_checks_compare(r, s->name, before, compiled);
+		detectors_compare(&r->detectors, s->name, before, compiled, r->dry);
 		wanted_set(r->wanted, s->name, s->service ? s->service->created : CREATED_UNKNOWN, compiled, &listener);
 		if (was_unread && !unread)
 			became_readable(r, s->name);
@@ -429,7 +444,8 @@ static struct mono step(struct reconcile *r)
 		return now;
 	}
 	r->pass.version = model_versions(r->model).heard;
-	checks_drop_unused(r);
+	if (!pass_in_doubt(r))
+		checks_drop_unused(&r->detectors);
 	read_count(r);
 	if (read_stale(r)) {
 		if (r->start.unread_drains)

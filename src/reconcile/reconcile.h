@@ -4,11 +4,10 @@
 #include "base/cidr.h"
 #include "base/mono.h"
 #include "core/drain/backend_state.h"
-#include "core/health/suspects.h"
 #include "core/wanted/listing.h"
 #include "reconcile/node_facts.h"
 
-struct check;
+struct detectors;
 struct drain_order;
 struct health_state;
 struct journal;
@@ -29,9 +28,9 @@ struct reconcile_options {
 	size_t plan_part;               /* plan_settings.max_work; 0: the default, some milliseconds of work */
 	uint64_t seed;                  /* of this node, for the order in which backends are added */
 	const struct cidrs *exclude;    /* do not take over what the first start finds in these ranges; borrowed for good; NULL: none */
-	bool check_backends;            /* follow the Services' health checks: see reconcile_checked() */
+	bool check_backends;            /* follow the Services' health checks */
 	bool refuse_if_all_fail;        /* if all backends of a virtual server fail their checks; false: they all stay in service */
-	bool second_try;                /* hold refusals back, and eject backends: see reconcile_report() */
+	bool second_try;                /* hold refusals back, and eject backends */
 	bool synced;                    /* connections of other directors count here too */
 	bool keeps_idle;                /* IPVS keeps idle connections longer than by default: see core/drain/gone_pod.h */
 	struct wire *wire;              /* the reconciler takes it; NULL: clients are sent nothing */
@@ -59,20 +58,7 @@ void reconcile_drift(struct reconcile *r, unsigned areas);
  * -EBUSY: the last backend of a virtual server (both only without order->force); -EAGAIN: the first lists are not complete yet. */
 MUST_CHECK int reconcile_order(struct reconcile *r, const struct drain_order *order, size_t *ret_n, struct err *err);
 
-/* Calls each() for the backends whose checks have begun, changed or ended (check NULL) since the last call, with the last known
- * result. A backend may come more than once. Everything is borrowed for the call. False: there were none. */
-typedef void reconcile_check_fn(void *ctx, const char *service, const struct check *check, const struct rs_key *rs, bool failing);
-bool reconcile_take_checks(struct reconcile *r, reconcile_check_fn *each, void *ctx);
-/* Tells the result of a backend's checks. While they fail it gets no new connections; take a turn then. */
-void reconcile_checked(struct reconcile *r, const char *service, const struct rs_key *rs, bool failing);
-/* Does it wait for its first check? Then reconcile_checked() needs the next answer, whatever that is. */
-bool reconcile_unchecked(const struct reconcile *r, const char *service, const struct rs_key *rs);
-
-/* The second try. After a report of the packet filter, or the answer to a probe, call reconcile_suspects(). */
-void reconcile_report(struct reconcile *r, const struct report *report);
-void reconcile_probed(struct reconcile *r, const struct rs_key *to, enum answer answer);
-/* Sends the probes that are due, and judges. Returns when to call it again. ret_changed: take a turn. */
-struct mono reconcile_suspects(struct reconcile *r, probe_fn *probe, void *ctx, bool *ret_changed);
+struct detectors *reconcile_detectors(struct reconcile *r); /* of backends that fail. Borrowed */
 
 /* One bounded step: one read, or at most KERNEL_OPS_MAX operations. Returns when the next turn is due: at once if that is not after now;
  * MONO_NEVER: only after new input. */

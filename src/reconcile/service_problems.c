@@ -45,6 +45,41 @@ static char *failure_text(const struct reconcile *r, const struct seen_vs *vs, c
 	return xfmt("%s waits until the journal can be written", name);
 }
 
+static bool ejections_problem(const struct weights *weights, struct arena *arena, struct view_problem *ret)
+{
+	const struct wanted_vs *w = weights->vs;
+	const struct wanted_rs *first = NULL;
+	CLEANUP(free_p) char *text = NULL;
+	char vs[VS_TEXT], rs[RS_TEXT];
+	enum ejection cause = EJECTED_NOT;
+	size_t n = 0;
+
+	for (size_t i = 0; i < w->n_rs; i++) {
+		const struct ejected *ejected = weight_ejection(weights, &w->rs[i].key);
+
+		if (ejected && !n++) {
+			first = &w->rs[i];
+			cause = ejected->cause;
+		}
+	}
+	if (!first && !weights_all_refuse(weights))
+		return false;
+	(void)vs_format(&w->key, vs);
+	ret->kind = !first || weights->all_ejected ? PROBLEM_NONE_ANSWERS : PROBLEM_EJECTED;
+	if (!first)
+		text = xfmt("%s: its backends refuse connections", vs);
+	else if (weights->all_ejected)
+		text = xfmt("%s: no backend works, so none is ejected; %s %s", vs, rs_format(&first->key, rs),
+			    ejection_text(cause));
+	else
+		text = xfmt("%s: %zu of %u backends %s ejected; %s %s", vs, n, w->n_rs, n == 1 ? "is" : "are",
+			    rs_format(&first->key, rs), ejection_text(cause));
+	ret->text = arena_strdup(arena, text);
+	ret->advice = first ? problem_info(PROBLEM_EJECTED)->advice :
+			      "does a program listen at their port? Start it, or correct the port in the EndpointSlice";
+	return true;
+}
+
 bool problem_of_vs(const struct reconcile *r, const struct seen_vs *vs, const struct wanted_vs *w, const char *service,
 		   struct arena *arena, struct view_problem *ret)
 {
@@ -68,11 +103,11 @@ bool problem_of_vs(const struct reconcile *r, const struct seen_vs *vs, const st
 		ret->kind = PROBLEM_ON_BACKUPS;
 		text = xfmt("%s: only backups serve", name);
 	} else if (weights.all_fail) {
-		ret->kind = r->overrides.failing.refuse ? PROBLEM_FAILING : PROBLEM_ALL_FAIL;
-		text = refusal_checks_sentence(&vs->key, r->overrides.failing.refuse);
+		ret->kind = r->overrides.refuse ? PROBLEM_FAILING : PROBLEM_ALL_FAIL;
+		text = refusal_checks_sentence(&vs->key, r->overrides.refuse);
 	} else if (vs->retry.tries && (text = failure_text(r, vs, name, &advice))) {
 		ret->kind = vs->served ? PROBLEM_KERNEL_REFUSES : PROBLEM_KERNEL_BLOCKS;
-	} else if (weights.failing && (text = failing_text(&weights, name))) {
+	} else if (weights.verdicts && (text = failing_text(&weights, name))) {
 		ret->kind = PROBLEM_SOME_FAIL;
 	} else if (ejections_problem(&weights, arena, ret) || passive_checks_problem(vs, arena, ret)) {
 		return true;
@@ -99,13 +134,16 @@ static const char *gap_subject(const struct compiled *compiled, const struct gap
 	return ret;
 }
 
-bool problem_is_of_dead_node(enum problem_kind kind, const struct wanted_vs *w)
+bool problem_is_of_dead_node(enum problem_kind kind, const struct weights *weights)
 {
 	if (kind != PROBLEM_EJECTED)
 		return false;
-	for (size_t i = 0; i < w->n_rs; i++)
-		if (w->rs[i].ejected && w->rs[i].ejected != EJECTED_NODE)
+	for (size_t i = 0; i < weights->vs->n_rs; i++) {
+		const struct ejected *ejected = weight_ejection(weights, &weights->vs->rs[i].key);
+
+		if (ejected && ejected->cause != EJECTED_NODE)
 			return false;
+	}
 	return true;
 }
 
@@ -115,6 +153,7 @@ static void check_vs(struct reconcile *r, const struct problem_check *check, con
 	const struct seen_vs *vs = observed_vs(&r->observed, &w->key);
 	const char *service = check->area;
 	struct view_problem found;
+	struct weights weights;
 	char subject[VS_TEXT];
 
 	if (wanted_find(r->wanted, &w->key, NULL) != w) {
@@ -126,13 +165,14 @@ static void check_vs(struct reconcile *r, const struct problem_check *check, con
 	if (!vs || w->exposure == EXPOSURE_HOST)
 		return;
 	if (!r->dry && vs->present && vs->ours && vs->served && !vs->no_sched && !vs->unanswered && !vs->retry.tries &&
-	    !w->inside_only && !w->any_ejected && !w->any_backup && !w->all_refuse && !failing_of(&r->overrides.failing, service))
+	    !w->inside_only && !w->any_backup && !verdicts_of(&r->overrides.verdicts, service))
 		return; /* fast path */
 	if (!problem_of_vs(r, vs, w, service, arena, &found) || problem_info(found.kind)->severity == SEVERITY_NORMAL)
 		return;
 	if ((found.kind == PROBLEM_KERNEL_BLOCKS || found.kind == PROBLEM_KERNEL_REFUSES) && failure_find(r, FAILURE_VS, &w->key))
 		return; /* failures.c has raised it */
-	if (problem_is_of_dead_node(found.kind, w))
+	weights = weights_of(&r->overrides, service, w);
+	if (problem_is_of_dead_node(found.kind, &weights))
 		return;
 	if (w->gap && w->gap->kind == found.kind)
 		(void)gap_subject(compiled, w->gap, subject);

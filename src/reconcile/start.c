@@ -295,10 +295,9 @@ bool start_step(struct reconcile *r)
 			return failed(r);
 		if (!r->dry && r->reads.filter_intact && prepare_device(r) < 0)
 			return failed(r);
-		checks_start(r);
 		advise_routes(r);
 		r->phase = PHASE_RUN;
-		first_checks_start(r);
+		detectors_start(&r->detectors, r->dry);
 		r->reads.audit_next = mono_after(pass_now(r), r->options.sync_period_ms);
 		return true;
 	case PHASE_RUN:

@@ -148,7 +148,7 @@ void daemon_obeys(struct world *w, bool out)
 static void make_plan(struct observed *o, const struct world *w, struct plan *ret)
 {
 	struct operator_drain out = { .backend.at = the_rs[A], .since = MONO_NEVER, .until = MONO_NEVER };
-	const struct weight_overrides overrides = { .drains.list = { &out, w->out, 1 } };
+	const struct weight_overrides overrides = { .drains.list = { &out, w->out, 1 }, .verdicts = source_verdicts(&w->source) };
 	const struct plan_settings settings = { .address_linger_ms = LINGER_MS, .overrides = &overrides };
 
 	plan_make(source_wanted(&w->source), o, &settings, NOW, ret);

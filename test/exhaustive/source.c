@@ -24,18 +24,12 @@ struct drain_settings source_settings(void)
 					.gone_limit_ms = bounds.limit ? LIMIT_MS : LIMIT_NONE };
 }
 
-static void eject_a(struct suspects *suspects, const char *service)
-{
-	const struct mono now = { 0 };
-
-	suspects_report(suspects, service, "http", &(struct report){ .vs = the_vs, .rs = the_rs[A] }, now);
-	suspects_conclude(suspects, suspects_find(suspects, service, the_vs.proto, &the_rs[A]), FOUND_REFUSING, SERVERS, now);
-}
+static struct verdicts a_ejected;
 
 static struct compiled *compiled(const struct source *source)
 {
-	CLEANUP(suspects_fini) struct suspects suspects = { 0 };
-	const struct node_facts facts = { .node = "n1", .sched = "rr", .drain = source_settings(), .suspects = &suspects };
+	const struct node_facts facts = { .node = "n1", .sched = "rr", .drain = source_settings(),
+					  .verdicts = source->a_fails ? &a_ejected : NULL };
 	struct service_port port = { .name = "http", .proto = PROTO_TCP, .port = the_vs.port };
 	struct slice_port target = { .name = "http", .proto = PROTO_TCP, .port = the_rs[A].port };
 	static const uint32_t uids[PODS] = { [POD_ONE] = 1, [POD_TWO] = 2 };
@@ -48,7 +42,6 @@ static struct compiled *compiled(const struct source *source)
 	struct slice backups = slice, *slices[] = { &slice, &backups };
 	const struct service_entry entry = { .name = "default/web", .service = source->service ? &service : NULL,
 					 .slices = { slices, ARRAY_SIZE(slices), ARRAY_SIZE(slices) } };
-	struct compiled *c;
 
 	service.unread = source->reads == NO_SERVICE;
 	slice.unread = source->reads == NO_SLICE;
@@ -64,12 +57,7 @@ static struct compiled *compiled(const struct source *source)
 		backups.endpoints = &endpoints[--slice.n_endpoints];
 		backups.n_endpoints = 1;
 	}
-	if (source->a_fails)
-		eject_a(&suspects, entry.name);
-	c = compile(&entry, &facts);
-	for (size_t i = 0; c && i < c->n_vss; i++)
-		c->vss[i].second_try = false; /* this world has no filter elements */
-	return c;
+	return compile(&entry, &facts);
 }
 
 static void tell(struct wanted *wanted, const struct source *source, void (*touched)(void *ctx, const struct vs_key *key), void *ctx)
@@ -96,6 +84,8 @@ void source_init(void)
 {
 	if (vs_parse("10.96.0.10:80/tcp", &the_vs) < 0 || rs_parse("10.1.0.1:8080", &the_rs[A]) < 0 || rs_parse("10.1.0.2:8080", &the_rs[B]) < 0)
 		abort();
+	(void)verdicts_set_ejected(&a_ejected, "default/web", PROTO_TCP, &the_rs[A],
+				   &(struct ejected){ .cause = EJECTED_REFUSES, .firm = true }, MONO_NEVER);
 	EACH_SOURCE(source) {
 		*place(&source) = wanted_new();
 		tell(*place(&source), &source, untouched, NULL);
@@ -110,6 +100,12 @@ void source_fini(void)
 {
 	EACH_SOURCE(source)
 		wanted_free(*place(&source));
+	verdicts_fini(&a_ejected);
+}
+
+struct verdicts source_verdicts(const struct source *source)
+{
+	return source->a_fails ? a_ejected : (struct verdicts){ 0 };
 }
 
 const struct wanted *source_wanted(const struct source *source)

@@ -19,6 +19,7 @@ const struct wanted *source_wanted(const struct source *source);
 const struct wanted_vs *source_vs(const struct source *source); /* NULL: none */
 bool source_wants(const struct source *source, int rs);
 bool source_serves(const struct world *w, int rs); /* wanted, and not drained by the operator */
+struct verdicts source_verdicts(const struct source *source); /* borrowed */
 bool source_ejects(const struct world *w, int rs); /* it fails, and is not the last one */
 enum pod pod_of(uint32_t uid);
 int server_of(const struct rs_key *key); /* A or B */

@@ -1,4 +1,4 @@
-# A node stays dead when its Node is deleted before its endpoints, and for 10 s after the endpoint that showed it has left.
+# A node stays dead when its Node is deleted before its endpoints, and until its last endpoint has left.
 option second-try on
 service web/http 10.96.0.10:80/tcp
 service dns/dns 10.96.0.53:53/udp
@@ -11,7 +11,7 @@ node n1 192.168.0.1
 node n2 192.168.0.2
 node n3 192.168.0.3
 node n4 192.168.0.4
-pass
+run 1s
 probes lost 192.168.0.2 10.1.0.5 10.1.2.5
 report 10.96.0.10:80/tcp 10.1.0.5:8080
 run 5s

@@ -23,7 +23,7 @@ expect ops rs-raise 10.1.0.5:8080; problem none; outcome none
 run 2m
 probes lost 10.1.0.5:8080
 report 10.96.0.10:80/tcp 10.1.0.5:8080
-run 999ms
+run 849ms
 expect ops none
 run 1ms
 expect ops rs-zero 10.1.0.5:8080; problem answer
@@ -31,7 +31,7 @@ probes accepted 10.1.0.5:8080
 run 2m
 expect ops rs-raise 10.1.0.5:8080
 probes unreachable 10.1.0.5:8080
-report 10.96.0.10:80/tcp 10.1.0.5:8080
+report 10.96.0.10:80/tcp 10.1.0.5:8080 unreachable
 run 5ms
 expect ops rs-zero 10.1.0.5:8080; problem reached
 probes accepted 10.1.0.5:8080

@@ -9,10 +9,11 @@ mute 10.1.0.5:8080
 send held
 probes lost 10.1.0.5:8080
 report 10.96.0.10:80/tcp 10.1.0.5:8080
-run 1m
+run 17s
+report 10.96.0.10:80/tcp 10.1.0.5:8080
 send held
-run 1m
-expect ops none; rs 10.1.0.5:8080 weight 0; drain none; journal drain 10.1.0.5:8080 none; conn held open
+run 25s
+expect rs 10.1.0.5:8080 weight 0; drain none; journal drain 10.1.0.5:8080 none; conn held open
 # It may return at any time, so a hook has to wait.
 expect hook 10.1.0.5 waits
 mute 10.1.0.5:8080 no

@@ -13,7 +13,10 @@ node n1 192.168.0.1
 node n2 192.168.0.2
 node n3 192.168.0.3
 node n4 192.168.0.4
-pass
+run 1s
+report 10.96.0.53:53/udp 10.1.2.5:53
+report 10.96.0.53:53/udp 10.1.2.5:53 served
+run 1s
 probes lost 192.168.0.2 10.1.0.5 10.1.2.5
 report 10.96.0.53:53/udp 10.1.2.5:53
 run 2s

@@ -1,4 +1,4 @@
-# An ejected backend serves again when its last sibling leaves. Alone, it has nobody to be compared with.
+# An ejected backend serves again when its last sibling leaves.
 option second-try on
 service web/http 10.96.0.10:80/tcp
 endpoint web/http 10.1.0.5:8080
@@ -14,7 +14,3 @@ expect rs 10.1.0.5:8080 weight 1; served 10.96.0.10:80/tcp; element second-try {
 probes accepted 10.1.0.5:8080
 run 2s
 expect problem none
-probes refused 10.1.0.5:8080
-report 10.96.0.10:80/tcp 10.1.0.5:8080 reset
-run 1m
-expect ops none; probes 1; problem none

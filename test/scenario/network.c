@@ -7,20 +7,32 @@ void network_fini(struct network *network)
 	free(network->answers.v);
 }
 
-static enum answer probe(void *ctx, const struct rs_key *to)
+static struct network_rule rule_for(const struct network *network, const struct rs_key *to)
 {
-	struct network *network = ctx;
 	struct network_rule rule = { .answer = ANSWER_ACCEPTED };
 
-	network->probes++;
 	for (size_t i = 0; i < network->rules.n; i++) {
 		const struct rs_key *at = &network->rules.v[i].at;
 
 		if (!at->ip.family || (ip_equal(&at->ip, &to->ip) && (!at->port || at->port == to->port)))
 			rule = network->rules.v[i];
 	}
-	if (rule.answer == ANSWER_UNREACHABLE && !rule.delay_ms)
-		return rule.answer; /* there is no route */
+	return rule;
+}
+
+static bool has_route(void *network, const struct rs_key *to)
+{
+	return rule_for(network, to).answer != ANSWER_NO_ROUTE;
+}
+
+static enum answer probe(void *ctx, const struct rs_key *to)
+{
+	struct network *network = ctx;
+	const struct network_rule rule = rule_for(network, to);
+
+	network->probes++;
+	if (rule.answer == ANSWER_NO_ROUTE || rule.answer == ANSWER_NOT_RUN)
+		return rule.answer;
 	if (rule.answer != ANSWER_NONE)
 		*vec_push(&network->answers) =
 			(struct network_answer){ *to, rule.answer, mono_after(network->now, rule.delay_ms ? rule.delay_ms : 1) };
@@ -36,22 +48,22 @@ struct mono network_turn(struct network *network, struct reconcile *r, struct mo
 	network->now = now;
 	for (size_t i = 0; i < network->answers.n; i++)
 		if (mono_reached(network->answers.v[i].at, now))
-			reconcile_probed(r, &network->answers.v[i].from, network->answers.v[i].answer);
+			ejections_probed(reconcile_detectors(r), &network->answers.v[i].from, network->answers.v[i].answer);
 		else
 			network->answers.v[left++] = network->answers.v[i];
 	network->answers.n = left;
-	due = reconcile_suspects(r, probe, network, &changed);
+	due = ejections_run(reconcile_detectors(r), &(struct prober){ probe, has_route, network }, &changed);
 	for (size_t i = 0; i < network->answers.n; i++)
 		due = mono_min(due, network->answers.v[i].at);
 	return due;
 }
 
-/* probes accepted|refused|lost|unreachable [after SPAN] all|RS|IP… */
+/* probes accepted|refused|lost|unreachable|no-route|not-run [after SPAN] all|RS|IP… */
 bool st_probes(struct play *p, char **a, size_t n)
 {
 	static char *words[] = {
 		[ANSWER_NONE] = "lost", [ANSWER_ACCEPTED] = "accepted", [ANSWER_REFUSED] = "refused",
-		[ANSWER_UNREACHABLE] = "unreachable",
+		[ANSWER_UNREACHABLE] = "unreachable", [ANSWER_NO_ROUTE] = "no-route", [ANSWER_NOT_RUN] = "not-run",
 	};
 	const bool delayed = n > 3 && word_is(a[1], "after");
 	struct network_rule rule = { 0 };
@@ -72,15 +84,21 @@ bool st_probes(struct play *p, char **a, size_t n)
 	return true;
 }
 
-/* report VS RS [reset] */
+/* report VS RS [reset|unreachable|served] [from IP] */
 bool st_report(struct play *p, char **a, size_t n)
 {
-	struct report report = { .reset = n > 2 && word_is(a[2], "reset") };
+	static char *words[] = { SIGNS(AS_WORD) };
+	const bool has_client = n > 3 && word_is(a[n - 2], "from");
+	struct report report = { .sign = SIGN_UNANSWERED };
 
 	if (!play_need(p, n, 2) || !word_vs(p, a[0], &report.vs) || !word_rs(p, a[1], &report.rs))
 		return false;
+	if (n > (has_client ? 4 : 2))
+		report.sign = (enum sign)word_find(words, SIGN_COUNT, a[2]);
+	if (report.sign == SIGN_COUNT || ip_parse(has_client ? a[n - 1] : "10.1.9.9", &report.client) < 0)
+		return play_fail(p, "this is no report");
 	if (p->w.r)
-		reconcile_report(p->w.r, &report);
+		ejections_report(reconcile_detectors(p->w.r), &report, &(struct prober){ probe, has_route, &p->w.network });
 	return true;
 }
 

@@ -1,5 +1,6 @@
 /* What answers sluice's probes. Everything accepts them, unless the scenario says otherwise. */
 #pragma once
+#include "reconcile/health/detectors.h"
 #include "reconcile/reconcile.h"
 
 struct network_rule {

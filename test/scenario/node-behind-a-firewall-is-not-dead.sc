@@ -7,7 +7,7 @@ endpoint web/http 10.1.0.7:8080 here
 pass
 node n1 192.168.0.1
 node n2 192.168.0.2
-pass
+run 1s
 probes lost 192.168.0.2 10.1.0.5:8080
 report 10.96.0.10:80/tcp 10.1.0.5:8080
 run 5s

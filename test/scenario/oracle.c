@@ -92,10 +92,12 @@ bool play_check_problems(struct play *p)
 	MAP_EACH(&o.r->observed.vss, vs) {
 		const char *service;
 		const struct wanted_vs *w = wanted_find(o.r->wanted, &vs->key, &service);
+		const struct weights weights = weights_of(&o.r->overrides, vs->service, w);
 		struct view_problem found;
 
 		if (w && w->exposure != EXPOSURE_HOST && problem_of_vs(o.r, vs, w, service, o.arena, &found) &&
-		    found.kind != PROBLEM_ELSEWHERE && !is_of_kernel(found.kind) && !problem_is_of_dead_node(found.kind, w))
+		    found.kind != PROBLEM_ELSEWHERE && !is_of_kernel(found.kind) &&
+		    !problem_is_of_dead_node(found.kind, &weights))
 			add(&o, service, found.kind, found.text);
 	}
 	join(&o, &computed);

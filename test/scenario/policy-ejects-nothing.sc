@@ -9,27 +9,33 @@ node n1 192.168.0.1
 node n2 192.168.0.2
 node n3 192.168.0.3
 node n4 192.168.0.4
-pass
-# It blocks a client, and not this node.
-report 10.96.0.10:80/tcp 10.1.0.5:8080
-run 5s
-expect ops none; probes 1
-# It drops the probes, or rejects them by ICMP.
+run 1s
+# It blocks a client, and this node's probes too: it drops them, or rejects them by ICMP or by a reset.
 probes lost 10.1.0.5:8080 10.1.0.6:8080
 report 10.96.0.10:80/tcp 10.1.0.5:8080
 run 5s
 expect ops none
 probes refused 10.1.0.5:8080 10.1.0.6:8080
-report 10.96.0.10:80/tcp 10.1.0.5:8080
+report 10.96.0.10:80/tcp 10.1.0.5:8080 unreachable from 10.1.9.1
 run 5s
 expect ops none
-probes unreachable after 1ms 10.1.0.5:8080 10.1.0.6:8080
-report 10.96.0.10:80/tcp 10.1.0.5:8080
+probes unreachable 10.1.0.5:8080 10.1.0.6:8080
+report 10.96.0.10:80/tcp 10.1.0.5:8080 unreachable from 10.1.9.2
+run 5s
+expect ops none
+probes refused 10.1.0.5:8080 10.1.0.6:8080
+report 10.96.0.10:80/tcp 10.1.0.5:8080 reset from 10.1.9.3
 run 5s
 expect ops none; problem none
-# A reset comes from the pod itself.
-probes refused 10.1.0.5:8080 10.1.0.6:8080
-report 10.96.0.10:80/tcp 10.1.0.5:8080 reset
+# It rejects the client everywhere, and drops the probes.
+probes lost 10.1.0.5:8080 10.1.0.6:8080
+report 10.96.0.10:80/tcp 10.1.0.6:8080 reset from 10.1.9.4
+report 10.96.0.10:80/tcp 10.1.0.5:8080 reset from 10.1.9.4
+run 5s
+expect ops none; problem none
+# The pod on this node has crashed.
+probes refused 10.1.0.7:8080
+report 10.96.0.10:80/tcp 10.1.0.7:8080 reset from 10.1.9.5
 run 5ms
-expect ops rs-zero 10.1.0.5:8080
+expect ops rs-zero 10.1.0.7:8080
 probes accepted all

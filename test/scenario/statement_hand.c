@@ -235,6 +235,6 @@ bool st_check(struct play *p, char **a, size_t n)
 		return false;
 	service = xfmt("default/%s", a[2]);
 	world_start(&p->w);
-	reconcile_checked(p->w.r, service, &rs, word_is(a[3], "fails"));
+	checks_result(reconcile_detectors(p->w.r), service, &rs, word_is(a[3], "fails"));
 	return true;
 }

@@ -1,41 +1,29 @@
-/* Decides when a backend is ejected, and when it returns. */
+/* Keeps the evidence against backends and nodes. Any sign of life acquits. */
 #include "core/health/suspects.h"
-
-#include "base/text.h"
-#include "core/model/slice.h"
 
 #include <string.h>
 
-const char *ejection_word(enum ejection why)
-{
-	return WORD_OF(EJECTIONS, why);
-}
-
-const char *ejection_text(enum ejection why)
-{
-	static const char *const texts[] = {
-		[EJECTED_NOT] = "works",
-		[EJECTED_REFUSES] = "refuses connections",
-		[EJECTED_UNREACHABLE] = "cannot be reached",
-		[EJECTED_SILENT] = "does not answer",
-		[EJECTED_NODE] = "is on a node that does not answer",
-	};
-
-	return texts[why];
-}
+#define ONE_WAY_REST_MS 4000
+#define CROWD_MS 60000
 
 static bool has_key(const void *suspect, const void *key)
 {
 	return memcmp(suspect, key, sizeof(struct suspect_key)) == 0;
 }
 
-static struct suspect_key key_of(const char *service, uint8_t proto, const struct rs_key *rs)
+static struct suspect_key key_of(uint8_t proto, const struct rs_key *at)
 {
-	return (struct suspect_key){ slice_number(service), rs_first(rs), proto };
+	struct suspect_key key;
+
+	memset(&key, 0, sizeof(key));
+	key.at = rs_first(at);
+	key.proto = proto;
+	return key;
 }
 
-static void free_suspect(struct suspect *suspect)
+void suspects_drop(struct suspects *suspects, struct suspect *suspect)
 {
+	map_remove(&suspects->all, &suspect->key, sizeof(suspect->key), suspect);
 	free(suspect->service);
 	free(suspect->port_name);
 	free(suspect);
@@ -46,189 +34,260 @@ void suspects_fini(struct suspects *suspects)
 	struct suspect *suspect;
 
 	MAP_EACH(&suspects->all, suspect)
-		free_suspect(suspect);
+		suspects_drop(suspects, suspect);
 	map_fini(&suspects->all);
-	free(suspects->dead_nodes.v);
+	node_ports_fini(&suspects->node_ports);
 }
 
-struct suspect *suspects_find(const struct suspects *suspects, const char *service, uint8_t proto, const struct rs_key *rs)
+struct suspect *suspects_find(const struct suspects *suspects, uint8_t proto, const struct rs_key *at)
 {
-	struct suspect_key key;
+	const struct suspect_key key = key_of(proto, at);
 
-	if (!suspects || !suspects->all.n)
-		return NULL;
-	key = key_of(service, proto, rs);
 	return map_find(&suspects->all, &key, sizeof(key), has_key);
 }
 
-bool suspects_node_is_dead(const struct suspects *suspects, uint64_t node)
+struct suspect *suspects_find_node(const struct suspects *suspects, uint64_t node)
 {
-	for (size_t i = 0; suspects && i < suspects->dead_nodes.n; i++)
-		if (suspects->dead_nodes.v[i] == node)
-			return true;
-	return false;
+	struct suspect *s;
+
+	MAP_EACH(&suspects->all, s)
+		if (!s->key.proto && s->node == node)
+			return s;
+	return NULL;
 }
 
-void suspects_report(struct suspects *suspects, const char *service, const char *port_name, const struct report *report,
-		     struct mono now)
+/* Healthy UDP backends have entries all the time, and must not keep out one that fails. */
+static bool make_room(struct suspects *suspects, struct mono now)
 {
-	struct suspect *s = suspects_find(suspects, service, report->vs.proto, &report->rs);
+	struct suspect *s, *oldest = NULL;
 
-	if (!s && suspects->all.n >= SUSPECTS_MAX)
-		return;
+	if (suspects->all.n < SUSPECTS_MAX)
+		return true;
+	MAP_EACH(&suspects->all, s)
+		if (!mono_set(s->accused_at) && !s->verdict.cause && !s->verdict.all_refuse && s->used_at.ms < now.ms &&
+		    (!oldest || s->used_at.ms < oldest->used_at.ms))
+			oldest = s;
+	if (oldest)
+		suspects_drop(suspects, oldest);
+	return oldest;
+}
+
+struct suspect *suspects_get(struct suspects *suspects, uint8_t proto, const struct rs_key *at, struct mono now)
+{
+	struct suspect *s = suspects_find(suspects, proto, at);
+
+	if (!s && !make_room(suspects, now))
+		return NULL;
 	if (!s) {
 		s = xzalloc(sizeof(*s));
-		s->key = key_of(service, report->vs.proto, &report->rs);
-		s->service = xstrdup(service);
-		s->port_name = xstrdup(port_name);
-		s->next = s->fails_since = s->works_since = s->returned_at = MONO_NEVER;
+		s->key = key_of(proto, at);
+		s->accused_at = s->failed_at = s->served_at = s->sibling_served_at = s->probed_at = s->answered_at = MONO_NEVER;
+		s->round_at = s->rest_until = s->out_until = MONO_NEVER;
 		map_add(&suspects->all, &s->key, sizeof(s->key), s);
 	}
-	s->reset = report->reset;
-	if (!s->probing && !mono_set(s->next))
-		s->next = now;
+	s->used_at = now;
+	return s;
 }
 
-void suspects_note(struct suspects *suspects, const struct rs_key *from, enum answer answer, struct mono now)
+void suspect_acquit(struct suspect *s)
+{
+	s->accused_at = s->round_at = s->out_until = MONO_NEVER;
+	s->convicted = s->firm = s->all_refuse = false;
+	s->trials = 0;
+	s->n_siblings = 0;
+}
+
+void suspect_rest(struct suspect *s, struct mono now)
+{
+	const bool again = mono_set(s->rest_until) && now.ms - s->rest_until.ms < SUSPECT_REST_MAX_MS;
+
+	if (s->key.proto == PROTO_UDP)
+		s->rest_ms = mono_set(s->served_at) ? SUSPECT_REST_MS : ONE_WAY_REST_MS;
+	else
+		s->rest_ms = !again ? SUSPECT_REST_MS : s->rest_ms < SUSPECT_REST_MAX_MS ? 2 * s->rest_ms : s->rest_ms;
+	s->rest_until = mono_after(now, s->rest_ms);
+	suspect_acquit(s);
+}
+
+static void begin_round(struct suspect *s, struct mono now)
+{
+	s->round_at = now;
+	s->has_siblings = false;
+}
+
+void suspect_accuse(struct suspect *s, struct mono now)
+{
+	s->failed_at = now;
+	if (!mono_set(s->accused_at)) {
+		s->accused_at = now;
+		s->missed = mono_set(s->probed_at) && now.ms - s->probed_at.ms < SUSPECT_WATCH_MS ? s->missed : 0;
+		begin_round(s, now);
+	} else if (s->convicted && mono_reached(s->out_until, now) && s->round_at.ms < s->out_until.ms) {
+		begin_round(s, now); /* the first failure of a trial */
+	}
+}
+
+/* Whatever answers on a node shows that the node runs. */
+static void node_lives(struct suspects *suspects, uint64_t node, bool by_its_port, struct mono now)
 {
 	struct suspect *s;
 
 	MAP_EACH(&suspects->all, s) {
-		if (s->probing)
-			round_note(&s->round, from, answer, now);
-		else if (s->why && !mono_set(s->works_since) && answer == ANSWER_ACCEPTED && rs_same(&s->key.rs, from))
-			s->next = now; /* it has answered as the sibling of another suspect */
+		if (!node || s->node != node || !mono_set(s->accused_at))
+			continue;
+		if (!s->key.proto && s->convicted && !by_its_port)
+			node_ports_doubt(&suspects->node_ports, node, now);
+		if (!s->key.proto)
+			suspect_acquit(s);
+		else if (s->key.proto == PROTO_UDP)
+			suspect_rest(s, now);
 	}
 }
 
-/* A node is dead as long as one of its backends says so. */
-static void set_why(struct suspects *suspects, struct suspect *suspect, enum ejection why)
+static struct witness *find_witness(struct suspect *s, const struct report *report)
 {
-	const bool of_node = suspect->why == EJECTED_NODE || why == EJECTED_NODE;
-	const struct suspect *s;
+	for (struct witness *w = s->witnesses; w < s->witnesses + s->n_witnesses; w++)
+		if (ip_equal(&w->client, &report->client) && vs_cmp(&w->vs, &report->vs) == 0)
+			return w;
+	return NULL;
+}
 
-	suspect->why = why;
-	if (!of_node)
+static void drop_witness(struct suspect *s, struct witness *w)
+{
+	s->n_witnesses--;
+	memmove(w, w + 1, (size_t)(s->witnesses + s->n_witnesses - w) * sizeof(*w));
+}
+
+static void excuse_witnesses(struct suspect *s)
+{
+	for (size_t i = 0; i < s->n_witnesses; i++)
+		s->witnesses[i].excused = true;
+}
+
+static void note_served(struct suspects *suspects, const struct report *report, struct mono now)
+{
+	struct suspect *s, *server = suspects_find(suspects, report->vs.proto, &report->rs);
+
+	MAP_EACH(&suspects->all, s) {
+		struct witness *w = find_witness(s, report);
+
+		if (w && s == server)
+			drop_witness(s, w);
+		else if (w)
+			w->served_elsewhere = now;
+		for (size_t i = 0; s != server && i < s->n_witnesses; i++)
+			if (vs_cmp(&s->witnesses[i].vs, &report->vs) == 0)
+				s->sibling_served_at = now;
+	}
+	if (!server)
 		return;
-	suspects->dead_nodes.n = 0;
-	MAP_EACH(&suspects->all, s)
-		if (s->why == EJECTED_NODE && !suspects_node_is_dead(suspects, s->node))
-			*vec_push(&suspects->dead_nodes) = s->node;
+	server->served_at = now;
+	excuse_witnesses(server);
+	suspect_acquit(server);
+	node_lives(suspects, server->node, false, now);
 }
 
-static bool are_siblings(const struct suspect *a, const struct suspect *b)
+/* Returns whether the client may accuse it now. */
+static bool hear_witness(struct suspects *suspects, struct suspect *s, const struct report *report, struct mono now)
 {
-	return a != b && a->key.service == b->key.service && a->key.rs.ip.family == b->key.rs.ip.family &&
-	       strcmp(a->port_name, b->port_name) == 0;
-}
+	const bool crowd = s->n_witnesses == SUSPECT_CLIENTS && now.ms - s->witnesses[0].failed_at.ms < CROWD_MS;
+	const bool rests = mono_set(s->rest_until) && !mono_reached(s->rest_until, now);
+	struct witness *known = find_witness(s, report), *w;
+	struct witness heard = { report->client, report->vs, now, MONO_NEVER, MONO_NEVER, false, false };
+	const bool is_new = !known || (report->sign == SIGN_RESET && !known->reset);
+	struct suspect *other;
 
-/* A full queue is silent too. Ejecting it fills those of the others, so leave half of them in service. */
-static bool is_spared(const struct suspects *suspects, const struct suspect *suspect, size_t n_backends, struct mono now)
-{
-	const struct suspect *s;
-	size_t silent = 1;
-
-	MAP_EACH(&suspects->all, s)
-		silent += s->why == EJECTED_SILENT && are_siblings(s, suspect);
-	return 2 * silent > n_backends && now.ms - suspect->fails_since.ms < SUSPECT_SPARED_MS;
-}
-
-static void eject(struct suspects *suspects, struct suspect *suspect, enum ejection why, struct mono now)
-{
-	const bool relapse = mono_set(suspect->returned_at) && now.ms - suspect->returned_at.ms < SUSPECT_RELAPSE_MS;
-	struct suspect *s;
-
-	suspect->relapses = relapse ? suspect->relapses + 1 : 0;
-	suspects->ejections++;
-	set_why(suspects, suspect, why);
-	MAP_EACH(&suspects->all, s) /* its control works, so not all refuse */
-		s->all_refuse = s->all_refuse && !are_siblings(s, suspect);
-	MAP_EACH(&suspects->all, s) /* siblings that work again are needed now */
-		if (s->why && mono_set(s->works_since) && are_siblings(s, suspect)) {
-			s->works_since.ms = 0;
-			s->next = now;
+	if (known) {
+		heard = *known;
+		heard.failed_at = now;
+		heard.excused = heard.excused && !is_new;
+	}
+	heard.reset = report->sign == SIGN_RESET;
+	if (known || s->n_witnesses == SUSPECT_CLIENTS)
+		drop_witness(s, known ? known : s->witnesses);
+	MAP_EACH(&suspects->all, other)
+		if (other != s && (w = find_witness(other, report))) {
+			w->failed_elsewhere = now;
+			if (w->failed_at.ms > heard.failed_elsewhere.ms)
+				heard.failed_elsewhere = w->failed_at;
 		}
+	s->witnesses[s->n_witnesses++] = heard;
+	if (heard.excused && !s->probe_has_worked)
+		return false;
+	/* A crowd of blocked clients would each look new. They get a part of the rest only, because one may be right. */
+	if (is_new && crowd)
+		return !rests || now.ms - (s->rest_until.ms - s->rest_ms) >= SUSPECT_REST_MAX_MS / 4;
+	return is_new || !rests;
 }
 
-static int64_t probation_ms(const struct suspect *s)
+static void set_text(char **text, const char *value)
 {
-	int64_t ms = s->relapses ? SUSPECT_PROBATION_MS : 0;
-
-	for (unsigned i = 1; i < s->relapses && ms < SUSPECT_PROBATION_MAX_MS; i++)
-		ms *= 2;
-	return ms;
+	if (*text && strcmp(*text, value) == 0)
+		return;
+	free(*text);
+	*text = xstrdup(value);
 }
 
-static void conclude_ejected(struct suspects *suspects, struct suspect *s, enum finding_of_round found, struct mono now)
+bool suspects_report(struct suspects *suspects, const char *service, const char *port_name, const struct report *report,
+		     struct mono now)
 {
-	if (found != FOUND_WORKING) {
-		s->works_since = MONO_NEVER;
-		if (s->why == EJECTED_NODE && round_node_answers(&s->round))
-			set_why(suspects, s, found == FOUND_REFUSING ? EJECTED_REFUSES : EJECTED_SILENT);
+	struct suspect *s;
+	bool accuses;
+
+	if (report->sign == SIGN_SERVED) {
+		note_served(suspects, report, now);
+		return true;
+	}
+	s = suspects_get(suspects, report->vs.proto, &report->rs, now);
+	if (!s)
+		return false;
+	/* The answer to this packet may go unreported. And a backend that has just answered is not silent. */
+	if (report->sign == SIGN_UNANSWERED && mono_set(s->served_at) && now.ms - s->served_at.ms <= REPORT_SERVED_MS)
+		return true;
+	set_text(&s->service, service);
+	set_text(&s->port_name, port_name);
+	if (report->vs.proto == PROTO_UDP)
+		accuses = !mono_set(s->rest_until) || mono_reached(s->rest_until, now);
+	else
+		accuses = hear_witness(suspects, s, report, now);
+	s->sign = report->sign;
+	if (report->sign == SIGN_RESET)
+		node_lives(suspects, s->node, false, now);
+	if (accuses)
+		suspect_accuse(s, now);
+	return true;
+}
+
+static void note_answer(struct suspects *suspects, struct suspect *s, enum answer answer, struct mono now)
+{
+	if (answer == ANSWER_NOT_RUN) {
+		s->missed -= s->missed > 0;
 		return;
 	}
-	if (!mono_set(s->works_since))
-		s->works_since = now;
-	if (now.ms - s->works_since.ms < probation_ms(s))
+	s->answer = answer;
+	s->answered_at = now;
+	s->missed = 0;
+	if (answer == ANSWER_ACCEPTED || answer == ANSWER_REFUSED)
+		node_lives(suspects, s->node, !s->key.proto, now);
+	if (answer != ANSWER_ACCEPTED || !s->key.proto)
 		return;
-	set_why(suspects, s, EJECTED_NOT);
-	s->returned_at = now;
-	s->next = s->fails_since = s->works_since = MONO_NEVER;
-}
-
-void suspects_conclude(struct suspects *suspects, struct suspect *s, enum finding_of_round found, size_t n_backends,
-		       struct mono now)
-{
-	s->probing = false;
-	s->rounds++;
-	s->next = s->round.ends;
-	if (s->why) {
-		conclude_ejected(suspects, s, found, now);
-		return;
+	s->probe_has_worked = true;
+	if (s->convicted || s->all_refuse) {
+		s->n_witnesses = 0; /* they were right */
+	} else if (mono_set(s->accused_at)) {
+		excuse_witnesses(s);
+		suspect_rest(s, now);
 	}
-	if (!mono_set(s->fails_since))
-		s->fails_since = now;
-	if (found == FOUND_ALL_REFUSING && now.ms - s->fails_since.ms >= SUSPECT_ALL_REFUSE_MAX_MS)
-		found = FOUND_NO_PROOF;
-	s->all_refuse = found == FOUND_ALL_REFUSING && now.ms - s->fails_since.ms >= SUSPECT_ALL_REFUSE_MS;
-	switch (found) {
-	case FOUND_NOTHING_YET:
-	case FOUND_WORKING:
-	case FOUND_NO_PROOF:
-		s->next = s->fails_since = MONO_NEVER;
-		break;
-	case FOUND_ALL_REFUSING:
-		break;
-	case FOUND_REFUSING:
-		eject(suspects, s, EJECTED_REFUSES, now);
-		break;
-	case FOUND_UNREACHABLE:
-		eject(suspects, s, EJECTED_UNREACHABLE, now);
-		break;
-	case FOUND_SILENT:
-		if (!is_spared(suspects, s, n_backends, now))
-			eject(suspects, s, EJECTED_SILENT, now);
-		break;
-	case FOUND_DEAD_NODE:
-		eject(suspects, s, EJECTED_NODE, now);
-		break;
-	}
+	suspect_acquit(s);
 }
 
-void suspects_dismiss(struct suspects *suspects, struct suspect *s)
+void suspects_note(struct suspects *suspects, const struct rs_key *from, enum answer answer, struct mono now)
 {
-	set_why(suspects, s, EJECTED_NOT);
-	s->all_refuse = s->probing = false;
-	s->next = s->fails_since = s->works_since = MONO_NEVER;
-}
+	struct suspect *backend = suspects_find(suspects, PROTO_TCP, from), *node = suspects_find(suspects, 0, from);
 
-struct mono suspects_tidy(struct suspects *suspects, struct suspect *s, struct mono now)
-{
-	if (s->probing || mono_set(s->next))
-		return s->probing ? s->round.ends : s->next;
-	if (mono_set(s->returned_at) && now.ms - s->returned_at.ms < SUSPECT_RELAPSE_MS)
-		return mono_after(s->returned_at, SUSPECT_RELAPSE_MS);
-	map_remove(&suspects->all, &s->key, sizeof(s->key), s);
-	free_suspect(s);
-	return MONO_NEVER;
+	node_ports_note(&suspects->node_ports, from, answer);
+	if (backend)
+		note_answer(suspects, backend, answer, now);
+	if (node)
+		note_answer(suspects, node, answer, now);
 }

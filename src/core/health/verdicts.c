@@ -1,112 +1,169 @@
-/* A map of Services, each with a map of backends: a Service without failing backends pays nothing for those of others. */
+/* A map of Services, each with a map of backends: a healthy Service pays nothing for the verdicts of others. */
 #include "core/health/verdicts.h"
 
 #include <string.h>
 
-struct failing_service {
-	struct map backends; /* struct failed */
-	char name[];
-};
-struct failed {
-	uint32_t number; /* rs_number(); the map hashes only this */
-	struct rs_key rs;
-};
+static const struct verdict healthy;
+
+const char *ejection_word(enum ejection why)
+{
+	return WORD_OF(EJECTIONS, why);
+}
+
+const char *ejection_text(enum ejection why)
+{
+	static const char *const texts[] = {
+		[EJECTED_NOT] = "works",
+		[EJECTED_REFUSES] = "refuses connections",
+		[EJECTED_UNREACHABLE] = "cannot be reached",
+		[EJECTED_SILENT] = "does not answer",
+		[EJECTED_NODE] = "is on a node that does not answer",
+	};
+
+	return texts[why];
+}
 
 static bool has_name(const void *service, const void *name)
 {
-	return strcmp(((const struct failing_service *)service)->name, name) == 0;
+	return strcmp(((const struct service_verdicts *)service)->name, name) == 0;
 }
 
-static struct failing_service *find_service(const struct failing *failing, const char *service)
+static struct service_verdicts *find_service(const struct verdicts *verdicts, const char *service)
 {
-	return failing->services.n && service ? map_find(&failing->services, service, strlen(service), has_name) : NULL;
+	if (!verdicts || !verdicts->services.n || !service)
+		return NULL;
+	return map_find(&verdicts->services, service, strlen(service), has_name);
 }
 
-static bool is_backend(const void *a, const void *b)
+struct lookup {
+	uint32_t number;
+	const struct rs_key *rs;
+};
+
+static bool is_backend(const void *verdict, const void *lookup)
 {
-	return rs_same(&((const struct failed *)a)->rs, &((const struct failed *)b)->rs);
+	return rs_same(&((const struct verdict *)verdict)->rs, ((const struct lookup *)lookup)->rs);
 }
 
-static struct failed *find_backend(const struct failing_service *of, const struct rs_key *rs)
+static struct verdict *find_backend(const struct service_verdicts *of, const struct rs_key *rs)
 {
-	const struct failed key = { rs_number(rs), *rs };
+	const struct lookup key = { rs_number(rs), rs };
 
 	return map_find(&of->backends, &key, sizeof(key.number), is_backend);
 }
 
-void failing_fini(struct failing *failing)
+void verdicts_fini(struct verdicts *verdicts)
 {
-	struct failing_service *of;
-	struct failed *failed;
+	struct service_verdicts *of;
+	struct verdict *verdict;
 
-	MAP_EACH(&failing->services, of) {
-		for (size_t at = 0; (failed = map_next(&of->backends, &at));)
-			free(failed);
+	MAP_EACH(&verdicts->services, of) {
+		for (size_t at = 0; (verdict = map_next(&of->backends, &at));)
+			free(verdict);
 		map_fini(&of->backends);
 		free(of);
 	}
-	map_fini(&failing->services);
+	map_fini(&verdicts->services);
 }
 
-static void add(struct failing *failing, struct failing_service *of, const char *service, const struct rs_key *rs)
+static bool says_anything(const struct ejected *ejected)
 {
-	struct failed *failed = xmalloc(sizeof(*failed));
+	return ejected->cause || ejected->all_refuse;
+}
+
+/* sign: 1 or -1. */
+static void count(struct service_verdicts *of, const struct verdict *verdict, int sign)
+{
+	of->n_unchecked += (size_t)(sign * (verdict->check == VERDICT_UNCHECKED));
+	of->n_failing += (size_t)(sign * (verdict->check == VERDICT_FAILS));
+	of->n_ejected += (size_t)(sign * (says_anything(&verdict->tcp) + says_anything(&verdict->udp)));
+}
+
+static struct service_verdicts *add_service(struct verdicts *verdicts, const char *service)
+{
 	const size_t n = strlen(service);
+	struct service_verdicts *of = xzalloc(sizeof(*of) + n + 1);
 
-	if (!of) {
-		of = xzalloc(sizeof(*of) + n + 1);
-		memcpy(of->name, service, n);
-		map_add(&failing->services, service, n, of);
-	}
-	*failed = (struct failed){ rs_number(rs), rs_first(rs) };
-	map_add(&of->backends, failed, sizeof(failed->number), failed);
+	memcpy(of->name, service, n);
+	map_add(&verdicts->services, service, n, of);
+	return of;
 }
 
-static void drop(struct failing *failing, struct failing_service *of, struct failed *failed)
+/* Replaces the entry, and keeps only what is not healthy. */
+static void store(struct verdicts *verdicts, const char *service, const struct rs_key *rs, struct verdict value)
 {
-	map_remove(&of->backends, failed, sizeof(failed->number), failed);
-	free(failed);
+	struct service_verdicts *of = find_service(verdicts, service);
+	struct verdict *entry;
+
+	of = of ? of : add_service(verdicts, service);
+	value.number = rs_number(rs);
+	value.rs = rs_first(rs);
+	entry = find_backend(of, rs);
+	if (!entry) {
+		entry = xzalloc(sizeof(*entry));
+		map_add(&of->backends, &value.number, sizeof(value.number), entry);
+	}
+	count(of, entry, -1);
+	*entry = value;
+	count(of, entry, 1);
+	if (value.check || says_anything(&value.tcp) || says_anything(&value.udp))
+		return;
+	map_remove(&of->backends, &value.number, sizeof(value.number), entry);
+	free(entry);
 	if (of->backends.n)
 		return;
-	map_remove(&failing->services, of->name, strlen(of->name), of);
+	map_remove(&verdicts->services, of->name, strlen(of->name), of);
+	map_fini(&of->backends);
 	free(of);
 }
 
-bool failing_set(struct failing *failing, const char *service, const struct rs_key *rs, bool fails)
+bool verdicts_set_check(struct verdicts *verdicts, const char *service, const struct rs_key *rs, enum check_verdict check,
+			struct mono now)
 {
-	struct failing_service *of = find_service(failing, service);
-	struct failed *failed = of ? find_backend(of, rs) : NULL;
+	struct verdict value = *verdict_find(find_service(verdicts, service), rs);
 
-	if (fails == (failed != NULL))
+	if (value.check == check)
 		return false;
-	if (fails)
-		add(failing, of, service, rs);
-	else
-		drop(failing, of, failed);
+	value.check = check;
+	value.check_since = now;
+	store(verdicts, service, rs, value);
 	return true;
 }
 
-const struct failing_service *failing_of(const struct failing *failing, const char *service)
+bool verdicts_set_ejected(struct verdicts *verdicts, const char *service, uint8_t proto, const struct rs_key *rs,
+			  const struct ejected *ejected, struct mono now)
 {
-	return find_service(failing, service);
+	struct verdict value = *verdict_find(find_service(verdicts, service), rs);
+	struct ejected *e = proto == PROTO_UDP ? &value.udp : &value.tcp;
+	const struct mono since = e->cause ? e->since : now;
+
+	if (e->cause == ejected->cause && e->firm == ejected->firm && e->on_trial == ejected->on_trial &&
+	    e->all_refuse == ejected->all_refuse && e->node == ejected->node)
+		return false;
+	*e = *ejected;
+	e->since = since;
+	store(verdicts, service, rs, value);
+	return true;
 }
 
-bool failing_among(const struct failing_service *of, const struct rs_key *rs)
+const struct service_verdicts *verdicts_of(const struct verdicts *verdicts, const char *service)
 {
-	return of && find_backend(of, rs);
+	return find_service(verdicts, service);
 }
 
-bool failing_has(const struct failing *failing, const char *service, const struct rs_key *rs)
+const struct verdict *verdict_find(const struct service_verdicts *of, const struct rs_key *rs)
 {
-	return failing_among(failing_of(failing, service), rs);
+	const struct verdict *verdict = of ? find_backend(of, rs) : NULL;
+
+	return verdict ? verdict : &healthy;
 }
 
-void failing_each(const struct failing *failing, void (*each)(void *ctx, const char *service, const struct rs_key *rs), void *ctx)
+const struct ejected *verdict_ejected(const struct verdict *verdict, uint8_t proto)
 {
-	const struct failing_service *of;
-	const struct failed *failed;
+	return proto == PROTO_TCP ? &verdict->tcp : proto == PROTO_UDP ? &verdict->udp : &healthy.tcp;
+}
 
-	MAP_EACH(&failing->services, of)
-		for (size_t at = 0; (failed = map_next(&of->backends, &at));)
-			each(ctx, of->name, &failed->rs);
+enum check_verdict verdicts_check(const struct verdicts *verdicts, const char *service, const struct rs_key *rs)
+{
+	return verdict_find(find_service(verdicts, service), rs)->check;
 }

@@ -1,20 +1,68 @@
-/* The backends whose health checks fail, by Service. core/weight/weight decides what follows from that. Pure. */
+/* The one record of the backends' health: for each backend of a Service, what its health checks say, and whether it is ejected.
+ * Detectors (reconcile/health) only write to it. core/wanted/locality and core/weight/weight decide what follows. Pure. */
 #pragma once
 #include "base/map.h"
+#include "base/mono.h"
 #include "core/model/types.h"
 
-struct failing_service; /* the backends of one Service; never empty */
-struct failing {
-	struct map services; /* struct failing_service by name */
-	bool refuse;         /* if all backends of a virtual server fail, it refuses new connections; false: all stay in service */
+enum check_verdict {
+	VERDICT_PASSES, /* or it is not checked */
+	VERDICT_UNCHECKED, /* it is new, and has to pass a check first */
+	VERDICT_FAILS,
 };
-void failing_fini(struct failing *failing);
 
-/* False: nothing has changed. */
-bool failing_set(struct failing *failing, const char *service, const struct rs_key *rs, bool fails);
-/* service may be NULL. NULL: none of its backends fails. Borrowed until failing_set(). */
-const struct failing_service *failing_of(const struct failing *failing, const char *service);
-bool failing_among(const struct failing_service *of, const struct rs_key *rs); /* of may be NULL */
-bool failing_has(const struct failing *failing, const char *service, const struct rs_key *rs); /* both together */
-void failing_each(const struct failing *failing, void (*each)(void *ctx, const char *service, const struct rs_key *rs),
-		  void *ctx);
+/* Why a backend is ejected. The words are part of the JSON output. */
+#define EJECTIONS(X)                          \
+	X(EJECTED_NOT, NULL)                  \
+	X(EJECTED_REFUSES, "refuses")         \
+	X(EJECTED_UNREACHABLE, "unreachable") \
+	X(EJECTED_SILENT, "silent")           \
+	X(EJECTED_NODE, "node-silent")
+enum ejection { EJECTIONS(AS_ID) };
+const char *ejection_word(enum ejection why);
+const char *ejection_text(enum ejection why); /* follows the backend's address: "refuses connections" */
+
+struct ejected { /* {0}: it is not */
+	enum ejection cause;
+	bool firm;       /* it refuses, or has long been silent: steps that cannot be undone are allowed too */
+	bool on_trial;   /* it has its weight again, until a client shows whether it works */
+	bool all_refuse; /* so do its siblings, and a second try is useless. This needs no cause */
+	uint64_t node;   /* with EJECTED_NODE, as in struct slice_endpoint */
+	struct mono since;
+};
+
+/* A check counts for all ports of the Service that lead to this address and port; an ejection for one protocol. */
+struct verdict {
+	uint32_t number; /* rs_number(); the map hashes only this */
+	struct rs_key rs;
+	enum check_verdict check;
+	struct mono check_since;
+	struct ejected tcp, udp;
+};
+struct service_verdicts { /* never empty: a healthy backend has no entry */
+	struct map backends; /* struct verdict */
+	size_t n_unchecked, n_failing, n_ejected; /* the last: entries of tcp and udp that are not {0} */
+	char name[];         /* "namespace/name" */
+};
+struct verdicts { /* {0} is empty */
+	struct map services; /* struct service_verdicts */
+};
+void verdicts_fini(struct verdicts *verdicts);
+
+/* Both return false if nothing has changed. ejected->since is ignored. */
+bool verdicts_set_check(struct verdicts *verdicts, const char *service, const struct rs_key *rs, enum check_verdict check,
+			struct mono now);
+bool verdicts_set_ejected(struct verdicts *verdicts, const char *service, uint8_t proto, const struct rs_key *rs,
+			  const struct ejected *ejected, struct mono now);
+
+/* verdicts and service may be NULL. NULL: all its backends are healthy. Borrowed until the next change, as are all below. */
+const struct service_verdicts *verdicts_of(const struct verdicts *verdicts, const char *service);
+const struct verdict *verdict_find(const struct service_verdicts *of, const struct rs_key *rs); /* never NULL; of may be */
+const struct ejected *verdict_ejected(const struct verdict *verdict, uint8_t proto);            /* never NULL */
+enum check_verdict verdicts_check(const struct verdicts *verdicts, const char *service, const struct rs_key *rs);
+
+/* sticky: clients keep their backend, so that weight 0 would move them. */
+static inline bool ejected_counts(const struct ejected *ejected, bool sticky)
+{
+	return ejected->cause && (ejected->firm || !sticky);
+}

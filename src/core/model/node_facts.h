@@ -22,7 +22,8 @@ void taken_sort(struct taken *taken, size_t n);
 /* The strictest entry for the address; NULL: none. */
 const struct taken *taken_find(const struct taken *taken, size_t n, const struct ip *ip);
 
-struct suspects;
+struct operator_drains;
+struct verdicts;
 
 struct node_facts {
 	const char *node;                   /* this node's name */
@@ -45,6 +46,8 @@ struct node_facts {
 	const struct cidr *pods;            /* the pod ranges that are known */
 	size_t n_pods;
 	uint16_t hook_port;                 /* where sluice answers hooks of this node's pods; 0: nowhere */
-	const struct suspects *suspects;    /* what this node has found out about backends; NULL: the second try is off */
+	const struct verdicts *verdicts;    /* what this node has found out about backends; NULL: nothing */
+	const struct operator_drains *drains; /* NULL: none */
+	bool second_try;
 	bool from_files;                     /* people write the EndpointSlices, so say which ones belong to no Service */
 };

@@ -52,3 +52,8 @@ struct service *service_new(void); /* zeroed, in a fresh arena; owned: service_f
 struct service *service_new_for(size_t size); /* the same, with room for size more bytes in its arena */
 void service_free(struct service *service);
 bool service_equal(const struct service *a, const struct service *b); /* ignores arena */
+
+static inline bool service_has_second_try(const struct service *s) /* s may be NULL */
+{
+	return s && !s->no_second_try && !forwarding_is_direct(&s->forwarding);
+}

@@ -35,6 +35,7 @@ enum op_kind {
 	X(CAUSE_OPERATOR, "by-hand")          /* an operator drained it */                        \
 	X(CAUSE_CHECK_FAILED, "check-failed")                                                     \
 	X(CAUSE_EJECTED, "ejected")                                                               \
+	X(CAUSE_TRIAL, "trial")               /* as WEIGHT_TRIAL */                               \
 	X(CAUSE_STANDBY, "standby")           /* a backup, and another backend serves */          \
 	X(CAUSE_PASSIVE, "passive")           /* as WEIGHT_PASSIVE */                             \
 	X(CAUSE_SLOW_START, "slow-start")     /* a step on the way to its full weight */          \

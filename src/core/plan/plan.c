@@ -35,6 +35,8 @@ static enum op_cause raise_reason(const struct seen_rs *rs, enum weight_reason w
 {
 	if (rs->drain->on || rs->missed)
 		return rs->drain->on ? CAUSE_UNDRAINED : CAUSE_MISSED;
+	if (why == WEIGHT_TRIAL)
+		return CAUSE_TRIAL;
 	return why == WEIGHT_RISING && rs->attrs.weight ? CAUSE_SLOW_START : CAUSE_NONE;
 }
 
@@ -96,10 +98,12 @@ static void plan_drain(struct planner *p, struct seen_vs *vs, struct seen_rs *rs
 	}
 }
 
-/* Flows of UDP only move on if their server is deleted. */
-static void plan_ejection(struct planner *p, const struct seen_vs *vs, const struct seen_rs *rs)
+#define DNS_PORT 53
+
+/* Flows of UDP only move on if their server is deleted, all at once and for good. Those of DNS are single queries. */
+static void plan_ejection(struct planner *p, const struct seen_vs *vs, const struct seen_rs *rs, const struct ejected *ejected)
 {
-	if (vs->key.proto == PROTO_UDP)
+	if (vs->key.proto == PROTO_UDP && (ejected->firm || p->weights.vs->service_port == DNS_PORT))
 		emit_rs(p, OP_RS_DEL, vs, rs, CAUSE_EJECTED);
 	else if (rs->attrs.weight || rs->missed || rs->drain->on)
 		emit_rs(p, OP_RS_ZERO, vs, rs, CAUSE_EJECTED);
@@ -221,7 +225,7 @@ static void plan_wanted_rs(struct planner *p, struct seen_vs *vs, struct seen_rs
 		rs->uid = uid;
 	}
 	if (weight.why == WEIGHT_EJECTED) {
-		plan_ejection(p, vs, rs);
+		plan_ejection(p, vs, rs, weight.ejected);
 		return;
 	}
 	if (weight.why == WEIGHT_PASSIVE) {

@@ -36,8 +36,10 @@ static bool has_second_try(const struct weights *weights, const struct wanted_vs
 {
 	size_t n = w->n_rs && w->spare;
 
-	if (!w->second_try || w->all_refuse || weights->all_ejected)
+	if (!w->second_try || weights_all_refuse(weights))
 		return false;
+	if (w->udp_check) /* the check needs the clients' errors */
+		return true;
 	for (size_t i = 0; i < w->n_rs && n < 2; i++) {
 		const struct weight weight = weight_wanted(weights, &w->rs[i]);
 

@@ -129,15 +129,6 @@ void history_note(struct history *history, const char *service, const char *text
 	add(history, service, now)->text = xstrdup(text);
 }
 
-void history_ejection(struct history *history, const char *service, const struct op *op, enum ejection why, struct mono now)
-{
-	char vs[VS_TEXT], rs[RS_TEXT];
-	CLEANUP(free_p) char *text = xfmt("%s: backend %s ejected: it %s", vs_format(&op->vs, vs), rs_format(&op->rs, rs),
-					  ejection_text(why));
-
-	history_note(history, service, text, now);
-}
-
 static char *slice_text(const struct slice *slice, const char *version)
 {
 	size_t ready = 0;

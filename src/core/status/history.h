@@ -3,7 +3,6 @@
 #pragma once
 #include "base/map.h"
 #include "base/mono.h"
-#include "core/health/suspects.h"
 #include "core/plan/op.h"
 
 struct change;
@@ -48,8 +47,6 @@ void history_fini(struct history *history);
 
 /* An operation that the kernel has done. Those on addresses and the filter's elements are left out. */
 void history_op(struct history *history, const char *service, const struct op *op, struct mono now);
-/* In place of history_op(), for the operation that takes an ejected backend out of service. */
-void history_ejection(struct history *history, const char *service, const struct op *op, enum ejection why, struct mono now);
 void history_note(struct history *history, const char *service, const char *text, struct mono now); /* the same text is noted once in a second */
 void history_object(struct history *history, const struct change *object, struct mono now); /* a source has reported it */
 /* From an earlier run, which has saved it. */

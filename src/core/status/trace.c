@@ -138,15 +138,15 @@ static size_t list_reasons(const struct trace_query *ask, bool ejected, struct t
 
 	for (const struct wanted_rs *rs = w->rs; rs < w->rs + w->n_rs; rs++) {
 		const struct seen_rs *seen = seen_rs_find(ask->vs, &rs->key);
-		const enum weight_reason why = weight_wanted(&weights, rs).why;
-		const struct weight_note *note = weight_note(why, seen && seen->attrs.weight);
+		const struct weight weight = weight_wanted(&weights, rs);
+		const struct weight_note *note = weight_note(weight.why, seen && seen->attrs.weight);
 
-		if (ejected ? why != WEIGHT_EJECTED : !note)
+		if (ejected ? !weight.ejected : !note)
 			continue;
 		absent += !seen;
 		if (n++ < SHOWN)
 			text_add(ret, "%s%s %s", n > 1 ? "; " : "", rs_format(&rs->key, text),
-				 note ? note->text : ejection_text(rs->ejected));
+				 ejected ? ejection_text(weight.ejected->cause) : note->text);
 	}
 	if (n > SHOWN)
 		text_add(ret, "; and %zu more", n - SHOWN);
@@ -210,13 +210,13 @@ static bool add_masquerade(const struct trace_query *ask, struct arena *arena, s
 static void find_failing(const struct trace_query *ask, struct arena *arena, struct trace *trace)
 {
 	const struct wanted_vs *w = ask->wanted;
-	const struct failing_service *failing = failing_of(&ask->overrides->failing, ask->service);
+	const struct service_verdicts *verdicts = verdicts_of(&ask->overrides->verdicts, ask->service);
 
-	if (!failing)
+	if (!verdicts || !verdicts->n_failing)
 		return;
 	trace->failing = arena_alloc(arena, w->n_rs * sizeof(*trace->failing));
 	for (size_t i = 0; i < w->n_rs; i++)
-		if (failing_among(failing, &w->rs[i].key))
+		if (verdict_find(verdicts, &w->rs[i].key)->check == VERDICT_FAILS)
 			trace->failing[trace->n_failing++] = w->rs[i].key;
 }
 

@@ -6,7 +6,7 @@
 #include "core/drain/drain.h"
 #include "core/drain/flow.h"
 #include "core/drain/operator_drain.h"
-#include "core/health/suspects.h"
+#include "core/health/verdicts.h"
 #include "core/problem/problems.h"
 
 #define UNCLAIMED_SHOWN 20

@@ -81,3 +81,31 @@ void backends_each_beyond(const struct compiled *a, const struct compiled *b, ba
 	for (size_t i = 0; a && i < a->n_vss; i++)
 		each_beyond(&a->vss[i], compiled_find(b, &a->vss[i].key), each, ctx);
 }
+
+static bool any_is_fit(const struct wanted_vs *vs, const struct fitness *fitness, bool backup)
+{
+	for (size_t i = 0; i < vs->n_rs; i++)
+		if (vs->rs[i].backup == backup && is_fit(fitness, &vs->rs[i].key, false))
+			return true;
+	return false;
+}
+
+bool compiled_is_outdated(const struct compiled *c, const char *service, const struct node_facts *facts)
+{
+	struct fitness fitness = {
+		.service = service, .verdicts = verdicts_of(facts->verdicts, service), .drains = facts->drains,
+	};
+
+	for (size_t i = 0; c && c->fitness_counts && i < c->n_vss; i++) {
+		const struct wanted_vs *vs = &c->vss[i];
+
+		fitness.proto = vs->key.proto;
+		fitness.sticky = vs->sticky;
+		if (vs->any_stand_in || vs->has_left)
+			return true;
+		if ((vs->spare || vs->may_leave) &&
+		    (!any_is_fit(vs, &fitness, false) || (vs->any_backup && !any_is_fit(vs, &fitness, true))))
+			return true;
+	}
+	return false;
+}

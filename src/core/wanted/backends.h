@@ -23,3 +23,6 @@ const struct wanted_rs *backends_find(const struct compiled *compiled, const str
  * of b does not have, or has with another pod. */
 typedef void backend_fn(void *ctx, const struct wanted_vs *vs, const struct wanted_rs *rs);
 void backends_each_beyond(const struct compiled *a, const struct compiled *b, backend_fn *each, void *ctx);
+
+/* Would compile() choose other endpoints now, because of verdicts or operator drains? Cheap while the chosen ones work. */
+bool compiled_is_outdated(const struct compiled *compiled, const char *service, const struct node_facts *facts);

@@ -86,9 +86,30 @@ static void give_backends(struct wanted_vs *vs, const struct choice *choice)
 	vs->rs = choice->rs;
 	vs->n_rs = (uint32_t)choice->n;
 	vs->spare = choice->spare;
-	vs->any_ejected = choice->any_ejected;
+	vs->any_stand_in = choice->any_stand_in;
 	vs->any_backup = choice->any_backup;
-	vs->all_refuse = choice->all_refuse;
+}
+
+/* externalTrafficPolicy: Local must not cut pods and the node off from a Service that works elsewhere. With both policies Local,
+ * no other node's backend is checked, so a failing check here says nothing against those. */
+static void reach_beyond(struct layout *l, struct wanted_vs *vs, const struct endpoints *from)
+{
+	static const struct gap unfit = {
+		.kind = PROBLEM_ELSEWHERE, .text = "no backend on this node works, and externalTrafficPolicy is Local: connections "
+						  "from outside are dropped; pods and the node use other nodes",
+	};
+
+	if (!vs->n_rs && from->all.n) {
+		vs->inside_only = true;
+		give_backends(vs, &from->all);
+		return;
+	}
+	vs->may_leave = from->n_known > from->n_known_local && !(l->service->internal_local && l->service->check.kind);
+	if (!vs->may_leave || !from->beyond.n)
+		return;
+	vs->inside_only = vs->has_left = true;
+	vs->gap = &unfit;
+	give_backends(vs, &from->beyond);
 }
 
 static struct wanted_vs *add_vs(struct layout *l, const struct ip *ip, uint16_t port, enum exposure exposure)
@@ -111,18 +132,18 @@ static struct wanted_vs *add_vs(struct layout *l, const struct ip *ip, uint16_t 
 		.serving = from->serving,
 		.slow_start_ms = l->offers.in_steps ? l->service->slow_start_ms : 0,
 		.check_first = l->service->check.kind != CHECK_NONE && l->service->check_first && !l->service->checks_suspended,
-		.second_try = l->offers.suspects && l->port->proto != PROTO_SCTP,
+		.second_try = l->facts->second_try && service_has_second_try(l->service) && l->port->proto != PROTO_SCTP,
+		.sticky = l->offers.fitness.sticky,
+		.udp_check = check_silence_passes(&l->service->check) && l->port->proto == PROTO_UDP,
 	};
 	give_backends(vs, local ? &from->local : &from->all);
 	if (!vs->n_rs)
 		vs->gap = find_gap(l, is_v6(ip), local, exposure != EXPOSURE_CLUSTER);
 	if (local && !from->local.n && from->all.n)
 		l->out->no_local[exposure != EXPOSURE_CLUSTER] = true;
-	/* externalTrafficPolicy: Local must not cut pods and the node off from a Service that runs elsewhere. */
-	if (vs->exposure == EXPOSURE_LOCAL && !vs->n_rs && from->all.n) {
-		vs->inside_only = true;
-		give_backends(vs, &from->all);
-	}
+	if (vs->exposure == EXPOSURE_LOCAL)
+		reach_beyond(l, vs, from);
+	l->out->fitness_counts = l->out->fitness_counts || vs->spare || vs->any_stand_in || vs->may_leave;
 	if (director_assign(vs, l->facts, l->out->arena, &gap) && l->out->n_gaps < GAPS_MAX)
 		(void)keep_gap(l->out, &gap);
 	return vs;
@@ -326,6 +347,7 @@ static void add_port(struct layout *l, const struct service_port *port)
 	memset(l->endpoints, 0, sizeof(l->endpoints));
 	memset(l->gap, 0, sizeof(l->gap));
 	l->port = port;
+	l->offers.fitness.proto = port->proto;
 	l->port_name = arena_strdup(l->out->arena, port->name);
 	l->offers.list_serving = port->proto == PROTO_UDP && drain_policy(&l->facts->drain, &l->service->drain, PROTO_UDP).drains;
 	for (int i = 0; i < 2; i++) {
@@ -433,6 +455,34 @@ static void list_pods(struct compiled *c, const struct service_entry *entry, con
 	free(found.v);
 }
 
+static struct fitness fitness_of(const struct service_entry *entry, const struct node_facts *facts)
+{
+	const struct service *s = entry->service;
+	const struct vs_attrs attrs = attrs_of(s, facts);
+
+	return (struct fitness){
+		.service = entry->name,
+		.verdicts = verdicts_of(facts->verdicts, entry->name),
+		.drains = facts->drains,
+		.sticky = s->affinity_s || (sched_hashes(attrs.sched) && attrs.flags == sched_flags(attrs.sched, HASH_PORT_OFF)),
+	};
+}
+
+/* Are outside clients of all ports dropped, although there are local endpoints? Load balancers then have to leave too. */
+static bool has_left(const struct compiled *c, int v6)
+{
+	bool any = false;
+
+	for (const struct wanted_vs *vs = c->vss; vs < c->vss + c->n_vss; vs++) {
+		if (vs->exposure != EXPOSURE_LOCAL || is_v6(&vs->key.ip) != v6)
+			continue;
+		if (!vs->inside_only)
+			return false;
+		any = any || vs->has_left;
+	}
+	return any;
+}
+
 struct compiled *compile(const struct service_entry *entry, const struct node_facts *facts)
 {
 	const struct service *s = entry->service;
@@ -471,7 +521,7 @@ struct compiled *compile(const struct service_entry *entry, const struct node_fa
 		qsort(c->refused, c->n_refused, sizeof(*c->refused), refused_cmp);
 	c->vss = arena_alloc(arena, (size_t)size.room_vss * sizeof(*c->vss));
 	l.offers.in_steps = s->slow_start_ms && sched_shares_by_weight(attrs_of(s, facts).sched);
-	l.offers.suspects = s->no_second_try || forwarding_is_direct(&s->forwarding) ? NULL : facts->suspects;
+	l.offers.fitness = fitness_of(entry, facts);
 	for (size_t p = 0; p < s->n_ports; p++)
 		add_port(&l, &s->ports[p]);
 	add_health_port(&l);
@@ -483,7 +533,7 @@ struct compiled *compile(const struct service_entry *entry, const struct node_fa
 	else if (s->check.kind != CHECK_NONE)
 		c->checked = checked_new(c, &s->check);
 	for (int i = 0; i < 2 && s->health_port; i++)
-		c->ready_here[i] = endpoints_ready_here(entry, i ? AF_INET6 : AF_INET, facts);
+		c->ready_here[i] = has_left(c, i) ? 0 : endpoints_ready_here(entry, i ? AF_INET6 : AF_INET, facts);
 	return c;
 }
 

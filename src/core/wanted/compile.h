@@ -21,7 +21,11 @@ struct wanted_vs {
 	bool inside_only;           /* the policy is Local, but rs are on other nodes: only pods and the node may use them */
 	bool is_node_port : 1;
 	bool second_try : 1;        /* its backends may be probed and ejected */
-	bool spare : 1, any_ejected : 1, any_backup : 1, all_refuse : 1; /* as in struct choice */
+	bool sticky : 1;            /* a client keeps its backend, by affinity or by a hash of its address */
+	bool spare : 1, any_stand_in : 1, any_backup : 1; /* as in struct choice */
+	bool may_leave : 1;         /* it would become inside_only if no local backend worked */
+	bool has_left : 1;          /* it has: rs are the local ones too */
+	bool udp_check : 1;         /* its health check passes unless a port is closed */
 	bool check_first : 1;       /* new backends have to pass a health check */
 	enum director_role role : 2;
 	uint16_t service_port;      /* spec.ports[].port, even where the key has the node port */
@@ -60,6 +64,7 @@ struct compiled {
 	const struct checked *checked; /* NULL: it asks for no health checks of its backends */
 	uint32_t n_vss, n_refused, n_gaps, n_pods;
 	uint32_t ready_here[2]; /* ready endpoints on this node: IPv4, IPv6 */
+	bool fitness_counts;   /* verdicts or operator drains may change which endpoints are chosen */
 	bool unread;           /* the Service or a slice could never be read, so it may have had more before this start */
 	bool unread_keys;      /* the Service itself is unread, so its virtual servers are unknown */
 	uint16_t health_port;  /* healthCheckNodePort; 0: none */

@@ -12,11 +12,9 @@ struct candidate {
 	uint32_t uid;
 	uint16_t weight;
 	const struct slice_hints *hints;
-	uint64_t node;
 	bool ready, serving, terminating, local, backup;
-	bool all_refuse;
-	uint8_t ejected; /* enum ejection */
-	uint8_t rank;    /* enum rank */
+	bool unfit;
+	uint8_t rank; /* enum rank */
 };
 struct candidates {
 	VEC(struct candidate) list;
@@ -57,7 +55,6 @@ static void add_slice_port(struct candidates *to, const struct slice *slice, uin
 			.uid = e->uid,
 			.weight = slice->weight ? slice->weight : 1,
 			.hints = e->hints,
-			.node = e->node,
 			.ready = e->ready,
 			.serving = e->serving,
 			.terminating = e->terminating,
@@ -90,7 +87,7 @@ static bool is_outdated(const struct slice *slice, const struct service_entry *e
 
 struct offers offers_of(const struct service_entry *entry)
 {
-	struct offers offers = { .service = entry->name };
+	struct offers offers = { .fitness.service = entry->name };
 
 	for (size_t i = 0; i < entry->slices.n; i++) {
 		struct slice *slice = entry->slices.v[i];
@@ -213,56 +210,90 @@ static void rank_all(struct candidates *from, bool local_only, const struct node
 			c->rank = by_zone && is_near(c, NEAR_ZONE, facts) ? RANK_ZONE : RANK_READY;
 }
 
-/* The best rank that has a working endpoint; without one, the best rank. Backups are ranked apart from the others. */
-static enum rank last_rank(const struct candidates *from, bool backup)
+/* The ranks that are chosen. Backups are ranked apart from the others. */
+struct ranks {
+	enum rank best, last;
+};
+
+/* Up to the first that has a fit endpoint. Without one it takes all, so that each is checked and can show its return. */
+static struct ranks ranks_of(const struct candidates *from, bool backup)
 {
-	enum rank best = RANK_TERMINATING, working = RANK_NEVER;
+	struct ranks ranks = { RANK_TERMINATING, RANK_TERMINATING };
 
 	for (const struct candidate *c = from->list.v; c && c < from->list.v + from->list.n; c++) {
 		if (c->backup != backup)
 			continue;
-		best = c->rank < best ? c->rank : best;
-		working = !c->ejected && c->rank < working ? c->rank : working;
+		ranks.best = c->rank < ranks.best ? c->rank : ranks.best;
+		ranks.last = !c->unfit && c->rank < ranks.last ? c->rank : ranks.last;
 	}
-	return working == RANK_NEVER ? best : working;
+	return ranks;
 }
 
-static struct choice choose(struct candidates *from, bool local_only, const struct node_facts *facts, struct arena *arena)
+enum scope { SCOPE_ALL, SCOPE_LOCAL, SCOPE_BEYOND };
+
+static bool is_chosen(const struct candidate *c, const struct ranks ranks[2], enum scope scope)
+{
+	return c->rank <= ranks[c->backup].last || (scope == SCOPE_BEYOND && c->local && c->unfit && c->rank != RANK_NEVER);
+}
+
+static struct choice choose(struct candidates *from, enum scope scope, const struct node_facts *facts, struct arena *arena)
 {
 	struct choice ret = { 0 };
-	enum rank last[2];
+	struct ranks ranks[2];
 	size_t n = 0;
 
-	rank_all(from, local_only, facts);
-	last[false] = last_rank(from, false);
-	last[true] = last_rank(from, true);
+	rank_all(from, scope == SCOPE_LOCAL, facts);
+	ranks[false] = ranks_of(from, false);
+	ranks[true] = ranks_of(from, true);
 	for (size_t i = 0; i < from->list.n; i++)
-		n += from->list.v[i].rank <= last[from->list.v[i].backup];
+		n += is_chosen(&from->list.v[i], ranks, scope);
 	ret.rs = arena_alloc(arena, n * sizeof(*ret.rs));
 	for (const struct candidate *c = from->list.v; c && c < from->list.v + from->list.n; c++) {
-		if (c->rank > last[c->backup]) {
-			ret.spare = ret.spare || (c->rank != RANK_NEVER && !c->ejected);
+		const bool stand_in = c->rank > ranks[c->backup].best;
+
+		if (!is_chosen(c, ranks, scope)) {
+			ret.spare = ret.spare || c->rank != RANK_NEVER;
 			continue;
 		}
 		ret.rs[ret.n++] = (struct wanted_rs){
-			.key = c->key, .weight = c->weight, .ejected = c->ejected, .backup = c->backup, .uid = c->uid,
+			.key = c->key, .weight = c->weight, .backup = c->backup, .stand_in = stand_in, .uid = c->uid,
 		};
 		ret.any_backup = ret.any_backup || c->backup;
-		ret.any_ejected = ret.any_ejected || c->ejected;
-		ret.all_refuse = ret.all_refuse || c->all_refuse;
+		ret.any_stand_in = ret.any_stand_in || stand_in;
 	}
 	return ret;
 }
 
-static void mark_ejected(struct candidates *all, const struct offers *offers, uint8_t proto)
+bool is_fit(const struct fitness *f, const struct rs_key *rs, bool leaves)
 {
-	for (size_t i = 0; offers->suspects && offers->suspects->all.n && i < all->list.n; i++) {
-		struct candidate *c = &all->list.v[i];
-		const struct suspect *suspect = suspects_find(offers->suspects, offers->service, proto, &c->key);
+	const struct verdict *verdict = verdict_find(f->verdicts, rs);
 
-		c->ejected = suspects_node_is_dead(offers->suspects, c->node) ? EJECTED_NODE : suspect ? suspect->why : EJECTED_NOT;
-		c->all_refuse = suspect && suspect->all_refuse;
+	if (verdict->check || ejected_counts(verdict_ejected(verdict, f->proto), f->sticky || leaves))
+		return false;
+	return !f->drains || !f->drains->list.n || !operator_drains_find(f->drains, f->service, rs);
+}
+
+/* Returns whether any is. */
+static bool mark_unfit(struct candidates *all, const struct fitness *fitness)
+{
+	bool any = false;
+
+	for (size_t i = 0; (fitness->verdicts || (fitness->drains && fitness->drains->list.n)) && i < all->list.n; i++) {
+		all->list.v[i].unfit = !is_fit(fitness, &all->list.v[i].key, false);
+		any = any || all->list.v[i].unfit;
 	}
+	return any;
+}
+
+static bool works_only_elsewhere(const struct candidates *all, const struct choice *local, const struct fitness *fitness)
+{
+	for (size_t i = 0; i < local->n; i++)
+		if (is_fit(fitness, &local->rs[i].key, true))
+			return false;
+	for (const struct candidate *c = all->list.v; c < all->list.v + all->list.n; c++)
+		if (c->ready && !c->local && !c->unfit)
+			return true;
+	return false;
 }
 
 static const struct serving *list_serving(const struct candidates *from, struct arena *arena)
@@ -300,6 +331,7 @@ void endpoints_choose(const struct offers *offers, uint8_t family, const struct 
 		      bool with_local, struct arena *arena, struct endpoints *ret)
 {
 	struct candidates found = { 0 };
+	bool any_unfit;
 
 	collect(&found, offers, family, port, slice_number(facts->node), &ret->other_port);
 	ret->n_known = found.list.n;
@@ -309,10 +341,12 @@ void endpoints_choose(const struct offers *offers, uint8_t family, const struct 
 		make_room_for_steps(&found);
 	if (offers->list_serving)
 		ret->serving = list_serving(&found, arena);
-	mark_ejected(&found, offers, port->proto);
-	ret->all = choose(&found, false, facts, arena);
+	any_unfit = mark_unfit(&found, &offers->fitness);
+	ret->all = choose(&found, SCOPE_ALL, facts, arena);
 	if (with_local)
-		ret->local = choose(&found, true, facts, arena);
+		ret->local = choose(&found, SCOPE_LOCAL, facts, arena);
+	if (any_unfit && ret->local.n && works_only_elsewhere(&found, &ret->local, &offers->fitness))
+		ret->beyond = choose(&found, SCOPE_BEYOND, facts, arena);
 	free(found.list.v);
 }
 

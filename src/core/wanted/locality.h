@@ -1,6 +1,7 @@
 /* Chooses the endpoints that serve a Service port on this node. Pure. */
 #pragma once
-#include "core/health/suspects.h"
+#include "core/drain/operator_drain.h"
+#include "core/health/verdicts.h"
 #include "core/model/node_facts.h"
 #include "core/model/model.h"
 
@@ -10,8 +11,8 @@
 struct wanted_rs {
 	struct rs_key key;
 	uint16_t weight; /* at least 1 */
-	uint8_t ejected; /* enum ejection */
 	bool backup : 1;
+	bool stand_in : 1; /* it is chosen only because better ones do not work */
 	bool own : 1; /* it is this node; only set with ROLE_STANDBY_SERVER */
 	uint32_t uid; /* slice_pod() of its pod; 0: unknown */
 };
@@ -22,6 +23,18 @@ struct local_pod {
 	bool answers_hooks; /* it serves the port for hooks itself, or there is none */
 	bool terminating;
 };
+/* Says which backends of a Service port work. */
+struct fitness {
+	const char *service;
+	const struct service_verdicts *verdicts; /* NULL: none */
+	const struct operator_drains *drains;    /* NULL: none */
+	uint8_t proto;
+	bool sticky; /* as in ejected_counts() */
+};
+/* No verdict speaks against it, and no operator has drained it. leaves: it would be left for other nodes, whose backends
+ * outside clients cannot use; that takes a firm ejection. */
+bool is_fit(const struct fitness *fitness, const struct rs_key *rs, bool leaves);
+
 /* A port in one of a Service's slices. */
 struct offer {
 	const struct slice *slice;
@@ -31,8 +44,7 @@ struct offer {
  * owned: free(list.v) */
 struct offers {
 	VEC(struct offer) list;
-	const char *service;
-	const struct suspects *suspects; /* NULL: no endpoint is ejected */
+	struct fitness fitness;
 	bool list_serving;
 	bool in_steps;  /* multiply the weights by RAMP_STEPS, if they all fit */
 	bool same_port; /* only endpoints with the port number of the Service: the kernel cannot change it */
@@ -46,9 +58,8 @@ size_t offers_count(const struct offers *offers, uint8_t family, const struct se
 struct choice {
 	struct wanted_rs *rs; /* sorted by rs_cmp(), each once */
 	size_t n;
-	bool spare;           /* more endpoints would be chosen if all of these were ejected */
-	bool any_ejected, any_backup;
-	bool all_refuse;      /* as in struct suspect */
+	bool spare;           /* more endpoints would be chosen if none of these worked */
+	bool any_stand_in, any_backup;
 };
 /* The endpoints of a Service port that are listed and serving, chosen or not. */
 struct serving {
@@ -60,12 +71,13 @@ bool serving_has(const struct serving *serving, const struct rs_key *rs); /* ser
 struct endpoints {
 	const struct serving *serving; /* NULL unless the offers ask for it */
 	struct choice all, local;      /* those of the cluster that topology hints assign to this node; those on this node */
+	struct choice beyond;          /* only if no local one works, but a ready one elsewhere does: all and local together */
 	size_t n_known, n_known_local; /* endpoints of the port, ready or not: in the cluster, and on this node */
 	uint16_t other_port;           /* same_port leaves out endpoints with this port; 0: none */
 };
 
-/* Chooses the ready endpoints, or, if there are none, those that terminate but still serve. If all that it
- * would choose are ejected, it adds the next best ones: of the zone, of the cluster, or terminating. Backups
+/* Chooses the ready endpoints, or, if there are none, those that terminate but still serve. If none that it
+ * would choose is fit, it adds the next best ones: of the zone, of the cluster, or terminating. Backups
  * are chosen in the same way, and always added: core/weight/weight decides when they serve. The
  * lists are allocated in arena. ret->local is filled only if with_local is true: a Service without
  * a Local policy does not need it. */

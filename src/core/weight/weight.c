@@ -13,35 +13,68 @@ static uint16_t part_of(uint16_t full, uint8_t step)
 	return part ? (uint16_t)part : 1;
 }
 
+static struct weight none(enum weight_reason why, const struct operator_drain *by_operator)
+{
+	return (struct weight){ .why = why, .by_operator = by_operator };
+}
+
+/* NULL: it is not ejected, or not firmly enough for this virtual server. */
+static const struct ejected *ejection_of(const struct weights *weights, const struct verdict *verdict)
+{
+	const struct wanted_vs *vs = weights->vs;
+	const struct ejected *ejected = vs ? verdict_ejected(verdict, vs->key.proto) : NULL;
+
+	return ejected && ejected_counts(ejected, vs->sticky) ? ejected : NULL;
+}
+
+/* May it stay in service if no backend works? */
+static bool is_last_resort(const struct weights *weights, const struct wanted_rs *want)
+{
+	return has_turn(weights, want) && !(want->stand_in && weights->near_only);
+}
+
+static struct weight in_service(const struct weights *weights, const struct wanted_rs *want)
+{
+	const struct ramp *ramp;
+
+	if (weights->vs && weights->vs->role == ROLE_STANDBY_SERVER)
+		return none(WEIGHT_PASSIVE, NULL);
+	if (weights->ramps && (ramp = ramps_find(weights->ramps, &want->key)) && ramp->step < RAMP_STEPS)
+		return (struct weight){ .value = part_of(want->weight, ramp->step), .why = WEIGHT_RISING };
+	return (struct weight){ .value = want->weight, .why = want->backup ? WEIGHT_BACKUP : WEIGHT_WANTED };
+}
+
 /* The first case that applies wins. want NULL: no Service is known to want it. */
 static struct weight decide(const struct weights *weights, const struct rs_key *rs, const struct wanted_rs *want, bool held)
 {
 	const struct operator_drains *drains = &weights->overrides->drains;
 	const struct operator_drain *by_operator = drains->list.n ? operator_drains_find(drains, weights->service, rs) : NULL;
-	const struct ramp *ramp;
+	const struct verdict *verdict;
+	const struct ejected *ejected;
 
 	if (!want && !held)
-		return (struct weight){ 0, WEIGHT_LEAVING, by_operator };
+		return none(WEIGHT_LEAVING, by_operator);
 	if (by_operator)
-		return (struct weight){ 0, WEIGHT_DRAINED, by_operator };
+		return none(WEIGHT_DRAINED, by_operator);
 	if (!want)
-		return (struct weight){ 1, WEIGHT_HELD, NULL };
+		return (struct weight){ .value = 1, .why = WEIGHT_HELD };
 	if (want->own) /* the active director decides whether it gets connections */
-		return (struct weight){ want->weight, WEIGHT_WANTED, NULL };
+		return (struct weight){ .value = want->weight, .why = WEIGHT_WANTED };
 	if (want->backup && !weights->on_backups)
-		return (struct weight){ 0, WEIGHT_STANDBY, NULL };
-	if (!want->backup && weights->unchecked && failing_among(weights->unchecked, rs))
-		return (struct weight){ 0, WEIGHT_UNCHECKED, NULL };
-	if (weights->failing && failing_among(weights->failing, rs) &&
-	    (weights->overrides->failing.refuse || !weights->all_fail || !has_turn(weights, want)))
-		return (struct weight){ 0, WEIGHT_FAILING, NULL };
-	if (want->ejected && (!weights->all_ejected || !has_turn(weights, want)))
-		return (struct weight){ 0, WEIGHT_EJECTED, NULL };
-	if (weights->vs && weights->vs->role == ROLE_STANDBY_SERVER)
-		return (struct weight){ 0, WEIGHT_PASSIVE, NULL };
-	if (weights->ramps && (ramp = ramps_find(weights->ramps, rs)) && ramp->step < RAMP_STEPS)
-		return (struct weight){ part_of(want->weight, ramp->step), WEIGHT_RISING, NULL };
-	return (struct weight){ want->weight, want->backup ? WEIGHT_BACKUP : WEIGHT_WANTED, NULL };
+		return none(WEIGHT_STANDBY, NULL);
+	if (!weights->verdicts)
+		return in_service(weights, want);
+	verdict = verdict_find(weights->verdicts, rs);
+	if (verdict->check == VERDICT_UNCHECKED && !want->backup)
+		return none(WEIGHT_UNCHECKED, NULL);
+	if (verdict->check == VERDICT_FAILS && (weights->overrides->refuse || !weights->all_fail || !is_last_resort(weights, want)))
+		return none(WEIGHT_FAILING, NULL);
+	ejected = ejection_of(weights, verdict);
+	if (!ejected || (weights->all_ejected && is_last_resort(weights, want) && !(weights->may_pause && ejected->firm)))
+		return in_service(weights, want);
+	if (ejected->on_trial && in_service(weights, want).value)
+		return (struct weight){ .value = in_service(weights, want).value, .why = WEIGHT_TRIAL, .ejected = ejected };
+	return (struct weight){ .why = WEIGHT_EJECTED, .ejected = ejected };
 }
 
 struct weight weight_wanted(const struct weights *weights, const struct wanted_rs *rs)
@@ -60,6 +93,7 @@ const struct weight_note *weight_note(enum weight_reason why, bool in_service)
 		[WEIGHT_BACKUP] = { "backup", "is a backup, and no other backend serves" },
 		[WEIGHT_RISING] = { "slow-start", "is new or back, and its weight still rises" },
 		[WEIGHT_UNCHECKED] = { "unchecked", "is new, and waits for its first health check" },
+		[WEIGHT_TRIAL] = { "on-trial", "is ejected, but gets connections until one shows whether it works" },
 		[WEIGHT_PASSIVE] = { "passive", "is not used while this node is the standby, because the node is a backend too" },
 		[WEIGHT_STANDBY] = { "standby", "is a backup, and another backend serves" },
 	};
@@ -71,7 +105,23 @@ const struct weight_note *weight_note(enum weight_reason why, bool in_service)
 
 bool weight_keeps_flows(const struct weights *weights, const struct rs_key *rs)
 {
-	return weights->vs && serving_has(weights->vs->serving, rs) && !failing_among(weights->failing, rs);
+	return weights->vs && serving_has(weights->vs->serving, rs) &&
+	       verdict_find(weights->verdicts, rs)->check != VERDICT_FAILS;
+}
+
+const struct ejected *weight_ejection(const struct weights *weights, const struct rs_key *rs)
+{
+	return ejection_of(weights, verdict_find(weights->verdicts, rs));
+}
+
+bool weights_all_refuse(const struct weights *weights)
+{
+	const struct wanted_vs *vs = weights->vs;
+
+	for (size_t i = 0; weights->verdicts && weights->verdicts->n_ejected && vs && i < vs->n_rs; i++)
+		if (verdict_ejected(verdict_find(weights->verdicts, &vs->rs[i].key), vs->key.proto)->all_refuse)
+			return true;
+	return false;
 }
 
 bool weights_have_notes(const struct wanted_vs *vs)
@@ -79,53 +129,77 @@ bool weights_have_notes(const struct wanted_vs *vs)
 	return vs->any_backup || vs->check_first || vs->slow_start_ms || vs->role == ROLE_STANDBY_SERVER;
 }
 
+/* A backend on trial is not known to work. */
+static bool serves(struct weight weight)
+{
+	return weight.value && weight.why != WEIGHT_TRIAL;
+}
+
 static bool any_serves(const struct weights *weights)
 {
 	for (size_t i = 0; i < weights->vs->n_rs; i++)
-		if (weight_wanted(weights, &weights->vs->rs[i]).value)
+		if (serves(weight_wanted(weights, &weights->vs->rs[i])))
 			return true;
 	return false;
 }
 
-/* Does no backend serve, and at least one whose turn it is for this reason? */
-static bool none_serves(const struct weights *weights, enum weight_reason why)
+/* Why the backends whose turn it is are out of service. All false if any backend serves. */
+struct outage {
+	bool failing, ejected, may_pause;
+};
+
+static struct outage outage_of(const struct weights *weights)
 {
-	bool any = false;
+	struct outage found = { 0 };
 
-	for (size_t i = 0; i < weights->vs->n_rs; i++) {
-		const struct weight weight = weight_wanted(weights, &weights->vs->rs[i]);
+	for (const struct wanted_rs *rs = weights->vs->rs; rs && rs < weights->vs->rs + weights->vs->n_rs; rs++) {
+		const struct weight weight = weight_wanted(weights, rs);
 
-		if (weight.value)
-			return false;
-		any = any || (weight.why == why && has_turn(weights, &weights->vs->rs[i]));
+		if (serves(weight))
+			return (struct outage){ 0 };
+		if (!has_turn(weights, rs))
+			continue;
+		found.failing = found.failing || weight.why == WEIGHT_FAILING;
+		found.ejected = found.ejected || weight.ejected;
+		found.may_pause = found.may_pause || (weight.ejected && !weight.ejected->firm);
 	}
-	return any;
+	return found;
 }
 
 /* Gives the turn to the backups or to the others, and keeps those in service if all of them fail. */
 static struct weights with_turn(struct weights weights, bool on_backups)
 {
+	struct outage outage;
+
 	weights.on_backups = on_backups;
-	weights.all_fail = weights.failing && none_serves(&weights, WEIGHT_FAILING) && !none_serves(&weights, WEIGHT_EJECTED);
-	weights.all_ejected = weights.vs->any_ejected && none_serves(&weights, WEIGHT_EJECTED);
+	if (!weights.verdicts)
+		return weights;
+	outage = outage_of(&weights);
+	weights.all_fail = outage.failing && !outage.ejected;
+	if (weights.all_fail)
+		outage = outage_of(&weights);
+	weights.all_ejected = outage.ejected;
+	weights.may_pause = outage.may_pause;
+	weights.near_only = weights.vs->any_stand_in && (weights.all_fail || weights.all_ejected);
+	weights.near_only = weights.near_only && any_serves(&weights);
 	return weights;
 }
 
 /* Backups that fail their checks still come before other backends that do: a server that says "sorry" is likely to give a check
- * the same answer. Ejected backups come last. */
+ * the same answer. Ejected backups come last. And no backup takes over from a backend that may only pause. */
 struct weights weights_of(const struct weight_overrides *overrides, const char *service, const struct wanted_vs *vs)
 {
-	static const struct weight_overrides none;
-	struct weights plain = { .overrides = overrides ? overrides : &none, .service = service, .vs = vs }, backups, others;
+	static const struct weight_overrides no_overrides;
+	struct weights plain = { .overrides = overrides ? overrides : &no_overrides, .service = service, .vs = vs };
+	struct weights backups, others;
 
-	plain.failing = failing_of(&plain.overrides->failing, service);
-	plain.unchecked = failing_of(&plain.overrides->unchecked, service);
+	plain.verdicts = verdicts_of(&plain.overrides->verdicts, service);
 	if (vs && vs->slow_start_ms)
 		plain.ramps = slow_starts_find(&plain.overrides->slow_starts, &vs->key);
 	if (!vs || (vs->any_backup && any_serves(&plain)))
 		return plain;
 	others = with_turn(plain, false);
-	if (!vs->any_backup)
+	if (!vs->any_backup || (others.may_pause && !others.all_fail))
 		return others;
 	backups = with_turn(plain, true);
 	return any_serves(&others) && (backups.all_ejected || !any_serves(&backups)) ? others : backups;
@@ -134,16 +208,17 @@ struct weights weights_of(const struct weight_overrides *overrides, const char *
 void weight_overrides_fini(struct weight_overrides *overrides)
 {
 	free(overrides->drains.list.v);
-	failing_fini(&overrides->failing);
-	failing_fini(&overrides->unchecked);
+	verdicts_fini(&overrides->verdicts);
 	slow_starts_fini(&overrides->slow_starts);
 }
 
 /* Would this backup serve if it were its turn? */
 static bool stands_by(const struct weights *weights, const struct wanted_rs *rs, struct weight weight)
 {
-	return weight.why == WEIGHT_STANDBY && !rs->ejected &&
-	       !(weights->overrides->failing.refuse && failing_among(weights->failing, &rs->key));
+	const struct verdict *verdict = verdict_find(weights->verdicts, &rs->key);
+
+	return weight.why == WEIGHT_STANDBY && !ejection_of(weights, verdict) &&
+	       !(weights->overrides->refuse && verdict->check == VERDICT_FAILS);
 }
 
 struct effect_count {
@@ -164,7 +239,7 @@ static void add_effect(void *ctx, const struct wanted_vs *vs, const char *servic
 
 		hit += included;
 		taken += included && weight.value;
-		left += !included && (weight.value || stands_by(&weights, &vs->rs[i], weight));
+		left += !included && (serves(weight) || stands_by(&weights, &vs->rs[i], weight));
 	}
 	r->effect.vss += hit > 0;
 	if (!taken || left)

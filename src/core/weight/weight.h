@@ -11,9 +11,9 @@
 /* What this node knows about backends besides what their Services say. */
 struct weight_overrides {
 	struct operator_drains drains;
-	struct failing failing;
-	struct failing unchecked; /* new backends that wait for their first check */
+	struct verdicts verdicts;
 	struct slow_starts slow_starts;
+	bool refuse; /* if all backends of a virtual server fail their checks, it refuses connections; false: all stay in service */
 };
 void weight_overrides_fini(struct weight_overrides *overrides);
 
@@ -26,6 +26,7 @@ enum weight_reason {
 	WEIGHT_FAILING, /* 0: it fails its health checks */
 	WEIGHT_UNCHECKED, /* 0: it waits for the first one */
 	WEIGHT_EJECTED, /* 0: it takes no connections (core/health). That is no drain: no limit cuts its open ones */
+	WEIGHT_TRIAL,   /* it is ejected, but has its weight until a client shows whether it works */
 	WEIGHT_PASSIVE, /* 0: this node is a standby director and a backend, so it schedules only to itself. No drain either */
 	WEIGHT_STANDBY, /* 0: a backup while another backend serves. It is deleted once it is empty */
 	WEIGHT_LEAVING, /* 0: it is not wanted. It is deleted once it is empty */
@@ -42,6 +43,7 @@ struct weight {
 	uint16_t value;
 	enum weight_reason why;
 	const struct operator_drain *by_operator; /* its limit also counts for one that leaves; NULL: none */
+	const struct ejected *ejected;            /* with WEIGHT_EJECTED and WEIGHT_TRIAL; otherwise NULL */
 };
 
 /* What is the same for all real servers of one virtual server. Borrows its arguments, which must not change. */
@@ -50,10 +52,12 @@ struct weights {
 	const char *service;        /* NULL: unknown */
 	const struct wanted_vs *vs; /* NULL: not wanted */
 	const struct ramps *ramps;  /* NULL: none */
-	const struct failing_service *failing, *unchecked; /* of the Service; NULL: none */
+	const struct service_verdicts *verdicts; /* NULL: none */
 	bool on_backups;            /* it is the backups' turn. The next two are then about them, else about the others */
 	bool all_fail;              /* every backend that no operator drained fails its checks, and there is one */
 	bool all_ejected;           /* ejections would leave no backend in service, so they do not count */
+	bool may_pause;             /* some of those are not firm: only these do not count */
+	bool near_only;             /* all_fail and all_ejected keep no stand-in in service */
 };
 /* Linear in the backends of vs: call it outside of a loop over them. overrides NULL: none. */
 struct weights weights_of(const struct weight_overrides *overrides, const char *service, const struct wanted_vs *vs);
@@ -61,6 +65,10 @@ struct weight weight_wanted(const struct weights *weights, const struct wanted_r
 struct weight weight_unwanted(const struct weights *weights, const struct rs_key *rs, bool held);
 /* May a UDP backend at weight 0 keep its flows? Only while it answers: a client that keeps its port never ends one. */
 bool weight_keeps_flows(const struct weights *weights, const struct rs_key *rs);
+/* NULL: it is not ejected, or not firmly enough to count here. It may be in service all the same, if no backend works. */
+const struct ejected *weight_ejection(const struct weights *weights, const struct rs_key *rs);
+/* Do all backends refuse connections, so that a second try is useless? */
+bool weights_all_refuse(const struct weights *weights);
 /* False: weight_note() is NULL for all its backends. */
 bool weights_have_notes(const struct wanted_vs *vs);
 

@@ -7,7 +7,6 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
 #include <linux/netfilter/nfnetlink_log.h>
@@ -50,7 +49,7 @@ void reports_close(struct reports *reports)
 
 int reports_get(const struct nlmsghdr *nlh, struct report *ret)
 {
-	static const struct nl_rule rules[] = { [NFULA_CT] = { 4, true, true }, [NFULA_CT_INFO] = { 4, true, true } };
+	static const struct nl_rule rules[] = { [NFULA_CT] = { 4, true, true }, [NFULA_PREFIX] = { 1, true, true } };
 	static const struct nl_rule ct_rules[] = { [CTA_TUPLE_ORIG] = { 4, true, true }, [CTA_TUPLE_REPLY] = { 4, true, true } };
 	const struct nlattr *at[ARRAY_SIZE(rules)], *ct[ARRAY_SIZE(ct_rules)];
 	struct tuple orig = { 0 }, reply = { 0 };
@@ -67,9 +66,12 @@ int reports_get(const struct nlmsghdr *nlh, struct report *ret)
 	*ret = (struct report){
 		.vs = { .ip = orig.dst, .proto = orig.proto, .port = orig.dst_port },
 		.rs = { .ip = reply.src, .port = reply.src_port },
-		.reset = ntohl(nl_u32(at[NFULA_CT_INFO])) == IP_CT_ESTABLISHED_REPLY,
+		.client = orig.src,
+		.masqueraded = !ip_equal(&orig.src, &reply.dst),
 	};
-	return 0;
+	while (ret->sign < SIGN_COUNT && !nl_is(at[NFULA_PREFIX], WORD_OF(SIGNS, ret->sign)))
+		ret->sign++;
+	return ret->sign < SIGN_COUNT ? 0 : -EBADMSG;
 }
 
 void reports_read(struct reports *reports, void (*each)(void *ctx, const struct report *report), void *ctx)

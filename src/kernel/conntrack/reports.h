@@ -1,6 +1,6 @@
-/* Listens to what the packet filter reports of refused and unanswered connections (nfnetlink_log). */
+/* Listens to what the packet filter reports of refused, unanswered and answered connections (nfnetlink_log). */
 #pragma once
-#include "core/health/suspects.h"
+#include "core/health/evidence.h"
 #include "kernel/netlink.h"
 
 struct reports {

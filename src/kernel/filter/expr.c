@@ -10,6 +10,8 @@
 
 #define CHECKSUM_AT 10 /* offsets in their headers */
 #define SCTP_CHECKSUM_AT 8
+#define TCP_ACK_AT 8
+#define TCP_CHECKSUM_AT 16
 
 struct expr expr_start(struct nlmsghdr *nlh, const char *name)
 {
@@ -253,6 +255,8 @@ void load_tracked_key(struct nlmsghdr *nlh, enum filter_set_id set, bool backend
 	expr_ct(nlh, backend ? src : dst, direction, NFT_REG_1);
 	expr_ct(nlh, NFT_CT_PROTOCOL, NO_DIRECTION, reg_at(n));
 	expr_ct(nlh, backend ? NFT_CT_PROTO_SRC : NFT_CT_PROTO_DST, direction, reg_at(n + 4));
+	if (filter_set_shape(set) == SHAPE_CLIENT)
+		expr_ct(nlh, src, direction, reg_at(n + 8));
 }
 
 /* type: of the attribute that holds it. */
@@ -273,22 +277,47 @@ void expr_limit(struct nlmsghdr *nlh, struct limit limit)
 	put_limit(nlh, NFTA_LIST_ELEM, limit);
 }
 
-void expr_limit_each(struct nlmsghdr *nlh, enum filter_set_id set, struct limit limit)
+static struct expr start_dynset(struct nlmsghdr *nlh, enum filter_set_id set, uint32_t op)
 {
 	struct expr e = expr_start(nlh, "dynset");
 	char name[FILTER_SET_NAME];
 
 	mnl_attr_put_strz(nlh, NFTA_DYNSET_SET_NAME, filter_set_name(set, name));
-	nl_put_be32(nlh, NFTA_DYNSET_OP, NFT_DYNSET_OP_ADD);
+	nl_put_be32(nlh, NFTA_DYNSET_OP, op);
 	nl_put_be32(nlh, NFTA_DYNSET_SREG_KEY, NFT_REG_1);
+	return e;
+}
+
+void expr_limit_each(struct nlmsghdr *nlh, enum filter_set_id set, struct limit limit)
+{
+	struct expr e = start_dynset(nlh, set, NFT_DYNSET_OP_ADD);
+
 	put_limit(nlh, NFTA_DYNSET_EXPR, limit);
 	expr_end(nlh, e);
 }
 
-void expr_log(struct nlmsghdr *nlh, uint16_t group)
+void expr_remember(struct nlmsghdr *nlh, enum filter_set_id set)
+{
+	expr_end(nlh, start_dynset(nlh, set, NFT_DYNSET_OP_UPDATE));
+}
+
+void expr_log(struct nlmsghdr *nlh, uint16_t group, const char *prefix)
 {
 	struct expr e = expr_start(nlh, "log");
 
+	mnl_attr_put_strz(nlh, NFTA_LOG_PREFIX, prefix);
 	mnl_attr_put_u16(nlh, NFTA_LOG_GROUP, htons(group));
+	expr_end(nlh, e);
+}
+
+void expr_mask_ack(struct nlmsghdr *nlh, const void *mask)
+{
+	struct expr e;
+
+	expr_payload(nlh, NFT_PAYLOAD_TRANSPORT_HEADER, TCP_ACK_AT, 4, NFT_REG_1);
+	expr_bits(nlh, NFT_REG_1, mask, NULL, 4);
+	e = start_write(nlh, NFT_PAYLOAD_TRANSPORT_HEADER, TCP_ACK_AT, 4);
+	nl_put_be32(nlh, NFTA_PAYLOAD_CSUM_TYPE, NFT_PAYLOAD_CSUM_INET);
+	nl_put_be32(nlh, NFTA_PAYLOAD_CSUM_OFFSET, TCP_CHECKSUM_AT);
 	expr_end(nlh, e);
 }

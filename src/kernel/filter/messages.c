@@ -154,10 +154,13 @@ const char *filter_put_sample(struct nl_batch *batch, size_t i)
 
 void filter_put_second_try_trial(struct nl_batch *batch)
 {
-	static const struct filter_rule report = { CHAIN_HOLD, "", { REPORT(SET_REPORTED4, 1, 1) }, 0 };
+	static const struct filter_rule report = {
+		CHAIN_HOLD, "", { SERVED_BY(SET_FAILED4), REPORT(SIGN_RESET, SET_REPORTED4, 1, 1) }, 0
+	};
 
 	put_table(batch, FILTER_TABLE "-trial", 0);
-	filter_put_set_in(batch, FILTER_TABLE "-trial", SET_REPORTED4);
+	for (int id = SET_HELD4; id <= SET_REPORTED4; id += 2)
+		filter_put_set_in(batch, FILTER_TABLE "-trial", (enum filter_set_id)id);
 	put_chain(batch, FILTER_TABLE "-trial", chain_of(&report));
 	put_rule(batch, FILTER_TABLE "-trial", &report, &kernel_traffic_standard, 0);
 }

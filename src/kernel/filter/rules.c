@@ -27,6 +27,7 @@ const struct filter_chain filter_chains[] = {
 	/* Each comes before the chains that it leads to, because they are deleted in this order. */
 	{ CHAIN_UNANSWERED, NULL, 0, 0, WHEN_SECOND_TRY },
 	{ CHAIN_REFUSALS, NULL, 0, 0, WHEN_SECOND_TRY },
+	{ CHAIN_SERVED, NULL, 0, 0, WHEN_SECOND_TRY },
 	{ CHAIN_HOLD, NULL, 0, 0, WHEN_SECOND_TRY },
 };
 const size_t filter_n_chains = ARRAY_SIZE(filter_chains);
@@ -36,10 +37,15 @@ _Static_assert(ARRAY_SIZE(filter_chains) <= FILTER_CHAINS_MAX, "too many chains"
 #define REPEATED_SYN STATUS(IPS_CONFIRMED | IPS_SEEN_REPLY, IPS_CONFIRMED), NEW_TCP
 /* conntrack deletes an entry if its first answer is a reset. Only a reset in answer to a SYN has the flag ACK. */
 #define REFUSAL STEP(STEP_DYING), L4PROTO(IPPROTO_TCP), BYTE(TCP_FLAGS, TCP_RST_ACK, TCP_RST_ACK, TCP_RST_ACK)
-#define UNREACHABLE(icmp, type) UNANSWERED, STEP(STEP_TRACKS_TCP), icmp, BYTE(0, 0xff, type, type)
+#define UNREACHABLE(icmp, type) UNANSWERED, NUMBER(STEP_TRACKS, IPPROTO_TCP), icmp, BYTE(0, 0xff, type, type)
+#define CLOSED(icmp, type, code) icmp, NUMBER(STEP_TRACKS, IPPROTO_UDP), BYTE(0, 0xff, type, type), BYTE(1, 0xff, code, code)
+#define SYN_ACK L4PROTO(IPPROTO_TCP), BYTE(TCP_FLAGS, TCP_SYN_RST_ACK, TCP_SYN_ACK, TCP_SYN_ACK)
+#define ACK_ENDS_IN_0 L4PROTO(IPPROTO_TCP), BYTE(10, 0xff, 0, 0), BYTE(11, 0xff, 0, 0)
 /* Reports in a second: of one backend, so that a blocked client cannot crowd out others, and of all. */
-#define REPORT_TCP(set) REPORT(set, 2, 200)
-#define REPORT_UDP(set) REPORT(set, 1, 20)
+#define REPORT_TCP(sign, set) REPORT(sign, set, 2, 200)
+#define REPORT_UDP(set) REPORT(SIGN_UNANSWERED, set, 2, 20)
+#define REPORT_ANSWER(sign, set) REPORT(sign, set, 1000 / REPORT_SERVED_MS, 200)
+#define REPORT_SERVED(set) REPORT_ANSWER(SIGN_SERVED, set)
 #define RESTORE(nfproto, protocol) \
 	NUMBER(STEP_NFPROTO, nfproto), L4PROTO(protocol), NUMBER(STEP_RESTORE_ADDRESS, nfproto), NUMBER(STEP_RESTORE_PORT, protocol), RETURN
 
@@ -210,26 +216,43 @@ const struct filter_rule filter_rules[] = {
 	{ CHAIN_RESTORE, "", { RESTORE(NFPROTO_IPV4, IPPROTO_SCTP) }, WHEN_SCTP_CHECKSUM },
 	{ CHAIN_RESTORE, "", { RESTORE(NFPROTO_IPV6, IPPROTO_SCTP) }, WHEN_SCTP_CHECKSUM },
 
-	/* The second try. A client repeats its SYN after a second, and IPVS schedules that anew if the backend has refused the first,
-	 * or has weight 0 now. Whether a datagram will be answered is unknown, so some are reported in any case. */
+	/* The second try. A client repeats its SYN, and IPVS schedules that again if the backend has refused the first, or has
+	 * weight 0 now. Whether a datagram will be answered is unknown, so some are reported in any case. */
 	{ CHAIN_LEAVING, "", { STATUS(IPS_ASSURED, 0), GOTO(CHAIN_UNANSWERED) }, WHEN_SECOND_TRY },
-	{ CHAIN_UNANSWERED, "repeated SYN", { REPEATED_SYN, SENT_TO(SET_SECOND_TRY4), REPORT_TCP(SET_REPORTED4) }, 0 },
-	{ CHAIN_UNANSWERED, "repeated SYN", { REPEATED_SYN, SENT_TO(SET_SECOND_TRY6), REPORT_TCP(SET_REPORTED6) }, 0 },
+	{ CHAIN_UNANSWERED, "repeated SYN", { REPEATED_SYN, SENT_TO(SET_SECOND_TRY4),
+					      REPORT_TCP(SIGN_UNANSWERED, SET_REPORTED4) }, 0 },
+	{ CHAIN_UNANSWERED, "repeated SYN", { REPEATED_SYN, SENT_TO(SET_SECOND_TRY6),
+					      REPORT_TCP(SIGN_UNANSWERED, SET_REPORTED6) }, 0 },
 	{ CHAIN_UNANSWERED, "", { L4PROTO(IPPROTO_UDP), UNANSWERED, SENT_TO(SET_SECOND_TRY4), REPORT_UDP(SET_REPORTED4) }, 0 },
 	{ CHAIN_UNANSWERED, "", { L4PROTO(IPPROTO_UDP), UNANSWERED, SENT_TO(SET_SECOND_TRY6), REPORT_UDP(SET_REPORTED6) }, 0 },
 	{ CHAIN_UNANSWERED, "", { GOTO(CHAIN_REFUSALS) }, 0 },
+	{ CHAIN_REFUSALS, "", { SYN_ACK, GOTO(CHAIN_SERVED) }, 0 },
+	{ CHAIN_REFUSALS, "", { L4PROTO(IPPROTO_UDP), REPLY, GOTO(CHAIN_SERVED) }, 0 },
 	{ CHAIN_REFUSALS, "reset", { REFUSAL, SENT_TO(SET_SECOND_TRY4), GOTO(CHAIN_HOLD) }, 0 },
 	{ CHAIN_REFUSALS, "reset", { REFUSAL, SENT_TO(SET_SECOND_TRY6), GOTO(CHAIN_HOLD) }, 0 },
 	{ CHAIN_REFUSALS, "unreachable", { UNREACHABLE(ICMP4, 3), SENT_TO(SET_SECOND_TRY4), GOTO(CHAIN_HOLD) }, 0 },
 	{ CHAIN_REFUSALS, "unreachable", { UNREACHABLE(ICMP6, 1), SENT_TO(SET_SECOND_TRY6), GOTO(CHAIN_HOLD) }, 0 },
+	{ CHAIN_REFUSALS, "", { CLOSED(ICMP4, 3, 3), SENT_TO(SET_SECOND_TRY4), REPORT_ANSWER(SIGN_ICMP, SET_ANSWERS4) }, 0 },
+	{ CHAIN_REFUSALS, "", { CLOSED(ICMP6, 1, 4), SENT_TO(SET_SECOND_TRY6), REPORT_ANSWER(SIGN_ICMP, SET_ANSWERS6) }, 0 },
 	/* nft loads a saved rule with ports of conntrack only if it names a protocol. */
-	{ CHAIN_HOLD, "", { L4PROTO(IPPROTO_TCP), REPORT_TCP(SET_REPORTED4) }, 0 },
-	{ CHAIN_HOLD, "", { L4PROTO(IPPROTO_TCP), REPORT_TCP(SET_REPORTED6) }, 0 },
-	{ CHAIN_HOLD, "", { ICMP4, REPORT_TCP(SET_REPORTED4) }, 0 },
-	{ CHAIN_HOLD, "", { ICMP6, REPORT_TCP(SET_REPORTED6) }, 0 },
-	{ CHAIN_HOLD, "", { L4PROTO(IPPROTO_TCP), AT_MOST_TWICE(SET_HELD4), DROP }, 0 },
-	{ CHAIN_HOLD, "", { L4PROTO(IPPROTO_TCP), AT_MOST_TWICE(SET_HELD6), DROP }, 0 },
-	{ CHAIN_HOLD, "", { ICMP4, AT_MOST_TWICE(SET_HELD4), DROP }, 0 },
-	{ CHAIN_HOLD, "", { ICMP6, AT_MOST_TWICE(SET_HELD6), DROP }, 0 },
+	{ CHAIN_SERVED, "", { V4, L4PROTO(IPPROTO_TCP), SERVED_BY(SET_FAILED4), REPORT_SERVED(SET_ANSWERS4) }, 0 },
+	{ CHAIN_SERVED, "", { V6, L4PROTO(IPPROTO_TCP), SERVED_BY(SET_FAILED6), REPORT_SERVED(SET_ANSWERS6) }, 0 },
+	{ CHAIN_SERVED, "", { V4, L4PROTO(IPPROTO_TCP), SENT_TO(SET_CLIENTS4), REPORT_SERVED(SET_ANSWERS4) }, 0 },
+	{ CHAIN_SERVED, "", { V6, L4PROTO(IPPROTO_TCP), SENT_TO(SET_CLIENTS6), REPORT_SERVED(SET_ANSWERS6) }, 0 },
+	{ CHAIN_SERVED, "", { V4, L4PROTO(IPPROTO_UDP), SERVED_BY(SET_FAILED4), REPORT_SERVED(SET_ANSWERS4) }, 0 },
+	{ CHAIN_SERVED, "", { V6, L4PROTO(IPPROTO_UDP), SERVED_BY(SET_FAILED6), REPORT_SERVED(SET_ANSWERS6) }, 0 },
+	{ CHAIN_HOLD, "", { L4PROTO(IPPROTO_TCP), REPORT_TCP(SIGN_RESET, SET_REPORTED4) }, 0 },
+	{ CHAIN_HOLD, "", { L4PROTO(IPPROTO_TCP), REPORT_TCP(SIGN_RESET, SET_REPORTED6) }, 0 },
+	{ CHAIN_HOLD, "", { ICMP4, REPORT_TCP(SIGN_ICMP, SET_REPORTED4) }, 0 },
+	{ CHAIN_HOLD, "", { ICMP6, REPORT_TCP(SIGN_ICMP, SET_REPORTED6) }, 0 },
+	/* TCP ignores a reset with a wrong acknowledgement number, and Linux repeats its first SYN at once then
+	 * (tcp_rcv_synsent_state_process()). That try does not count. The number has to be only a little too low, or a client's
+	 * conntrack finds the reset invalid. */
+	{ CHAIN_HOLD, "", { ACK_ENDS_IN_0, AT_MOST(3, SET_HELD4), DROP }, 0 },
+	{ CHAIN_HOLD, "", { ACK_ENDS_IN_0, AT_MOST(3, SET_HELD6), DROP }, 0 },
+	{ CHAIN_HOLD, "", { L4PROTO(IPPROTO_TCP), AT_MOST(3, SET_HELD4), STEP(STEP_SPOIL_ACK), RETURN }, 0 },
+	{ CHAIN_HOLD, "", { L4PROTO(IPPROTO_TCP), AT_MOST(3, SET_HELD6), STEP(STEP_SPOIL_ACK), RETURN }, 0 },
+	{ CHAIN_HOLD, "", { ICMP4, AT_MOST(2, SET_HELD4), DROP }, 0 },
+	{ CHAIN_HOLD, "", { ICMP6, AT_MOST(2, SET_HELD6), DROP }, 0 },
 };
 const size_t filter_n_rules = ARRAY_SIZE(filter_rules);

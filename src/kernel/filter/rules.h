@@ -21,6 +21,7 @@
 #define CHAIN_RESTORE "restore-source"
 #define CHAIN_UNANSWERED "unanswered"
 #define CHAIN_REFUSALS "refusals"
+#define CHAIN_SERVED "served"
 #define CHAIN_HOLD "hold-back" /* its counters count the refusals that were held back */
 #define CHAIN_POST "nat-postrouting"
 #define CHAIN_MASQUERADE "masquerading" /* no name may be a keyword of nft, or a saved ruleset does not load */

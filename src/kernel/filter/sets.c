@@ -1,6 +1,8 @@
 /* Creates sets of nf_tables and converts addresses, ports and ranges to their keys and back. Knows no rules. */
 #include "kernel/filter/sets.h"
 
+#include "core/health/evidence.h"
+
 #include <arpa/inet.h>
 #include <assert.h>
 #include <errno.h>
@@ -11,8 +13,9 @@
 #include <string.h>
 
 #define ROOM 2048
-#define HELD_MS 8000       /* longer than a client needs for three tries */
+#define HELD_MS 8000       /* longer than a client needs for four tries */
 #define REPORTED_MS 5000
+#define COLLECT_MS 10000   /* between two searches for expired elements, which count as absent before */
 #define KEYS_BYTES 60000 /* of elements in one message: the length of an attribute has 16 bits */
 
 static const struct {
@@ -110,6 +113,7 @@ static size_t parts_of(enum filter_set_id id, struct part ret[4])
 		ret[2] = ip;
 		break;
 	case SHAPE_SOURCE:
+	case SHAPE_CLIENT:
 		break;
 	}
 	return 4;
@@ -135,12 +139,19 @@ static uint32_t type_of(const struct part *parts, size_t n)
 	return type;
 }
 
-/* Without a size: the kernel would allocate all buckets at once, and search them each second for expired elements. It then limits
+/* Without a size: the kernel would allocate all buckets at once, and search them all for expired elements. It then limits
  * the set to 65,535 elements itself. If the set is full, the rule does not match. */
 static void put_dynamic(struct nlmsghdr *nlh, enum filter_set_id id)
 {
+	static const uint32_t timeouts_ms[] = {
+		[SET_HELD4] = HELD_MS, [SET_FAILED4] = REPORT_BACKEND_MS, [SET_CLIENTS4] = REPORT_CLIENT_MS,
+		[SET_ANSWERS4] = REPORTED_MS, [SET_REPORTED4] = REPORTED_MS,
+	};
+
 	nl_put_be32(nlh, NFTA_SET_FLAGS, NFT_SET_EVAL | NFT_SET_TIMEOUT);
-	mnl_attr_put_u64(nlh, NFTA_SET_TIMEOUT, htobe64(filter_set_shape(id) == SHAPE_CONNECTION ? HELD_MS : REPORTED_MS));
+	mnl_attr_put_u64(nlh, NFTA_SET_TIMEOUT, htobe64(timeouts_ms[id - is_v6(id)]));
+	if (filter_set_shape(id) != SHAPE_CONNECTION) /* that one can fill up */
+		nl_put_be32(nlh, NFTA_SET_GC_INTERVAL, COLLECT_MS);
 }
 
 void filter_put_set(struct nl_batch *batch, enum filter_set_id id)

@@ -20,6 +20,7 @@ enum filter_shape {
 	SHAPE_KEY,    /* address, protocol, port */
 	SHAPE_SOURCE, /* address, protocol, port, source address with the host bits cleared */
 	SHAPE_CONNECTION, /* source address and port, destination address and port */
+	SHAPE_CLIENT, /* address, protocol, port, source address */
 	SHAPE_PAIR,   /* source address, destination address */
 };
 /* The names are those of kube-proxy's ipsets where it has one. */
@@ -38,8 +39,11 @@ enum filter_shape {
 	X(LOOP_BACK, "loop-back", SHAPE_PAIR)                                                         \
 	X(HOOK, "hook-pods", SHAPE_IP)                                                                \
 	X(SECOND_TRY, "second-try", SHAPE_KEY)                                                        \
-	X(HELD, "held-refusals", SHAPE_CONNECTION) /* rules fill this one and the next */             \
-	X(REPORTED, "reported-backends", SHAPE_KEY)
+	X(HELD, "held-refusals", SHAPE_CONNECTION) /* rules fill this one and all below */            \
+	X(FAILED, "failed-backends", SHAPE_KEY)    /* their successes are reported */                 \
+	X(CLIENTS, "failed-clients", SHAPE_CLIENT) /* theirs too */                                   \
+	X(ANSWERS, "reported-answers", SHAPE_KEY)  /* limits the reports of a backend's answers … */  \
+	X(REPORTED, "reported-backends", SHAPE_KEY) /* … and of its failures */
 
 /* Each set exists twice: an even number is for IPv4, the next one for IPv6. Source ranges have one hash set
  * for each prefix length, which is created with the first range of that length. A single set of ranges is no

@@ -40,12 +40,22 @@ static void step_ct(struct nlmsghdr *nlh, uint32_t key, uint32_t mask, uint32_t 
 	expr_cmp(nlh, op, &value, sizeof(value));
 }
 
+/* A failure also makes the filter remember its backend and its client, for the reports of successes. */
 static void step_report(struct nlmsghdr *nlh, const struct step *step)
 {
-	load_tracked_key(nlh, (enum filter_set_id)step->number, true);
-	expr_limit_each(nlh, (enum filter_set_id)step->number, (struct limit){ step->low, 1, 1 });
+	const enum filter_set_id set = (enum filter_set_id)step->number, v6 = set % 2;
+	const bool failure = set == SET_REPORTED4 + v6;
+
+	load_tracked_key(nlh, set, true);
+	expr_limit_each(nlh, set, (struct limit){ step->low, 1, 1 });
 	expr_limit(nlh, (struct limit){ step->high, 1, step->high });
-	expr_log(nlh, REPORT_GROUP);
+	if (failure) {
+		load_tracked_key(nlh, SET_FAILED4 + v6, true);
+		expr_remember(nlh, SET_FAILED4 + v6);
+		load_tracked_key(nlh, SET_CLIENTS4 + v6, false);
+		expr_remember(nlh, SET_CLIENTS4 + v6);
+	}
+	expr_log(nlh, REPORT_GROUP, WORD_OF(SIGNS, step->offset));
 }
 
 /* Sets or clears one bit of the packet's mark. */
@@ -196,17 +206,22 @@ void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct
 	case STEP_DYING:
 		step_ct(nlh, NFT_CT_STATUS, IPS_DYING, NFT_CMP_NEQ, 0);
 		return;
-	case STEP_TRACKS_TCP:
+	case STEP_TRACKS:
 		expr_ct(nlh, NFT_CT_PROTOCOL, NO_DIRECTION, NFT_REG_1);
-		expr_cmp(nlh, NFT_CMP_EQ, &(uint8_t){ IPPROTO_TCP }, 1);
+		expr_cmp(nlh, NFT_CMP_EQ, &(uint8_t){ (uint8_t)step->number }, 1);
 		return;
 	case STEP_SENT_TO:
-		load_tracked_key(nlh, (enum filter_set_id)step->number, false);
+	case STEP_SERVED_BY:
+		load_tracked_key(nlh, (enum filter_set_id)step->number, step->kind == STEP_SERVED_BY);
 		expr_lookup(nlh, step->number, false);
 		return;
-	case STEP_AT_MOST_TWICE:
+	case STEP_AT_MOST:
 		load_tracked_key(nlh, (enum filter_set_id)step->number, false);
-		expr_limit_each(nlh, (enum filter_set_id)step->number, (struct limit){ 1, 3600, 2 });
+		expr_limit_each(nlh, (enum filter_set_id)step->number, (struct limit){ 1, 3600, step->low });
+		return;
+	case STEP_SPOIL_ACK:
+		expr_counter(nlh);
+		expr_mask_ack(nlh, (const uint8_t[]){ 0xff, 0xff, 0, 0 });
 		return;
 	case STEP_REPORT:
 		step_report(nlh, step);

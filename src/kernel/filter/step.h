@@ -1,5 +1,6 @@
 /* The vocabulary of the rules in rules.c: each rule is a row of steps. Private to the filter. */
 #pragma once
+#include "core/health/evidence.h"
 #include "kernel/filter/sets.h"
 #include "kernel/kernel.h"
 
@@ -19,10 +20,12 @@ enum step_kind {
 	STEP_CT,          /* the conntrack state is one of these bits */
 	STEP_STATUS,      /* of the bits number in the conntrack status, exactly the bits low are set */
 	STEP_DYING,       /* conntrack has deleted the packet's entry */
-	STEP_TRACKS_TCP,  /* the packet belongs to a TCP connection; an ICMP error does too */
-	STEP_SENT_TO,     /* the set has the key that the packet's connection was made to */
-	STEP_AT_MOST_TWICE, /* for this connection, which the set remembers */
-	STEP_REPORT,      /* tell sluice of the backend, which the set remembers: low times a second, and high times for all */
+	STEP_TRACKS,      /* the packet belongs to a connection of the protocol number; an ICMP error does too */
+	STEP_SENT_TO,     /* the set has the key that the packet's connection was made to, with its client if the set has those */
+	STEP_SERVED_BY,   /* the set has the backend of the packet's connection */
+	STEP_AT_MOST,     /* low times for this connection, which the set remembers */
+	STEP_REPORT,      /* tell sluice the sign offset: low times a second for each backend in the set, high times for all */
+	STEP_SPOIL_ACK,   /* clears the low 16 bits of TCP's acknowledgement number, and counts */
 	STEP_FROM_POD,    /* makes one rule for each range or device of pods */
 	STEP_TO_RANGE,    /* makes one rule for each range that is local by one route */
 	STEP_FROM_RANGE,  /* the same */
@@ -67,8 +70,9 @@ struct step {
 #define STATUS(mask, bits) { STEP_STATUS, mask, 0, bits, 0, NULL }
 #define FIRST STATUS(IPS_CONFIRMED, 0) /* the first packet of its connection: the only one that nat chains see */
 #define SENT_TO(set) NUMBER(STEP_SENT_TO, set)
-#define AT_MOST_TWICE(set) NUMBER(STEP_AT_MOST_TWICE, set)
-#define REPORT(set, each, all) { STEP_REPORT, set, 0, each, all, NULL }
+#define SERVED_BY(set) NUMBER(STEP_SERVED_BY, set)
+#define AT_MOST(n, set) { STEP_AT_MOST, set, 0, n, 0, NULL }
+#define REPORT(sign, set, each, all) { STEP_REPORT, set, sign, each, all, NULL }
 #define FROM_POD STEP(STEP_FROM_POD)
 #define TO_RANGE STEP(STEP_TO_RANGE)
 #define FROM_RANGE STEP(STEP_FROM_RANGE)
@@ -86,6 +90,7 @@ struct step {
 
 #define TCP_FLAGS 13 /* offset */
 #define TCP_SYN 0x02
+#define TCP_SYN_ACK 0x12
 #define TCP_SYN_RST_ACK 0x16
 #define TCP_RST_ACK 0x14
 #define NEW_TCP L4PROTO(IPPROTO_TCP), BYTE(TCP_FLAGS, TCP_SYN_RST_ACK, TCP_SYN, TCP_SYN)

@@ -38,8 +38,8 @@ static void add_vs(const struct reconcile *r, struct metrics *m, const struct se
 		m->refusing[why]++;
 	else if (w && w->inside_only) /* for clients outside */
 		m->refusing[w->gap->kind]++;
-	for (size_t i = 0; w && w->any_ejected && i < w->n_rs; i++)
-		m->ejected += weight_wanted(&weights, &w->rs[i]).why == WEIGHT_EJECTED;
+	for (size_t i = 0; w && weights.verdicts && i < w->n_rs; i++)
+		m->ejected += weight_wanted(&weights, &w->rs[i]).ejected != NULL;
 	for (size_t i = 0; i < vs->n_rs; i++)
 		add_rs(m, &vs->rs[i], now);
 	if (per_service && vs->service && (m->active != active || m->inactive != inactive))
@@ -96,7 +96,7 @@ void reconcile_measure(const struct reconcile *r, size_t per_service, struct met
 	struct seen_vs *vs;
 
 	ret->counters = &r->counters;
-	ret->ejections = r->suspects.ejections;
+	ret->ejections = r->detectors.suspects.ejections;
 	ret->synced = r->lists.complete;
 	ret->partial = pass_in_doubt(r);
 	ret->mono_ms = now.ms;

@@ -45,18 +45,18 @@ static void add_reasons(const struct reconcile *r, struct view_vs *out, const st
 	const size_t n_seen = out->n_rs;
 
 	for (const struct wanted_rs *want = w->rs; want < w->rs + w->n_rs; want++) {
-		const enum weight_reason why = weight_wanted(&weights, want).why;
+		const struct weight weight = weight_wanted(&weights, want);
 		struct view_rs *rs;
 
-		if (why != WEIGHT_EJECTED && !weight_note(why, false))
+		if (!weight.ejected && !weight_note(weight.why, false))
 			continue;
 		rs = bsearch(&want->key, out->rs, n_seen, sizeof(*out->rs), view_rs_cmp);
 		if (!rs) {
 			rs = &out->rs[out->n_rs++];
 			*rs = (struct view_rs){ .key = want->key };
 		}
-		rs->ejected = why == WEIGHT_EJECTED ? want->ejected : EJECTED_NOT;
-		rs->note = weight_note(why, rs->attrs.weight);
+		rs->ejected = weight.ejected ? weight.ejected->cause : EJECTED_NOT;
+		rs->note = weight_note(weight.why, rs->attrs.weight);
 	}
 	sort_rows(out->rs, out->n_rs, sizeof(*out->rs), view_rs_cmp);
 }
@@ -98,7 +98,7 @@ static void add_vss(const struct reconcile *r, struct view *view, const struct v
 	MAP_EACH(&r->observed.vss, vs) {
 		const char *service = vs->service;
 		const struct wanted_vs *w = is_asked(ask, vs->service) ? wanted_find(r->wanted, &vs->key, &service) : NULL;
-		const bool reasons = w && (w->any_ejected || weights_have_notes(w));
+		const bool reasons = w && (verdicts_of(&r->overrides.verdicts, service) || weights_have_notes(w));
 		struct view_problem problem;
 		struct view_vs *out;
 
@@ -113,7 +113,7 @@ static void add_vss(const struct reconcile *r, struct view *view, const struct v
 			.state = state_word(r, vs, w),
 			.rs = arena_alloc(view->arena, (vs->n_rs + (w && reasons ? w->n_rs : 0)) * sizeof(*out->rs)),
 		};
-		if (w && (!vs->served || vs->unanswered || w->inside_only || reasons || w->all_refuse) &&
+		if (w && (!vs->served || vs->unanswered || w->inside_only || reasons) &&
 		    problem_of_vs(r, vs, w, service, view->arena, &problem)) {
 			out->reason = problem_info(problem.kind)->reason;
 			out->text = problem.text;
@@ -264,7 +264,7 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_query *
 	view->ops = counters_ops(&r->counters, OP_DONE) + counters_ops(&r->counters, OP_FAILED);
 	view->op_failures = counters_ops(&r->counters, OP_FAILED);
 	view->drift_repairs = r->counters.drift_repairs;
-	view->ejections = r->suspects.ejections;
+	view->ejections = r->detectors.suspects.ejections;
 	view->audit_age_ms = mono_set(r->reads.audit_done) ? now.ms - r->reads.audit_done.ms : -1;
 	if (ask && ask->history) {
 		history_view(&r->history, ask->history, model_service(r->model, ask->history) != NULL, now, view);

@@ -162,7 +162,7 @@ static void assert_way_says(const struct bench *b, const struct rs_key *rs, cons
 	CLEANUP(free_p) char *text = xfmt("%s fails: %s", rs_format(rs, at), says);
 
 	assert_int_equal(vs_parse("10.96.0.10:80/tcp", &vs.key), 0);
-	assert_true(failing_set(&overrides.failing, "default/web", rs, true));
+	assert_true(verdicts_set_check(&overrides.verdicts, "default/web", rs, VERDICT_FAILS, MONO_NEVER));
 	trace_find(&ask, view.arena, &trace);
 	checker_view(b->checker, &view);
 	assert_int_equal(trace.end, TRACE_UNANSWERED);

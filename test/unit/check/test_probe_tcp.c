@@ -146,7 +146,7 @@ static void a_dead_backend_fails_at_once(void **state)
 	assert_passed(&ended);
 	server_close(&server);
 	ended = ask(probes, &server, &kept, 0);
-	assert_int_equal(ended.how, PROBE_FAILED);
+	assert_int_equal(ended.how, PROBE_REFUSED);
 	assert_string_equal(ended.answer, "connection refused");
 	plain_probes_free(probes);
 }

@@ -4,6 +4,7 @@
 
 #include "base/log.h"
 #include "core/plan/observed.h"
+#include "reconcile/health/detectors.h"
 #include "test/unit/support/turns.h"
 
 #include <sys/socket.h>
@@ -111,11 +112,12 @@ static void tell_slice(const struct world *w, unsigned service, unsigned number,
 }
 
 /* Each backend passes its first check. */
-static void hear(void *r, const char *service, const struct check *check, const struct rs_key *rs, bool failing)
+static void hear(void *r, const char *service, const struct check *check, const struct rs_key *rs,
+		 enum check_verdict verdict)
 {
 	work++;
 	if (check)
-		reconcile_checked(r, service, rs, false);
+		checks_result(reconcile_detectors(r), service, rs, false);
 }
 
 static size_t work_until_rest(const struct world *w, size_t least_ops)
@@ -125,7 +127,7 @@ static size_t work_until_rest(const struct world *w, size_t least_ops)
 	size_t ret;
 
 	turns(w->fake, w->r, 0);
-	(void)reconcile_take_checks(w->r, hear, w->r);
+	(void)checks_take_news(reconcile_detectors(w->r), hear, w->r);
 	turns(w->fake, w->r, 2000);
 	assert_true(fake_log(w->fake, &log) - before >= least_ops);
 	ret = work;
@@ -182,7 +184,7 @@ static void measure(struct size size, size_t ret[STEPS])
 	ret[REMOVAL] = work_until_rest(&w, 2);
 	tell_slice(&w, 0, 0, SLICE);
 	ret[ADDITION] = work_until_rest(&w, size.gentle ? RAMP_STEPS : 1);
-	reconcile_checked(w.r, "default/n0", &rs, true);
+	checks_result(reconcile_detectors(w.r), "default/n0", &rs, true);
 	ret[VERDICT] = work_until_rest(&w, 1);
 	end(&w);
 }
@@ -222,7 +224,7 @@ static void a_verdict_in_a_service_with_many_ports(void **state)
 		struct world w;
 
 		begin(&w, (struct size){ 1, many ? 500 : 1, 0, false }, 2);
-		reconcile_checked(w.r, "default/n0", &rs, true);
+		checks_result(reconcile_detectors(w.r), "default/n0", &rs, true);
 		took[many] = work;
 		(void)work_until_rest(&w, 1);
 		end(&w);

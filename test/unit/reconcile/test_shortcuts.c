@@ -121,7 +121,7 @@ static void step(struct world *w)
 		change_service(w, service);
 	} else if (what < 15) {
 		if (w->checked[service][address][target])
-			reconcile_checked(w->r, services[service], &rs, dice(w, 2));
+			checks_result(reconcile_detectors(w->r), services[service], &rs, dice(w, 2));
 	} else if (what < 17) {
 		(void)fake_counters(w->fake, &vs, &rs, dice(w, 2), 0);
 	} else if (what < 18) {
@@ -137,7 +137,8 @@ static void step(struct world *w)
 }
 
 /* As daemon/checks.c and the checker do. */
-static void hear(void *ctx, const char *service, const struct check *check, const struct rs_key *rs, bool failing)
+static void hear(void *ctx, const char *service, const struct check *check, const struct rs_key *rs,
+		 enum check_verdict verdict)
 {
 	struct world *w = ctx;
 	size_t target = 0;
@@ -145,8 +146,8 @@ static void hear(void *ctx, const char *service, const struct check *check, cons
 	while (targets[target] != rs->port)
 		target++;
 	w->checked[strcmp(service, services[0]) != 0][rs->ip.bytes[3] - 1][target] = check ? check->interval_ms : 0;
-	if (!check && failing)
-		reconcile_checked(w->r, service, rs, false);
+	if (!check && verdict == VERDICT_FAILS)
+		checks_result(reconcile_detectors(w->r), service, rs, false);
 }
 
 static void compare_backend(struct world *w, const char *service, const struct rs_key *rs, int64_t heard)
@@ -164,7 +165,7 @@ static void compare_backend(struct world *w, const char *service, const struct r
 	}
 	assert_null(backends_next_vs(c, rs, &at));
 	assert_int_equal(heard, checked ? s->check.interval_ms : 0);
-	assert_true((checked && s->check_first) || !reconcile_unchecked(w->r, service, rs));
+	assert_true((checked && s->check_first) || verdicts_check(&w->r->overrides.verdicts, service, rs) != VERDICT_UNCHECKED);
 }
 
 static void compare_drains(struct world *w)
@@ -218,7 +219,7 @@ static char *operations_of(unsigned seed)
 	for (size_t i = 0, told = 0; i < STEPS; i++) {
 		step(&w);
 		turns(w.fake, w.r, dice(&w, 2) ? dice(&w, 30) : dice(&w, 1500));
-		(void)reconcile_take_checks(w.r, hear, &w);
+		(void)checks_take_news(reconcile_detectors(w.r), hear, &w);
 		compare_with_scratch(&w);
 		for (const size_t n = fake_log(w.fake, &log); told < n; told++)
 			text_add(&ret, "%zu: %d %s %s %u %u\n", i, log[told].op.kind, vs_format(&log[told].op.vs, vs),

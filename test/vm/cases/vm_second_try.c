@@ -88,8 +88,36 @@ static void refusals_are_held_back_without_sluice(void)
 	server_close(s->servers[1]);
 	server_close(s->servers[2]);
 	began_us = now_us();
-	need(dial(s, CLIENT, 0, PATIENCE_MS) == -ECONNREFUSED, "the third refusal does not reach the client");
-	need(now_us() - began_us > 1500000, "fewer than two refusals were held back");
+	need(dial(s, CLIENT, 0, PATIENCE_MS) == -ECONNREFUSED, "the last refusal does not reach the client");
+	need(now_us() - began_us > 1900000, "fewer than three refusals were held back");
+}
+
+/* Without the daemon, each third connection meets the backend that refuses. */
+static void a_refusal_costs_milliseconds(void)
+{
+	static const enum place clients[] = { CLIENT, NODE, BACKEND2 };
+	struct scene *s = scene_new("--masquerade-all");
+	int64_t slowest_us = 0;
+	unsigned late = 0;
+
+	daemon_end(s->daemon, SIGTERM);
+	server_close(s->servers[0]);
+	world_must(s->w, CLIENT, "nft 'add table inet t; add chain inet t in { type filter hook input priority 0; }; "
+		   "add rule inet t in ct state invalid drop'");
+	for (size_t i = 0; i < 2 * ARRAY_SIZE(clients); i++) {
+		const enum place from = clients[i / 2];
+
+		all_are_served(s, from, i % 2); /* neighbours are known from now on */
+		for (int k = 0; k < BACKENDS; k++) {
+			const int64_t began_us = now_us();
+
+			need(!dial(s, from, i % 2, PATIENCE_MS), "a connection has failed");
+			late += now_us() - began_us > AT_ONCE_MS * 1000L;
+			slowest_us = now_us() - began_us > slowest_us ? now_us() - began_us : slowest_us;
+		}
+	}
+	need(late <= 1, "%u connections waited for the client's timer", late); /* one reset in 65,536 has to be dropped */
+	check_note("the slowest took %.0f ms", (double)slowest_us / 1e3);
 }
 
 static void a_silent_backend_is_ejected(void)
@@ -105,7 +133,7 @@ static void a_silent_backend_is_ejected(void)
 		prober_stop(prober);
 		need(!prober->refused && !prober->failed, "a connection failed: %s", strerror(-prober->last_error));
 		if (prober->slowest_us > 4500000)
-			check_late("a client waited for %.1f s", (double)prober->slowest_us / 1e6);
+			check_fail("a client waited for %.1f s", (double)prober->slowest_us / 1e6);
 		check_note("the slowest took %.1f s", (double)prober->slowest_us / 1e6);
 	}
 	status_says(s, "does not answer");
@@ -141,11 +169,11 @@ static void if_all_refuse_clients_learn_it_at_once(void)
 	all_are_served(s, CLIENT, 0);
 }
 
-/* The third backend is on another node, and its policy may keep this node's probes out too. */
+/* The third backend is on another node, and its policy keeps one client out. */
 static void a_policy_ejects_nothing(void)
 {
 	static const char *const rules[] = { "ip saddr 198.51.100.90 drop", "ip saddr 198.51.100.90 reject with tcp reset",
-					     "drop", "reject with icmpx port-unreachable" };
+					     "ip saddr 198.51.100.90 reject with icmpx port-unreachable" };
 	struct scene *s = scene_quiet();
 	struct text slices = { 0 };
 
@@ -283,6 +311,7 @@ int main(int argc, char **argv)
 {
 	static const struct check_test tests[] = {
 		{ "a-refusing-backend-is-ejected-and-returns", a_refusing_backend_is_ejected_and_returns, 0, false },
+		{ "a-refusal-costs-milliseconds", a_refusal_costs_milliseconds, 0, false },
 		{ "a-silent-backend-is-ejected", a_silent_backend_is_ejected, 0, false },
 		{ "a-dead-node-is-ejected-as-a-whole", a_dead_node_is_ejected_as_a_whole, 0, false },
 		{ "refusals-are-held-back-without-sluice", refusals_are_held_back_without_sluice, 0, true },

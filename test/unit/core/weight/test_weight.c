@@ -6,7 +6,7 @@
 
 static const char letters[] = {
 	[WEIGHT_WANTED] = 'w', [WEIGHT_HELD] = 'h', [WEIGHT_DRAINED] = 'd', [WEIGHT_FAILING] = 'f', [WEIGHT_LEAVING] = 'l',
-	[WEIGHT_EJECTED] = 'e', [WEIGHT_BACKUP] = 'b', [WEIGHT_STANDBY] = 's',
+	[WEIGHT_EJECTED] = 'e', [WEIGHT_BACKUP] = 'b', [WEIGHT_STANDBY] = 's', [WEIGHT_TRIAL] = 't',
 };
 
 /* state: 'd' drained by an operator, 'f' failing, 'b' both, '.' neither. */
@@ -15,7 +15,16 @@ static void override(struct weight_overrides *overrides, const struct rs_key *rs
 	if (strchr("db", state))
 		assert_true(operator_drains_put(&overrides->drains, &(struct operator_drain){ .backend.at = *rs }));
 	if (strchr("fb", state))
-		assert_true(failing_set(&overrides->failing, "a/b", rs, true));
+		assert_true(verdicts_set_check(&overrides->verdicts, "a/b", rs, VERDICT_FAILS, MONO_NEVER));
+}
+
+/* state: 'e' firmly ejected, 'p' it may only pause, 't' on trial, '.' not ejected. */
+static void eject(struct weight_overrides *overrides, const struct rs_key *rs, char state)
+{
+	const struct ejected ejected = { .cause = EJECTED_SILENT, .firm = state != 'p', .on_trial = state == 't' };
+
+	if (state != '.')
+		assert_true(verdicts_set_ejected(&overrides->verdicts, "a/b", PROTO_TCP, rs, &ejected, MONO_NEVER));
 }
 
 static void wanted_servers(void **state)
@@ -36,7 +45,7 @@ static void wanted_servers(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct weight_overrides overrides = { .failing.refuse = cases[i].refuse };
+		struct weight_overrides overrides = { .refuse = cases[i].refuse };
 		struct weights weights;
 
 		override(&overrides, &rss[0].key, cases[i].state[0]);
@@ -63,16 +72,18 @@ static void ejected_servers(void **state)
 		{ "e.", ".d", "wd", false, true },  { "e.", "dd", "dd", false, false }, { "e.", "f.", "fw", false, false },
 		{ "e.", ".f", "wf", false, true },  { "e.", ".f", "wf", true, true },   { "e.", "ff", "ew", false, false },
 		{ "e.", "ff", "ff", true, false },  { "ee", "ff", "ww", false, true },  { "e.", "fd", "wd", false, true },
+		{ "p.", "..", "ew", false, false }, { "t.", "..", "tw", false, false }, { "te", "..", "ww", false, true },
+		{ "pe", "..", "we", false, true },  { "t.", "f.", "fw", false, false },
 	};
 	struct wanted_rs rss[] = { { .key = rs_of("10.1.0.5:80"), .weight = 3 }, { .key = rs_of("10.1.0.6:80"), .weight = 7 } };
-	const struct wanted_vs vs = { .rs = rss, .n_rs = 2, .any_ejected = true };
+	const struct wanted_vs vs = { .rs = rss, .n_rs = 2, .key.proto = PROTO_TCP };
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct weight_overrides overrides = { .failing.refuse = cases[i].refuse };
+		struct weight_overrides overrides = { .refuse = cases[i].refuse };
 		struct weights weights;
 
 		for (size_t j = 0; j < 2; j++) {
-			rss[j].ejected = cases[i].ejected[j] == 'e' ? EJECTED_SILENT : EJECTED_NOT;
+			eject(&overrides, &rss[j].key, cases[i].ejected[j]);
 			override(&overrides, &rss[j].key, cases[i].state[j]);
 		}
 		weights = weights_of(&overrides, "a/b", &vs);
@@ -81,7 +92,7 @@ static void ejected_servers(void **state)
 			const struct weight weight = weight_wanted(&weights, &rss[j]);
 
 			assert_int_equal(letters[weight.why], cases[i].why[j]);
-			assert_int_equal(weight.value, weight.why == WEIGHT_WANTED ? rss[j].weight : 0);
+			assert_int_equal(weight.value, strchr("wt", cases[i].why[j]) ? rss[j].weight : 0);
 		}
 		weight_overrides_fini(&overrides);
 	}
@@ -99,18 +110,19 @@ static void backups(void **state)
 		{ "..", "ff", "ff", true },  { "..", "fd", "wd", false }, { "..", "dd", "dd", false },
 		{ "ee", "..", "ws", false }, { ".e", "f.", "ws", false }, { ".e", "f.", "fb", true },
 		{ ".e", "d.", "db", false }, { "e.", ".f", "eb", false }, { "e.", ".f", "ws", true },
+		{ "p.", "..", "ws", false }, { "p.", "f.", "fb", false }, { "t.", "..", "tb", false },
 	};
 	struct wanted_rs rss[] = {
 		{ .key = rs_of("10.1.0.5:80"), .weight = 3 }, { .key = rs_of("10.1.0.6:80"), .weight = 7, .backup = true },
 	};
-	const struct wanted_vs vs = { .rs = rss, .n_rs = 2, .any_ejected = true, .any_backup = true };
+	const struct wanted_vs vs = { .rs = rss, .n_rs = 2, .key.proto = PROTO_TCP, .any_backup = true };
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct weight_overrides overrides = { .failing.refuse = cases[i].refuse };
+		struct weight_overrides overrides = { .refuse = cases[i].refuse };
 		struct weights weights;
 
 		for (size_t j = 0; j < 2; j++) {
-			rss[j].ejected = cases[i].ejected[j] == 'e' ? EJECTED_SILENT : EJECTED_NOT;
+			eject(&overrides, &rss[j].key, cases[i].ejected[j]);
 			override(&overrides, &rss[j].key, cases[i].state[j]);
 		}
 		weights = weights_of(&overrides, "a/b", &vs);
@@ -118,7 +130,7 @@ static void backups(void **state)
 			const struct weight weight = weight_wanted(&weights, &rss[j]);
 
 			assert_int_equal(letters[weight.why], cases[i].why[j]);
-			assert_int_equal(weight.value, strchr("wb", cases[i].why[j]) ? rss[j].weight : 0);
+			assert_int_equal(weight.value, strchr("wbt", cases[i].why[j]) ? rss[j].weight : 0);
 		}
 		weight_overrides_fini(&overrides);
 	}
@@ -148,28 +160,11 @@ static void unwanted_servers(void **state)
 	}
 }
 
-static void failures_belong_to_one_service(void **state)
-{
-	const struct rs_key rs = rs_of("10.1.0.5:80"), other = rs_of("10.1.0.6:80");
-	struct failing failing = { 0 };
-
-	(void)state;
-	assert_true(failing_set(&failing, "a/b", &rs, true));
-	assert_false(failing_set(&failing, "a/b", &rs, true));
-	assert_true(failing_has(&failing, "a/b", &rs));
-	assert_false(failing_has(&failing, "a/c", &rs));
-	assert_false(failing_has(&failing, "a/b", &other));
-	assert_false(failing_has(&failing, NULL, &rs));
-	assert_true(failing_set(&failing, "a/b", &rs, false));
-	assert_false(failing_set(&failing, "a/b", &rs, false));
-	failing_fini(&failing);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(wanted_servers), cmocka_unit_test(ejected_servers), cmocka_unit_test(unwanted_servers),
-		cmocka_unit_test(failures_belong_to_one_service), cmocka_unit_test(backups),
+		cmocka_unit_test(backups),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -192,14 +192,14 @@ static void make_node(json_t *object)
 }
 
 /* The events, one after the other. */
-struct told {
+struct heard {
 	struct { struct kube_event event; struct object_error error; char version[32]; } v[ITEMS];
 	size_t n;
 };
 
 static void on_event(void *ctx, struct kube_event *event)
 {
-	struct told *told = ctx;
+	struct heard *told = ctx;
 
 	assert_true(told->n < ITEMS);
 	told->v[told->n].event = *event;
@@ -210,13 +210,13 @@ static void on_event(void *ctx, struct kube_event *event)
 	told->n++;
 }
 
-static void decode(enum kube_format format, const char *kind, const char *bytes, size_t n, struct told *told)
+static void decode(enum kube_format format, const char *kind, const char *bytes, size_t n, struct heard *told)
 {
 	struct kube_stream *stream = kube_stream_new(format, false, kind, on_event, told);
 	struct kube_list list;
 	struct err err;
 
-	*told = (struct told){ .n = 0 };
+	*told = (struct heard){ .n = 0 };
 	if (kube_stream_feed(stream, bytes, n, &err) < 0 || kube_stream_end(stream, &list, &err) < 0)
 		fail_msg("%s", err.text);
 	assert_string_equal(list.version, "77");
@@ -234,7 +234,7 @@ static bool same(const struct kube_event *a, const struct kube_event *b)
 	return strcmp(a->change.name, b->change.name) == 0 && strcmp(a->change.ns ? a->change.ns : "", b->change.ns ? b->change.ns : "") == 0;
 }
 
-static void compare(struct told *json, struct told *wire, const json_t *list, unsigned *counts)
+static void compare(struct heard *json, struct heard *wire, const json_t *list, unsigned *counts)
 {
 	assert_int_equal(json->n, ITEMS);
 	assert_int_equal(wire->n, ITEMS);
@@ -254,7 +254,7 @@ static void compare(struct told *json, struct told *wire, const json_t *list, un
 
 static void round_of(const char *kind, const char *version, void (*make)(json_t *object), unsigned *counts)
 {
-	static struct told json, wire;
+	static struct heard json, wire;
 	json_t *list = json_pack("{s:s+, s:s, s:{s:s}}", "kind", kind, "List", "apiVersion", version, "metadata", "resourceVersion", "77");
 	struct text bytes = { 0 };
 	char *text;

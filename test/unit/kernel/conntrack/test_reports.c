@@ -5,12 +5,11 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
 #include <linux/netfilter/nfnetlink_log.h>
 
-enum lack { NOTHING, CONNECTION, INFO, ORIG, REPLY, LACKS };
+enum lack { NOTHING, CONNECTION, PREFIX, ORIG, REPLY, LACKS };
 
 static void put_tuple(struct nlmsghdr *nlh, uint16_t type, uint8_t proto, struct rs_key from, struct rs_key to)
 {
@@ -29,7 +28,7 @@ static void put_tuple(struct nlmsghdr *nlh, uint16_t type, uint8_t proto, struct
 }
 
 /* Valid until the next call. */
-static struct nlmsghdr *message(struct vs_key vs, struct rs_key rs, enum ip_conntrack_info info, enum lack lack)
+static struct nlmsghdr *message(struct vs_key vs, struct rs_key rs, const char *prefix, enum lack lack)
 {
 	static uint32_t buf[256];
 	const struct rs_key client = rs_of(vs.ip.family == AF_INET ? "198.51.100.90:40000" : "[2001:db8::90]:40000");
@@ -45,11 +44,11 @@ static struct nlmsghdr *message(struct vs_key vs, struct rs_key rs, enum ip_conn
 		if (lack != ORIG)
 			put_tuple(nlh, CTA_TUPLE_ORIG, vs.proto, client, (struct rs_key){ .ip = vs.ip, .port = vs.port });
 		if (lack != REPLY)
-			put_tuple(nlh, CTA_TUPLE_REPLY, vs.proto, rs, client);
+			put_tuple(nlh, CTA_TUPLE_REPLY, vs.proto, rs, vs.proto == PROTO_UDP ? rs_of("[fd00::1]:999") : client);
 		mnl_attr_nest_end(nlh, nest);
 	}
-	if (lack != INFO)
-		mnl_attr_put_u32(nlh, NFULA_CT_INFO, htonl(info));
+	if (lack != PREFIX)
+		mnl_attr_put_strz(nlh, NFULA_PREFIX, prefix);
 	return nlh;
 }
 
@@ -57,13 +56,13 @@ static void names_both_servers(void **state)
 {
 	static const struct {
 		const char *vs, *rs;
-		enum ip_conntrack_info info;
-		bool reset;
+		const char *prefix;
+		enum sign sign;
 	} cases[] = {
-		{ "10.96.0.10:80/tcp", "10.1.0.5:8080", IP_CT_ESTABLISHED_REPLY, true },
-		{ "10.96.0.10:80/tcp", "10.1.0.5:8080", IP_CT_RELATED_REPLY, false }, /* ICMP */
-		{ "[fd00::10]:80/tcp", "[fd00:1::5]:8080", IP_CT_NEW, false },
-		{ "[fd00::10]:53/udp", "[fd00:1::5]:5353", IP_CT_NEW, false },
+		{ "10.96.0.10:80/tcp", "10.1.0.5:8080", "reset", SIGN_RESET },
+		{ "10.96.0.10:80/tcp", "10.1.0.5:8080", "unreachable", SIGN_ICMP },
+		{ "[fd00::10]:80/tcp", "[fd00:1::5]:8080", "served", SIGN_SERVED },
+		{ "[fd00::10]:53/udp", "[fd00:1::5]:5353", "unanswered", SIGN_UNANSWERED },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -71,10 +70,12 @@ static void names_both_servers(void **state)
 		const struct rs_key rs = rs_of(cases[i].rs);
 		struct report report;
 
-		assert_int_equal(reports_get(message(vs, rs, cases[i].info, NOTHING), &report), 0);
+		assert_int_equal(reports_get(message(vs, rs, cases[i].prefix, NOTHING), &report), 0);
 		assert_memory_equal(&report.vs, &vs, sizeof(vs));
 		assert_memory_equal(&report.rs, &rs, sizeof(rs));
-		assert_int_equal(report.reset, cases[i].reset);
+		assert_int_equal(report.sign, cases[i].sign);
+		assert_int_equal(report.masqueraded, vs.proto == PROTO_UDP);
+		assert_int_equal(report.client.bytes[vs.ip.family == AF_INET ? 3 : 15], vs.ip.family == AF_INET ? 90 : 0x90);
 	}
 }
 
@@ -86,14 +87,16 @@ static void refuses_what_is_incomplete(void **state)
 	struct report report;
 
 	for (int lack = CONNECTION; lack < LACKS; lack++)
-		assert_int_equal(reports_get(message(vs, rs, IP_CT_NEW, (enum lack)lack), &report), -EBADMSG);
-	nlh = message(vs, rs, IP_CT_NEW, NOTHING);
+		assert_int_equal(reports_get(message(vs, rs, "reset", (enum lack)lack), &report), -EBADMSG);
+	assert_int_equal(reports_get(message(vs, rs, "of another program", NOTHING), &report), -EBADMSG);
+	nlh = message(vs, rs, "reset", NOTHING);
 	nlh->nlmsg_type = NLMSG_DONE;
 	assert_int_equal(reports_get(nlh, &report), -EBADMSG);
-	nlh = message(vs, rs, IP_CT_NEW, NOTHING);
+	nlh = message(vs, rs, "reset", NOTHING);
 	((struct nfgenmsg *)mnl_nlmsg_get_payload(nlh))->nfgen_family = AF_INET6;
 	assert_int_equal(reports_get(nlh, &report), -EBADMSG);
-	nlh = message(vs, rs, IP_CT_NEW, NOTHING);
+	nlh = message(vs, rs, "reset", NOTHING);
+	nlh->nlmsg_len -= 2; /* the padding of the prefix */
 	while (--nlh->nlmsg_len >= sizeof(*nlh))
 		assert_int_equal(reports_get(nlh, &report), -EBADMSG);
 }

@@ -1,13 +1,15 @@
-/* sluice/health-check-first: finds the backends that are new, and have to wait for a check. reconcile_checked() ends the wait. */
-#include "reconcile/pass.h"
+/* sluice/health-check-first: finds the backends that are new, and have to wait for a check. checks_result() ends the wait. */
+#include "reconcile/health/detectors.h"
 
+#include "core/plan/observed.h"
 #include "core/wanted/backends.h"
 
 /* The two versions of a Service. */
 struct comparison {
-	struct reconcile *r;
+	struct detectors *d;
 	const char *service;
 	const struct compiled *was, *now;
+	bool any_begins;
 };
 
 static bool asks_for_it(const struct compiled *compiled)
@@ -39,7 +41,7 @@ static bool is_new(const struct comparison *c, const struct wanted_rs *rs)
 	if (old)
 		return old->uid && rs->uid && old->uid != rs->uid;
 	for (size_t at = 0; (w = backends_next_vs(c->now, &rs->key, &at));) {
-		const struct seen_vs *vs = observed_vs(&c->r->observed, &w->key);
+		const struct seen_vs *vs = observed_vs(c->d->observed, &w->key);
 
 		if (vs && may_serve(vs, rs->key))
 			return false;
@@ -51,40 +53,25 @@ static void end_wait(void *ctx, const struct wanted_vs *vs, const struct wanted_
 {
 	const struct comparison *c = ctx;
 
-	if (!backends_find(c->now, &rs->key))
-		(void)failing_set(&c->r->overrides.unchecked, c->service, &rs->key, false);
+	if (!backends_find(c->now, &rs->key) && verdicts_check(c->d->verdicts, c->service, &rs->key) == VERDICT_UNCHECKED)
+		(void)verdicts_set_check(c->d->verdicts, c->service, &rs->key, VERDICT_PASSES, MONO_NEVER);
 }
 
 static void begin_wait(void *ctx, const struct wanted_vs *vs, const struct wanted_rs *rs)
 {
-	const struct comparison *c = ctx;
+	struct comparison *c = ctx;
 
-	if (!rs->backup && !failing_has(&c->r->overrides.failing, c->service, &rs->key) && is_new(c, rs))
-		(void)failing_set(&c->r->overrides.unchecked, c->service, &rs->key, true);
+	if (!rs->backup && verdicts_check(c->d->verdicts, c->service, &rs->key) == VERDICT_PASSES && is_new(c, rs))
+		c->any_begins |= verdicts_set_check(c->d->verdicts, c->service, &rs->key, VERDICT_UNCHECKED, detectors_now(c->d));
 }
 
-void first_checks_compare(struct reconcile *r, const char *service, const struct compiled *was, const struct compiled *now)
+bool first_checks_compare(struct detectors *d, const char *service, const struct compiled *was, const struct compiled *now)
 {
-	struct comparison c = { r, service, was, asks_for_it(now) ? now : NULL };
+	struct comparison c = { d, service, was, asks_for_it(now) ? now : NULL, false };
+	const struct service_verdicts *of = verdicts_of(d->verdicts, service);
 
-	if (r->phase != PHASE_RUN || r->dry || !r->options.check_backends)
-		return;
-	if (failing_of(&r->overrides.unchecked, service))
+	if (of && of->n_unchecked)
 		backends_each_beyond(was, c.now, end_wait, &c);
 	backends_each_beyond(c.now, was, begin_wait, &c);
-}
-
-static void start_service(void *r, const char *service, const struct compiled *compiled)
-{
-	first_checks_compare(r, service, NULL, compiled);
-}
-
-void first_checks_start(struct reconcile *r)
-{
-	wanted_each_service(r->wanted, start_service, r);
-}
-
-bool reconcile_unchecked(const struct reconcile *r, const char *service, const struct rs_key *rs)
-{
-	return failing_has(&r->overrides.unchecked, service, rs);
+	return c.any_begins;
 }

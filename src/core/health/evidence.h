@@ -1,0 +1,40 @@
+/* What the second try learns of a backend: from clients' traffic, and from its own probes. */
+#pragma once
+#include "core/model/types.h"
+
+/* What a client has met. The words are the prefixes of the packet filter's reports. */
+#define SIGNS(X)                                                                                       \
+	X(SIGN_SERVED, "served")           /* the backend has answered; only reported after a failure */ \
+	X(SIGN_RESET, "reset")             /* in answer to a SYN */                                    \
+	X(SIGN_ICMP, "unreachable")        /* in answer to a SYN; for UDP: port unreachable */          \
+	X(SIGN_UNANSWERED, "unanswered")   /* a repeated SYN, or a datagram whose answer may yet come */
+enum sign { SIGNS(AS_ID) SIGN_COUNT };
+
+/* The packet filter reports a sample of connections, not each one. */
+struct report {
+	enum sign sign;
+	struct ip client;
+	struct vs_key vs;
+	struct rs_key rs; /* the address and port of vs: IPVS has found no route to the backend that it chose */
+	bool masqueraded; /* the backend sees this node's address, as with probes */
+};
+#define REPORT_SERVED_MS 250       /* at most one SIGN_SERVED for each backend in this time */
+#define REPORT_BACKEND_MS 120000   /* for so long after a failure, the packet filter reports clients that the backend serves */
+#define REPORT_CLIENT_MS 30000     /* and for so long, backends that serve the client */
+
+/* A probe is a TCP handshake that is not completed. */
+enum answer {
+	ANSWER_NONE,
+	ANSWER_ACCEPTED,
+	ANSWER_REFUSED,
+	ANSWER_UNREACHABLE,
+	ANSWER_NO_ROUTE,
+	ANSWER_NOT_RUN, /* this machine could not send it */
+};
+#define PROBE_LIFE_MS 1000 /* a later answer is not heard */
+
+struct prober {
+	enum answer (*probe)(void *ctx, const struct rs_key *to); /* ANSWER_NONE: it is on its way */
+	bool (*has_route)(void *ctx, const struct rs_key *to);    /* sends nothing */
+	void *ctx;
+};

@@ -1,0 +1,76 @@
+/* The detectors that write the table of verdicts (core/health/verdicts.h): health checks, and the second try. The reconciler owns
+ * them, and src/daemon brings them what happens on the network. After a call that changes a verdict, take a turn. */
+#pragma once
+#include "core/health/suspects.h"
+#include "core/wanted/compile.h"
+
+struct history;
+struct journal;
+struct observed;
+struct problems;
+struct wanted;
+
+/* Backends of a Service whose health checks begin, change or end. One may come more than once. */
+struct check_news {
+	char *service;
+	VEC(struct rs_key) backends;
+};
+
+struct detectors {
+	/* Borrowed from the reconciler. */
+	struct verdicts *verdicts;
+	const struct node_facts *facts;
+	struct model *model;
+	const struct wanted *wanted;
+	struct observed *observed;
+	struct journal *journal; /* NULL: nothing is remembered */
+	struct history *history;
+	struct problems *problems;
+	struct mono (*clock)(void *ctx);
+	void *clock_ctx;
+	void (*recheck)(void *ctx, const char *service); /* its problems */
+	void *recheck_ctx;
+	bool makes_checks;
+
+	bool started;                      /* the kernel has been read */
+	struct verdicts remembered;        /* of the last run, for backends that no Service has asked to check yet */
+	VEC(struct check_news) check_news; /* what the checker has not heard yet */
+	struct suspects suspects;
+	bool recount_nodes;                /* an ejected node may have lost its last backend */
+	size_t next_route;                 /* where the search for backends without a route goes on */
+};
+
+/* detectors.c */
+void detectors_fini(struct detectors *d);
+void detectors_start(struct detectors *d, bool dry); /* when the kernel has been read */
+void detectors_before_compile(struct detectors *d, const struct service_entry *entry);
+void detectors_compare(struct detectors *d, const char *service, const struct compiled *was, const struct compiled *now, bool dry);
+/* Its backends' verdicts or operator drains have changed: has it compiled again if it needs other endpoints now. */
+void detectors_reconsider(struct detectors *d, const char *service);
+void detectors_changed(struct detectors *d, const char *service, const struct rs_key *rs); /* that, and has its weights planned */
+struct mono detectors_now(const struct detectors *d);
+
+/* checks.c */
+/* Calls each() for the backends whose checks have begun, changed or ended (check NULL) since the last call. A backend may come
+ * more than once. Everything is borrowed for the call. False: there were none. */
+typedef void check_news_fn(void *ctx, const char *service, const struct check *check, const struct rs_key *rs,
+			   enum check_verdict verdict);
+bool checks_take_news(struct detectors *d, check_news_fn *each, void *ctx);
+void checks_result(struct detectors *d, const char *service, const struct rs_key *rs, bool failing);
+void checks_compare(struct detectors *d, const char *service, const struct compiled *was, const struct compiled *now);
+void checks_start(struct detectors *d);       /* takes over the verdicts of the last run */
+void checks_drop_unused(struct detectors *d); /* those of them that no Service has asked for; only if all Services are known */
+void checks_forget_news(struct detectors *d);
+
+/* first_check.c. Returns whether a backend begins to wait. */
+bool first_checks_compare(struct detectors *d, const char *service, const struct compiled *was, const struct compiled *now);
+
+/* ejections.c. After a report, the answer to a probe, or a change of Nodes, call ejections_run(). */
+void ejections_report(struct detectors *d, const struct report *report, const struct prober *prober);
+void ejections_probed(struct detectors *d, const struct rs_key *to, enum answer answer);
+void ejections_see_nodes(struct detectors *d);
+/* Sends the probes that are due, and writes the verdicts. Returns when to call it again. ret_changed: take a turn. */
+struct mono ejections_run(struct detectors *d, const struct prober *prober, bool *ret_changed);
+bool ejections_want_run(const struct detectors *d); /* a turn of the reconciler has brought work for ejections_run() */
+void ejections_write(struct detectors *d, const struct service_entry *entry); /* the verdicts of this Service, from scratch */
+bool ejections_clients_wait(const struct detectors *d, const struct rs_key *rs); /* TCP clients have failed there lately */
