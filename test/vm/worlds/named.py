@@ -4,7 +4,7 @@ from world import Clients, Fault, Service, World, pod
 FLAWLESS = (Clients(most=0),)
 THREE, FOUR = tuple(map(pod, (1, 2, 3))), tuple(map(pod, (1, 2, 3, 4)))
 TWELVE = tuple(pod(n % 6 + 1, n // 6) for n in range(12))
-MIXED = (pod(0), pod(1), pod(2))
+MIXED, OTHERS = (tuple(pod(node, n) for node in (0, 1, 2)) for n in (0, 1))
 ALL_PLACES = tuple(Clients(place, 2, 0.5, most=0) for place in ("pod", "node", "outside"))
 
 NAMED = {
@@ -77,4 +77,19 @@ NAMED = {
         Service("web", THREE, (Clients(rate=3, most=0), Clients("stranger", 6))),
     ), (Fault("no-node", pods=THREE[:2], how="drop"), Fault("no-stranger", 2, 10, THREE[:1], how="drop"),
         Fault("no-stranger", 12, 20, THREE[1:2], how="reset"))),
+
+    # Masqueraded clients get only to this node's pod. The others serve pods, but seldom.
+    "a-policy-keeps-the-node-out": World(2, (
+        Service("dropping", MIXED, (Clients(rate=0.7, most=0), Clients("outside", 2))),
+        Service("rejecting", OTHERS, (Clients(rate=0.5, most=0), Clients("node", 2))),
+        Service("shop", OTHERS, (Clients(rate=0.6, members=6, most=0),), affinity=True),
+    ), (Fault("no-node", pods=MIXED, how="drop"), Fault("no-node", 12, pods=OTHERS, how="reset"))),
+
+    # When the pause is over, the policy's refusal of a probe looks like the backend's.
+    "a-pause-where-probes-are-rejected": World(2, (
+        Service("web", MIXED[1:], FLAWLESS),
+        Service("shop", MIXED[1:], (Clients(rate=0.8, members=4),), affinity=True),
+        Service("database", (pod(1),), (Clients(rate=0.5),), backups=(pod(2, 1),)),
+    ), (Fault("no-node", pods=MIXED, how="reset"), Fault("pause", 6, 8.5, nodes=(1,)), Fault("silence", 16, 19, (pod(1),)),
+        Fault("pause", 27, 31, nodes=(1,), how="arp"))),
 }
