@@ -27,6 +27,7 @@ run 1s
 report 10.96.0.53:53/udp 10.1.5.6:53
 run 2s
 expect rs 10.1.0.6:8080 weight 1; rs 10.1.5.6:53 weight 1; problem none
+run 1s
 report 10.96.0.53:53/udp 10.1.5.6:53
 run 1m
 expect ops none

@@ -10,6 +10,7 @@ run 15100ms
 expect ops rs-zero 10.1.0.5:8080, rs-raise 10.1.0.5:8080
 report 10.96.0.10:80/tcp 10.1.0.5:8080 reset
 run 500ms
+expect ops none
 report 10.96.0.10:80/tcp 10.1.0.5:8080 served from 10.1.9.1
 run 1s
 report 10.96.0.10:80/tcp 10.1.0.5:8080 reset

@@ -44,6 +44,7 @@ static enum answer answer_since(const struct suspect *s, struct mono since)
 	return is_since(s->answered_at, since) && s->missed <= 1 ? s->answer : ANSWER_NONE;
 }
 
+/* The last answer is a failure, or that many probes have had their time. */
 static bool probes_fail(struct session *j, const struct suspect *s, struct mono since, unsigned probes)
 {
 	const enum answer answer = answer_since(s, since);
@@ -53,6 +54,7 @@ static bool probes_fail(struct session *j, const struct suspect *s, struct mono 
 	return s->missed > probes || (s->missed == probes && has_passed(j, s->probed_at, SUSPECT_GAP_MS));
 }
 
+/* Up to that many probes follow each other quickly, until one is answered. */
 static bool probe_is_due(struct session *j, const struct suspect *s, struct mono since, unsigned probes)
 {
 	if (s->missed >= probes || is_since(s->answered_at, since))
@@ -131,7 +133,8 @@ static struct controls controls_of(const struct session *j, const struct suspect
 	}
 	found.any_works = found.any_works || found.any_accepts;
 	for (size_t i = 0; s->sign != SIGN_UNANSWERED && i < s->n_witnesses; i++)
-		found.any_refuses = found.any_refuses || is_since(s->witnesses[i].failed_elsewhere, mono_after(s->round_at, -1000));
+		if (is_since(s->witnesses[i].failed_elsewhere, mono_after(s->round_at, -SUSPECT_WATCH_MS)))
+			found.any_refuses = true;
 	return found;
 }
 
@@ -222,7 +225,8 @@ static void take_precautions(struct session *j, const struct suspect *s)
 		struct suspect *other = sibling(j, s, i);
 
 		if (other && other->out_until.ms < until.ms && !is_since(other->served_at, s->round_at) &&
-		    probes_fail(j, other, s->round_at, SUSPECT_PROBES - 1) && answer_since(other, s->round_at) != ANSWER_REFUSED) {
+		    probes_fail(j, other, s->round_at, SUSPECT_PROBES - 1) &&
+		    answer_since(other, s->round_at) != ANSWER_REFUSED) {
 			other->out_until = until;
 			j->due = j->now;
 		}
@@ -245,6 +249,14 @@ static void accuse_node(struct session *j, const struct suspect *s)
 	j->due = j->now;
 }
 
+/* It refuses, or clients or trusted probes have failed for too long for a pause. */
+static bool is_firm(const struct suspect *s)
+{
+	return s->sign == SIGN_RESET || answer_since(s, s->accused_at) == ANSWER_REFUSED ||
+	       s->failed_at.ms - s->accused_at.ms >= SUSPECT_FIRM_MS - SUSPECT_WATCH_MS ||
+	       (s->probe_has_worked && s->missed >= FIRM_PROBES);
+}
+
 static void judge_tcp(struct session *j, struct suspect *s)
 {
 	struct controls controls;
@@ -259,6 +271,7 @@ static void judge_tcp(struct session *j, struct suspect *s)
 		return;
 	answer = answer_since(s, s->accused_at);
 	fails = probes_fail(j, s, s->accused_at, SUSPECT_PROBES);
+	/* While the first probe may still succeed, no other backend is probed. */
 	if (!fails && s->missed < 2 && !s->convicted && !has_passed(j, s->accused_at, SUSPECT_PROOF_MS))
 		return;
 	if (!s->has_siblings) {
@@ -278,13 +291,12 @@ static void judge_tcp(struct session *j, struct suspect *s)
 	if (!s->convicted && fails && has_control(j, s, &controls))
 		convict(j, s, s->probe_has_worked || controls.accepts || s->node == j->suspects->here);
 	if (!s->convicted) {
-		if (s->all_refuse ? has_passed(j, s->failed_at, REPORT_BACKEND_MS) : has_passed(j, s->accused_at, SUSPECT_PROOF_MS))
+		if (s->all_refuse ? has_passed(j, s->failed_at, REPORT_BACKEND_MS) :
+				    has_passed(j, s->accused_at, SUSPECT_PROOF_MS))
 			suspect_rest(s, j->now);
 		return;
 	}
-	s->firm = s->firm || s->sign == SIGN_RESET || answer == ANSWER_REFUSED ||
-		  s->failed_at.ms - s->accused_at.ms >= SUSPECT_FIRM_MS - SUSPECT_WATCH_MS ||
-		  (s->probe_has_worked && s->missed >= FIRM_PROBES);
+	s->firm = s->firm || is_firm(s);
 	if (controls.accepts && s->sign != SIGN_RESET)
 		take_precautions(j, s);
 	watch_trial(j, s);

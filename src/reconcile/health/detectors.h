@@ -44,7 +44,8 @@ struct detectors {
 void detectors_fini(struct detectors *d);
 void detectors_start(struct detectors *d, bool dry); /* when the kernel has been read */
 void detectors_before_compile(struct detectors *d, const struct service_entry *entry);
-void detectors_compare(struct detectors *d, const char *service, const struct compiled *was, const struct compiled *now, bool dry);
+void detectors_compare(struct detectors *d, const char *service, const struct compiled *was, const struct compiled *now,
+		       bool dry);
 /* Its backends' verdicts or operator drains have changed: has it compiled again if it needs other endpoints now. */
 void detectors_reconsider(struct detectors *d, const char *service);
 void detectors_changed(struct detectors *d, const char *service, const struct rs_key *rs); /* that, and has its weights planned */

@@ -4,6 +4,7 @@
 #include "base/log.h"
 #include "base/text.h"
 #include "core/model/model.h"
+#include "reconcile/health/detectors.h"
 #include "serve/service_health.h"
 #include "serve/metrics.h"
 #include "test/unit/support/turns.h"
@@ -110,6 +111,32 @@ static void told_when_the_kernel_has_it(void **state)
 	run(w, 100);
 	assert_int_not_equal(reconcile_health_version(w->r), version);
 	expect_web(w, 0);
+}
+
+/* Its outside clients are dropped then. */
+static void a_local_backend_that_fails_is_told(void **state)
+{
+	struct world *w = *state;
+	struct service *s = a_service("web", "10.96.0.10");
+	const struct rs_key local = rs_of("10.1.0.5:8080");
+	const struct ip balancer = ip_of("203.0.113.10");
+	uint64_t version;
+
+	s->health_port = 30100;
+	s->external_local = true;
+	s->lb_ips = arena_dup(s->arena, &balancer, sizeof(balancer));
+	s->n_lb_ips = 1;
+	tell(w, service_change(s));
+	tell_endpoint(w, "rs");
+	reconcile_synced(w->r, false);
+	run(w, 100);
+	for (size_t ready = 0; ready < 2; ready++) {
+		version = reconcile_health_version(w->r);
+		checks_result(reconcile_detectors(w->r), "default/web", &local, !ready);
+		run(w, 100);
+		assert_int_not_equal(reconcile_health_version(w->r), version);
+		expect_web(w, ready);
+	}
 }
 
 static void a_service_that_goes_is_told(void **state)
@@ -333,6 +360,7 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		TEST(told_when_the_kernel_has_it),
 		TEST(a_service_that_goes_is_told),
+		TEST(a_local_backend_that_fails_is_told),
 		TEST(a_port_that_goes_and_comes_back_is_told),
 		TEST(who_is_behind_for_long_is_not_healthy),
 		TEST(a_node_that_is_to_go_is_not_eligible),

@@ -70,10 +70,37 @@ static void a_check_that_fails_everywhere(void)
 	await(CHANGE_MS, conn_open(s->w, CLIENT, &s->web[0], 0, CHANGE_MS, &(struct conn){ 0 }) == -ECONNREFUSED, "new connections are not refused");
 }
 
+/* A server sends the node one ICMP error a second, and masqueraded clients use them up. Here the check never gets one. */
+static void a_closed_udp_port_under_load(void)
+{
+	const struct target to = { world_vip(AF_INET, 11), 514, VIA_UDP };
+	const struct vs_key vs = vs_key_of("203.0.113.11:514/udp");
+	const struct rs_key first = rs_key_of("192.0.2.11:5353"), second = rs_key_of("192.0.2.12:5353");
+	struct scene *s = scene_quiet();
+	int clients[2 * BACKENDS];
+	int64_t end_us;
+
+	manifest_annotated(s->w, "log", "{sluice/health-check: udp, sluice/health-check-interval: 1s}", "203.0.113.11",
+			   "{name: log, port: 514, targetPort: 5353, protocol: UDP}");
+	manifest_slice(s->w, "log", AF_INET, "{name: log, port: 5353, protocol: UDP}", 7);
+	s->daemon = daemon_start(s->w, "--masquerade-all");
+	await(START_MS, table_rs(s->w, &vs, &first).weight == 1, "the Service is not served");
+	world_must(s->w, BACKEND1, "nft 'add table inet t; add chain inet t in { type filter hook input priority 0; }; "
+		   "add rule inet t in udp dport 5353 udp length 8 drop; add rule inet t in udp dport 5353 reject'");
+	for (size_t i = 0; i < ARRAY_SIZE(clients); i++)
+		clients[i] = world_socket(s->w, CLIENT, AF_INET, SOCK_DGRAM);
+	for (end_us = now_us() + 15000000; table_rs(s->w, &vs, &first).present && now_us() < end_us; pause_ms(100))
+		for (size_t i = 0; i < ARRAY_SIZE(clients); i++)
+			(void)!datagram_echo(clients[i], &to, 20);
+	need(log_count(s->w, "backend=192.0.2.11:5353 check=udp: connection refused"), "the check passes a closed port");
+	need(table_rs(s->w, &vs, &second).weight == 1, "a backend that works is out of service");
+}
+
 int main(int argc, char **argv)
 {
 	static const struct check_test tests[] = {
 		{ "a-backend-that-stops-listening", a_backend_that_stops_listening, 0, false },
+		{ "a-closed-udp-port-under-load", a_closed_udp_port_under_load, 0, false },
 		{ "a-check-that-fails-everywhere", a_check_that_fails_everywhere, 0, false },
 	};
 
