@@ -474,8 +474,7 @@ static int open_listeners(struct run *run, struct err *err)
 {
 	run->source = sources_new(run->config, run->node);
 	checks_init(&run->checks, &run->loop, run->reconcile, turn_at_once, run);
-	if (run->second_try)
-		second_try_start(run->second_try, &run->loop, &run->checks);
+	second_try_start(run->second_try, &run->loop, &run->checks);
 	run->problem_sources = (struct problem_sources){ run->reconcile, run->source, run->checks.checker,
 							 .masquerade_all = run->config->masquerade_all,
 							 .device = run->config->device };

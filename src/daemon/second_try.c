@@ -162,6 +162,8 @@ void second_try_update(struct second_try *t)
 
 void second_try_start(struct second_try *t, uv_loop_t *loop, struct checks *checks)
 {
+	if (!t)
+		return;
 	t->checks = checks;
 	t->prober = (struct prober){ probe, has_route, t };
 	(void)uv_timer_init(loop, &t->timer);

@@ -84,7 +84,7 @@ bool st_probes(struct play *p, char **a, size_t n)
 	return true;
 }
 
-/* report VS RS [reset|unreachable|served] [from IP] */
+/* report VS RS [reset|unreachable|served] [from IP|node]; node: masqueraded */
 bool st_report(struct play *p, char **a, size_t n)
 {
 	static char *words[] = { SIGNS(AS_WORD) };
@@ -95,7 +95,9 @@ bool st_report(struct play *p, char **a, size_t n)
 		return false;
 	if (n > (has_client ? 4 : 2))
 		report.sign = (enum sign)word_find(words, SIGN_COUNT, a[2]);
-	if (report.sign == SIGN_COUNT || ip_parse(has_client ? a[n - 1] : "10.1.9.9", &report.client) < 0)
+	report.masqueraded = has_client && word_is(a[n - 1], "node");
+	if (report.sign == SIGN_COUNT ||
+	    ip_parse(report.masqueraded ? "192.168.0.1" : has_client ? a[n - 1] : "10.1.9.9", &report.client) < 0)
 		return play_fail(p, "this is no report");
 	if (p->w.r)
 		ejections_report(reconcile_detectors(p->w.r), &report, &(struct prober){ probe, has_route, &p->w.network });

@@ -33,6 +33,11 @@ report 10.96.0.10:80/tcp 10.1.0.6:8080 reset from 10.1.9.4
 report 10.96.0.10:80/tcp 10.1.0.5:8080 reset from 10.1.9.4
 run 5s
 expect ops none; problem none
+# It blocks the node as a client, which only the pod on this node serves.
+report 10.96.0.10:80/tcp 10.1.0.5:8080 from node
+report 10.96.0.10:80/tcp 10.1.0.7:8080 served from node
+run 5s
+expect ops none
 # The pod on this node has crashed.
 probes refused 10.1.0.7:8080
 report 10.96.0.10:80/tcp 10.1.0.7:8080 reset from 10.1.9.5

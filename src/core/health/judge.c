@@ -169,7 +169,7 @@ static bool has_control(const struct session *j, const struct suspect *s, const 
 			continue;
 		if (controls->accepts || (s->node == j->suspects->here && (answer == ANSWER_REFUSED || controls->any_accepts)))
 			return true;
-		if (is_since(w->served_elsewhere, mono_after(j->now, -REPORT_CLIENT_MS)))
+		if (!w->masqueraded && is_since(w->served_elsewhere, mono_after(j->now, -REPORT_CLIENT_MS)))
 			return true;
 		/* A client with affinity gets to no other backend. Its reset is not from the policy that drops the probe. */
 		if (s->sign == SIGN_RESET && answer != ANSWER_REFUSED && !mono_set(w->failed_elsewhere))
@@ -252,7 +252,7 @@ static void accuse_node(struct session *j, const struct suspect *s)
 /* It refuses, or clients or trusted probes have failed for too long for a pause. */
 static bool is_firm(const struct suspect *s)
 {
-	return s->sign == SIGN_RESET || answer_since(s, s->accused_at) == ANSWER_REFUSED ||
+	return s->sign == SIGN_RESET || (s->probes_tell && answer_since(s, s->accused_at) == ANSWER_REFUSED) ||
 	       s->failed_at.ms - s->accused_at.ms >= SUSPECT_FIRM_MS - SUSPECT_WATCH_MS ||
 	       (s->probe_has_worked && s->missed >= FIRM_PROBES);
 }

@@ -193,7 +193,8 @@ static bool hear_witness(struct suspects *suspects, struct suspect *s, const str
 	const bool crowd = s->n_witnesses == SUSPECT_CLIENTS && now.ms - s->witnesses[0].failed_at.ms < CROWD_MS;
 	const bool rests = mono_set(s->rest_until) && !mono_reached(s->rest_until, now);
 	struct witness *known = find_witness(s, report), *w;
-	struct witness heard = { report->client, report->vs, now, MONO_NEVER, MONO_NEVER, false, false };
+	struct witness heard = { .client = report->client, .vs = report->vs, .failed_at = now, .served_elsewhere = MONO_NEVER,
+				 .failed_elsewhere = MONO_NEVER, .masqueraded = report->masqueraded };
 	const bool is_new = !known || (report->sign == SIGN_RESET && !known->reset);
 	struct suspect *other;
 

@@ -39,6 +39,7 @@ struct witness {
 	struct mono failed_at;
 	struct mono served_elsewhere, failed_elsewhere; /* by another backend of vs */
 	bool reset;   /* its last failure */
+	bool masqueraded; /* it has the probes' address, so its success elsewhere says no more than theirs */
 	bool excused; /* the suspect has worked since, so a policy may block this client */
 };
 
