@@ -3,6 +3,7 @@
 First it is also stopped, killed and robbed of its run directory; then it has to run on with flat memory and descriptors.
 Needs root, IPVS and the cpu controller of cgroup v2. SLUICE names the program. STEPS: of each half, at least 3."""
 import contextlib
+import functools
 import glob
 import itertools
 import json
@@ -44,10 +45,15 @@ def read(path):
         return f.read()
 
 
+@functools.lru_cache(1)  # most readings find no change, and parsing them would be most of the test's work
+def weights_in(table):
+    rows = (line.split() for line in table.splitlines()[3:])
+    return {socket.inet_ntoa(bytes.fromhex(row[1][:8])): int(row[3]) for row in rows if row[0] == "->"}
+
+
 def weights():
     """Of all backends that the kernel has. No address is used twice."""
-    rows = (line.split() for line in read("/proc/self/net/ip_vs").splitlines()[3:])
-    return {socket.inet_ntoa(bytes.fromhex(row[1][:8])): int(row[3]) for row in rows if row[0] == "->"}
+    return weights_in(read("/proc/self/net/ip_vs"))
 
 
 def serve(listener):
