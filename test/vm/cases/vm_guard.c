@@ -11,6 +11,7 @@
 #define HOST_PORT 22222 /* the node listens on this port on all its addresses, TCP and UDP */
 #define AT_ONCE_MS 700
 #define ANSWER_MS 3000
+#define SILENCE_MS 10 /* an answer takes less than one */
 #define PROBE_EVERY_MS 60 /* for each of 24 probers; a shorter pause overloads an emulated machine */
 #define VIPS 4
 
@@ -61,7 +62,7 @@ static void probe_host_port(struct slow_kernel *k, int vip, enum place from, boo
 	const char *proto = udp ? "UDP" : "TCP";
 	const int64_t began_us = now_us();
 	/* Packets to an address that is not bound get no answer: do not wait for one. */
-	const int code = ask(k->w, from, &to, k->bound[vip] ? ANSWER_MS : 100);
+	const int code = ask(k->w, from, &to, k->bound[vip] ? ANSWER_MS : SILENCE_MS);
 	const int64_t took_us = now_us() - began_us;
 
 	k->probes++;
@@ -79,7 +80,7 @@ static void probe_service_port(struct slow_kernel *k, int vip, enum place from)
 {
 	bool dns = vip % 2;
 	struct target to = { world_ip(vips[vip]), dns ? 53 : 80, dns };
-	int code = ask(k->w, from, &to, k->bound[vip] ? ANSWER_MS : 100);
+	int code = ask(k->w, from, &to, k->bound[vip] ? ANSWER_MS : SILENCE_MS);
 
 	if (dns && code > 0 && !k->served[vip]) /* a flow that is open goes on, and the client may have chosen its port again */
 		code = ask(k->w, from, &to, ANSWER_MS);

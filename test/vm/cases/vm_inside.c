@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 
 #define PODS "--cluster-cidr 192.0.2.0/24,2001:db8:1::/64 --hostname-override n1 --detect-local-mode ClusterCIDR"
-#define PROBE_EVERY_MS 5
+#define PROBE_EVERY_MS 10
 #define FLIPS 16
 
 static const enum place inside[] = { BACKEND2, NODE };

@@ -247,6 +247,8 @@ struct watch {
 	pthread_mutex_t lock;
 	VEC(struct point) points; /* the first reading, then only changes */
 	int64_t last_us, gap_us;
+	struct text texts[2]; /* of the last two readings */
+	bool second;          /* the last one is texts[1] */
 };
 
 static bool same(const struct table_rs *a, const struct table_rs *b)
@@ -255,15 +257,31 @@ static bool same(const struct table_rs *a, const struct table_rs *b)
 	       a->inactive == b->inactive;
 }
 
-static void note(struct watch *watch, int64_t at_us, const struct table_rs *rs)
+/* Takes the lock, and a reading: whoever asks a watch may just have learned of a change in another way. */
+static void lock_and_read(struct watch *watch)
 {
+	struct search search = { &watch->vs, &watch->rs, { 0 } };
+	struct text *text, *before;
+	int64_t at_us;
+
 	(void)pthread_mutex_lock(&watch->lock);
-	if (!watch->points.n || !same(&watch->points.v[watch->points.n - 1].rs, rs))
-		*vec_push(&watch->points) = (struct point){ at_us, *rs };
+	before = &watch->texts[watch->second];
+	watch->second = !watch->second;
+	text = &watch->texts[watch->second];
+	if (watch->fd < 0)
+		watch->fd = world_proc_net(watch->w, NODE, "ip_vs");
+	text->n = 0;
+	read_bytes(watch->fd, text);
+	at_us = now_us(); /* after the reading, so the state is older than its time */
 	if (watch->last_us && at_us - watch->last_us > watch->gap_us)
 		watch->gap_us = at_us - watch->last_us;
 	watch->last_us = at_us;
-	(void)pthread_mutex_unlock(&watch->lock);
+	if (watch->points.n && text->n == before->n && (!text->n || memcmp(text->s, before->s, text->n) == 0))
+		return;
+	if (text->n)
+		read_lines(text, look, &search);
+	if (!watch->points.n || !same(&watch->points.v[watch->points.n - 1].rs, &search.found))
+		*vec_push(&watch->points) = (struct point){ at_us, search.found };
 }
 
 /* Runs on the daemon's processor with a higher priority: when the daemon wakes by a timer, a
@@ -283,22 +301,11 @@ static void look_first(void)
 static void *keep_looking(void *ctx)
 {
 	struct watch *watch = ctx;
-	struct text texts[2] = { 0 }; /* times of this reading and the previous one */
-	struct search search = { &watch->vs, &watch->rs, { 0 } };
 
 	look_first();
-	for (int i = 0;; i = !i) {
-		struct text *text = &texts[i], *before = &texts[!i];
-
-		if (watch->fd < 0)
-			watch->fd = world_proc_net(watch->w, NODE, "ip_vs");
-		text->n = 0;
-		read_bytes(watch->fd, text);
-		if (text->n != before->n || (text->n && memcmp(text->s, before->s, text->n) != 0)) {
-			search.found = (struct table_rs){ 0 };
-			read_lines(text, look, &search);
-		}
-		note(watch, now_us(), &search.found); /* the time is taken after the reading, so the state is older than its time */
+	for (;;) {
+		lock_and_read(watch);
+		(void)pthread_mutex_unlock(&watch->lock);
 		pause_ms(3);
 	}
 	return NULL;
@@ -314,6 +321,7 @@ struct watch *watch_start(const struct world *w, const struct vs_key *vs, const 
 	watch->rs = *rs;
 	watch->fd = -1;
 	(void)pthread_mutex_init(&watch->lock, NULL);
+	(void)watch_now(watch);
 	need(pthread_create(&thread, NULL, keep_looking, watch) == 0, "no thread");
 	return watch;
 }
@@ -322,7 +330,7 @@ struct table_rs watch_now(struct watch *watch)
 {
 	struct table_rs rs = { 0 };
 
-	(void)pthread_mutex_lock(&watch->lock);
+	lock_and_read(watch);
 	if (watch->points.n)
 		rs = watch->points.v[watch->points.n - 1].rs;
 	(void)pthread_mutex_unlock(&watch->lock);
@@ -333,7 +341,7 @@ int64_t watch_weight_at(struct watch *watch, int weight, int64_t since_us)
 {
 	int64_t at = -1;
 
-	(void)pthread_mutex_lock(&watch->lock);
+	lock_and_read(watch);
 	for (size_t i = 0; i < watch->points.n && at < 0; i++) {
 		const struct point *p = &watch->points.v[i];
 
@@ -348,7 +356,7 @@ int64_t watch_gone_at(struct watch *watch, int64_t since_us)
 {
 	int64_t at = -1;
 
-	(void)pthread_mutex_lock(&watch->lock);
+	lock_and_read(watch);
 	for (size_t i = 1; i < watch->points.n && at < 0; i++) {
 		const struct point *p = &watch->points.v[i];
 
@@ -363,7 +371,7 @@ int64_t watch_zero_before(struct watch *watch, int64_t at_us)
 {
 	int64_t since = -1;
 
-	(void)pthread_mutex_lock(&watch->lock);
+	lock_and_read(watch);
 	for (size_t i = 0; i < watch->points.n && watch->points.v[i].at_us < at_us; i++) {
 		const struct point *p = &watch->points.v[i];
 
@@ -380,7 +388,7 @@ int64_t watch_widest_gap(struct watch *watch)
 {
 	int64_t gap;
 
-	(void)pthread_mutex_lock(&watch->lock);
+	lock_and_read(watch);
 	gap = watch->gap_us;
 	(void)pthread_mutex_unlock(&watch->lock);
 	return gap;
@@ -390,7 +398,7 @@ char *watch_story(struct watch *watch)
 {
 	struct text text = { 0 };
 
-	(void)pthread_mutex_lock(&watch->lock);
+	lock_and_read(watch);
 	for (size_t i = 0; i < watch->points.n; i++) {
 		const struct point *p = &watch->points.v[i];
 
