@@ -202,7 +202,7 @@ static void convict(struct session *j, struct suspect *s, bool probes_tell)
 static void watch_trial(struct session *j, struct suspect *s)
 {
 	/* One client's refusals come at once, so give the others a chance to be served. */
-	const bool waits = s->key.proto && s->sign != SIGN_UNANSWERED && !s->trials && !s->probe_has_worked;
+	const bool waits = s->key.proto && s->sign != SIGN_UNANSWERED && !s->trials;
 
 	if (!has_passed(j, s->out_until, 0))
 		return;
@@ -233,6 +233,12 @@ static void take_precautions(struct session *j, const struct suspect *s)
 	}
 }
 
+static void note_change(const struct session *j, const struct suspect *s)
+{
+	*vec_push(&j->suspects->changed.list) = s->key.proto ? (struct target){ .at = s->key.at } :
+							       (struct target){ .node = s->node };
+}
+
 static void accuse_node(struct session *j, const struct suspect *s)
 {
 	const struct rs_key *port = node_ports_find(&j->suspects->node_ports, s->node);
@@ -242,7 +248,7 @@ static void accuse_node(struct session *j, const struct suspect *s)
 	if (!node)
 		return;
 	if (node->convicted && node->one_way)
-		j->suspects->changed = j->suspects->grown = true;
+		note_change(j, node);
 	node->one_way = one_way && (node->one_way || !mono_set(node->accused_at));
 	node->node = s->node;
 	suspect_accuse(node, j->now);
@@ -379,9 +385,7 @@ static void set_verdict(struct session *j, struct suspect *s)
 	}
 	j->suspects->n_verdicts += v->cause || v->all_refuse;
 	if (v->cause != old.cause || v->firm != old.firm || v->on_trial != old.on_trial || v->all_refuse != old.all_refuse)
-		j->suspects->changed = true;
-	if ((v->cause || v->all_refuse) && !old.cause && !old.all_refuse)
-		j->suspects->grown = true;
+		note_change(j, s);
 }
 
 struct mono suspects_judge(struct suspects *suspects, const struct model *model, const struct prober *prober, struct mono now)

@@ -37,6 +37,7 @@ void suspects_fini(struct suspects *suspects)
 		suspects_drop(suspects, suspect);
 	map_fini(&suspects->all);
 	node_ports_fini(&suspects->node_ports);
+	targets_fini(&suspects->changed);
 }
 
 struct suspect *suspects_find(const struct suspects *suspects, uint8_t proto, const struct rs_key *at)
@@ -182,6 +183,8 @@ static void note_served(struct suspects *suspects, const struct report *report, 
 	if (!server)
 		return;
 	server->served_at = now;
+	if (server->convicted) /* the probe has failed where a client has not: a policy may have begun to block it */
+		server->probe_has_worked = false;
 	excuse_witnesses(server);
 	suspect_acquit(server);
 	node_lives(suspects, server->node, false, now);

@@ -91,7 +91,7 @@ struct suspects { /* {0} is empty */
 	uint64_t here;      /* this node, as in struct slice_endpoint */
 	uint64_t ejections; /* since the start */
 	size_t n_verdicts;  /* suspects whose verdict is not {0} */
-	bool changed, grown; /* a verdict; one that concerns more backends than before. The user sets them back */
+	struct targets changed; /* backends, or nodes without an address, whose verdict is new. The user empties it */
 };
 void suspects_fini(struct suspects *suspects);
 

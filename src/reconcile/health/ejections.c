@@ -12,6 +12,7 @@
 #define ROOM_AGAIN (SUSPECTS_MAX * 3 / 4) /* the warning ends well below the limit, so that it does not come and go */
 #define ROUTES_AT_ONCE 256
 #define NODE_SAMPLES 3
+#define NODE_BUCKETS 1021
 #define CLIENTS_WAIT_MS 10000
 
 static void warn_of_full_table(struct detectors *d)
@@ -77,33 +78,49 @@ bool ejections_clients_wait(const struct detectors *d, const struct rs_key *rs)
 	return s && s->failed_at.ms > s->served_at.ms && detectors_now(d).ms - s->failed_at.ms < CLIENTS_WAIT_MS;
 }
 
-/* What makes a walk through many endpoints cheap. */
-struct writer {
-	struct detectors *d;
-	bool hints[256];               /* by the last byte of an address: may it have a verdict? */
-	VEC(struct suspect *) nodes;   /* that are ejected */
+/* Makes a walk through many endpoints cheap: most fail this test at once. */
+struct sieve {
+	bool addresses[256], nodes[NODE_BUCKETS]; /* by the last byte of an address, and by a node's number */
 };
 
-static uint8_t hint_of(const struct ip *ip)
+static void sieve_add(struct sieve *sieve, const struct ip *ip, uint64_t node)
 {
-	return ip->bytes[ip_size(ip) - 1];
+	if (node)
+		sieve->nodes[node % NODE_BUCKETS] = true;
+	else
+		sieve->addresses[ip->bytes[ip_size(ip) - 1]] = true;
 }
+
+static bool sieve_has(const struct sieve *sieve, const struct slice_endpoint *e)
+{
+	return sieve->nodes[e->node % NODE_BUCKETS] || sieve->addresses[e->ip.bytes[ip_size(&e->ip) - 1]];
+}
+
+struct writer {
+	struct detectors *d;
+	struct sieve judged, changed; /* what has a verdict; what has a new one */
+	VEC(struct suspect *) nodes;  /* that are ejected */
+};
 
 static void writer_init(struct writer *w, struct detectors *d)
 {
+	const struct targets *changed = &d->suspects.changed;
 	struct suspect *s;
 
 	*w = (struct writer){ .d = d };
-	MAP_EACH(&d->suspects.all, s)
-		if (!s->key.proto && s->verdict.cause)
+	MAP_EACH(&d->suspects.all, s) {
+		if (s->verdict.cause || s->verdict.all_refuse)
+			sieve_add(&w->judged, &s->key.at.ip, s->verdict.node);
+		if (s->verdict.node)
 			*vec_push(&w->nodes) = s;
-		else if (s->verdict.cause || s->verdict.all_refuse)
-			w->hints[hint_of(&s->key.at.ip)] = true;
+	}
+	for (size_t i = 0; i < changed->list.n; i++)
+		sieve_add(&w->changed, &changed->list.v[i].at.ip, changed->list.v[i].node);
 }
 
 static struct suspect *ejected_node(const struct writer *w, uint64_t node)
 {
-	for (size_t i = 0; i < w->nodes.n; i++)
+	for (size_t i = 0; w->judged.nodes[node % NODE_BUCKETS] && i < w->nodes.n; i++)
 		if (w->nodes.v[i]->node == node)
 			return w->nodes.v[i];
 	return NULL;
@@ -143,7 +160,7 @@ static void collect(const struct writer *w, const struct service_entry *entry, s
 		const struct slice *slice = entry->slices.v[i];
 
 		for (const struct slice_endpoint *e = slice->endpoints; e && e < slice->endpoints + slice->n_endpoints; e++) {
-			if ((!w->hints[hint_of(&e->ip)] && !ejected_node(w, e->node)) || !(e->ready || e->serving))
+			if (!sieve_has(&w->judged, e) || !(e->ready || e->serving))
 				continue;
 			for (const struct slice_port *p = slice->ports; p && p < slice->ports + slice->n_ports; p++) {
 				const struct rs_key rs = { .ip = e->ip, .port = p->port };
@@ -180,14 +197,13 @@ static void list_backends(const struct service_verdicts *of, struct targets *to)
 		*vec_push(&to->list) = (struct target){ .at = verdict->rs };
 }
 
-/* entry NULL: the Service is gone. */
-static void write_service(const struct writer *w, const char *service, const struct service_entry *entry)
+static void write_service(const struct writer *w, const struct service_entry *entry)
 {
+	const char *service = entry->name;
 	CLEANUP(verdicts_fini) struct verdicts now = { 0 };
 	CLEANUP(targets_fini) struct targets both = { 0 };
 
-	if (entry)
-		collect(w, entry, &now);
+	collect(w, entry, &now);
 	list_backends(verdicts_of(w->d->verdicts, service), &both);
 	list_backends(verdicts_of(&now, service), &both);
 	for (size_t i = 0; i < both.list.n; i++) {
@@ -204,36 +220,21 @@ void ejections_write(struct detectors *d, const struct service_entry *entry)
 	struct writer w;
 
 	writer_init(&w, d);
-	write_service(&w, entry->name, entry);
+	write_service(&w, entry);
 	free(w.nodes.v);
 }
 
-static bool write_entry(void *w, const struct service_entry *entry)
+static bool write_if_changed(void *ctx, const struct service_entry *entry)
 {
-	write_service(w, entry->name, entry);
-	return false;
-}
+	const struct writer *w = ctx;
+	bool changed = false;
 
-/* Only a new verdict needs a walk through all Services: nothing else tells which ones have the backend. */
-static void write_all(struct detectors *d)
-{
-	VEC(char *) names = { 0 }; /* writing changes the table */
-	const struct service_verdicts *of;
-	struct writer w;
-
-	writer_init(&w, d);
-	if (d->suspects.grown)
-		model_touch(d->model, write_entry, &w);
-	else
-		MAP_EACH(&d->verdicts->services, of)
-			if (of->n_ejected)
-				*vec_push(&names) = xstrdup(of->name);
-	for (size_t i = 0; i < names.n; i++) {
-		write_service(&w, names.v[i], model_entry(d->model, names.v[i]));
-		free(names.v[i]);
-	}
-	free(names.v);
-	free(w.nodes.v);
+	for (size_t i = 0; i < entry->slices.n && !changed; i++)
+		for (size_t e = 0; e < entry->slices.v[i]->n_endpoints && !changed; e++)
+			changed = sieve_has(&w->changed, &entry->slices.v[i]->endpoints[e]);
+	if (changed)
+		write_service(w, entry);
+	return false; /* detectors_changed() has it compiled, if that is needed */
 }
 
 static bool has_backend_on(const struct verdicts *verdicts, uint64_t node)
@@ -258,7 +259,7 @@ static void release_empty_nodes(struct detectors *d)
 }
 
 struct node_check {
-	struct writer writer;
+	const struct writer *writer;
 	struct problem_check check;
 };
 
@@ -266,20 +267,24 @@ static void check_node(void *ctx, const struct node *node)
 {
 	const struct node_check *c = ctx;
 
-	if (ejected_node(&c->writer, slice_number(node->name)))
+	if (ejected_node(c->writer, slice_number(node->name)))
 		(void)problem_raise(&c->check, PROBLEM_DEAD_NODE, "cluster", node->name,
 				    "node %s does not answer: its backends are ejected", node->name);
 }
 
-static void check_nodes(struct detectors *d)
+/* Only a walk through all Services tells which ones have a backend. */
+static void write_changes(struct detectors *d)
 {
-	struct node_check c = { .check = problems_check(d->problems, "dead nodes", detectors_now(d)) };
+	struct writer w;
+	struct node_check c = { &w, problems_check(d->problems, "dead nodes", detectors_now(d)) };
 
-	writer_init(&c.writer, d);
-	if (c.writer.nodes.n)
+	writer_init(&w, d);
+	if (w.nodes.n)
 		model_each_node(d->model, check_node, &c);
 	problems_commit(&c.check);
-	free(c.writer.nodes.v);
+	model_touch(d->model, write_if_changed, &w);
+	d->suspects.changed.list.n = 0;
+	free(w.nodes.v);
 }
 
 bool ejections_want_run(const struct detectors *d)
@@ -298,12 +303,9 @@ struct mono ejections_run(struct detectors *d, const struct prober *prober, bool
 		release_empty_nodes(d);
 	d->recount_nodes = false;
 	due = suspects_judge(&d->suspects, d->model, prober, now);
-	*ret_changed = d->suspects.changed;
-	if (d->suspects.changed) {
-		check_nodes(d);
-		write_all(d);
-	}
-	d->suspects.changed = d->suspects.grown = false;
+	*ret_changed = d->suspects.changed.list.n;
+	if (*ret_changed)
+		write_changes(d);
 	if (d->suspects.all.n <= ROOM_AGAIN)
 		problems_clear(d->problems, FULL_AREA, now);
 	return due;
