@@ -45,6 +45,39 @@ subjects:
   name: sluice
   namespace: kube-system
 ---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: sluice
+  namespace: kube-system
+  labels:
+    app.kubernetes.io/name: sluice
+    app.kubernetes.io/version: "0.2.0"
+rules: # to find out whether a node is meant to have kube-proxy, before that has started
+- apiGroups: [apps]
+  resources: [daemonsets]
+  verbs: [list]
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: sluice
+  namespace: kube-system
+  labels:
+    app.kubernetes.io/name: sluice
+    app.kubernetes.io/version: "0.2.0"
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: sluice
+subjects:
+- kind: ServiceAccount
+  name: sluice
+  namespace: kube-system
+---
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -69,6 +102,7 @@ spec:
     spec:
       serviceAccountName: sluice
       hostNetwork: true
+      hostPID: true # to see whether kube-proxy runs
       priorityClassName: system-node-critical
       nodeSelector:
         kubernetes.io/os: linux
@@ -76,16 +110,9 @@ spec:
         nodeAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             nodeSelectorTerms:
-            - matchExpressions:
-              - key: sluice/back # nodes with this label run kube-proxy
-                operator: DoesNotExist
-        podAntiAffinity: # never beside kube-proxy
-          requiredDuringSchedulingIgnoredDuringExecution:
-          - topologyKey: kubernetes.io/hostname
-            namespaces: [kube-system]
-            labelSelector:
-              matchLabels:
-                k8s-app: kube-proxy
+            - matchExpressions: # no virtual nodes
+              - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
+              - {key: type, operator: NotIn, values: [virtual-kubelet]}
       tolerations:
       - operator: Exists
       containers:
@@ -96,6 +123,7 @@ spec:
         - run
         - --config=/var/lib/kube-proxy/config.conf
         - --prefer-flags
+        - --serve=if-given
         - --hostname-override=$(NODE_NAME)
         env:
         - name: NODE_NAME
@@ -109,7 +137,7 @@ spec:
         # The probes ask at sluice's own socket, so they work with any health address.
         startupProbe: # the pod is Ready once it passes; a readiness probe would start a process again and again
           exec:
-            command: [/usr/local/bin/sluice, probe, ready]
+            command: [/usr/local/bin/sluice, probe, up]
           periodSeconds: 5
           timeoutSeconds: 10
           failureThreshold: 360
@@ -145,4 +173,4 @@ spec:
       - name: modules # only to report missing modules; the kernel loads them itself
         hostPath:
           path: /lib/modules
-# Checksum of the chart and the lines above: 9f0d8e603b8088a0754e60d497e76728ea8fd3069bac73a0681c5e0b0fca232a
+# Checksum of the chart and the lines above: fa8db80f7e9514a01d3cfe8325b7626d8805cdefa927893fe16464af42e988dc

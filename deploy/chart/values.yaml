@@ -12,16 +12,18 @@ image:
 # Secrets for a private registry, like [{name: my-registry}].
 imagePullSecrets: []
 
-# Only for a cluster without kube-proxy's ConfigMap: the URL of the API server, like https://192.0.2.10:6443. It must not be the
-# cluster IP of the Service "kubernetes", which works only once sluice runs. With this value, no ConfigMap is read.
+# The URL of the API server, like https://192.0.2.10:6443, unless kube-proxy's ConfigMap is as kubeadm makes it. It must not be the
+# cluster IP of the Service "kubernetes", which works only once sluice runs. No ConfigMap is read then, unless configKey is set.
 apiServer: ""
 
 kubeProxy:
-  # The ConfigMap with kube-proxy's configuration, as kubeadm makes it: the key config.conf, and the kubeconfig that it names.
+  # The ConfigMap with kube-proxy's configuration and, without apiServer, the kubeconfig that it names.
   # It has to be in the namespace of the release. Any `mode` will do.
   configMap: kube-proxy
-  # Keeps sluice's pod Pending on a node that has a pod with the label k8s-app=kube-proxy, and the other way round.
-  # So the install changes nothing until `kubectl sluice take-over`.
+  # Empty: config.conf.
+  configKey: ""
+  # sluice never serves beside kube-proxy. true: a node that had one also has to be given to sluice, by `kubectl sluice take-over`.
+  # false: sluice takes a node as soon as its kube-proxy is gone.
   antiAffinity: true
 
 # Options of `sluice run`, like [--ipvs-scheduler=lc, --drain-limit=1h]; see sluice-run(8). They win over the ConfigMap.
@@ -34,14 +36,20 @@ resources:
     cpu: 50m
     memory: 32Mi
 
-# By default sluice runs on every Linux node, except on those with the label sluice/back, which are kube-proxy's.
+# By default sluice has a pod on every Linux node. Where kube-proxy serves, it only watches.
 nodeSelector:
   kubernetes.io/os: linux
+# Empty: leaves out virtual nodes (Fargate, virtual-kubelet), which run no DaemonSets.
+affinity: {}
 tolerations:
 - operator: Exists
 
-# Keep it at kube-proxy's priority or below: with a higher one, the scheduler evicts kube-proxy to make room for sluice.
+# That of kube-proxy. On a node that is full, the scheduler evicts a pod with a lower priority to make room for sluice's.
 priorityClassName: system-node-critical
+
+# For files that `options` or the configuration name, such as a kubeconfig. As in a pod, and in its container.
+extraVolumes: []
+extraVolumeMounts: []
 
 podLabels: {}
 podAnnotations: {}

@@ -9,6 +9,7 @@ import time
 from typing import Callable, Iterator, TypeVar
 
 from kubectl import Failure, Json, Kubectl
+from pods import runs_kube_proxy
 
 T = TypeVar("T")
 LABEL = "sluice/errand"  # their only label, so that no DaemonSet adopts them
@@ -21,6 +22,14 @@ class NotYet(Exception):
     """Says what is missing."""
 
 
+class Late(Failure):
+    """wait() has given up."""
+
+
+class Refused(Failure):
+    """The kubelet does not admit a pod, as when its node is full."""
+
+
 def wait(look: Callable[[], T], seconds: float) -> T:
     """Repeats look() while it raises NotYet."""
     end = time.monotonic() + seconds
@@ -29,7 +38,7 @@ def wait(look: Callable[[], T], seconds: float) -> T:
             return look()
         except NotYet as missing:
             if time.monotonic() > end:
-                raise Failure(f"after {seconds:g} s (--timeout): {missing}") from None
+                raise Late(f"after {seconds:g} s (--timeout): {missing}") from None
         if INTERRUPTED.wait(PAUSE):
             raise KeyboardInterrupt
 
@@ -46,7 +55,7 @@ def state_of(pod: Json) -> str:
     """Raises Failure if waiting for this pod is of no use."""
     status = pod.get("status", {})
     if status.get("phase") == "Failed" and status.get("reason"):
-        raise Failure(f"the pod {pod['metadata']['name']} has failed: {status['reason']}: {status.get('message', '')}")
+        raise Refused(f"the pod {pod['metadata']['name']} has failed: {status['reason']}: {status.get('message', '')}")
     for container in status.get("containerStatuses", []):
         waiting = container["state"].get("waiting", {})
         text = ": ".join(filter(None, (waiting.get("reason"), waiting.get("message"))))
@@ -57,24 +66,22 @@ def state_of(pod: Json) -> str:
     return str(status.get("phase", "Pending"))
 
 
-def main_container(daemonset: Json) -> Json:
-    containers = daemonset["spec"]["template"]["spec"]["containers"]
-    return next((c for c in containers if c["name"] in ("sluice", "kube-proxy")), containers[0])
+def main_container(spec: Json) -> Json:
+    return next((c for c in spec["containers"] if c["name"] == "sluice"), (runs_kube_proxy(spec) or spec["containers"])[0])
 
 
-def template(daemonset: Json, only_host: bool) -> Json:
-    """The spec of a pod with the main container alone. only_host: it needs nothing of the cluster once it runs."""
+def template(daemonset: Json) -> Json:
+    """The spec of a pod with the main container alone, which needs nothing of the cluster once it runs."""
     spec = copy.deepcopy(daemonset["spec"]["template"]["spec"])
     keep = ("name", "image", "imagePullPolicy", "env", "envFrom", "securityContext", "volumeMounts")
-    container = {key: copy.deepcopy(value) for key, value in main_container(daemonset).items() if key in keep}
+    container = {key: copy.deepcopy(value) for key, value in main_container(spec).items() if key in keep}
     for key in ("affinity", "nodeSelector", "initContainers", "readinessGates", "priorityClassName"):  # it must evict no pod
         spec.pop(key, None)
-    spec["volumes"] = [volume for volume in spec.get("volumes", []) if "hostPath" in volume or not only_host]
+    spec["volumes"] = [volume for volume in spec.get("volumes", []) if "hostPath" in volume]
     names = {volume["name"] for volume in spec["volumes"]}
     container["volumeMounts"] = [mount for mount in container.get("volumeMounts", []) if mount["name"] in names]
-    spec.update(containers=[container], restartPolicy="Never", terminationGracePeriodSeconds=1)
-    if only_host:
-        spec["automountServiceAccountToken"] = False
+    spec.update(containers=[container], restartPolicy="Never", terminationGracePeriodSeconds=1,
+                automountServiceAccountToken=False)
     return spec
 
 
@@ -94,13 +101,6 @@ class Errand:
         if phase not in wanted:
             raise NotYet(f"the pod {self.name} is {state}")
         return phase
-
-    def exit_code(self, container: str) -> int:
-        statuses = self.kubectl.get("pod", self.name, namespace=self.namespace)["status"]["containerStatuses"]
-        return next(int(s["state"].get("terminated", {}).get("exitCode", 1)) for s in statuses if s["name"] == container)
-
-    def log(self, container: str) -> str:
-        return self.kubectl.run("logs", self.name, "--container=" + container, namespace=self.namespace)
 
     def delete(self) -> None:
         self.kubectl.attempt("delete", "pod", self.name, "--wait=false", namespace=self.namespace)

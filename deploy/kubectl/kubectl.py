@@ -10,7 +10,8 @@ from typing import Any, NamedTuple
 Json = Any
 SELECTOR = "app.kubernetes.io/name=sluice"
 CONTAINER = "sluice"
-BACK = "sluice/back"  # the label of nodes that run kube-proxy
+SERVE = "sluice/serve"  # the label of nodes that were given to sluice
+BACK = "sluice/back"  # the label of nodes that are kube-proxy's
 MOVING = "sluice/moving"  # annotation of a node: the command that has not finished there
 PASSED_ON = ("kubeconfig", "context", "as", "as-group")
 TIMEOUT = 60.0
@@ -28,6 +29,13 @@ class Result(NamedTuple):
     code: int
     out: str
     err: str
+
+    def json(self) -> Json:
+        """None if the output is something else."""
+        try:
+            return json.loads(self.out)
+        except ValueError:
+            return None
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:

@@ -3,31 +3,34 @@ from __future__ import annotations
 
 import argparse
 import collections
+import contextlib
+import functools
+import json
 import re
 import threading
-from typing import Callable, ContextManager, Sequence
+from typing import Callable, Iterator, Sequence
 
 import objections
-from errand import INTERRUPTED, Errand, NotYet, brief, dismiss, state_of, template, wait
-from kubectl import Failure
+from binding import spec_of
+from errand import INTERRUPTED, Errand, NotYet, Refused, brief, dismiss, state_of, template, wait
+from kubectl import Failure, Json
 from leftovers import Leftovers
 from proxies import Proxies, holds
-from terminal import count, say
+from sluice_pod import SluicePod, some_options
+from terminal import count, listing, say
 
 HAND_OVER = "hand-over"
-DRAINING = "stay because they have connections"  # in the output of `sluice cleanup --hand-over`
+OLD_DRAINING = "stay because they have connections"  # `sluice cleanup` of 0.2.0 has no JSON
+PROXY_STARTS = 30  # seconds
 PRINTING = threading.Lock()
 SAID: set[str] = set()
-
-
-def listing(head: str, lines: Sequence[str]) -> str:
-    return "\n".join([head, *lines]).replace("\n", "\n  ")
 
 
 class NodeMove:
     def __init__(self, proxies: Proxies, options: argparse.Namespace, node: str) -> None:
         self.proxies, self.kubectl, self.options, self.node = proxies, proxies.kubectl, options, node
         self.timeout: float = options.timeout
+        self.pod = SluicePod(proxies, node, self.timeout)
 
     def tell(self, text: str) -> None:
         with PRINTING:
@@ -41,16 +44,26 @@ class NodeMove:
                 SAID.add(alike)
                 self.tell("warning: " + line)
 
-    def tools(self) -> ContextManager[Errand]:
-        """A pod of kube-proxy's image, which has iptables, ipset and nft, but no shell and no sleep. To stay, it waits for
-        rules that never come."""
-        spec = template(self.proxies.kube_proxy, only_host=True)
+    @contextlib.contextmanager
+    def tools(self) -> Iterator[Errand | None]:
+        """A pod of kube-proxy's image, for its iptables and ipset. To stay, it waits for rules that never come."""
+        daemonset = self.proxies.daemonset_for(self.node)
+        if not daemonset:
+            yield None
+            return
+        spec = template(daemonset)
         spec["containers"][0].update(name="tools", command=["iptables-nft-restore", "--noflush", "--test"], stdin=True)
-        return brief(self.kubectl, self.proxies.kube_proxy, self.node, "tools", spec)
+        with brief(self.kubectl, daemonset, self.node, "tools", spec) as errand:
+            yield errand
 
-    def await_tools(self, tools: Errand) -> None:
-        if wait(lambda: tools.phase("Running", "Succeeded", "Failed"), self.timeout) != "Running":
-            raise Failure("kube-proxy's image cannot run iptables-nft-restore: use kube-proxy-leftovers on the node")
+    def remove_tables(self, remove: bool) -> list[str]:
+        """By sluice, because the nft of kube-proxy's image may crash."""
+        if not remove:
+            return []
+        result = self.pod.ask("cleanup", "--kube-proxy-tables")
+        if result.code:
+            raise OSError(result.err)
+        return list(result.json()["removed"])
 
     def leftovers(self, tools: Errand, remove: bool, plugin: str) -> Leftovers:
         def run(words: Sequence[str], text: str) -> tuple[int, str, str] | None:
@@ -60,8 +73,9 @@ class NodeMove:
                                           namespace=tools.namespace, stdin=text, timeout=self.timeout)
             return None if result.code and re.search("executable file.* not found", result.err) else result
 
-        self.await_tools(tools)
-        return Leftovers(run, remove, plugin)
+        if wait(lambda: tools.phase("Running", "Succeeded", "Failed"), self.timeout) != "Running":
+            raise Failure("kube-proxy's image cannot run iptables-nft-restore: use kube-proxy-leftovers on the node")
+        return Leftovers(run, self.remove_tables, remove, plugin)
 
     def object_to(self, found: Sequence[str]) -> None:
         if found and not self.options.force:
@@ -69,113 +83,201 @@ class NodeMove:
         if found:
             self.tell(listing("going on in spite of (--force):", found))
 
-    def check(self, tools: Errand, switches: bool) -> str:
-        """Also pulls the images, while kube-proxy still runs. Returns the file of CNI that needs KUBE-MARK-MASQ."""
+    def check(self, tools: Errand | None, state: Json, announcer: str, targets: list[str]) -> objections.Verdict:
         self.tell("asking doctor and plan")
-        spec = objections.pod_spec(self.proxies.sluice, self.proxies.announcer)
-        with brief(self.kubectl, self.proxies.sluice, self.node, "check", spec) as errand:
-            wait(lambda: errand.phase("Succeeded", "Failed"), self.timeout)
-            verdict = objections.before(errand, self.proxies.announcer)
-        self.warn(verdict.warnings)
-        if switches:
+        verdict = objections.Verdict(self.pod)
+        verdict.hear_doctor()
+        verdict.try_targets(targets)
+        if state["state"] == "watching":
+            verdict.hear_plan()
+            verdict.hear_settings(state if state["reason"] in ("ProxyAtWork", "ProxyExpected") else None, announcer)
             try:
-                verdict.objections += self.leftovers(tools, False, verdict.plugin).failed
+                verdict.objections += self.leftovers(tools, False, verdict.plugin).failed if tools else []
             except Failure as failure:
                 verdict.objections.append(f"kube-proxy's rules could not be removed: {failure}")
+        self.warn(verdict.warnings)
+        if state["state"] == "watching":
             self.object_to(verdict.objections)
             if not verdict.objections:
                 self.tell("no objection")
-        return verdict.plugin
+        return verdict
 
-    def serving_pod(self) -> str:
-        """For wait(). Asks sluice itself: the kubelet's probe comes only every ten seconds."""
-        pod = self.proxies.pod(self.proxies.sluice, self.node)
-        name = str(pod["metadata"]["name"])
-        try:
-            state = state_of(pod)
-            if state != "Running":
-                raise NotYet(f"the pod {name} is {state}")
-        except Failure as failure:
-            log = self.kubectl.attempt("logs", name, "--tail=5").out
-            raise Failure(listing(str(failure), log.splitlines())) from None
-        answer = self.kubectl.sluice(name, "probe", "ready", *objections.some_options(self.proxies.sluice, ("--run-dir",)))
-        if answer.code:
-            raise NotYet(answer.err)
-        return name
+    def decided(self, but: str = "") -> Json:
+        """For wait(): sluice serves, or watches for another reason than this one."""
+        state = self.pod.state()
+        if state["state"] == "not-serving" or state.get("reason") == but:
+            raise NotYet(state["text"])
+        return state
 
-    def await_sluice(self, falls_back: bool) -> None:
+    def serves(self) -> None:
+        """For wait(). Asks sluice itself: its pod is Ready while it watches too."""
+        state = self.pod.state()
+        if state["state"] != "serving":
+            raise NotYet(state["text"])
+
+    @contextlib.contextmanager
+    def falling_back(self, switched: bool) -> Iterator[None]:
         try:
-            self.object_to(objections.after(self.kubectl, self.proxies.sluice, wait(self.serving_pod, self.timeout)))
+            yield
         except Failure as failure:
-            if INTERRUPTED.is_set() or not falls_back:
+            if INTERRUPTED.is_set() or not switched or not self.proxies.bindings:
                 raise
             self.tell(f"sluice does not serve: {failure}")
             self.give_back()
             raise Failure("it has kube-proxy again") from None
 
-    def take_over(self, prepare: Callable[[], None]) -> None:
-        switches = self.node not in self.proxies.with_sluice
+    def remove_rules(self, tools: Errand | None, plugin: str) -> list[str]:
+        """Returns what has failed."""
+        if not tools:
+            self.warn(["without kube-proxy's DaemonSet, its rules cannot be removed from here: if `kubectl sluice status` "
+                       "names them, run kube-proxy-leftovers --remove on the node"])
+            return []
+        self.tell("sluice serves; removing kube-proxy's rules")
+        try:
+            left = self.leftovers(tools, True, plugin)
+        except Failure as failure:
+            return [str(failure)]
+        kinds = collections.Counter(re.sub(r"^ip6?tables\S* (chain).*|^(ipset).*|^nft (table).*", r"\1\2\3", line)
+                                    for line in left.found)
+        self.tell("removed " + (", ".join(count(n, kind) for kind, n in kinds.items()) or "nothing"))
+        for line in left.advice + left.kept:
+            self.tell("warning: " + line)
+        return left.failed
+
+    def take_over(self, prepare: Callable[[], None], announcer: str, targets: list[str]) -> None:
+        unfinished = self.proxies.moving(self.node) == "take-over"
         with self.tools() as tools:
-            plugin = self.check(tools, switches)
+            with self.falling_back(unfinished and self.proxies.is_sluices(self.node) and not self.options.dry_run):
+                wait(lambda: self.pod.find(current=True), self.timeout)
+                if unfinished and self.proxies.is_sluices(self.node):
+                    wait(self.serves, self.timeout)
+                state = wait(self.decided, self.timeout)
+                if state.get("reason") == "ProxyExpected":  # kube-proxy may be about to start
+                    with contextlib.suppress(Failure):
+                        state = wait(functools.partial(self.decided, "ProxyExpected"), min(self.timeout, PROXY_STARTS))
+            switches = state["state"] == "watching"
+            if state.get("reason") == "ProxyAtWork" and not self.proxies.bindings:
+                raise Failure("its kube-proxy is part of the node, and no DaemonSet: docs/migration.md says how to replace it")
+            verdict = self.check(tools, state, announcer, targets)
             if self.options.dry_run:
                 return
             prepare()
             if switches:
                 self.tell("stopping kube-proxy, starting sluice")
                 dismiss(self.kubectl, self.kubectl.namespace, self.node, HAND_OVER)
-                self.proxies.switch(self.node, "take-over")
-            self.await_sluice(switches or self.proxies.moving(self.node) == "take-over")
-            self.tell("sluice serves; removing kube-proxy's rules")
-            left = self.leftovers(tools, True, plugin)
-        kinds = collections.Counter(re.sub(r"^ip6?tables\S* (chain).*|^(ipset).*|^nft (table).*", r"\1\2\3", line)
-                                    for line in left.found)
-        self.tell("removed " + (", ".join(count(n, kind) for kind, n in kinds.items()) or "nothing"))
-        for line in left.advice + left.kept:
-            self.tell("warning: " + line)
-        if left.failed:
-            raise Failure(listing("sluice serves, but rules of kube-proxy are left:", left.failed))
+            self.proxies.switch(self.node, "take-over")
+            with self.falling_back(switches or unfinished):
+                wait(self.serves, self.timeout)
+                self.object_to(objections.after(self.pod, verdict.reached))
+                failed = self.remove_rules(tools, verdict.plugin)
+                self.object_to(objections.unreachable(self.pod, verdict.reached))
+        if failed and not self.options.force:
+            raise Failure(listing("sluice serves, but rules of kube-proxy are left (--force goes on):", failed))
+        self.object_to(failed)
         self.proxies.finish(self.node)
 
     def proxy_runs(self) -> None:
         """For wait()."""
-        self.proxies.renew_refused(self.node)
-        pod = self.proxies.pod(self.proxies.kube_proxy, self.node)
+        if self.proxies.old_chart:
+            self.proxies.renew_refused(self.node)
+        pod = self.proxies.kube_proxy_pod(self.node)
         state = state_of(pod)
-        if not holds(pod, "Ready"):
-            raise NotYet(f"the pod {pod['metadata']['name']} is not ready: {state}")
+        if state != "Running":
+            raise NotYet(f"the pod {pod['metadata']['name']} is {state}")
 
-    def has_connections(self, errand: Errand) -> bool:
-        """For wait(): returns once kube-proxy gets the new connections."""
+    def handed_over(self) -> bool:
+        """For wait(): sluice's pod does it by itself. Returns whether connections remain."""
+        state = self.pod.state()
+        if state.get("handOver") == "failed":
+            raise Failure(f"sluice's rules could not be removed: {state['handOverText']}")
+        if state.get("reason") != "ProxyAtWork" or state["handOver"] == "waiting":
+            raise NotYet(state.get("handOverText") or state["text"])
+        return bool(state["handOver"])
+
+    def cleaner(self, urgent: bool = False) -> Errand:
+        """It stays as long as connections need IPVS, also after an uninstall. urgent: a full node evicts a pod for it."""
+        spec = template(self.proxies.sluice)
+        options = some_options(self.pod.spec, "--run-dir", "--ipvs-device") + ["--output=json"] * (not self.proxies.old_chart)
+        spec["containers"][0].update(name=HAND_OVER, args=["cleanup", "--hand-over", "--wait", *options])
+        if urgent:
+            spec["priorityClassName"] = spec_of(self.proxies.sluice).get("priorityClassName")
+        return Errand(self.kubectl, self.proxies.sluice, self.node, HAND_OVER, spec)
+
+    def cleaned(self, errand: Errand) -> bool:
+        """For wait(): like handed_over(), by that pod."""
         phase = errand.phase("Running", "Succeeded", "Failed")
         log = self.kubectl.attempt("logs", errand.name, "--tail=10").out.splitlines()
+        outcomes = [json.loads(line) for line in log if line.startswith("{")]
+        texts = [outcome["text"].strip() for outcome in outcomes] or log
         if phase == "Failed":
-            raise Failure(listing("`sluice cleanup --hand-over` failed:", log))
-        if phase == "Running" and not any(DRAINING in line for line in log):
-            raise NotYet("".join(log[-1:]) or f"the pod {errand.name} has said nothing")
+            raise Failure(listing("`sluice cleanup --hand-over` failed:", texts))
+        draining = outcomes[-1]["state"] == "draining" if outcomes else any(OLD_DRAINING in line for line in log)
+        if phase == "Running" and not draining:
+            raise NotYet("".join(texts[-1:]) or f"the pod {errand.name} has said nothing")
+        if phase == "Succeeded":
+            errand.delete()
         return phase == "Running"
 
-    def give_back(self) -> None:
-        """The pod that cleans up stays as long as connections need IPVS, also after sluice is uninstalled."""
+    def start_of(self, tools: Errand | None) -> Errand:
+        assert tools  # there is a DaemonSet, or this command could start no kube-proxy
+        errand = tools
+        wait(lambda: errand.phase("Running", "Succeeded", "Failed"), self.timeout)
+        return errand
+
+    def has_rules_of_sluice(self) -> bool:
+        """Without sluice's image. In doubt, it has."""
+        with self.tools() as tools:
+            pod = self.start_of(tools)
+            result = self.kubectl.attempt("exec", pod.name, "--", "nft", "--check", "add", "chain", "inet", "sluice", "test",
+                                          namespace=pod.namespace)
+        return "No such file or directory" not in result.err
+
+    def clean_without_pod(self, errand: Errand) -> bool:
+        try:
+            try:
+                return wait(lambda: self.cleaned(errand), self.timeout)
+            except Refused:
+                errand = self.cleaner(urgent=True)
+                return wait(lambda: self.cleaned(errand), self.timeout)
+        except Failure as failure:
+            if self.has_rules_of_sluice():
+                raise Failure(f"kube-proxy runs, but sluice's rules still take the connections: {failure}") from None
+        errand.delete()
+        return False
+
+    def pod_runs(self) -> bool:
+        try:
+            return not self.proxies.old_chart and bool(self.pod.state())
+        except (NotYet, Failure):
+            return False
+
+    def give_back(self, may_stay: bool = False) -> None:
+        """may_stay: sluice is better than no proxy."""
         self.tell("stopping sluice, starting kube-proxy")
         self.proxies.switch(self.node, "hand-back")
-        spec = template(self.proxies.sluice, only_host=True)
-        options = objections.some_options(self.proxies.sluice, ("--run-dir", "--ipvs-device"))
-        spec["containers"][0].update(name=HAND_OVER, args=["cleanup", "--hand-over", "--wait", *options])
-        errand = Errand(self.kubectl, self.proxies.sluice, self.node, HAND_OVER, spec)
-        wait(self.proxy_runs, self.timeout)
-        if wait(lambda: self.has_connections(errand), self.timeout):
-            self.tell("kube-proxy serves; open connections go on through IPVS")
-        else:
-            errand.delete()
-            self.tell("kube-proxy serves")
+        errand = None if self.pod_runs() else self.cleaner()
+        try:
+            wait(self.proxy_runs, self.timeout)
+        except Failure as failure:
+            if errand or not may_stay or INTERRUPTED.is_set():
+                raise
+            self.proxies.switch(self.node, "take-over")
+            self.proxies.finish(self.node)
+            raise Failure(f"kube-proxy does not start, so the node is sluice's again: {failure}") from None
+        if not errand and not self.pod_runs():
+            errand = self.cleaner()
+        remain = self.clean_without_pod(errand) if errand else wait(self.handed_over, self.timeout)
+        self.tell("kube-proxy serves" + "; open connections go on through IPVS" * remain)
+        if remain and not errand:
+            self.cleaner()
         self.proxies.finish(self.node)
 
     def hand_back(self) -> None:
         if self.options.dry_run:
             self.tell("would get kube-proxy back")
             return
-        if self.node in self.proxies.with_sluice:
+        if holds(self.proxies.nodes[self.node], "Ready") and self.proxies.is_sluices(self.node):
             self.tell("fetching kube-proxy's image")
-            with self.tools() as tools:
-                wait(lambda: tools.phase("Running", "Succeeded", "Failed"), self.timeout)
-        self.give_back()
+            with self.tools() as tools, contextlib.suppress(Refused):  # kube-proxy's own pod makes room for itself
+                self.start_of(tools)
+        self.give_back(may_stay=True)

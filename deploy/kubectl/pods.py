@@ -1,9 +1,10 @@
 """Finds sluice's pod on each node, or why a node has none."""
 from __future__ import annotations
 
+import re
 from typing import NamedTuple
 
-from kubectl import BACK, CONTAINER, MOVING, SELECTOR, Failure, Json, Kubectl
+from kubectl import BACK, CONTAINER, MOVING, SELECTOR, SERVE, Failure, Json, Kubectl
 
 
 class Place(NamedTuple):
@@ -12,6 +13,19 @@ class Place(NamedTuple):
     trouble: str = ""  # why there is none; both are empty on a node that is meant to run kube-proxy
     moving: str = ""   # the command that has not finished there
     addresses: tuple[str, ...] = ()
+    given: bool = False
+
+
+def runs_kube_proxy(spec: Json) -> list[Json]:
+    """Its containers in a pod's spec. src/source/kube/claims_read.c and the chart's _helpers.tpl have to agree."""
+    return [container for container in spec.get("containers", []) if spec.get("hostNetwork")
+            and any(re.fullmatch(r"(.*/)?kube-proxy([:@][^/]*)?", word)
+                    for word in (container["name"], container.get("image", ""), *container.get("command", [])[:1]))]
+
+
+def is_virtual(node: Json) -> bool:
+    labels = node["metadata"].get("labels", {})
+    return bool(labels.get("eks.amazonaws.com/compute-type") == "fargate" or labels.get("type") == "virtual-kubelet")
 
 
 def node_of(pod: Json) -> str:
@@ -51,10 +65,13 @@ def find(kubectl: Kubectl) -> list[Place]:
     except Failure:
         nodes = []
     for item in nodes:
-        node = item["metadata"]["name"]
+        node, labels = item["metadata"]["name"], item["metadata"].get("labels", {})
+        if node not in places and is_virtual(item):
+            continue
         if node not in places:
-            back = BACK in item["metadata"].get("labels", {})
+            back = BACK in labels
             places[node] = Place(node, trouble="" if back else "no pod of sluice: see the chart's nodeSelector and tolerations")
         addresses = tuple(address["address"] for address in item.get("status", {}).get("addresses", []))
-        places[node] = places[node]._replace(moving=item["metadata"].get("annotations", {}).get(MOVING, ""), addresses=addresses)
+        places[node] = places[node]._replace(moving=item["metadata"].get("annotations", {}).get(MOVING, ""), addresses=addresses,
+                                             given=labels.get(SERVE) == "yes" and BACK not in labels)
     return sorted(places.values())

@@ -1,153 +1,182 @@
-"""Which proxy a node gets. The label sluice/back decides: sluice's DaemonSet avoids it, and kube-proxy's is made to select it."""
+"""Which proxy each node has, and the labels that change it. sluice itself obeys them; binding.py makes kube-proxy do so."""
 from __future__ import annotations
 
+import argparse
 import json
 import re
 
-from errand import NotYet, wait, watch
-from kubectl import BACK, MOVING, SELECTOR, Failure, Json, Kubectl
-from pods import node_of
+from binding import SYSTEM, Binding, label, selector_of, spec_of
+from errand import LABEL, Late, NotYet, main_container, wait, watch
+from kubectl import BACK, MOVING, SELECTOR, SERVE, Failure, Json, Kubectl
+from pods import node_of, runs_kube_proxy
 
-SYSTEM = "kube-system"
-STRATEGY = "sluice/update-strategy"  # annotation of kube-proxy's DaemonSet: as it was
-REVISION = "controller-revision-hash"
-NAMES_AT_ONCE = 50
-NO_DAEMONSET = """there is no DaemonSet kube-proxy in kube-system.
-Where kube-proxy is part of the node (K3s, RKE2, kOps, GKE, a unit of systemd), switch it there: see docs/migration.md.
-A cluster that was made without kube-proxy needs no move: sluice serves once it is installed."""
-
-
-def selector_of(daemonset: Json) -> str:
-    return "--selector=" + ",".join(f"{key}={value}" for key, value in daemonset["spec"]["selector"]["matchLabels"].items())
+# While it exists, `helm uninstall` fails: see the chart's uninstall-guard.yaml.
+GUARD = "sluice-still-serves.first-run-kubectl-sluice-hand-back.or-insist-with-no-hooks"
+PODS_COME = 30  # seconds
+# Labels and annotations of a DaemonSet.
+UNDONE_AT_ONCE = {"addonmanager.kubernetes.io/mode=Reconcile": "the add-on manager", "kubernetes.azure.com/managedby=aks": "AKS",
+                  "resources.gardener.cloud/managed-by=gardener": "Gardener"}
+UNDONE_LATER = {"argocd.argoproj.io/": "Argo CD", "toolkit.fluxcd.io/": "Flux", "k0s.k0sproject.io/stack": "k0s",
+                "meta.helm.sh/release-name": "Helm", "eks.amazonaws.com/component": "an update of the EKS add-on"}
 
 
-def node_selector(daemonset: Json) -> Json:
-    return daemonset["spec"]["template"]["spec"].get("nodeSelector", {})
+def holds(item: Json, condition: str, status: str = "True") -> bool:
+    return any((c.get("type"), c.get("status")) == (condition, status) for c in item.get("status", {}).get("conditions", []))
 
 
-def holds(item: Json, condition: str) -> bool:
-    return any((c.get("type"), c.get("status")) == (condition, "True") for c in item.get("status", {}).get("conditions", []))
+def marks(daemonset: Json) -> list[str]:
+    return [f"{key}={value}" for part in ("labels", "annotations") for key, value in daemonset["metadata"].get(part, {}).items()]
+
+
+def owner(pod: Json) -> str:
+    return next((str(one["name"]) for one in pod["metadata"].get("ownerReferences", []) if one["kind"] == "DaemonSet"), "")
 
 
 class Proxies:
-    """The two DaemonSets and the nodes, as they were when this was made."""
+    """The DaemonSets, their pods and the nodes, as they were when this was made."""
 
-    def __init__(self, kubectl: Kubectl) -> None:
+    def __init__(self, kubectl: Kubectl, options: argparse.Namespace) -> None:
         self.kubectl = kubectl
-        self.kube_proxy = kubectl.get("daemonset", "kube-proxy", "--ignore-not-found", namespace=SYSTEM)
-        if not self.kube_proxy:
-            raise Failure(NO_DAEMONSET)
-        if self.kube_proxy["metadata"].get("labels", {}).get("addonmanager.kubernetes.io/mode") == "Reconcile":
-            raise Failure("the cluster's add-on manager undoes each change of the DaemonSet kube-proxy: "
-                          "switch kube-proxy off in the provider's settings instead")
-        found = kubectl.get("daemonsets", "--selector=" + SELECTOR)["items"]
-        if not found:
-            raise Failure(f"sluice is not installed in the namespace {kubectl.namespace}, and both ways need it: "
-                          "install it, or use --sluice-namespace")
-        self.sluice, self.announcer = found[0], self.find_announcer()
         self.nodes = {node["metadata"]["name"]: node for node in kubectl.get("nodes")["items"]}
-        self.selects = BACK in node_selector(self.kube_proxy)
-        self.with_sluice = {name for name in self.nodes if BACK not in self.labels(name)}
-        if not self.selects:
-            self.with_sluice &= self.places(self.sluice) - self.places(self.kube_proxy)
+        try:
+            self.sluice, own = wait(lambda: self.find_sluice(whole=True), PODS_COME)
+        except Late:  # the way back has to work without them
+            self.sluice, own = wait(lambda: self.find_sluice(whole=False), options.timeout)
+        self.with_pod = {node_of(pod) for pod in own}
+        # The chart of 0.2.0 has no pod that watches: its pods serve, or wait for the scheduler.
+        self.old_chart = not any(word.startswith("--serve=") for word in main_container(spec_of(self.sluice)).get("args", []))
+        self.scheduled = {pod["spec"].get("nodeName") for pod in own}
+        daemonsets = kubectl.get("daemonsets", namespace=SYSTEM)["items"]
+        self.bindings = [Binding(kubectl, item) for item in daemonsets
+                         if (item["metadata"]["name"] in options.kube_proxy if options.kube_proxy
+                             else runs_kube_proxy(spec_of(item)))
+                         and spec_of(item).get("nodeSelector", {}).get("kubernetes.io/os", "linux") == "linux"]
+        for name in sorted(set(options.kube_proxy) - {binding.name for binding in self.bindings}):
+            raise Failure(f"--kube-proxy: there is no DaemonSet {name} for Linux in {SYSTEM}", 2)
+        self.system_pods = kubectl.get("pods", namespace=SYSTEM)["items"]
+        self.kube_proxies = {pod["spec"]["nodeName"]: pod for pod in self.system_pods
+                             if self.is_kube_proxy(pod) and pod["spec"].get("nodeName") in self.nodes}
+
+    def find_sluice(self, whole: bool) -> tuple[Json, list[Json]]:
+        """For wait(): right after an install, the DaemonSet has yet to make its pods."""
+        found = self.kubectl.get("daemonsets", "--selector=" + SELECTOR)["items"]
+        if not found:
+            raise Failure(f"sluice is not installed in the namespace {self.kubectl.namespace}, and both ways need it: "
+                          "install it, or use --sluice-namespace")
+        pods, status = self.pods(found[0]), found[0].get("status", {})
+        if whole and (not status.get("observedGeneration") or len(pods) < status.get("desiredNumberScheduled", 0)):
+            raise NotYet("the DaemonSet sluice lacks pods")
+        return found[0], pods
+
+    def is_kube_proxy(self, pod: Json) -> bool:
+        return (LABEL not in pod["metadata"].get("labels", {}) and "deletionTimestamp" not in pod["metadata"]
+                and (bool(runs_kube_proxy(pod["spec"])) or owner(pod) in [binding.name for binding in self.bindings]))
+
+    def daemonset_for(self, node: str) -> Json:
+        """That of kube-proxy whose image suits the node best; None if there is none."""
+        name = owner(self.kube_proxies[node]) if node in self.kube_proxies else ""
+        return next((binding.daemonset for binding in sorted(self.bindings, key=lambda binding: binding.name != name)), None)
+
+    def refuse_managed(self) -> None:
+        for binding in self.bindings:
+            owners = [f"its owner, the {one['kind']} {one['name']},"
+                      for one in binding.daemonset["metadata"].get("ownerReferences", [])]
+            for who in [UNDONE_AT_ONCE[mark] for mark in marks(binding.daemonset) if mark in UNDONE_AT_ONCE] + owners:
+                raise Failure(f"{who} undoes each change of the DaemonSet {binding.name}, so nothing was changed: "
+                              "switch kube-proxy off in the provider's settings instead; see docs/migration.md")
+
+    def managers(self) -> list[str]:
+        return sorted({who for binding in self.bindings for mark in marks(binding.daemonset)
+                       for part, who in UNDONE_LATER.items() if part in mark})
 
     def find_announcer(self) -> str:
-        """The DaemonSet of MetalLB or kube-vip, if the user may see it."""
+        """A DaemonSet or static pod of MetalLB or kube-vip, if the user may see it."""
         try:
-            daemonsets = self.kubectl.get("daemonsets", "--all-namespaces")["items"]
+            specs = [(item, spec_of(item)) for item in self.kubectl.get("daemonsets", "--all-namespaces")["items"]]
         except Failure:
-            return ""
-        return next((f"{item['metadata']['namespace']}/{item['metadata']['name']}" for item in daemonsets
-                     for container in item["spec"]["template"]["spec"]["containers"]
-                     if re.search("metallb|kube-vip", container.get("image", ""))), "")
+            specs = []
+        return next((f"{item['metadata']['namespace']}/{item['metadata']['name']}"
+                     for item, spec in specs + [(pod, pod["spec"]) for pod in self.system_pods]
+                     for container in spec["containers"] if re.search("metallb|kube-vip", container.get("image", ""))), "")
 
     def uses_nftables(self) -> bool:
-        """As far as kubeadm's ConfigMap and the command line tell."""
-        config = self.kubectl.attempt("get", "configmap", "kube-proxy", "--output=jsonpath={.data.*}", namespace=SYSTEM).out
-        return bool(re.search(r"""(?m)(^mode: *["']?|--proxy-mode=)nftables""", config + json.dumps(self.kube_proxy["spec"])))
+        """As far as kube-proxy's command line and ConfigMaps tell."""
+        specs = [spec_of(binding.daemonset) for binding in self.bindings]
+        texts = [self.kubectl.attempt("get", "configmap", volume["configMap"]["name"], "--output=jsonpath={.data.*}",
+                                      namespace=SYSTEM).out
+                 for spec in specs for volume in spec.get("volumes", []) if "configMap" in volume]
+        return bool(re.search(r"""(?m)(^mode: *["']?|--proxy-mode=)nftables""", "\n".join([*texts, json.dumps(specs)])))
 
-    def labels(self, node: str) -> Json:
-        return self.nodes[node]["metadata"].get("labels", {})
+    def has(self, node: str, key: str) -> bool:
+        return key in self.nodes[node]["metadata"].get("labels", {})
 
     def moving(self, node: str) -> str:
         return str(self.nodes[node]["metadata"].get("annotations", {}).get(MOVING, ""))
 
-    def suits_sluice(self, node: str) -> bool:
-        wanted = {"kubernetes.io/os": "linux", **node_selector(self.sluice)}
-        return all(self.labels(node).get(key) == value for key, value in wanted.items())
-
-    def places(self, daemonset: Json) -> set[str]:
-        pods = self.kubectl.get("pods", selector_of(daemonset), namespace=daemonset["metadata"]["namespace"])["items"]
-        return {pod["spec"].get("nodeName", "") for pod in pods}
+    def is_sluices(self, node: str) -> bool:
+        """As far as the API server knows."""
+        return node in self.with_pod and not self.has(node, BACK) and node not in self.kube_proxies
 
     def pods(self, daemonset: Json, *fields: str) -> list[Json]:
         selectors = [selector_of(daemonset), *("--field-selector=" + field for field in fields)]
         return list(watch(self.kubectl, daemonset["metadata"]["namespace"], "pods", *selectors)["items"])
 
-    def pod(self, daemonset: Json, node: str) -> Json:
+    def sluice_pod(self, node: str) -> Json:
         """For wait(): the one on this node that is not being deleted."""
-        for pod in self.pods(daemonset, "spec.nodeName=" + node):
+        for pod in self.pods(self.sluice, "spec.nodeName=" + node):
             if "deletionTimestamp" not in pod["metadata"]:
                 return pod
-        raise NotYet(f"the DaemonSet {daemonset['metadata']['name']} has no pod on this node")
+        raise NotYet("sluice has no pod on this node")
+
+    def kube_proxy_pod(self, node: str) -> Json:
+        """For wait()."""
+        for pod in filter(self.is_kube_proxy,
+                          watch(self.kubectl, SYSTEM, "pods", "--field-selector=spec.nodeName=" + node)["items"]):
+            return pod
+        raise NotYet("kube-proxy has no pod on this node")
 
     def renew_refused(self, node: str) -> None:
-        """For wait(). If sluice's anti-affinity has refused a pod of kube-proxy, the scheduler of Kubernetes 1.34 tries it again
-        only after five minutes, although sluice's pod is gone. It tries a new pod at once."""
+        """For wait(), with the old chart. If its anti-affinity has refused a pod of kube-proxy, the scheduler of Kubernetes 1.34
+        tries it again only after five minutes, although sluice's pod is gone. It tries a new pod at once."""
         if self.pods(self.sluice, "spec.nodeName=" + node):
             raise NotYet("sluice's pod has not ended")
-        for pod in self.pods(self.kube_proxy, "spec.nodeName="):
-            if node_of(pod) == node and "anti-affinity" in json.dumps(pod["status"]):
+        for pod in watch(self.kubectl, SYSTEM, "pods", "--field-selector=spec.nodeName=")["items"]:
+            if self.is_kube_proxy(pod) and node_of(pod) == node and "anti-affinity" in json.dumps(pod["status"]):
                 self.kubectl.attempt("delete", "pod", pod["metadata"]["name"], "--wait=false", namespace=SYSTEM)
 
-    def switch(self, node: str, command: str) -> None:
-        """In one write, so that a second run knows what to finish."""
-        change = {"labels": {BACK: "yes" if command == "hand-back" else None}, "annotations": {MOVING: command}}
+    def patch_node(self, node: str, change: Json) -> None:
         self.kubectl.run("patch", "node", node, "--type=merge", "--patch=" + json.dumps({"metadata": change}))
+
+    def switch(self, node: str, command: str) -> None:
+        """In one write, which both proxies follow without this program, and which tells a second run what to finish."""
+        labels = {SERVE: None, BACK: "yes"} if command == "hand-back" else {SERVE: "yes", BACK: None}
+        self.patch_node(node, {"labels": labels, "annotations": {MOVING: command}})
 
     def finish(self, node: str) -> None:
-        change = {"annotations": {MOVING: None}}
-        self.kubectl.run("patch", "node", node, "--type=merge", "--patch=" + json.dumps({"metadata": change}))
+        self.patch_node(node, {"annotations": {MOVING: None}})
 
-    def label(self, kind: str, names: list[str], label: str) -> None:
-        for at in range(0, len(names), NAMES_AT_ONCE):
-            self.kubectl.run("label", kind, *names[at:at + NAMES_AT_ONCE], label, "--overwrite", namespace=SYSTEM)
+    def guard(self) -> None:
+        if not self.kubectl.get("configmap", GUARD, "--ignore-not-found"):
+            self.kubectl.run("create", "--filename=-", stdin=json.dumps(
+                {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": GUARD}, "immutable": True,
+                 "data": {"serves": "yes"}}))
 
-    def label_the_others(self) -> None:
-        """So that no pod of sluice waits there, and takes the node when kube-proxy's pod is replaced."""
-        others = [name for name in self.nodes if name not in self.with_sluice and self.labels(name).get(BACK) != "yes"]
-        self.label("nodes", others, BACK + "=yes")
+    def bind(self) -> bool:
+        """Takes kube-proxy off no node. So where it has returned, the node has to be given anew. False: nothing to do."""
+        unbound = [binding for binding in self.bindings if not binding.is_bound()]
+        returned = [node for node, pod in self.kube_proxies.items()
+                    if self.has(node, SERVE) and owner(pod) in [binding.name for binding in unbound]]
+        label(self.kubectl, "nodes", returned, SERVE + "-")
+        if unbound and self.old_chart:
+            label(self.kubectl, "nodes", [node for node in self.nodes if node in self.scheduled and self.is_sluices(node)],
+                  SERVE + "=yes")
+        for binding in unbound:
+            binding.bind(whole=False)
+        return bool(unbound)
 
-    def patch(self, change: Json) -> None:
-        self.kubectl.run("patch", "daemonset", "kube-proxy", "--type=merge", "--patch=" + json.dumps(change), namespace=SYSTEM)
-
-    def select(self) -> None:
-        """Binds kube-proxy to the label. With the strategy OnDelete, the new template restarts no pod."""
-        self.label_the_others()
-        saved = self.kube_proxy["metadata"].get("annotations", {}).get(STRATEGY)
-        self.patch({"metadata": {"annotations": {STRATEGY: saved or json.dumps(self.kube_proxy["spec"]["updateStrategy"])}},
-                    "spec": {"updateStrategy": {"type": "OnDelete", "rollingUpdate": None},
-                             "template": {"spec": {"nodeSelector": {BACK: "yes"}}}}})
-        self.selects = True
-
-    def revision(self) -> str:
-        """For wait(): the name that the controller has given to kube-proxy's present template."""
-        daemonset = watch(self.kubectl, SYSTEM, "daemonset", "kube-proxy")
-        if daemonset.get("status", {}).get("observedGeneration") != daemonset["metadata"]["generation"]:
-            raise NotYet("the controller has not seen the change of the DaemonSet kube-proxy")
-        revisions = watch(self.kubectl, SYSTEM, "controllerrevisions", selector_of(daemonset))["items"]
-        return str(max(revisions, key=lambda revision: int(revision["revision"]))["metadata"]["labels"][REVISION])
-
-    def restore(self, timeout: float) -> None:
-        """Undoes select(). The pods that were made meanwhile differ only in the selector, so they are marked as up to date."""
-        self.label_the_others()
-        saved = self.kube_proxy["metadata"].get("annotations", {}).get(STRATEGY)
-        if self.selects:
-            meanwhile = wait(self.revision, timeout)
-            self.patch({"spec": {"template": {"spec": {"nodeSelector": {BACK: None}}}}})
-            if saved:
-                now = wait(self.revision, timeout)
-                pods = self.kubectl.get("pods", f"{selector_of(self.kube_proxy)},{REVISION}={meanwhile}", namespace=SYSTEM)
-                self.label("pods", [pod["metadata"]["name"] for pod in pods["items"]], f"{REVISION}={now}")
-        if saved:
-            self.patch({"metadata": {"annotations": {STRATEGY: None}}, "spec": {"updateStrategy": json.loads(saved)}})
+    def release(self, timeout: float) -> None:
+        if self.old_chart:  # or a pod of sluice would wait there, and take the node when kube-proxy's pod is replaced
+            label(self.kubectl, "nodes", [node for node in self.nodes if not self.has(node, BACK)], BACK + "=yes")
+        for binding in self.bindings:
+            binding.release(timeout)
+        self.kubectl.run("delete", "configmap", GUARD, "--ignore-not-found")

@@ -26,3 +26,7 @@ def count(n: int, thing: str) -> str:
 def names(nodes: Sequence[str]) -> str:
     more = len(nodes) - NAMES_SHOWN
     return ", ".join(nodes) if more < 2 else f"{', '.join(nodes[:NAMES_SHOWN])} and {more} more"
+
+
+def listing(head: str, lines: Sequence[str]) -> str:
+    return "\n".join([head, *lines]).replace("\n", "\n  ")

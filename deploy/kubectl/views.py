@@ -17,6 +17,8 @@ TABLES = 50  # on more nodes, whole tables would be a load for the API server
 GROUPS_SHOWN = 10
 FACTS_SHOWN = 10
 USAGE = 2  # sluice's exit code for a wrong option
+RETURNED = """kube-proxy has returned, and serves although the node was given to sluice
+-> keep upgrades from making its DaemonSet anew (kubeadm: proxy.disabled), then run `kubectl sluice take-over` again"""
 
 
 class Answer(NamedTuple):
@@ -24,6 +26,7 @@ class Answer(NamedTuple):
     trouble: str = ""  # why there is no answer
     code: int = 0
     json: Json = None
+    watches: bool = False  # while kube-proxy serves, as it is meant to
 
 
 @dataclass
@@ -71,6 +74,17 @@ def complaint(result: Result) -> str:
     return result.err.removeprefix("sluice: ")
 
 
+def watcher(place: pods.Place, state: Json) -> Answer:
+    if state.get("reason") != "ProxyAtWork":
+        return Answer(place, f"no proxy serves: {state.get('text')}\n"
+                             "-> repair kube-proxy, or give the node to sluice: kubectl sluice take-over NODE")
+    if state.get("handOver") == "failed":
+        return Answer(place, f"kube-proxy runs, but sluice's rules could not be removed: {state.get('handOverText')}")
+    if place.given and not place.moving:
+        return Answer(place, RETURNED)
+    return Answer(place, watches=True)
+
+
 def ask(kubectl: Kubectl, place: pods.Place, words: list[str], timeout: float) -> Answer:
     if not place.pod:
         return Answer(place, place.trouble)
@@ -80,6 +94,10 @@ def ask(kubectl: Kubectl, place: pods.Place, words: list[str], timeout: float) -
     except ValueError:
         if result.code == USAGE and result.err.startswith("sluice"):
             raise Failure(complaint(result), USAGE) from None
+        if result.err.startswith("sluice"):
+            state = kubectl.sluice(place.pod, "probe", "up", "--output=json", timeout=timeout).json()
+            if isinstance(state, dict) and state.get("state") == "watching":
+                return watcher(place, state)
         return Answer(place, result.err.replace(place.pod, "POD") or f"no answer (exit code {result.code})")
 
 
@@ -192,20 +210,32 @@ def run(kubectl: Kubectl, options: argparse.Namespace) -> int:
         everywhere = owners(everywhere, options.more)
     places = [place for place in everywhere if place.pod or place.trouble]
     back = [place.node for place in everywhere if not place.pod and not place.trouble]
-    if not places:
-        raise Failure(f"kube-proxy runs on {names(back)}, not sluice: `kubectl sluice take-over` replaces it")
     is_status = options.command == "status"
     too_many = is_status and len(places) > TABLES and not options.more and not options.brief and options.output != "json"
     words = [options.command, *options.more] + ["--brief"] * (options.brief or too_many)
-    answers = ask_all(kubectl, places, words, options.timeout)
-    if options.output == "json":
+
+    def of_sluice() -> Iterator[Answer]:
+        for answer in ask_all(kubectl, places, words, options.timeout):
+            if answer.watches:
+                back.append(answer.place.node)
+            else:
+                yield answer
+
+    answers = of_sluice()
+    if options.output == "json" and places:
         return show_json(options.command, answers)
     local = local_services(kubectl) if is_status and "--brief" not in words and len(places) > 1 else set()
     groups, silent = sort_out(options.command, answers, local)
+    moving = [place for place in everywhere if place.moving]
+    if not groups and not silent and not moving:
+        if not is_status or not places:
+            raise Failure(f"kube-proxy runs on {names(back)}, not sluice: `kubectl sluice take-over` replaces it")
+        say(f"OK: kube-proxy serves {names(back)}, and sluice only watches\n\n"
+            "`kubectl sluice take-over --dry-run` shows what a move would meet.")
+        return 0
     node, whole = whole_answer(kubectl, groups, words, options) if groups else ("", Result(0, "", ""))
     if groups and not silent:
         refuse_unknown(groups, whole, bool(options.more))
-    moving = [place for place in everywhere if place.moving]
     say(headline(groups, silent, len(moving)))
     for command in sorted({place.moving for place in moving}):
         say(f"\n{names([place.node for place in moving if place.moving == command])}: "
@@ -215,7 +245,7 @@ def run(kubectl: Kubectl, options: argparse.Namespace) -> int:
     if groups:
         show_differences(groups, options.output == "wide")
     if back:
-        say(f"\nkube-proxy runs on {names(back)}")
+        say(f"\nkube-proxy runs on {names(sorted(back))}")
     if too_many:
         say(f"\nBackends were not compared, because there are more than {TABLES} nodes: name a Service, or some nodes.")
     if groups:

@@ -6,6 +6,8 @@ import subprocess
 TREE = os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
 CHART = os.path.join(TREE, "deploy/chart")
 IMAGES = ("registry.example/sluice", "registry.example/other/sluice")  # the nodes have the image under both names
+RELEASED = os.environ.get("RELEASED")  # with FROM: the tree of that version
+OLD_IMAGE = "registry.example/released/sluice"
 WHERE = "--namespace=kube-system"
 LIMIT = "--timeout=10m"
 
@@ -32,8 +34,16 @@ def install(*more):
     return output("helm", "install", "sluice", CHART, WHERE, *values(), *more)
 
 
+def install_released():
+    output("helm", "install", "sluice", RELEASED + "/deploy/chart", WHERE, *values(), "--set=image.repository=" + OLD_IMAGE)
+
+
 def serves():
-    return daemonset(".status.numberReady") not in ("", "0")
+    """On any node: a pod is Ready while it watches too."""
+    pods = output("kubectl", "get", "pods", WHERE, "--selector=app.kubernetes.io/name=sluice", "--output=name").split()
+    return any(subprocess.run(["kubectl", "exec", pod, WHERE, "--", "sluice", "probe", "ready"],
+                              capture_output=True).returncode == 0
+               for pod in pods)
 
 
 def change(*words):

@@ -43,15 +43,15 @@ def ask_node(node, command):
         return f.read()
 
 
-def plugin(*words, code=0):
+def plugin(*words, code=0, program=("kubectl", "sluice")):
     """Returns what it prints, which move.log gets too."""
     lines = []
-    with subprocess.Popen(["kubectl", "sluice", *words], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
+    with subprocess.Popen([*program, *words], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
         for line in process.stdout:
             lines.append(line)
             with open(os.path.join(LOGS, "move.log"), "a") as f:
                 f.write(time.strftime("%T ", time.gmtime()) + line)
-    assert process.returncode == code, "".join(lines)
+    assert code in (None, process.returncode), "".join(lines)
     return "".join(lines)
 
 
@@ -73,9 +73,13 @@ def uninstall():
 
 
 def objections():
-    """First one that plan has, and then a firewall. Without virtual servers, doctor finds that only once sluice runs."""
+    """The install takes no node, even while kube-proxy's pods are replaced. Then an objection that plan has, and a firewall.
+    Without virtual servers, doctor finds that only once sluice serves."""
+    chart.install("--wait", chart.LIMIT)
+    kubectl("delete", "pods", chart.WHERE, "--selector=k8s-app=kube-proxy")
+    until(lambda: "OK: kube-proxy serves node1, node2" in plugin("status", code=None), "kube-proxy does not return")
+    assert not any("sluice" in ask_node(node, "nft list tables") for node in NODES)
     spec, pods = proxy_spec(), proxy_pods()
-    chart.install()
     kubectl("annotate", "service/web", "sluice/scheduler=none")
     said = plugin("take-over", code=1)
     assert "node1: objections" in said and "default/web" in said and "node2: asking" not in said, said
@@ -103,7 +107,21 @@ def prepare():
 
 
 def replace():
-    chart.install()
+    if chart.RELEASED:
+        chart.install_released()
+        plugin("take-over", program=[chart.RELEASED + "/deploy/kubectl-sluice"])
+    else:
+        chart.install()
+        assert "none can test the move" not in plugin("take-over")
+
+
+def returns():
+    """kube-proxy's DaemonSet is written anew, as by `kubeadm upgrade`."""
+    with open(BEFORE) as f:
+        kubectl("patch", "daemonset/kube-proxy", chart.WHERE, "--type=json",
+                "--patch=" + json.dumps([{"op": "replace", "path": "/spec", "value": json.load(f)}]))
+    until(lambda: not chart.serves(), "sluice serves beside kube-proxy")
+    until(lambda: "KubeProxyReturned" in kubectl("get", "events", "--all-namespaces"), "there is no Event")
     plugin("take-over")
 
 
@@ -120,6 +138,8 @@ def check_replaced():
 
 
 def back():
+    refusal = subprocess.run(["helm", "uninstall", "sluice", chart.WHERE], capture_output=True, text=True)
+    assert refusal.returncode and "hand-back" in refusal.stderr, refusal
     plugin("hand-back")
     pods = proxy_pods()
     uninstall()

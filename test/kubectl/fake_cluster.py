@@ -5,17 +5,15 @@ import json
 import subprocess
 import threading
 
-from pods import node_of
-
 SAVED = "*nat\n:PREROUTING ACCEPT\n:KUBE-SERVICES -\n:KUBE-MARK-MASQ -\n-A PREROUTING -j KUBE-SERVICES\nCOMMIT\n"
 HASH = "controller-revision-hash"
-REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
-RUNS = {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}
+RUNS = {"phase": "Running", "hostIP": "192.0.2.1", "conditions": [{"type": "Ready", "status": "True"}]}
+KEYS = {"ipvs-strict-arp": False, "nodeport-addresses": None, "healthz-bind-address": "0.0.0.0:10256", "v": 0}
 
 
 def daemonset(name, label, container):
     spec = {"containers": [dict(container, name=name, image=name + ":1", volumeMounts=[{"name": "config"}, {"name": "run"}])],
-            "volumes": [{"name": "config", "configMap": {}}, {"name": "run", "hostPath": {}}], "affinity": {},
+            "volumes": [{"name": "config", "configMap": {"name": "c"}}, {"name": "run", "hostPath": {}}], "hostNetwork": True,
             "nodeSelector": {"kubernetes.io/os": "linux"}, "priorityClassName": "system-node-critical"}
     return {"metadata": {"name": name, "namespace": "kube-system", "labels": label, "annotations": {}, "generation": 1},
             "spec": {"selector": {"matchLabels": label}, "template": {"metadata": {"labels": label}, "spec": spec},
@@ -23,12 +21,17 @@ def daemonset(name, label, container):
             "status": {"observedGeneration": 1}}
 
 
-def plan(cut, *problems, warning="IPVS is not loaded"):
-    """Its exit code and its log."""
+def plan(cut, *problems, warning="IPVS is not loaded (/proc/net/ip_vs is missing)"):
+    """Its exit code, output and errors."""
     problems = [{"object": name, "reason": reason, "text": "is not served"} for name, reason in problems]
     said = [warning] + ["%(object)s: %(text)s" % problem for problem in problems]
-    answer = json.dumps({"connectionsCut": cut, "problems": problems}, indent=1)
-    return 0, answer.replace("\n", "".join("\nsluice: " + line for line in said) + "\n", 1)
+    return 0, json.dumps({"connectionsCut": cut, "problems": problems}), "\n".join("sluice: " + line for line in said)
+
+
+def config(words):
+    given = {name: value or True for name, _, value in (word[2:].partition("=") for word in words)}
+    return [{"option": name, "key": name, "value": given.get(name, value), "from": "flag" if name in given else "default"}
+            for name, value in KEYS.items()]
 
 
 def merge(target, change):
@@ -41,6 +44,13 @@ def merge(target, change):
             target[key] = value
 
 
+def selects(spec, labels):
+    affinity = spec.get("affinity", {}).get("nodeAffinity", {}).get("requiredDuringSchedulingIgnoredDuringExecution", {})
+    return spec["nodeSelector"].items() <= labels.items() and any(
+        all((labels.get(one["key"]) in one["values"]) == (one["operator"] == "In") for one in term["matchExpressions"])
+        for term in affinity.get("nodeSelectorTerms", [{"matchExpressions": []}]))
+
+
 class Node:
     """What programs say there, and what they have done."""
 
@@ -48,28 +58,28 @@ class Node:
         self.item = {"metadata": {"name": name, "labels": {"kubernetes.io/os": "linux"}, "annotations": {}},
                      "status": copy.deepcopy(RUNS)}
         self.labels = self.item["metadata"]["labels"]
-        self.checks = [{"level": "note", "subject": "kube-proxy", "found": "runs"}]
-        self.later_checks, self.problems = [], []  # once sluice runs
+        self.checks = [{"level": "warning", "subject": "kube-proxy", "found": "runs", "id": "ProxyRuns"}]
+        self.later_checks, self.problems = [], []  # once sluice serves
         self.plan = plan(0, ("shop/empty", "NoEndpoint"))
+        self.flags = []    # of kube-proxy
         self.waiting = {}  # by job or DaemonSet: why its container does not run
-        self.ready, self.config = True, "ipvs-strict-arp  false"
-        self.cleanup = ("Succeeded", "journal: removed")
+        self.ready, self.full = True, False
+        self.connects = lambda serves: True
+        self.hand_over, self.cleanup = None, ("Succeeded", "done")  # by sluice's pod, and by another one
         self.saved, self.restored, self.restore_fails = SAVED, "", False
+        self.nft = (1, "", "Error: No such file or directory")
 
 
 class Cluster:
     def __init__(self, n):
         self.nodes = {"n%d" % i: Node("n%d" % i) for i in range(1, n + 1)}
         self.proxy = daemonset("kube-proxy", {"k8s-app": "kube-proxy"}, {})
-        self.sluice = daemonset("sluice", {"app.kubernetes.io/name": "sluice"},
-                                {"args": ["run", "--config=c", "--ipvs-scheduler", "mh"], "ports": [{}], "livenessProbe": {}})
-        self.mode, self.others = "ipvs", []  # DaemonSets
+        self.args = ["run", "--serve=if-given", "--ipvs-scheduler", "mh", "--hostname-override=$(NODE_NAME)"]
+        self.sluice = daemonset("sluice", {"app.kubernetes.io/name": "sluice"}, {"args": self.args, "livenessProbe": {}})
+        self.mode, self.others, self.guard = "ipvs", [], None
         self.pods, self.made, self.lock, self.hook = [], [], threading.Lock(), lambda words: None
-        self.numbers = itertools.count()
+        self.numbers, self.revisions = itertools.count(), []
         self.settle()
-
-    def selected(self):
-        return "sluice/back" in self.proxy["spec"]["template"]["spec"]["nodeSelector"]
 
     def on(self, node, kind):
         return [pod for pod in self.pods if (pod["spec"]["nodeName"], pod["kind"]) == (node, kind)]
@@ -78,34 +88,37 @@ class Cluster:
         if kind in self.nodes[node].waiting:
             state = {"waiting": {"reason": self.nodes[node].waiting[kind]}}
             status = {"phase": "Pending", "containerStatuses": [{"state": state}]}
-        pod = {"kind": kind, "metadata": {"name": "%s-%d" % (kind, next(self.numbers)), "labels": labels},
-               "spec": dict(spec, nodeName=node), "status": status}
+        if self.nodes[node].full and not spec.get("priorityClassName"):
+            status = {"phase": "Failed", "reason": "OutOfpods"}
+        meta = {"name": "%s-%d" % (kind, next(self.numbers)), "namespace": "kube-system", "labels": labels,
+                "ownerReferences": [{"kind": "DaemonSet", "name": kind}]}
+        pod = {"kind": kind, "metadata": meta, "spec": dict(spec, nodeName=node), "status": status}
         self.pods.append(pod)
         self.made.append(pod)
-        return pod["metadata"]["name"]
+        return meta["name"]
 
-    def keep(self, node, kind, wanted, labels):
+    def keep(self, node, daemonset, labels):
+        kind, spec = daemonset["metadata"]["name"], daemonset["spec"]["template"]["spec"]
+        wanted = selects(spec, self.nodes[node].labels)
         for pod in self.on(node, kind):
-            rolls = self.proxy["spec"]["updateStrategy"]["type"] != "OnDelete" and pod["metadata"]["labels"] != labels
-            if not wanted or rolls:
+            if not wanted or (daemonset["spec"]["updateStrategy"]["type"] != "OnDelete" and pod["metadata"]["labels"] != labels):
                 self.pods.remove(pod)
         if wanted and not self.on(node, kind):
-            self.add(node, kind, labels, {}, RUNS)
+            self.add(node, kind, dict(labels), spec, RUNS)
 
     def settle(self):
-        for name, node in self.nodes.items():
-            linux, back = node.labels["kubernetes.io/os"] == "linux", node.labels.get("sluice/back")
-            proxy = linux and (back == "yes" or not self.selected())
-            if proxy and self.on(name, "sluice"):  # the scheduler refuses the new pod, and does not try it again
-                self.add(name, "kube-proxy", {"k8s-app": "kube-proxy"}, {}, {"phase": "Pending", "message": "anti-affinity"})
-                terms = {"nodeSelectorTerms": [{"matchFields": [{"values": [name]}]}]}
-                self.made.pop()["spec"] = {"nodeName": "", "affinity": {"nodeAffinity": {REQUIRED: terms}}}
-            proxy = proxy and not any(pod["spec"]["nodeName"] == "" and node_of(pod) == name for pod in self.pods)
-            self.keep(name, "sluice", linux and not back and not proxy, self.sluice["metadata"]["labels"])
-            self.keep(name, "kube-proxy", proxy, {"k8s-app": "kube-proxy", HASH: str(self.selected())})
+        template = copy.deepcopy(self.proxy["spec"]["template"])
+        self.revisions = [other for other in self.revisions if other != template] + [template]
+        for name in self.nodes:
+            self.keep(name, self.sluice, self.sluice["metadata"]["labels"])
+            self.keep(name, self.proxy, {"k8s-app": "kube-proxy", HASH: revision_of(template)})
+
+    def proxy_of(self, name):
+        serves = self.on(name, "sluice") and "sluice/back" not in self.nodes[name].labels
+        return "k" if self.on(name, "kube-proxy") else "s" if serves else "-"
 
     def proxies(self):
-        return " ".join("".join(k[0] for k in ("kube-proxy", "sluice") if self.on(name, k)) or "-" for name in self.nodes)
+        return " ".join(map(self.proxy_of, self.nodes))
 
     def pod(self, name):
         return next(pod for pod in self.pods if pod["metadata"]["name"] == name)
@@ -115,27 +128,45 @@ class Cluster:
             facts = {**pod["metadata"]["labels"], "spec.nodeName": pod["spec"]["nodeName"],
                      "status.phase": pod["status"]["phase"]}
             terms = ",".join(flags[flag] for flag in ("selector", "field-selector") if flag in flags).split(",")
-            return all(facts.get(term.split("=")[0]) == term.split("=")[1] for term in terms)
+            return all(facts.get(term.split("=")[0]) == term.split("=")[1] for term in filter(None, terms))
         return list(filter(fits, self.pods))
 
     def get(self, flags, kind, name=None):
+        api = {"spec": {"clusterIPs": ["10.96.0.1"], "ports": [{"port": 443, "protocol": "TCP"}]}}
         if name:
-            return self.pod(name) if kind == "pod" else self.proxy
+            return self.pod(name) if kind == "pod" else {"daemonset": self.proxy, "service": api, "configmap": self.guard}[kind]
         return {"items": self.select(flags) if kind == "pods" else {
-            "nodes": [node.item for node in self.nodes.values()], "daemonsets": [self.sluice, *self.others],
-            "controllerrevisions": [{"revision": 1, "metadata": {"labels": {HASH: str(self.selected())}}}]}[kind]}
+            "nodes": [node.item for node in self.nodes.values()], "services": [],
+            "daemonsets": [self.sluice, self.proxy, *self.others][:1 if "selector" in flags else None],
+            "controllerrevisions": [{"revision": n, "metadata": {"labels": {HASH: revision_of(template)}},
+                                     "data": {"spec": {"template": template}}}
+                                     for n, template in enumerate(self.revisions)]}[kind]}
 
-    def create(self, pod):
-        name, job = pod["spec"]["nodeName"], pod["metadata"]["labels"]["sluice/errand"]
-        ended = [{"name": "plan", "state": {"terminated": {"exitCode": self.nodes[name].plan[0]}}}]
-        status = {"check": {"phase": "Succeeded", "containerStatuses": ended}, "tools": RUNS,
-                  "hand-over": {"phase": self.nodes[name].cleanup[0]}}[job]
-        return "pod/" + self.add(name, job, pod["metadata"]["labels"], pod["spec"], status)
+    def create(self, item):
+        if item["kind"] == "ConfigMap":
+            self.guard = item
+            return ""
+        name, job = item["spec"]["nodeName"], item["metadata"]["labels"]["sluice/errand"]
+        status = RUNS if job == "tools" else {"phase": self.nodes[name].cleanup[0]}
+        return "pod/" + self.add(name, job, item["metadata"]["labels"], item["spec"], status)
 
-    def execute(self, node, words, stdin):
+    def sluice_says(self, name, words):
+        node, serves = self.nodes[name], self.proxy_of(name) == "s"
+        if words[0] == "plan":
+            return node.plan
+        if words[0] == "probe" and words[1] != "up":
+            return (0, "{}", "") if node.connects(serves) else (1, "{}", "sluice: connect to 10.96.0.1:443: Connection refused")
+        state = {"state": "serving" if node.ready else "not-serving", "text": "does not serve yet"} if serves else {
+            "state": "watching", "reason": "ProxyAtWork", "text": "", "handOver": node.hand_over, "handOverText": "no room",
+            "proxy": {"pid": 7, "command": ["kube-proxy", *node.flags]}}
+        return 0, json.dumps({"probe": state, "doctor": {"checks": node.later_checks if serves else node.checks},
+                              "status": {"problems": node.problems}, "cleanup": {"removed": []},
+                              "config": config(words)}[words[0]]), ""
+
+    def execute(self, name, words, stdin):
+        node = self.nodes[name]
         if words[0] == "sluice":
-            answer = json.dumps({"checks": node.later_checks, "problems": node.problems})
-            return (0, answer, "") if node.ready else (1, "", "does not serve yet")
+            return self.sluice_says(name, words[1:])
         if words[0] == "iptables-nft-restore":
             if node.restore_fails:
                 return 1, "", "line 2 failed"
@@ -143,10 +174,10 @@ class Cluster:
             return 0, "", ""
         if words[0] == "iptables-nft-save":
             return 0, node.saved, ""
-        return 1, "", 'exec: "%s": executable file not found in $PATH' % words[0]
+        return node.nft if words[0] == "nft" else (1, "", 'exec: "%s": executable file not found in $PATH' % words[0])
 
     def answer(self, flags, verb, words, stdin):
-        if words[:1] == ["configmap"]:
+        if words == ["configmap", "c"]:
             return "kind: KubeProxyConfiguration\nmode: %s\n" % self.mode
         if verb == "get":
             found = self.get(flags, *words)
@@ -154,22 +185,23 @@ class Cluster:
         if verb == "create":
             return self.create(json.loads(stdin))
         if verb == "logs":
-            node = self.nodes[self.pod(words[0])["spec"]["nodeName"]]
-            logs = {"doctor": json.dumps({"checks": node.checks}), "plan": node.plan[1], "config": node.config,
-                    None: node.cleanup[1]}
-            return logs[flags.get("container")]
-        if verb == "delete":
-            for pod in [self.pod(words[1])] if words[1:] else self.select(flags):
+            state = self.nodes[self.pod(words[0])["spec"]["nodeName"]].cleanup[1]
+            return json.dumps({"state": state, "text": "its words"})
+        if verb == "delete" and words[0] == "configmap":
+            self.guard = None
+        elif verb == "delete":
+            for pod in [pod for pod in self.pods if pod["metadata"]["name"] == words[1]] if words[1:] else self.select(flags):
                 self.pods.remove(pod)
         elif verb == "patch":
             merge(self.proxy if words[0] == "daemonset" else self.nodes[words[1]].item, json.loads(flags["patch"]))
         else:
             assert verb == "label"
+            key, _, value = words[-1].removesuffix("-").partition("=")
             for name in words[1:-1]:
-                item = self.pod(name) if words[0] == "pods" else self.nodes[name].item
-                item["metadata"]["labels"].update([words[-1].split("=")])
+                merge((self.pod(name) if words[0] == "pods" else self.nodes[name].item)["metadata"]["labels"],
+                      {key: value or None})
         self.settle()
-        return ""
+        return json.dumps(self.proxy)
 
     def run(self, command, input, **more):
         """As subprocess.run()."""
@@ -178,6 +210,10 @@ class Cluster:
         verb, *words = [word for word in command[1:] if not word.startswith("--")]
         with self.lock:
             if verb == "exec":
-                node = self.nodes[self.pod(words[0])["spec"]["nodeName"]]
-                return subprocess.CompletedProcess(command, *self.execute(node, words[1:], input))
+                node = self.pod(words[0])["spec"]["nodeName"]
+                return subprocess.CompletedProcess(command, *self.execute(node, command[command.index("--") + 1:], input))
             return subprocess.CompletedProcess(command, 0, self.answer(flags, verb, words, input), "")
+
+
+def revision_of(template):
+    return str(hash(json.dumps(template, sort_keys=True)))

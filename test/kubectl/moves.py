@@ -43,7 +43,7 @@ class Moves(unittest.TestCase):
         self.assertEqual((result, self.cluster.proxies()), (code, proxies), said)
         for part in parts:
             self.assertIn(part, said)
-        self.assertEqual([pod for pod in self.cluster.pods if pod["kind"] in ("check", "tools")], [])
+        self.assertEqual([pod for pod in self.cluster.pods if pod["kind"] == "tools"], [])
         return said
 
     def made(self, kind):
@@ -54,7 +54,9 @@ class Moves(unittest.TestCase):
         self.assertIn("-D PREROUTING -j KUBE-SERVICES\n", self.n3.restored)
         self.assertEqual(len(self.made("kube-proxy")), 3)
         self.assertNotIn("n1:", self.expect("take-over", 0, "s s s"))
+        self.assertTrue(self.cluster.guard)
         self.expect("hand-back", 0, "k k k", "helm uninstall")
+        self.assertFalse(self.cluster.guard or self.made("hand-over"))
         self.assertEqual((self.cluster.proxy, len(self.made("kube-proxy"))), (self.original, 6))
         self.assertEqual([node.item["metadata"]["annotations"] for node in self.cluster.nodes.values()], [{}] * 3)
 
@@ -66,18 +68,35 @@ class Moves(unittest.TestCase):
         self.expect("hand-back n3", 0, "k k k")
         self.assertEqual(self.cluster.proxy, self.original)
 
-    def test_its_pods_have_the_options_of_sluice_but_not_its_labels_ports_or_probes(self):
+    def test_its_commands_have_the_options_of_sluice(self):
+        calls = []
+        self.cluster.hook = lambda command: "exec" in command and calls.append(" ".join(command[command.index("--") + 1:]))
         self.expect("take-over n1", 0, "s k k")
-        pod = self.made("check")[0]
-        doctor, planner = pod["spec"]["containers"]
-        self.assertEqual(doctor["args"], ["doctor", "--output=json", "--ipvs-scheduler=mh"])
-        self.assertEqual((planner["image"], planner["args"][3:]), ("sluice:1", ["--config=c", "--ipvs-scheduler", "mh"]))
+        self.assertIn("sluice doctor --ipvs-scheduler=mh --output=json", calls)
+        self.assertIn("sluice plan --brief --serve=if-given --ipvs-scheduler mh --hostname-override=n1 --output=json", calls)
+        pod = self.made("tools")[0]
         self.assertEqual(list(pod["metadata"]["labels"]), ["sluice/errand"])
-        self.assertFalse({"ports", "livenessProbe", "affinity", "priorityClassName"} & {*planner, *pod["spec"]})
+        self.assertFalse({"affinity", "nodeSelector", "priorityClassName"} & set(pod["spec"]))
+
+    def test_a_setting_that_would_be_lost_is_an_objection_unless_the_user_has_chosen_it(self):
+        self.n1.flags = ["--nodeport-addresses=10.0.0.0/24", "--healthz-bind-address=192.0.2.1:10256", "--v=4"]
+        said = self.expect("take-over", 1, "k k k", "--nodeport-addresses is 10.0.0.0/24 for kube-proxy, and empty for sluice",
+                           "sluice: --nodeport-addresses=10.0.0.0/24 '--healthz-bind-address=$(NODE_IP):10256'\n")
+        self.assertNotIn("--v", said)
+        self.cluster.args += ["--nodeport-addresses=primary", "--healthz-bind-address=$(NODE_IP):10256"]
+        self.assertNotIn("healthz", self.expect("take-over n1", 0, "s k k", "warning: --nodeport-addresses is 10.0.0.0/24"))
+
+    def test_a_service_that_did_not_answer_before_is_no_test(self):
+        self.n1.connects = lambda serves: False
+        self.expect("take-over n1", 0, "s k k", "none can test the move")
+
+    def test_a_connection_that_needed_the_old_rules_brings_kube_proxy_back(self):
+        self.n1.connects = lambda serves: not self.n1.restored
+        self.expect("take-over", 1, "k k k", "it has kube-proxy again")
 
     def test_an_objection_on_the_first_node_changes_nothing(self):
-        for self.n1.plan, why in (((1, "sluice: the API server refuses\n"), "plan failed: the API server refuses"),
-                                  ((0, "[]x"), "unknown form"), (plan(2), "would cut 2 open connections"),
+        for self.n1.plan, why in (((1, "", "sluice: the API server refuses"), "plan failed: the API server refuses"),
+                                  (plan(2), "would cut 2 open connections"),
                                   (plan(0, ("shop/web", "AddressRefused")), "plan: shop/web: is not served")):
             self.expect("take-over", 1, "k k k", why, "Not done: n1, n2, n3")
             self.assertEqual((self.cluster.proxy, self.n2.labels), (self.original, {"kubernetes.io/os": "linux"}))
@@ -89,17 +108,23 @@ class Moves(unittest.TestCase):
 
     def test_warnings_are_shown_once_and_what_the_move_settles_is_no_objection(self):
         for node in (self.n1, self.n2):
-            node.checks += [dict(PROBLEM, level="warning"), dict(PROBLEM, subject="Calico")]
+            node.checks += [dict(PROBLEM, level="warning"), dict(PROBLEM, subject="Calico", id="CalicoDevice")]
             node.plan = plan(0, warning="bindAddress is ignored")
         said = self.expect("take-over", 0, "s s s")
         self.assertEqual([said.count(text) for text in ("module ip_vs", "bindAddress", "Calico")], [1, 1, 0])
 
-    def test_metallb_needs_strict_arp(self):
-        self.cluster.others.append(daemonset("metallb", {}, {}))
-        for node in (self.n2, self.n3):
-            node.checks.append({"level": "note", "subject": "ARP", "found": "answers"})
-        self.n2.config = "ipvs-strict-arp  true"
-        self.expect("take-over", 1, "s s k", "kube-system/metallb may announce", "--ipvs-strict-arp")
+    def test_metallb_and_kube_vip_need_strict_arp(self):
+        for static in (False, True):
+            self.setUp()
+            announcer = daemonset("kube-vip" if static else "metallb", {}, {})
+            if static:
+                self.cluster.add("n3", "kube-vip", {}, announcer["spec"]["template"]["spec"], {"phase": "Running"})
+            else:
+                self.cluster.others.append(announcer)
+            self.n2.checks.append({"level": "note", "subject": "ARP", "found": "answers", "id": "StrictArp"})
+            self.expect("take-over", 1, "s k k", "kube-system/" + announcer["metadata"]["name"], "--ipvs-strict-arp")
+            self.cluster.args.append("--ipvs-strict-arp")
+            self.expect("take-over", 0, "s s s")
 
     def test_a_dry_run_asks_all_nodes_and_changes_nothing(self):
         self.n1.checks.append(PROBLEM)
@@ -110,24 +135,53 @@ class Moves(unittest.TestCase):
         self.cluster.mode = "nftables"
         self.expect("hand-back --dry-run", 0, "k s k", "cuts the open connections")
 
+    def break_image(self, name):
+        self.cluster.nodes[name].waiting.update({"sluice": "ImagePullBackOff", "hand-over": "ImagePullBackOff"})
+        self.cluster.pods.remove(self.cluster.on(name, "sluice")[0])
+        self.cluster.settle()
+
     def test_an_image_that_cannot_be_pulled_stops_it_while_kube_proxy_runs(self):
-        self.n1.waiting["check"] = "ImagePullBackOff"
+        self.break_image("n1")
         self.expect("take-over --force", 1, "k k k", "ImagePullBackOff")
-        self.assertEqual(self.made("sluice"), [])
+
+    def test_the_way_back_works_on_nodes_that_are_full_or_not_ready(self):
+        self.expect("take-over", 0, "s s s")
+        self.n1.full = self.n3.full = True
+        self.n2.item["status"]["conditions"] = [{"type": "Ready", "status": "False"}]
+        self.break_image("n2")
+        self.break_image("n3")
+        self.n3.waiting.pop("hand-over")
+        self.n2.nft = (0, "", "")
+        self.expect("hand-back", 1, "k k s", "sluice's rules still take the connections")
+        self.n2.nft = self.n1.nft
+        self.expect("hand-back", 0, "k k k", "helm uninstall")
+        self.assertEqual([pod["spec"].get("priorityClassName") for pod in self.made("hand-over")[-2:]],
+                         [None, "system-node-critical"])
+
+    def test_a_node_where_kube_proxy_does_not_start_keeps_sluice(self):
+        self.expect("take-over", 0, "s s s")
+        self.n2.waiting["kube-proxy"] = "CrashLoopBackOff"
+        self.expect("hand-back", 1, "k s s", "n2: kube-proxy does not start, so the node is sluice's again")
+
+    def test_a_kube_proxy_that_has_returned_is_replaced_node_by_node(self):
+        self.expect("take-over", 0, "s s s")
+        self.cluster.proxy = copy.deepcopy(self.original)
+        self.cluster.settle()
+        self.expect("take-over n2", 0, "k s k")
 
     def test_a_node_where_sluice_does_not_serve_gets_kube_proxy_back(self):
         for fault, why in (({"ready": False}, "after 180 s (--timeout): does not serve yet"),
-                           ({"waiting": {"sluice": "CrashLoopBackOff"}}, "CrashLoopBackOff"),
+                           ({"connects": lambda serves: not serves}, "answered before does not now: connect to 10.96.0.1:443"),
                            ({"later_checks": [PROBLEM]}, "module ip_vs"),
                            ({"problems": [{"reason": "KernelRefuses", "object": "a/b", "text": "no room"}]}, "a/b: no room")):
             self.setUp()
             vars(self.n2).update(fault)
             self.expect("take-over", 1, "s k k", why, "n2: it has kube-proxy again")
-            self.assertEqual((self.n2.restored, len(self.made("hand-over"))), ("", 1))
+            self.assertEqual(self.n2.restored, "")
 
     def test_the_chain_that_portmap_needs_stays(self):
-        self.n1.checks.append({"level": "warning", "subject": "KUBE-MARK-MASQ", "found": "/etc/cni/net.d/a.conf names it"})
-        self.expect("take-over", 0, "s s s", "KUBE-MARK-MASQ stays, used by: /etc/cni/net.d/a.conf")
+        self.n1.checks.append({"level": "warning", "subject": "KUBE-MARK-MASQ", "found": "", "id": "PortmapNeedsChain"})
+        self.expect("take-over", 0, "s s s", "KUBE-MARK-MASQ stays, used by: the CNI plugin portmap")
         self.assertEqual(["MARK-MASQ" in node.restored for node in (self.n1, self.n2)], [False, True])
 
     def test_a_second_run_removes_rules_that_the_first_could_not(self):
@@ -154,7 +208,7 @@ class Moves(unittest.TestCase):
                 self.assertEqual([node.saved for node in self.cluster.nodes.values()], ["", ""])
                 if words == "hand-back":
                     self.assertEqual(self.cluster.proxy, self.original)
-                    self.assertEqual({pod["spec"]["nodeName"] for pod in self.made("hand-over")}, {"n1", "n2"})
+                    self.assertEqual((len(self.made("kube-proxy")), self.cluster.guard), (4, None))
                 if code != 130:
                     break
             self.assertGreater(stop, 20)
@@ -163,26 +217,33 @@ class Moves(unittest.TestCase):
         self.n1.item["status"]["conditions"] = []
         self.n2.labels["kubernetes.io/os"] = "windows"
         self.cluster.settle()
-        self.expect("take-over", 1, "k - s", "not ready, and left as they are: n1", "nodeSelector: n2")
+        self.expect("take-over", 1, "k - s", "not ready, and left as they are: n1", "no pod there: n2")
         self.expect("take-over n2", 2, "k - s", "sluice cannot run on n2")
         self.n3.item["status"]["conditions"] = []
         self.assertNotIn("helm", self.expect("hand-back", 1, "k - s", "left as they are: n3"))
 
-    def test_a_new_node_gets_sluice_and_is_handed_back_too(self):
+    def test_a_new_node_gets_kube_proxy_during_the_move_and_sluice_after_it(self):
+        def join(name):
+            self.cluster.nodes[name] = Node(name)
+            self.cluster.settle()
+
         self.expect("take-over n1", 0, "s k k")
-        self.cluster.nodes["n4"] = Node("n4")
-        self.cluster.settle()
-        self.expect("take-over", 0, "s s s s")
-        self.expect("hand-back", 0, "k k k k")
+        join("n4")
+        self.assertEqual(self.cluster.proxies(), "s k k k")
+        self.cluster.hook = lambda command: self.n3.restored and "n5" not in self.cluster.nodes and join("n5")
+        self.expect("take-over", 0, "s s s s s", "n5: no objection", "nodes that join get sluice")
+        join("n6")
+        self.assertEqual(self.cluster.proxies(), "s s s s s s")
+        self.expect("hand-back", 0, "k k k k k k")
 
     def test_after_the_first_node_several_go_at_a_time(self):
         both = threading.Barrier(2)
-        self.cluster.hook = lambda command: "--container=plan" in command and self.n1.restored and both.wait(100)
+        self.cluster.hook = lambda command: "plan" in command and self.n1.restored and both.wait(100)
         self.expect("take-over --parallel 2", 0, "s s s")
 
     def test_the_pod_that_waits_for_connections_needs_nothing_of_the_chart_and_yields_to_a_new_move(self):
         self.expect("take-over", 0, "s s s")
-        self.n2.cleanup = ("Running", "1 stay because they have connections")
+        self.n2.hand_over, self.n2.cleanup = "draining", ("Running", "draining")
         self.expect("hand-back", 0, "k k k", "connections still go through IPVS on n2")
         spec = self.cluster.on("n2", "hand-over")[0]["spec"]
         self.assertEqual(([volume["name"] for volume in spec["volumes"]], spec["automountServiceAccountToken"]), (["run"], False))
@@ -191,8 +252,8 @@ class Moves(unittest.TestCase):
 
     def test_a_clean_up_that_fails_stops_the_way_back(self):
         self.expect("take-over", 0, "s s s")
-        self.n2.cleanup = ("Failed", "sluice: addresses are local by routes")
-        self.assertNotIn("helm", self.expect("hand-back", 1, "k k s", "local by routes"))
+        self.n2.hand_over = "failed"
+        self.assertNotIn("helm", self.expect("hand-back", 1, "k k s", "could not be removed: no room"))
 
     def test_a_move_by_hand_is_finished_and_undone(self):
         self.cluster.proxy["spec"]["template"]["spec"]["nodeSelector"]["sluice/back"] = "yes"
@@ -203,10 +264,13 @@ class Moves(unittest.TestCase):
         self.assertEqual(self.cluster.proxy, self.original)
 
     def test_a_kube_proxy_that_is_not_ours_to_change_is_named(self):
+        self.expect("take-over --kube-proxy=other", 2, "k k k", "there is no DaemonSet other")
         self.cluster.proxy["metadata"]["labels"] = {"addonmanager.kubernetes.io/mode": "Reconcile"}
         self.expect("take-over", 1, "k k k", "add-on manager")
-        self.cluster.proxy = None
-        self.expect("take-over", 1, "k k k", "there is no DaemonSet kube-proxy", "K3s")
+        self.cluster.proxy["metadata"]["labels"] = {"kustomize.toolkit.fluxcd.io/name": "a"}
+        self.expect("take-over --dry-run", 0, "k k k", "Flux may undo")
+        self.cluster.on("n2", "kube-proxy")[0]["metadata"]["ownerReferences"] = [{"kind": "Node"}]
+        self.expect("take-over", 1, "k k k", "on n2, kube-proxy is a static pod")
 
 
 unittest.main()

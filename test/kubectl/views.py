@@ -162,6 +162,20 @@ class Views(unittest.TestCase):
                     "  has    problem: ip_forward: 0\n         -> 1\n")
         self.assertIn("all 2 nodes agree", plugin("doctor", says(real), says(real))[1])
 
+    def test_a_node_that_only_watches_is_fine_unless_it_has_no_proxy_or_was_given(self):
+        def watches(reason, **more):
+            state = {"state": "watching", "reason": reason, "text": "T", **more}
+            return {"code": 1, "err": "sluice: watches", "probe": says(state)}
+
+        fine = watches("ProxyAtWork")
+        self.expect(plugin("status", fine, fine), 0, "OK: kube-proxy serves n1, n2, and sluice only watches")
+        self.expect(plugin("status", scene("empty"), fine), 0, "OK: 1 node was asked", "kube-proxy runs on n2")
+        nodes = [{"metadata": {"name": "n1", "labels": {"sluice/serve": "yes"}}},
+                 {"metadata": {"name": "n9", "labels": {"eks.amazonaws.com/compute-type": "fargate"}}}]
+        self.expect(plugin("status", fine, watches("NotGiven"), watches("ProxyAtWork", handOver="failed"), nodes=nodes), 1,
+                    "PROBLEM: 3 nodes without an answer", "n1: kube-proxy has returned", "n2: no proxy serves: T",
+                    "n3: kube-proxy runs")
+
     def test_each_node_without_an_answer_has_its_reason(self):
         waits = pod("n5", {"phase": "Pending", "conditions": [{"message": "1 node(s) didn't match pod anti-affinity rules"}]})
         terms = {"nodeSelectorTerms": [{"matchFields": [{"values": [waits["spec"].pop("nodeName")]}]}]}

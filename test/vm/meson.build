@@ -40,6 +40,8 @@ executable('vm_replies', 'cases/vm_replies.c', include_directories: test_inc, li
 # A link, because test/vm/list names programs of the build directory.
 custom_target(output: 'vm_plugins', input: 'plugins/matrix.py', build_by_default: true,
   command: ['ln', '-sf', meson.current_source_dir() / 'plugins/matrix.py', '@OUTPUT@'])
+custom_target(output: 'vm_standby', input: 'standby.py', build_by_default: true,
+  command: ['ln', '-sf', meson.current_source_dir() / 'standby.py', '@OUTPUT@'])
 custom_target(output: 'vm_pair', input: 'pair/pair.py', build_by_default: true,
   command: ['ln', '-sf', meson.current_source_dir() / 'pair/pair.py', '@OUTPUT@'])
 custom_target(output: 'vm_differential', input: 'differential/compare.py', build_by_default: true,

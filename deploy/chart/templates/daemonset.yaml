@@ -1,3 +1,7 @@
+{{- $key := include "sluice.configKey" . }}
+{{- if and (regexMatch "^v?0\\.[012]\\.[0-9]+$" .Values.image.tag) (ne .Values.image.tag .Chart.AppVersion) }}
+{{- fail (printf "image.tag %s is too old for this chart, which needs the option --serve: set image.tag=\"\"" .Values.image.tag) }}
+{{- end -}}
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -27,6 +31,7 @@ spec:
     spec:
       serviceAccountName: sluice
       hostNetwork: true
+      hostPID: true # to see whether kube-proxy runs
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ . }}
       {{- end }}
@@ -39,20 +44,15 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
       affinity:
+        {{- if .Values.affinity }}
+        {{- toYaml .Values.affinity | nindent 8 }}
+        {{- else }}
         nodeAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             nodeSelectorTerms:
-            - matchExpressions:
-              - key: sluice/back # nodes with this label run kube-proxy
-                operator: DoesNotExist
-        {{- if .Values.kubeProxy.antiAffinity }}
-        podAntiAffinity: # never beside kube-proxy
-          requiredDuringSchedulingIgnoredDuringExecution:
-          - topologyKey: kubernetes.io/hostname
-            namespaces: [kube-system]
-            labelSelector:
-              matchLabels:
-                k8s-app: kube-proxy
+            - matchExpressions: # no virtual nodes
+              - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
+              - {key: type, operator: NotIn, values: [virtual-kubelet]}
         {{- end }}
       {{- with .Values.tolerations }}
       tolerations:
@@ -66,10 +66,15 @@ spec:
         - run
         {{- if .Values.apiServer }}
         - {{ printf "--master=%s" .Values.apiServer | quote }}
-        {{- else }}
-        - --config=/var/lib/kube-proxy/config.conf
-        - --prefer-flags
         {{- end }}
+        {{- if $key }}
+        - --config=/var/lib/kube-proxy/{{ $key }}
+        - --prefer-flags
+        {{- if .Values.apiServer }}
+        - --kubeconfig=
+        {{- end }}
+        {{- end }}
+        - --serve={{ if .Values.kubeProxy.antiAffinity }}if-given{{ else }}if-alone{{ end }}
         - --hostname-override=$(NODE_NAME)
         {{- if .Values.podMonitor.enabled }}
         - {{ printf "--metrics-bind-address=%s" .Values.podMonitor.address | quote }}
@@ -95,7 +100,7 @@ spec:
         # The probes ask at sluice's own socket, so they work with any health address.
         startupProbe: # the pod is Ready once it passes; a readiness probe would start a process again and again
           exec:
-            command: [/usr/local/bin/sluice, probe, ready]
+            command: [/usr/local/bin/sluice, probe, up]
           periodSeconds: 5
           timeoutSeconds: 10
           failureThreshold: 360
@@ -113,7 +118,7 @@ spec:
           {{- toYaml . | nindent 10 }}
         {{- end }}
         volumeMounts:
-        {{- if not .Values.apiServer }}
+        {{- if $key }}
         - name: kube-proxy
           mountPath: /var/lib/kube-proxy
         {{- end }}
@@ -122,8 +127,11 @@ spec:
         - name: modules
           mountPath: /lib/modules
           readOnly: true
+        {{- with .Values.extraVolumeMounts }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       volumes:
-      {{- if not .Values.apiServer }}
+      {{- if $key }}
       - name: kube-proxy
         configMap:
           name: {{ .Values.kubeProxy.configMap }}
@@ -135,3 +143,6 @@ spec:
       - name: modules # only to report missing modules; the kernel loads them itself
         hostPath:
           path: /lib/modules
+      {{- with .Values.extraVolumes }}
+      {{- toYaml . | nindent 6 }}
+      {{- end }}

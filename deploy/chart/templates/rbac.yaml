@@ -37,3 +37,34 @@ subjects:
 - kind: ServiceAccount
   name: sluice
   namespace: {{ .Release.Namespace }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: sluice
+  namespace: kube-system
+  labels:
+    {{- include "sluice.labels" . | nindent 4 }}
+rules: # to find out whether a node is meant to have kube-proxy, before that has started
+- apiGroups: [apps]
+  resources: [daemonsets]
+  verbs: [list]
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: sluice
+  namespace: kube-system
+  labels:
+    {{- include "sluice.labels" . | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: sluice
+subjects:
+- kind: ServiceAccount
+  name: sluice
+  namespace: {{ .Release.Namespace }}

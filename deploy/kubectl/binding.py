@@ -1,0 +1,132 @@
+"""Keeps a DaemonSet of kube-proxy off sluice's nodes. It is in one of three states:
+
+    free       as its installer made it
+    avoiding   during a move: not on nodes with sluice/serve=yes, so a node that joins gets kube-proxy
+    selecting  after the move: only on nodes with sluice/back=yes, so a node that joins gets sluice
+
+While it is bound, its strategy is OnDelete, so that a change of state restarts no pod."""
+from __future__ import annotations
+
+import copy
+import json
+
+from errand import NotYet, wait, watch
+from kubectl import BACK, SERVE, Json, Kubectl
+
+SYSTEM = "kube-system"
+STRATEGY = "sluice/update-strategy"  # annotation of the DaemonSet: as it was
+REVISION = "controller-revision-hash"
+REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
+EITHER = ({"key": SERVE, "operator": "NotIn", "values": ["yes"]}, {"key": BACK, "operator": "In", "values": ["yes"]})
+NAMES_AT_ONCE = 50
+
+
+def spec_of(daemonset: Json) -> Json:
+    return daemonset["spec"]["template"]["spec"]
+
+
+def selector_of(daemonset: Json) -> str:
+    return "--selector=" + ",".join(f"{key}={value}" for key, value in daemonset["spec"]["selector"]["matchLabels"].items())
+
+
+def terms_of(spec: Json) -> list[Json]:
+    return list(spec.get("affinity", {}).get("nodeAffinity", {}).get(REQUIRED, {}).get("nodeSelectorTerms", []))
+
+
+def pruned(value: Json) -> Json:
+    if not isinstance(value, dict):
+        return value
+    return {key: item for key, item in zip(value, map(pruned, value.values())) if item not in ({}, [], None)}
+
+
+def with_terms(spec: Json, terms: list[Json]) -> Json:
+    affinity = copy.deepcopy(spec.get("affinity", {}))
+    affinity.setdefault("nodeAffinity", {})[REQUIRED] = {"nodeSelectorTerms": terms}
+    return dict(spec, affinity=pruned(affinity))
+
+
+def free(spec: Json) -> Json:
+    terms: list[Json] = []
+    for term in terms_of(spec):
+        own = pruned(dict(term, matchExpressions=[one for one in term.get("matchExpressions", []) if one not in EITHER]))
+        terms += [own] * (bool(own) and own not in terms)
+    selector = {key: value for key, value in spec.get("nodeSelector", {}).items() if key != BACK}
+    return dict(with_terms(spec, terms), nodeSelector=selector)
+
+
+def avoiding(spec: Json) -> Json:
+    """A node has to meet one term, and all of that term."""
+    return with_terms(spec, [dict(term, matchExpressions=[*term.get("matchExpressions", []), one])
+                             for term in terms_of(spec) or [{}] for one in EITHER])
+
+
+def selecting(spec: Json) -> Json:
+    return dict(spec, nodeSelector={**spec["nodeSelector"], BACK: "yes"})
+
+
+def label(kubectl: Kubectl, kind: str, names: list[str], *labels: str) -> None:
+    for at in range(0, len(names), NAMES_AT_ONCE):
+        kubectl.run("label", kind, *names[at:at + NAMES_AT_ONCE], *labels, "--overwrite", namespace=SYSTEM)
+
+
+def difference(old: Json, new: Json) -> Json:
+    """As a merge patch."""
+    if not isinstance(old, dict) or not isinstance(new, dict):
+        return new
+    return {key: difference(old.get(key), new.get(key)) for key in {*old, *new} if old.get(key) != new.get(key)}
+
+
+class Binding:
+    def __init__(self, kubectl: Kubectl, daemonset: Json) -> None:
+        self.kubectl, self.daemonset = kubectl, daemonset
+        self.name: str = daemonset["metadata"]["name"]
+
+    def selects(self) -> bool:
+        return BACK in spec_of(self.daemonset).get("nodeSelector", {})
+
+    def is_bound(self) -> bool:
+        return self.selects() or any(EITHER[0] in term.get("matchExpressions", []) for term in terms_of(spec_of(self.daemonset)))
+
+    def saved_strategy(self) -> str:
+        return str(self.daemonset["metadata"].get("annotations", {}).get(STRATEGY, ""))
+
+    def patch(self, change: Json) -> None:
+        self.daemonset = json.loads(self.kubectl.run("patch", "daemonset", self.name, "--type=merge", "--output=json",
+                                                     "--patch=" + json.dumps(change), namespace=SYSTEM))
+
+    def placing(self, spec: Json) -> Json:
+        keys = "affinity", "nodeSelector"
+        return {"spec": difference({key: spec_of(self.daemonset).get(key) for key in keys},
+                                   {key: spec.get(key) or None for key in keys})}
+
+    def bind(self, whole: bool) -> None:
+        """whole: the move is over."""
+        spec = (selecting if whole else avoiding)(free(spec_of(self.daemonset)))
+        saved = self.saved_strategy() or json.dumps(self.daemonset["spec"]["updateStrategy"])
+        self.patch({"metadata": {"annotations": {STRATEGY: saved}},
+                    "spec": {"updateStrategy": {"type": "OnDelete", "rollingUpdate": None}, "template": self.placing(spec)}})
+
+    def revisions(self) -> list[Json]:
+        """For wait(). The last one is that of the present template."""
+        daemonset = watch(self.kubectl, SYSTEM, "daemonset", self.name)
+        if daemonset.get("status", {}).get("observedGeneration") != daemonset["metadata"]["generation"]:
+            raise NotYet("the controller has not seen the change of the DaemonSet " + self.name)
+        found = watch(self.kubectl, SYSTEM, "controllerrevisions", selector_of(daemonset))["items"]
+        return sorted(found, key=lambda revision: int(revision["revision"]))
+
+    def release(self, timeout: float) -> None:
+        """The pods that were made meanwhile differ only in where they may run, so they are marked as up to date."""
+        def essence(revision: Json) -> Json:
+            template = revision["data"]["spec"]["template"]
+            return pruned(dict(template, spec=free(template["spec"])))
+
+        if self.is_bound():
+            self.patch({"spec": {"template": self.placing(free(spec_of(self.daemonset)))}})
+        if not self.saved_strategy():
+            return
+        *earlier, now = wait(self.revisions, timeout)
+        alike = {revision["metadata"]["labels"][REVISION] for revision in earlier if essence(revision) == essence(now)}
+        pods = self.kubectl.get("pods", selector_of(self.daemonset), namespace=SYSTEM)["items"]
+        label(self.kubectl, "pods", [pod["metadata"]["name"] for pod in pods if pod["metadata"]["labels"].get(REVISION) in alike],
+              f"{REVISION}={now['metadata']['labels'][REVISION]}")
+        self.patch({"metadata": {"annotations": {STRATEGY: None}}, "spec": {"updateStrategy": json.loads(self.saved_strategy())}})

@@ -1,0 +1,311 @@
+#!/usr/bin/env python3
+"""standby.py [CASE...]: `sluice run --serve=if-given` on a real kernel, with packets. $SLUICE is the program.
+
+kube-proxy is a stand-in: a process of that name, and rules as in its iptables mode. They lead to another backend than sluice's
+Service does, so each connection tells which proxy it has passed. The API server is a stand-in too."""
+import http.server
+import json
+import os
+import queue
+import shutil
+import socket
+import struct
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+import traceback
+
+sys.dont_write_bytecode = True  # the tree stays clean
+from rig import Namespace, run, sysctl, until  # noqa: E402
+
+SLUICE = os.environ.get("SLUICE", "sluice")
+LEFTOVERS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../deploy/kube-proxy-leftovers")
+SERVICE, BACKEND = ("10.96.0.80", 80), "10.244.1.2"
+PORTS = {"s": 8080, "k": 8081}
+RULES = f"""*nat
+:KUBE-SERVICES -
+:KUBE-SVC-A -
+-A PREROUTING -j KUBE-SERVICES
+-A KUBE-SERVICES -d {SERVICE[0]} -p tcp --dport 80 -j KUBE-SVC-A
+-A KUBE-SVC-A -p tcp -j DNAT --to-destination {BACKEND}:{PORTS['k']}
+COMMIT
+"""
+KINDS = {"services": "Service", "endpointslices": "EndpointSlice", "nodes": "Node", "daemonsets": "DaemonSet", "pods": "Pod"}
+OBJECTS = {
+    "services": [{"metadata": {"name": "web", "namespace": "default"},
+                  "spec": {"clusterIP": SERVICE[0], "ports": [{"port": 80}]}}],
+    "endpointslices": [{"metadata": {"name": "web", "namespace": "default", "labels": {"kubernetes.io/service-name": "web"}},
+                        "addressType": "IPv4", "endpoints": [{"addresses": [BACKEND]}], "ports": [{"port": PORTS["s"]}]}],
+}
+DAEMONSET = {"metadata": {"name": "kube-proxy"},
+             "spec": {"template": {"spec": {"hostNetwork": True, "containers": [{"name": "kube-proxy"}]}}}}
+
+
+class Api(http.server.BaseHTTPRequestHandler):
+    def log_message(self, *_):
+        pass
+
+    def answer(self, status):
+        self.send_response(status)
+        self.send_header("Content-Type", "application/json")
+        self.end_headers()
+
+    def do_POST(self):
+        self.server.world.events.append(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["reason"])
+        self.answer(201)
+
+    def do_GET(self):
+        world, kind = self.server.world, self.path.partition("?")[0].rpartition("/")[2]
+        world.requests += 1
+        self.answer(200)
+        if "watch=" in self.path:
+            if kind == "nodes":
+                changes = world.watch = queue.Queue()
+            while kind == "nodes":
+                self.wfile.write(json.dumps({"type": "MODIFIED", "object": changes.get()}).encode() + b"\n")
+            time.sleep(3600)
+        items = {**OBJECTS, "daemonsets": world.daemonsets, "pods": [],
+                 "nodes": [] if "!" in self.path or "%21" in self.path else [world.node()]}[kind]
+        self.wfile.write(json.dumps({"kind": KINDS[kind] + "List",
+                                     "apiVersion": "discovery.k8s.io/v1" if "slices" in kind else "v1",
+                                     "metadata": {"resourceVersion": str(world.version)}, "items": items}).encode())
+
+
+class World:
+    def __init__(self, folder):
+        self.folder, self.labels, self.version, self.daemonsets = folder, {}, 1, [DAEMONSET]
+        self.events, self.requests, self.watch, self.processes = [], 0, None, []
+        self.client, pod, self.here = Namespace.new(), Namespace.new(), Namespace.new()
+        run("ip link set lo up")
+        sysctl("ipv4/ip_forward", 1)
+        for n, space in enumerate((self.client, pod)):
+            self.here.ip([f"link add p{n} type veth peer name eth0 netns {space.path}", f"address add 10.244.{n}.1/24 dev p{n}",
+                          f"link set p{n} up"])
+            space.ip([f"address add 10.244.{n}.2/24 dev eth0", "link set eth0 up", f"route add default via 10.244.{n}.1"])
+        for name, port in PORTS.items():
+            listener = pod.socket()
+            listener.bind(("", port))
+            listener.listen()
+            threading.Thread(target=self.serve, args=(listener, name), daemon=True).start()
+        server = http.server.ThreadingHTTPServer(("127.0.0.1", 8001), Api)
+        server.world, server.handle_error = self, lambda *_: None
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        with open(folder + "/kubeconfig", "w") as f:
+            json.dump({"current-context": "c", "contexts": [{"name": "c", "context": {"cluster": "c"}}],
+                       "clusters": [{"name": "c", "cluster": {"server": "http://127.0.0.1:8001"}}]}, f)
+
+    @staticmethod
+    def serve(listener, name):
+        def talk(link):
+            with link:
+                try:
+                    while link.recv(1):
+                        link.send(name.encode())
+                except OSError:
+                    pass
+
+        while True:
+            threading.Thread(target=talk, args=(listener.accept()[0],), daemon=True).start()
+
+    def node(self):
+        return {"kind": "Node", "apiVersion": "v1",
+                "metadata": {"name": "n1", "labels": self.labels, "resourceVersion": str(self.version)}}
+
+    def label(self, name):
+        self.labels, self.version = {"sluice/" + name: "yes"}, self.version + 1
+        if self.watch:
+            self.watch.put(self.node())
+
+    def start(self, *words, **more):
+        self.processes.append(subprocess.Popen(words, **more))
+        return self.processes[-1]
+
+    def start_proxy(self, **more):
+        process = self.start(shutil.copy("/bin/sleep", self.folder + "/kube-proxy"), "3600", **more)
+        if not more and "KUBE-SVC-A" not in run("iptables-save"):
+            run("iptables-restore --noflush", RULES)
+        return process
+
+    def start_sluice(self, serve="if-given"):
+        with open(self.folder + "/log", "a") as log:
+            return self.start(SLUICE, "run", "--serve=" + serve, "--kubeconfig=" + self.folder + "/kubeconfig",
+                              "--hostname-override=n1",
+                              "--run-dir=" + self.folder + "/run", "--cluster-cidr=10.244.0.0/16", stderr=log)
+
+    def sluice(self, *words):
+        return subprocess.run([SLUICE, *words, "--run-dir=" + self.folder + "/run"], capture_output=True, text=True)
+
+    def state(self):
+        return json.loads(self.sluice("probe", "up", "--output=json").stdout)
+
+    def becomes(self, **wanted):
+        until(lambda: wanted.items() <= self.state().items(), lambda: f"not {wanted}, but {self.state()}", pause_s=1)
+
+    def connect(self):
+        link = self.client.socket()
+        link.settimeout(10)
+        link.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        link.connect(SERVICE)
+        return link
+
+    def passes(self):
+        with self.connect() as link:
+            return ask(link)
+
+
+def ask(link):
+    link.send(b"?")
+    return link.recv(1).decode()
+
+
+def end(process):
+    process.terminate()
+    return process.wait()
+
+
+def kernel():
+    return [run(command) for command in ("nft -s list ruleset", "ip -4 -o address", "ss -Hltn", "ipvsadm -Sn",
+                                         "sysctl net.ipv4.vs net.netfilter.nf_conntrack_tcp_timeout_established")]
+
+
+def take_over(w):
+    proxy = w.start_proxy()
+    sluice = w.start_sluice()
+    w.becomes(reason="ProxyAtWork")
+    w.daemonsets = []
+    w.label("serve")
+    end(proxy)
+    w.becomes(state="serving")
+    until(lambda: w.passes() == "s", "sluice gets no connection")
+    assert "kube-proxy's rules" in w.sluice("status", "--brief").stdout
+    run(LEFTOVERS + " --remove")
+    until(lambda: not w.sluice("status", "--brief").returncode, "status is not OK", pause_s=1)
+    until(lambda: w.watch, "sluice does not watch its Node")
+    return sluice
+
+
+def changes_nothing(w):
+    """Neither beside kube-proxy nor after it has stopped, with or without a DaemonSet."""
+    proxy = w.start_proxy()
+    before = kernel()
+    sluice = w.start_sluice()
+    w.becomes(reason="ProxyAtWork")
+    assert [w.sluice("probe", what).returncode for what in ("up", "live", "ready")] == [0, 0, 1]
+    assert "only watches" in w.sluice("status").stderr and not w.requests
+    end(proxy)
+    w.becomes(reason="ProxyExpected")
+    w.daemonsets = []
+    w.becomes(reason="NotGiven")
+    assert w.sluice("probe", "up").returncode == 1
+    until(lambda: w.events == ["NoServiceProxy"], "there is no Event", 120, 1)
+    assert w.passes() == "k" and kernel() == before and end(sluice) == 0
+
+
+def hands_back(w):
+    """By the label. An open connection goes on, and nothing of sluice's is left after it."""
+    take_over(w)
+    held = w.connect()
+    w.label("back")
+    w.becomes(reason="HandedBack", handOver="waiting")
+    assert w.passes() == "s" and ":10256" not in run("ss -Hltn")
+    w.start_proxy()
+    w.becomes(reason="ProxyAtWork", handOver="draining")
+    assert (w.passes(), ask(held)) == ("k", "s")
+    held.close()
+    w.becomes(handOver=None)
+    assert "sluice" not in run("nft list tables") and not run("ipvsadm -Sn") and w.passes() == "k"
+
+
+def yields_to_a_proxy_that_returns(w):
+    """And not to a user's program of that name. It takes the node again when that proxy has gone."""
+    take_over(w)
+    os.chmod(w.folder, 0o755)
+    impostor = w.start_proxy(user="nobody")
+    time.sleep(11)
+    assert w.state()["state"] == "serving"
+    end(impostor)
+    proxy = w.start_proxy()
+    until(lambda: w.passes() == "k", "sluice's rules keep the connections", pause_s=0.5)
+    assert "KubeProxyReturned" in w.events
+    end(proxy)
+    until(lambda: w.passes() == "s", "sluice does not serve again", pause_s=0.5)
+
+
+def goes_on_after_an_upgrade(w):
+    """From a sluice without the option, on a node without a label that a DaemonSet of kube-proxy wants."""
+    old = w.start_sluice("always")
+    w.becomes(state="serving")
+    held = w.connect()
+    end(old)
+    w.start_sluice()
+    w.becomes(state="serving")
+    assert (w.passes(), ask(held)) == ("s", "s")
+
+
+def sees_a_proxy_inside_another_program(w):
+    """As in K3s: by its port and its rules."""
+    run("iptables-restore --noflush", RULES)
+    w.daemonsets = []
+    with socket.create_server(("127.0.0.1", 10256)):
+        w.start_sluice()
+        w.becomes(reason="ProxyAtWork")
+        assert w.state()["proxy"]["pid"] == os.getpid() and w.passes() == "k"
+
+
+def removes_tables_beside_a_newer_set(w):
+    """The set has the user data that nft 1.1.3 writes, which crashes nft 1.0.6."""
+    def message(kind, flags, family, *attributes):
+        body = struct.pack("!BBH", family, 0, 10) + b"".join(
+            struct.pack("HH", 4 + len(value), number) + value + bytes(-len(value) % 4) for number, value in attributes)
+        return struct.pack("IHHII", 16 + len(body), kind, flags, 1, 0) + body
+
+    run("nft add table inet wall")
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, 12) as link:
+        link.send(message(16, 1, 0) + message(
+            0xa09, 0x405, 1, (1, b"wall\0"), (2, b"banned\0"), (4, struct.pack("!I", 7)), (5, struct.pack("!I", 4)),
+            (10, struct.pack("!I", 1)), (13, bytes.fromhex("00040200000003080004040000000100"))) + message(17, 1, 0))
+        assert link.recv(999)[16:20] == bytes(4)
+    run("nft add table ip kube-proxy")
+    assert run(LEFTOVERS) == "nft table ip kube-proxy\n" and run(LEFTOVERS + " --remove").endswith("\nremoved\n")
+    run("nft add table ip6 kube-proxy")
+    assert json.loads(w.sluice("cleanup", "--kube-proxy-tables", "--output=json").stdout) == {"removed": ["ip6"]}
+    assert run(LEFTOVERS) == "nothing of kube-proxy is left\n"
+
+
+CASES = {case.__name__.replace("_", "-"): case for case in (
+    changes_nothing, hands_back, yields_to_a_proxy_that_returns, goes_on_after_an_upgrade, sees_a_proxy_inside_another_program,
+    removes_tables_beside_a_newer_set)}
+
+
+def passes(name):
+    with tempfile.TemporaryDirectory() as folder:
+        w = World(folder)
+        try:
+            CASES[name](w)
+            print("ok   " + name, flush=True)
+            return True
+        except (AssertionError, OSError):
+            print(f"FAIL {name}\n{traceback.format_exc()}{subprocess.getoutput(f'tail -n 20 {folder}/log')}", flush=True)
+            return False
+        finally:
+            for process in w.processes:
+                process.kill()
+                process.wait()
+
+
+def main(names):
+    if not set(names) <= set(CASES):
+        sys.exit(__doc__ + "".join("\n    " + name for name in CASES))
+    run("modprobe -a ip_vs nf_conntrack nf_tables")
+    failed = 0
+    for name in names:
+        if os.fork() == 0:  # the namespaces of a case end with its process
+            os._exit(not passes(name))
+        failed += os.wait()[1] != 0
+    print("%d passed, %d failed" % (len(names) - failed, failed))
+    return failed != 0
+
+
+sys.exit(main(sys.argv[1:] or list(CASES)))
