@@ -21,6 +21,7 @@ test-arm64:    ; @tools/run-tests arm64
 test-upgrade:  ; @tools/run-tests upgrade
 test-real-api: build ; @test/real-api/run
 test-takeover: ; @tools/build src/sluice test/vm/vm_takeover && test/real-api/takeover
+test-moves: build ; @test/moves/run
 test-cluster:  ; @test/cluster/run
 lint:          ; @tools/lint
 fuzz:          ; @tools/run-fuzzers
@@ -38,4 +39,4 @@ golden:
 	@test/golden/run $(BUILD) --rewrite
 
 .PHONY: all build run test test-quick test-long test-kernels test-arm64 test-upgrade test-real-api test-takeover test-cluster
-.PHONY: lint fuzz golden bench deb image release version install clean
+.PHONY: test-moves lint fuzz golden bench deb image release version install clean

@@ -24,3 +24,20 @@ jobs:
         with:
           name: logs
           path: out/*.log
+
+  kind:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        mode: [ipvs, iptables, nftables]
+    continue-on-error: true # until it has passed once: see docs/dev/testing.md
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - run: .ci/in-debian -- tools/build-image
+      # The nodes share the runner's kernel, and cannot load its modules.
+      - run: sudo modprobe -a ip_vs ip_vs_rr ip_vs_wrr ip_vs_sh dummy nf_conntrack_netlink
+      - run: .ci/kind ${{ matrix.mode }}

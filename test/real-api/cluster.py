@@ -123,7 +123,8 @@ class Cluster:
 
     def ask(self, method, path, body=None, token=None):
         """The answer as an object. Raises Refused, or OSError or HTTPException if there is none."""
-        headers = {"Content-Type": "application/json", "Accept": "application/json"}
+        headers = {"Content-Type": "application/merge-patch+json" if method == "PATCH" else "application/json",
+                   "Accept": "application/json"}
         context = self.context
         if token:
             headers["Authorization"] = "Bearer " + token

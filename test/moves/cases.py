@@ -1,0 +1,398 @@
+"""The cases of test/moves/run. In each, no node may ever have two proxies, or lose kube-proxy without a check."""
+import json
+import os
+import random
+import re
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import traceback
+
+from plane import HOST, TREE, Plane
+
+SYSTEM = "/api/v1/namespaces/kube-system"
+DAEMONSETS = "/apis/apps/v1/namespaces/kube-system/daemonsets"
+RELEASED = "e7d7a104"  # 0.2.0
+PATIENCE = 180  # seconds
+SETTINGS = {"nodeport-addresses": "10.0.0.0/24,10.1.0.0/24", "ipvs-scheduler": "lc", "ipvs-udp-timeout": "10s",
+            "cluster-cidr": "10.244.0.0/16", "masquerade-all": "true"}
+CONFIG = """apiVersion: kubeproxy.config.k8s.io/v1alpha1\nkind: KubeProxyConfiguration
+mode: ipvs\nclusterCIDR: 10.244.0.0/16\nnodePortAddresses: [10.0.0.0/24]\nipvs: {scheduler: lc}
+clientConnection: {kubeconfig: /var/lib/kube-proxy/kubeconfig}\n"""
+
+
+def sh(command, *parts, code=0):
+    done = subprocess.run(["timeout", str(5 * PATIENCE), "sh", "-c", command], text=True, stdout=subprocess.PIPE,
+                          stderr=subprocess.STDOUT, cwd=TREE)
+    if os.environ.get("VERBOSE"):
+        print(f"$ {command}\n{done.stdout}", flush=True)
+    assert code in (None, done.returncode) and all(part in done.stdout for part in parts), \
+        f"{command}: exit code {done.returncode}:\n{done.stdout}"
+    return done.stdout
+
+
+def until(what, holds):
+    end = time.monotonic() + PATIENCE
+    while not holds():
+        assert time.monotonic() < end and not plane.faults, f"waited in vain for {what}: the nodes have {states()}"
+        time.sleep(0.3)
+
+
+def states():
+    return " ".join(node.state() for node in plane.nodes.values())
+
+
+def become(wanted):
+    """For each node: k for kube-proxy, s for sluice, - for none."""
+    until(wanted, lambda: states() == wanted)
+
+
+def watched():
+    def watches(node):
+        return node.sluice_pod and '"watching"' in node.execute(["sluice", "probe", "up", "-o", "json"])[1]
+    until("sluice to watch", lambda: all(map(watches, plane.nodes.values())))
+
+
+def kubeadm():
+    """What `kubeadm init` does about kube-proxy, and `kubeadm upgrade` does again."""
+    sh(f"kubeadm init phase addon kube-proxy --kubeconfig $KUBECONFIG --apiserver-advertise-address {HOST} "
+       f"--apiserver-bind-port {plane.port} --pod-network-cidr 10.244.0.0/16 --kubernetes-version {plane.version.split()[1]}")
+
+
+def cluster(n, proxy=kubeadm):
+    for i in range(1, n + 1):
+        plane.join(f"n{i}")
+    proxy()
+    become(" ".join("k" * n))
+
+
+def daemonset(name, labels, flags, meta=(), **more):
+    """A kube-proxy as another installer makes it."""
+    container = {"name": name.replace(".", "-"), "image": "example.test/proxy:1", "command": ["/bin/kube-proxy", *flags],
+                 "volumeMounts": [{"name": v["name"], "mountPath": "/var/lib/" + v["name"]} for v in more.get("volumes", [])]}
+    spec = {"hostNetwork": True, "priorityClassName": "system-node-critical", "containers": [container], **more}
+    assert plane.call("POST", DAEMONSETS, {"metadata": {"name": name, "labels": {**labels, **dict(meta)}}, "spec": {
+        "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": spec}}})
+
+
+def spec_of(name="kube-proxy"):
+    return plane.call("GET", f"{DAEMONSETS}/{name}")["spec"]
+
+
+def install(more="", *parts, chart="deploy/chart", code=0):
+    quick = "--set minReadySeconds=0,updateStrategy.rollingUpdate.maxUnavailable=100%"
+    return sh(f"helm install sluice {chart} -n kube-system {quick} {more}", *parts, code=code)
+
+
+def restart_sluice():
+    old = [node.sluice_pod for node in plane.nodes.values()]
+    sh("kubectl -n kube-system delete pods -l app.kubernetes.io/name=sluice")
+    until("new pods", lambda: all(node.sluice_pod and node.sluice_pod not in old for node in plane.nodes.values()))
+
+
+def uninstall(refused=False):
+    if refused:
+        sh("helm uninstall sluice -n kube-system", "run-kubectl-sluice-hand-back", code=1)
+        assert spec_of("sluice")
+    else:
+        sh("helm uninstall sluice -n kube-system")
+        assert "still-serves" not in sh("kubectl -n kube-system get configmaps")
+
+
+def inert():
+    """After the install, kube-proxy's pods are replaced, slowly; one node cannot pull sluice's image."""
+    cluster(3)
+    plane.nodes["n3"].no_image = {"sluice"}
+    install("", "kubectl sluice take-over")
+    for node in plane.nodes.values():
+        node.no_image.add("kube-proxy")
+    until("two pods", lambda: sum(bool(node.watcher) for node in plane.nodes.values()) == 2)
+    sh("kubectl -n kube-system delete pods -l k8s-app=kube-proxy")
+    time.sleep(22)  # longer than sluice's patience
+    sh("kubectl sluice status", "PROBLEM", "n1, n2: no proxy serves", "the DaemonSet kube-proxy", code=1)
+    assert states() == "- - -"
+    for node in plane.nodes.values():
+        node.no_image.clear()
+    become("k k k")
+    watched()
+    until("a good status", lambda: "OK: kube-proxy serves n1, n2, n3" in sh("kubectl sluice status", code=None))
+    sh("kubectl sluice take-over --dry-run n3", "n3: no objection")
+    assert states() == "k k k"
+    uninstall()
+
+
+def there_and_back():
+    """With a virtual node, a connection that fails, nodes that join, and an uninstall that comes too early."""
+    cluster(2)
+    before = spec_of()
+    install("--wait")
+    plane.nodes["n2"].cut_off = True
+    sh("kubectl sluice take-over", "n2: sluice does not serve", "answered before", "it has kube-proxy again", code=1)
+    plane.nodes["n2"].cut_off = False
+    plane.join("n3")
+    become("s k k")
+    plane.call("POST", "/api/v1/nodes",
+               {"metadata": {"name": "v", "labels": {"kubernetes.io/os": "linux", "type": "virtual-kubelet"}}})
+    sh("kubectl sluice take-over --parallel 2", "no pod there: v", "sluice serves 3 of 4", "proxy: {disabled: true}")
+    plane.call("DELETE", "/api/v1/nodes/v")
+    assert not any(node.proxy_rules for node in plane.nodes.values())
+    plane.join("n4")
+    become("s s s s")
+    sh("kubectl sluice status", "OK: all 4 nodes agree")
+    uninstall(refused=True)
+    sh("helm rollback sluice 1 -n kube-system && helm upgrade sluice deploy/chart -n kube-system --reset-then-reuse-values")
+    sh("kubectl sluice hand-back --parallel 3", "helm uninstall")
+    pods = [node.proxy_pod for node in plane.nodes.values()]
+    uninstall()
+    sh("kubectl -n kube-system rollout status daemonset/kube-proxy")
+    assert (states(), spec_of(), [node.proxy_pod for node in plane.nodes.values()]) == ("k k k k", before, pods)
+
+
+def way_back():
+    """One node is full of pods. Another is not ready, because it cannot pull sluice's image."""
+    cluster(1)
+    install()
+    sh("kubectl sluice take-over")
+    plane.nodes["n1"].full = True
+    plane.join("new", ready="False", no_image={"sluice"})
+    until("a pod", lambda: "ImagePullBackOff" in sh("kubectl -n kube-system get pods"))
+    sh("kubectl sluice hand-back", "helm uninstall")
+    assert states() == "k k" and not plane.nodes["n1"].sluice_rules
+
+
+def kubeadm_upgrade():
+    """kube-proxy returns unasked. sluice hands over, says so, and takes the nodes again when it is told to."""
+    cluster(2)
+    install()
+    sh("kubectl sluice take-over")
+    expecting_return(kubeadm)
+    restart_sluice()
+    watched()
+    sh("kubectl sluice status", "PROBLEM", "n1, n2: kube-proxy has returned", "proxy.disabled", code=1)
+    sh("kubectl sluice take-over n1")
+    assert states() == "s k"
+
+
+def expecting_return(cause):
+    cause()
+    end = time.monotonic() + PATIENCE
+    while "s" in states() or "-" in states():
+        assert time.monotonic() < end, states()
+        time.sleep(0.3)
+    assert all("kube-proxy starts while sluice serves" in fault for fault in plane.faults), plane.faults
+    plane.faults.clear()
+
+
+def flags():
+    """Like ACK and TKE: other names and labels, two DaemonSets, settings as flags. The command that take-over prints cures it."""
+    def proxies():
+        words = [f"--{name}={value}" for name, value in SETTINGS.items()] + ["--proxy-mode=ipvs"]
+        for name, node in (("kube-proxy-master", "n1"), ("kube-proxy-worker", "n2")):
+            daemonset(name, {"k8s-app": name}, words, nodeSelector={"kubernetes.io/hostname": node})
+
+    cluster(2, proxies)
+    install("", "--set apiServer=", code=1)
+    install(f"--set apiServer={plane.url},options={{--drain-limit=1h}}")
+    said = sh("kubectl sluice take-over", *(f"--{name} is {value} for kube-proxy" for name, value in SETTINGS.items()), code=1)
+    assert states() == "k k"
+    sh(re.search("-> (helm .*)", said)[1].replace("CHART", "deploy/chart"))
+    sh("kubectl sluice take-over")
+    assert states() == "s s" and "--drain-limit=1h" in json.dumps(spec_of("sluice"))
+
+
+def other_configmap():
+    """Like EKS: another ConfigMap and key, and an affinity of its own. sluice is in another namespace, at first."""
+    term = {"matchExpressions": [{"key": "eks.amazonaws.com/compute-type", "operator": "NotIn", "values": ["fargate"]}]}
+    plane.call("POST", SYSTEM + "/configmaps", {"metadata": {"name": "kube-proxy-config"}, "data": {"config": CONFIG}})
+    cluster(1, lambda: daemonset(
+        "kube-proxy", {"k8s-app": "kube-proxy"}, ["--config", "/var/lib/theirs/config"],
+        volumes=[{"name": "theirs", "configMap": {"name": "kube-proxy-config"}}],
+        affinity={"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term]}}}))
+    before = spec_of()
+    notes = sh(f"helm install sluice deploy/chart -n other --create-namespace --set apiServer={plane.url}")
+    sh(re.search("kubectl sluice take-over.*", notes)[0], "--ipvs-scheduler is lc for kube-proxy, and rr", "-n other", code=1)
+    sh("helm uninstall sluice -n other --wait")
+    until("its pod to end", lambda: not plane.nodes["n1"].sluice_pod)
+    install(f"--set apiServer={plane.url},kubeProxy.configMap=kube-proxy-config,kubeProxy.configKey=config")
+    sh("kubectl sluice take-over && kubectl sluice hand-back")
+    assert spec_of() == before
+
+
+def not_movable():
+    """Like AKS, Gardener, RKE2 and K3s: sluice watches, take-over says why it cannot go on, and an uninstall works."""
+    def static():
+        assert plane.call("POST", SYSTEM + "/pods", {
+            "metadata": {"name": "kube-proxy-n1", "annotations": {"kubernetes.io/config.mirror": "1"}},
+            "spec": {"nodeName": "n1", "hostNetwork": True, "containers": [{"name": "kube-proxy", "image": "i"}]}})
+
+    def embedded():
+        plane.call("PATCH", "/api/v1/nodes/n1/status", {"status": {"nodeInfo": {"kubeletVersion": "v1.34.3+k3s1"}}})
+        with plane.lock:
+            plane.nodes["n1"].start_proxy([])
+
+    for proxy, why in (
+            (lambda: daemonset("kube-proxy", {"component": "kube-proxy"}, [], {"addonmanager.kubernetes.io/mode": "Reconcile"}),
+             "the add-on manager undoes"),
+            (lambda: daemonset("kube-proxy-a-v1.34", {"role": "proxy"}, [], {"resources.gardener.cloud/managed-by": "gardener"}),
+             "Gardener undoes"),
+            (static, "is a static pod"), (embedded, "part of the node")):
+        plane.reset()
+        cluster(1, proxy)
+        install("--set apiServer=" + plane.url)
+        watched()
+        sh("kubectl sluice take-over", why, code=1)
+        assert states() == "k" and "sluice/" not in sh("kubectl get nodes -o json") and not plane.faults
+        uninstall()
+
+
+def alone():
+    """A cluster without kube-proxy needs one command."""
+    plane.join("n1")
+    install("--set apiServer=" + plane.url, "sluice serves each node")
+    become("s")
+    uninstall(refused=True)
+    sh("helm uninstall sluice -n kube-system --no-hooks")
+
+
+def released():
+    old = plane.path("released")
+    sh(f"mkdir -p {old} && git archive {RELEASED} deploy | tar -x -C {old}")
+    return old + "/deploy"
+
+
+def moved_by_hand():
+    """The state that take-over of 0.2.0 leaves: n1 has sluice, n2 is still kube-proxy's."""
+    cluster(2)
+    plane.nodes["n1"].checked = True
+    sh("kubectl label node n2 sluice/back=yes")
+    plane.call("PATCH", DAEMONSETS + "/kube-proxy", {"spec": {"template": {"spec": {"nodeSelector": {"sluice/back": "yes"}}}}})
+
+
+def upgrade_chart():
+    """From the chart of 0.2.0. Its nodes stay sluice's without any journal, as after a reboot."""
+    moved_by_hand()
+    install(chart=released() + "/chart")
+    become("s k")
+    sh("kubectl sluice take-over", "older than this plug-in", code=1)
+    sh("helm upgrade sluice deploy/chart -n kube-system --reuse-values --wait")
+    plane.join("n3")
+    become("s k s")
+    sh("kubectl sluice take-over", "sluice serves 3 of 3")
+    uninstall(refused=True)
+
+
+def upgrade_manifest():
+    """The same by kubernetes.yaml, after a way back with the old one. Its way of moving a node by a label still works."""
+    moved_by_hand()
+    sh(f"kubectl apply -f {released()}/kubernetes.yaml")
+    try:
+        plane.join("n3")
+        become("s k s")
+        sh("kubectl sluice hand-back n3")
+        assert not plane.nodes["n3"].sluice_rules
+        sh("kubectl apply -f deploy/kubernetes.yaml && kubectl -n kube-system rollout status daemonset/sluice")
+        become("s k k")
+        plane.nodes["n2"].checked = True
+        sh("kubectl label node n2 sluice/back-")
+        become("s s k")
+    finally:
+        sh("kubectl delete --ignore-not-found -f deploy/kubernetes.yaml")
+
+
+def upgrade_after_kubeadm():
+    """With 0.2.0, only the scheduler keeps a rewritten kube-proxy off sluice's nodes. The upgrade must not let it in."""
+    moved_by_hand()
+    install(chart=released() + "/chart")
+    become("s k")
+    sh("kubectl -n kube-system rollout status daemonset/sluice")
+    kubeadm()
+    upgrade = "helm upgrade sluice deploy/chart -n kube-system --reset-then-reuse-values --wait"
+    until("its pod", lambda: "Pending" in sh("kubectl -n kube-system get pods"))
+    sh(upgrade, "kubectl sluice take-over", code=1)
+    sh("kubectl sluice take-over", "kept off", code=1)
+    sh(upgrade)
+    become("s k")
+
+
+def disturb(chance, process):
+    """Returns what it has done."""
+    node = chance.choice(list(plane.nodes.values()))
+    what = chance.choice(["sluice", "kube-proxy", "tools", "join", "fail", "interrupt"])
+    if what == "join" and len(plane.nodes) < 5:
+        plane.join(f"n{len(plane.nodes) + 1}")
+    elif what == "fail":
+        plane.set_ready(node.name, "Unknown")
+        time.sleep(chance.uniform(1, 6))
+        plane.set_ready(node.name, "True")
+    elif what == "interrupt":
+        os.killpg(process.pid, signal.SIGINT)
+    else:
+        for name, pod in list(node.pods.items()):
+            if pod["spec"]["containers"][0]["name"] == what:
+                plane.call("DELETE", f"{SYSTEM}/pods/{name}")
+    return f"{what} {node.name}"
+
+
+def disturbed():
+    """Pods are deleted, nodes join or fail, and Ctrl-C comes. The user repeats the command until it succeeds."""
+    signal.signal(signal.SIGINT, signal.default_int_handler)  # if it were ignored here, the plug-in would ignore it too
+    for seed in os.environ.get("SEEDS", "1 2").split():
+        chance, log, shown = random.Random(int(seed)), "", 0
+        plane.reset()
+        cluster(3)
+        before = spec_of()
+        install()
+        for command, end in (("take-over", "s"), ("hand-back", "k")):
+            events, runs, code = [], 0, 1
+            while code or set(states().split()) != {end}:
+                runs += 1
+                assert runs < 12 and not plane.faults, f"seed {seed}, {command} after {events}: {states()}"
+                process = subprocess.Popen(["kubectl", "sluice", command, "--parallel=2", "--timeout=60"], text=True,
+                                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True)
+                for line in process.stdout:  # its progress sets the pace, whatever the machine's speed
+                    log += line
+                    if len(events) < 6 and chance.random() < 0.4:
+                        time.sleep(chance.random())
+                        events.append(disturb(chance, process))
+                        log += f"== {events[-1]}\n"
+                code = process.wait()
+                if os.environ.get("VERBOSE"):
+                    print(log[shown:], flush=True)
+                shown = len(log)
+                until("a proxy on each node", lambda: "-" not in states())
+            print(f"        seed {seed}: {command} took {runs} runs, with: {', '.join(events)}", flush=True)
+            assert not any(node.proxy_rules if end == "s" else node.sluice_rules for node in plane.nodes.values())
+        assert "Traceback" not in log, log
+        assert spec_of() == before and not plane.faults
+        print(f"        seed {seed}: the longest time of a node without a proxy was {plane.longest_alone:.1f} s", flush=True)
+
+
+CASES = {case.__name__: case for case in (
+    inert, there_and_back, way_back, kubeadm_upgrade, flags, other_configmap, not_movable, alone,
+    upgrade_chart, upgrade_manifest, upgrade_after_kubeadm, disturbed)}
+
+
+def passes(name):
+    start = time.monotonic()
+    try:
+        plane.reset()
+        CASES[name]()
+        assert not plane.faults
+    except AssertionError:
+        print(traceback.format_exc(), *plane.faults[:3], sep="\n")
+        plane.faults.append("failed")
+    print("%-7s %4d s  %s" % ("FAILED" if plane.faults else "passed", time.monotonic() - start, name), flush=True)
+    return not plane.faults
+
+
+names = sys.argv[1:] or list(CASES)
+if not set(names) <= set(CASES):
+    sys.exit("the cases are:" + "".join(f"\n    {name:22} {case.__doc__}" for name, case in CASES.items()))
+with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:
+    plane = Plane(folder)
+    plane.start()
+    results = [passes(name) for name in names]
+print(f"{results.count(True)} passed, {results.count(False)} failed")
+sys.exit(not all(results))

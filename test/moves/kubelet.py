@@ -1,0 +1,191 @@
+"""One imitated node: processes and files of its own, and no kernel.
+
+sluice's pod runs the real program, with the chart's arguments and rights. So whether it watches or serves is its own decision.
+Its daemon then cannot start, because the plane holds the instance lock; from there on, serving is imitated. kube-proxy is a
+process of that name and command line that does nothing."""
+import json
+import os
+import re
+import signal
+import subprocess
+import time
+
+RULES = "*nat\n:PREROUTING ACCEPT\n:KUBE-SERVICES -\n-A PREROUTING -j KUBE-SERVICES\nCOMMIT\n"
+ADDRESS = "192.0.2.99"
+
+
+def child_of(process):
+    while process.poll() is None:
+        with open(f"/proc/{process.pid}/task/{process.pid}/children") as f:
+            for pid in f.read().split():
+                return int(pid)
+        time.sleep(0.01)
+    return 0
+
+
+def end(process, how=signal.SIGTERM):
+    if process and process.poll() is None:
+        try:
+            os.kill(child_of(process) or process.pid, how)
+        except ProcessLookupError:
+            pass
+        process.wait()
+
+
+def says(value, code=0, err=""):
+    return code, json.dumps(value), err
+
+
+class Node:
+    def __init__(self, plane, name):
+        self.plane, self.name = plane, name
+        self.first = subprocess.Popen(
+            ["unshare", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c",
+             "mount -t tmpfs none /var/lib && mount -t tmpfs none /run && echo && exec sleep inf"], stdout=subprocess.PIPE)
+        self.first.stdout.readline()
+        self.pid = child_of(self.first)
+        self.enter = ["nsenter", f"--target={self.pid}", "--pid", "--mount"]
+        self.log = plane.path(name + ".log")
+        self.pods = {}  # that run, by name
+        self.proxy = self.proxy_pod = self.watcher = self.sluice_pod = None
+        self.serves = self.checked = self.proxy_rules = self.sluice_rules = False
+        self.alone_since = None
+        # What a case may set
+        self.no_image, self.full, self.down, self.cut_off = set(), False, False, False
+
+    def stop(self):
+        self.first.kill()
+        for process in (self.first, self.proxy, self.watcher):
+            process and process.wait()
+
+    def state(self):
+        return "k" * bool(self.proxy) + "s" * self.serves or "-"
+
+    def write(self, path, text):
+        path = f"/proc/{self.pid}/root{path}"
+        os.makedirs(os.path.dirname(path), exist_ok=True)
+        with open(path, "w") as f:
+            f.write(text)
+
+    def words(self, pod):
+        """Also mounts its ConfigMaps."""
+        spec, space = pod["spec"], "/api/v1/namespaces/" + pod["metadata"]["namespace"]
+        container = spec["containers"][0]
+        for mount in container.get("volumeMounts", []):
+            volume = next(volume for volume in spec["volumes"] if volume["name"] == mount["name"])
+            if "configMap" in volume:
+                for key, text in self.plane.call("GET", f"{space}/configmaps/{volume['configMap']['name']}")["data"].items():
+                    self.write(f"{mount['mountPath']}/{key}", text)
+        words = container.get("command", [""])[1:] + container.get("args", [])
+        return [word.replace("$(NODE_NAME)", self.name).replace("$(NODE_IP)", ADDRESS) for word in words]
+
+    def start_proxy(self, words):
+        if self.serves:
+            self.plane.faults.append(f"{self.name}: kube-proxy starts while sluice serves")
+            self.serves = False
+        self.proxy_rules = True
+        self.proxy = subprocess.Popen([*self.enter, self.plane.path("kube-proxy"), *words], stdout=self.plane.full_pipe)
+        while os.readlink(f"/proc/{child_of(self.proxy)}/exe") != self.plane.path("kube-proxy"):
+            time.sleep(0.01)
+
+    def stop_proxy(self):
+        end(self.proxy)
+        self.proxy = self.proxy_pod = None
+
+    def start_watcher(self):
+        pod = self.sluice_pod
+        words = self.words(pod)
+        if not any(word.startswith("--serve=") for word in words):
+            return self.begin_serving()
+        account = f"/api/v1/namespaces/{pod['metadata']['namespace']}/serviceaccounts/sluice/token"
+        self.write("/run/secrets/kubernetes.io/serviceaccount/token", self.plane.call("POST", account, {})["status"]["token"])
+        with open(self.plane.path("ca.crt")) as f:
+            self.write("/run/secrets/kubernetes.io/serviceaccount/ca.crt", f.read())
+        with open(self.log, "w") as log:
+            self.watcher = subprocess.Popen([*self.enter, self.plane.sluice, *words], stderr=log)
+
+    def begin_serving(self):
+        if self.proxy:
+            self.plane.faults.append(f"{self.name}: sluice starts while kube-proxy runs")
+        if self.proxy_rules and not self.checked and not self.sluice_rules:
+            self.plane.faults.append(f"{self.name}: sluice replaces kube-proxy without a check")
+        self.serves = self.sluice_rules = True
+
+    def start(self, pod):
+        """Returns its phase, and the state of its container."""
+        name, job = pod["spec"]["containers"][0]["name"], pod["metadata"].get("labels", {}).get("sluice/errand")
+        kind = "sluice" if name in ("sluice", "hand-over") else "kube-proxy"
+        if self.full and pod["spec"].get("priority", 0) < 2000000000:  # a kubelet makes room only for critical pods
+            return "Failed", None
+        if kind in self.no_image:
+            return "Pending", {"waiting": {"reason": "ImagePullBackOff"}}
+        if job == "hand-over":
+            if not self.proxy:
+                return "Running", {"running": {}}
+            self.sluice_rules = False
+            return "Succeeded", {"terminated": {"exitCode": 0}}
+        self.pods[pod["metadata"]["name"]] = pod
+        if name == "sluice":
+            self.stop_sluice()
+            self.sluice_pod = pod
+            self.start_watcher()
+        elif not job and name.startswith("kube-proxy"):
+            self.stop_proxy()
+            self.start_proxy(self.words(pod))
+            self.proxy_pod = pod
+        return "Running", {"running": {}}
+
+    def stop_sluice(self):
+        end(self.watcher)
+        self.watcher = self.sluice_pod = None
+        self.serves = False
+
+    def remove(self, name):
+        pod = self.pods.pop(name, None)
+        if pod and pod is self.proxy_pod:
+            self.stop_proxy()
+        if pod and pod is self.sluice_pod:
+            self.stop_sluice()
+
+    def step(self, labels):
+        if self.watcher and self.watcher.poll() is not None:
+            self.watcher = None
+            with open(self.log) as f:
+                log = f.read()
+            if re.search(r"serve reason=.*\n.*another sluice is running", log):
+                self.begin_serving()
+            else:
+                self.plane.faults.append(f"{self.name}: sluice has ended: {log}")
+                self.sluice_pod = None
+        if self.serves and "sluice/back" in labels:
+            self.serves = False
+        if self.sluice_pod and not self.serves and not self.watcher and "--serve=" in json.dumps(self.sluice_pod):
+            self.start_watcher()
+        if self.watcher and self.proxy:
+            self.sluice_rules = False
+        self.alone_since = self.alone_since or time.monotonic() if self.state() == "-" else None
+
+    def execute(self, words):
+        """Returns the exit code, the output and the errors."""
+        if words[0] == "iptables-nft-save":
+            return 0, RULES * self.proxy_rules, ""
+        if words[0] == "iptables-nft-restore":
+            self.proxy_rules = bool(self.proxy)
+            return 0, "", ""
+        if words[0] == "nft":
+            return (0, "", "") if self.sluice_rules else (1, "", "Error: No such file or directory")
+        if words[0] != "sluice":
+            return 1, "", "executable file not found in $PATH"
+        if words[1] == "doctor":
+            self.checked = True
+            return says({"checks": []})
+        if words[1] == "plan":
+            return says({"connectionsCut": 0, "problems": []})
+        if words[1] == "probe" and words[2] != "up":
+            return says({}, 1, "sluice: connect: Connection timed out") if self.cut_off and self.serves else says({})
+        if words[1] == "probe" and self.serves:
+            return says({"state": "serving"})
+        if words[1] == "status" and self.serves:
+            return says({"summary": {"ok": True}, "problems": []}) if "--output=json" in words else (0, "OK", "")
+        done = subprocess.run([*self.enter, self.plane.sluice, *words[1:]], capture_output=True, text=True)
+        return done.returncode, done.stdout, done.stderr
