@@ -126,8 +126,9 @@ static void hand_over(struct standby *s)
 	r = cleanup(&options, &said, &err);
 	if (r < 0)
 		text_add(&said, "%s\n", err.text);
-	for (char *c = said.s; c && (c = strchr(c, '\n'));)
-		*c = c[1] ? ';' : 0;
+	for (size_t i = 0; i < said.n; i++) /* into one line */
+		if (said.s[i] == '\n')
+			said.s[i] = i + 1 < said.n ? ';' : 0;
 	s->hand_over = r ? cleanup_word(r) : NULL;
 	if (!s->hand_over_text || strcmp(s->hand_over_text, text_str(&said)) != 0)
 		log_line(r && strcmp(cleanup_word(r), "failed") == 0 ? LOG_ERROR : LOG_INFO, "hand-over state=%s: %s",
