@@ -10,23 +10,17 @@ sluice-status - show virtual servers, real servers, weights, connections and dra
 
 # DESCRIPTION
 
-The first line is *OK* or *PROBLEM*, and says what is wrong. Problems of nodes come first, such as a packet filter that accepts
-no new connection to a Service, a full table of connections, or another node that is dead,
-then Services that refuse connections, each with its reason; in each group the newest comes first. A line that begins with *->* says what
-to do. At the end of the line may be a
-warning: something else on the node may break connections, such as a running kube-proxy or a packet filter that may drop replies,
-or no Service is defined. In a container or as a systemd unit, sluice cannot see other processes, and notices kube-proxy only if
-that holds port 10256; *sluice doctor* on the node also finds it by its name.
-If sluice does not run, the command says what
-prevents its start. A mistake in a file of *--manifests* is always named: its earlier version stays
-in use until the file is mended. On a terminal, the line is repeated below a table that scrolls it away.
-
-Backends that refuse or do not answer TCP connections are a problem too, even without health checks: sluice sees that in the reports of
-its packet filter and the counters of IPVS, once clients have tried.
-
 Shows the virtual servers that sluice has in this node's kernel, and their real servers, like *ipvsadm*(8), with the names of the
-Services. With _NAMESPACE/NAME_, or an address of the Service: only its own. The connections are counted now, or with more than 256 virtual servers, as last counted: each second for draining servers, once in a sync
-period for others.
+Services. With _NAMESPACE/NAME_ or an address: only those of that Service. Connections are counted now. With more than 256 virtual
+servers they are as last counted: each second for draining servers, once in a sync period for others.
+
+The first line is *OK* or *PROBLEM*, and says what is wrong. Problems of nodes come first, then Services that refuse connections; in
+each group the newest is first. A mistake in a file of *--manifests* is always named, and its earlier version stays in use. So are
+backends that refuse or ignore TCP connections, even without health checks, once clients have tried. A line that begins with *->*
+says what to do. If sluice does not run, the command says what prevents its start.
+
+The line may end with a warning, for example about a running kube-proxy. In a container or as a systemd unit, sluice notices
+kube-proxy only if that holds port 10256; *sluice doctor* on the node also finds it by its name.
 
 *FWM:*_NUMBER_ with the word _inside_ is a virtual server of a firewall mark, which an earlier version made for pods and the node
 itself. It gets no new connections, and goes when its last one has ended.
@@ -55,23 +49,39 @@ STATE of a virtual server is one of these:
 *foreign*
 	A Service needs it, but it belongs to another program.
 
-STATE of a real server is empty, *draining*, *drained*, or *ejected*: it fails sluice's probes, and gets no new connections until it
-passes one. The cause follows. An ejected UDP backend is listed although the kernel does not have it. The last line counts the second
-tries and ejections of all Services, if there were any.
+Each backend that this node has chosen for a virtual server has a row, even if the kernel does not have it. STATE is empty if it
+simply serves. Otherwise it has one of these, then for how long, and the cause. *sluice-why*(8), *sluice-drains*(8) and the status
+page use the same words.
 
-Other states give the reason for a weight. Such a backend is listed even if the kernel does not have it:
+*tcp passing*, *tcp failing*, *tcp unknown*
+	The kind and state of its health check. The cause is the last answer.
 
-*passive*
-	This node is a standby director and a backend too, so it uses no other backend. See *docs/directors.md*.
+*draining*
+	It gets no new connections, and is deleted when the open ones have ended.
+
+*draining by operator*, *drained by operator*
+	It is out of service until *sluice undrain*.
+
+*ejected*
+	It takes no connections, so it gets none. While it is _on trial_, it gets some, until one shows whether it works.
+
+*suspect*
+	It takes no connections but keeps its weight: clients are sticky, no backend works, or only the kernel's counters say so.
 
 *standby*, *backup*
 	Its EndpointSlice has *sluice/backup*. With *standby* another backend serves, with *backup* none does.
 
 *slow-start*
-	It is new or back, and its weight still rises (*sluice/slow-start*).
+	Its weight still rises. *sluice/slow-start* multiplies all weights of the Service by 10, as a line below the table says.
 
 *unchecked*
 	It is new, and waits for its first health check (*sluice/health-check-first*).
+
+*passive*
+	This node is a standby director and a backend too, so it uses no other backend. See *docs/directors.md*.
+
+*pending*
+	It is not in the kernel yet.
 
 # OPTIONS
 
@@ -105,11 +115,12 @@ Other states give the reason for a weight. Such a backend is listed even if the 
 
 *virtualServers*: list of {address, port, firewallMark, protocol, scheduler, persistenceTimeoutSeconds, service, portName, state,
 reason, text, realServers}. It has either address and port, or firewallMark; the others are empty or 0. *reason* and *text* say why it
-does not serve, or that its backends fail, as in *problems*; otherwise they are missing.++
+does not serve, or that its backends fail, as in *problems*; otherwise they are missing. *weightFactor* is there if a slow
+start multiplies the weights.++
 *realServers*: list of {address, port, weight, activeConnections, inactiveConnections, draining}, and forwarding ("route", "ipip",
 "gue:6080", "gre") unless it masquerades. An ejected one also has *ejected*: {cause, text}; the cause is "refuses", "unreachable",
 "silent" or "node-silent". *weightReason*: {cause, text} has a state that gives the reason for its weight. With a health check it has
-*check*: {kind, state, answer, sinceSeconds}.++
+*check*: {kind, state, answer, sinceSeconds}. *standing*: {state, sinceSeconds, cause} has the words of STATE, unless that is empty.++
 *drains*: as in *sluice-drains*(8).++
 *source*: {name, troubleSeconds, heardSecondsAgo, trouble, advice}: where the Services come from; how long the source has been failing (null: it is
 not); and for each kind of object, how long ago the API server last proved that it sends changes. *trouble* and *advice* say why it fails and what to

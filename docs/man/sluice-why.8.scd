@@ -30,16 +30,16 @@ The steps are those of a packet:
 	with the scheduler *sh*: that other nodes may choose differently
 
 *ejected*
-	the backends that get none because they fail sluice's probes, each with the cause
+	the ejected backends, each with its state and cause as in *sluice-status*(8)
 
 *weights*
-	the backends whose weight has another reason, as in *sluice-status*(8)
+	the same for backends with another state, such as drained ones and backups
 
 *source address*
 	whether the backend sees the client's own address
 
 *health checks*
-	the backends that fail them, each with its last answer
+	the same for those that fail them
 
 Then come the end of the way, its reason, and what to do. *served*: the connection goes to a backend. *refused*: the client gets an
 error at once. *dropped*: this node ignores it, or a firewall or setting of the node stops it or its reply. *unanswered*: it gets through, but no backend

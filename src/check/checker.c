@@ -472,13 +472,6 @@ static const struct view_check *view_of(const struct checker *checker, struct vi
 	return check;
 }
 
-static const char *answer_of(const void *checker, const char *service, const struct rs_key *rs)
-{
-	const struct target *t = find(checker, service, rs);
-
-	return t ? t->answer : NULL;
-}
-
 void checker_view(const struct checker *checker, struct view *view)
 {
 	for (size_t i = 0; i < view->n_vss; i++)
@@ -486,8 +479,13 @@ void checker_view(const struct checker *checker, struct view *view)
 			view->vss[i].rs[j].check = view_of(checker, view, view->vss[i].service, &view->vss[i].rs[j].key);
 	for (size_t i = 0; i < view->n_drains; i++)
 		view->drains[i].check = view_of(checker, view, view->drains[i].service, &view->drains[i].rs);
-	for (size_t i = 0; i < view->n_traces; i++)
-		trace_add_checks(&view->traces[i], view->arena, answer_of, checker);
+	for (size_t i = 0; i < view->n_traces; i++) {
+		struct trace *trace = &view->traces[i];
+
+		for (size_t j = 0; j < trace->n_failing; j++)
+			trace->failing[j].check = view_of(checker, view, trace->service, &trace->failing[j].key);
+		trace_add_checks(trace, view->arena);
+	}
 }
 
 /* By Service; the one that could not be checked for the longest time comes first. */

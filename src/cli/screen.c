@@ -5,6 +5,7 @@
 #include "cli/deferred.h"
 #include "cli/names.h"
 #include "cli/table.h"
+#include "core/status/standing.h"
 #include "core/status/trace.h"
 #include "decode/object/dns_name.h"
 #include "serve/status_json.h"
@@ -50,6 +51,25 @@ void add_waits(const json_t *answer, struct text *ret)
 	json_array_foreach(json_object_get(answer, "waits"), i, item)
 		text_add(ret, "%s%s, for %s\n", i ? "" : "\npods waiting to end:\n", member_text(item, "text"),
 			 seconds_format(json_object_get(item, "ageSeconds"), span));
+}
+
+void add_standing(const json_t *object, struct text *ret)
+{
+	const json_t *standing = json_object_get(object, "standing"), *check = json_object_get(object, "check");
+	const json_t *ejected = json_object_get(object, "ejected"), *since = json_object_get(standing, "sinceSeconds");
+
+	if (standing)
+		standing_add_line(ret, member_text(standing, "state"),
+				  json_is_number(since) ? (int64_t)(json_number_value(since) * 1000 + 0.5) : -1,
+				  member_text(standing, "cause"));
+	else if (ejected) /* from here on: an older daemon */
+		standing_add_line(ret, "ejected", -1, member_text(ejected, "text"));
+	else if (strcmp(member_text(check, "state"), "failing") == 0)
+		standing_add_line(ret, "failing", -1, member_text(check, "answer"));
+	else if (json_is_true(json_object_get(object, "draining")))
+		text_add(ret, "draining");
+	else
+		text_add(ret, "%s", member_text(json_object_get(object, "weightReason"), "cause"));
 }
 
 const char *seconds_format(const json_t *seconds, char ret[SPAN_TEXT])

@@ -31,6 +31,35 @@ static bool wraps_beside(const char *cell, size_t at, size_t room)
 	return at <= room / 2 && room - at >= SENTENCE_WIDTH && strchr(cell, ' ');
 }
 
+/* cell: in table->cells. */
+static bool spills(const struct table *table, size_t column, const char *cell)
+{
+	if (!column || column != table->spills)
+		return false;
+	while (++column < table->n_columns) {
+		cell += strlen(cell) + 1;
+		if (*cell && !is_hidden(table, column))
+			return false;
+	}
+	return true;
+}
+
+/* If the cell is too long for the line, what follows its first colon goes to the next one. */
+static void add_spilling(const char *cell, size_t at, size_t written, size_t below, size_t room, struct text *ret)
+{
+	const char *colon = at + strlen(cell) > room ? strstr(cell, ": ") : NULL;
+	const size_t n = colon ? (size_t)(colon + 1 - cell) : strlen(cell);
+
+	if (n && at + n <= room) {
+		text_add(ret, "%*s%.*s", (int)(at - written), "", (int)n, cell);
+		cell += colon ? n + 1 : n;
+	}
+	if (!*cell)
+		return;
+	text_add(ret, "\n%*s", (int)below, "");
+	text_add_wrapped(ret, cell, below, room);
+}
+
 /* If a column does not fit in the line, it and the next ones go to a new line, at the same place in
  * all rows. Only the last cell is wrapped by its own length. */
 static void add_line(const struct table *table, char *const *cells, const size_t *widths, struct text *ret)
@@ -47,6 +76,10 @@ static void add_line(const struct table *table, char *const *cells, const size_t
 
 		if (is_hidden(table, i))
 			continue;
+		if (cells && !broken && spills(table, i, cell)) {
+			add_spilling(cell, at, written, below + 2, room, ret);
+			break;
+		}
 		if (at > below && at + width > room && !(i == last && !table->columns[i].right && wraps_beside(cell, at, room))) {
 			at = below;
 			broken = true;
@@ -71,17 +104,20 @@ static void add_line(const struct table *table, char *const *cells, const size_t
 	text_add(ret, "\n");
 }
 
-/* The width of each column. ret has TABLE_COLUMNS_MAX elements. */
-static void measure(const struct table *table, bool heads, size_t *ret)
+/* The width of each column. to_fit: a cell that spills counts up to its colon. ret has TABLE_COLUMNS_MAX elements. */
+static void measure(const struct table *table, bool heads, bool to_fit, size_t *ret)
 {
 	assert(table->n_columns > 0 && table->n_columns <= TABLE_COLUMNS_MAX);
 	memset(ret, 0, TABLE_COLUMNS_MAX * sizeof(*ret));
 	for (size_t i = 0; heads && i < table->n_columns; i++)
 		ret[i] = strlen(table->columns[i].head);
 	for (size_t i = 0, at = 0; at < table->cells.n; i++) {
-		size_t n = strlen(table->cells.s + at), column = i % table->n_columns;
+		const char *cell = table->cells.s + at;
+		size_t n = strlen(cell), column = i % table->n_columns;
 
 		at += n + 1;
+		if (spills(table, column, cell))
+			n = to_fit ? strcspn(cell, ":") + (strchr(cell, ':') != NULL) : 0;
 		if (n > ret[column])
 			ret[column] = n;
 	}
@@ -101,7 +137,7 @@ static void fit(struct table *table, size_t room, const char *const *spare, size
 {
 	size_t widths[TABLE_COLUMNS_MAX];
 
-	measure(table, true, widths);
+	measure(table, true, true, widths);
 	for (; room && *spare && whole_width(table, widths, n_columns) > room; spare++)
 		for (size_t i = 0; i < table->n_columns; i++)
 			if (strcmp(table->columns[i].head, *spare) == 0)
@@ -122,7 +158,7 @@ void table_format(const struct table *table, bool heads, struct text *ret)
 {
 	size_t widths[TABLE_COLUMNS_MAX];
 
-	measure(table, heads, widths);
+	measure(table, heads, false, widths);
 	if (heads)
 		add_line(table, NULL, widths, ret);
 	for (size_t at = 0; at < table->cells.n;) {

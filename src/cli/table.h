@@ -14,6 +14,7 @@ struct table {
 	struct text cells; /* row by row, each with its NUL */
 	uint32_t hidden;   /* one bit for each column that is left out */
 	size_t room;       /* width of a line; cells that do not fit go to the next line. 0: no limit */
+	size_t spills;     /* a cell of this column may use the room of later ones if those are empty. 0: none */
 };
 
 /* Adds a row of n_columns cells; NULL is an empty one. Copies them, with '?' for characters that

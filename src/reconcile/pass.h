@@ -170,11 +170,15 @@ bool pass_is_remote(const struct reconcile *r, const struct seen_rs *rs); /* it 
 size_t start_unclaimed(const struct reconcile *r, struct vs_key *ret, size_t max); /* unclaimed virtual servers, as in struct view; ret has room for max */
 
 /* service_problems.c */
-/* What is wrong with a wanted virtual server; text in arena. False: nothing. */
-bool problem_of_vs(const struct reconcile *r, const struct seen_vs *vs, const struct wanted_vs *w, const char *service,
-		   struct arena *arena, struct view_problem *ret);
-/* Then only the node's problem is raised: a node may have backends of hundreds of Services. */
-bool problem_is_of_dead_node(enum problem_kind kind, const struct weights *weights);
+/* All that is wrong with a wanted virtual server, each kind once, and the gravest first. Texts are in arena. */
+#define VS_PROBLEMS_MAX 10
+struct vs_problems {
+	struct view_problem v[VS_PROBLEMS_MAX];
+	size_t n;
+};
+void problems_of_vs(const struct reconcile *r, const struct seen_vs *vs, const struct wanted_vs *w, const char *service,
+		    struct arena *arena, struct vs_problems *ret);
+const struct view_problem *vs_problems_find(const struct vs_problems *problems, enum problem_kind kind); /* NULL: none */
 void service_problems_recheck(void *r, const char *service); /* at the next service_problems_update() */
 void service_problems_recheck_vs(struct reconcile *r, const struct vs_key *key); /* all Services that claim it */
 void service_problems_update(struct reconcile *r);

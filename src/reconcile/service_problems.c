@@ -6,20 +6,68 @@
 #include "core/model/model.h"
 #include "core/status/refusal.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 
-/* Names one of them, because a UDP backend that fails has no row in `sluice status`. NULL: none fails. owned: free() */
-static char *failing_text(const struct weights *weights, const char *name)
-{
-	char first[RS_TEXT];
-	size_t n = 0;
+/* One virtual server, while its problems are found. */
+struct inquiry {
+	const struct reconcile *r;
+	const struct seen_vs *vs;
+	const struct wanted_vs *w;
+	struct weights weights;
+	char name[VS_TEXT];
+	struct arena *arena;
+	struct vs_problems *found;
+};
 
-	for (size_t i = 0; i < weights->vs->n_rs; i++)
-		if (weight_wanted(weights, &weights->vs->rs[i]).why == WEIGHT_FAILING && !n++)
-			(void)rs_format(&weights->vs->rs[i].key, first);
-	return n ? xfmt("%s: %zu of %u backends fail their health checks: %s%s", name, n, weights->vs->n_rs, first,
-			n > 1 ? " and more" : "") : NULL;
+const struct view_problem *vs_problems_find(const struct vs_problems *problems, enum problem_kind kind)
+{
+	for (size_t i = 0; i < problems->n; i++)
+		if (problems->v[i].kind == kind)
+			return &problems->v[i];
+	return NULL;
+}
+
+static void keep(struct inquiry *q, struct view_problem problem)
+{
+	if (vs_problems_find(q->found, problem.kind))
+		return;
+	assert(q->found->n < VS_PROBLEMS_MAX);
+	problem.object = q->weights.service;
+	q->found->v[q->found->n++] = problem;
+}
+
+/* Takes text. advice NULL: that of the catalogue. */
+static void add(struct inquiry *q, enum problem_kind kind, char *text, const char *advice)
+{
+	CLEANUP(free_p) char *usual = problem_advice_for(kind, q->weights.service, q->r->options.facts.from_files);
+
+	keep(q, (struct view_problem){ .kind = kind, .text = arena_strdup(q->arena, text),
+				       .advice = arena_strdup(q->arena, advice ? advice : usual) });
+	free(text);
+}
+
+static void find_refusal(struct inquiry *q)
+{
+	const bool partial = q->r->lists.partial;
+	enum problem_kind kind;
+
+	if ((q->vs->present && q->vs->served && (!q->r->dry || partial)) || !refusal_is(&q->weights, &kind))
+		return;
+	add(q, kind, kind != PROBLEM_NO_SLICE || !partial ? refusal_sentence(&q->weights, kind) :
+		     xstrdup("no EndpointSlice of it can be read: connections are refused"), NULL);
+}
+
+static void find_scheduler(struct inquiry *q)
+{
+	const struct seen_vs *vs = q->vs;
+	struct view_problem problem = { 0 };
+
+	if (!(vs->present ? vs->no_sched && !vs_attrs_equal(&vs->attrs, &q->w->attrs) : vs->lacks_sched))
+		return;
+	refusal_scheduler(&vs->key, q->w->attrs.sched, vs->present ? vs->attrs.sched : NULL, q->arena, &problem);
+	keep(q, problem);
 }
 
 /* The kernel decides: backends whose slice cannot be read keep the backups out, too. */
@@ -34,93 +82,126 @@ static bool backup_serves(const struct seen_vs *vs, const struct wanted_vs *w)
 	return false;
 }
 
-/* Operations on it fail, or are not tried because the journal comes first. owned: free() */
-static char *failure_text(const struct reconcile *r, const struct seen_vs *vs, const char *name, char **ret_advice)
+/* Backups serve even if they fail their checks: a page that says "sorry" often does. */
+static void find_outage(struct inquiry *q)
 {
-	const struct problem *own = failure_find(r, FAILURE_VS, &vs->key), *journal = failure_find(r, FAILURE_JOURNAL, NULL);
+	const bool refuse = q->r->overrides.refuse;
 
-	if (own || !journal)
-		return own ? xstrdup(own->text) : NULL;
-	*ret_advice = xstrdup(journal->advice);
-	return xfmt("%s waits until the journal can be written", name);
+	if (q->weights.on_backups && !q->weights.all_ejected && backup_serves(q->vs, q->w))
+		add(q, PROBLEM_ON_BACKUPS, xfmt("%s: only backups serve", q->name), NULL);
+	else if (q->weights.all_fail)
+		add(q, refuse ? PROBLEM_FAILING : PROBLEM_ALL_FAIL, refusal_checks_sentence(&q->vs->key, refuse), NULL);
 }
 
-static bool ejections_problem(const struct weights *weights, struct arena *arena, struct view_problem *ret)
+/* Operations on it fail, or are not tried because the journal comes first. */
+static void find_failure(struct inquiry *q)
 {
-	const struct wanted_vs *w = weights->vs;
-	const struct wanted_rs *first = NULL;
-	CLEANUP(free_p) char *text = NULL;
-	char vs[VS_TEXT], rs[RS_TEXT];
-	enum ejection cause = EJECTED_NOT;
+	const enum problem_kind kind = q->vs->served ? PROBLEM_KERNEL_REFUSES : PROBLEM_KERNEL_BLOCKS;
+	const struct problem *failure;
+
+	if (!q->vs->retry.tries)
+		return;
+	if ((failure = failure_find(q->r, FAILURE_VS, &q->vs->key)))
+		add(q, kind, xstrdup(failure->text), NULL);
+	else if ((failure = failure_find(q->r, FAILURE_JOURNAL, NULL)))
+		add(q, kind, xfmt("%s waits until the journal can be written", q->name), failure->advice);
+}
+
+static const char *outside_text(const struct wanted_vs *w)
+{
+	return w->has_left ? "; none on this node works, so connections from outside are dropped" : "";
+}
+
+static void find_failing(struct inquiry *q)
+{
+	char first[RS_TEXT];
 	size_t n = 0;
 
-	for (size_t i = 0; i < w->n_rs; i++) {
-		const struct ejected *ejected = weight_ejection(weights, &w->rs[i].key);
-
-		if (ejected && !n++) {
-			first = &w->rs[i];
-			cause = ejected->cause;
-		}
-	}
-	if (!first && !weights_all_refuse(weights))
-		return false;
-	(void)vs_format(&w->key, vs);
-	ret->kind = !first || weights->all_ejected ? PROBLEM_NONE_ANSWERS : PROBLEM_EJECTED;
-	if (!first)
-		text = xfmt("%s: its backends refuse connections", vs);
-	else if (weights->all_ejected)
-		text = xfmt("%s: no backend works, so none is ejected; %s %s", vs, rs_format(&first->key, rs),
-			    ejection_text(cause));
-	else
-		text = xfmt("%s: %zu of %u backends %s ejected; %s %s", vs, n, w->n_rs, n == 1 ? "is" : "are",
-			    rs_format(&first->key, rs), ejection_text(cause));
-	ret->text = arena_strdup(arena, text);
-	ret->advice = first ? problem_info(PROBLEM_EJECTED)->advice :
-			      "does a program listen at their port? Start it, or correct the port in the EndpointSlice";
-	return true;
+	if (vs_problems_find(q->found, PROBLEM_FAILING) || vs_problems_find(q->found, PROBLEM_ALL_FAIL))
+		return;
+	for (size_t i = 0; i < q->w->n_rs; i++)
+		if (weight_wanted(&q->weights, &q->w->rs[i]).why == WEIGHT_FAILING && !n++)
+			(void)rs_format(&q->w->rs[i].key, first);
+	if (n)
+		add(q, PROBLEM_SOME_FAIL, xfmt("%s: %zu of %u backends fail their health checks: %s%s%s", q->name, n, q->w->n_rs,
+					       first, n > 1 ? " and more" : "", outside_text(q->w)), NULL);
 }
 
-bool problem_of_vs(const struct reconcile *r, const struct seen_vs *vs, const struct wanted_vs *w, const char *service,
-		   struct arena *arena, struct view_problem *ret)
-{
-	const struct weights weights = weights_of(&r->overrides, service, w);
-	CLEANUP(free_p) char *text = NULL, *advice = NULL;
-	char name[VS_TEXT], command[VS_TEXT];
+/* The backends with an ejection that counts, or those with one that does not, because clients are sticky. */
+struct tally {
+	size_t n;
+	char first[RS_TEXT];
+	const char *cause; /* of the first */
+	bool only_nodes;   /* all are on dead nodes */
+};
 
-	*ret = (struct view_problem){ .object = service };
-	(void)vs_format(&vs->key, name);
-	if (vs->present && !vs->ours) {
-		ret->kind = PROBLEM_FOREIGN;
-		text = xfmt("virtual server %s belongs to another program and is not changed", name);
-		advice = xfmt("%s %s", problem_info(ret->kind)->advice, vs_format_ipvsadm(&vs->key, command));
-	} else if (((r->dry && !r->lists.partial) || !(vs->present && vs->served)) && refusal_is(&weights, &ret->kind)) {
-		text = ret->kind != PROBLEM_NO_SLICE || !r->lists.partial ? refusal_sentence(&weights, ret->kind) :
-			xstrdup("no EndpointSlice of it can be read: connections are refused");
-	} else if (vs->present ? vs->no_sched && !vs_attrs_equal(&vs->attrs, &w->attrs) : vs->lacks_sched) {
-		refusal_scheduler(&vs->key, w->attrs.sched, vs->present ? vs->attrs.sched : NULL, arena, ret);
-		return true;
-	} else if (weights.on_backups && !weights.all_ejected && backup_serves(vs, w)) {
-		ret->kind = PROBLEM_ON_BACKUPS;
-		text = xfmt("%s: only backups serve", name);
-	} else if (weights.all_fail) {
-		ret->kind = r->overrides.refuse ? PROBLEM_FAILING : PROBLEM_ALL_FAIL;
-		text = refusal_checks_sentence(&vs->key, r->overrides.refuse);
-	} else if (vs->retry.tries && (text = failure_text(r, vs, name, &advice))) {
-		ret->kind = vs->served ? PROBLEM_KERNEL_REFUSES : PROBLEM_KERNEL_BLOCKS;
-	} else if (weights.verdicts && (text = failing_text(&weights, name))) {
-		ret->kind = PROBLEM_SOME_FAIL;
-	} else if (ejections_problem(&weights, arena, ret) || passive_checks_problem(vs, arena, ret)) {
-		return true;
-	} else if (w->inside_only) {
-		ret->kind = w->gap->kind;
-		text = xstrdup(w->gap->text);
-	} else {
-		return false;
+static struct tally tally_ejections(const struct weights *weights, bool counting)
+{
+	const struct wanted_vs *w = weights->vs;
+	struct tally tally = { .only_nodes = true };
+
+	for (size_t i = 0; i < w->n_rs; i++) {
+		const struct ejected *ejected = verdict_ejected(verdict_find(weights->verdicts, &w->rs[i].key), w->key.proto);
+
+		if (!ejected->cause || ejected_counts(ejected, w->sticky) != counting)
+			continue;
+		tally.only_nodes = tally.only_nodes && ejected->cause == EJECTED_NODE;
+		if (tally.n++)
+			continue;
+		(void)rs_format(&w->rs[i].key, tally.first);
+		tally.cause = ejection_text(ejected->cause);
 	}
-	advice = advice ? advice : problem_advice_for(ret->kind, service, r->options.facts.from_files);
-	ret->text = arena_strdup(arena, text);
-	ret->advice = arena_strdup(arena, advice);
-	return true;
+	return tally;
+}
+
+static void find_ejections(struct inquiry *q)
+{
+	const struct tally out = tally_ejections(&q->weights, true), kept = tally_ejections(&q->weights, false);
+	const char *repair = problem_info(PROBLEM_EJECTED)->advice;
+
+	if (out.n && q->weights.all_ejected)
+		add(q, PROBLEM_NONE_ANSWERS, xfmt("%s: no backend works, so none is ejected; %s %s", q->name, out.first, out.cause),
+		    repair);
+	else if (out.n)
+		add(q, PROBLEM_EJECTED, xfmt("%s: %zu of %u backends %s ejected; %s %s%s", q->name, out.n, q->w->n_rs,
+					     out.n == 1 ? "is" : "are", out.first, out.cause, outside_text(q->w)), NULL);
+	else if (weights_all_refuse(&q->weights))
+		add(q, PROBLEM_NONE_ANSWERS, xfmt("%s: its backends refuse connections", q->name),
+		    "does a program listen at their port? Start it, or correct the port in the EndpointSlice");
+	if (kept.n && !kept.only_nodes)
+		add(q, PROBLEM_SOME_DO_NOT_ANSWER, xfmt("%s: %zu of %u backends %s, but %s for now, because clients are sticky; %s %s",
+							q->name, kept.n, q->w->n_rs, kept.n == 1 ? "fails" : "fail",
+							kept.n == 1 ? "stays" : "stay", kept.first, kept.cause),
+		    "repair the backend; it is ejected if clients go on failing there");
+}
+
+void problems_of_vs(const struct reconcile *r, const struct seen_vs *vs, const struct wanted_vs *w, const char *service,
+		    struct arena *arena, struct vs_problems *ret)
+{
+	struct inquiry q = { r, vs, w, weights_of(&r->overrides, service, w), "", arena, ret };
+	struct view_problem counted = { 0 };
+
+	ret->n = 0;
+	(void)vs_format(&vs->key, q.name);
+	if (vs->present && !vs->ours) { /* then sluice decides nothing about its backends */
+		char options[VS_TEXT];
+		CLEANUP(free_p) char *advice = xfmt("%s %s", problem_info(PROBLEM_FOREIGN)->advice, vs_format_ipvsadm(&vs->key, options));
+
+		add(&q, PROBLEM_FOREIGN, xfmt("virtual server %s belongs to another program and is not changed", q.name), advice);
+		return;
+	}
+	find_refusal(&q);
+	find_scheduler(&q);
+	find_outage(&q);
+	find_failure(&q);
+	if (q.weights.verdicts) {
+		find_failing(&q);
+		find_ejections(&q);
+	}
+	if (!vs_problems_find(ret, PROBLEM_NONE_ANSWERS) && passive_checks_problem(vs, arena, &counted))
+		keep(&q, counted);
+	if (w->inside_only)
+		add(&q, w->gap->kind, xstrdup(w->gap->text), NULL);
 }
 
 /* The virtual servers of one port share its gap. The subject is not its text, because that has the number of endpoints. */
@@ -134,17 +215,14 @@ static const char *gap_subject(const struct compiled *compiled, const struct gap
 	return ret;
 }
 
-bool problem_is_of_dead_node(enum problem_kind kind, const struct weights *weights)
+static bool is_raised_elsewhere(const struct reconcile *r, enum problem_kind kind, const char *service, const struct wanted_vs *w)
 {
-	if (kind != PROBLEM_EJECTED)
-		return false;
-	for (size_t i = 0; i < weights->vs->n_rs; i++) {
-		const struct ejected *ejected = weight_ejection(weights, &weights->vs->rs[i].key);
+	if (kind == PROBLEM_EJECTED) { /* a dead node is one problem, though it may have backends of hundreds of Services */
+		const struct weights weights = weights_of(&r->overrides, service, w);
 
-		if (ejected && ejected->cause != EJECTED_NODE)
-			return false;
+		return tally_ejections(&weights, true).only_nodes;
 	}
-	return true;
+	return (kind == PROBLEM_KERNEL_BLOCKS || kind == PROBLEM_KERNEL_REFUSES) && failure_find(r, FAILURE_VS, &w->key);
 }
 
 static void check_vs(struct reconcile *r, const struct problem_check *check, const struct compiled *compiled,
@@ -152,8 +230,7 @@ static void check_vs(struct reconcile *r, const struct problem_check *check, con
 {
 	const struct seen_vs *vs = observed_vs(&r->observed, &w->key);
 	const char *service = check->area;
-	struct view_problem found;
-	struct weights weights;
+	struct vs_problems all;
 	char subject[VS_TEXT];
 
 	if (wanted_find(r->wanted, &w->key, NULL) != w) {
@@ -167,18 +244,16 @@ static void check_vs(struct reconcile *r, const struct problem_check *check, con
 	if (!r->dry && vs->present && vs->ours && vs->served && !vs->no_sched && !vs->unanswered && !vs->retry.tries &&
 	    !w->inside_only && !w->any_backup && !verdicts_of(&r->overrides.verdicts, service))
 		return; /* fast path */
-	if (!problem_of_vs(r, vs, w, service, arena, &found) || problem_info(found.kind)->severity == SEVERITY_NORMAL)
-		return;
-	if ((found.kind == PROBLEM_KERNEL_BLOCKS || found.kind == PROBLEM_KERNEL_REFUSES) && failure_find(r, FAILURE_VS, &w->key))
-		return; /* failures.c has raised it */
-	weights = weights_of(&r->overrides, service, w);
-	if (problem_is_of_dead_node(found.kind, &weights))
-		return;
-	if (w->gap && w->gap->kind == found.kind)
-		(void)gap_subject(compiled, w->gap, subject);
-	else
-		(void)vs_format(&w->key, subject);
-	problem_advise(problem_raise(check, found.kind, service, subject, "%s", found.text), found.advice);
+	problems_of_vs(r, vs, w, service, arena, &all);
+	for (const struct view_problem *p = all.v; p < all.v + all.n; p++) {
+		if (problem_info(p->kind)->severity == SEVERITY_NORMAL || is_raised_elsewhere(r, p->kind, service, w))
+			continue;
+		if (w->gap && w->gap->kind == p->kind)
+			(void)gap_subject(compiled, w->gap, subject);
+		else
+			(void)vs_format(&w->key, subject);
+		problem_advise(problem_raise(check, p->kind, service, subject, "%s", p->text), p->advice);
+	}
 }
 
 static void check_service(struct reconcile *r, const char *service, struct mono now, struct arena *arena)

@@ -1,7 +1,7 @@
 /* Writes views as JSON for the status page. Every list has a limit, and the number that is left out. */
 #include "serve/page_json.h"
 
-#include "core/weight/weight.h"
+#include "core/status/standing.h"
 #include "core/status/summary.h"
 #include "serve/status_json.h"
 
@@ -26,18 +26,33 @@ static json_t *moment(int64_t unix_ms)
 	return json_integer((unix_ms + 50) / 100 * 100);
 }
 
+static json_t *standing_json(const struct view_rs *rs, int64_t now_ms)
+{
+	struct standing_words words;
+	json_t *json;
+
+	if (!standing_words(rs, &words))
+		return json_null();
+	json = json_pack("{s:s, s:o, s:o, s:b}", "state", words.state, "since",
+			 words.since_ms < 0 ? json_null() : moment(now_ms - words.since_ms), "cause",
+			 status_word(text_str(&words.cause)), "notable", (int)words.notable);
+	text_fini(&words.cause);
+	return json;
+}
+
 static json_t *drain_json(const struct view_drain *d, int64_t now_ms)
 {
+	const struct view_rs row = standing_of_drain(d);
 	char vs[VS_TEXT], rs[RS_TEXT];
 	json_t *past = json_array();
 
 	for (size_t i = 0; i < d->n_past; i++)
 		(void)json_array_append_new(past, json_integer(d->past[i]));
-	return json_pack("{s:s, s:s, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "vs", vs_format(&d->vs, vs), "rs", rs_format(&d->rs, rs), "service",
+	return json_pack("{s:s, s:s, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "vs", vs_format(&d->vs, vs), "rs", rs_format(&d->rs, rs), "service",
 			 status_word(d->service), "since", moment(now_ms - d->age_ms), "limit",
 			 d->limit_left_ms < 0 ? json_null() : moment(now_ms + d->limit_left_ms), "start",
 			 number((uint64_t)d->active_start + d->inactive_start), "active", number(d->active), "inactive", number(d->inactive), "verdict",
-			 status_word(d->verdict), "past", past);
+			 status_word(d->verdict), "past", past, "standing", standing_json(&row, now_ms));
 }
 
 static int oldest_first(const void *a, const void *b)
@@ -140,7 +155,7 @@ static json_t *check_json(const struct view_check *check, int64_t unix_ms)
 		     : json_null();
 }
 
-/* Each as [address, weight, active, inactive, draining, check, why it is ejected, the note on its weight]. */
+/* Each as [address, weight, active, inactive, draining, check, why it is ejected, the note on its weight, standing]. */
 static json_t *real_json(const struct view_vs *vs, size_t most, int64_t unix_ms)
 {
 	json_t *list = json_array();
@@ -149,11 +164,11 @@ static json_t *real_json(const struct view_vs *vs, size_t most, int64_t unix_ms)
 	for (size_t i = 0; i < vs->n_rs && i < most; i++) {
 		const struct view_rs *rs = &vs->rs[i];
 
-		(void)json_array_append_new(list, json_pack("[s, i, I, I, b, o, s?, s?]", rs_format(&rs->key, text),
+		(void)json_array_append_new(list, json_pack("[s, i, I, I, b, o, s?, s?, o]", rs_format(&rs->key, text),
 							    (int)rs->attrs.weight, (json_int_t)rs->active,
 							    (json_int_t)rs->inactive, (int)rs->draining, check_json(rs->check, unix_ms),
 							    rs->ejected ? ejection_text(rs->ejected) : NULL,
-							    rs->note ? rs->note->word : NULL));
+							    rs->note ? rs->note->word : NULL, standing_json(rs, unix_ms)));
 	}
 	return list;
 }
@@ -172,6 +187,8 @@ static json_t *server_json(const struct view_vs *vs, size_t most, int64_t unix_m
 			 status_word(vs->port_name), "scheduler", status_word(vs->attrs.sched), "persistence",
 			 (json_int_t)(vs->attrs.flags & VS_FLAG_PERSISTENT ? vs->attrs.timeout_s : 0), "state", status_word(vs->state), "servers",
 			 number(vs->n_rs), "active", number(active), "inactive", number(inactive), "real", real_json(vs, most, unix_ms));
+	if (vs->weight_factor)
+		(void)json_object_set_new(object, "weightFactor", number(vs->weight_factor));
 	if (vs->text)
 		(void)json_object_set_new(object, "why", status_word(vs->text));
 	return object;

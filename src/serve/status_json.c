@@ -1,7 +1,7 @@
 /* Writes a view as JSON. */
 #include "serve/status_json.h"
 
-#include "core/weight/weight.h"
+#include "core/status/standing.h"
 #include "core/status/summary.h"
 #include "core/status/trace.h"
 
@@ -75,6 +75,20 @@ static json_t *check_json(const struct view_check *check)
 			 status_seconds(check->since_ms));
 }
 
+/* NULL: it serves, and there is no more to say. */
+static json_t *standing_json(const struct view_rs *rs)
+{
+	struct standing_words words;
+	json_t *json;
+
+	if (!standing_words(rs, &words))
+		return NULL;
+	json = json_pack("{s:s, s:o, s:o}", "state", words.state, "sinceSeconds", status_seconds(words.since_ms), "cause",
+			 status_word(text_str(&words.cause)));
+	text_fini(&words.cause);
+	return json;
+}
+
 static void add_vs(const void *of, size_t at, struct text *ret)
 {
 	const struct view_vs *vs = &((const struct view *)of)->vss[at];
@@ -86,9 +100,12 @@ static void add_vs(const void *of, size_t at, struct text *ret)
 		text_add(ret, ",\"reason\":\"%s\",\"text\":", vs->reason);
 		json_add_string(ret, vs->text);
 	}
+	if (vs->weight_factor)
+		text_add(ret, ",\"weightFactor\":%u", vs->weight_factor);
 	text_add(ret, ",\"realServers\":[");
 	for (size_t i = 0; i < vs->n_rs; i++) {
 		const struct view_rs *rs = &vs->rs[i];
+		json_t *standing = standing_json(rs);
 
 		text_add(ret, i ? ",{" : "{");
 		status_add_rs(ret, &rs->key, &rs->attrs);
@@ -102,6 +119,10 @@ static void add_vs(const void *of, size_t at, struct text *ret)
 		if (rs->check) {
 			text_add(ret, ",\"check\":");
 			status_add_json(ret, JSON_COMPACT, check_json(rs->check));
+		}
+		if (standing) {
+			text_add(ret, ",\"standing\":");
+			status_add_json(ret, JSON_COMPACT, standing);
 		}
 		text_add(ret, "}");
 	}
@@ -134,6 +155,7 @@ static json_t *holders(const struct view_drain *drain)
 
 static json_t *view_drain(const struct view_drain *drain)
 {
+	const struct view_rs row = standing_of_drain(drain);
 	char vs[VS_TEXT], rs[RS_TEXT];
 	json_t *object;
 
@@ -146,6 +168,7 @@ static json_t *view_drain(const struct view_drain *drain)
 	(void)json_object_set_new(object, "silentSeconds", status_seconds(drain->silent_ms));
 	if (drain->check)
 		(void)json_object_set_new(object, "check", check_json(drain->check));
+	(void)json_object_set_new(object, "standing", standing_json(&row));
 	if (drain->asked) {
 		(void)json_object_set_new(object, "states", status_states(drain));
 		(void)json_object_set_new(object, "holders", holders(drain));

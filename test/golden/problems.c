@@ -23,7 +23,7 @@ int main(void)
 
 			if (problem_first_of_reason(kind) == first)
 				printf("| `%s` | %s | %s | %s%s%s |\n", info->reason, effect(kind), info->meaning,
-				       info->advice ? info->advice : "see the problem's text", differs ? ". With files: " : "",
+				       info->advice, differs ? ". With files: " : "",
 				       differs ? files : "");
 			free(files);
 		}

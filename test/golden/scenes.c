@@ -2,7 +2,7 @@
 #include "golden/scenes.h"
 
 #include "base/text.h"
-#include "core/weight/weight.h"
+#include "core/status/standing.h"
 #include "core/status/trace.h"
 #include "serve/metrics.h"
 
@@ -56,8 +56,18 @@ static struct view_vs *add_vs(struct view *view, const char *key, const char *se
 
 static void add_rs(struct view_vs *server, const char *key, int weight, uint32_t active, uint32_t inactive)
 {
-	server->rs[server->n_rs++] = (struct view_rs){ rs(key), { .weight = (uint16_t)weight }, active, inactive, weight == 0,
-						       NULL, EJECTED_NOT, NULL };
+	server->rs[server->n_rs++] = (struct view_rs){ .key = rs(key), .attrs.weight = (uint16_t)weight, .active = active,
+						       .inactive = inactive, .draining = weight == 0 };
+}
+
+/* Gives the rows of draining backends the states of their drains. */
+static void follow_drains(struct view *view)
+{
+	for (const struct view_drain *d = view->drains; d < view->drains + view->n_drains; d++)
+		for (struct view_vs *server = view->vss; server < view->vss + view->n_vss; server++)
+			for (size_t i = 0; vs_cmp(&server->key, &d->vs) == 0 && i < server->n_rs; i++)
+				if (rs_cmp(&server->rs[i].key, &d->rs) == 0)
+					server->rs[i].standing = standing_of_drain(d).standing;
 }
 
 static struct view *starting(void)
@@ -130,6 +140,7 @@ static struct view *busy(void)
 	view->unclaimed[view->n_unclaimed++] = vs("[2001:db8:96::77]:53/udp");
 	view->addresses[view->n_addresses++] = (struct view_address){ vs("203.0.113.10:80/tcp").ip, true, true, -1 };
 	view->addresses[view->n_addresses++] = (struct view_address){ vs("10.96.0.78:1/tcp").ip, true, true, 4500 };
+	follow_drains(view);
 	return view;
 }
 
@@ -148,16 +159,30 @@ static struct view *checked(void)
 	server->rs[1].check = &failing;
 	server->rs[2].check = &unknown;
 	server->rs[server->n_rs++] = (struct view_rs){
-		.key = rs("192.0.2.19:8080"), .check = &passing, .note = weight_note(WEIGHT_STANDBY, false) };
+		.key = rs("192.0.2.19:8080"), .check = &passing, .note = weight_note(WEIGHT_STANDBY, false),
+		.standing = { .kind = STANDING_NOTED, .since_ms = -1 } };
+	add_rs(server, "192.0.2.20:8080", 0, 0, 0);
+	server->rs[4].check = &failing;
+	view->drains[1] = (struct view_drain){ .vs = server->key, .rs = server->rs[4].key, .service = "default/web", .age_ms = 12000,
+		.limit_left_ms = -1, .period_ms = 1000, .silent_ms = -1, .verdict = "drained", .check = &failing };
+	server = add_vs(view, "203.0.113.11:80/tcp", "default/shop", "http", "serving");
+	server->weight_factor = RAMP_STEPS;
+	add_rs(server, "192.0.2.31:8080", 10, 9, 40);
+	add_rs(server, "192.0.2.32:8080", 3, 2, 5);
+	server->rs[1].note = weight_note(WEIGHT_RISING, true);
+	server->rs[1].standing = (struct standing){ .kind = STANDING_NOTED, .step = 3, .since_ms = -1 };
 	view->drains[view->n_drains++] = (struct view_drain){
 		vs("203.0.113.10:80/tcp"), rs("192.0.2.12:8080"), "default/web", 12000, 3, 0, 1, 2, -1, 1000, -1, "keep", false, false,
 		{ 0 }, NULL, 0, NULL, 0, &failing };
+	view->n_drains++;
+	follow_drains(view);
 	return view;
 }
 
 static void add_ejected(struct view_vs *server, const char *key, uint32_t active, enum ejection why)
 {
-	server->rs[server->n_rs++] = (struct view_rs){ .key = rs(key), .active = active, .ejected = why };
+	server->rs[server->n_rs++] = (struct view_rs){ .key = rs(key), .active = active, .ejected = why,
+						       .standing = { .kind = STANDING_EJECTED, .fault = why, .since_ms = 75000 } };
 }
 
 /* A backend has crashed, and a node has died. */
@@ -267,8 +292,8 @@ static struct view *crowd(void)
 		server->n_rs = i % 997 == 5 ? 0 : i % 500 == 7 ? 30 : 1 + (size_t)i % 4;
 		server->rs = arena_alloc(view->arena, server->n_rs * sizeof(*server->rs));
 		for (size_t k = 0; k < server->n_rs; k++)
-			server->rs[k] = (struct view_rs){ nth_rs(i, (int)k), { .weight = 1 },
-				(uint32_t)(i * 7 + (int)k * 13) % 97, (uint32_t)(i * 3 + (int)k) % 40, false, NULL, EJECTED_NOT, NULL };
+			server->rs[k] = (struct view_rs){ .key = nth_rs(i, (int)k), .attrs.weight = 1,
+				.active = (uint32_t)(i * 7 + (int)k * 13) % 97, .inactive = (uint32_t)(i * 3 + (int)k) % 40 };
 	}
 	if (!mono_set(began))
 		began = mono_now();

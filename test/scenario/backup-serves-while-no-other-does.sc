@@ -4,7 +4,7 @@ endpoint web/http 10.1.0.5:8080 weight 3
 endpoint web/http 10.1.0.9:8080 slice sorry backup
 pass
 expect rs 10.1.0.9:8080 none; note 10.1.0.9:8080 standby; note 10.1.0.5:8080 none; problem none
-expect step default/web 1 of 2 get new connections; step default/web 10.1.0.9:8080 is a backup, and another backend serves
+expect step default/web 1 of 2 get new connections; step default/web 10.1.0.9:8080 standby: is a backup, and another backend serves
 # One that terminates still serves.
 endpoint web/http 10.1.0.5:8080 terminating
 pass

@@ -1,5 +1,5 @@
 /* Clauses of "expect …" about what commands and the log show. */
-#include "core/weight/weight.h"
+#include "core/status/standing.h"
 #include "core/status/summary.h"
 #include "core/status/trace.h"
 #include "scenario/statement.h"
@@ -150,6 +150,29 @@ bool ex_note(struct play *p, char **a, size_t n)
 				is = vs->rs[i].note ? vs->rs[i].note->word : "none";
 	view_free(view);
 	return word_is(n > 1 ? a[1] : NULL, is) ? true : play_fail(p, "it is: %s", is);
+}
+
+/* row RS WORDS: its state and cause in `sluice status` have these words; "serves" if it has none */
+bool ex_row(struct play *p, char **a, size_t n)
+{
+	CLEANUP(text_fini) struct text want = { 0 }, is = { 0 };
+	struct view *view = reconcile_view(p->w.r, NULL);
+	struct standing_words words;
+	char text[RS_TEXT];
+
+	for (size_t i = 1; i < n; i++)
+		text_add(&want, "%s%s", want.n ? " " : "", a[i]);
+	for (const struct view_vs *vs = view->vss; vs < view->vss + view->n_vss; vs++)
+		for (size_t i = 0; n && i < vs->n_rs; i++) {
+			if (!word_is(a[0], rs_format(&vs->rs[i].key, text)))
+				continue;
+			if (!standing_words(&vs->rs[i], &words))
+				words = (struct standing_words){ .state = "serves", .since_ms = -1 };
+			standing_add_line(&is, words.state, words.since_ms, text_str(&words.cause));
+			text_fini(&words.cause);
+		}
+	view_free(view);
+	return (want.n && strstr(text_str(&is), want.s)) || play_fail(p, "its row is: %s", is.n ? is.s : "missing");
 }
 
 /* step TARGET WORDS: a line of `sluice why` has these words */

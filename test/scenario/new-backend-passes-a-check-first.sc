@@ -9,7 +9,7 @@ expect way default/web refused first
 check 10.1.0.5:8080 of web passes
 pass
 expect ops rs-add 10.1.0.5:8080, serve 10.96.0.10:80/tcp; problem none
-expect step default/web 10.1.0.6:8080 is new, and waits for its first health check
+expect step default/web 10.1.0.6:8080 unchecked: is new, and waits for its first health check
 check 10.1.0.6:8080 of web fails
 pass
 expect ops none; first-line 1 of 2 backends fail

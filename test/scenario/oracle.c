@@ -1,5 +1,5 @@
-/* Computes all problems of Services from scratch, and compares them with the set that sluice keeps. */
-#include "core/status/refusal.h"
+/* Computes all problems of Services from scratch, and compares them with the set that sluice keeps. Which ones apply is worked
+ * out here, from the verdicts, the weights and the kernel's state. problems_of_vs() only lends its sentences, to find stale ones. */
 #include "reconcile/pass.h"
 #include "scenario/play.h"
 
@@ -52,6 +52,84 @@ static void add_service(void *ctx, const char *service, const struct compiled *c
 	}
 }
 
+/* What is true of the backends of one virtual server. */
+struct census {
+	size_t in_service, failing, unchecked, backups_in_kernel;
+	size_t ejected, ejected_alone; /* alone: not with its node */
+	size_t spared;                 /* the same, but clients are sticky */
+	size_t weighted, unanswering;  /* in the kernel */
+	bool all_refuse;
+};
+
+static struct census census_of(const struct weights *weights, const struct seen_vs *vs)
+{
+	const struct wanted_vs *w = weights->vs;
+	struct census c = { 0 };
+
+	for (size_t i = 0; i < w->n_rs; i++) {
+		const struct weight weight = weight_wanted(weights, &w->rs[i]);
+		const struct ejected *e = verdict_ejected(verdict_find(weights->verdicts, &w->rs[i].key), w->key.proto);
+		const struct seen_rs *seen = seen_rs_find(vs, &w->rs[i].key);
+		const bool spared = w->sticky && !e->firm, alone = e->cause && e->cause != EJECTED_NODE;
+
+		c.in_service += weight.value > 0;
+		c.failing += weight.why == WEIGHT_FAILING;
+		c.unchecked += weight.why == WEIGHT_UNCHECKED;
+		c.backups_in_kernel += w->rs[i].backup && seen && seen->attrs.weight;
+		c.ejected += e->cause && !spared;
+		c.ejected_alone += alone && !spared;
+		c.spared += alone && spared;
+		c.all_refuse = c.all_refuse || e->all_refuse;
+	}
+	for (size_t i = 0; vs->served && i < vs->n_rs; i++) {
+		c.weighted += vs->rs[i].attrs.weight > 0;
+		c.unanswering += vs->rs[i].attrs.weight && vs->rs[i].passive_check.fails;
+	}
+	return c;
+}
+
+/* One rule for each kind. */
+static void find_kinds(const struct reconcile *r, const struct seen_vs *vs, const struct weights *weights, bool *applies)
+{
+	const struct wanted_vs *w = weights->vs;
+	const struct census c = census_of(weights, vs);
+	const bool refuses = !c.in_service && !(vs->present && vs->served);
+	const bool on_backups = weights->on_backups && !weights->all_ejected && c.backups_in_kernel;
+	const bool all_fail = weights->all_fail && !on_backups;
+	const bool none_works = c.ejected ? weights->all_ejected : c.all_refuse;
+
+	applies[PROBLEM_DRAINED] = refuses && !c.failing && !c.unchecked && (w->n_rs || !w->gap);
+	applies[PROBLEM_UNCHECKED] = refuses && !c.failing && c.unchecked;
+	applies[PROBLEM_FAILING] = (refuses && c.failing) || (all_fail && r->overrides.refuse);
+	applies[PROBLEM_ALL_FAIL] = all_fail && !r->overrides.refuse;
+	applies[PROBLEM_SOME_FAIL] = c.failing && !refuses && !all_fail;
+	applies[PROBLEM_ON_BACKUPS] = on_backups;
+	applies[PROBLEM_NO_SCHEDULER] = !vs->present && vs->lacks_sched;
+	applies[PROBLEM_OLD_SCHEDULER] = vs->present && vs->no_sched && !vs_attrs_equal(&vs->attrs, &w->attrs);
+	applies[PROBLEM_EJECTED] = c.ejected_alone && !none_works;
+	applies[PROBLEM_NONE_ANSWERS] = none_works || (c.unanswering && c.unanswering == c.weighted);
+	applies[PROBLEM_SOME_DO_NOT_ANSWER] = c.spared || (!none_works && c.unanswering && c.unanswering < c.weighted);
+	if (w->gap && (w->inside_only || (refuses && !w->n_rs)))
+		applies[w->gap->kind] = w->gap->kind != PROBLEM_ELSEWHERE;
+}
+
+static void add_vs(struct oracle *o, const struct seen_vs *vs, const struct wanted_vs *w, const char *service)
+{
+	const struct weights weights = weights_of(&o->r->overrides, service, w);
+	bool applies[PROBLEM_KINDS] = { [PROBLEM_FOREIGN] = vs->present && !vs->ours };
+	struct vs_problems worded;
+
+	if (!applies[PROBLEM_FOREIGN])
+		find_kinds(o->r, vs, &weights, applies);
+	problems_of_vs(o->r, vs, w, service, o->arena, &worded);
+	for (enum problem_kind kind = 0; kind < PROBLEM_KINDS; kind++) {
+		const struct view_problem *p = vs_problems_find(&worded, kind);
+
+		if (applies[kind])
+			add(o, service, kind, p ? p->text : "(sluice has not found it)");
+	}
+}
+
 static int line_cmp(const void *a, const void *b)
 {
 	return strcmp(*(const char *const *)a, *(const char *const *)b);
@@ -92,13 +170,9 @@ bool play_check_problems(struct play *p)
 	MAP_EACH(&o.r->observed.vss, vs) {
 		const char *service;
 		const struct wanted_vs *w = wanted_find(o.r->wanted, &vs->key, &service);
-		const struct weights weights = weights_of(&o.r->overrides, vs->service, w);
-		struct view_problem found;
 
-		if (w && w->exposure != EXPOSURE_HOST && problem_of_vs(o.r, vs, w, service, o.arena, &found) &&
-		    found.kind != PROBLEM_ELSEWHERE && !is_of_kernel(found.kind) &&
-		    !problem_is_of_dead_node(found.kind, &weights))
-			add(&o, service, found.kind, found.text);
+		if (w && w->exposure != EXPOSURE_HOST)
+			add_vs(&o, vs, w, service);
 	}
 	join(&o, &computed);
 	for (const struct problem *open = o.r->problems.open; open; open = open->next)

@@ -7,7 +7,7 @@ expect vs 10.96.0.10:80/tcp sched wrr; rs 10.1.0.5:8080 weight 10; rs 10.1.0.6:8
 endpoint web/http 10.1.0.7:8080 slice large weight 3
 pass
 expect ops rs-add 10.1.0.7:8080; rs 10.1.0.7:8080 weight 3; note 10.1.0.7:8080 slow-start; problem none
-expect step default/web 10.1.0.7:8080 is new or back, and its weight still rises
+expect step default/web 10.1.0.7:8080 slow-start: has 10 % of its weight
 run 9999ms
 expect ops none
 run 1ms
@@ -15,7 +15,7 @@ expect ops rs-raise 10.1.0.7:8080; rs 10.1.0.7:8080 weight 6; log why=slow-start
 run 30s
 restart without-journal
 run 9s
-expect messages 0 rs-raise; rs 10.1.0.7:8080 weight 15; note 10.1.0.7:8080 slow-start
+expect messages 0 rs-raise; rs 10.1.0.7:8080 weight 15; note 10.1.0.7:8080 slow-start; row 10.1.0.7:8080 has 50 %
 run 40s
 expect rs 10.1.0.7:8080 weight 27
 run 1s

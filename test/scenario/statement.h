@@ -51,6 +51,7 @@ bool ex_backend(struct play *p, char **a, size_t n);
 bool ex_hook(struct play *p, char **a, size_t n);
 bool ex_outcome(struct play *p, char **a, size_t n);
 bool ex_state(struct play *p, char **a, size_t n);
+bool ex_row(struct play *p, char **a, size_t n);
 bool ex_note(struct play *p, char **a, size_t n);
 bool ex_ejected(struct play *p, char **a, size_t n);
 bool ex_step(struct play *p, char **a, size_t n);

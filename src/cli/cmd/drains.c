@@ -15,7 +15,7 @@ static const struct table_column now_columns[] = {
 };
 #define NARROW 9 /* columns */
 static const struct table_column operator_columns[] = { { "BACKEND", false }, { "SERVICE", false }, { "SINCE", false }, { "LIMIT", true } };
-static const struct table_column failing_columns[] = { { "SERVICE", false }, { "VIRTUAL SERVER", false }, { "REAL SERVER", false }, { "CHECK", false }, { "SINCE", false }, { "ANSWER", false } };
+static const struct table_column failing_columns[] = { { "SERVICE", false }, { "VIRTUAL SERVER", false }, { "REAL SERVER", false }, { "STATE", false } };
 static const struct table_column ended_columns[] = {
 	{ "SERVICE", false }, { "VIRTUAL SERVER", false }, { "REAL SERVER", false }, { "ENDED", false },
 	{ "TOOK", true },     { "CUT", true },		   { "OUTCOME", false },     { "NOTIFIED", true },
@@ -29,7 +29,7 @@ static const struct table_column holder_columns[] = {
 static const char *const now_spare[] = { "CHECK", "STATES", "VIRTUAL SERVER", "VERDICT", "LIMIT", "AGE", NULL };
 static const char *const ended_spare[] = { "NOTIFIED", "TOOK", "VIRTUAL SERVER", "CUT", NULL };
 static const char *const operator_spare[] = { "LIMIT", "SINCE", NULL };
-static const char *const failing_spare[] = { "SINCE", "VIRTUAL SERVER", NULL };
+static const char *const failing_spare[] = { "VIRTUAL SERVER", NULL };
 static const char *const holder_spare[] = { "FORGOTTEN IN", "VIRTUAL SERVER", "SERVICE", NULL };
 
 #define HOLDERS_TEXT "20" /* clients shown for one drain, at most */
@@ -242,14 +242,13 @@ static void draw_failing(const json_t *answer, const char *service, const struct
 
 	json_array_foreach(json_object_get(answer, "drains"), i, item) {
 		const json_t *check = json_object_get(item, "check");
-		char span[SPAN_TEXT];
+		CLEANUP(text_fini) struct text state = { 0 };
 
 		if (!is_of_service(item, service) || strcmp(member_text(check, "state"), "failing") != 0)
 			continue;
-		CLEANUP(free_p) char *since = xfmt("%s ago", seconds_format(json_object_get(check, "sinceSeconds"), span));
-
+		add_standing(item, &state);
 		table_row(&failing, (const char *[]){ name_of(item), member_text(item, "virtualServer"), member_text(item, "realServer"),
-						      member_text(check, "kind"), since, member_text(check, "answer") });
+						      text_str(&state) });
 	}
 	put_table(&failing, "\nout of service until their health checks pass:\n", failing_spare, options, ret);
 }

@@ -22,6 +22,7 @@ static const struct table_column columns[] = {
 };
 #define SERVERS_KEY "realServers"
 #define NARROW 8 /* columns */
+#define STATE_COLUMN 6
 
 /* Columns to drop if the terminal is too narrow, first one first. */
 static const char *const spare[] = { "VERDICT", "LIMIT", "SCHED", "AT START", "WEIGHT", "INACTIVE", NULL };
@@ -31,6 +32,8 @@ struct picture {
 	const json_t *answer;
 	json_t *drains; /* by drain_key(); owned */
 	size_t vs, refusing, rs, draining, ejected;
+	const json_t *multiplied; /* the first virtual server with a weightFactor; NULL: none */
+	bool more_multiplied;     /* of other Services */
 };
 
 static const char *number(char ret[24], double value)
@@ -82,58 +85,36 @@ static const json_t *drain_of(const struct picture *p, const json_t *vs, const j
 	return json_object_get(p->drains, drain_key(name, endpoint(rs, rs_text), key));
 }
 
-/* "draining 12s", "drained by operator 2m". */
-static void draining_text(const json_t *drain, char ret[64])
+/* A standby director has the same reason for all its backends, which is no news from the second one on. */
+static bool repeats_note(const json_t *rs, const json_t *before)
 {
-	char age[SPAN_TEXT];
+	const json_t *standing = json_object_get(rs, "standing");
 
-	(void)snprintf(ret, 64, "%s%s%s%s", strcmp(member_text(drain, "verdict"), "drained") == 0 ? "drained" : "draining",
-		       json_is_true(json_object_get(drain, "byHand")) ? " by operator" : "", drain ? " " : "",
-		       seconds_format(json_object_get(drain, "ageSeconds"), age));
+	return json_object_get(rs, "weightReason") && json_is_null(json_object_get(standing, "sinceSeconds")) &&
+	       json_equal(standing, json_object_get(before, "standing"));
 }
 
-/* "tcp passing 2h10m", "http failing 12s: status 503"; "" if it is not checked. */
-static void check_text(const json_t *check, struct text *ret)
-{
-	const char *answer = member_text(check, "answer");
-	char since[SPAN_TEXT];
-
-	if (!check)
-		return;
-	text_add(ret, "%s %s %s", member_text(check, "kind"), member_text(check, "state"), seconds_format(json_object_get(check, "sinceSeconds"), since));
-	if (strcmp(member_text(check, "state"), "passing") != 0 && *answer)
-		text_add(ret, ": %s", answer);
-}
-
-static void add_rs(struct table *table, struct picture *p, const json_t *vs, const json_t *rs)
+/* before: the real server in the row above; NULL: none. */
+static void add_rs(struct table *table, struct picture *p, const json_t *vs, const json_t *rs, const json_t *before)
 {
 	bool drains = json_is_true(json_object_get(rs, "draining"));
 	const json_t *drain = drains ? drain_of(p, vs, rs) : NULL, *start = json_object_get(drain, "start");
-	char where[80], weight[24], active[24], inactive[24], state[64] = "", then[24] = "", limit[SPAN_TEXT];
-	const json_t *ejected = json_object_get(rs, "ejected"), *note = json_object_get(rs, "weightReason");
-	struct text check = { 0 };
+	char where[80], weight[24], active[24], inactive[24], then[24] = "", limit[SPAN_TEXT];
+	CLEANUP(text_fini) struct text state = { 0 };
 
 	p->rs++;
 	p->draining += drains;
-	if (drains)
-		draining_text(drain, state);
-	if (note && drains)
-		text_add(&check, "%s%s", member_text(note, "cause"), json_object_get(rs, "check") ? "; " : "");
-	else if (note)
-		(void)snprintf(state, sizeof(state), "%s", member_text(note, "cause"));
-	if (ejected) {
-		p->ejected++;
-		(void)snprintf(state, sizeof(state), "ejected");
-		text_add(&check, "%s%s", member_text(ejected, "text"), json_object_get(rs, "check") ? "; " : "");
-	}
-	check_text(json_object_get(rs, "check"), &check);
+	p->ejected += json_object_get(rs, "ejected") != NULL;
+	if (repeats_note(rs, before))
+		text_add(&state, "%s", member_text(json_object_get(rs, "standing"), "state"));
+	else
+		add_standing(rs, &state);
 	if (start)
 		(void)number(then, member_number(start, "active") + member_number(start, "inactive"));
 	table_row(table, (const char *[]){ "  ->", endpoint(rs, where), member_text(rs, "forwarding"), number(weight, member_number(rs, "weight")),
 					   number(active, member_number(rs, "activeConnections")),
-					   number(inactive, member_number(rs, "inactiveConnections")), state, check.n ? check.s : NULL, then,
+					   number(inactive, member_number(rs, "inactiveConnections")), text_str(&state), NULL, then,
 					   seconds_format(json_object_get(drain, "limitSecondsLeft"), limit), member_text(drain, "verdict") });
-	text_fini(&check);
 }
 
 static void add_vs(struct table *table, struct picture *p, const json_t *vs)
@@ -152,11 +133,15 @@ static void add_vs(struct table *table, struct picture *p, const json_t *vs)
 		inactive += member_number(rs, "inactiveConnections");
 	}
 	p->vs++;
+	if (json_object_get(vs, "weightFactor")) {
+		p->multiplied = p->multiplied ? p->multiplied : vs;
+		p->more_multiplied = p->more_multiplied || strcmp(service, member_text(p->multiplied, "service")) != 0;
+	}
 	p->refusing += strcmp(member_text(vs, "state"), "refusing") == 0;
 	table_row(table, (const char *[]){ member_text(vs, "protocol"), endpoint(vs, where), member_text(vs, "scheduler"), NULL,
 					   number(active_text, active), number(inactive_text, inactive), member_text(vs, "state"), name, NULL, NULL, NULL });
 	json_array_foreach(servers, i, rs)
-		add_rs(table, p, vs, rs);
+		add_rs(table, p, vs, rs, i ? json_array_get(servers, i - 1) : NULL);
 	json_decref(servers);
 }
 
@@ -282,7 +267,8 @@ static void add_summary(const struct picture *p, struct text *ret)
 
 static bool draw(const json_t *answer, const char *service, const struct screen_options *options, struct text *ret)
 {
-	struct table table = { .columns = columns, .n_columns = screen_wide(options) ? ARRAY_SIZE(columns) : NARROW };
+	struct table table = { .columns = columns, .n_columns = screen_wide(options) ? ARRAY_SIZE(columns) : NARROW,
+			       .spills = STATE_COLUMN };
 	bool bare = options->no_headers;
 	struct picture p = { .answer = answer, .drains = index_drains(json_object_get(answer, "drains")) };
 	const json_t *servers = json_object_get(answer, "virtualServers"), *vs;
@@ -307,6 +293,9 @@ static bool draw(const json_t *answer, const char *service, const struct screen_
 		text_add(ret, "no virtual servers%s\n", json_is_false(json_object_get(answer, "synced")) ? " are known yet" :
 							screen_namespace(options) && !service ? " in this namespace" : "");
 	table_fini(&table);
+	if (!bare && p.multiplied)
+		text_add(ret, "\nsluice/slow-start multiplies the weights of %s%s by %.0f.\n", member_text(p.multiplied, "service"),
+			 p.more_multiplied ? " and others" : "", member_number(p.multiplied, "weightFactor"));
 	if (!bare && service)
 		add_reasons(answer, service, ret);
 	if (!bare)

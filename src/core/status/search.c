@@ -1,7 +1,7 @@
 /* Finds, sorts and pages virtual servers. */
 #include "core/status/search.h"
 
-#include "base/text.h"
+#include "core/status/standing.h"
 
 #include <string.h>
 
@@ -43,9 +43,14 @@ static void describe(const struct view_vs *vs, bool with_servers, struct text *t
 	text_add(to, "%s %s %s %s %s", vs->service, vs->port_name, vs_format(&vs->key, text), vs->attrs.sched, vs->state);
 	for (size_t i = 0; with_servers && i < vs->n_rs; i++)
 		text_add(to, " %s", rs_format(&vs->rs[i].key, text));
-	for (size_t i = 0; i < vs->n_rs; i++)
-		if (vs->rs[i].ejected)
-			text_add(to, " ejected");
+	for (size_t i = 0; i < vs->n_rs; i++) {
+		struct standing_words words;
+
+		if (vs->rs[i].standing.kind == STANDING_SERVES || !standing_words(&vs->rs[i], &words))
+			continue;
+		text_add(to, " %s", words.state);
+		text_fini(&words.cause);
+	}
 	lower(to->s);
 }
 

@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "core/doctor/doctor.h"
+#include "core/status/standing.h"
 
 #include <errno.h>
 #include <string.h>
@@ -128,36 +129,63 @@ static bool pass_guard(const struct trace_query *ask, struct arena *arena, struc
 	return false;
 }
 
-/* Lists the ejected backends, or else those with a note. Returns how many of them the kernel does not have. */
-static size_t list_reasons(const struct trace_query *ask, bool ejected, struct text *ret)
+/* Some backends, each with its state and cause. */
+struct roll {
+	struct text text;
+	size_t n;
+};
+
+static void roll_add(struct roll *roll, const struct view_rs *rs)
+{
+	struct standing_words words;
+	char at[RS_TEXT];
+
+	if (roll->n++ >= SHOWN || !standing_words(rs, &words))
+		return;
+	text_add(&roll->text, "%s%s ", roll->text.n ? ". " : "", rs_format(&rs->key, at));
+	standing_add_line(&roll->text, words.state, words.since_ms, text_str(&words.cause));
+	text_fini(&words.cause);
+}
+
+/* Makes it a step, unless it is empty, and frees it. */
+static void roll_end(struct roll *roll, struct trace *trace, struct arena *arena, const char *at)
+{
+	if (roll->n > SHOWN)
+		text_add(&roll->text, ". And %zu more", roll->n - SHOWN);
+	if (roll->n)
+		add(trace, arena, at, xstrdup(text_str(&roll->text)));
+	text_fini(&roll->text);
+}
+
+/* Those that fail their checks come later, with the answers. */
+static void add_causes(const struct trace_query *ask, struct arena *arena, struct trace *trace)
 {
 	const struct wanted_vs *w = ask->wanted;
 	const struct weights weights = weights_of(ask->overrides, ask->service, w);
-	size_t n = 0, absent = 0;
-	char text[RS_TEXT];
+	struct roll ejected = { 0 }, others = { 0 };
 
-	for (const struct wanted_rs *rs = w->rs; rs < w->rs + w->n_rs; rs++) {
-		const struct seen_rs *seen = seen_rs_find(ask->vs, &rs->key);
-		const struct weight weight = weight_wanted(&weights, rs);
-		const struct weight_note *note = weight_note(weight.why, seen && seen->attrs.weight);
+	for (size_t i = 0; i < w->n_rs; i++) {
+		const struct view_rs row = standing_row(&weights, seen_rs_find(ask->vs, &w->rs[i].key), &w->rs[i], ask->now);
 
-		if (ejected ? !weight.ejected : !note)
-			continue;
-		absent += !seen;
-		if (n++ < SHOWN)
-			text_add(ret, "%s%s %s", n > 1 ? "; " : "", rs_format(&rs->key, text),
-				 ejected ? ejection_text(weight.ejected->cause) : note->text);
+		if (row.standing.kind != STANDING_SERVES && !row.standing.fails_check)
+			roll_add(row.ejected ? &ejected : &others, &row);
 	}
-	if (n > SHOWN)
-		text_add(ret, "; and %zu more", n - SHOWN);
-	return absent;
+	roll_end(&ejected, trace, arena, "ejected");
+	roll_end(&others, trace, arena, "weights");
+}
+
+static size_t count_backends(const struct trace_query *ask)
+{
+	size_t n = ask->vs->n_rs;
+
+	for (size_t i = 0; i < ask->wanted->n_rs; i++)
+		n += !seen_rs_find(ask->vs, &ask->wanted->rs[i].key);
+	return n;
 }
 
 static void add_backends(const struct trace_query *ask, struct arena *arena, struct trace *trace)
 {
 	const struct seen_vs *vs = ask->vs;
-	CLEANUP(text_fini) struct text ejected = { 0 }, notes = { 0 };
-	const size_t n_all = vs->n_rs + list_reasons(ask, true, &ejected) + list_reasons(ask, false, &notes);
 	struct text list = { 0 };
 	char rs[RS_TEXT] = "";
 	size_t n = 0;
@@ -171,11 +199,8 @@ static void add_backends(const struct trace_query *ask, struct arena *arena, str
 					       ask->wanted->inside_only ? "; pods and the node reach the endpoints on other nodes" : ""));
 	if (strcmp(vs->attrs.sched, "sh") == 0)
 		add(trace, arena, "hash", xstrdup("a node that got the backends in another order chooses others; with mh it hardly does"));
-	add(trace, arena, "backends", xfmt("%zu of %zu get new connections%s", n, n_all, text_str(&list)));
-	if (ejected.n)
-		add(trace, arena, "ejected", xstrdup(ejected.s));
-	if (notes.n)
-		add(trace, arena, "weights", xstrdup(notes.s));
+	add(trace, arena, "backends", xfmt("%zu of %zu get new connections%s", n, count_backends(ask), text_str(&list)));
+	add_causes(ask, arena, trace);
 	text_fini(&list);
 }
 
@@ -207,35 +232,25 @@ static bool add_masquerade(const struct trace_query *ask, struct arena *arena, s
 	return exposure == EXPOSURE_CLUSTER && text != node && !ask->pods_known;
 }
 
-static void find_failing(const struct trace_query *ask, struct arena *arena, struct trace *trace)
+static void find_failing(const struct trace_query *ask, const struct weights *weights, struct arena *arena, struct trace *trace)
 {
 	const struct wanted_vs *w = ask->wanted;
-	const struct service_verdicts *verdicts = verdicts_of(&ask->overrides->verdicts, ask->service);
 
-	if (!verdicts || !verdicts->n_failing)
+	if (!weights->verdicts || !weights->verdicts->n_failing)
 		return;
 	trace->failing = arena_alloc(arena, w->n_rs * sizeof(*trace->failing));
-	for (size_t i = 0; i < w->n_rs; i++)
-		if (verdict_find(verdicts, &w->rs[i].key)->check == VERDICT_FAILS)
-			trace->failing[trace->n_failing++] = w->rs[i].key;
+	for (const struct wanted_rs *rs = w->rs; rs && rs < w->rs + w->n_rs; rs++)
+		if (verdict_find(weights->verdicts, &rs->key)->check == VERDICT_FAILS)
+			trace->failing[trace->n_failing++] = standing_row(weights, seen_rs_find(ask->vs, &rs->key), rs, ask->now);
 }
 
-void trace_add_checks(struct trace *trace, struct arena *arena,
-		      const char *(*answer)(const void *ctx, const char *service, const struct rs_key *rs), const void *ctx)
+void trace_add_checks(struct trace *trace, struct arena *arena)
 {
-	struct text list = { 0 };
-	char rs[RS_TEXT];
+	struct roll failing = { 0 };
 
-	for (size_t i = 0; i < trace->n_failing && i < SHOWN; i++) {
-		const char *last = answer(ctx, trace->service, &trace->failing[i]);
-
-		text_add(&list, "%s%s fails: %s", i ? "; " : "", rs_format(&trace->failing[i], rs), last && *last ? last : "no answer since the start of sluice");
-	}
-	if (trace->n_failing > SHOWN)
-		text_add(&list, "; and %zu more", trace->n_failing - SHOWN);
-	if (trace->n_failing)
-		add(trace, arena, "health checks", xstrdup(text_str(&list)));
-	text_fini(&list);
+	for (size_t i = 0; i < trace->n_failing; i++)
+		roll_add(&failing, &trace->failing[i]);
+	roll_end(&failing, trace, arena, "health checks");
 }
 
 void trace_find(const struct trace_query *ask, struct arena *arena, struct trace *ret)
@@ -249,7 +264,7 @@ void trace_find(const struct trace_query *ask, struct arena *arena, struct trace
 	(void)vs_format(&vs->key, text);
 	(void)ip_format(&vs->key.ip, ip);
 	*ret = (struct trace){ .to = arena_strdup(arena, text), .service = arena_strdup(arena, ask->service), .port_name = arena_strdup(arena, ask->wanted->port_name) };
-	find_failing(ask, arena, ret);
+	find_failing(ask, &weights, arena, ret);
 	if (!ask->wanted->by_key && !vs->addr->bound) {
 		add(ret, arena, "address", xfmt("%s is not an address of this node yet, so packets leave it", ip));
 		if (ask->problem)

@@ -35,7 +35,7 @@ struct trace {
 	enum trace_end end;
 	const char *why;       /* one sentence */
 	const char *advice;    /* NULL: nothing to do */
-	struct rs_key *failing; /* the backends whose health checks fail */
+	struct view_rs *failing; /* the backends whose health checks fail */
 	size_t n_failing;
 	struct rs_key *remote;  /* backends in service whose packets pass this node in both directions; set by the caller */
 	size_t n_remote;
@@ -49,6 +49,7 @@ struct trace_query {
 	const char *service;
 	const struct view_problem *problem; /* NULL: none */
 	const struct weight_overrides *overrides;
+	struct mono now;
 	struct ip client;
 	enum trace_client kind;
 	bool from_files;
@@ -56,9 +57,8 @@ struct trace_query {
 };
 /* Texts are in arena. */
 void trace_find(const struct trace_query *ask, struct arena *arena, struct trace *ret);
-/* Adds a step with the last answers of the failing health checks. answer() returns NULL or "" if there is none. */
-void trace_add_checks(struct trace *trace, struct arena *arena,
-		      const char *(*answer)(const void *ctx, const char *service, const struct rs_key *rs), const void *ctx);
+/* Adds a step for trace->failing, once the caller has set their checks. */
+void trace_add_checks(struct trace *trace, struct arena *arena);
 
 struct host_info;
 /* Ends it at a firewall or a setting of the node that stops host->client. Overwrites host->services and host->backends. */

@@ -29,7 +29,9 @@ static int rank_of(const struct view_problem *p)
 {
 	if (p->kind == PROBLEM_NODE || p->kind == PROBLEM_DEAD_NODE) /* they cause others */
 		return 0;
-	return problem_is(p->kind, TRAIT_REFUSES) ? 1 : p->file ? 2 : 3;
+	if (problem_is(p->kind, TRAIT_REFUSES) || p->file)
+		return problem_is(p->kind, TRAIT_REFUSES) ? 1 : 2;
+	return p->kind == PROBLEM_ON_BACKUPS || p->kind == PROBLEM_ALL_FAIL ? 3 : 4; /* they say more than those of single backends */
 }
 
 static int sentence_cmp(const struct view_problem *a, const struct view_problem *b)

@@ -33,6 +33,29 @@ struct view_check {
 	const char *answer;   /* the last one: "connection refused"; "": none yet */
 	int64_t since_ms;     /* for how long it has had this state */
 };
+/* What core/status/standing words. */
+enum standing_kind {
+	STANDING_SERVES,
+	STANDING_NOTED, /* view_rs.note */
+	STANDING_PENDING,
+	STANDING_DRAINS,
+	STANDING_OPERATOR_DRAINS,
+	STANDING_OPERATOR_DRAINED,
+	STANDING_FAILS,
+	STANDING_ALL_FAIL, /* so it stays in service */
+	STANDING_EJECTED,
+	STANDING_ON_TRIAL,
+	STANDING_STICKY,      /* its ejection is not firm, and would move clients */
+	STANDING_LAST_RESORT, /* its ejection would leave no backend */
+	STANDING_UNANSWERED,  /* by the kernel's counters */
+};
+struct standing {
+	enum standing_kind kind : 8;
+	enum ejection fault : 8; /* even if it stays in service */
+	bool fails_check;
+	uint8_t step;     /* of a slow start; 0: none */
+	int64_t since_ms; /* for how long it has had this kind; < 0: unknown */
+};
 struct weight_note;
 struct view_rs {
 	struct rs_key key;
@@ -40,8 +63,9 @@ struct view_rs {
 	uint32_t active, inactive;
 	bool draining;
 	const struct view_check *check; /* NULL: it is not checked */
-	enum ejection ejected;          /* an ejected one is listed even if the kernel does not have it */
-	const struct weight_note *note; /* so is one with a note; static; NULL: none */
+	enum ejection ejected;
+	const struct weight_note *note; /* static; NULL: none */
+	struct standing standing;
 };
 struct view_vs {
 	struct vs_key key;
@@ -50,8 +74,9 @@ struct view_vs {
 	const char *port_name;
 	const char *state;    /* vs_state_word() */
 	const char *reason, *text; /* why it does not serve, as in struct view_problem; NULL: nothing is known to be wrong */
-	struct view_rs *rs;
+	struct view_rs *rs;   /* those of the kernel, and the wanted ones that it lacks */
 	size_t n_rs;
+	unsigned weight_factor; /* a slow start multiplies all weights by it; 0: none */
 };
 struct view_drain {
 	struct vs_key vs;

@@ -51,14 +51,16 @@ static void add_way(struct traces *traces, struct seen_vs *vs, const struct want
 	const struct kernel_traffic *traffic = &r->facts.traffic;
 	const struct ip client = traces->target->client.family == vs->key.ip.family ? traces->target->client : (struct ip){ 0 };
 	struct trace_query ask = {
-		.vs = vs, .wanted = w, .service = service, .overrides = &r->overrides,
+		.vs = vs, .wanted = w, .service = service, .overrides = &r->overrides, .now = pass_now(r),
 		.client = client, .kind = client_of(r, &client), .masquerade_all = traffic->masquerade_all,
 		.pods_known = *traffic->pod_device || traffic->n_pod_cidrs, .from_files = r->options.facts.from_files,
 	};
-	struct view_problem problem;
+	struct vs_problems problems;
 
-	if (problem_of_vs(r, vs, w, service, traces->arena, &problem))
-		ask.problem = &problem;
+	problems_of_vs(r, vs, w, service, traces->arena, &problems);
+	ask.problem = vs->served ? vs_problems_find(&problems, PROBLEM_NONE_ANSWERS) : NULL;
+	if (!ask.problem && problems.n)
+		ask.problem = problems.v;
 	trace_find(&ask, traces->arena, vec_push(&traces->list));
 	add_remote(traces, vs, &traces->list.v[traces->list.n - 1]);
 }

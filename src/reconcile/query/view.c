@@ -2,6 +2,7 @@
 #include "reconcile/pass.h"
 
 #include "core/status/refusal.h"
+#include "core/status/standing.h"
 #include "core/doctor/host_info.h"
 
 #include <string.h>
@@ -14,13 +15,6 @@ static const char *keep(struct view *view, const char *s)
 bool report_vs_shown(const struct seen_vs *vs, const struct wanted_vs *w)
 {
 	return w ? w->exposure != EXPOSURE_HOST : vs->present && vs->ours;
-}
-
-static void add_rs(struct view_vs *out, const struct seen_rs *rs)
-{
-	struct view_rs *v = &out->rs[out->n_rs++];
-
-	*v = (struct view_rs){ rs->key, rs->attrs, rs->active, rs->inactive, rs->drain->on, NULL, EJECTED_NOT, NULL };
 }
 
 static int view_vs_cmp(const void *a, const void *b)
@@ -38,27 +32,39 @@ static int view_rs_cmp(const void *a, const void *b)
 	return rs_cmp(a, &((const struct view_rs *)b)->key);
 }
 
-/* The kernel does not have all backends with a reason, such as ejected UDP backends, so they get a row here. */
-static void add_reasons(const struct reconcile *r, struct view_vs *out, const struct wanted_vs *w)
+/* False: each wanted backend has its plain weight, or is about to. */
+static bool has_causes(const struct reconcile *r, const struct seen_vs *vs, const struct wanted_vs *w, const char *service)
 {
-	const struct weights weights = weights_of(&r->overrides, out->service, w);
-	const size_t n_seen = out->n_rs;
+	return verdicts_of(&r->overrides.verdicts, service) || weights_have_notes(w) || r->overrides.drains.list.n ||
+	       vs->unanswered || vs->retry.tries || vs->lacks_sched;
+}
 
-	for (const struct wanted_rs *want = w->rs; want < w->rs + w->n_rs; want++) {
-		const struct weight weight = weight_wanted(&weights, want);
-		struct view_rs *rs;
+/* The kernel lacks some wanted backends, such as UDP ones that are out of service. They get a row too. w NULL: no causes. */
+static void add_rows(const struct reconcile *r, const struct seen_vs *vs, const struct wanted_vs *w, const char *service,
+		     struct view *view, struct view_vs *out)
+{
+	const struct weights weights = weights_of(&r->overrides, service, w);
+	const struct mono now = pass_now(r);
 
-		if (!weight.ejected && !weight_note(weight.why, false))
-			continue;
-		rs = bsearch(&want->key, out->rs, n_seen, sizeof(*out->rs), view_rs_cmp);
-		if (!rs) {
-			rs = &out->rs[out->n_rs++];
-			*rs = (struct view_rs){ .key = want->key };
-		}
-		rs->ejected = weight.ejected ? weight.ejected->cause : EJECTED_NOT;
-		rs->note = weight_note(weight.why, rs->attrs.weight);
-	}
-	sort_rows(out->rs, out->n_rs, sizeof(*out->rs), view_rs_cmp);
+	out->rs = arena_alloc(view->arena, (vs->n_rs + (w ? w->n_rs : 0)) * sizeof(*out->rs));
+	for (size_t i = 0; i < vs->n_rs; i++)
+		out->rs[out->n_rs++] = standing_row(&weights, &vs->rs[i], w ? wanted_vs_find(w, &vs->rs[i].key) : NULL, now);
+	for (size_t i = 0; w && i < w->n_rs; i++)
+		if (!seen_rs_find(vs, &w->rs[i].key))
+			out->rs[out->n_rs++] = standing_row(&weights, NULL, &w->rs[i], now);
+	if (out->n_rs > vs->n_rs)
+		sort_rows(out->rs, out->n_rs, sizeof(*out->rs), view_rs_cmp);
+}
+
+/* As struct offers has it: only if they all fit. */
+static unsigned weight_factor(const struct reconcile *r, const struct wanted_vs *w, const char *service)
+{
+	const struct service_entry *entry = w && w->slow_start_ms ? model_entry(r->model, service) : NULL;
+
+	for (size_t i = 0; entry && i < entry->slices.n; i++)
+		if (entry->slices.v[i]->weight > UINT16_MAX / RAMP_STEPS)
+			return 0;
+	return entry ? RAMP_STEPS : 0;
 }
 
 /* Otherwise the numbers of connections may be as old as the last audit. */
@@ -98,8 +104,8 @@ static void add_vss(const struct reconcile *r, struct view *view, const struct v
 	MAP_EACH(&r->observed.vss, vs) {
 		const char *service = vs->service;
 		const struct wanted_vs *w = is_asked(ask, vs->service) ? wanted_find(r->wanted, &vs->key, &service) : NULL;
-		const bool reasons = w && (verdicts_of(&r->overrides.verdicts, service) || weights_have_notes(w));
-		struct view_problem problem;
+		const bool causes = w && (vs->ours || !vs->present) && has_causes(r, vs, w, service);
+		struct vs_problems problems;
 		struct view_vs *out;
 
 		if (!is_asked(ask, vs->service) || !report_vs_shown(vs, w))
@@ -111,17 +117,16 @@ static void add_vss(const struct reconcile *r, struct view *view, const struct v
 			.service = keep(view, service),
 			.port_name = keep(view, w ? w->port_name : ""),
 			.state = state_word(r, vs, w),
-			.rs = arena_alloc(view->arena, (vs->n_rs + (w && reasons ? w->n_rs : 0)) * sizeof(*out->rs)),
+			.weight_factor = weight_factor(r, w, service),
 		};
-		if (w && (!vs->served || vs->unanswered || w->inside_only || reasons) &&
-		    problem_of_vs(r, vs, w, service, view->arena, &problem)) {
-			out->reason = problem_info(problem.kind)->reason;
-			out->text = problem.text;
+		problems.n = 0;
+		if (w && (!vs->served || w->inside_only || causes))
+			problems_of_vs(r, vs, w, service, view->arena, &problems);
+		if (problems.n) {
+			out->reason = problem_info(problems.v[0].kind)->reason;
+			out->text = problems.v[0].text;
 		}
-		for (size_t i = 0; i < vs->n_rs; i++)
-			add_rs(out, &vs->rs[i]);
-		if (reasons)
-			add_reasons(r, out, w);
+		add_rows(r, vs, causes ? w : NULL, service, view, out);
 		if (n <= COUNTED_NOW && vs->present && !r->dry)
 			count_now(r, out);
 	}

@@ -150,7 +150,7 @@ static void the_first_answer_decides_if_asked_for(void **state)
 
 static void assert_way_says(const struct bench *b, const struct rs_key *rs, const char *says)
 {
-	const struct wanted_rs backends[] = { { .key = *rs } };
+	const struct wanted_rs backends[] = { { .key = *rs, .weight = 1 } };
 	const struct wanted_vs wanted = { .port_name = "", .rs = backends, .n_rs = 1 };
 	struct seen_addr addr = { .bound = true };
 	struct seen_vs vs = { .present = true, .served = true, .addr = &addr };
@@ -159,7 +159,7 @@ static void assert_way_says(const struct bench *b, const struct rs_key *rs, cons
 	struct trace trace;
 	struct view view = { .arena = arena_new(), .traces = &trace, .n_traces = 1 };
 	char at[RS_TEXT];
-	CLEANUP(free_p) char *text = xfmt("%s fails: %s", rs_format(rs, at), says);
+	CLEANUP(free_p) char *text = xfmt(": %s; stays in service", says);
 
 	assert_int_equal(vs_parse("10.96.0.10:80/tcp", &vs.key), 0);
 	assert_true(verdicts_set_check(&overrides.verdicts, "default/web", rs, VERDICT_FAILS, MONO_NEVER));
@@ -167,7 +167,8 @@ static void assert_way_says(const struct bench *b, const struct rs_key *rs, cons
 	checker_view(b->checker, &view);
 	assert_int_equal(trace.end, TRACE_UNANSWERED);
 	assert_string_equal(trace.steps[trace.n_steps - 1].at, "health checks");
-	assert_string_equal(trace.steps[trace.n_steps - 1].text, text);
+	assert_non_null(strstr(trace.steps[trace.n_steps - 1].text, rs_format(rs, at)));
+	assert_non_null(strstr(trace.steps[trace.n_steps - 1].text, text));
 	weight_overrides_fini(&overrides);
 	arena_free(view.arena);
 }

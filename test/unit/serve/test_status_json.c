@@ -15,13 +15,13 @@ static struct view_address addresses[2];
 
 static struct view full(void)
 {
-	servers[0] = (struct view_rs){ rs_of("10.1.0.5:8080"), { .weight = 1 }, 3, 12, false, NULL, EJECTED_NOT, NULL };
+	servers[0] = (struct view_rs){ rs_of("10.1.0.5:8080"), { .weight = 1 }, 3, 12, false, NULL, EJECTED_NOT, NULL, { 0 } };
 	servers[1] = (struct view_rs){ rs_of("10.1.0.6:8080"), { 0, { FORWARD_GUE, 1, 6080 } }, 4000000000u, 1, true, NULL,
-				       EJECTED_NOT, NULL };
+				       EJECTED_NOT, NULL, { 0 } };
 	virtuals[0] = (struct view_vs){ vs_of("10.96.0.10:80/tcp"), { "wlc", VS_FLAG_PERSISTENT | VS_FLAG_HASHED, 10800 }, "default/web",
-					"http", "serving", NULL, NULL, servers, 2 };
+					"http", "serving", NULL, NULL, servers, 2, 0 };
 	virtuals[1] = (struct view_vs){ vs_of("[fd00::10]:53/udp"), { "rr", VS_FLAG_HASHED, 360 }, "kube-system/dns", "", "refusing",
-					"NoEndpoint", "it has none", NULL, 0 };
+					"NoEndpoint", "it has none", NULL, 0, 0 };
 	drains[0] = (struct view_drain){ vs_of("10.96.0.10:80/tcp"), rs_of("10.1.0.6:8080"), "default/web", 12345, 5, 0, 4, 1, -1, 1000, -1,
 					 "keep", true, false, { 0 }, NULL, 0, NULL, 0, NULL };
 	drains[1] = (struct view_drain){ vs_of("[fd00::10]:53/tcp"), rs_of("[fd00::5]:53"), "", 0, 0, 0, 0, 0, 59650, 250, -1, "settle",
@@ -90,10 +90,12 @@ static void status_has_its_promised_form(void **state)
 	       "\"service\":\"kube-system/dns\",\"portName\":\"\",\"state\":\"refusing\",\"reason\":\"NoEndpoint\",\"text\":\"it has none\",\"realServers\":[]}],"
 	       "\"drains\":[{\"virtualServer\":\"10.96.0.10:80/tcp\",\"realServer\":\"10.1.0.6:8080\",\"service\":\"default/web\","
 	       "\"ageSeconds\":12.345,\"start\":{\"active\":5,\"inactive\":0},\"now\":{\"active\":4,\"inactive\":1},"
-	       "\"limitSecondsLeft\":null,\"checkEverySeconds\":1.0,\"verdict\":\"keep\",\"byHand\":true,\"silentSeconds\":null},"
+	       "\"limitSecondsLeft\":null,\"checkEverySeconds\":1.0,\"verdict\":\"keep\",\"byHand\":true,\"silentSeconds\":null,"
+	       "\"standing\":{\"state\":\"draining by operator\",\"sinceSeconds\":12.345,\"cause\":\"\"}},"
 	       "{\"virtualServer\":\"[fd00::10]:53/tcp\",\"realServer\":\"[fd00::5]:53\",\"service\":\"\",\"ageSeconds\":0.0,"
 	       "\"start\":{\"active\":0,\"inactive\":0},\"now\":{\"active\":0,\"inactive\":0},\"limitSecondsLeft\":59.65,"
-	       "\"checkEverySeconds\":0.25,\"verdict\":\"settle\",\"byHand\":false,\"silentSeconds\":null}],"
+	       "\"checkEverySeconds\":0.25,\"verdict\":\"settle\",\"byHand\":false,\"silentSeconds\":null,"
+	       "\"standing\":{\"state\":\"draining\",\"sinceSeconds\":0.0,\"cause\":\"\"}}],"
 	       "\"waits\":[],\"problems\":[{\"object\":\"default/copy\",\"reason\":\"AddressConflict\",\"text\":\"10.96.0.10:80/tcp belongs to default/web\"}],\"unclaimed\":[],\"unclaimedCount\":0,"
 	       "\"addresses\":[{\"address\":\"10.96.0.10\",\"bound\":true,\"guarded\":true,\"lingerSecondsLeft\":null},"
 	       "{\"address\":\"fd00::10\",\"bound\":true,\"guarded\":false,\"lingerSecondsLeft\":4.5}],"

@@ -80,9 +80,8 @@ static void each_kind_has_its_row(void **state)
 	CLEANUP(free_p) char *advice = problem_advice(PROBLEM_UNREADY, "shop/web");
 
 	for (enum problem_kind kind = 0; kind < PROBLEM_KINDS; kind++)
-		assert_true(problem_info(kind)->reason && problem_info(kind)->meaning);
+		assert_true(problem_info(kind)->reason && problem_info(kind)->meaning && problem_info(kind)->advice);
 	assert_non_null(strstr(advice, "kubectl -n shop get endpointslices -l kubernetes.io/service-name=web -o yaml"));
-	assert_null(problem_advice(PROBLEM_FILE, "shop/web"));
 }
 
 int main(void)

@@ -1,0 +1,165 @@
+/* Finds the one state that says most about a backend, and words it. */
+#include "core/status/standing.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static void set(struct standing *standing, enum standing_kind kind, struct mono since, struct mono now)
+{
+	standing->kind = kind;
+	standing->since_ms = mono_set(since) ? now.ms - since.ms : -1;
+}
+
+static enum standing_kind ejected_kind(const struct weights *weights, const struct ejected *ejected, struct weight weight)
+{
+	if (weight.ejected)
+		return weight.why == WEIGHT_TRIAL ? STANDING_ON_TRIAL : STANDING_EJECTED;
+	return ejected_counts(ejected, weights->vs->sticky) ? STANDING_LAST_RESORT : STANDING_STICKY;
+}
+
+/* The first case that applies wins. Leaves a drain as it is, unless there is more to say. */
+static void judge(const struct weights *weights, const struct seen_rs *seen, const struct wanted_rs *want, struct mono now,
+		  struct view_rs *row)
+{
+	const struct weight weight = weight_wanted(weights, want);
+	const struct verdict *verdict = verdict_find(weights->verdicts, &want->key);
+	const struct ejected *ejected = verdict_ejected(verdict, weights->vs->key.proto);
+	const struct ramp *ramp = weight.why == WEIGHT_RISING ? ramps_find(weights->ramps, &want->key) : NULL;
+	struct standing *s = &row->standing;
+
+	row->ejected = weight.ejected ? weight.ejected->cause : EJECTED_NOT;
+	row->note = weight_note(weight.why, row->attrs.weight);
+	s->fails_check = verdict->check == VERDICT_FAILS;
+	s->fault = ejected->cause;
+	s->step = ramp ? ramp->step : 0;
+	if (weight.by_operator) {
+		const bool over = !seen || seen->drain->verdict == DRAIN_DRAINED;
+
+		set(s, over ? STANDING_OPERATOR_DRAINED : STANDING_OPERATOR_DRAINS,
+		    seen && seen->drain->on ? seen->drain->since : weight.by_operator->since, now);
+	} else if (s->fails_check && (weight.why == WEIGHT_FAILING || (weight.value && !weight.ejected))) {
+		set(s, weight.value ? STANDING_ALL_FAIL : STANDING_FAILS, verdict->check_since, now);
+	} else if (ejected->cause && (weight.ejected || weight.value)) {
+		set(s, ejected_kind(weights, ejected, weight), ejected->since, now);
+	} else if (seen && seen->attrs.weight && seen->passive_check.fails) {
+		set(s, STANDING_UNANSWERED, MONO_NEVER, now);
+		s->fault = seen->passive_check.refuses ? EJECTED_REFUSES : EJECTED_SILENT;
+	} else if (!seen && weight.value) {
+		set(s, STANDING_PENDING, MONO_NEVER, now);
+	} else if (row->note && !row->draining) {
+		set(s, STANDING_NOTED, MONO_NEVER, now);
+	}
+}
+
+struct view_rs standing_row(const struct weights *weights, const struct seen_rs *seen, const struct wanted_rs *want,
+			    struct mono now)
+{
+	struct view_rs row = { .key = seen ? seen->key : want->key };
+
+	if (seen) {
+		row.attrs = seen->attrs;
+		row.active = seen->active;
+		row.inactive = seen->inactive;
+		row.draining = seen->drain->on;
+	}
+	if (seen && seen->drain->on)
+		set(&row.standing, weight_unwanted(weights, &row.key, false).by_operator ? STANDING_OPERATOR_DRAINS : STANDING_DRAINS,
+		    seen->drain->since, now);
+	if (want)
+		judge(weights, seen, want, now, &row);
+	return row;
+}
+
+struct view_rs standing_of_drain(const struct view_drain *drain)
+{
+	const bool fails = drain->check && strcmp(drain->check->state, "failing") == 0;
+	const bool over = drain->verdict && strcmp(drain->verdict, drain_verdict_word(DRAIN_DRAINED)) == 0;
+	struct view_rs row = { .key = drain->rs, .draining = true, .check = drain->check };
+
+	row.standing = (struct standing){ .kind = fails ? STANDING_FAILS : STANDING_DRAINS, .fails_check = fails };
+	if (drain->by_operator)
+		row.standing.kind = over ? STANDING_OPERATOR_DRAINED : STANDING_OPERATOR_DRAINS;
+	row.standing.since_ms = row.standing.kind == STANDING_FAILS ? drain->check->since_ms : drain->age_ms;
+	return row;
+}
+
+static const struct {
+	const char *state; /* NULL: that of its check or note */
+	const char *then;  /* follows the cause */
+	bool notable;
+} kinds[] = {
+	[STANDING_SERVES] = { NULL, NULL, false },
+	[STANDING_NOTED] = { NULL, NULL, false },
+	[STANDING_PENDING] = { "pending", "is not in the kernel yet", true },
+	[STANDING_DRAINS] = { "draining", NULL, true },
+	[STANDING_OPERATOR_DRAINS] = { "draining by operator", NULL, true },
+	[STANDING_OPERATOR_DRAINED] = { "drained by operator", NULL, true },
+	[STANDING_FAILS] = { NULL, NULL, true },
+	[STANDING_ALL_FAIL] = { NULL, "stays in service, because no backend passes", true },
+	[STANDING_EJECTED] = { "ejected", NULL, true },
+	[STANDING_ON_TRIAL] = { "ejected", "on trial: gets connections until one shows whether it works", true },
+	[STANDING_STICKY] = { "suspect", "keeps its weight for now, because clients are sticky", true },
+	[STANDING_LAST_RESORT] = { "suspect", "stays in service, because no backend works", true },
+	[STANDING_UNANSWERED] = { "suspect", "stays in service", true },
+};
+
+static const char *next(const struct text *cause)
+{
+	return cause->n ? "; " : "";
+}
+
+static const char *answer_of(const struct view_check *check)
+{
+	return check && *check->answer ? check->answer : "no answer since the start of sluice";
+}
+
+/* What is wrong with it comes first, then what follows from that. */
+static void add_cause(const struct view_rs *rs, bool check_is_state, struct text *ret)
+{
+	const struct standing *s = &rs->standing;
+
+	if (s->fails_check && check_is_state)
+		text_add(ret, "%s", answer_of(rs->check));
+	if (s->fault && !check_is_state)
+		text_add(ret, "%s", ejection_text(s->fault));
+	if (s->fails_check && !check_is_state)
+		text_add(ret, "%sfails its health check: %s", next(ret), answer_of(rs->check));
+	if (s->step)
+		text_add(ret, "%shas %d %% of its weight, which still rises", next(ret), s->step * 100 / RAMP_STEPS);
+	else if (rs->note && s->kind != STANDING_ON_TRIAL)
+		text_add(ret, "%s%s", next(ret), rs->note->text);
+	if (kinds[s->kind].then)
+		text_add(ret, "%s%s", next(ret), kinds[s->kind].then);
+}
+
+bool standing_words(const struct view_rs *rs, struct standing_words *ret)
+{
+	const struct standing *s = &rs->standing;
+	const bool check_is_state = !kinds[s->kind].state && s->kind != STANDING_NOTED;
+
+	if (s->kind == STANDING_SERVES && !rs->check)
+		return false;
+	*ret = (struct standing_words){ .since_ms = s->since_ms, .notable = kinds[s->kind].notable };
+	if (check_is_state) {
+		(void)snprintf(ret->state, sizeof(ret->state), "%s %s", rs->check ? rs->check->kind : "check",
+			       s->kind == STANDING_SERVES ? rs->check->state : "failing");
+		ret->since_ms = rs->check ? rs->check->since_ms : s->since_ms;
+	} else {
+		(void)snprintf(ret->state, sizeof(ret->state), "%s", s->kind == STANDING_NOTED ? rs->note->word : kinds[s->kind].state);
+	}
+	if (s->kind == STANDING_SERVES && strcmp(rs->check->state, "passing") != 0)
+		text_add(&ret->cause, "%s", rs->check->answer);
+	add_cause(rs, check_is_state, &ret->cause);
+	return true;
+}
+
+void standing_add_line(struct text *ret, const char *state, int64_t since_ms, const char *cause)
+{
+	char span[SPAN_TEXT];
+
+	text_add(ret, "%s", state);
+	if (since_ms >= 0)
+		text_add(ret, " %s", span_format(since_ms, span));
+	if (*cause)
+		text_add(ret, ": %s", cause);
+}

@@ -1,0 +1,22 @@
+/* The state of a backend and its cause. `status`, `why`, `drains`, JSON and the page take their words from here. Pure. */
+#pragma once
+#include "base/text.h"
+#include "core/plan/observed.h"
+#include "core/status/view.h"
+#include "core/weight/weight.h"
+
+/* The row of a backend, without its check. seen NULL: the kernel does not have it. want NULL: no Service wants it. */
+struct view_rs standing_row(const struct weights *weights, const struct seen_rs *seen, const struct wanted_rs *want,
+			    struct mono now);
+struct view_rs standing_of_drain(const struct view_drain *drain);
+
+struct standing_words {
+	char state[24];    /* "tcp failing" */
+	int64_t since_ms;  /* for how long; < 0: unknown */
+	struct text cause; /* "connection refused"; may be empty */
+	bool notable;      /* it does not work, or is on its way out */
+};
+/* False: it serves, and there is no more to say. Otherwise owned: text_fini(&ret->cause). */
+bool standing_words(const struct view_rs *rs, struct standing_words *ret);
+/* "tcp failing 12s: connection refused". since_ms < 0 and cause "" are left out. */
+void standing_add_line(struct text *ret, const char *state, int64_t since_ms, const char *cause);
