@@ -13,3 +13,6 @@ check 10.1.0.7:8080 of web fails
 run 3s
 expect ejected 10.1.0.5:8080 refuses
 expect problem ejected; problem health; log 0 times over after
+check 10.1.0.7:8080 of web passes
+run 3s
+expect rs 10.1.0.7:8080 weight 1; problem ejected
