@@ -140,7 +140,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--ipvs-tcp-timeout* _TIME_
 	IPVS forgets a TCP connection that was idle for this long, which also ends its drain. Without this option, or with 0,
-	it keeps it for as long as conntrack does, and at least 15 minutes; with *--manifests* or *--connection-tracking=off*, the
+	it keeps it for conntrack's established timeout, and at least 15 minutes; with *--manifests* or *--connection-tracking=off*, the
 	kernel's value stays (15 minutes). In whole seconds, for all virtual servers of this node.
 
 *--ipvs-tcpfin-timeout* _TIME_

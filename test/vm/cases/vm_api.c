@@ -185,11 +185,12 @@ static void a_service_that_is_too_large(void)
 	need(daemon_lives(s->daemon), "sluice has ended");
 }
 
-/* A connection looks as if it had been idle for hours if conntrack's time-out is raised after its last packet. */
+/* A connection looks as if it had been idle for hours if conntrack's time-out is raised after its last packet.
+ * With keepalives it would stay, because its backend answers. */
 static void an_idle_connection_holds_a_drain_until_its_pod_is_gone(void)
 {
 	struct scene *s = scene_quiet();
-	struct api *api = serve_web(s, "--conntrack-tcp-timeout-established 1h --ipvs-sync-period 1s");
+	struct api *api = serve_web(s, "--conntrack-tcp-timeout-established 1h --ipvs-sync-period 1s --notify-clients off");
 
 	need(keeps_idle_for(s->w, 3600), "IPVS does not have the time-out of conntrack");
 	(void)conn_to(s->w, CLIENT, &s->web[0], '1');

@@ -11,6 +11,7 @@ import re
 import resource
 import select
 import socket
+import struct
 import subprocess
 import sys
 import time
@@ -126,6 +127,7 @@ def await_resets(pairs, end, limit_s=60):
                 del waiting[fd]
     assert not waiting, "%d of %d %ss still wait:\n%s" % (
         len(waiting), len(pairs), end, "\n".join(matrix.describe(pair.call) for pair in list(waiting.values())[:30]))
+    print("     %d %ss were reset within %.1f s" % (len(pairs), end, time.monotonic() - deadline + limit_s), flush=True)
 
 
 def prompts_received(node):
@@ -207,14 +209,29 @@ def no_keepalive_proves_nothing(node):
     pairs = [node.connect(Call("free", "cluster-ip", "there", family, "tcp")) for family in FAMILIES]
     pairs.append(node.connect(Call("free", "cluster-ip", "here", 4, "tcp")))
     run("nft -f -", f"""table ip t {{
-        chain in {{ type filter hook input priority 0; meta priority set 1:1; }}
+        chain in {{ type filter hook input priority 0; meta priority set "1:1"; }}
         chain before {{ type filter hook output priority -150; ip daddr {destination(pairs[0].call)[0]} drop; }}
-        chain after {{ type filter hook postrouting priority 0; tcp dport {TARGET_PORT} meta priority != 1:1 drop; }}
+        chain after {{ type filter hook postrouting priority 0; tcp dport {TARGET_PORT} meta priority != "1:1" drop; }}
     }}""")
     node.filter(["free"], "meta nfproto ipv6 tcp flags & syn == syn drop")
     node.withdraw()
     time.sleep(12)
     need_alive(pairs)
+
+
+def set_timeout(client, seconds):
+    """Of its entry in conntrack. `conntrack -U` would also stop the tracking of its windows."""
+    def attr(kind, value):
+        return struct.pack("HH", 4 + len(value), kind) + value + bytes(-len(value) % 4)
+
+    ends, nested, first = (client.getsockname(), client.getpeername()), 0x8000, 1 if client.family == socket.AF_INET else 3
+    ips = b"".join(attr(first + i, socket.inet_pton(client.family, end[0])) for i, end in enumerate(ends))
+    ports = attr(1, b"\6") + b"".join(attr(2 + i, struct.pack("!H", end[1])) for i, end in enumerate(ends))
+    body = bytes([client.family, 0, 0, 0]) + attr(nested | 1, attr(nested | 1, ips) + attr(nested | 2, ports))
+    body += attr(7, struct.pack("!I", seconds))
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, 12) as s:
+        s.send(struct.pack("IHHII", 16 + len(body), 0x100, 5, 0, 0) + body)
+        assert s.recv(999)[16:20] == bytes(4), "conntrack has no such entry"
 
 
 def vanished_clients_are_forgotten(node):
@@ -233,8 +250,8 @@ def vanished_clients_are_forgotten(node):
         pair.server.setsockopt(socket.IPPROTO_TCP, TCP_REPAIR, 1)
         pair.server.close()  # as after its last retransmission: without FIN or reset
     node.filter(["far"], "tcp dport { %s } drop" % ", ".join(map(str, ports[2:])))
-    for port, pair in zip(ports, paused + gone):  # instead of waiting for minutes
-        run("conntrack -U -f ipv%d -p tcp --sport %d -t %d" % (pair.call.family, port, 74 if pair in gone else 160))
+    for pair in paused + gone:  # instead of waiting for minutes
+        set_timeout(pair.client, 74 if pair in gone else 160)
     assert active() == 6
     await_resets(paused, "client", 90)
     until(lambda: active() == 2, "IPVS still counts the clients that have vanished", pause_s=1)
