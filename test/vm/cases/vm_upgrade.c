@@ -119,25 +119,32 @@ static void an_upgrade_is_not_noticed(void)
 
 #define TABLE_HANDLE "nft -a list table inet sluice | sed -n '1s/.*handle //p'"
 
-/* The released versions serve pods and the node by a firewall mark if the policy is Local. The Service 11 has an
- * endpoint on this node, the Service 12 has none. */
+#define FAR_IS_SERVED " serve vs=203.0.113.32:80/tcp"
+
+/* Versions before 0.2.0 serve pods and the node by a firewall mark if the policy is Local. The Service 11 has an
+ * endpoint on this node, which later versions prefer; the Service 12 has none. */
 static void connections_from_inside_survive(void)
 {
 	CLEANUP(free_p) char *current = xstrdup(sluice_path()), *handle = NULL, *handle_now = NULL;
-	const struct target dns = { world_vip(AF_INET, 31), 53, VIA_UDP }, far = target_vip(AF_INET, 32, 80);
+	const struct target far = target_vip(AF_INET, 32, 80);
+	struct target dns = { .port = 53, .via = VIA_UDP };
 	struct stream *streams[8];
 	struct prober *probers[2];
 	struct scene *s;
+	size_t marks;
 	int udp;
 
 	need(getenv("RELEASED") && setenv("SLUICE", getenv("RELEASED"), 1) == 0, "RELEASED is not set");
 	s = reach_begin(PODS " --drain-limit 1s --service-drain-limit 1s --ipvs-sync-period 2s");
-	await(START_MS, log_count(s->w, " serve vs=FWM:") >= 8, "not all is served");
+	await(START_MS, log_count(s->w, " serve vs=FWM:") >= 8 || log_count(s->w, FAR_IS_SERVED), "not all is served");
+	pause_ms(1000); /* for the rest of that pass */
+	marks = log_count(s->w, " serve vs=FWM:");
 	for (unsigned i = 0; i < ARRAY_SIZE(streams); i++) {
 		const struct target to = target_vip(FAMILY(i & 1), i & 2 ? 31 : 32, 80);
 
-		streams[i] = stream_start(conn_to_stay(s->w, i & 4 ? NODE : BACKEND2, &to, '3'), 50);
+		streams[i] = stream_start(conn_to_stay(s->w, i & 4 ? NODE : BACKEND2, &to, !marks && i & 2 ? '1' : '3'), 50);
 	}
+	dns.ip = world_vip(AF_INET, marks ? 31 : 32);
 	do
 		udp = world_socket(s->w, BACKEND2, AF_INET, SOCK_DGRAM);
 	while (datagram_echo(udp, &dns, 2000) == '1');
@@ -148,7 +155,8 @@ static void connections_from_inside_survive(void)
 
 	need(setenv("SLUICE", current, 1) == 0, "setenv");
 	daemon_restart(s->daemon);
-	await(START_MS, log_count(s->w, " serve vs=203.0.113.32:80/tcp"), "the new version does not serve the address");
+	await(START_MS, log_count(s->w, " start version") == 2 && log_count(s->w, FAR_IS_SERVED),
+	      "the new version does not serve the address");
 	pause_ms(4000); /* longer than all limits */
 	for (size_t i = 0; i < ARRAY_SIZE(streams); i++)
 		stream_check(streams[i], "after the upgrade");
@@ -165,10 +173,12 @@ static void connections_from_inside_survive(void)
 		stream_stop(streams[i]);
 		conn_reset(&streams[i]->conn);
 	}
-	await(FORGET_MS + 2 * CHANGE_MS, log_count(s->w, " vs-del vs=FWM:") == 7, "only the mark with the UDP flow may stay");
+	if (marks)
+		await(FORGET_MS + 2 * CHANGE_MS, log_count(s->w, " vs-del vs=FWM:") == marks - 1,
+		      "only the mark with the UDP flow may stay");
 }
 
-/* The released version discards a journal with a line that it does not know, and keeps no verdicts. */
+/* Released versions discard a journal with a line that they do not know. Those before 0.2.0 keep no verdicts. */
 static void going_back_and_forth_loses_nothing(void)
 {
 	CLEANUP(free_p) char *current = xstrdup(sluice_path());
