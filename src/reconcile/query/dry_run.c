@@ -100,7 +100,8 @@ static void take_check(void *ctx, const char *service, const struct compiled *co
 
 	if (s)
 		*vec_push(&list->found) = (struct dry_run_check){
-			arena_strdup(arena, service), check_copy(&compiled->checked->check, arena), s->check_first,
+			arena_strdup(arena, service), check_copy(&compiled->checked->check, arena),
+			s->check_first && !s->checks_suspended,
 		};
 	else if (compiled && compiled->n_vss)
 		list->ret->n_unchecked++;
