@@ -54,3 +54,5 @@ custom_target(output: 'vm_soak', input: 'soak.py', build_by_default: true,
   command: ['ln', '-sf', meson.current_source_dir() / 'soak.py', '@OUTPUT@'])
 custom_target(output: 'vm_waiting', input: 'plugins/waiting.py', build_by_default: true,
   command: ['ln', '-sf', meson.current_source_dir() / 'plugins/waiting.py', '@OUTPUT@'])
+custom_target(output: 'vm_ftp', input: 'ftp.py', build_by_default: true,
+  command: ['ln', '-sf', meson.current_source_dir() / 'ftp.py', '@OUTPUT@'])

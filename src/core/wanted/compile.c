@@ -188,6 +188,14 @@ static void add_ranges(const struct layout *l, const struct vs_key *key, struct 
 	free(ranges);
 }
 
+/* With persistence, IPVS sends every high port of the address to the backends of port 21 (ip_vs_service_find()). Directors
+ * rely on that. But it would open the ports of pods, and pass source ranges. */
+static bool has_ftp_data(const struct layout *l, const struct wanted_vs *vs)
+{
+	return vs->key.port == FTP_PORT && vs->key.proto == PROTO_TCP &&
+	       (!l->service->affinity_s || (l->facts->from_files && !l->service->n_ranges));
+}
+
 /* is_lb: it is a load balancer's address. */
 static void add_elements(struct layout *l, struct wanted_vs *vs, bool is_lb)
 {
@@ -195,6 +203,8 @@ static void add_elements(struct layout *l, struct wanted_vs *vs, bool is_lb)
 
 	if (vs->by_key)
 		(void)add_element(&found, &vs->key, ELEMENT_NODE_PORT);
+	if (has_ftp_data(l, vs))
+		(void)add_element(&found, &vs->key, ELEMENT_FTP);
 	if (is_lb)
 		add_ranges(l, &vs->key, &found);
 	elements_sort(found.list.v, found.list.n);

@@ -12,8 +12,11 @@
 	X(ELEMENT_SOURCE, "load-balancer-source-cidr")  /* key, range: clients that may use it */                                    \
 	X(ELEMENT_SOURCE_NODE, "load-balancer-source-ip") /* key: the node itself may use it */                                      \
 	X(ELEMENT_SECOND_TRY, "second-try")             /* key: hold refusals back, and report them and silence */                  \
+	X(ELEMENT_FTP, "ftp")                           /* key, with FTP_PORT: let its data connections pass */ \
 	X(ELEMENT_LOOP_BACK, "loop-back")               /* range.ip: a pod of this node; masqueraded when it connects to itself */     \
 	X(ELEMENT_HOOK, "hook-pods")                    /* range.ip: a pod of this node; sluice answers its hooks */
+
+#define FTP_PORT 21
 
 enum element_kind { ELEMENT_KINDS(AS_ID) ELEMENT_COUNT };
 

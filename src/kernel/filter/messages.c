@@ -240,6 +240,8 @@ static void put_rules(struct nl_batch *batch, const struct filter_rule *rule, co
 
 static bool applies(enum when when, const bool sets[SET_COUNT])
 {
+	if (when == WHEN_FTP)
+		return sets[SET_FTP4];
 	if (when == WHEN_SECOND_TRY)
 		return sets[SET_SECOND_TRY4];
 	return when == WHEN_RANGES ? sets[SET_FIREWALL4] : when != WHEN_HOOKS || sets[SET_HOOK4];

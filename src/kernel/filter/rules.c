@@ -16,6 +16,7 @@ const struct filter_chain filter_chains[] = {
 	{ CHAIN_KEEP, NULL, 0, 0, 0 },
 	{ CHAIN_REPLIES, NULL, 0, 0, WHEN_TRACKED },
 	{ CHAIN_RESTORE, NULL, 0, 0, WHEN_TRACKED },
+	{ CHAIN_FTP, NULL, 0, 0, WHEN_FTP },
 	{ CHAIN_HOOKS, NULL, 0, 0, WHEN_HOOKS },
 	{ CHAIN_INPUT, "filter", NF_INET_LOCAL_IN, PRIORITY_INPUT, 0 },
 	{ CHAIN_BEHIND, "filter", NF_INET_LOCAL_IN, PRIORITY_BEHIND, 0 },
@@ -33,6 +34,7 @@ const struct filter_chain filter_chains[] = {
 const size_t filter_n_chains = ARRAY_SIZE(filter_chains);
 _Static_assert(ARRAY_SIZE(filter_chains) <= FILTER_CHAINS_MAX, "too many chains");
 
+#define FTP(set) L4PROTO(IPPROTO_TCP), FTP_IN(set)
 #define UNANSWERED STATUS(IPS_SEEN_REPLY, 0)
 #define REPEATED_SYN STATUS(IPS_CONFIRMED | IPS_SEEN_REPLY, IPS_CONFIRMED), NEW_TCP
 /* conntrack deletes an entry if its first answer is a reset. Only a reset in answer to a SYN has the flag ACK. */
@@ -64,6 +66,7 @@ const struct filter_rule filter_rules[] = {
 	{ CHAIN_INPUT, "service range", { TO_RANGE, GOTO(CHAIN_GUARD) }, 0 },
 	{ CHAIN_INPUT, "", { V4, IN(SET_NODE_PORT4), GOTO(CHAIN_GUARD) }, 0 },
 	{ CHAIN_INPUT, "", { V6, IN(SET_NODE_PORT6), GOTO(CHAIN_GUARD) }, 0 },
+	{ CHAIN_INPUT, "data of FTP", { NEW_TCP, TO_HIGH_PORT, JUMP(CHAIN_FTP) }, WHEN_FTP },
 
 	/* Clients' packets that IPVS sends on with their destination come here too. They passed the ranges at the input. */
 	{ CHAIN_OUTPUT, "node not in the source ranges", { V4, IN(SET_FIREWALL4), NOT_IN(SET_SOURCE_NODE4), NOT_IN(SET_DIRECT4), DROP }, WHEN_RANGES },
@@ -93,6 +96,8 @@ const struct filter_rule filter_rules[] = {
 	{ CHAIN_GUARD_OUT, "answered directly", { V6, IN(SET_DIRECT6), KEEP(NFPROTO_IPV6) }, 0 },
 	{ CHAIN_GUARD_OUT, "about to be served", { V4, NEW_TCP, IN(SET_NO_LOCAL4), DROP }, 0 },
 	{ CHAIN_GUARD_OUT, "about to be served", { V6, NEW_TCP, IN(SET_NO_LOCAL6), DROP }, 0 },
+	{ CHAIN_GUARD_OUT, "data of FTP", { V4, FTP(SET_FTP4), TO_HIGH_PORT, MASQ_SET, KEEP(NFPROTO_IPV4) }, WHEN_FTP },
+	{ CHAIN_GUARD_OUT, "data of FTP", { V6, FTP(SET_FTP6), TO_HIGH_PORT, MASQ_SET, KEEP(NFPROTO_IPV6) }, WHEN_FTP },
 	/* If IPVS refuses a connection, it sends ICMP while connect() holds the socket. TCP does not give up
 	 * then and tries again after a second, but a reset ends the connection at once. Only TCP is refused
 	 * here: a datagram would fail with EPERM instead of "connection refused", and the input hook refuses
@@ -114,6 +119,7 @@ const struct filter_rule filter_rules[] = {
 	{ CHAIN_GUARD, "answered directly", { V6, IN(SET_DIRECT6), ACCEPT }, 0 },
 	{ CHAIN_GUARD, "other nodes serve it", { V4, NEW_TCP, IN(SET_NO_LOCAL4), DROP }, 0 },
 	{ CHAIN_GUARD, "other nodes serve it", { V6, NEW_TCP, IN(SET_NO_LOCAL6), DROP }, 0 },
+	{ CHAIN_GUARD, "data of FTP", { NEW_TCP, TO_HIGH_PORT, JUMP(CHAIN_FTP) }, WHEN_FTP },
 	/* Match TCP flags, not the conntrack state: refuse also a SYN that reuses the ports of an old
 	 * connection, or IPVS would send it to that connection's draining server. All other packets pass: a
 	 * live connection may have lost its conntrack entry and must not be cut, and the local stack resets
@@ -178,6 +184,17 @@ const struct filter_rule filter_rules[] = {
 	/* The policy Local is not meant for pods: they may use the backends of other nodes. */
 	{ CHAIN_POD, "served", { V4, IN(SET_LOCAL4), GOTO(CHAIN_CLUSTER) }, 0 },
 	{ CHAIN_POD, "served", { V6, IN(SET_LOCAL6), GOTO(CHAIN_CLUSTER) }, 0 },
+
+	/* Passive FTP comes to any high port. Only IPVS knows which: without a helper of its own, conntrack does not call it related.
+	 * If IPVS leaves the packet, it is refused behind it. The server wants it masqueraded like its session. */
+	{ CHAIN_FTP, "another Service", { V4, IN(SET_NODE_PORT4), RETURN }, 0 },
+	{ CHAIN_FTP, "another Service", { V6, IN(SET_NODE_PORT6), RETURN }, 0 },
+	{ CHAIN_FTP, "", { V4, FTP(SET_FTP4), FTP_IN(SET_CLUSTER4), GOTO(CHAIN_CLUSTER) }, 0 },
+	{ CHAIN_FTP, "", { V6, FTP(SET_FTP6), FTP_IN(SET_CLUSTER6), GOTO(CHAIN_CLUSTER) }, 0 },
+	{ CHAIN_FTP, "", { V4, FTP(SET_FTP4), FTP_IN(SET_EXTERNAL4), GOTO(CHAIN_MARK) }, 0 },
+	{ CHAIN_FTP, "", { V6, FTP(SET_FTP6), FTP_IN(SET_EXTERNAL6), GOTO(CHAIN_MARK) }, 0 },
+	{ CHAIN_FTP, "", { V4, FTP(SET_FTP4), ACCEPT }, 0 },
+	{ CHAIN_FTP, "", { V6, FTP(SET_FTP6), ACCEPT }, 0 },
 
 	/* Keep the destination of all packets that the guard sees, served or not. Otherwise a host port could
 	 * answer where the guard refuses. */

@@ -23,6 +23,7 @@
 #define CHAIN_REFUSALS "refusals"
 #define CHAIN_SERVED "served"
 #define CHAIN_HOLD "hold-back" /* its counters count the refusals that were held back */
+#define CHAIN_FTP "ftp-data"
 #define CHAIN_POST "nat-postrouting"
 #define CHAIN_MASQUERADE "masquerading" /* no name may be a keyword of nft, or a saved ruleset does not load */
 /* After conntrack (-200); before the host's firewalls (0), which may still drop what we accept; and before
@@ -43,6 +44,7 @@ enum when {
 	WHEN_RANGES,          /* a Service has source ranges */
 	WHEN_HOOKS,           /* this node has pods whose hooks sluice answers */
 	WHEN_SECOND_TRY,      /* a virtual server has a backend to spare */
+	WHEN_FTP,             /* a virtual server has the port of FTP */
 	WHEN_MASQUERADE_SOME, /* masquerade_all is off */
 	WHEN_TRACKED,         /* untracked is off */
 	WHEN_UNTRACKED,

@@ -290,6 +290,8 @@ static enum filter_set_id set_of(const struct element *element)
 		return SET_LOOP_BACK4;
 	case ELEMENT_SECOND_TRY:
 		return SET_SECOND_TRY4;
+	case ELEMENT_FTP:
+		return SET_FTP4;
 	case ELEMENT_HOOK:
 		return SET_HOOK4;
 	case ELEMENT_COUNT:

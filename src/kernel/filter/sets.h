@@ -39,6 +39,7 @@ enum filter_shape {
 	X(LOOP_BACK, "loop-back", SHAPE_PAIR)                                                         \
 	X(HOOK, "hook-pods", SHAPE_IP)                                                                \
 	X(SECOND_TRY, "second-try", SHAPE_KEY)                                                        \
+	X(FTP, "ftp", SHAPE_KEY)                                                                      \
 	X(HELD, "held-refusals", SHAPE_CONNECTION) /* rules fill this one and all below */            \
 	X(FAILED, "failed-backends", SHAPE_KEY)    /* their successes are reported */                 \
 	X(CLIENTS, "failed-clients", SHAPE_CLIENT) /* theirs too */                                   \

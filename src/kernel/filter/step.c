@@ -157,6 +157,16 @@ static void step_from_source(struct nlmsghdr *nlh, enum filter_set_id set)
 	expr_lookup(nlh, set, false);
 }
 
+/* nft 1.0.6 cannot load a saved rule with a constant in its key, so the packet's port is made into that constant. */
+static void step_ftp_in(struct nlmsghdr *nlh, enum filter_set_id set)
+{
+	const uint16_t none = 0, port_be = htons(FTP_PORT);
+
+	load_key(nlh, set);
+	expr_bits(nlh, reg_at((set % 2 ? 16 : 4) + 4), &none, &port_be, sizeof(port_be));
+	expr_lookup(nlh, set, false);
+}
+
 static void step_restore_address(struct nlmsghdr *nlh, bool v6)
 {
 	expr_ct(nlh, v6 ? NFT_CT_DST_IP6 : NFT_CT_DST_IP, IP_CT_DIR_ORIGINAL, NFT_REG_1);
@@ -178,6 +188,9 @@ void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct
 	case STEP_NOT_IN:
 		load_key(nlh, (enum filter_set_id)step->number);
 		expr_lookup(nlh, step->number, step->kind == STEP_NOT_IN);
+		return;
+	case STEP_FTP_IN:
+		step_ftp_in(nlh, (enum filter_set_id)step->number);
 		return;
 	case STEP_SOURCE_IN:
 		load_source_key(nlh, (enum filter_set_id)step->number);

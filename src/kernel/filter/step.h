@@ -14,6 +14,7 @@ enum step_kind {
 	STEP_L4PROTO,     /* number */
 	STEP_IN,          /* the set has the packet's key */
 	STEP_NOT_IN,
+	STEP_FTP_IN,      /* the same with FTP_PORT in place of the packet's port */
 	STEP_SOURCE_IN,   /* the same for its source */
 	STEP_REPLY,       /* conntrack has it as a reply */
 	STEP_BYTE,        /* low ≤ (byte at offset of the transport header & mask) ≤ high */
@@ -63,6 +64,7 @@ struct step {
 #define L4PROTO(p) NUMBER(STEP_L4PROTO, p)
 #define IN(set) NUMBER(STEP_IN, set)
 #define NOT_IN(set) NUMBER(STEP_NOT_IN, set)
+#define FTP_IN(set) NUMBER(STEP_FTP_IN, set)
 #define SOURCE_IN(set) NUMBER(STEP_SOURCE_IN, set)
 #define REPLY STEP(STEP_REPLY)
 #define BYTE(offset, mask, low, high) { STEP_BYTE, mask, offset, low, high, NULL }
@@ -94,6 +96,7 @@ struct step {
 #define TCP_SYN_RST_ACK 0x16
 #define TCP_RST_ACK 0x14
 #define NEW_TCP L4PROTO(IPPROTO_TCP), BYTE(TCP_FLAGS, TCP_SYN_RST_ACK, TCP_SYN, TCP_SYN)
+#define TO_HIGH_PORT BYTE(2, 0xff, 1024 >> 8, 0xff)
 #define SCTP_CHUNK 12 /* offset of the first chunk's type */
 #define SCTP_INIT 1
 #define ICMP4 L4PROTO(IPPROTO_ICMP)
