@@ -308,7 +308,7 @@ static void copy_value(const struct annotation *a, const struct change *from, st
 	char *member = (to->service ? (char *)to->service : (char *)to->slice) + a->member;
 	const char *other = (from->service ? (char *)from->service : (char *)from->slice) + a->member;
 
-	if (a->on == ON_WAY)
+	if (to->service && from->service && a->on == ON_WAY)
 		to->service->forwarding = from->service->forwarding;
 	else if (a->syntax->copy)
 		a->syntax->copy(member, other, to->service ? to->service->arena : to->slice->arena);
@@ -341,8 +341,8 @@ void kube_object_keep(struct change *change, const struct model *model)
 
 void kube_object_wrong(const struct change *change, const struct object_error *object, object_warning_fn *each, void *ctx)
 {
-	const struct field root = { 0 }, metadata = field_key(&root, "metadata");
-	const struct field annotations = field_key(&metadata, "annotations");
+	const struct field root = { 0 }, metadata = { .up = &root, .key = "metadata" }; /* only for the path */
+	const struct field annotations = { .up = &metadata, .key = "annotations" };
 
 	for (const struct wrong_value *w = change_wrong(change); w; w = w->next) {
 		const struct field f = field_key(&annotations, w->name);

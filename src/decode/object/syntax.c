@@ -201,7 +201,7 @@ bool syntax_parse(const struct syntax *syntax, const char *text, void *member, s
 /* YAML gives each scalar as typed (decode/yaml/tree.c). JSON and aliases have types; a fraction has lost its digits. */
 static bool add_scalar(const struct syntax *syntax, const json_t *value, struct text *ret)
 {
-	if (json_is_string(value))
+	if (json_is_string(value) && strlen(json_string_value(value)) == json_string_length(value)) /* no NUL */
 		text_add(ret, "%s", json_string_value(value));
 	else if (json_is_integer(value))
 		text_add(ret, "%" JSON_INTEGER_FORMAT, json_integer_value(value));

@@ -31,6 +31,8 @@ static void on_event(void *ctx, struct kube_event *event)
 	text_add(ctx, "%s%s%s @%s", words[event->kind], name ? " " : "", name ? name : "", event->version);
 	if (event->error && *event->error->reason)
 		text_add(ctx, " %s: %s %s", event->error->name, event->error->path, event->error->reason);
+	if (change_wrong(c))
+		text_add(ctx, " %s %s", change_wrong(c)->name, change_wrong(c)->what);
 	if (event->kind == KUBE_STATUS)
 		text_add(ctx, " %d %s: %s", event->code, event->reason, event->message);
 	text_add(ctx, "%s\n", event->initial_end ? " end" : "");
@@ -158,8 +160,7 @@ static void a_nul_in_a_text(void **state)
 #define ANNOTATED(key) "{\"metadata\":{\"name\":\"web\",\"namespace\":\"shop\",\"annotations\":{\"" key "\":\"rr\\u0000x\"}},\"spec\":{" GOOD "}}"
 	both(false, LIST("", ANNOTATED("note")), "object Service shop/web @\nover ,\n");
 	both(false, LIST("", ANNOTATED("sluice/scheduler")),
-	     "object Service shop/web @ shop/web: metadata.annotations.sluice/scheduler must be the name of a scheduler, is \"rr\": "
-	     "using the node's setting\nover ,\n");
+	     "object Service shop/web @ sluice/scheduler must be the name of a scheduler, is \"rr\"\nover ,\n");
 	both(false, LIST("", ITEM("web\\u0000x", GOOD)), "invalid @3 : metadata.name has a NUL character\nover ,\n");
 }
 
