@@ -5,6 +5,7 @@ import math
 from world import ALWAYS, CALM_S, RETURN_S, SHORT_S, describe
 
 PROBE_PAUSE_S = 10  # between two probes of a pod or node, on average, while all is well
+PRECAUTION_S = 7  # a client notices the silence, and makes its next two tries
 
 
 def between(attempts, begin, end):
@@ -108,11 +109,19 @@ def probes_are_rare(world, on, off):
         yield "%d probes in the last %d s, while all is well; %d would do" % (on.probes - off.probes, CALM_S, most)
 
 
+def is_precaution(world, name, address, when):
+    """When a sibling falls silent, a pod that no probe reaches may be left out too: waiting clients have one try left."""
+    service, = (s for s in world.services if s.name == name)
+    return (any(f.kind == "no-node" and address in f.pods and f.begin <= when for f in world.faults) and
+            any(f.kind != "crash" and f.begin <= when <= f.begin + PRECAUTION_S for f in world.faults_of(service)))
+
+
 def only_the_faulty_are_ejected(world, on, off):
     """Each Service has a client that no policy keeps out. So a pod without a fault serves somebody."""
     wrong = collections.defaultdict(list)
     for when, service, address, cause in on.ejected:
-        if not any(fault.hits(address) and fault.begin <= when <= fault.end + RETURN_S for fault in world.faults):
+        faulty = any(fault.hits(address) and fault.begin <= when <= fault.end + RETURN_S for fault in world.faults)
+        if not faulty and not is_precaution(world, service, address, when):
             wrong[service, address, cause].append(when)
     for (service, address, cause), times in wrong.items():
         yield "%s: %s works, and is ejected (%s) at %d looks from %.0f to %.0f s" % (
@@ -120,7 +129,8 @@ def only_the_faulty_are_ejected(world, on, off):
 
 
 def backends_return(world, on, off):
-    for service in (s for s in world.services if not s.affinity):
+    """Not with wlc: it avoids the pod that has just done the others' work, until its closed connections have expired."""
+    for service in (s for s in world.services if not s.affinity and s.scheduler == "rr"):
         ours, theirs = (collections.Counter(
             attempt.pod for index, clients in enumerate(service.clients) if not clients.members
             for attempt in between(record.attempts[service.name, index], world.calm(), ALWAYS)) for record in (on, off))
