@@ -19,7 +19,6 @@ int check_main(int argc, char **argv, const struct check_test *tests, size_t n);
 
 /* Ends this test as failed. May be called from any thread. */
 void check_fail(const char *fmt, ...) PRINTF(1, 2) __attribute__((noreturn));
-#define check_late check_fail
 /* Prints a line with the test's result, such as a measured value. */
 void check_note(const char *fmt, ...) PRINTF(1, 2);
 /* This test's own directory; removed after the test. */
