@@ -18,3 +18,11 @@ run 700ms
 report 10.96.0.10:80/tcp 10.1.0.5:8080 served from 10.1.9.1
 run 5s
 expect ops none; problem none
+# A policy rejects the node at this backend alone, which serves a pod in time.
+probes refused 10.1.0.5:8080
+report 10.96.0.10:80/tcp 10.1.0.5:8080 unreachable from node
+run 700ms
+expect ops none
+report 10.96.0.10:80/tcp 10.1.0.5:8080 served from 10.1.9.1
+run 5s
+expect ops none

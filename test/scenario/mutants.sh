@@ -34,7 +34,8 @@ mutant() { # NAME FILE SED
 }
 
 play "$tree/src/core/health/judge.c" || { cat "$w/said"; echo "0 passed, 1 failed"; exit 1; }
-mutant "needs no control" judge.c 's/ && fails && has_control(j, s, &controls))/ \&\& fails)/'
+mutant "needs no control" judge.c 's/ && has_control(j, s, &controls)//'
+mutant "gives other clients no time" judge.c 's/ && others_had_time(j, s)//'
 mutant "needs no failed probe" judge.c 's/!s->convicted && fails && has_control/!s->convicted \&\& has_control/'
 mutant "takes a local pod for a control" judge.c 's/ && other->node != j->suspects->here);/);/'
 mutant "ignores a client's success elsewhere" judge.c 's/if (.* is_since(w->served_elsewhere,.*/if (0)/'

@@ -25,7 +25,7 @@ node n2 192.168.0.2
 node n3 192.168.0.3
 node n4 192.168.0.4
 run 1s
-probes lost 192.168.0.2 10.1.0.5 10.1.1.5 10.1.2.5 10.1.3.5
+probes lost 192.168.0.2 10.1.0.5 10.1.1.5 10.1.2.5 10.1.3.5 10.1.4.5 10.1.5.5
 report 10.96.0.10:80/tcp 10.1.0.5:8080
 run 8s
 expect ops rs-zero 10.1.0.5:8080 10.1.4.5:8080, rs-del 10.1.5.5:53; first-line node n2 does not answer

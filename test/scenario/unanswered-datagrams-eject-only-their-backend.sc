@@ -13,7 +13,7 @@ node n2 192.168.0.2
 node n3 192.168.0.3
 node n4 192.168.0.4
 run 1s
-probes lost 192.168.0.2 10.1.0.5
+probes lost 192.168.0.2 10.1.0.5 10.1.4.5
 report 10.96.0.14:514/udp 10.1.4.5:514
 run 2s
 expect ops rs-zero 10.1.4.5:514

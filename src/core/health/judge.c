@@ -178,6 +178,13 @@ static bool has_control(const struct session *j, const struct suspect *s, const 
 	return false;
 }
 
+/* Policies reject by ICMP, and that client waits a second in any case: so other clients get time to be served. */
+static bool others_had_time(struct session *j, const struct suspect *s)
+{
+	return s->sign != SIGN_ICMP || s->probe_has_worked || answer_since(s, s->accused_at) == ANSWER_NO_ROUTE ||
+	       has_passed(j, s->accused_at, (int64_t)SUSPECT_PROBES * SUSPECT_GAP_MS);
+}
+
 static void begin_out_time(const struct session *j, struct suspect *s)
 {
 	int64_t ms = s->probes_tell ? SUSPECT_OUT_PROBED_MS : SUSPECT_OUT_MS;
@@ -294,7 +301,7 @@ static void judge_tcp(struct session *j, struct suspect *s)
 	}
 	s->all_refuse = fails && s->sign != SIGN_UNANSWERED && controls.any_refuses && !controls.any_works &&
 			has_passed(j, s->round_at, SUSPECT_ALL_REFUSE_MS);
-	if (!s->convicted && fails && has_control(j, s, &controls))
+	if (!s->convicted && fails && has_control(j, s, &controls) && others_had_time(j, s))
 		convict(j, s, s->probe_has_worked || controls.accepts || s->node == j->suspects->here);
 	if (!s->convicted) {
 		if (s->all_refuse ? has_passed(j, s->failed_at, REPORT_BACKEND_MS) :

@@ -126,7 +126,7 @@ static struct suspect *ejected_node(const struct writer *w, uint64_t node)
 	return NULL;
 }
 
-/* If one of these answers, only the node's port is closed. */
+/* If one of these answers, only the node's port is closed. A UDP backend answers with a reset. */
 static void add_sample(struct suspect *node, const struct rs_key *rs)
 {
 	for (size_t i = 0; i < node->n_siblings; i++)
@@ -143,7 +143,7 @@ static struct ejected verdict_for(const struct writer *w, const struct slice_end
 
 	if (own && own->uid && e->uid && own->uid != e->uid)
 		own = NULL;
-	if (node && proto == PROTO_TCP)
+	if (node)
 		add_sample(node, rs);
 	if (node && (!node->one_way || (own && proto == PROTO_UDP && mono_set(own->accused_at)))) {
 		struct ejected verdict = node->verdict;
