@@ -369,7 +369,8 @@ static void hand_over_vss(struct cleaning *c)
 		text_add(c->said, ", %zu stay because they have connections%s", marks - ops.list.n, again(c));
 	text_add(c->said, "\n");
 	if (n_quiet && c->director)
-		text_add(c->said, "backends at weight 0: %s%s. keepalived leaves them so: use ipvsadm -e or -d\n",
+		text_add(c->said, "backends at weight 0: %s%s. keepalived leaves them so: delete a sorry server "
+			 "(ipvsadm -d), and give the others their weight (ipvsadm -e)\n",
 			 text_str(&quiet), n_quiet > QUIET_NAMED ? ", …" : "");
 	else if (n_quiet)
 		text_add(c->said, "backends at weight 0: %s%s. kube-proxy removes those that have left their Service. If one of the others is ready, restart kube-proxy: it gets no "
