@@ -158,7 +158,7 @@ int dry_run_make(const struct reconcile_options *options, struct kernel *kernel,
 
 	r->dry = true;
 	model_free(r->model);
-	r->model = model;
+	r->model = r->detectors.model = model;
 	r->lists.complete = true;
 	r->lists.partial = partial;
 	if (!reconcile_facts(r)) {
