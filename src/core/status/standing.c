@@ -54,9 +54,12 @@ static void judge(const struct weights *weights, const struct seen_rs *seen, con
 struct view_rs standing_row(const struct weights *weights, const struct seen_rs *seen, const struct wanted_rs *want,
 			    struct mono now)
 {
-	struct view_rs row = { .key = seen ? seen->key : want->key };
+	struct view_rs row = { 0 };
 
+	if (want)
+		row.key = want->key;
 	if (seen) {
+		row.key = seen->key;
 		row.attrs = seen->attrs;
 		row.active = seen->active;
 		row.inactive = seen->inactive;
@@ -142,7 +145,7 @@ bool standing_words(const struct view_rs *rs, struct standing_words *ret)
 	*ret = (struct standing_words){ .since_ms = s->since_ms, .notable = kinds[s->kind].notable };
 	if (check_is_state) {
 		(void)snprintf(ret->state, sizeof(ret->state), "%s %s", rs->check ? rs->check->kind : "check",
-			       s->kind == STANDING_SERVES ? rs->check->state : "failing");
+			       rs->check && s->kind == STANDING_SERVES ? rs->check->state : "failing");
 		ret->since_ms = rs->check ? rs->check->since_ms : s->since_ms;
 	} else {
 		(void)snprintf(ret->state, sizeof(ret->state), "%s", s->kind == STANDING_NOTED ? rs->note->word : kinds[s->kind].state);
