@@ -94,7 +94,8 @@ void notices_queue_expiring(struct reconcile *r, const struct seen_vs *vs, const
 /* An entry in conntrack means that IPVS still has the connection, or that the client has a new one. */
 static bool send_if_forgotten(struct wire *wire, const struct notice *notice)
 {
-	return !notice->sent && wire->v->track(wire, &notice->connection) && wire->v->send(wire, &notice->connection, WIRE_NOTICE);
+	return !notice->sent && wire->v->track(wire, &notice->connection) &&
+	       wire->v->send(wire, &notice->connection, WIRE_NOTICE);
 }
 
 static bool send_cut(struct wire *wire, const struct connection *c, enum notice_cause cause, unsigned round)

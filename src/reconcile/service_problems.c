@@ -160,7 +160,8 @@ static void find_ejections(struct inquiry *q)
 	const char *repair = problem_info(PROBLEM_EJECTED)->advice;
 
 	if (out.n && q->weights.all_ejected)
-		add(q, PROBLEM_NONE_ANSWERS, xfmt("%s: no backend works, so none is ejected; %s %s", q->name, out.first, out.cause),
+		add(q, PROBLEM_NONE_ANSWERS,
+		    xfmt("%s: no backend works, so none is ejected; %s %s", q->name, out.first, out.cause),
 		    repair);
 	else if (out.n)
 		add(q, PROBLEM_EJECTED, xfmt("%s: %zu of %u backends %s ejected; %s %s%s", q->name, out.n, q->w->n_rs,
@@ -169,7 +170,8 @@ static void find_ejections(struct inquiry *q)
 		add(q, PROBLEM_NONE_ANSWERS, xfmt("%s: its backends refuse connections", q->name),
 		    "does a program listen at their port? Start it, or correct the port in the EndpointSlice");
 	if (kept.n && !kept.only_nodes)
-		add(q, PROBLEM_SOME_DO_NOT_ANSWER, xfmt("%s: %zu of %u backends %s, but %s for now, because clients are sticky; %s %s",
+		add(q, PROBLEM_SOME_DO_NOT_ANSWER,
+		    xfmt("%s: %zu of %u backends %s, but %s for now, because clients are sticky; %s %s",
 							q->name, kept.n, q->w->n_rs, kept.n == 1 ? "fails" : "fail",
 							kept.n == 1 ? "stays" : "stay", kept.first, kept.cause),
 		    "repair the backend; it is ejected if clients go on failing there");
@@ -185,7 +187,8 @@ void problems_of_vs(const struct reconcile *r, const struct seen_vs *vs, const s
 	(void)vs_format(&vs->key, q.name);
 	if (vs->present && !vs->ours) { /* then sluice decides nothing about its backends */
 		char options[VS_TEXT];
-		CLEANUP(free_p) char *advice = xfmt("%s %s", problem_info(PROBLEM_FOREIGN)->advice, vs_format_ipvsadm(&vs->key, options));
+		CLEANUP(free_p) char *advice =
+			xfmt("%s %s", problem_info(PROBLEM_FOREIGN)->advice, vs_format_ipvsadm(&vs->key, options));
 
 		add(&q, PROBLEM_FOREIGN, xfmt("virtual server %s belongs to another program and is not changed", q.name), advice);
 		return;

@@ -1,5 +1,6 @@
 /* Computes all problems of Services from scratch, and compares them with the set that sluice keeps. Which ones apply is worked
- * out here, from the verdicts, the weights and the kernel's state. problems_of_vs() only lends its sentences, to find stale ones. */
+ * out here, from the verdicts, the weights and the kernel's state. problems_of_vs() only lends its sentences, to find stale
+ * ones. */
 #include "reconcile/pass.h"
 #include "scenario/play.h"
 

@@ -66,7 +66,8 @@ struct view_rs standing_row(const struct weights *weights, const struct seen_rs 
 		row.draining = seen->drain->on;
 	}
 	if (seen && seen->drain->on)
-		set(&row.standing, weight_unwanted(weights, &row.key, false).by_operator ? STANDING_OPERATOR_DRAINS : STANDING_DRAINS,
+		set(&row.standing,
+		    weight_unwanted(weights, &row.key, false).by_operator ? STANDING_OPERATOR_DRAINS : STANDING_DRAINS,
 		    seen->drain->since, now);
 	if (want)
 		judge(weights, seen, want, now, &row);
@@ -148,7 +149,8 @@ bool standing_words(const struct view_rs *rs, struct standing_words *ret)
 			       rs->check && s->kind == STANDING_SERVES ? rs->check->state : "failing");
 		ret->since_ms = rs->check ? rs->check->since_ms : s->since_ms;
 	} else {
-		(void)snprintf(ret->state, sizeof(ret->state), "%s", s->kind == STANDING_NOTED ? rs->note->word : kinds[s->kind].state);
+		(void)snprintf(ret->state, sizeof(ret->state), "%s",
+			       s->kind == STANDING_NOTED ? rs->note->word : kinds[s->kind].state);
 	}
 	if (s->kind == STANDING_SERVES && strcmp(rs->check->state, "passing") != 0)
 		text_add(&ret->cause, "%s", rs->check->answer);

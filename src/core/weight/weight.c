@@ -67,7 +67,8 @@ static struct weight decide(const struct weights *weights, const struct rs_key *
 	verdict = verdict_find(weights->verdicts, rs);
 	if (verdict->check == VERDICT_UNCHECKED && !want->backup)
 		return none(WEIGHT_UNCHECKED, NULL);
-	if (verdict->check == VERDICT_FAILS && (weights->overrides->refuse || !weights->all_fail || !is_last_resort(weights, want)))
+	if (verdict->check == VERDICT_FAILS &&
+	    (weights->overrides->refuse || !weights->all_fail || !is_last_resort(weights, want)))
 		return none(WEIGHT_FAILING, NULL);
 	ejected = ejection_of(weights, verdict);
 	if (!ejected || (weights->all_ejected && is_last_resort(weights, want) && !(weights->may_pause && ejected->firm)))

@@ -13,7 +13,7 @@ struct weight_overrides {
 	struct operator_drains drains;
 	struct verdicts verdicts;
 	struct slow_starts slow_starts;
-	bool refuse; /* if all backends of a virtual server fail their checks, it refuses connections; false: all stay in service */
+	bool refuse; /* a virtual server whose backends all fail their checks refuses; false: all stay in service */
 };
 void weight_overrides_fini(struct weight_overrides *overrides);
 
