@@ -30,6 +30,8 @@ class Pool:
         self.publish()
         time.sleep(10)
         for i in range(1, LAST):
+            # With nat rules alone, the node needs some route to a Service; a real one has a default route.
+            w.must("ip -n n%d route add %s via 10.9.0.%d" % (i, address, LAST))
             for ns, target in (("client%d" % i, (address, 80)), ("outside", ("10.9.0.%d" % i, node_port)),
                                ("n%d" % i, (address, 80))):
                 self.pairs += [(w.connect(ns, target, 10), self.pods[0].listener.accept()[0]) for _ in range(EACH)]
