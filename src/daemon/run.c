@@ -5,9 +5,7 @@
 #include "base/text.h"
 #include "base/timer.h"
 #include "core/doctor/doctor.h"
-#include "core/drain/gone_pod.h"
 #include "daemon/checks.h"
-#include "daemon/cleanup.h"
 #include "daemon/connection_sync.h"
 #include "options/config_watch.h"
 #include "daemon/instance.h"
@@ -17,6 +15,7 @@
 #include "daemon/sd_notify.h"
 #include "daemon/second_try.h"
 #include "daemon/listeners.h"
+#include "daemon/node_settings.h"
 #include "daemon/notify_clients.h"
 #include "daemon/process.h"
 #include "daemon/history_saver.h"
@@ -27,9 +26,7 @@
 #include "daemon/status_line.h"
 #include "daemon/tenure.h"
 #include "kernel/inspect/host_info.h"
-#include "kernel/ipvs/ipvs.h"
 #include "kernel/linux/linux.h"
-#include "kernel/sysctl.h"
 #include "serve/metrics.h"
 #include "source/source.h"
 
@@ -43,7 +40,6 @@
 #define CONFIG_LOOK_MS 10000
 #define ENDING_MS 20000      /* as long as a hook waits by default */
 #define ENDING_LOOK_MS 100
-#define MANY_SERVERS 50000   /* the kernel needs about 2 ms to add them up */
 #define LONG_WORK 50 /* turns */
 #define EVENT_ERRORS_MAX 100 /* consecutive reads without a notification: the socket is broken */
 
@@ -77,6 +73,7 @@ struct run {
 	struct listeners *listeners;
 	struct checks checks;
 	struct connection_sync sync;
+	struct node_settings settings;
 	struct second_try *second_try; /* NULL: it is off */
 	struct history_saver records;
 	struct run_dir dir;
@@ -173,99 +170,6 @@ static void on_kernel_events(uv_poll_t *poll, int status, int events)
 	(void)uv_poll_start(poll, UV_READABLE, on_kernel_events);
 }
 
-/* For `cleanup`, which restores it. */
-static void remember(struct run *run, const char *key, const char *was, const char *is)
-{
-	struct err err;
-
-	journal_changed(run->journal, key, was, is);
-	if (journal_write(run->journal, &err) < 0)
-		log_warn("%s: `sluice cleanup` will not know that %s was %s", err.text, key, was);
-}
-
-static void on_sysctl(void *ctx, const struct sysctl_note *note)
-{
-	if (note->code != 1)
-		return;
-	log_info("sysctl key=%s value=%s was=%s", note->key, note->wanted, note->found);
-	remember(ctx, note->key, note->found, note->wanted);
-}
-
-/* conntrack's settings do not affect drains, so they are set at the start only: whoever changes them later has a reason. */
-static void on_conntrack(void *ctx, const struct sysctl_note *note)
-{
-	struct err err;
-
-	on_sysctl(ctx, note);
-	if (note->code < 0 && sysctl_failure(note, &err) < 0)
-		log_warn("%s: left unchanged", err.text);
-}
-
-/* For a setting that sluice makes. err: empty if that has worked. */
-static void check_setting(struct run *run, const char *area, enum problem_kind kind, const struct err *err)
-{
-	const struct problem_check check = problems_check(reconcile_problems(run->reconcile), area, mono_now());
-
-	if (*err->text)
-		problem_advise(problem_raise(&check, kind, "node", NULL, "%s", err->text),
-			       kind == PROBLEM_NODE ? "set it on the node itself, outside any container (sysctl -w)" : NULL);
-	problems_commit(&check);
-}
-
-/* 0: the kernel's value. */
-static uint32_t tcp_timeout_s(const struct config *config)
-{
-	const uint32_t most = INT32_MAX / 1000 - 1; /* IPVS counts in ticks, of which a second may have 1,000 */
-	uint32_t tracked;
-
-	if (!config_keeps_idle(config))
-		return (uint32_t)(config->ipvs_tcp_ms / 1000);
-	tracked = conntrack_established_s("/proc/sys");
-	return tracked < IPVS_DEFAULT_IDLE_S ? IPVS_DEFAULT_IDLE_S : tracked < most ? tracked : most;
-}
-
-/* At the start and in each audit, because other programs may change them (ipvsadm --set). */
-static void set_timeouts(struct run *run)
-{
-	const struct config *c = run->config;
-	const struct ipvs_timeouts want = { tcp_timeout_s(c), (uint32_t)(c->ipvs_tcp_fin_ms / 1000), (uint32_t)(c->ipvs_udp_ms / 1000) };
-	struct ipvs_timeouts was;
-	struct err err = { "" };
-	int r = 0;
-
-	if (want.tcp_s || want.tcp_fin_s || want.udp_s)
-		r = kernel_linux_timeouts(run->kernel, &want, &was, &err);
-	check_setting(run, "timeouts", PROBLEM_NODE_WARNING, &err);
-	if (r > 0) {
-		CLEANUP(free_p) char *before = xfmt(TIMEOUTS_TEXT, was.tcp_s, was.tcp_fin_s, was.udp_s);
-		CLEANUP(free_p) char *now = xfmt(TIMEOUTS_TEXT, want.tcp_s, want.tcp_fin_s, want.udp_s);
-
-		remember(run, TIMEOUTS_KEY, before, now);
-	}
-	if (r > 0)
-		log_info("ipvs-timeouts tcp=%us tcpfin=%us udp=%us was=%us,%us,%us (0s: not changed)", want.tcp_s, want.tcp_fin_s, want.udp_s, was.tcp_s,
-			 was.tcp_fin_s, was.udp_s);
-}
-
-static int apply_sysctls(struct run *run, struct err *err)
-{
-	struct sysctl_options options = {
-		.root = "/proc/sys", .strict_arp = run->config->strict_arp, .untracked = run->config->cluster.traffic.untracked,
-		.many_servers = reconcile_servers(run->reconcile) > MANY_SERVERS, .synced = *run->config->cluster.sync.device,
-	};
-
-	return sysctl_apply(&options, on_sysctl, run, err);
-}
-
-static void check_sysctls(void *ctx)
-{
-	struct run *run = ctx;
-	struct err err = { "" };
-
-	(void)apply_sysctls(run, &err);
-	check_setting(run, "sysctls", PROBLEM_NODE, &err);
-}
-
 static void post_event(void *ctx, const char *service, const char *reason, const char *text)
 {
 	struct run *run = ctx;
@@ -283,8 +187,8 @@ static void on_period(uv_timer_t *timer)
 {
 	struct run *run = timer->data;
 
-	check_sysctls(run);
-	set_timeouts(run);
+	node_settings_keep_sysctls(&run->settings);
+	node_settings_keep_timeouts(&run->settings);
 	connection_sync_keep(&run->sync, run->kernel, run->journal, reconcile_problems(run->reconcile));
 	problem_sources_poll(&run->problem_sources);
 	problem_sources_check_node(&run->problem_sources);
@@ -427,10 +331,15 @@ static void open_reconcile(struct run *run)
 	}
 	options.facts.traffic.yields = !options.facts.traffic.untracked && proxy_translates();
 	options.wire = notify_clients_open(run->config);
-	options.before_cut = check_sysctls;
-	options.before_cut_ctx = run;
+	options.before_cut = node_settings_keep_sysctls;
+	options.before_cut_ctx = &run->settings;
 	run->reconcile = reconcile_new(&options, run->kernel, run->journal);
-	check_setting(run, "second try", PROBLEM_NODE_WARNING, &err);
+	if (*err.text) {
+		const struct problem_check check = problems_check(reconcile_problems(run->reconcile), "second try", mono_now());
+
+		(void)problem_raise(&check, PROBLEM_NODE_WARNING, "node", NULL, "%s", err.text);
+		problems_commit(&check);
+	}
 }
 
 /* Opens everything that the daemon needs. Changes sysctls, and nothing else in the kernel. If a start is impossible, the reason is the
@@ -462,12 +371,8 @@ static int open_kernel_and_journal(struct run *run, struct err *err)
 	journal_set_device(run->journal, run->config->device); /* written together with the first address */
 	run->sync.want = run->config->cluster.sync;
 	connection_sync_keep(&run->sync, run->kernel, run->journal, reconcile_problems(run->reconcile));
-	if (!run->config->cluster.traffic.untracked) {
-		conntrack_apply(&run->config->conntrack, "/proc/sys", (int)sysconf(_SC_NPROCESSORS_ONLN), on_conntrack, run);
-		early_demux_stop("/proc/sys", on_conntrack, run);
-	}
-	set_timeouts(run);
-	return apply_sysctls(run, err);
+	run->settings = (struct node_settings){ run->config, run->kernel, run->journal, run->reconcile };
+	return node_settings_start(&run->settings, err);
 }
 
 static int open_listeners(struct run *run, struct err *err)

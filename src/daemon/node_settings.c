@@ -1,0 +1,121 @@
+/* Decides the values of the node's settings, writes them, and reports those that cannot be written. */
+#include "daemon/node_settings.h"
+
+#include "base/log.h"
+#include "base/text.h"
+#include "core/drain/gone_pod.h"
+#include "core/problem/problems.h"
+#include "daemon/cleanup.h"
+#include "kernel/ipvs/ipvs.h"
+#include "kernel/linux/linux.h"
+#include "kernel/sysctl.h"
+#include "options/config.h"
+#include "reconcile/reconcile.h"
+#include "store/journal.h"
+
+#include <unistd.h>
+
+#define MANY_SERVERS 50000 /* the kernel needs about 2 ms to add them up */
+
+/* For `cleanup`, which restores it. */
+static void remember(struct node_settings *s, const char *key, const char *was, const char *is)
+{
+	struct err err;
+
+	journal_changed(s->journal, key, was, is);
+	if (journal_write(s->journal, &err) < 0)
+		log_warn("%s: `sluice cleanup` will not know that %s was %s", err.text, key, was);
+}
+
+static void on_sysctl(void *ctx, const struct sysctl_note *note)
+{
+	if (note->code != 1)
+		return;
+	log_info("sysctl key=%s value=%s was=%s", note->key, note->wanted, note->found);
+	remember(ctx, note->key, note->found, note->wanted);
+}
+
+/* No drain relies on conntrack's settings, so they are set at the start only: whoever changes them later has a reason. */
+static void on_conntrack(void *ctx, const struct sysctl_note *note)
+{
+	struct err err;
+
+	on_sysctl(ctx, note);
+	if (note->code < 0 && sysctl_failure(note, &err) < 0)
+		log_warn("%s: left unchanged", err.text);
+}
+
+/* err: empty if the setting was made. */
+static void check_setting(struct node_settings *s, const char *area, enum problem_kind kind, const struct err *err)
+{
+	const struct problem_check check = problems_check(reconcile_problems(s->reconcile), area, mono_now());
+
+	if (*err->text)
+		problem_advise(problem_raise(&check, kind, "node", NULL, "%s", err->text),
+			       kind == PROBLEM_NODE ? "set it on the node itself, outside any container (sysctl -w)" : NULL);
+	problems_commit(&check);
+}
+
+/* 0: the kernel's value. */
+static uint32_t tcp_timeout_s(const struct config *config)
+{
+	const uint32_t most = INT32_MAX / 1000 - 1; /* IPVS counts in ticks, of which a second may have 1,000 */
+	uint32_t tracked;
+
+	if (!config_keeps_idle(config))
+		return (uint32_t)(config->ipvs_tcp_ms / 1000);
+	tracked = conntrack_established_s("/proc/sys");
+	return tracked < IPVS_DEFAULT_IDLE_S ? IPVS_DEFAULT_IDLE_S : tracked < most ? tracked : most;
+}
+
+void node_settings_keep_timeouts(struct node_settings *s)
+{
+	const struct config *c = s->config;
+	const struct ipvs_timeouts want = {
+		tcp_timeout_s(c), (uint32_t)(c->ipvs_tcp_fin_ms / 1000), (uint32_t)(c->ipvs_udp_ms / 1000),
+	};
+	struct ipvs_timeouts was;
+	struct err err = { "" };
+	int r = 0;
+
+	if (want.tcp_s || want.tcp_fin_s || want.udp_s)
+		r = kernel_linux_timeouts(s->kernel, &want, &was, &err);
+	check_setting(s, "timeouts", PROBLEM_NODE_WARNING, &err);
+	if (r > 0) {
+		CLEANUP(free_p) char *before = xfmt(TIMEOUTS_TEXT, was.tcp_s, was.tcp_fin_s, was.udp_s);
+		CLEANUP(free_p) char *now = xfmt(TIMEOUTS_TEXT, want.tcp_s, want.tcp_fin_s, want.udp_s);
+
+		remember(s, TIMEOUTS_KEY, before, now);
+		log_info("ipvs-timeouts tcp=%us tcpfin=%us udp=%us was=%us,%us,%us (0s: not changed)", want.tcp_s, want.tcp_fin_s,
+			 want.udp_s, was.tcp_s, was.tcp_fin_s, was.udp_s);
+	}
+}
+
+static int apply_sysctls(struct node_settings *s, struct err *err)
+{
+	struct sysctl_options options = {
+		.root = "/proc/sys", .strict_arp = s->config->strict_arp, .untracked = s->config->cluster.traffic.untracked,
+		.many_servers = reconcile_servers(s->reconcile) > MANY_SERVERS, .synced = *s->config->cluster.sync.device,
+	};
+
+	return sysctl_apply(&options, on_sysctl, s, err);
+}
+
+void node_settings_keep_sysctls(void *ctx)
+{
+	struct node_settings *s = ctx;
+	struct err err = { "" };
+
+	(void)apply_sysctls(s, &err);
+	check_setting(s, "sysctls", PROBLEM_NODE, &err);
+}
+
+int node_settings_start(struct node_settings *s, struct err *err)
+{
+	if (!s->config->cluster.traffic.untracked) {
+		conntrack_apply(&s->config->conntrack, "/proc/sys", (int)sysconf(_SC_NPROCESSORS_ONLN), on_conntrack, s);
+		early_demux_stop("/proc/sys", on_conntrack, s);
+	}
+	node_settings_keep_timeouts(s);
+	return apply_sysctls(s, err);
+}

@@ -1,0 +1,22 @@
+/* Sets the sysctls and IPVS timeouts that sluice needs, and records their earlier values for `sluice cleanup`. */
+#pragma once
+#include "base/err.h"
+
+struct config;
+struct journal;
+struct kernel;
+struct reconcile;
+
+struct node_settings { /* borrows its parts */
+	const struct config *config;
+	struct kernel *kernel;
+	struct journal *journal;
+	struct reconcile *reconcile;
+};
+
+/* Sets all of them. Fails only for a sysctl that drains rely on. */
+MUST_CHECK int node_settings_start(struct node_settings *s, struct err *err);
+/* Restores the sysctls that drains rely on, and raises a problem if it cannot. ctx: a struct node_settings. */
+void node_settings_keep_sysctls(void *ctx);
+/* The same for the timeouts, which other programs may change (ipvsadm --set). */
+void node_settings_keep_timeouts(struct node_settings *s);
