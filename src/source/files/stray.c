@@ -81,10 +81,10 @@ bool manifest_stray_skipped(const struct model *model, const struct manifest_fil
 	const char *version = kube_object_version(text_of(json, "kind"));
 	unsigned k = 0;
 
-	if (!version)
-		return had_as_other_kind(model, file, json, ret);
-	while (strcmp(text_of(json, "kind"), kinds[k]) != 0)
+	while (k < ARRAY_SIZE(kinds) && strcmp(text_of(json, "kind"), kinds[k]) != 0)
 		k++;
+	if (!version || k == ARRAY_SIZE(kinds))
+		return had_as_other_kind(model, file, json, ret);
 	if (!had(model, file, metadata, (enum change_kind)k, ret))
 		return false;
 	ret->reason = xstrdup(reason);
