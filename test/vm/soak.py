@@ -1,7 +1,7 @@
 #!/usr/bin/python3 -B
 """soak.py [SEED...]: the whole daemon on a small share of one processor, with churn, failing checks, hooks and operator drains.
 First it is also stopped, killed and robbed of its run directory; then it has to run on with flat memory and descriptors.
-Needs root, IPVS and the cpu controller of cgroup v2. SLUICE names the program. STEPS: of each half, at least 3."""
+Needs root, IPVS and the cpu controller of cgroup v2. SLUICE names the program. STEPS: of each half, at least 30."""
 import contextlib
 import functools
 import glob
@@ -30,7 +30,8 @@ CHECKED, BACKENDS, BULK = 12, 6, 40  # Services with checks; backends of each; b
 SHARE, RATION = 5, 0.9  # per cent of a processor; on a slow one, this part of what the daemon uses while nothing changes
 PORT = 8080
 CHANGE_S, VERDICT_S, START_S, LASTING_S = 60, 240, 300, 10  # with room for an emulated processor
-MORE_KB = 256  # by which the last third of the calm half may exceed the third before it
+CALM_STEP_S = 3  # at least. The daemon keeps a departed pod for 30 s, so its memory follows the rate of changes
+MORE_KB = 128  # by which the last third of the calm half may exceed the third before it
 MORE_FDS = 2  # by which the end of the calm half may exceed its beginning
 ROUTINE = re.compile(r" info +(rs-|drain |filter |unfilter )")  # lines of the log that a failure does not show
 
@@ -256,7 +257,8 @@ class Soak:
         assert not self.returned, "after %s: %s had a weight again" % (step.__name__, sorted(self.returned))
 
     def memory_kb(self):
-        return int(re.search(r"RssAnon:\s*(\d+)", read("/proc/%d/status" % self.daemon.pid))[1])
+        """Not RssAnon of /proc/PID/status, which moves in steps of 264 kB."""
+        return int(re.search(r"Anonymous:\s*(\d+)", read("/proc/%d/smaps_rollup" % self.daemon.pid))[1])
 
     def descriptors(self):
         found = set()
@@ -304,8 +306,10 @@ class Soak:
             self.step(calm + [self.restart, self.restart, self.remove_run_dir])
         memory, (tcp, others) = [], self.lasting_descriptors()
         for _ in range(STEPS):
+            end = time.monotonic() + CALM_STEP_S
             self.step(calm)
             self.step([self.churn])
+            time.sleep(max(0, end - time.monotonic()))
             memory.append(self.memory_kb())
         tcp_now, others_now = self.lasting_descriptors()
         self.check_drains()
@@ -315,7 +319,7 @@ class Soak:
         before, last = statistics.median_low(memory[-2 * third:-third]), statistics.median_low(memory[-third:])
         result = "%d starts, slowest change %.1f s, memory %d -> %d kB, TCP sockets %d -> %d, other descriptors %d -> %d" % (
             self.starts, self.slowest, before, last, tcp, tcp_now, others, others_now)
-        assert last <= before + MORE_KB and others_now <= others + MORE_FDS, "it grows: " + result
+        assert last <= before + MORE_KB and others_now <= others + MORE_FDS, "it grows: %s; each step: %s" % (result, memory)
         # The daemon keeps sockets for later checks: as many as have ever run at once.
         assert tcp_now <= tcp + CHECKED * BACKENDS, "it has more sockets than its checks can use: " + result
         assert self.cpu("nr_throttled"), "the daemon was never short of processor time"
