@@ -139,7 +139,7 @@ static void print_cold(double ours[][REPEAT_MAX], double least[][REPEAT_MAX], si
 	row_alone("cold start: longest turn of the loop", median(ours[COLD_TURN], n), "ms", "50, natively");
 }
 
-/* On the table that is there: nothing may be written, and reading is all that the kernel has to do. */
+/* On the table that is there. Only the routes that exist while sluice runs are added again (kernel/address/support.h). */
 static void restart(const struct world *w, struct program *p)
 {
 	uint64_t least_ns;
@@ -148,7 +148,9 @@ static void restart(const struct world *w, struct program *p)
 	world_sluice(w, p, false);
 	program_settle(p, 1500, 0);
 	(void)floor_read(&least_ns);
-	row_alone("restart on the full table: messages that write", (double)tap_writes(p->tap), "", "0");
+	row_alone("restart on the full table: writes to IPVS", (double)p->tap->of[TAP_IPVS].writes, "", "0");
+	row_alone("restart on the full table: writes to the filter", (double)p->tap->of[TAP_FILTER].writes, "", "a constant");
+	row_alone("restart on the full table: writes of routes", (double)p->tap->of[TAP_ROUTE].writes, "", "1 per address");
 	row("restart on the full table: reading IPVS", (double)p->tap->of[TAP_IPVS].read_ns * MS, (double)least_ns * MS, "ms", "1.5");
 	row_alone("restart on the full table: reading the rest", (double)(read_ns(p->tap) - p->tap->of[TAP_IPVS].read_ns) * MS, "ms", "");
 	row_alone("restart on the full table: processor, all", (double)program_cpu_ns(p) * MS, "ms", "");
@@ -315,6 +317,22 @@ static int hold(const struct table *t, size_t i)
 	return fd;
 }
 
+/* Each new drain asks conntrack once whether its backend answers. Returns when those queries have stopped. */
+static void first_queries(const struct program *p, const struct cost *before)
+{
+	struct cost cost = cost_since(p, before);
+	uint64_t asked;
+
+	do {
+		asked = cost.tap.of[TAP_FILTER].reads;
+		pause_ms(4000);
+		cost = cost_since(p, before);
+	} while (cost.tap.of[TAP_FILTER].reads > asked + HELD / 100);
+	row_alone("1,000 drains begin: queries to conntrack", (double)cost.tap.of[TAP_FILTER].reads, "", "1 each");
+	row_alone("  their time in the kernel", (double)cost.tap.of[TAP_FILTER].read_ns * MS, "ms", "");
+	row_alone("  processor, all", (double)cost.cpu_ns * MS, "ms", "");
+}
+
 void rows_drains(void)
 {
 	const struct table t = { .services = HELD, .endpoints = 1, .seed = 1 };
@@ -333,12 +351,14 @@ void rows_drains(void)
 	for (size_t i = 0; i < HELD; i++)
 		held[i] = hold(&t, i);
 	pause_ms(2000);
+	before = cost_now(&p);
 	for (size_t from = 0; from < HELD; from += 100) {
 		CLEANUP(free_p) char *name = xfmt("part-%zu", from / 100);
 
 		table_file(&t, w.manifests, name, from, from + 100, 1);
 	}
 	pause_ms(8000);
+	first_queries(&p, &before);
 	before = cost_now(&p);
 	began = now_ns();
 	pause_ms(20000);
