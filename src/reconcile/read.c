@@ -119,9 +119,18 @@ static void read_rss(struct reconcile *r, struct seen_vs *vs, bool for_drains)
 	failure_raise(r, FAILURE_VS, &vs->key, err.text);
 }
 
+/* This counts the connections of drains too, but must not put off their check: only that asks conntrack. */
 void read_vs(struct reconcile *r, struct seen_vs *vs)
 {
+	const struct mono due = vs_due(vs);
+	struct seen_rs *rs;
+
 	read_rss(r, vs, false);
+	if (mono_reached(due, pass_now(r)))
+		return;
+	SEEN_EACH_DRAIN(vs, rs)
+		rs->drain->next_check = mono_min(rs->drain->next_check, due);
+	r->reads.drains_due = mono_min(r->reads.drains_due, due);
 }
 
 static int list_failed(struct reconcile *r, const char *what, int rc, const struct err *err)
@@ -384,11 +393,12 @@ static void after_check(struct reconcile *r, struct seen_vs *vs)
 			rs->drain->reported = true;
 			tell_growth(vs, rs);
 		}
-		if (r->journal && rs->drain->checks == 1) {
+		if (r->journal && rs->drain->counted && !rs->drain->journaled) {
 			struct journal_entry entry = { .kind = JOURNAL_DRAIN, .vs = vs->key, .rs = rs->key, .since = rs->drain->since, .until = rs->drain->limit_at,
 						       .uid = rs->uid };
 
 			journal_put(r->journal, &entry);
+			rs->drain->journaled = true;
 		}
 		tell_check(r, vs, rs);
 	}

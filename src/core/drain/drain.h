@@ -43,6 +43,7 @@ struct drain {
 	bool dropped_at_once;    /* active connections fell to zero between two counts, and were never seen as inactive */
 	bool grew;               /* it got new connections although its weight was 0 … */
 	bool reported;           /* … and the log says so */
+	bool journaled;          /* the journal has it */
 	uint8_t checks;          /* up to 255 */
 	struct mono since;       /* when it began, perhaps before a restart of sluice */
 	struct mono zeroed_at;   /* when the kernel acknowledged weight 0, or was found with it */
