@@ -39,7 +39,7 @@ def ingress(pod, family):
 def calico(family, host_policy=False):
     """Felix in its IPVS mode. A packet to a Service is not judged at INPUT: it gets its sender's number in the mark, and is
     judged at OUTPUT, after IPVS. Without a number it counts as the node's own.
-    host_policy: the node accepts no connection, and may only connect to the network of the nodes."""
+    host_policy: the node accepts no connection, and may only connect to the network of the nodes. Loopback is free."""
     assert "kube-ipvs0" in dict(socket.if_nameindex()).values(), "without the device kube-ipvs0, Calico leaves its IPVS mode"
     sender, no_pod, scratch, allowed, from_pod = 0xfff00000, 0x00100000, 0x000f0000, 0x00010000, 0x00040000
     # Calico hashes the name of the device, so any number occurs.
@@ -48,7 +48,8 @@ def calico(family, host_policy=False):
     routes = [line.split() for line in run("ip -%d route show table local type local" % family).splitlines()]
     own = sorted({words[1] for words in routes if "kube-ipvs0" not in words})
     tunnel = "-p udp --dport %d -j ACCEPT" % VXLAN_PORT
-    host_out = ["-o cali+ -j RETURN", KNOWN + " -j ACCEPT", "-d %s -j ACCEPT" % NODES[family], "-j DROP"] * host_policy
+    always = [KNOWN + " -j ACCEPT", "-d %s -j ACCEPT" % ("127.0.0.1" if family == 4 else "::1")]
+    host_out = ["-o cali+ -j RETURN", *always, "-d %s -j ACCEPT" % NODES[family], "-j DROP"] * host_policy
 
     def policy(matches):
         return [KNOWN + " -j ACCEPT", INVALID + " -j DROP", put(0, allowed), *(m + " " + put(allowed) for m in matches),
@@ -56,7 +57,7 @@ def calico(family, host_policy=False):
 
     chains = {
         "INPUT": [tunnel, put(0, sender), "-j to-service", lacks(0, sender) + " -j RETURN", "-i cali+ -g pod-to-node",
-                  put(0, scratch), *[KNOWN + " -j ACCEPT", "-j DROP"] * host_policy],
+                  put(0, scratch), *[*always, "-j DROP"] * host_policy],
         "to-service": [KNOWN + " -j RETURN", *("-d %s %s -g number" % (ip, ports) for ip in own for ports in NODE_PORTS),
                        *("-d %s -j RETURN" % ip for ip in own), "-g number"],
         "number": [*("-i cali%s %s" % (pod, put(numbers[pod], sender)) for pod in PODS), "! -i cali+ " + put(no_pod, sender)],
