@@ -17,7 +17,8 @@ import sys
 import threading
 import time
 
-from rig import Namespace, until
+import rig
+from rig import Namespace
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 API_SERVER = os.path.join(HERE, "../api/server.py")
@@ -211,8 +212,13 @@ class Pod:
                 **self.more}
 
 
+def until(condition, complaint):
+    """Asks seldom: most conditions start a process or read /metrics, and a busy second takes the emulator ten."""
+    rig.until(condition, complaint, pause_s=0.1, polite=True)
+
+
 class Clients:
-    """One on each node, that connects without a pause. A connection also fails if it begins after its pod was told to end.
+    """One on each node, that connects all the time. A connection also fails if it begins after its pod was told to end.
     So the order of events decides, not the speed of the machine."""
 
     def __init__(self, world):
@@ -233,7 +239,7 @@ class Clients:
             self.connections[ns] += 1
             if failure:
                 self.failures.append("%s %.3f %s" % (ns, began, failure))
-            time.sleep(0.01)
+            time.sleep(0.04)
 
     def await_begun(self, when):
         """Until the connections that began before this time are over."""
