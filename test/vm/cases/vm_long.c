@@ -1,5 +1,5 @@
 /* Tests that wait for the kernel: two minutes for a normal close, three minutes during which it
- * keeps deleted servers. */
+ * keeps deleted servers. Run those with huge tables apart: they slow each reading of the table, in all namespaces. */
 #include "vm/harness/scene.h"
 
 #include <errno.h>
@@ -129,16 +129,21 @@ static size_t elements(const struct world *w)
 /* More keys than a set of other tools holds by default (65536). */
 static void seventy_thousand_ports_are_served(void)
 {
-	struct scene *s = scene_new("");
+	struct scene *s = scene_new("--conntrack-max-per-core 0"); /* it cannot be set in a namespace */
 	struct target last = { world_ip("203.0.113.169"), MANY_PORTS, VIA_TCP }, closed = { last.ip, MANY_PORTS + 1, VIA_TCP };
+	CLEANUP(free_p) char *warnings = NULL;
 	int64_t began_us = now_us();
 	struct conn c;
 
 	for (int n = 0; n < MANY_SERVICES; n++)
 		write_many(s->w, n);
-	await(600000, elements(s->w) == MANY_SERVICES * MANY_PORTS + 1, "not all keys are in the filter");
+	/* Listing the set takes seconds, so wait for the log first. */
+	await(600000, !world_run(s->w, NODE, "sleep 1; [ $(grep -c ' serve vs=' %s/log) -gt %d ]", s->w->dir, MANY_SERVICES * MANY_PORTS),
+	      "not all ports are served");
+	need(elements(s->w) == MANY_SERVICES * MANY_PORTS + 1, "not all keys are in the filter");
 	need(conn_open(s->w, CLIENT, &closed, 0, 5000, &c) == -ECONNREFUSED, "a port without a Service is not refused");
-	need(!log_count(s->w, " error ") && !log_count(s->w, " warn "), "the log has warnings or errors");
+	warnings = world_output(s->w, NODE, "grep -E ' (error|warn) ' %s/log | head", s->w->dir);
+	need(!*warnings, "the log has warnings or errors:\n%s", warnings);
 	check_note("%d virtual servers took %.0f s", MANY_SERVICES * MANY_PORTS, (double)(now_us() - began_us) / 1e6);
 	(void)conn_must(s->w, CLIENT, &last);
 }
