@@ -162,6 +162,7 @@ static void a_large_table_is_listed_by_its_keys(void)
 	struct err err;
 
 	need(ipvs_open(&ipvs, &err) == 0 && ipvs_open(&reader, &err) == 0, "%s", err.text);
+	await(60000, ipvs_large_count() <= 0, "the namespaces of earlier tests still have virtual servers");
 	add_ipv6_servers(&ipvs, IPVS_LARGE, &keys);
 	world_must(s.w, NODE, "ipvsadm -A -t 10.0.0.1:80 -s wrr");
 	world_must(s.w, NODE, "ipvsadm -D -t [fd00::1]:7");
