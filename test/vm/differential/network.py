@@ -169,3 +169,5 @@ class Network:
         if self.sluice:
             self.sluice.terminate()
             self.sluice.wait()
+        # Linux 5.10 never frees a namespace in which IPVS has a route to a local IPv6 address that is gone. This drops the route.
+        self.ip("node", ["link set lo down"])
