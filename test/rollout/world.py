@@ -378,3 +378,5 @@ class World:
             self.stop(i)
         self.api.server.stdin.close()
         self.api.server.wait()
+        for i in range(1, NODES + 1):
+            must("ip netns del n{0} && ip netns del pods{0} && ip netns del client{0}".format(i))
