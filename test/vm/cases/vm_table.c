@@ -415,8 +415,12 @@ static void a_renamed_device_opens_nothing(void)
 	char *said;
 
 	world_must(s->w, NODE, "ip link set kube-ipvs0 name old0");
-	await(START_MS, log_count(s->w, " addr-add ") == 4, "the addresses are not bound again");
+	/* If sluice reads the node's addresses first, it finds these among them, and serves them there. */
+	await(START_MS, log_count(s->w, " addr-add ") == 4 || log_count(s->w, " filter set=node-port ") == 2,
+	      "the addresses are neither bound again nor taken for the node's");
+	check_note("%s", log_count(s->w, " addr-add ") == 4 ? "bound again" : "taken for the node's");
 	scene_await_served(s);
+	pause_ms(500); /* for the probers */
 	manifest_remove(s->w, "web.yaml");
 	await(START_MS, log_count(s->w, "unguard address=") >= 2, "the address linger time does not end");
 	for (int i = 0; i < 2; i++) {
