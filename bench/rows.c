@@ -328,7 +328,7 @@ static void first_queries(const struct program *p, const struct cost *before)
 		pause_ms(4000);
 		cost = cost_since(p, before);
 	} while (cost.tap.of[TAP_FILTER].reads > asked + HELD / 100);
-	row_alone("1,000 drains begin: queries to conntrack", (double)cost.tap.of[TAP_FILTER].reads, "", "1 each");
+	row_alone("1,000 drains begin: queries to conntrack", (double)cost.tap.of[TAP_FILTER].reads, "", "");
 	row_alone("  their time in the kernel", (double)cost.tap.of[TAP_FILTER].read_ns * MS, "ms", "");
 	row_alone("  processor, all", (double)cost.cpu_ns * MS, "ms", "");
 }
@@ -357,7 +357,7 @@ void rows_drains(void)
 
 		table_file(&t, w.manifests, name, from, from + 100, 1);
 	}
-	pause_ms(8000);
+	pause_ms(40000); /* after 30 s, each drain also asks whether its connections are about to expire */
 	first_queries(&p, &before);
 	before = cost_now(&p);
 	began = now_ns();
