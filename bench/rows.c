@@ -317,7 +317,7 @@ static int hold(const struct table *t, size_t i)
 	return fd;
 }
 
-/* Each new drain asks conntrack once whether its backend answers. Returns when those queries have stopped. */
+/* Waits until the new drains have stopped querying conntrack, and prints what their queries cost. */
 static void first_queries(const struct program *p, const struct cost *before)
 {
 	struct cost cost = cost_since(p, before);

@@ -35,7 +35,7 @@ static void on_sysctl(void *ctx, const struct sysctl_note *note)
 	remember(ctx, note->key, note->found, note->wanted);
 }
 
-/* No drain relies on conntrack's settings, so they are set at the start only: whoever changes them later has a reason. */
+/* Drains do not depend on conntrack's settings, so they are set only at startup, and later changes are respected. */
 static void on_conntrack(void *ctx, const struct sysctl_note *note)
 {
 	struct err err;

@@ -119,7 +119,7 @@ static void read_rss(struct reconcile *r, struct seen_vs *vs, bool for_drains)
 	failure_raise(r, FAILURE_VS, &vs->key, err.text);
 }
 
-/* This counts the connections of drains too, but must not put off their check: only that asks conntrack. */
+/* Also counts the connections of drains. It must not postpone their next check, because only a check queries conntrack. */
 void read_vs(struct reconcile *r, struct seen_vs *vs)
 {
 	const struct mono due = vs_due(vs);

@@ -147,7 +147,8 @@ static void a_table_of_an_older_version_is_changed_in_place(void)
 
 	daemon_end(s->daemon, SIGTERM);
 	world_must(s->w, NODE, "nft 'add set inet sluice load-balancer-source-cidr { type ipv4_addr . inet_proto . inet_service . ipv4_addr; flags interval; }; "
-			       "add rule inet sluice source-ranges-firewall ip daddr . ip protocol . th dport . ip saddr @load-balancer-source-cidr return'");
+			       "add rule inet sluice source-ranges-firewall ip daddr . ip protocol . th dport . ip saddr "
+			       "@load-balancer-source-cidr return'");
 	(void)daemon_start(s->w, "");
 	await(START_MS, world_run(s->w, NODE, "nft list set inet sluice load-balancer-source-cidr 2>/dev/null") != 0, "a set of the older version remains");
 	after = world_output(s->w, NODE, handle);

@@ -138,7 +138,8 @@ static void seventy_thousand_ports_are_served(void)
 	for (int n = 0; n < MANY_SERVICES; n++)
 		write_many(s->w, n);
 	/* Listing the set takes seconds, so wait for the log first. */
-	await(600000, !world_run(s->w, NODE, "sleep 1; [ $(grep -c ' serve vs=' %s/log) -gt %d ]", s->w->dir, MANY_SERVICES * MANY_PORTS),
+	await(600000, !world_run(s->w, NODE, "sleep 1; [ $(grep -c ' serve vs=' %s/log) -gt %d ]", s->w->dir,
+				 MANY_SERVICES * MANY_PORTS),
 	      "not all ports are served");
 	need(elements(s->w) == MANY_SERVICES * MANY_PORTS + 1, "not all keys are in the filter");
 	need(conn_open(s->w, CLIENT, &closed, 0, 5000, &c) == -ECONNREFUSED, "a port without a Service is not refused");
