@@ -276,16 +276,18 @@ static struct traffic_count traffic_count(struct contract *c, const char *vs_tex
 	return ret;
 }
 
-/* The kernel updates its counters every 2 s. */
-static bool carries_soon(struct contract *c, const char *vs)
+/* The kernel updates its counters every 2 s, so an update can show half a handshake. */
+static void check_carries_handshake(struct contract *c, const char *vs)
 {
 	struct traffic_count is = { { 0 }, { 0 } };
 
-	for (int ms = 0; ms < SOON_MS && !is.packets[1]; ms += 100) {
+	for (int ms = 0; ms < SOON_MS && (is.packets[0] < 2 || !is.packets[1]); ms += 100) {
 		hand_wait(c, 100);
 		is = traffic_count(c, vs);
 	}
-	return is.packets[0] >= 2 && is.packets[1] && is.bytes[0] >= 40 * is.packets[0] && is.bytes[1] >= 40 * is.packets[1];
+	CHECK(c, is.packets[0] >= 2);
+	CHECK(c, is.packets[1] >= 1);
+	CHECK(c, is.bytes[0] >= 40 * is.packets[0] && is.bytes[1] >= 40 * is.packets[1]);
 }
 
 static void a_virtual_server_tells_what_it_carried(struct contract *c)
@@ -300,7 +302,8 @@ static void a_virtual_server_tells_what_it_carried(struct contract *c)
 	CHECK_INT(c, is.packets[0] + is.packets[1] + is.bytes[0] + is.bytes[1], 0);
 	hand_connect(c, CLIENT, VS);
 	hand_connect(c, CLIENT6, VS6);
-	CHECK(c, carries_soon(c, VS) && carries_soon(c, VS6));
+	check_carries_handshake(c, VS);
+	check_carries_handshake(c, VS6);
 	CHECK_INT(c, traffic_count(c, VS_OTHER).packets[0], 0);
 	CHECK_INT(c, c->k->v->read_traffic(c->k, &none, &is, NULL), -ESRCH);
 	CHECK_INT(c, do_vs(c, OP_VS_DEL, VS), 0);
