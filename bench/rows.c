@@ -317,6 +317,21 @@ static int hold(const struct table *t, size_t i)
 	return fd;
 }
 
+/* Counts the real servers that have weight 0 and an active connection. */
+static size_t count_waiting(void)
+{
+	FILE *f = fopen("/proc/net/ip_vs", "re");
+	char line[256], weight[16], active[16];
+	size_t n = 0;
+
+	if (!f)
+		err(1, "/proc/net/ip_vs");
+	while (fgets(line, sizeof(line), f))
+		n += sscanf(line, " -> %*s Masq %15s %15s", weight, active) == 2 && !strcmp(weight, "0") && strcmp(active, "0") != 0;
+	(void)fclose(f);
+	return n;
+}
+
 /* Waits until the new drains have stopped querying conntrack, and prints what their queries cost. */
 static void first_queries(const struct program *p, const struct cost *before)
 {
@@ -355,16 +370,17 @@ void rows_drains(void)
 	for (size_t from = 0; from < HELD; from += 100) {
 		CLEANUP(free_p) char *name = xfmt("part-%zu", from / 100);
 
-		table_file(&t, w.manifests, name, from, from + 100, 1);
+		table_file(&t, w.manifests, name, from, from + 100 < HELD ? from + 100 : HELD - 1, 1);
 	}
+	table_file(&t, w.manifests, "last", HELD - 1, HELD, 1);
 	pause_ms(40000); /* after 30 s, each drain also asks whether its connections are about to expire */
 	first_queries(&p, &before);
 	before = cost_now(&p);
 	began = now_ns();
 	pause_ms(20000);
 	cost = cost_since(&p, &before);
-	if (cost.tap.of[TAP_IPVS].reads < HELD)
-		errx(1, "the drains do not wait for their connections");
+	if (count_waiting() != HELD)
+		errx(1, "%zu of %d drains wait for their connections", count_waiting(), HELD);
 	row_alone("1,000 drains: of a processor", 100.0 * (double)cost.cpu_ns / (double)(now_ns() - began), "%", "1");
 	row_alone("1,000 drains: each is read every", (double)(now_ns() - began) * 1e-9 * HELD / (double)cost.tap.of[TAP_IPVS].reads, "s", "2");
 	program_end(&p);
