@@ -215,11 +215,12 @@ class Check:
         say("the Event is there: " + there()[0]["note"])
 
     def refusals(self):
-        return {line for line in self.node.ask("log").splitlines() if "does not allow" in line}
+        return {line for line in self.node.ask("log").splitlines() if "does not allow" in line or "Events (403)" in line}
 
     def check_log(self):
-        bad = [line for line in self.node.ask("log").splitlines() if "refuses" in line or " error " in line]
-        bad += sorted(self.refusals() - self.excused)
+        lines = self.node.ask("log").splitlines()
+        refusals = self.refusals() | {line for line in lines if "refuses" in line}
+        bad = [line for line in lines if " error " in line] + sorted(refusals - self.excused)
         if bad:
             self.fail("the log has unexpected lines:\n" + "\n".join(bad[:10]))
 
