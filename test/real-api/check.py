@@ -232,8 +232,10 @@ class Check:
         self.make_probe()
         self.check_role()
         self.sluice_begins("by-certificate")
-        self.converge("the start")
         self.check_event()
+        self.await_(lambda: any(each["metadata"]["name"] == "kubernetes" for each in self.cluster.ask("GET", SLICES)["items"]),
+                    lambda: "the API server does not create its own EndpointSlice")
+        self.converge("the start")
         self.rounds_until(n * 7 // 10)
         self.round(self.etcd_comes_back_from_a_backup, 40)
         self.sluice_ends()

@@ -151,6 +151,7 @@ class Cluster:
         while True:
             try:
                 self.ask("GET", "/readyz")
+                self.ask("GET", "/api/v1/namespaces/default")  # a new server may create it only afterwards
                 return time.monotonic() - start
             except (OSError, http.client.HTTPException, Refused) as e:
                 for name in ("etcd", "api"):
