@@ -18,6 +18,7 @@ from changes import OWNER, SERVICES, SLICES, Changes, parsed, wanted  # noqa: E4
 from cluster import Cluster, Refused  # noqa: E402
 
 LIMIT = 60  # seconds: emulated machines are slow, but a silent watch must be noticed before 90 s
+BOOT_LIMIT = 600  # for the boot, and for the first start of sluice, which loads kernel modules
 NODE = "node-1"
 JSON = "--kube-api-content-type=application/json"
 began = time.monotonic()
@@ -38,7 +39,7 @@ class Node:
 
     def __init__(self, host, command):
         with socket.create_server(("127.0.0.1", 0)) as server:
-            server.settimeout(LIMIT)
+            server.settimeout(BOOT_LIMIT)
             self.process = subprocess.Popen([*command, host, str(server.getsockname()[1])], stdin=subprocess.DEVNULL)
             try:
                 self.connection = server.accept()[0]
@@ -75,8 +76,8 @@ class Check:
         log = "\n".join(self.node.ask("log").splitlines()[-60:])
         raise SystemExit("FAIL %s\n--- sluice\n%s\n--- kube-apiserver\n%s" % (text, log, self.cluster.tail("kube-apiserver")))
 
-    def await_(self, condition, text):
-        end = time.monotonic() + LIMIT
+    def await_(self, condition, text, limit=LIMIT):
+        end = time.monotonic() + limit
         while not condition():
             if not self.node.ask("alive"):
                 self.fail("sluice ended unexpectedly")
@@ -211,7 +212,7 @@ class Check:
         def there():
             events = self.cluster.ask("GET", "/apis/events.k8s.io/v1/events")["items"]
             return [e for e in events if (e["reason"], e["regarding"]["kind"], e["regarding"]["name"]) == ("Starting", "Node", NODE)]
-        self.await_(there, lambda: "the Event of the start is not there")
+        self.await_(there, lambda: "the Event of the start is not there", BOOT_LIMIT)
         say("the Event is there: " + there()[0]["note"])
 
     def refusals(self):
