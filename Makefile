@@ -24,6 +24,7 @@ test-takeover: ; @tools/build src/sluice test/vm/vm_takeover && test/real-api/ta
 test-moves: build ; @test/moves/run
 test-cluster:  ; @test/cluster/run
 lint:          ; @tools/lint
+format:        ; @tools/format
 fuzz:          ; @tools/run-fuzzers
 bench:         ; @bench/run && bench/packets && bench/proxies
 deb:           ; @tools/build-deb
@@ -39,4 +40,4 @@ golden:
 	@test/golden/run $(BUILD) --rewrite
 
 .PHONY: all build run test test-quick test-long test-kernels test-arm64 test-upgrade test-real-api test-takeover test-cluster
-.PHONY: test-moves lint fuzz golden bench deb image release version install clean
+.PHONY: test-moves lint format fuzz golden bench deb image release version install clean
