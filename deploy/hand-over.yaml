@@ -17,7 +17,7 @@ spec:
   - operator: Exists
   containers:
   - name: hand-over
-    image: registry.example/sluice:0.3.0
+    image: registry.example/sluice:0.4.0
     args: [cleanup, --hand-over]
     securityContext:
       privileged: true # with SELinux, other pods cannot remove what sluice's pods wrote to the node's /run

@@ -9,7 +9,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -17,7 +17,7 @@ metadata:
   name: sluice
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 rules:
 - apiGroups: [""]
   resources: [services, nodes]
@@ -35,7 +35,7 @@ metadata:
   name: sluice
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -52,7 +52,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 rules: # to find out whether a node is meant to have kube-proxy, before that has started
 - apiGroups: [apps]
   resources: [daemonsets]
@@ -68,7 +68,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -85,7 +85,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
 spec:
   selector:
     matchLabels:
@@ -117,7 +117,7 @@ spec:
       - operator: Exists
       containers:
       - name: sluice
-        image: registry.example/sluice:0.3.0
+        image: registry.example/sluice:0.4.0
         imagePullPolicy: IfNotPresent
         args:
         - run
@@ -173,4 +173,4 @@ spec:
       - name: modules # only to report missing modules; the kernel loads them itself
         hostPath:
           path: /lib/modules
-# Checksum of the chart and the lines above: 218cd0df53bb3a8282e034837f3d21d2129fb9b9205a2996c8f991c2179539f2
+# Checksum of the chart and the lines above: aec07422dad7b502e90a70db6a7ce6d9ba53feb5b8a7646da25561a228f1dcb7
