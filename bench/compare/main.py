@@ -147,6 +147,7 @@ def prepare(names: set[str]) -> dict[str, str]:
     """The program of each proxy."""
     programs = {name: of_kubernetes("kube-proxy") for name in names - {"sluice"}}
     subprocess.run([TREE / "tools/install-deps", "bench"], check=True, stdout=sys.stderr)
+    os.environ["PATH"] = subprocess.check_output([TREE / "tools/unpacked"], text=True).strip() + ":" + os.environ["PATH"]
     own = "sluice" in names and "SLUICE" not in os.environ
     subprocess.run([TREE / "tools/build", "bench/packet", *["src/sluice"] * own], check=True, stdout=sys.stderr)
     if "sluice" in names:
