@@ -17,6 +17,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
+          fetch-depth: 0 # for tools/format
       # Privileged, because the tests make network and mount namespaces, and write sysctls there.
       - run: .ci/in-debian --privileged -- .ci/run
       - if: failure()

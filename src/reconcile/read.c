@@ -343,7 +343,9 @@ bool read_stale(struct reconcile *r)
 	size_t n = 0;
 
 	if ((o->vss_stale || o->addrs_stale || o->filter_stale) && !retry_waits(&r->reads.retry, now)) {
-		(void)(o->vss_stale ? read_vss(r) : o->addrs_stale ? read_addrs(r) : read_filter(r));
+		const int rc = o->vss_stale ? read_vss(r) : o->addrs_stale ? read_addrs(r) : read_filter(r);
+
+		(void)rc; /* a failure has set the time of its retry */
 		return true;
 	}
 	for (vs = o->dirty_vss; vs; vs = vs->next_dirty) {
