@@ -255,6 +255,7 @@ struct choice {
 	bool quick, more; /* only those without .more; only those with it */
 	char **names;     /* only these; n 0: all */
 	int n;
+	bool except;      /* all but those names */
 };
 
 static bool chosen(const struct check_test *test, const struct choice *choice)
@@ -263,8 +264,8 @@ static bool chosen(const struct check_test *test, const struct choice *choice)
 		return false;
 	for (int i = 0; i < choice->n; i++)
 		if (strcmp(test->name, choice->names[i]) == 0)
-			return true;
-	return choice->n == 0;
+			return !choice->except;
+	return choice->n == 0 || choice->except;
 }
 
 static int check_all(const struct check_test *tests, size_t n, size_t width, const struct choice *choice)
@@ -289,13 +290,21 @@ static int check_all(const struct check_test *tests, size_t n, size_t width, con
 	return !total ? 2 : passed != total;
 }
 
+static bool exists(const struct check_test *tests, size_t n, const char *name)
+{
+	for (size_t i = 0; i < n; i++)
+		if (strcmp(tests[i].name, name) == 0)
+			return true;
+	return false;
+}
+
 int check_main(int argc, char **argv, const struct check_test *tests, size_t n)
 {
 	struct choice choice = { 0 };
 	size_t width = 4;
 	int option;
 
-	while ((option = getopt(argc, argv, "j:lqm")) != -1) {
+	while ((option = getopt(argc, argv, "j:lqmx")) != -1) {
 		if (option == 'j' && atoi(optarg) >= 1 && atoi(optarg) <= TESTS_MAX) {
 			width = (size_t)atoi(optarg);
 		} else if (option == 'l') {
@@ -305,13 +314,21 @@ int check_main(int argc, char **argv, const struct check_test *tests, size_t n)
 		} else if (option == 'q' || option == 'm') {
 			choice.quick = option == 'q';
 			choice.more = option == 'm';
+		} else if (option == 'x') {
+			choice.except = true;
 		} else {
-			(void)fprintf(stderr, "usage: %s [-j N] [-l] [-q|-m] [NAME...]\n", argv[0]);
+			(void)fprintf(stderr, "usage: %s [-j N] [-l] [-q|-m] [[-x] NAME...]\n", argv[0]);
 			return 2;
 		}
 	}
 	(void)prctl(PR_SET_CHILD_SUBREAPER, 1);
 	choice.names = argv + optind;
 	choice.n = argc - optind;
+	for (int i = 0; i < choice.n; i++) {
+		if (!exists(tests, n, choice.names[i])) {
+			(void)fprintf(stderr, "no test is named %s; -l lists them\n", choice.names[i]);
+			return 2;
+		}
+	}
 	return check_all(tests, n, width, &choice);
 }
