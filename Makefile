@@ -1,4 +1,4 @@
-# Thin: meson and the scripts in tools/ and test/ do the work. On a fresh Debian 12 machine, as root, `make run` and `make test`
+# Thin: meson and the scripts in tools/ and test/ do the work. On a fresh Debian machine, as root, `make run` and `make test`
 # install what is missing, build, and do the rest. `make` and `make install` build only the program and its manual.
 BUILD ?= build
 export BUILD
@@ -15,6 +15,7 @@ $(BUILD)/build.ninja:
 run:           ; @tools/run-demo
 test:          ; @tools/run-tests all
 test-quick:    ; @tools/run-tests quick
+test-native:   ; @tools/run-tests native
 test-long:     ; @tools/run-tests long
 test-kernels:  ; @tools/run-tests kernels
 test-arm64:    ; @tools/run-tests arm64
@@ -23,6 +24,7 @@ test-real-api: build ; @test/real-api/run
 test-takeover: ; @tools/build src/sluice test/vm/vm_takeover && test/real-api/takeover
 test-moves: build ; @test/moves/run
 test-cluster:  ; @test/cluster/run
+test-first-run: ; @test/first-run/run
 lint:          ; @tools/lint
 format:        ; @tools/format
 fuzz:          ; @tools/run-fuzzers
@@ -32,7 +34,7 @@ image:         ; @tools/build-image
 version:       ; @tools/check-version --rewrite && tools/render-chart
 release:       ; @tools/build-release
 install: build ; @meson install --no-rebuild -C $(BUILD)
-clean:         ; @rm -rf build build-san build-fuzz build-arm64 build-image-* out
+clean:         ; @rm -rf build build-san build-san-long build-fuzz build-arm64 build-image-* out
 
 golden:
 	@tools/build src/sluice test/golden/golden_daemon test/golden/golden_metrics test/golden/golden_annotations \
@@ -40,4 +42,4 @@ golden:
 	@test/golden/run $(BUILD) --rewrite
 
 .PHONY: all build run test test-quick test-long test-kernels test-arm64 test-upgrade test-real-api test-takeover test-cluster
-.PHONY: test-moves lint format fuzz golden bench deb image release version install clean
+.PHONY: test-native test-moves test-first-run lint format fuzz golden bench deb image release version install clean
