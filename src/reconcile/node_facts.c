@@ -30,6 +30,7 @@ static void forget(struct facts *facts)
 void facts_fini(struct facts *facts)
 {
 	kernel_node_fini(&facts->node);
+	node_free(facts->self);
 	forget(facts);
 	*facts = (struct facts){ 0 };
 }
@@ -51,10 +52,10 @@ static int read_node(struct facts *facts, struct kernel *kernel, struct err *err
 }
 
 /* Ranges restrict a family only if they name some of it, but not all. */
-static bool has_all_node_ports(const struct facts_options *options, const struct node *self, uint8_t family)
+static bool has_all_node_ports(const struct facts_options *options, uint8_t family)
 {
 	const struct cidrs *ranges = options->node_port_ranges;
-	bool restricted = options->node_port_primary && self;
+	bool restricted = options->node_port_primary;
 
 	for (size_t i = 0; ranges && i < ranges->list.n; i++)
 		if (ranges->list.v[i].ip.family == family) {
@@ -78,20 +79,20 @@ static bool has_node_ports(const struct facts *facts, const struct node *self, c
 {
 	const struct facts_options *o = facts->options;
 
-	return has_all_node_ports(o, self, ip->family) || (o->node_port_primary && is_primary(self, ip)) ||
+	return has_all_node_ports(o, ip->family) || (o->node_port_primary && is_primary(self, ip)) ||
 	       cidrs_have(o->node_port_ranges, ip);
 }
 
 /* The addresses that serve node ports. If a family is not restricted, the unspecified address stands for all. */
-static void list_health_ports(struct facts *facts, const struct node *self)
+static void list_health_ports(struct facts *facts)
 {
 	static const struct ip all[] = { { .family = AF_INET }, { .family = AF_INET6 } };
 
 	for (size_t i = 0; i < ARRAY_SIZE(all); i++)
-		if (has_all_node_ports(facts->options, self, all[i].family))
+		if (has_all_node_ports(facts->options, all[i].family))
 			*vec_push(&facts->health_ports.list) = all[i];
 	for (size_t i = 0; i < facts->node_ports.list.n; i++)
-		if (!has_all_node_ports(facts->options, self, facts->node_ports.list.v[i].family))
+		if (!has_all_node_ports(facts->options, facts->node_ports.list.v[i].family))
 			*vec_push(&facts->health_ports.list) = facts->node_ports.list.v[i];
 	ips_sort(&facts->health_ports);
 }
@@ -108,16 +109,34 @@ struct peers {
 	size_t n;
 };
 
+static void take_node(struct facts *facts, const struct node *node)
+{
+	CLEANUP(free_p) char *whose = xfmt("node %s", node->name);
+
+	for (size_t i = 0; i < node->n_ips; i++)
+		take(facts, &node->ips[i], arena_strdup(facts->texts, whose), true);
+}
+
 static void take_peer(void *ctx, const struct node *node)
 {
 	struct peers *peers = ctx;
-	CLEANUP(free_p) char *whose = xfmt("node %s", node->name);
 
 	if (strcmp(node->name, peers->self) == 0)
 		return;
 	peers->n++;
-	for (size_t i = 0; i < node->n_ips; i++)
-		take(peers->facts, &node->ips[i], arena_strdup(peers->facts->texts, whose), true);
+	take_node(peers->facts, node);
+}
+
+/* The deletion of the Node must neither open what its addresses and pod ranges restrict, nor stop traffic. */
+static const struct node *remember_self(struct facts *facts, const struct model *model)
+{
+	const struct node *self = model_node(model, facts->options->node);
+
+	if (self) {
+		node_free(facts->self);
+		facts->self = node_copy(self);
+	}
+	return facts->self;
 }
 
 static struct ip primary(const struct facts *facts, const struct node *self, uint8_t family)
@@ -212,7 +231,7 @@ static unsigned compare(const struct facts *a, const struct facts *b)
 static void put_together(struct facts *facts, const struct model *model)
 {
 	const struct facts_options *o = facts->options;
-	const struct node *self = model_node(model, o->node);
+	const struct node *self = remember_self(facts, model);
 	struct peers peers = { facts, o->node, 0 };
 
 	facts->texts = arena_new();
@@ -225,13 +244,15 @@ static void put_together(struct facts *facts, const struct model *model)
 	for (size_t i = 0; i < facts->own.list.n; i++)
 		if (has_node_ports(facts, self, &facts->own.list.v[i]))
 			*vec_push(&facts->node_ports.list) = facts->own.list.v[i];
-	list_health_ports(facts, self);
+	list_health_ports(facts);
 	for (size_t i = 0; i < o->n_taken; i++)
 		*vec_push(&facts->taken) = o->taken[i];
 	for (size_t i = 0; i < facts->node.gateways.n; i++)
 		take(facts, &facts->node.gateways.v[i], "a gateway of this node", false);
 	if (model_api_server(model))
 		take(facts, model_api_server(model), "the API server", false);
+	if (self)
+		take_node(facts, self); /* those that are on no device belong to a NAT router */
 	model_each_node(model, take_peer, &peers);
 	taken_sort(facts->taken.v, facts->taken.n);
 	facts->unnamed = !self && peers.n;

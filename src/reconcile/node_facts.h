@@ -25,6 +25,7 @@ struct facts_options {
 struct facts {
 	const struct facts_options *options; /* borrowed */
 	struct kernel_node node;             /* as last read */
+	struct node *self;                   /* this node's Node as last seen, even if it was deleted; owned. NULL: never seen */
 	bool read, stale;                    /* it has been read, and may be outdated */
 	bool leads;                          /* options->traffic.yields is over */
 	bool unnamed;                        /* there are Node objects, but none with this node's name */

@@ -217,13 +217,16 @@ int read_addrs(struct reconcile *r)
 	return rc;
 }
 
-/* What the kernel served before this start stays served, if it has a backend and is still wanted. */
+/* What the kernel served before this start stays served, if it has a backend and is still wanted. An unwanted one keeps the
+ * elements of the old table: nothing else knows its source ranges, or that its backends are on other nodes. */
 static void serve_at_start(struct reconcile *r, struct seen_vs *vs)
 {
 	const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, NULL);
-	const bool drops = w && vs->present && (w->inside_only || seen_vs_drops(vs));
+	const bool drops = vs->present && ((w && w->inside_only) || seen_vs_drops(vs));
 
-	vs->elements.list.n = 0;
+	if (w || !vs->present || !vs->ours)
+		vs->elements.list.n = 0;
+	seen_elements_set(&vs->elements, &(struct element){ .kind = ELEMENT_SECOND_TRY, .key = vs->key }, false);
 	for (size_t i = 0; w && vs->present && i < w->n_elements; i++)
 		*vec_push(&vs->elements.list) = w->elements[i];
 	seen_elements_set(&vs->elements, &(struct element){ .kind = ELEMENT_NO_LOCAL, .key = vs->key }, drops);
@@ -249,6 +252,7 @@ int restore_filter(struct reconcile *r, bool starting)
 	MAP_EACH(&r->observed.addrs, addr) {
 		if (starting)
 			addr->guarded = addr->bound && addr->ours;
+		addr->guarded = addr->guarded && seen_addr_may_bind(&r->observed, addr); /* I11 */
 		if (addr->guarded)
 			*vec_push(&want.guarded) = addr->ip;
 		addr->pinged = false;

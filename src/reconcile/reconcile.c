@@ -34,6 +34,7 @@ struct reconcile *reconcile_new(const struct reconcile_options *options, struct 
 	r->start.retry.at = r->reads.retry.at = r->observed.elements_retry.at = MONO_NEVER;
 	r->overrides.refuse = options->refuse_if_all_fail;
 	facts_init(&r->facts, &r->options.facts);
+	r->observed.facts = &r->facts.now;
 	r->facts.now.verdicts = &r->overrides.verdicts;
 	r->facts.now.drains = &r->overrides.drains;
 	r->facts.now.second_try = options->second_try;
@@ -159,6 +160,8 @@ static void touched(void *ctx, const struct vs_key *key)
 		if (vs->present && vs->ours)
 			apply_journal_vs(r, vs); /* written before the next operations are sent */
 	}
+	if (w)
+		vs->claim = w->claim;
 	if (vs->lacks_sched) /* its scheduler may have been corrected */
 		retry_done(&vs->retry);
 	vs->lacks_sched = false;
@@ -166,19 +169,19 @@ static void touched(void *ctx, const struct vs_key *key)
 	observed_dirty(&r->observed, vs);
 }
 
-/* Is its cluster IP an address of this node, or was it when the Service was last compiled? */
-static bool is_own(const struct reconcile *r, const struct service_entry *entry)
+/* Is its cluster IP an address of this node or another machine, or was it when the Service was last compiled? */
+static bool has_owner(const struct reconcile *r, const struct service_entry *entry)
 {
 	const struct compiled *before = wanted_compiled(r->wanted, entry->name);
 	const struct service *s = entry->service;
 
 	for (size_t i = 0; i < s->n_cluster_ips; i++)
-		if (ips_have(r->facts.now.own, &s->cluster_ips[i]))
+		if (address_rule(&r->facts.now, &s->cluster_ips[i], CLAIM_CLUSTER) != ADDRESS_BIND)
 			return true;
 	for (size_t i = 0; before && i < before->n_vss; i++)
 		if (before->vss[i].is_cluster_ip && before->vss[i].by_key)
 			return true;
-	return false;
+	return before && before->n_refused;
 }
 
 static bool is_outside(void *ctx, const struct service_entry *entry)
@@ -188,7 +191,7 @@ static bool is_outside(void *ctx, const struct service_entry *entry)
 
 	for (size_t i = 0; s && i < s->n_ports; i++)
 		node_port = node_port || s->ports[i].node_port;
-	return s && (node_port || s->n_external_ips || s->n_lb_ips || is_own(ctx, entry));
+	return s && (node_port || s->n_external_ips || s->n_lb_ips || has_owner(ctx, entry));
 }
 
 static bool any(void *ctx, const struct service_entry *entry)
@@ -225,10 +228,38 @@ static void check_node_name(struct reconcile *r)
 {
 	const struct problem_check check = problems_check(&r->problems, "node name", pass_now(r));
 
-	if (r->facts.unnamed)
+	if (r->options.facts.node_port_primary && !r->facts.self)
+		(void)problem_raise(&check, PROBLEM_NO_NODE, "node", NULL, "no Node is named %s, so --nodeport-addresses=primary "
+				    "means no address, and opens no node port", r->options.facts.node);
+	else if (r->facts.self && !model_node(r->model, r->options.facts.node))
+		problem_advise(problem_raise(&check, PROBLEM_NO_NODE, "node", NULL, "the Node %s was deleted: its last addresses, "
+					     "zone and pod ranges stay in use", r->options.facts.node),
+			       "if this node is to stay in the cluster, restart its kubelet, which registers it again");
+	else if (r->facts.unnamed)
 		(void)problem_raise(&check, PROBLEM_NO_NODE, "node", NULL, "no Node is named %s: its addresses, zone and pod ranges are "
 				    "not known; --hostname-override gives this node another name", r->options.facts.node);
 	problems_commit(&check);
+}
+
+/* No Service may want the address any more, so compiling them does not reach it. */
+static void replan_address(struct reconcile *r, const struct ip *ip)
+{
+	struct seen_addr *addr = observed_addr(&r->observed, ip);
+	struct seen_vs *vs;
+
+	if (!addr || !(addr->bound || addr->guarded) || seen_addr_may_bind(&r->observed, addr))
+		return;
+	observed_dirty_addr(&r->observed, addr);
+	DL_FOREACH2(addr->vss, vs, next_on_ip)
+		observed_dirty(&r->observed, vs);
+}
+
+static void replan_addresses(struct reconcile *r)
+{
+	for (size_t i = 0; i < r->facts.own.list.n; i++)
+		replan_address(r, &r->facts.own.list.v[i]);
+	for (size_t i = 0; i < r->facts.taken.n; i++)
+		replan_address(r, &r->facts.taken.v[i].ip);
 }
 
 /* Updates what we know of the nodes, because Services are compiled with it. False: we know nothing yet, and reading failed. */
@@ -248,8 +279,10 @@ bool reconcile_facts(struct reconcile *r)
 	retry_done(&r->facts.retry);
 	check_node_name(r);
 	ejections_see_nodes(&r->detectors);
-	if (changes & FACTS_EXPOSURE)
+	if (changes & FACTS_EXPOSURE) {
 		r->health.changes++; /* load balancers may use another address for their checks */
+		replan_addresses(r);
+	}
 	if (changes & (FACTS_NEAR | FACTS_EXPOSURE))
 		model_touch(r->model, changes & FACTS_NEAR ? any : is_outside, r);
 	if (changes & FACTS_TRAFFIC) {
@@ -389,8 +422,6 @@ static void plan(struct reconcile *r)
 		.hold = r->lists.partial,
 		.seed = r->options.seed,
 		.address_linger_ms = r->options.address_linger_ms,
-		.taken = r->facts.now.taken,
-		.n_taken = r->facts.now.n_taken,
 		.overrides = &r->overrides,
 		.max_work = r->dry ? 0 : plan_part(r),
 	};

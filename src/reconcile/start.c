@@ -78,6 +78,7 @@ static void take_wish(const struct reconcile *r, struct seen_vs *vs, const struc
 	vs->policy = e->policy_known ? e->policy : drain_policy(&r->options.facts.drain, &DRAIN_ANNOTATIONS_NONE, vs->key.proto);
 	vs->meant = (enum exposure)e->exposure;
 	vs->ranged = e->ranged;
+	vs->claim = vs->meant == EXPOSURE_CLUSTER ? CLAIM_CLUSTER : CLAIM_UNKNOWN;
 }
 
 static bool same_wish(const struct seen_vs *vs, const struct journal_entry *e)

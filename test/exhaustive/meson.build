@@ -19,3 +19,6 @@ endif
 test('two-nodes', executable('two_nodes', 'two_nodes.c', include_directories: test_inc,
   link_with: [fake, reconcile, kernel, store, core, base], dependencies: [cmocka, jansson, libmnl]),
   args: get_option('b_sanitize') == 'none' ? '3' : '2', suite: 'exhaustive', timeout: 300)
+
+test('node-address', executable('node_address', 'node_address.c', include_directories: test_inc,
+  link_with: [play, fake, reconcile, kernel, store, core, base], dependencies: [libmnl]), suite: 'exhaustive', timeout: 300)

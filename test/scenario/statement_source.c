@@ -385,6 +385,10 @@ bool st_option(struct play *p, char **a, size_t n)
 		fake_tcp_timeout(p->w.fake, o->keeps_idle ? 86400000 : 0);
 		return true;
 	}
+	if (word_is(a[0], "node-ports")) {
+		o->facts.node_port_primary = word_is(a[1], "primary");
+		return true;
+	}
 	if (word_is(a[0], "plan-part")) {
 		o->plan_part = strtoul(a[1], NULL, 10);
 		return true;

@@ -13,6 +13,19 @@ struct node *node_new(void)
 	return node;
 }
 
+struct node *node_copy(const struct node *node)
+{
+	struct arena *arena = arena_new();
+	struct node *copy = arena_dup(arena, node, sizeof(*node));
+
+	copy->arena = arena;
+	copy->name = arena_strdup(arena, node->name);
+	copy->zone = arena_strdup(arena, node->zone);
+	copy->ips = arena_dup(arena, node->ips, node->n_ips * sizeof(*node->ips));
+	copy->pod_cidrs = arena_dup(arena, node->pod_cidrs, node->n_pod_cidrs * sizeof(*node->pod_cidrs));
+	return copy;
+}
+
 void node_free(struct node *node)
 {
 	if (node)

@@ -20,5 +20,6 @@ struct node {
 };
 
 struct node *node_new(void); /* zeroed, in a fresh arena; owned: node_free() */
+struct node *node_copy(const struct node *node); /* owned: node_free() */
 void node_free(struct node *node);
 bool node_equal(const struct node *a, const struct node *b); /* ignores arena */

@@ -11,12 +11,12 @@ void ips_sort(struct ips *ips);                            /* also removes dupli
 void ips_set(struct ips *ips, const struct ip *ip, bool there); /* adds or removes it; the list stays sorted */
 bool ips_equal(const struct ips *a, const struct ips *b);
 
-/* An address of another machine. If this node served it, it could no longer reach that machine. */
+/* An address of another machine, or this node's own on a NAT router. If this node served it, it could no longer reach that machine. */
 struct taken {
 	struct ip ip;
 	const char *owner; /* "node n2", "the API server"; borrowed */
 	bool allow_lb;     /* serve it all the same if it is a load balancer's address: those are assigned on purpose */
-	bool node;         /* it belongs to another node. Some load balancers list all nodes, and each node serves its own */
+	bool node;         /* a Node lists it. Some load balancers list all nodes, and each node serves its own */
 };
 void taken_sort(struct taken *taken, size_t n);
 /* The strictest entry for the address; NULL: none. */

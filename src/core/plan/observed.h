@@ -32,7 +32,8 @@
  *   I7   If no more errors occur, the kernel becomes what is wanted.
  *   I8   No pod gets connections of another pod that had its address before.
  *   I9   No real server drains longer than its limit.
- *   I10  What cannot be read after a restart stays as it was, in service or draining. */
+ *   I10  What cannot be read after a restart stays as it was, in service or draining.
+ *   I11  No address of a node is bound or guarded. One that turns out to be a node's is released at once. */
 #pragma once
 #include "base/map.h"
 #include "core/health/passive_check.h"
@@ -90,6 +91,7 @@ struct seen_vs {
 	enum exposure exposure : 8; /* how it is served now */
 	enum exposure meant : 8; /* how it was wanted last … */
 	bool ranged : 1;      /* … and whether only for some clients */
+	enum address_claim claim : 3; /* as it was wanted last */
 	uint32_t unfiltered;  /* elements that the filter needs before it may be served */
 	uint32_t n_draining;
 	struct seen_elements elements; /* what the filter has for it */
@@ -138,6 +140,7 @@ struct flush {
 };
 
 struct observed {
+	const struct node_facts *facts;    /* whose addresses are whose; borrowed. NULL: nothing is known */
 	VEC(struct flush) flushes;
 	struct map vss, addrs;             /* struct seen_vs by vs_key, struct seen_addr by ip */
 	struct seen_vs *draining;          /* list of those that have drains */
@@ -177,7 +180,9 @@ void seen_rs_supersede(struct observed *o, struct seen_vs *vs, struct seen_rs *r
 void observed_flush_begins(struct observed *o, const struct seen_vs *vs, const struct rs_key *rs, struct mono now); /* it was deleted */
 bool observed_flushing(const struct observed *o, uint8_t proto, const struct rs_key *rs); /* I8: must an addition there wait? */
 enum drain_outcome seen_rs_limit(const struct seen_vs *vs, const struct seen_rs *rs); /* the outcome if its deadline ends the drain */
-bool seen_vs_by_key(const struct seen_vs *vs);                                     /* it needs no bound address: a node port or a firewall mark */
+bool seen_vs_by_key(const struct seen_vs *vs);                                     /* the filter guards just its port, or it is a firewall mark */
+enum address_rule seen_vs_rule(const struct observed *o, const struct seen_vs *vs);
+bool seen_addr_may_bind(const struct observed *o, const struct seen_addr *addr);   /* and guard (I11) */
 bool seen_vs_drops(const struct seen_vs *vs);                                      /* the filter has its ELEMENT_NO_LOCAL */
 void seen_elements_set(struct seen_elements *elements, const struct element *element, bool there);
 bool seen_vs_can_serve(const struct seen_vs *vs);                                  /* one of its real servers has a weight above 0 */

@@ -383,6 +383,14 @@ static void plan_wanted_vs(struct planner *p, struct seen_vs *vs, const struct w
 		plan_served(p, vs, will_serve(p, vs, w, held), w->exposure);
 }
 
+/* If it was limited to some clients and the filter has lost their ranges, it serves nobody. */
+static bool held_vs_serves(const struct planner *p, const struct seen_vs *vs)
+{
+	if (vs->ranged && !elements_limit(vs->elements.list.v, vs->elements.list.n))
+		return false;
+	return serves_held_rs(p, vs) && seen_vs_rule(p->observed, vs) != ADDRESS_TAKEN;
+}
+
 static void plan_unwanted_vs(struct planner *p, struct seen_vs *vs)
 {
 	const bool replaced = mark_is_replaced(p, vs);
@@ -390,9 +398,9 @@ static void plan_unwanted_vs(struct planner *p, struct seen_vs *vs)
 	if (plan_holds(p->wanted, vs, NULL, p->set->hold)) {
 		if (vs->service && wanted_unread_keys(p->wanted, vs->service))
 			vs->gone_since = vs->gone_until = MONO_NEVER; /* the Service exists */
-		/* If it was limited to some clients and the filter has lost their ranges, serve nobody. */
+		plan_port_guard(p, vs, true);
 		if (!vs_mark(&vs->key))
-			plan_served(p, vs, serves_held_rs(p, vs) && (!vs->ranged || elements_limit(vs->elements.list.v, vs->elements.list.n)), vs->exposure);
+			plan_served(p, vs, held_vs_serves(p, vs), vs->exposure);
 		for (size_t i = 0; i < vs->n_rs; i++)
 			plan_unwanted_rs(p, vs, &vs->rs[i], true);
 		return;
@@ -404,6 +412,10 @@ static void plan_unwanted_vs(struct planner *p, struct seen_vs *vs)
 		if (vs->policy.gone_limit_ms != LIMIT_NONE)
 			vs->gone_until = mono_after(p->now, vs->policy.gone_limit_ms);
 	}
+	/* Its connections cannot go on without the address, and it keeps this node from that port of the owner. */
+	if (vs->addr->bound && seen_vs_rule(p->observed, vs) == ADDRESS_TAKEN && !seen_addr_may_bind(p->observed, vs->addr))
+		vs->gone_until = mono_min(vs->gone_until, p->now);
+	plan_port_guard(p, vs, true);
 	plan_served(p, vs, false, vs->exposure);
 	plan_stop_dropping(p, vs);
 	for (size_t i = 0; i < vs->n_rs; i++)

@@ -11,8 +11,6 @@ struct plan_settings {
 	bool hold;                      /* the sources' first lists are incomplete or implausible: see plan_holds() */
 	uint64_t seed;                  /* differs between nodes: shuffles new real servers */
 	int64_t address_linger_ms;
-	const struct taken *taken;      /* addresses of other machines: never kept lingering here */
-	size_t n_taken;
 	const struct weight_overrides *overrides; /* NULL: none */
 	const struct element *elements; /* what the filter should have for the node as a whole; sorted */
 	size_t n_elements;

@@ -7,14 +7,16 @@ static void emit_addr(struct planner *p, enum op_kind kind, const struct seen_ad
 	*vec_push(&p->out->ops) = (struct op){ .kind = kind, .vs.ip = addr->ip };
 }
 
-/* Does it need its address to be bound and guarded? */
+/* Does it need its address to be bound and guarded? If it is no longer wanted, only with proof that the address is sluice's: it
+ * may be a node port at an address that has moved to another machine. */
 static bool vs_needs_addr(const struct planner *p, const struct seen_vs *vs)
 {
 	const struct wanted_vs *w = wanted_find(p->wanted, &vs->key, NULL);
+	const bool proven = vs->addr->guarded || (vs->addr->bound && vs->addr->ours) || vs->claim == CLAIM_CLUSTER;
 
-	if (w ? w->by_key : seen_vs_by_key(vs))
-		return false;
-	return vs->served || w || (vs->present && vs->ours);
+	if (w)
+		return !w->by_key;
+	return proven && !seen_vs_by_key(vs) && (vs->served || (vs->present && vs->ours));
 }
 
 /* Does any virtual server need the address to be bound and guarded? A key counts as long as the filter serves
@@ -34,44 +36,24 @@ static bool addr_needed(const struct planner *p, const struct seen_addr *addr, b
 	return needed;
 }
 
-/* Does the node now have the address on another device, too? Then only the served ports are guarded. */
-static bool addr_is_own(const struct planner *p, const struct seen_addr *addr)
+static void plan_release(struct planner *p, const struct seen_addr *addr)
 {
-	const struct seen_vs *vs;
-
-	DL_FOREACH2(addr->vss, vs, next_on_ip) {
-		const struct wanted_vs *w = wanted_find(p->wanted, &vs->key, NULL);
-
-		if (w && w->by_key)
-			return true;
-	}
-	return false;
-}
-
-/* Does the address belong to another machine, which this node cannot reach while it has the address itself? */
-static bool addr_is_taken(const struct planner *p, const struct seen_addr *addr)
-{
-	for (size_t i = 0; i < p->set->n_taken; i++)
-		if (ip_equal(&p->set->taken[i].ip, &addr->ip))
-			return true;
-	return false;
+	if (addr->bound && addr->ours)
+		emit_addr(p, OP_ADDR_DEL, addr);
+	if (addr->guarded)
+		emit_addr(p, OP_UNGUARD, addr);
 }
 
 static void plan_unneeded(struct planner *p, struct seen_addr *addr)
 {
-	if (addr->bound && (addr_is_own(p, addr) || addr_is_taken(p, addr)))
-		addr->linger_until = p->now; /* the guard would refuse connections to the owner's ports */
-	else if (addr->bound && addr->ours && !mono_set(addr->linger_until))
+	if (addr->bound && addr->ours && !mono_set(addr->linger_until))
 		addr->linger_until = mono_after(p->now, p->set->address_linger_ms);
 	if (addr->bound && addr->ours && !mono_reached(addr->linger_until, p->now)) {
 		wake_at(p, addr->linger_until);
 		observed_dirty_addr(p->observed, addr);
 		return;
 	}
-	if (addr->bound && addr->ours)
-		emit_addr(p, OP_ADDR_DEL, addr);
-	if (addr->guarded)
-		emit_addr(p, OP_UNGUARD, addr);
+	plan_release(p, addr);
 }
 
 bool addr_open(const struct seen_addr *addr)
@@ -102,6 +84,10 @@ void plan_addr(struct planner *p, struct seen_addr *addr)
 	if (retry_waits(&addr->retry, p->now)) {
 		wake_at(p, addr->retry.at);
 		observed_dirty_addr(p->observed, addr);
+		return;
+	}
+	if (!seen_addr_may_bind(p->observed, addr)) { /* I11 */
+		plan_release(p, addr);
 		return;
 	}
 	if (addr->bound && addr->ours && addr->rebind && (addr->guarded || needed))

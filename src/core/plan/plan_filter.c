@@ -72,6 +72,14 @@ void plan_stop_dropping(struct planner *p, const struct seen_vs *vs)
 		filter_differs(&f, &(struct element){ .kind = ELEMENT_NO_LOCAL, .key = vs->key }, true);
 }
 
+void plan_port_guard(struct planner *p, const struct seen_vs *vs, bool wanted)
+{
+	struct filtering f = { .p = p, .vs = &vs->key, .kind = OP_FILTER };
+
+	if (!vs_mark(&vs->key) && seen_vs_rule(p->observed, vs) == ADDRESS_IN_PLACE && seen_vs_by_key(vs) != wanted)
+		filter_differs(&f, &(struct element){ .kind = ELEMENT_NODE_PORT, .key = vs->key }, !wanted);
+}
+
 void plan_node_elements(struct planner *p)
 {
 	struct observed *o = p->observed;

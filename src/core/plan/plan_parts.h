@@ -34,6 +34,8 @@ void plan_elements(struct planner *p, struct seen_vs *vs, const struct element *
 /* drop: also ELEMENT_NO_LOCAL. */
 void plan_wanted_elements(struct planner *p, struct seen_vs *vs, const struct wanted_vs *w, bool drop);
 void plan_stop_dropping(struct planner *p, const struct seen_vs *vs); /* removes only ELEMENT_NO_LOCAL */
+/* For an unwanted virtual server at an address of the node: adds or removes only ELEMENT_NODE_PORT. */
+void plan_port_guard(struct planner *p, const struct seen_vs *vs, bool wanted);
 void plan_node_elements(struct planner *p);
 /* plan_mark.c. May clients still have connections through the firewall mark that belongs to this
  * virtual server? If so, the virtual server is planned again later. */

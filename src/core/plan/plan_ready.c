@@ -25,16 +25,17 @@ static bool addr_unused(const struct seen_addr *addr)
 	return true;
 }
 
-static bool addr_is_ready(const struct op *op, const struct seen_addr *addr)
+/* I11: the node may have got the address since the plan was made. */
+static bool addr_is_ready(const struct op *op, const struct seen_addr *addr, bool may_bind)
 {
 	bool bound_by_us = addr->bound && addr->ours;
 
 	if (op->kind == OP_GUARD)
-		return !addr->guarded;
+		return may_bind && !addr->guarded;
 	if (op->kind == OP_ADDR_ADD)
-		return addr->guarded && (addr->bound ? addr->ours && addr->rebind : !addr_open(addr));
+		return may_bind && addr->guarded && (addr->bound ? addr->ours && addr->rebind : !addr_open(addr));
 	if (op->kind == OP_ADDR_DEL)
-		return bound_by_us && addr_unused(addr);
+		return bound_by_us && (!may_bind || addr_unused(addr));
 	return op->kind == OP_UNGUARD && addr->guarded && !bound_by_us;
 }
 
@@ -90,7 +91,7 @@ bool plan_ready(const struct op *op, struct observed *observed)
 	addr = observed_addr(observed, &op->vs.ip);
 	if (op->kind == OP_UNGUARD && observed->addrs_stale)
 		return false; /* the address may still be bound */
-	return addr && addr_is_ready(op, addr);
+	return addr && addr_is_ready(op, addr, seen_addr_may_bind(observed, addr));
 }
 
 bool plan_last_on_ip(const struct op *op, struct observed *observed)

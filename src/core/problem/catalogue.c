@@ -146,7 +146,7 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 	[PROBLEM_JOURNAL_LOST] = { "JournalLost", ERROR, TRAIT_BARE,
 		"At a start, the journal was damaged, missing or of a newer format. Operator drains may be lost.",
 		"see `sluice drains`, drain missing backends again, then delete the file that the problem names" },
-	[PROBLEM_NO_NODE] = { "NoNode", ERROR, TRAIT_BARE, "There are Nodes, but none has this node's name.",
+	[PROBLEM_NO_NODE] = { "NoNode", ERROR, TRAIT_BARE, "No Node has this node's name, or it was deleted.",
 		"set --hostname-override to this node's name in `kubectl get nodes`" },
 	[PROBLEM_DEAD_NODE] = { "NodeSilent", ERROR, TRAIT_BARE, "Another node does not answer, so its backends are ejected.",
 		"is the node running? If so, let nodes reach each other at TCP port 10256" },

@@ -20,7 +20,7 @@ struct layout {
 	struct compiled *out;
 	struct external {
 		struct ip ip;
-		bool is_lb; /* a load balancer's address; false: an external IP */
+		enum address_claim claim;
 	} *external;
 	size_t n_external;
 	/* The current port. Arrays: IPv4, IPv6. */
@@ -112,8 +112,10 @@ static void reach_beyond(struct layout *l, struct wanted_vs *vs, const struct en
 	give_backends(vs, &from->beyond);
 }
 
-static struct wanted_vs *add_vs(struct layout *l, const struct ip *ip, uint16_t port, enum exposure exposure)
+static struct wanted_vs *add_vs(struct layout *l, const struct ip *ip, uint16_t port, enum address_claim claim)
 {
+	const enum exposure outside = l->service->external_local ? EXPOSURE_LOCAL : EXPOSURE_EXTERNAL;
+	const enum exposure exposure = claim == CLAIM_CLUSTER ? EXPOSURE_CLUSTER : outside;
 	const struct endpoints *from = &l->endpoints[is_v6(ip)];
 	bool local = exposure == EXPOSURE_CLUSTER ? l->service->internal_local : exposure == EXPOSURE_LOCAL;
 	struct wanted_vs *vs = &l->out->vss[l->out->n_vss++];
@@ -124,7 +126,8 @@ static struct wanted_vs *add_vs(struct layout *l, const struct ip *ip, uint16_t 
 		.attrs = attrs_of(l->service, l->facts),
 		.exposure = forwarding_is_direct(&l->service->forwarding) ? EXPOSURE_DIRECT : exposure,
 		.is_cluster_ip = exposure == EXPOSURE_CLUSTER,
-		.by_key = ips_have(l->facts->own, ip),
+		.claim = claim,
+		.by_key = address_rule(l->facts, ip, claim) != ADDRESS_BIND,
 		.port_name = l->port_name,
 		.service_port = l->port->port,
 		.forwarding = l->service->forwarding,
@@ -196,8 +199,7 @@ static bool has_ftp_data(const struct layout *l, const struct wanted_vs *vs)
 	       (!l->service->affinity_s || (l->facts->from_files && !l->service->n_ranges));
 }
 
-/* is_lb: it is a load balancer's address. */
-static void add_elements(struct layout *l, struct wanted_vs *vs, bool is_lb)
+static void add_elements(struct layout *l, struct wanted_vs *vs)
 {
 	struct elements found = { 0 }; /* mostly none */
 
@@ -205,7 +207,7 @@ static void add_elements(struct layout *l, struct wanted_vs *vs, bool is_lb)
 		(void)add_element(&found, &vs->key, ELEMENT_NODE_PORT);
 	if (has_ftp_data(l, vs))
 		(void)add_element(&found, &vs->key, ELEMENT_FTP);
-	if (is_lb)
+	if (vs->claim == CLAIM_BALANCER)
 		add_ranges(l, &vs->key, &found);
 	elements_sort(found.list.v, found.list.n);
 	vs->elements = arena_dup(l->out->arena, found.list.v, found.list.n * sizeof(*found.list.v));
@@ -249,10 +251,10 @@ static const char *taken_text(const struct layout *l, const struct taken *taken)
 	return arena_strdup(l->out->arena, why);
 }
 
-/* The API server assigns addresses that no machine has. A person may write that of a gateway, and this node could not reach it any more. */
-static const struct taken *cluster_taken(const struct layout *l, const struct ip *ip)
+/* The owner that keeps the address despite this claim; NULL: none. */
+static const struct taken *owner_of(const struct layout *l, const struct ip *ip, enum address_claim claim)
 {
-	return l->facts->from_files && !l->facts->vrrp ? taken_find(l->facts->taken, l->facts->n_taken, ip) : NULL;
+	return address_rule(l->facts, ip, claim) == ADDRESS_TAKEN ? taken_find(l->facts->taken, l->facts->n_taken, ip) : NULL;
 }
 
 static void refuse_cluster_ips(const struct layout *l)
@@ -264,8 +266,8 @@ static void refuse_cluster_ips(const struct layout *l)
 			continue;
 		if (ipv6_is_off(l, ip))
 			refuse(l, ip, IPV6_OFF);
-		else if (cluster_taken(l, ip))
-			refuse(l, ip, taken_text(l, cluster_taken(l, ip)));
+		else if (owner_of(l, ip, CLAIM_CLUSTER))
+			refuse(l, ip, taken_text(l, owner_of(l, ip, CLAIM_CLUSTER)));
 	}
 }
 
@@ -294,16 +296,16 @@ static void add_lb_ips(struct layout *l)
 {
 	for (size_t i = 0; i < l->service->n_lb_ips; i++) {
 		const struct ip *ip = &l->service->lb_ips[i], *cluster = cluster_ip(l->service, ip->family);
-		const struct taken *taken = taken_find(l->facts->taken, l->facts->n_taken, ip);
+		const struct taken *taken = owner_of(l, ip, CLAIM_BALANCER);
 
 		if (!cluster || ip_equal(cluster, ip) || (taken && taken->node) || cidrs_have(l->facts->skipped, ip))
 			continue;
 		if (ipv6_is_off(l, ip))
 			refuse(l, ip, IPV6_OFF);
-		else if (taken && !taken->allow_lb)
+		else if (taken)
 			refuse(l, ip, taken_text(l, taken));
 		else
-			l->external[l->n_external++] = (struct external){ *ip, true };
+			l->external[l->n_external++] = (struct external){ *ip, CLAIM_BALANCER };
 	}
 }
 
@@ -315,7 +317,7 @@ static void add_external_ips(struct layout *l)
 
 	for (size_t i = 0; i < l->service->n_external_ips; i++) {
 		const struct ip *ip = &l->service->external_ips[i], *cluster = cluster_ip(l->service, ip->family);
-		const struct taken *taken = taken_find(l->facts->taken, l->facts->n_taken, ip);
+		const struct taken *taken = owner_of(l, ip, CLAIM_EXTERNAL);
 		const char *why;
 
 		if ((cluster && ip_equal(cluster, ip)) || (cluster && ips_have(&balancers, ip) && !(taken && taken->node)))
@@ -326,7 +328,7 @@ static void add_external_ips(struct layout *l)
 		if (why)
 			refuse(l, ip, why);
 		else
-			l->external[l->n_external++] = (struct external){ *ip, false };
+			l->external[l->n_external++] = (struct external){ *ip, CLAIM_EXTERNAL };
 	}
 }
 
@@ -350,7 +352,6 @@ static void look_at_slices(struct layout *l, int v6)
 
 static void add_port(struct layout *l, const struct service_port *port)
 {
-	enum exposure exposure = l->service->external_local ? EXPOSURE_LOCAL : EXPOSURE_EXTERNAL;
 	/* No other server can have an address of this node, so only masquerading serves node ports. */
 	const struct ips *nodes = port->node_port && !forwarding_is_direct(&l->service->forwarding) && !needs_tracking(l) ? l->facts->node_ports : NULL;
 
@@ -369,16 +370,16 @@ static void add_port(struct layout *l, const struct service_port *port)
 	}
 	for (size_t i = 0; i < l->service->n_cluster_ips; i++)
 		if (!cidrs_have(l->facts->skipped, &l->service->cluster_ips[i]) && !ipv6_is_off(l, &l->service->cluster_ips[i]) &&
-		    !cluster_taken(l, &l->service->cluster_ips[i]))
-			add_elements(l, add_vs(l, &l->service->cluster_ips[i], port->port, EXPOSURE_CLUSTER), false);
+		    !owner_of(l, &l->service->cluster_ips[i], CLAIM_CLUSTER))
+			add_elements(l, add_vs(l, &l->service->cluster_ips[i], port->port, CLAIM_CLUSTER));
 	for (size_t i = 0; i < l->n_external; i++)
-		add_elements(l, add_vs(l, &l->external[i].ip, port->port, exposure), l->external[i].is_lb);
+		add_elements(l, add_vs(l, &l->external[i].ip, port->port, l->external[i].claim));
 	for (size_t i = 0; nodes && i < nodes->list.n; i++)
 		if (cluster_ip(l->service, nodes->list.v[i].family)) {
-			struct wanted_vs *vs = add_vs(l, &nodes->list.v[i], port->node_port, exposure);
+			struct wanted_vs *vs = add_vs(l, &nodes->list.v[i], port->node_port, CLAIM_EXTERNAL);
 
 			vs->is_node_port = true;
-			add_elements(l, vs, false);
+			add_elements(l, vs);
 		}
 }
 
@@ -393,11 +394,12 @@ static void add_health_port(struct layout *l)
 	for (size_t i = 0; c->health_port && i < l->n_external; i++) {
 		const struct ip *ip = &l->external[i].ip;
 
-		if (!l->external[i].is_lb)
+		if (l->external[i].claim == CLAIM_EXTERNAL)
 			continue;
 		c->balancers[c->n_balancers++] = *ip;
-		if (!ips_have(l->facts->own, ip) && !l->facts->vrrp)
-			c->vss[c->n_vss++] = (struct wanted_vs){ .key = { .ip = *ip, .proto = PROTO_TCP, .port = c->health_port }, .exposure = EXPOSURE_HOST, .port_name = "" };
+		if (address_rule(l->facts, ip, l->external[i].claim) == ADDRESS_BIND)
+			c->vss[c->n_vss++] = (struct wanted_vs){ .key = { .ip = *ip, .proto = PROTO_TCP, .port = c->health_port },
+								 .exposure = EXPOSURE_HOST, .claim = l->external[i].claim, .port_name = "" };
 	}
 }
 

@@ -1,6 +1,7 @@
 /* Turns one Service, its EndpointSlices and the facts about the nodes into the virtual servers that
  * the Service wants. Pure. */
 #pragma once
+#include "core/wanted/address_rule.h"
 #include "core/wanted/filter_element.h"
 #include "core/wanted/no_endpoints.h"
 #include "core/wanted/locality.h"
@@ -28,6 +29,7 @@ struct wanted_vs {
 	bool udp_check : 1;         /* its health check passes unless a port is closed */
 	bool check_first : 1;       /* new backends have to pass a health check */
 	enum director_role role : 2;
+	enum address_claim claim : 3;
 	uint16_t service_port;      /* spec.ports[].port, even where the key has the node port */
 	const char *port_name;      /* "" if unnamed */
 	struct forwarding forwarding;

@@ -49,7 +49,6 @@ bool director_assign(struct wanted_vs *vs, const struct node_facts *facts, struc
 		       complain(vs, "and does not announce it: connections that another director sends here are scheduled "
 				    "again, and some are lost. Use --bind-mode=vrrp in place of --ipvs-strict-arp",
 				arena, ret_gap);
-	vs->by_key = true;
 	vs->role = !local ? ROLE_STANDBY : self ? ROLE_STANDBY_SERVER : ROLE_ACTIVE;
 	if (vs->role == ROLE_STANDBY_SERVER)
 		mark_own(vs, facts, arena);

@@ -2,6 +2,6 @@
 #pragma once
 #include "core/wanted/compile.h"
 
-/* Sets vs->role, and what follows from it: by_key, and the own backends of a standby, in arena. Its backends must be set.
+/* Sets vs->role, and what follows from it: the own backends of a standby, in arena. Its backends must be set.
  * True: the node cannot play its part, and ret_gap says why. */
 bool director_assign(struct wanted_vs *vs, const struct node_facts *facts, struct arena *arena, struct gap *ret_gap);
