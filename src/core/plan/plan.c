@@ -393,7 +393,7 @@ static bool held_vs_serves(const struct planner *p, const struct seen_vs *vs)
 
 static void plan_unwanted_vs(struct planner *p, struct seen_vs *vs)
 {
-	const bool replaced = mark_is_replaced(p, vs);
+	enum gone_kind gone;
 
 	if (plan_holds(p->wanted, vs, NULL, p->set->hold)) {
 		if (vs->service && wanted_unread_keys(p->wanted, vs->service))
@@ -405,21 +405,13 @@ static void plan_unwanted_vs(struct planner *p, struct seen_vs *vs)
 			plan_unwanted_rs(p, vs, &vs->rs[i], true);
 		return;
 	}
-	if (replaced) {
-		vs->gone_since = vs->gone_until = MONO_NEVER;
-	} else if (!mono_set(vs->gone_since)) {
-		vs->gone_since = p->now;
-		if (vs->policy.gone_limit_ms != LIMIT_NONE)
-			vs->gone_until = mono_after(p->now, vs->policy.gone_limit_ms);
-	}
-	/* Its connections cannot go on without the address, and it keeps this node from that port of the owner. */
-	if (vs->addr->bound && seen_vs_rule(p->observed, vs) == ADDRESS_TAKEN && !seen_addr_may_bind(p->observed, vs->addr))
-		vs->gone_until = mono_min(vs->gone_until, p->now);
-	plan_port_guard(p, vs, true);
+	gone = plan_gone(p, vs);
+	/* Without the guard, a host port gets the new connections. IPVS must no longer take any by then. */
+	plan_port_guard(p, vs, gone != GONE_ADDRESS || vs->served || seen_vs_can_serve(vs));
 	plan_served(p, vs, false, vs->exposure);
 	plan_stop_dropping(p, vs);
 	for (size_t i = 0; i < vs->n_rs; i++)
-		if (!replaced || !mark_keeps(p, vs, &vs->rs[i]))
+		if (gone != GONE_MARK || !mark_keeps(p, vs, &vs->rs[i]))
 			plan_unwanted_rs(p, vs, &vs->rs[i], false);
 	if (vs->n_rs == 0 && !mark_has_connections(p, vs))
 		emit(p, OP_VS_DEL, vs, CAUSE_NONE);

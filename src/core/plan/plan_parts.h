@@ -37,6 +37,14 @@ void plan_stop_dropping(struct planner *p, const struct seen_vs *vs); /* removes
 /* For an unwanted virtual server at an address of the node: adds or removes only ELEMENT_NODE_PORT. */
 void plan_port_guard(struct planner *p, const struct seen_vs *vs, bool wanted);
 void plan_node_elements(struct planner *p);
+/* plan_gone.c. Why a virtual server is no longer wanted. */
+enum gone_kind {
+	GONE_SERVICE,  /* or its port: --service-drain-limit applies */
+	GONE_ADDRESS,  /* the Service has only lost this address: no such limit */
+	GONE_TO_OWNER, /* the address is another machine's, and is unbound at once: no connection can go on */
+	GONE_MARK,     /* see mark_is_replaced() */
+};
+enum gone_kind plan_gone(struct planner *p, struct seen_vs *vs); /* sets gone_since and gone_until */
 /* plan_mark.c. May clients still have connections through the firewall mark that belongs to this
  * virtual server? If so, the virtual server is planned again later. */
 bool mark_has_connections(struct planner *p, struct seen_vs *vs);

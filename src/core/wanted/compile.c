@@ -518,6 +518,7 @@ struct compiled *compile(const struct service_entry *entry, const struct node_fa
 		free(offers.list.v);
 		return c;
 	}
+	c->balanced = s->balanced;
 	if (gap_of_ranges(s, arena, &gap))
 		(void)keep_gap(c, &gap);
 	l.external = xreallocarray(NULL, n_external, sizeof(*l.external));

@@ -72,6 +72,7 @@ struct compiled {
 	uint16_t health_port;  /* healthCheckNodePort; 0: none */
 	uint32_t n_balancers;
 	struct ip *balancers;  /* load balancer addresses: some load balancers check health_port there */
+	bool balanced;         /* as in struct service */
 	bool no_local[2];      /* the traffic policy (internal, external) is Local, and all endpoints are on other nodes */
 };
 
