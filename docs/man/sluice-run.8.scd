@@ -82,6 +82,14 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	URL of the API server; overrides the kubeconfig. It must not be an address that this proxy serves. In a pod without a
 	kubeconfig, it is used with the pod's ServiceAccount.
 
+*--api-server-direct* _HOST_[:_PORT_]_,..._
+	Connect to one of these API servers, past the load balancer that the URL names. If one fails, the next is tried. The
+	certificate must still have the URL's name, and the port is the URL's by default.
+
+*--api-server-service* _NAMESPACE_/_NAME_
+	This Service is that load balancer: serve it at the API server's address, which no other Service may use with that port.
+	Needs *--api-server-direct*, so that stale endpoints cannot lock sluice out.
+
 *--kube-api-content-type* _TYPE_
 	Format of the API server's answers: *application/vnd.kubernetes.protobuf* (default) or *application/json*.
 
@@ -200,7 +208,8 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--nodeport-addresses* _CIDR,..._
 	Serve node ports only on this node's addresses in these ranges. The word *primary* means the first address of each family in
-	its Node object. The default is all addresses, but see *--proxy-mode*. Loopback addresses never serve node ports.
+	its Node object, and none before that exists. The default is all addresses, but see *--proxy-mode*.
+	Loopback addresses never serve node ports.
 
 *--service-node-port-range* _A_-_B_
 	The node port range of kube-apiserver (default *30000-32767*). Masqueraded connections do not use these ports: their answers

@@ -320,6 +320,13 @@ static bool proxy_translates(void)
 	return translates;
 }
 
+static enum nodes_known list_nodes(void *ctx, struct mono since)
+{
+	struct source *source = ((struct run *)ctx)->source;
+
+	return source->v->list_nodes ? source->v->list_nodes(source, since) : NODES_CURRENT;
+}
+
 static void open_reconcile(struct run *run)
 {
 	struct reconcile_options options = config_reconcile(run->config, run->node);
@@ -333,6 +340,8 @@ static void open_reconcile(struct run *run)
 	options.wire = notify_clients_open(run->config);
 	options.before_cut = node_settings_keep_sysctls;
 	options.before_cut_ctx = &run->settings;
+	options.list_nodes = list_nodes;
+	options.list_nodes_ctx = run;
 	run->reconcile = reconcile_new(&options, run->kernel, run->journal);
 	if (*err.text) {
 		const struct problem_check check = problems_check(reconcile_problems(run->reconcile), "second try", mono_now());

@@ -32,6 +32,7 @@ struct source *sources_new(const struct config *config, const char *node)
 			 "reached: give the API server's own address, like --master https://192.0.2.10:6443", service);
 	options.kubeconfig = config->kubeconfig;
 	options.master = config->master;
+	options.direct = config->api_direct;
 	options.node = node;
 	options.once = !node;
 	options.format = strstr(config->content_type, "json") ? KUBE_JSON : KUBE_PROTOBUF;

@@ -216,7 +216,7 @@ int standby_run(const struct config *config, struct err *err)
 
 	config_watch_init(&log_settings, config);
 	(void)signal(SIGPIPE, SIG_IGN);
-	s.asker = (struct kube_asker){ config->kubeconfig, config->master, node };
+	s.asker = (struct kube_asker){ config->kubeconfig, config->master, node, config->api_direct };
 	s.facts.if_alone = strcmp(config->serve, "if-alone") == 0;
 	while (r == 0 && (r = watch(&s, err)) == 0 && !stopped) {
 		log_info("serve reason=%s: %s", standby_word(s.reason), standby_text(s.reason));

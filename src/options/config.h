@@ -46,6 +46,8 @@ struct config {
 	const char *logging_format;    /* "text", "json" */
 	const char *manifests;         /* directory; NULL: none */
 	const char *kubeconfig, *master; /* file, URL; both NULL: the ServiceAccount of the pod */
+	const char *api_direct;        /* "HOST[:PORT],…"; NULL: none */
+	const char *api_service;       /* "namespace/name"; NULL: none */
 	const char *content_type;      /* "application/json", … */
 	const char *removal_brake;     /* "on", "off" */
 	const char *run_dir;           /* "/run/sluice" */

@@ -2,6 +2,7 @@
 #include "options/config.h"
 
 #include "base/text.h"
+#include "core/drain/operator_drain.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -129,6 +130,37 @@ static bool overlaps(const struct kernel_binding *binding, const struct cidr *ot
 	return false;
 }
 
+static bool is_host_and_port(const char *text)
+{
+	const size_t name = strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-.");
+	const size_t v6 = *text == '[' ? 1 + strspn(text + 1, "0123456789abcdefABCDEF:.") : 0;
+	const char *rest = v6 > 1 && text[v6] == ']' ? text + v6 + 1 : text + name;
+	const unsigned long port = *rest == ':' && !rest[1 + strspn(rest + 1, "0123456789")] ? strtoul(rest + 1, NULL, 10) : 0;
+
+	return rest != text && (!*rest || (port >= 1 && port <= UINT16_MAX));
+}
+
+/* Through the Service that it serves itself, sluice could never learn that the Service's backends have moved. */
+static int check_api_server(struct config *config, struct err *err)
+{
+	CLEANUP(free_p) char *copy = given(config->api_direct) ? xstrdup(config->api_direct) : NULL;
+
+	config->api_direct = copy ? config->api_direct : NULL;
+	config->api_service = given(config->api_service) ? config->api_service : NULL;
+	for (char *rest = copy, *word; (word = strsep(&rest, ","));)
+		if (!is_host_and_port(word))
+			return config_refuse(config, err, "api-server-direct",
+					     "\"%s\" is not like 192.0.2.10, [2001:db8::10]:6443 or control-1:6443", word);
+	if (config->api_direct && config->manifests)
+		return config_refuse(config, err, "api-server-direct", "needs a cluster: leave it out with --manifests");
+	if (config->api_service && !service_valid(config->api_service))
+		return config_refuse(config, err, "api-server-service", "\"%s\" is not NAMESPACE/NAME", config->api_service);
+	if (config->api_service && !config->api_direct)
+		return config_refuse(config, err, "api-server-service", "needs --api-server-direct with the API servers' own "
+				     "addresses, or stale endpoints would lock sluice out");
+	return 0;
+}
+
 int config_check_cluster(struct config *config, struct err *err)
 {
 	struct config_cluster *o = &config->cluster;
@@ -149,7 +181,7 @@ int config_check_cluster(struct config *config, struct err *err)
 		return config_refuse(config, err, "hook-port", "must be from 0 to 65535");
 	o->traffic.hook_port = o->traffic.untracked ? 0 : (uint16_t)config->hook_port; /* the way there is address translation */
 	if (parse_binding(config, &o->traffic.binding, err) < 0 || parse_local_mode(config, o, err) < 0 || parse_node_ports(config, o, err) < 0 ||
-	    parse_port_range(config, &o->traffic, err) < 0 ||
+	    parse_port_range(config, &o->traffic, err) < 0 || check_api_server(config, err) < 0 ||
 	    parse_ranges(config, "allowed-external-ips", config->allowed_external, &o->external, err) < 0 ||
 	    parse_ranges(config, "skip-addresses", config->skipped, &o->skipped, err) < 0)
 		return -EINVAL;

@@ -13,7 +13,7 @@ void facts_init(struct facts *facts, const struct facts_options *options)
 	*facts = (struct facts){ .options = options, .stale = true, .retry.at = MONO_NEVER, .traffic = options->traffic };
 	facts->now = (struct node_facts){ .node = options->node, .sched = options->sched, .drain = options->drain, .external = options->external,
 					  .skipped = options->skipped, .from_files = options->from_files,
-					  .vrrp = options->vrrp, .strict_arp = options->strict_arp,
+					  .vrrp = options->vrrp, .strict_arp = options->strict_arp, .api_service = options->api_service,
 					  .untracked = options->traffic.untracked, .no_external = options->no_external };
 }
 
@@ -101,6 +101,15 @@ static void take(struct facts *facts, const struct ip *ip, const char *whose, bo
 {
 	if (!ips_have(&facts->own, ip))
 		*vec_push(&facts->taken) = (struct taken){ .ip = *ip, .owner = whose, .node = node };
+}
+
+static void take_api_server(struct facts *facts, const struct api_server *api)
+{
+	facts->now.api = *api;
+	if (api->peer.family)
+		take(facts, &api->peer, "the API server", false);
+	if (api->front.family && !ips_have(&facts->own, &api->front))
+		*vec_push(&facts->taken) = (struct taken){ api->front, "the API server", .allow_lb = facts->now.api_service != NULL };
 }
 
 struct peers {
@@ -205,7 +214,7 @@ static bool same_text(const char *a, const char *b)
 
 static bool same_taken(const struct facts *a, const struct facts *b)
 {
-	if (a->taken.n != b->taken.n)
+	if (a->taken.n != b->taken.n || !api_server_equal(&a->now.api, &b->now.api))
 		return false;
 	for (size_t i = 0; i < a->taken.n; i++)
 		if (!ip_equal(&a->taken.v[i].ip, &b->taken.v[i].ip) || strcmp(a->taken.v[i].owner, b->taken.v[i].owner) != 0)
@@ -249,8 +258,7 @@ static void put_together(struct facts *facts, const struct model *model)
 		*vec_push(&facts->taken) = o->taken[i];
 	for (size_t i = 0; i < facts->node.gateways.n; i++)
 		take(facts, &facts->node.gateways.v[i], "a gateway of this node", false);
-	if (model_api_server(model))
-		take(facts, model_api_server(model), "the API server", false);
+	take_api_server(facts, model_api_server(model));
 	if (self)
 		take_node(facts, self); /* those that are on no device belong to a NAT router */
 	model_each_node(model, take_peer, &peers);

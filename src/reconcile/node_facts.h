@@ -16,6 +16,7 @@ struct facts_options {
 	const struct cidrs *skipped;    /* addresses that another program on this node serves */
 	const struct taken *taken;            /* addresses of other machines that the options or files of the host name */
 	size_t n_taken;
+	const char *api_service;              /* as in struct node_facts */
 	struct kernel_traffic traffic;        /* without pod ranges from Node objects */
 	bool from_files;                       /* as in struct node_facts */
 	bool vrrp, strict_arp;                /* the same */

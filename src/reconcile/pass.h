@@ -8,6 +8,7 @@
 #include "store/journal.h"
 #include "reconcile/clients.h"
 #include "reconcile/health/detectors.h"
+#include "reconcile/new_addresses.h"
 #include "reconcile/reconcile.h"
 #include "core/status/drain_samples.h"
 
@@ -135,6 +136,7 @@ struct reconcile {
 	struct wanted *wanted;   /* what follows from it */
 	struct observed observed; /* what the kernel has */
 	struct facts facts;      /* about nodes */
+	struct new_addresses new_addresses;
 	struct weight_overrides overrides; /* operator_drain.c, the detectors, core/plan/ramp.c */
 	struct detectors detectors; /* of backends that fail */
 	struct elements elements; /* what the filter needs for the node as a whole */

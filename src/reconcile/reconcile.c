@@ -35,6 +35,7 @@ struct reconcile *reconcile_new(const struct reconcile_options *options, struct 
 	r->overrides.refuse = options->refuse_if_all_fail;
 	facts_init(&r->facts, &r->options.facts);
 	r->observed.facts = &r->facts.now;
+	r->facts.now.unverified = &r->new_addresses.unverified;
 	r->facts.now.verdicts = &r->overrides.verdicts;
 	r->facts.now.drains = &r->overrides.drains;
 	r->facts.now.second_try = options->second_try;
@@ -70,6 +71,7 @@ void reconcile_free(struct reconcile *r)
 	observed_fini(&r->observed);
 	wanted_free(r->wanted);
 	facts_fini(&r->facts);
+	new_addresses_fini(&r->new_addresses);
 	free(r->elements.list.v);
 	model_free(r->model);
 	free(r->pass.plan.ops.v);
@@ -332,6 +334,10 @@ bool reconcile_compile(struct reconcile *r)
 
 		detectors_before_compile(&r->detectors, s);
 		compiled = compile(s, &r->facts.now);
+		if (new_addresses_hold(r, s, compiled)) {
+			compiled_free(compiled);
+			compiled = compile(s, &r->facts.now);
+		}
 		unread = compiled->unread;
 		service_problems_recheck(r, s->name);
 		health_compare(r, before, compiled);
@@ -466,6 +472,7 @@ static struct mono step(struct reconcile *r)
 	timing_begin(r);
 	if (!reconcile_facts(r))
 		return r->facts.retry.at;
+	new_addresses_release(r);
 	if (reconcile_compile(r))
 		return now;
 	if (r->phase != PHASE_RUN)
@@ -495,7 +502,7 @@ static struct mono step(struct reconcile *r)
 	if (start_lead(r) || checked || read_audit(r))
 		return now;
 	health_all_done(r);
-	return mono_min(r->pass.wake, read_due(r));
+	return mono_min(mono_min(r->pass.wake, read_due(r)), new_addresses_due(r));
 }
 
 #define PROBLEMS_LATE_MS 1000

@@ -266,8 +266,8 @@ static void check_service(struct reconcile *r, const char *service, struct mono 
 	char subject[VS_TEXT];
 
 	for (size_t i = 0; c && i < c->n_refused; i++)
-		(void)problem_raise(&check, PROBLEM_ADDRESS_REFUSED, service, ip_format(&c->refused[i].ip, subject),
-				    "address %s is not served: %s", subject, c->refused[i].why);
+		problem_advise(problem_raise(&check, PROBLEM_ADDRESS_REFUSED, service, ip_format(&c->refused[i].ip, subject),
+					     "address %s is not served: %s", subject, c->refused[i].why), c->refused[i].advice);
 	/* The missing Service may be among the objects that cannot be read. */
 	for (size_t i = 0; c && i < c->n_gaps; i++)
 		if (c->gaps[i].kind >= PROBLEM_REFUSALS && !(r->lists.partial && c->gaps[i].kind == PROBLEM_NO_SERVICE))

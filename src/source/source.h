@@ -55,6 +55,8 @@ struct source_vtbl {
 	/* Does the model have the Nodes that there were at since, or as shortly before as the source can afford? False until it
 	 * has: ask again. NULL: it always has. */
 	bool (*has_nodes)(struct source *source, struct mono since);
+	/* The same, but strictly, and for a question that all nodes ask at once. NULL: NODES_CURRENT. */
+	enum nodes_known (*list_nodes)(struct source *source, struct mono since);
 	void (*free)(struct source *source);   /* after stop and after the loop has run its closing callbacks */
 };
 struct source {

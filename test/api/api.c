@@ -14,7 +14,7 @@ static void three_kinds_are_listed_and_followed(void **state)
 	assert_int_equal(w->n_changes, 3);
 	assert_int_equal(w->n_synced, 1);
 	await_report(w, "connected, services=1 endpointslices=1 nodes=1");
-	assert_true(ip_is_loopback(model_api_server(w->model)));
+	assert_true(ip_is_loopback(&model_api_server(w->model)->peer));
 	say(w, "put services b 10.0.0.2");
 	say(w, "put endpointslices s 3");
 	say(w, "del nodes n");

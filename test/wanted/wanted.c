@@ -84,7 +84,7 @@ static struct ip address(const char *text)
 /* The kernel objects that node n1 wants for these manifests. owned: free() */
 static char *wants(const char *manifests)
 {
-	struct change server = { .kind = CHANGE_API_SERVER, .api_server = address("203.0.113.6") };
+	struct change server = { .kind = CHANGE_API_SERVER, .api_server = { address("203.0.113.6"), .port = 6443 } };
 	const struct taken resolver = { .ip = address("203.0.113.53"), .owner = "a DNS server of this node", .allow_lb = true };
 	struct world w = { .model = model_new() };
 	struct fake_kernel *fake = fake_kernel_new();

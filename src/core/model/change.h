@@ -14,7 +14,7 @@ struct change {
 	struct slice *slice;     /* CHANGE_SLICE: owned */
 	struct node *node;       /* CHANGE_NODE: owned */
 	char *ns, *name;         /* owned; without an object above: its names. A Node has no ns */
-	struct ip api_server;    /* CHANGE_API_SERVER */
+	struct api_server api_server; /* CHANGE_API_SERVER */
 	uint64_t version;        /* resourceVersion, if it is a number; 0: unknown */
 };
 

@@ -331,9 +331,9 @@ void model_each_node(const struct model *model, void (*each)(void *ctx, const st
 			each(ctx, object->used);
 }
 
-const struct ip *model_api_server(const struct model *model)
+const struct api_server *model_api_server(const struct model *model)
 {
-	return model->api_server.family ? &model->api_server : NULL;
+	return &model->api_server;
 }
 
 bool model_nodes_changed(struct model *model)

@@ -83,7 +83,7 @@ enum told model_tell(struct model *model, struct model_list *list, struct change
 	enum told told = TOLD_NEWS;
 
 	if (change->kind == CHANGE_API_SERVER) {
-		model->nodes_changed = model->nodes_changed || !ip_equal(&model->api_server, &change->api_server);
+		model->nodes_changed = model->nodes_changed || !api_server_equal(&model->api_server, &change->api_server);
 		model->api_server = change->api_server;
 	} else if (content_of(change) || change->name) {
 		name = change_object(change);

@@ -39,7 +39,7 @@ struct model {
 	size_t n_doubles;               /* definitions of objects that have another one */
 	struct map entries;             /* struct service_entry by "namespace/name" */
 	struct service_entry *dirty, **dirty_end;
-	struct ip api_server;
+	struct api_server api_server;
 	bool nodes_changed;
 	struct slice_versions versions;
 	void (*heard)(void *ctx, const struct change *object);

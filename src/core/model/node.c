@@ -38,3 +38,8 @@ bool node_equal(const struct node *a, const struct node *b)
 	       arrays_equal(a->ips, a->n_ips, b->ips, b->n_ips, sizeof(*a->ips)) &&
 	       arrays_equal(a->pod_cidrs, a->n_pod_cidrs, b->pod_cidrs, b->n_pod_cidrs, sizeof(*a->pod_cidrs));
 }
+
+bool api_server_equal(const struct api_server *a, const struct api_server *b)
+{
+	return ip_equal(&a->peer, &b->peer) && ip_equal(&a->front, &b->front) && a->port == b->port;
+}

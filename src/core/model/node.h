@@ -23,3 +23,18 @@ struct node *node_new(void); /* zeroed, in a fresh arena; owned: node_free() */
 struct node *node_copy(const struct node *node); /* owned: node_free() */
 void node_free(struct node *node);
 bool node_equal(const struct node *a, const struct node *b); /* ignores arena */
+
+/* Does the model have all Nodes that existed at some time? */
+enum nodes_known {
+	NODES_CURRENT,
+	NODES_COMING, /* the source lists them for that */
+	NODES_LATER,  /* there are too many: only at its usual time */
+};
+
+/* Where the API server is. An address of family 0 is unknown. */
+struct api_server {
+	struct ip peer;  /* of sluice's connections */
+	struct ip front; /* of its URL, if they go past that (--api-server-direct) */
+	uint16_t port;   /* of its URL */
+};
+bool api_server_equal(const struct api_server *a, const struct api_server *b);

@@ -1,6 +1,7 @@
 /* The facts about this node and others that decide which virtual servers are wanted. */
 #pragma once
 #include "base/cidr.h"
+#include "core/model/node.h"
 #include "core/model/policy.h"
 
 struct ips {
@@ -40,6 +41,9 @@ struct node_facts {
 	struct ip primary[2];               /* this node's main address, IPv4 and IPv6; family 0: unknown */
 	const struct taken *taken;          /* sorted */
 	size_t n_taken;
+	const struct ips *unverified;       /* new external addresses that wait for a list of Nodes; NULL: none */
+	struct api_server api;
+	const char *api_service;            /* "namespace/name" of the Service that may serve api.front; NULL: none */
 	const struct cidrs *skipped;        /* ranges that another program on this node serves: leave them alone; NULL: none */
 	const struct cidrs *external;       /* ranges in which external IPs are allowed; NULL: all but the pod ranges */
 	bool no_external;                   /* no external IP is allowed, whatever the ranges are */

@@ -24,5 +24,7 @@ enum address_rule address_rule(const struct node_facts *facts, const struct ip *
 
 	if (taken && !claim_wins(facts, taken, claim))
 		return ADDRESS_TAKEN;
-	return facts->vrrp || ips_have(facts->own, ip) ? ADDRESS_IN_PLACE : ADDRESS_BIND;
+	if (facts->vrrp || ips_have(facts->own, ip))
+		return ADDRESS_IN_PLACE;
+	return claim != CLAIM_CLUSTER && ips_have(facts->unverified, ip) ? ADDRESS_UNVERIFIED : ADDRESS_BIND;
 }

@@ -5,6 +5,7 @@
 #include "core/wanted/backends.h"
 #include "core/wanted/director.h"
 #include "core/wanted/no_effect.h"
+#include "core/wanted/service_addresses.h"
 #include "core/wanted/service_size.h"
 
 #include <assert.h>
@@ -18,11 +19,7 @@ struct layout {
 	const struct node_facts *facts;
 	struct offers offers;
 	struct compiled *out;
-	struct external {
-		struct ip ip;
-		enum address_claim claim;
-	} *external;
-	size_t n_external;
+	struct service_addresses addresses;
 	/* The current port. Arrays: IPv4, IPv6. */
 	const struct service_port *port;
 	const char *port_name;            /* in out's arena */
@@ -33,14 +30,6 @@ struct layout {
 static int is_v6(const struct ip *ip)
 {
 	return ip->family == AF_INET6;
-}
-
-static const struct ip *cluster_ip(const struct service *service, uint8_t family)
-{
-	for (size_t i = 0; i < service->n_cluster_ips; i++)
-		if (service->cluster_ips[i].family == family)
-			return &service->cluster_ips[i];
-	return NULL;
 }
 
 static struct vs_attrs attrs_of(const struct service *service, const struct node_facts *facts)
@@ -215,62 +204,6 @@ static void add_elements(struct layout *l, struct wanted_vs *vs)
 	free(found.list.v);
 }
 
-#define IPV6_OFF "IPv6 is disabled on this node"
-
-static bool ipv6_is_off(const struct layout *l, const struct ip *ip)
-{
-	return l->facts->no_ipv6 && ip->family == AF_INET6;
-}
-
-/* Why an external IP is not served; NULL: it is. */
-static const char *external_refusal(const struct layout *l, const struct ip *ip)
-{
-	if (l->facts->no_external)
-		return "external IPs are off (feature gate AllowServiceExternalIPs=false)";
-	if (!cluster_ip(l->service, ip->family))
-		return ip->family == AF_INET6 ? "the Service has no IPv6 (spec.ipFamilies)" : "the Service has no IPv4 (spec.ipFamilies)";
-	if (cidrs_have(l->facts->external, ip))
-		return NULL;
-	if (l->facts->external)
-		return "it is outside --allowed-external-ips";
-	for (size_t i = 0; i < l->facts->n_pods; i++)
-		if (cidr_has(&l->facts->pods[i], ip))
-			return "it is in a pod address range";
-	return NULL;
-}
-
-static void refuse(const struct layout *l, const struct ip *ip, const char *why)
-{
-	l->out->refused[l->out->n_refused++] = (struct refused_ip){ *ip, why };
-}
-
-static const char *taken_text(const struct layout *l, const struct taken *taken)
-{
-	CLEANUP(free_p) char *why = xfmt("it is the address of %s", taken->owner);
-
-	return arena_strdup(l->out->arena, why);
-}
-
-/* The owner that keeps the address despite this claim; NULL: none. */
-static const struct taken *owner_of(const struct layout *l, const struct ip *ip, enum address_claim claim)
-{
-	return address_rule(l->facts, ip, claim) == ADDRESS_TAKEN ? taken_find(l->facts->taken, l->facts->n_taken, ip) : NULL;
-}
-
-static void refuse_cluster_ips(const struct layout *l)
-{
-	for (size_t i = 0; i < l->service->n_cluster_ips; i++) {
-		const struct ip *ip = &l->service->cluster_ips[i];
-
-		if (cidrs_have(l->facts->skipped, ip))
-			continue;
-		if (ipv6_is_off(l, ip))
-			refuse(l, ip, IPV6_OFF);
-		else if (owner_of(l, ip, CLAIM_CLUSTER))
-			refuse(l, ip, taken_text(l, owner_of(l, ip, CLAIM_CLUSTER)));
-	}
-}
-
 /* Clients of external addresses and node ports are masqueraded unless only backends of this node serve them. */
 static bool needs_tracking(const struct layout *l)
 {
@@ -287,54 +220,6 @@ static void refuse_outside(struct layout *l)
 		any = any || l->service->ports[i].node_port;
 	if (any)
 		(void)keep_gap(l->out, &gap);
-}
-
-/* Some load balancers have an address in a family that the Service lacks, or list the addresses of
- * all nodes. Neither is an error, so these are left out silently: the load balancer handles the
- * first itself, and each node serves its own addresses. */
-static void add_lb_ips(struct layout *l)
-{
-	for (size_t i = 0; i < l->service->n_lb_ips; i++) {
-		const struct ip *ip = &l->service->lb_ips[i], *cluster = cluster_ip(l->service, ip->family);
-		const struct taken *taken = owner_of(l, ip, CLAIM_BALANCER);
-
-		if (!cluster || ip_equal(cluster, ip) || (taken && taken->node) || cidrs_have(l->facts->skipped, ip))
-			continue;
-		if (ipv6_is_off(l, ip))
-			refuse(l, ip, IPV6_OFF);
-		else if (taken)
-			refuse(l, ip, taken_text(l, taken));
-		else
-			l->external[l->n_external++] = (struct external){ *ip, CLAIM_BALANCER };
-	}
-}
-
-/* spec.externalIPs were written by a person, who has to learn why one is not served. So each is
- * either served or refused with a reason. */
-static void add_external_ips(struct layout *l)
-{
-	const struct ips balancers = { { l->service->lb_ips, l->service->n_lb_ips, 0 } };
-
-	for (size_t i = 0; i < l->service->n_external_ips; i++) {
-		const struct ip *ip = &l->service->external_ips[i], *cluster = cluster_ip(l->service, ip->family);
-		const struct taken *taken = owner_of(l, ip, CLAIM_EXTERNAL);
-		const char *why;
-
-		if ((cluster && ip_equal(cluster, ip)) || (cluster && ips_have(&balancers, ip) && !(taken && taken->node)))
-			continue; /* handled as a cluster IP or load balancer address */
-		if (cidrs_have(l->facts->skipped, ip))
-			continue;
-		why = ipv6_is_off(l, ip) ? IPV6_OFF : taken ? taken_text(l, taken) : external_refusal(l, ip);
-		if (why)
-			refuse(l, ip, why);
-		else
-			l->external[l->n_external++] = (struct external){ *ip, CLAIM_EXTERNAL };
-	}
-}
-
-static int refused_cmp(const void *a, const void *b)
-{
-	return ip_cmp(&((const struct refused_ip *)a)->ip, &((const struct refused_ip *)b)->ip);
 }
 
 static void look_at_slices(struct layout *l, int v6)
@@ -368,14 +253,10 @@ static void add_port(struct layout *l, const struct service_port *port)
 		endpoints_choose(&l->offers, vs.ip.family, port, l->facts, l->service->internal_local || l->service->external_local, l->out->arena, &l->endpoints[i]);
 		look_at_slices(l, i);
 	}
-	for (size_t i = 0; i < l->service->n_cluster_ips; i++)
-		if (!cidrs_have(l->facts->skipped, &l->service->cluster_ips[i]) && !ipv6_is_off(l, &l->service->cluster_ips[i]) &&
-		    !owner_of(l, &l->service->cluster_ips[i], CLAIM_CLUSTER))
-			add_elements(l, add_vs(l, &l->service->cluster_ips[i], port->port, CLAIM_CLUSTER));
-	for (size_t i = 0; i < l->n_external; i++)
-		add_elements(l, add_vs(l, &l->external[i].ip, port->port, l->external[i].claim));
+	for (size_t i = 0; i < l->addresses.list.n; i++)
+		add_elements(l, add_vs(l, &l->addresses.list.v[i].ip, port->port, l->addresses.list.v[i].claim));
 	for (size_t i = 0; nodes && i < nodes->list.n; i++)
-		if (cluster_ip(l->service, nodes->list.v[i].family)) {
+		if (service_cluster_ip(l->service, nodes->list.v[i].family)) {
 			struct wanted_vs *vs = add_vs(l, &nodes->list.v[i], port->node_port, CLAIM_EXTERNAL);
 
 			vs->is_node_port = true;
@@ -390,16 +271,16 @@ static void add_health_port(struct layout *l)
 	struct compiled *c = l->out;
 
 	c->health_port = l->service->health_port;
-	c->balancers = arena_alloc(c->arena, l->n_external * sizeof(*c->balancers));
-	for (size_t i = 0; c->health_port && i < l->n_external; i++) {
-		const struct ip *ip = &l->external[i].ip;
+	c->balancers = arena_alloc(c->arena, l->service->n_lb_ips * sizeof(*c->balancers));
+	for (size_t i = 0; c->health_port && i < l->addresses.list.n; i++) {
+		const struct ip *ip = &l->addresses.list.v[i].ip;
 
-		if (l->external[i].claim == CLAIM_EXTERNAL)
+		if (l->addresses.list.v[i].claim != CLAIM_BALANCER)
 			continue;
 		c->balancers[c->n_balancers++] = *ip;
-		if (address_rule(l->facts, ip, l->external[i].claim) == ADDRESS_BIND)
+		if (address_rule(l->facts, ip, CLAIM_BALANCER) == ADDRESS_BIND)
 			c->vss[c->n_vss++] = (struct wanted_vs){ .key = { .ip = *ip, .proto = PROTO_TCP, .port = c->health_port },
-								 .exposure = EXPOSURE_HOST, .claim = l->external[i].claim, .port_name = "" };
+								 .exposure = EXPOSURE_HOST, .claim = CLAIM_BALANCER, .port_name = "" };
 	}
 }
 
@@ -498,7 +379,6 @@ static bool has_left(const struct compiled *c, int v6)
 struct compiled *compile(const struct service_entry *entry, const struct node_facts *facts)
 {
 	const struct service *s = entry->service;
-	const size_t n_external = s ? s->n_external_ips + s->n_lb_ips : 0;
 	const struct offers offers = s ? offers_of(entry) : (struct offers){ 0 };
 	const struct service_size size = s ? service_size(s, &offers, facts) : (struct service_size){ 0 };
 	CLEANUP(free_p) char *too_large = service_size_refusal(&size);
@@ -521,17 +401,9 @@ struct compiled *compile(const struct service_entry *entry, const struct node_fa
 	c->balanced = s->balanced;
 	if (gap_of_ranges(s, arena, &gap))
 		(void)keep_gap(c, &gap);
-	l.external = xreallocarray(NULL, n_external, sizeof(*l.external));
-	c->refused = arena_alloc(arena, (s->n_cluster_ips + n_external) * sizeof(*c->refused));
-	refuse_cluster_ips(&l);
-	if (needs_tracking(&l)) {
+	l.addresses = service_addresses(entry, facts, !needs_tracking(&l), c);
+	if (needs_tracking(&l))
 		refuse_outside(&l);
-	} else {
-		add_lb_ips(&l);
-		add_external_ips(&l);
-	}
-	if (c->n_refused)
-		qsort(c->refused, c->n_refused, sizeof(*c->refused), refused_cmp);
 	c->vss = arena_alloc(arena, (size_t)size.room_vss * sizeof(*c->vss));
 	l.offers.in_steps = s->slow_start_ms && sched_shares_by_weight(attrs_of(s, facts).sched);
 	l.offers.fitness = fitness_of(entry, facts);
@@ -539,7 +411,7 @@ struct compiled *compile(const struct service_entry *entry, const struct node_fa
 		add_port(&l, &s->ports[p]);
 	add_health_port(&l);
 	free(l.offers.list.v);
-	free(l.external);
+	free(l.addresses.list.v);
 	sort_vss(c);
 	if (s->checks_suspended)
 		c->checked = checked_new(c, &CHECK_OF_KIND(CHECK_SUSPENDED));

@@ -53,6 +53,7 @@ static inline struct rs_attrs wanted_rs_attrs(const struct wanted_vs *vs, uint16
 struct refused_ip {
 	struct ip ip;
 	const char *why; /* "it is the address of node n2" */
+	const char *advice; /* NULL: that of the catalogue */
 };
 
 /* What one Service wants. */
@@ -73,6 +74,7 @@ struct compiled {
 	uint32_t n_balancers;
 	struct ip *balancers;  /* load balancer addresses: some load balancers check health_port there */
 	bool balanced;         /* as in struct service */
+	bool at_other_nodes;   /* its load balancer lists an address that only another node serves */
 	bool no_local[2];      /* the traffic policy (internal, external) is Local, and all endpoints are on other nodes */
 };
 

@@ -193,8 +193,8 @@ void dry_run_result_fini(struct dry_run_result *result)
 
 int dry_run_check_master(const struct model *model, struct err *err)
 {
-	const struct ip *ip = model_api_server(model);
-	const struct service *s = ip ? model_service_at(model, ip) : NULL;
+	const struct ip *ip = &model_api_server(model)->peer;
+	const struct service *s = ip->family ? model_service_at(model, ip) : NULL;
 	char text[IP_TEXT];
 
 	if (!s)

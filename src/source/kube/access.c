@@ -2,9 +2,11 @@
 #include "source/kube/access.h"
 
 #include "base/text.h"
+#include "core/model/node.h"
 
 #include <errno.h>
 #include <fcntl.h>
+#include <netdb.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -90,4 +92,34 @@ int kube_access_refresh(struct kube_access *access, struct err *err)
 		r = r < 0 ? r : one;
 	}
 	return r;
+}
+
+size_t kube_host_length(const char *text)
+{
+	const size_t bracketed = *text == '[' ? strcspn(text, "]") : 0;
+
+	return bracketed + strcspn(text + bracketed, ":/,");
+}
+
+int kube_server_locate(const struct kube_access *access, struct api_server *ret, struct err *err)
+{
+	const char *host = strstr(access->server, "://") + 3, *end = host + kube_host_length(host);
+	CLEANUP(free_p) char *name = *host == '[' ? xfmt("%.*s", (int)strcspn(host + 1, "]"), host + 1) :
+						    xfmt("%.*s", (int)(end - host), host);
+	struct addrinfo *found;
+	char text[NI_MAXHOST];
+	int code;
+
+	ret->port = *end == ':' ? (uint16_t)strtoul(end + 1, NULL, 10) : strncmp(access->server, "https", 5) == 0 ? 443 : 80;
+	if (!access->direct)
+		return 0;
+	code = getaddrinfo(name, NULL, NULL, &found);
+	if (!code) {
+		code = getnameinfo(found->ai_addr, found->ai_addrlen, text, sizeof(text), NULL, 0, NI_NUMERICHOST);
+		freeaddrinfo(found);
+	}
+	if (code || ip_parse(text, &ret->front) < 0)
+		return err_set(err, -EHOSTUNREACH, "API server %s: its address is needed to keep Services from taking it: %s",
+			       access->server, gai_strerror(code ? code : EAI_FAMILY));
+	return 0;
 }

@@ -2,6 +2,7 @@
 #pragma once
 #include "base/err.h"
 
+struct api_server;
 struct text;
 
 #define KUBE_FILE_MAX (1u << 20) /* bytes of a kubeconfig, a certificate, a token */
@@ -18,6 +19,7 @@ struct kube_access {
 	char *server;              /* "https://10.0.0.1:6443", without a slash at the end */
 	char *tls_name;            /* the name in the server's certificate; NULL: the one in server */
 	char *proxy;               /* URL; NULL: use the environment's */
+	const char *direct;        /* "HOST[:PORT],…": connect to one of these in place of server's host; borrowed. NULL: none */
 	bool insecure;             /* accept any certificate */
 	struct kube_secret ca;     /* PEM; none: use the system's */
 	struct kube_secret cert, key; /* PEM */
@@ -30,6 +32,11 @@ MUST_CHECK int kube_access_refresh(struct kube_access *access, struct err *err);
 
 /* "https://host[:port][/prefix]" or http://…; https is the default. owned: free() */
 MUST_CHECK int kube_server_parse(const char *text, char **ret_server, struct err *err);
+
+/* The length of HOST in "HOST[:PORT]…", with the brackets of an IPv6 address. */
+size_t kube_host_length(const char *text);
+/* Sets the port, and with access->direct the front. That may block to resolve a name. */
+MUST_CHECK int kube_server_locate(const struct kube_access *access, struct api_server *ret, struct err *err);
 
 /* Appends a whole file of at most KUBE_FILE_MAX bytes. */
 MUST_CHECK int kube_file_read(const char *path, struct text *text, struct err *err);

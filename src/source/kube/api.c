@@ -1,6 +1,6 @@
 /* Sends the requests of each kind, decodes the answers, and passes changes to the sink in bursts.
  * kube_follow decides what to request. */
-#include "source/kube/api.h"
+#include "source/kube/api_parts.h"
 
 #include "base/text.h"
 #include "base/timer.h"
@@ -27,58 +27,9 @@ static const struct kube_kind kinds[SOURCE_KINDS] = {
 	{ "EndpointSlice", "endpointslices", "/apis/discovery.k8s.io/v1/endpointslices", NOT_FOR_US, NULL, false, 0 },
 	{ "Node", "nodes", "/api/v1/nodes", NULL, NULL, false, 0 },
 };
-#define SLICES 1
-#define NODES 2             /* this Node, or all */
-#define OTHERS SOURCE_KINDS /* the other Nodes */
 
 const struct kube_api_options kube_api_defaults = { .format = KUBE_PROTOBUF, .brake_ms = 60000, .silence_ms = 90000, .nodes_ms = 30000,
 						 .others_ms = 3600000 };
-
-enum sync_state { SYNC_NONE, SYNC_PARTIAL, SYNC_DONE };
-
-/* One kind, and its running request. */
-struct kube_watcher {
-	struct kube_api *api;
-	struct kube_follow follow;
-	uv_timer_t due;
-	struct kube_call *call;
-	struct kube_stream *stream; /* of the answer; NULL: no answer yet, or in an unknown format */
-	bool watch;                 /* the request is a watch */
-	int status;                 /* of the answer */
-	struct mono heard;          /* when the server last proved that it sends changes */
-	int reported_code;          /* of the denial in the log; 0: none */
-	bool brake_reported;
-	size_t n_reports;
-};
-
-struct kube_api {
-	struct source source;
-	struct kube_api_options options;
-	char *kubeconfig, *master, *name;
-	char *own, *others;         /* field selectors for Nodes; NULL: all Nodes */
-	uv_loop_t *loop;
-	struct source_sink sink;
-	struct kube_http *http;
-	struct event_queue *events;
-	struct kube_lookups *nodes, *slices;
-	/* A copy of kinds, with the other Nodes at the end. They are not watched, because n nodes
-	 * that watch n Nodes cost the server n². */
-	struct kube_kind kinds[SOURCE_KINDS + 1];
-	struct kube_watcher watchers[SOURCE_KINDS + 1];
-	size_t n_watchers;
-	struct burst burst;
-	uv_timer_t calm;
-	bool running;
-	enum sync_state sync;
-	struct mono started, trouble_since;
-	struct mono others_listed;  /* when the list of other Nodes began that the model has */
-	char *trouble;              /* the present one; NULL: none */
-	int trouble_code;
-	char *silence;                   /* the sentence for a server that has sent nothing since the start */
-	bool answered;              /* it has, if only with an error */
-	bool lost;                  /* the log has said that the server does not answer */
-	char stale[ERR_TEXT_MAX];   /* the reported error of the credentials' files */
-};
 
 /* Takes line. */
 static void report(const struct kube_api *api, enum log_level level, char *line)
@@ -226,7 +177,7 @@ static void report_brake(struct kube_watcher *w)
 
 static void on_due(uv_timer_t *timer);
 
-static void set_due(struct kube_watcher *w)
+void watcher_schedule(struct kube_watcher *w)
 {
 	struct mono due = kube_follow_due(&w->follow), now = mono_now();
 
@@ -248,7 +199,7 @@ static void proceed(struct kube_watcher *w)
 	if (model_has_news(api->sink.model) || has_new_version(api) || api->sync != SYNC_DONE ||
 	    api->others_listed.ms != api->watchers[OTHERS].follow.listed.ms)
 		burst_add(&api->burst, api->sync != SYNC_NONE);
-	set_due(w);
+	watcher_schedule(w);
 }
 
 static void on_node(void *ctx, struct change *change)
@@ -284,9 +235,9 @@ static void on_event(void *ctx, struct kube_event *event)
 /* Tells the API server's address, which no Service may use. */
 static void tell_peer(struct kube_api *api, const char *address)
 {
-	struct change change = { .kind = CHANGE_API_SERVER };
+	struct change change = { .kind = CHANGE_API_SERVER, .api_server = api->server };
 
-	if (ip_parse(address, &change.api_server) == 0)
+	if (ip_parse(address, &change.api_server.peer) == 0)
 		(void)model_tell(api->sink.model, NULL, &change);
 }
 
@@ -426,6 +377,12 @@ static int api_start(struct source *source, struct uv_loop_s *loop, const struct
 
 	if (r < 0)
 		return r;
+	access.direct = api->options.direct;
+	r = kube_server_locate(&access, &api->server, err);
+	if (r < 0) {
+		kube_access_fini(&access);
+		return r;
+	}
 	free(api->name);
 	api->name = xfmt("API server %s", access.server);
 	api->silence = xfmt("%s has not answered yet", api->name);
@@ -454,7 +411,7 @@ static void api_rescan(struct source *source)
 
 	for (size_t i = 0; api->running && i < api->n_watchers; i++) {
 		kube_follow_relist(&api->watchers[i].follow, mono_now());
-		set_due(&api->watchers[i]);
+		watcher_schedule(&api->watchers[i]);
 	}
 }
 
@@ -527,38 +484,9 @@ static void api_note(struct source *source, const struct source_note *note)
 		event_queue_post(api->events, note);
 }
 
-static void api_find_node(struct source *source, const char *name)
-{
-	struct kube_api *api = (struct kube_api *)source;
-
-	if (api->running && api->n_watchers > OTHERS)
-		kube_lookups_read(api->nodes, NULL, name);
-}
-
-static bool api_is_current(struct source *source, const struct slice *slice, struct mono since)
-{
-	struct kube_api *api = (struct kube_api *)source;
-	const uint64_t version = api->running ? kube_lookups_version(api->slices, slice->ns, slice->name, since) : 0;
-
-	return version && version <= model_versions(api->sink.model).heard;
-}
-
-static bool api_has_nodes(struct source *source, struct mono since)
-{
-	struct kube_api *api = (struct kube_api *)source;
-	struct kube_watcher *others = &api->watchers[OTHERS];
-
-	if (!api->running || api->n_watchers <= OTHERS)
-		return api->running;
-	if (kube_follow_refresh(&others->follow, api->others_listed, since, mono_now()))
-		return true;
-	set_due(others);
-	return false;
-}
-
 static const struct source_vtbl kube_api_vtbl = {
 	.start = api_start, .rescan = api_rescan, .state = api_state, .note = api_note, .find_node = api_find_node,
-	.is_current = api_is_current, .has_nodes = api_has_nodes, .stop = api_stop, .free = api_free,
+	.is_current = api_is_current, .has_nodes = api_has_nodes, .list_nodes = api_list_nodes, .stop = api_stop, .free = api_free,
 };
 
 static void choose_kinds(struct kube_api *api, const char *node)

@@ -5,6 +5,7 @@
 
 struct kube_api_options {
 	const char *kubeconfig, *master; /* as kube_access_find() takes them */
+	const char *direct;              /* as in struct kube_access; borrowed for good */
 	enum kube_format format;         /* to ask for; the server may answer in the other one */
 	bool stream_lists;               /* get the first lists as streams, if the server supports it: it needs less memory then */
 	int64_t brake_ms;                /* how long objects are kept that a list would remove, if they are most of a kind; 0: not at all */

@@ -36,6 +36,7 @@ static int session_open(struct session *s, const struct kube_asker *asker, struc
 	if (r < 0)
 		return err_set(err, r, "event loop: %s", uv_strerror(r));
 	r = kube_access_find(asker->kubeconfig, asker->master, &access, err);
+	access.direct = asker->direct;
 	if (r == 0)
 		r = kube_http_new(&s->loop, &access, &s->http, err);
 	if (r < 0)

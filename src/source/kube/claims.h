@@ -13,6 +13,7 @@ struct kube_claims {
 struct kube_asker {
 	const char *kubeconfig, *master; /* as kube_access_find() takes them */
 	const char *node;
+	const char *direct; /* as in struct kube_access */
 };
 
 /* labels_only: leaves out DaemonSets and pods. -EAGAIN: the server does not answer now; other errors: no credentials. */

@@ -21,12 +21,14 @@ struct kube_http {
 	struct kube_access access;
 	struct curl_loop *curl;
 	struct kube_call *calls;
+	const char *direct; /* the entry of access.direct for new requests */
 	struct requests requests;
 };
 
 struct kube_call {
 	struct kube_http *http;
 	struct kube_request request;
+	const char *direct;      /* its entry of access.direct */
 	CURL *easy;
 	struct curl_slist *headers, *connect_to;
 	uv_timer_t silence;
@@ -70,6 +72,13 @@ static void count(struct kube_call *call, int status)
 	requests_add(&call->http->requests, status, call->posts, seconds);
 }
 
+static void next_direct(struct kube_http *http)
+{
+	const char *comma = strchr(http->direct, ',');
+
+	http->direct = comma ? comma + 1 : http->access.direct;
+}
+
 static void end_call(struct kube_call *call, CURLcode code)
 {
 	struct kube_answer answer = { .retry_after_ms = -1, .silent = call->silent };
@@ -92,6 +101,8 @@ static void end_call(struct kube_call *call, CURLcode code)
 		error = xstrdup(*call->curl_error ? call->curl_error : libcurl.easy_strerror(code));
 	if (!call->begun)
 		count(call, 0);
+	if (call->direct && call->direct == call->http->direct && (!status || status >= 500))
+		next_direct(call->http);
 	answer.error = error;
 	close_call(call);
 	request.ended(request.ctx, &answer);
@@ -119,6 +130,9 @@ int kube_http_new(struct uv_loop_s *loop, struct kube_access *access, struct kub
 	http->loop = loop;
 	http->curl = curl;
 	http->access = *access;
+	http->direct = access->direct;
+	for (uint64_t n = uv_hrtime() / 1000 % 60; http->direct && n; n--) /* nodes spread over the servers */
+		next_direct(http);
 	http->requests.host = strstr(access->server, "://") + 3;
 	*access = (struct kube_access){ 0 };
 	*ret = http;
@@ -278,19 +292,20 @@ static void set_tls(CURL *easy, const struct kube_access *access)
 static void set_url(struct kube_call *call, const struct kube_access *access)
 {
 	const char *host = strstr(access->server, "://") + 3, *prefix = host + strcspn(host, "/");
-	const char *port = memchr(host, ']', (size_t)(prefix - host));
-	CLEANUP(free_p) char *url = NULL, *connect_to = NULL;
+	const char *to = call->direct ? call->direct : host;
+	const size_t n = strcspn(to, ",/");
+	CLEANUP(free_p) char *connect_to = xfmt("::%.*s%s", (int)n, to, kube_host_length(to) == n ? ":" : "");
+	CLEANUP(free_p) char *url = NULL;
 
-	if (!access->tls_name) {
+	if (access->tls_name) {
+		url = xfmt("%.*s%s%s%s", (int)(host - access->server), access->server, access->tls_name,
+			   host + kube_host_length(host), call->request.target);
+		add_header(call, xfmt("Host: %.*s", (int)(prefix - host), host));
+	} else {
 		url = xfmt("%s%s", access->server, call->request.target);
-		(void)libcurl.easy_setopt(call->easy, CURLOPT_URL, url);
-		return;
 	}
-	port = port ? port + 1 : host + strcspn(host, ":/");
-	url = xfmt("%.*s%s%s%s", (int)(host - access->server), access->server, access->tls_name, port, call->request.target);
-	connect_to = xfmt("::%.*s:", (int)(port - host), host);
-	call->connect_to = libcurl.slist_append(NULL, connect_to);
-	add_header(call, xfmt("Host: %.*s", (int)(prefix - host), host));
+	if (access->tls_name || call->direct)
+		call->connect_to = libcurl.slist_append(NULL, connect_to);
 	(void)libcurl.easy_setopt(call->easy, CURLOPT_URL, url);
 	(void)libcurl.easy_setopt(call->easy, CURLOPT_CONNECT_TO, call->connect_to);
 }
@@ -360,6 +375,7 @@ struct kube_call *kube_http_send(struct kube_http *http, const struct kube_reque
 	if (kube_access_refresh(&http->access, ret_stale) == 0)
 		ret_stale->text[0] = 0;
 	call->http = http;
+	call->direct = http->direct;
 	call->request = *request;
 	call->easy = libcurl.easy_init();
 	if (!call->easy)

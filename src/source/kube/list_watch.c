@@ -20,6 +20,7 @@
 #define STREAM_FAILS 3
 #define RELIST_MIN_MS 60000
 #define REFRESH_MIN_MS 1000
+#define RENEW_MAX 50          /* objects; all nodes list at once, so the server sends their square */
 
 void kube_follow_init(struct kube_follow *f, struct model *model, const struct kube_kind *kind, const struct kube_follow_options *options)
 {
@@ -350,6 +351,17 @@ bool kube_follow_refresh(struct kube_follow *f, struct mono listed, struct mono 
 	if (f->stage == KUBE_WATCHES && f->listed.ms < oldest_ms) /* between two lists: one that fails keeps its pauses */
 		relist_at(f, now);
 	return false;
+}
+
+enum nodes_known kube_follow_renew(struct kube_follow *f, struct mono listed, struct mono since)
+{
+	if (mono_set(listed) && listed.ms >= since.ms)
+		return NODES_CURRENT;
+	if (f->list.n > RENEW_MAX)
+		return NODES_LATER;
+	if (f->stage == KUBE_WATCHES && f->listed.ms < since.ms)
+		relist_at(f, mono_min(f->next, mono_after(f->listed, (int64_t)(f->list.n * f->list.n))));
+	return NODES_COMING;
 }
 
 void kube_follow_relist(struct kube_follow *f, struct mono now)

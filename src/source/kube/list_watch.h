@@ -94,5 +94,7 @@ void kube_follow_end(struct kube_follow *f, const struct kube_answer *answer, co
 /* For a kind that is not watched: is a list that began at listed new enough for a question at since? If not, the next list
  * is due now. */
 bool kube_follow_refresh(struct kube_follow *f, struct mono listed, struct mono since, struct mono now);
+/* The same, but only a list that began at since or later will do. It is brought forward only if all nodes can afford that. */
+enum nodes_known kube_follow_renew(struct kube_follow *f, struct mono listed, struct mono since);
 /* Lists again soon, reports all objects as changes, and releases the brake. */
 void kube_follow_relist(struct kube_follow *f, struct mono now);

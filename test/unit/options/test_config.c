@@ -281,7 +281,7 @@ static void what_holds_is_shown_by_both_names(void **state)
 /* Otherwise sluice would cut the connection over which it reads Services. */
 static void the_api_server_is_not_behind_a_service_of_ours(void **state)
 {
-	struct change changes[] = { { .kind = CHANGE_API_SERVER, .api_server = ip_of("10.96.0.1") }, service_change(a_service("web", "10.96.0.10")),
+	struct change changes[] = { { .kind = CHANGE_API_SERVER, .api_server.peer = ip_of("10.96.0.1") }, service_change(a_service("web", "10.96.0.10")),
 				    service_change(a_service("kubernetes", "10.96.0.1")) };
 	struct model *model = model_new();
 	struct err err;
@@ -290,7 +290,7 @@ static void the_api_server_is_not_behind_a_service_of_ours(void **state)
 		tell_model(model, &changes[i]);
 	assert_int_equal(dry_run_check_master(model, &err), -EINVAL);
 	assert_non_null(strstr(err.text, "--master: 10.96.0.1 is the cluster IP of Service default/kubernetes"));
-	tell_model(model, &(struct change){ .kind = CHANGE_API_SERVER, .api_server = ip_of("192.0.2.10") });
+	tell_model(model, &(struct change){ .kind = CHANGE_API_SERVER, .api_server.peer = ip_of("192.0.2.10") });
 	assert_int_equal(dry_run_check_master(model, &err), 0);
 	model_free(model);
 }

@@ -1,0 +1,166 @@
+/* Sorts the addresses of a Service into those that are served, refused with a reason, and left to another machine. */
+#include "core/wanted/service_addresses.h"
+
+#include "base/text.h"
+
+#include <string.h>
+#include <sys/socket.h>
+
+struct sorting {
+	const struct service_entry *entry;
+	const struct service *service;
+	const struct node_facts *facts;
+	struct compiled *out;
+	struct service_addresses served;
+};
+
+const struct ip *service_cluster_ip(const struct service *service, uint8_t family)
+{
+	for (size_t i = 0; i < service->n_cluster_ips; i++)
+		if (service->cluster_ips[i].family == family)
+			return &service->cluster_ips[i];
+	return NULL;
+}
+
+static bool is_api_address(const struct node_facts *facts, const struct ip *ip)
+{
+	return ip_equal(&facts->api.peer, ip) || ip_equal(&facts->api.front, ip);
+}
+
+/* Would the Service get the connections to the API server, although the operator has not chosen it for that? */
+static bool captures_api(const struct sorting *s, const struct ip *ip, enum address_claim claim)
+{
+	const char *chosen = s->facts->api_service;
+
+	if (claim == CLAIM_CLUSTER || !is_api_address(s->facts, ip))
+		return false;
+	if (chosen && strcmp(chosen, s->entry->name) == 0 && !ip_equal(&s->facts->api.peer, ip))
+		return false;
+	for (size_t i = 0; i < s->service->n_ports; i++)
+		if (s->service->ports[i].proto == PROTO_TCP && s->service->ports[i].port == s->facts->api.port)
+			return true;
+	return false;
+}
+
+/* Why an external IP is not served; NULL: it is. */
+static const char *external_refusal(const struct sorting *s, const struct ip *ip)
+{
+	if (s->facts->no_external)
+		return "external IPs are off (feature gate AllowServiceExternalIPs=false)";
+	if (!service_cluster_ip(s->service, ip->family))
+		return ip->family == AF_INET6 ? "the Service has no IPv6 (spec.ipFamilies)" :
+						"the Service has no IPv4 (spec.ipFamilies)";
+	if (cidrs_have(s->facts->external, ip))
+		return NULL;
+	if (s->facts->external)
+		return "it is outside --allowed-external-ips";
+	for (size_t i = 0; i < s->facts->n_pods; i++)
+		if (cidr_has(&s->facts->pods[i], ip))
+			return "it is in a pod address range";
+	return NULL;
+}
+
+/* The owner that keeps the address despite this claim; NULL: none. */
+static const struct taken *owner_of(const struct node_facts *facts, const struct ip *ip, enum address_claim claim)
+{
+	return address_rule(facts, ip, claim) == ADDRESS_TAKEN ? taken_find(facts->taken, facts->n_taken, ip) : NULL;
+}
+
+/* Takes why, and advice, which may be NULL. */
+static void refuse(const struct sorting *s, const struct ip *ip, char *why, char *advice)
+{
+	struct compiled *out = s->out;
+
+	out->refused[out->n_refused++] = (struct refused_ip){ *ip, arena_strdup(out->arena, why), arena_strdup(out->arena, advice) };
+	free(why);
+	free(advice);
+}
+
+static char *api_advice(const struct sorting *s, enum address_claim claim)
+{
+	if (claim != CLAIM_BALANCER || s->facts->api_service)
+		return NULL;
+	return xfmt("if this Service is the control plane's load balancer, set --api-server-service=%s, and list the API servers' "
+		    "own addresses in --api-server-direct",
+		    s->entry->name);
+}
+
+static void serve_or_refuse(struct sorting *s, const struct ip *ip, enum address_claim claim)
+{
+	const struct taken *owner = owner_of(s->facts, ip, claim);
+
+	if (cidrs_have(s->facts->skipped, ip))
+		return;
+	if (s->facts->no_ipv6 && ip->family == AF_INET6)
+		refuse(s, ip, xstrdup("IPv6 is disabled on this node"), NULL);
+	else if (captures_api(s, ip, claim))
+		refuse(s, ip, xstrdup("it is the address of the API server"), api_advice(s, claim));
+	else if (owner)
+		refuse(s, ip, xfmt("it is the address of %s", owner->owner), NULL);
+	else if (claim == CLAIM_EXTERNAL && external_refusal(s, ip))
+		refuse(s, ip, xstrdup(external_refusal(s, ip)), NULL);
+	else if (address_rule(s->facts, ip, claim) != ADDRESS_UNVERIFIED)
+		*vec_push(&s->served.list) = (struct claimed_ip){ *ip, claim };
+}
+
+/* K3s' load balancer lists the addresses of all nodes, and kube-vip may share that of the control plane with a Service. Neither
+ * is an error: the node that has the address serves it. */
+static bool is_served_by_owner(const struct sorting *s, const struct ip *ip)
+{
+	const struct taken *owner = owner_of(s->facts, ip, CLAIM_BALANCER);
+
+	return owner && (owner->node || (is_api_address(s->facts, ip) && !captures_api(s, ip, CLAIM_BALANCER)));
+}
+
+/* A load balancer itself handles an address in a family that the Service lacks. */
+static void sort_balancer_ips(struct sorting *s)
+{
+	for (size_t i = 0; i < s->service->n_lb_ips; i++) {
+		const struct ip *ip = &s->service->lb_ips[i], *cluster = service_cluster_ip(s->service, ip->family);
+
+		if (!cluster || ip_equal(cluster, ip))
+			continue;
+		if (is_served_by_owner(s, ip))
+			s->out->at_other_nodes = true;
+		else
+			serve_or_refuse(s, ip, CLAIM_BALANCER);
+	}
+}
+
+/* A person wrote these, and has to learn why one is not served. */
+static void sort_external_ips(struct sorting *s)
+{
+	const struct ips balancers = { { s->service->lb_ips, s->service->n_lb_ips, 0 } };
+
+	for (size_t i = 0; i < s->service->n_external_ips; i++) {
+		const struct ip *ip = &s->service->external_ips[i], *cluster = service_cluster_ip(s->service, ip->family);
+		const bool sorted = cluster && (ip_equal(cluster, ip) || (ips_have(&balancers, ip) && !is_served_by_owner(s, ip)));
+
+		if (!sorted)
+			serve_or_refuse(s, ip, CLAIM_EXTERNAL);
+	}
+}
+
+static int refused_cmp(const void *a, const void *b)
+{
+	return ip_cmp(&((const struct refused_ip *)a)->ip, &((const struct refused_ip *)b)->ip);
+}
+
+struct service_addresses service_addresses(const struct service_entry *entry, const struct node_facts *facts, bool outside,
+					   struct compiled *out)
+{
+	struct sorting s = { .entry = entry, .service = entry->service, .facts = facts, .out = out };
+	const size_t n = (size_t)s.service->n_cluster_ips + s.service->n_lb_ips + s.service->n_external_ips;
+	CLEANUP(free_p) struct refused_ip *refused = xreallocarray(NULL, n, sizeof(*refused));
+
+	out->refused = refused;
+	for (size_t i = 0; i < s.service->n_cluster_ips; i++)
+		serve_or_refuse(&s, &s.service->cluster_ips[i], CLAIM_CLUSTER);
+	if (outside) {
+		sort_balancer_ips(&s);
+		sort_external_ips(&s);
+	}
+	sort_rows(refused, out->n_refused, sizeof(*refused), refused_cmp);
+	out->refused = arena_dup(out->arena, refused, out->n_refused * sizeof(*refused));
+	return s.served;
+}
