@@ -108,7 +108,7 @@ and mean the same as for the daemon, whose man page describes them in full:
 	Loopback addresses never serve node ports.
 
 *--service-node-port-range* _A_-_B_
-	The node port range of kube-apiserver (default *30000-32767*). Masqueraded connections do not use these ports.
+	Has no effect: sluice serves any node port.
 
 *--allowed-external-ips* _CIDR,..._
 	Serve external IPs only in these ranges. By default all are served, except addresses of pods (*--cluster-cidr*).

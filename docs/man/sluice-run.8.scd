@@ -212,8 +212,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	Loopback addresses never serve node ports.
 
 *--service-node-port-range* _A_-_B_
-	The node port range of kube-apiserver (default *30000-32767*). Masqueraded connections do not use these ports: their answers
-	could be mistaken for connections to a node port.
+	Has no effect: sluice serves any node port. *sluice doctor* names those that the node's own connections may get as their source.
 
 *--allowed-external-ips* _CIDR,..._
 	Serve external IPs only in these ranges. By default all are served, except addresses of pods (*--cluster-cidr*). Then everybody

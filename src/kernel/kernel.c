@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-const struct kernel_traffic kernel_traffic_standard = { .mark = 0x4000, .port_min = 32768, .port_max = 65535 };
+const struct kernel_traffic kernel_traffic_standard = { .mark = 0x4000 };
 
 void kernel_vss_fini(struct kernel_vss *p)
 {
@@ -64,7 +64,7 @@ static bool same_binding(const struct kernel_binding *a, const struct kernel_bin
 
 bool kernel_traffic_equal(const struct kernel_traffic *a, const struct kernel_traffic *b)
 {
-	return a->mark == b->mark && a->port_min == b->port_min && a->port_max == b->port_max && a->masquerade_all == b->masquerade_all &&
+	return a->mark == b->mark && a->masquerade_all == b->masquerade_all &&
 	       a->untracked == b->untracked && a->no_sctp_checksum == b->no_sctp_checksum && a->hook_port == b->hook_port &&
 	       a->yields == b->yields &&
 	       a->pod_device_prefix == b->pod_device_prefix && strncmp(a->pod_device, b->pod_device, sizeof(a->pod_device)) == 0 &&

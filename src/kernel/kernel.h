@@ -82,7 +82,6 @@ struct kernel_binding {
 #define POD_CIDRS_MAX 16
 struct kernel_traffic {
 	uint32_t mark;                /* one bit, set in the mark of packets that are to be masqueraded */
-	uint16_t port_min, port_max;  /* source ports of masqueraded connections; no node port is among them */
 	uint16_t hook_port;           /* connections of the node to its pods at this TCP port go to sluice; 0: none do */
 	bool masquerade_all;          /* masquerade pods' connections to cluster IPs too */
 	bool untracked;               /* no rule may need connection tracking, so nobody is masqueraded */
@@ -180,5 +179,5 @@ void kernel_rss_fini(struct kernel_rss *p);
 void kernel_ips_fini(struct kernel_ips *p);
 void kernel_filter_fini(struct kernel_filter *p);
 void kernel_node_fini(struct kernel_node *p);
-extern const struct kernel_traffic kernel_traffic_standard; /* mark 0x4000, ports above the node ports, no pods */
+extern const struct kernel_traffic kernel_traffic_standard; /* mark 0x4000, no pods */
 void kernel_flows_fini(struct kernel_flows *p);

@@ -66,7 +66,7 @@ const struct option_row config_rows[] = {
 	  "serve node ports only on this node's addresses in these ranges; "
 	  "\"primary\": on the first address of each family in its Node object" },
 	{ "service-node-port-range", 0, OPTION_TEXT, 0, MEMBER(node_port_range), "A-B", "30000-32767", NULL,
-	  "the node port range of kube-apiserver; masqueraded connections do not use these ports" },
+	  "has no effect: sluice serves any node port" },
 	{ "allowed-external-ips", 0, OPTION_TEXT, 0, MEMBER(allowed_external), "CIDR,...", NULL, NULL, "serve external IPs only in these ranges" },
 	{ "feature-gates", 0, OPTION_TEXT, 0, MEMBER(feature_gates), "GATE=BOOL,...", NULL, NULL,
 	  "AllowServiceExternalIPs=false: serve no external IPs; kube-proxy's other gates are ignored, with a warning" },

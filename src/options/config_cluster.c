@@ -44,23 +44,14 @@ static int parse_node_ports(const struct config *config, struct config_cluster *
 	return 0;
 }
 
-#define PORTS_MIN 1024 /* needed for masqueraded connections to one server */
-
-/* Masqueraded connections use the larger range beside the node ports. */
-static int parse_port_range(const struct config *config, struct kernel_traffic *ret, struct err *err)
+static int check_port_range(const struct config *config, struct err *err)
 {
 	const char *text = given(config->node_port_range) ? config->node_port_range : "30000-32767";
-	int low, high, above, below;
+	int low, high;
 	char rest;
 
 	if (sscanf(text, "%5d-%5d%c", &low, &high, &rest) != 2 || low < 1 || low > high || high > 65535)
 		return config_refuse(config, err, "service-node-port-range", "\"%s\" is not a range of ports like 30000-32767", text);
-	above = 65535 - high;
-	below = low - 1024;
-	if (above < PORTS_MIN && below < PORTS_MIN)
-		return config_refuse(config, err, "service-node-port-range", "%s leaves too few ports for masqueraded connections", text);
-	ret->port_min = (uint16_t)(above >= below ? high + 1 : 1024);
-	ret->port_max = (uint16_t)(above >= below ? 65535 : low - 1);
 	return 0;
 }
 
@@ -181,7 +172,7 @@ int config_check_cluster(struct config *config, struct err *err)
 		return config_refuse(config, err, "hook-port", "must be from 0 to 65535");
 	o->traffic.hook_port = o->traffic.untracked ? 0 : (uint16_t)config->hook_port; /* the way there is address translation */
 	if (parse_binding(config, &o->traffic.binding, err) < 0 || parse_local_mode(config, o, err) < 0 || parse_node_ports(config, o, err) < 0 ||
-	    parse_port_range(config, &o->traffic, err) < 0 || check_api_server(config, err) < 0 ||
+	    check_port_range(config, err) < 0 || check_api_server(config, err) < 0 ||
 	    parse_ranges(config, "allowed-external-ips", config->allowed_external, &o->external, err) < 0 ||
 	    parse_ranges(config, "skip-addresses", config->skipped, &o->skipped, err) < 0)
 		return -EINVAL;

@@ -178,7 +178,7 @@ static bool needs_tracking(const struct filter_rule *rule)
 {
 	for (const struct step *step = rule->steps; step->kind != STEP_END; step++)
 		if (step->kind == STEP_CT || step->kind == STEP_STATUS || step->kind == STEP_KEEP ||
-		    step->kind == STEP_REPLY || step->kind == STEP_MASQUERADE || step->kind == STEP_MASQUERADE_PORTS)
+		    step->kind == STEP_REPLY || step->kind == STEP_MASQUERADE)
 			return true;
 	return false;
 }

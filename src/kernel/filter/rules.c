@@ -209,11 +209,7 @@ const struct filter_rule filter_rules[] = {
 	{ CHAIN_POST, "", { STEP(STEP_MASQ_IS_SET), STEP(STEP_MASQ_CLEAR), GOTO(CHAIN_MASQUERADE) }, 0 },
 	{ CHAIN_POST, "a pod reaches itself", { V4, IN(SET_LOOP_BACK4), GOTO(CHAIN_MASQUERADE) }, 0 },
 	{ CHAIN_POST, "a pod reaches itself", { V6, IN(SET_LOOP_BACK6), GOTO(CHAIN_MASQUERADE) }, 0 },
-	/* Only root can use such a port, and servers rely on that: NFS refuses all others by default. */
-	{ CHAIN_MASQUERADE, "low ports stay low", { STEP(STEP_FROM_LOW_PORT), STEP(STEP_MASQUERADE) }, 0 },
-	{ CHAIN_MASQUERADE, "", { L4PROTO(IPPROTO_TCP), STEP(STEP_MASQUERADE_PORTS) }, 0 },
-	{ CHAIN_MASQUERADE, "", { L4PROTO(IPPROTO_UDP), STEP(STEP_MASQUERADE_PORTS) }, 0 },
-	{ CHAIN_MASQUERADE, "", { L4PROTO(IPPROTO_SCTP), STEP(STEP_MASQUERADE_PORTS) }, 0 },
+	/* The source may become a node port: conntrack translates the replies back before IPVS sees them. */
 	{ CHAIN_MASQUERADE, "", { STEP(STEP_MASQUERADE) }, 0 },
 
 	/* IPVS finds the connection of a reply by client and backend alone. If a client reaches one backend in two ways from one

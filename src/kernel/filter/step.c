@@ -77,16 +77,6 @@ static void step_marked(struct nlmsghdr *nlh, uint32_t bit)
 	expr_cmp(nlh, NFT_CMP_NEQ, &none, sizeof(none));
 }
 
-static void load_port(struct nlmsghdr *nlh, uint16_t port, uint32_t reg)
-{
-	uint16_t port_be = htons(port);
-	struct expr e = expr_start(nlh, "immediate");
-
-	nl_put_be32(nlh, NFTA_IMMEDIATE_DREG, reg);
-	filter_put_value(nlh, NFTA_IMMEDIATE_DATA, &port_be, sizeof(port_be));
-	expr_end(nlh, e);
-}
-
 static void step_to_port(struct nlmsghdr *nlh, uint16_t port)
 {
 	const uint16_t port_be = htons(port);
@@ -95,28 +85,11 @@ static void step_to_port(struct nlmsghdr *nlh, uint16_t port)
 	expr_cmp(nlh, NFT_CMP_EQ, &port_be, sizeof(port_be));
 }
 
-static void step_from_low_port(struct nlmsghdr *nlh)
+static void step_masquerade(struct nlmsghdr *nlh)
 {
-	const uint16_t limit_be = htons(IPPORT_RESERVED);
+	const struct expr e = expr_start(nlh, "masq");
 
-	expr_payload(nlh, NFT_PAYLOAD_TRANSPORT_HEADER, 0, sizeof(limit_be), NFT_REG_1);
-	expr_cmp(nlh, NFT_CMP_LT, &limit_be, sizeof(limit_be));
-}
-
-static void step_masquerade(struct nlmsghdr *nlh, const struct kernel_traffic *traffic, bool ports)
-{
-	struct expr e;
-
-	if (ports) {
-		load_port(nlh, traffic->port_min, NFT_REG_1);
-		load_port(nlh, traffic->port_max, NFT_REG_2);
-	}
-	e = expr_start(nlh, "masq");
-	nl_put_be32(nlh, NFTA_MASQ_FLAGS, NF_NAT_RANGE_PROTO_RANDOM_FULLY | (ports ? NF_NAT_RANGE_PROTO_SPECIFIED : 0));
-	if (ports) {
-		nl_put_be32(nlh, NFTA_MASQ_REG_PROTO_MIN, NFT_REG_1);
-		nl_put_be32(nlh, NFTA_MASQ_REG_PROTO_MAX, NFT_REG_2);
-	}
+	nl_put_be32(nlh, NFTA_MASQ_FLAGS, NF_NAT_RANGE_PROTO_RANDOM_FULLY);
 	expr_end(nlh, e);
 }
 
@@ -278,15 +251,11 @@ void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct
 	case STEP_TO_HOOK_PORT:
 		step_to_port(nlh, traffic->hook_port);
 		return;
-	case STEP_FROM_LOW_PORT:
-		step_from_low_port(nlh);
-		return;
 	case STEP_REDIRECT:
 		expr_end(nlh, expr_start(nlh, "redir"));
 		return;
 	case STEP_MASQUERADE:
-	case STEP_MASQUERADE_PORTS:
-		step_masquerade(nlh, traffic, step->kind == STEP_MASQUERADE_PORTS);
+		step_masquerade(nlh);
 		return;
 	case STEP_RESET:
 		expr_reject(nlh, NFT_REJECT_TCP_RST, 0);

@@ -44,9 +44,7 @@ enum step_kind {
 	STEP_RESTORE_PORT,    /* the same for the port; number: IPPROTO_* */
 	STEP_TO_HOOK_PORT,
 	STEP_REDIRECT,         /* to this port of the node's loopback address */
-	STEP_FROM_LOW_PORT,    /* the source port is below 1024 */
 	STEP_MASQUERADE,       /* from a port that the kernel chooses: a low one stays low */
-	STEP_MASQUERADE_PORTS, /* from a port that is not a node port */
 	STEP_RESET,       /* refuse with a TCP reset */
 	STEP_REJECT,      /* refuse with ICMP port unreachable */
 	STEP_REJECT_PROTOCOL, /* refuse with ICMP protocol unreachable (IPv4) */
