@@ -36,6 +36,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 
 def add_take_over_options(parser: argparse.ArgumentParser) -> None:
     add_options(parser)
+    parser.add_argument("--accept-policy-gaps", action="store_true",
+                        help="go on although NetworkPolicy has gaps with IPVS that kube-proxy's mode does not have")
     parser.add_argument("--force", action="store_true", help="go on in spite of objections")
 
 

@@ -90,6 +90,7 @@ class NodeMove:
         verdict.try_targets(targets)
         if state["state"] == "watching":
             verdict.hear_plan()
+            verdict.ask_consent(self.options.accept_policy_gaps)
             verdict.hear_settings(state if state["reason"] in ("ProxyAtWork", "ProxyExpected") else None, announcer)
             try:
                 verdict.objections += self.leftovers(tools, False, verdict.plugin).failed if tools else []

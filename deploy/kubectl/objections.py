@@ -15,7 +15,7 @@ DOCTORS_OPTIONS = ("--ipvs-scheduler", "--ipvs-device", "--connection-tracking",
 SETTLED_BY_THE_MOVE = ("ProxyRuns", "ProxyRules", "CalicoDevice", "OtherNodes", "SysctlSetByRun")  # ids of doctor
 PROXYS_CHAINS = {"KUBE-FORWARD", "kube-proxy"}  # doctor's subject is the name of a rule, with its table and chain
 # Reasons of plan. kube-proxy cannot serve a Service without endpoints either.
-NO_OBJECTION = r"No(Ready|Local)?Endpoint(Slice|Port|OnNode)?|NoEffect|WeightsIgnored|OnlyBackups"
+NO_OBJECTION = r"No(Ready|Local)?Endpoint(Slice|Port|OnNode)?|NoEffect|WeightsIgnored|OnlyBackups|PolicyGap"
 NOT_SERVING = ("KernelRefuses", "KernelUnreadable", "JournalFails")
 TARGETS = 3
 TRIES = 3
@@ -39,6 +39,7 @@ class Verdict:
         self.pod = pod
         self.objections: list[str] = []
         self.warnings: list[str] = []
+        self.policy_gaps: list[str] = []  # that come with the move, and need consent
         self.plugin = ""  # what needs KUBE-MARK-MASQ
         self.answers_arp = False
         self.reached: list[str] = []  # targets that have accepted a connection
@@ -56,7 +57,9 @@ class Verdict:
                 self.answers_arp = check["level"] != "ok"
             if check.get("id") in SETTLED_BY_THE_MOVE or PROXYS_CHAINS & set(check["subject"].split()[1:-1]):
                 continue
-            if check["level"] in ("problem", "warning"):
+            if check.get("id") == "PolicyGapsAhead":
+                self.policy_gaps.append(f"{check['subject']}: {check['found']}")
+            elif check["level"] in ("problem", "warning"):
                 (self.objections if check["level"] == "problem" else self.warnings).append("doctor: " + line)
 
     def hear_plan(self) -> None:
@@ -70,7 +73,15 @@ class Verdict:
             self.objections.append(f"plan: it would cut {count(plan['connectionsCut'], 'connection')}\n"
                                    "  -> try again later: IPVS also counts those that were closed in the last two minutes")
         self.objections += ["plan: " + line for line, reason in problems.items() if not re.fullmatch(NO_OBJECTION, reason)]
+        self.policy_gaps += [problem["text"] for problem in plan["problems"] if problem["reason"] == "PolicyGap"]
         self.warnings += ["plan: " + line for line in said if line not in problems and "/proc/net/ip_vs" not in line]
+
+    def ask_consent(self, given: bool) -> None:
+        text = "\n  ".join(self.policy_gaps)
+        if text and given:
+            self.warnings.append(text)
+        elif text:
+            self.objections.append(text + "\n  -> SECURITY.md has the cases; --accept-policy-gaps accepts them")
 
     def hear_settings(self, state: Json, announcer: str) -> None:
         """state: of a sluice that watches a kube-proxy; None: there is none to compare with."""

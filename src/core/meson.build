@@ -1,7 +1,7 @@
 core = static_library('core',
   'doctor/doctor.c', 'doctor/doctor_firewall.c', 'doctor/doctor_neighbours.c', 'doctor/firewall_eval.c',
   'doctor/doctor_nat.c', 'doctor/doctor_ways.c', 'doctor/host_info.c',
-  'doctor/catch_all.c', 'doctor/findings.c',
+  'doctor/catch_all.c', 'doctor/findings.c', 'doctor/doctor_ports.c', 'doctor/network_policy.c',
   'drain/backend_state.c', 'drain/dead_backend.c', 'drain/drain.c', 'drain/flow.c',
   'drain/gone_pod.c', 'drain/keepalives.c', 'drain/notices.c', 'drain/vanished.c',
   'drain/operator_drain.c',

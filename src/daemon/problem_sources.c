@@ -99,6 +99,9 @@ static void check_node(struct problem_sources *s, bool all_rules)
 		reconcile_host_info(s->reconcile, AF_INET6, &host);
 	if (!reconcile_ready(s->reconcile))
 		*host.calico = 0; /* the device is yet to be made */
+	reconcile_node_ports(s->reconcile, &host);
+	if (all_rules || policy_plugin_find(&host.foreign) != PLUGIN_NONE)
+		reconcile_set_plugin(s->reconcile, policy_plugin_find(&host.foreign));
 	doctor_judge_daemon(&host, &found);
 	for (const struct finding *f = found.rows.v; f && f < found.rows.v + found.rows.n; f++)
 		if (f->level >= DOCTOR_WARNING)
@@ -122,7 +125,7 @@ void problem_sources_check_node(struct problem_sources *s)
 
 void problem_sources_refresh(struct problem_sources *s, const struct view_query *query)
 {
-	if (query->backend || query->history)
+	if (query->backend || query->history || query->policy_gaps)
 		return;
 	reconcile_passive_checks(s->reconcile);
 	if (query->no_problems)

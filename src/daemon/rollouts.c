@@ -67,7 +67,7 @@ static uint64_t last_change(void *ctx)
 
 /* ---- other nodes ---- */
 
-struct finding {
+struct node_search {
 	const struct rollouts *rollouts;
 	peer_client_each_fn *each;
 	void *each_ctx;
@@ -99,7 +99,7 @@ static void doubt_node(void *ctx, const char *name)
 
 static void tell_node(void *ctx, const struct node *node)
 {
-	const struct finding *finding = ctx;
+	const struct node_search *finding = ctx;
 	const struct ip ip = address_of(node);
 
 	if (strcmp(node->name, finding->rollouts->node) != 0)
@@ -109,14 +109,14 @@ static void tell_node(void *ctx, const struct node *node)
 static void list_nodes(void *ctx, peer_client_each_fn *each, void *each_ctx)
 {
 	const struct rollouts *r = ctx;
-	struct finding finding = { .rollouts = r, .each = each, .each_ctx = each_ctx };
+	struct node_search finding = { .rollouts = r, .each = each, .each_ctx = each_ctx };
 
 	model_each_node(reconcile_model(r->reconcile), tell_node, &finding);
 }
 
 static void find_ip(void *ctx, const struct node *node)
 {
-	struct finding *finding = ctx;
+	struct node_search *finding = ctx;
 
 	for (size_t i = 0; i < node->n_ips; i++)
 		finding->found = finding->found || ip_equal(&node->ips[i], finding->ip);
@@ -125,7 +125,7 @@ static void find_ip(void *ctx, const struct node *node)
 static bool is_node(void *ctx, const struct ip *ip)
 {
 	const struct rollouts *r = ctx;
-	struct finding finding = { .ip = ip };
+	struct node_search finding = { .ip = ip };
 
 	model_each_node(reconcile_model(r->reconcile), find_ip, &finding);
 	return finding.found;
@@ -136,7 +136,7 @@ static void on_greeted(void *ctx, const char *name, const struct ip *ip)
 {
 	const struct rollouts *r = ctx;
 	const struct node *node = model_node(reconcile_model(r->reconcile), name);
-	struct finding finding = { .ip = ip };
+	struct node_search finding = { .ip = ip };
 
 	if (node)
 		find_ip(&finding, node);

@@ -4,7 +4,8 @@
 #include "base/log.h"
 #include "base/text.h"
 #include "base/timer.h"
-#include "core/doctor/doctor.h"
+#include "core/doctor/network_policy.h"
+#include "daemon/calico_wait.h"
 #include "daemon/checks.h"
 #include "daemon/connection_sync.h"
 #include "options/config_watch.h"
@@ -71,6 +72,7 @@ struct run {
 	struct problem_sources problem_sources;
 	struct rollouts *rollouts;
 	struct listeners *listeners;
+	struct calico_wait calico;
 	struct checks checks;
 	struct connection_sync sync;
 	struct node_settings settings;
@@ -95,7 +97,8 @@ static void turn_at_once(void *ctx)
 
 static void turn(struct run *run)
 {
-	struct mono due = reconcile_turn(run->reconcile), now = mono_now();
+	const struct mono waits = calico_wait_step(&run->calico, run->kernel);
+	const struct mono due = mono_set(waits) ? waits : reconcile_turn(run->reconcile), now = mono_now();
 
 	listeners_update(run->listeners);
 	problem_sources_poll(&run->problem_sources);
@@ -309,13 +312,15 @@ static void tell_start(const struct run *run, const struct err warnings[2])
 
 /* Do rules of kube-proxy's iptables or nftables mode get the new connections? Then they keep them until sluice serves everything:
  * an address refuses connections from its guard until its virtual server is ready. */
-static bool proxy_translates(void)
+static bool proxy_translates(struct calico_wait *ret_calico)
 {
 	struct host_info host;
 	bool translates;
 
 	host_info_read_running(true, NULL, &host);
 	translates = doctor_sees_nat_mode(&host.foreign) && !host.foreign.own_nat[HOOK_PREROUTING];
+	if (translates && calico_lacks_ipvs_rules(&host.foreign))
+		ret_calico->state = CALICO_NEEDS_DEVICE;
 	host_info_fini(&host);
 	return translates;
 }
@@ -336,7 +341,7 @@ static void open_reconcile(struct run *run)
 		options.second_try = false;
 		err_wrap(&err, "connections get no second try (--second-try=off accepts that)");
 	}
-	options.facts.traffic.yields = !options.facts.traffic.untracked && proxy_translates();
+	options.facts.traffic.yields = !options.facts.traffic.untracked && proxy_translates(&run->calico);
 	options.wire = notify_clients_open(run->config);
 	options.before_cut = node_settings_keep_sysctls;
 	options.before_cut_ctx = &run->settings;

@@ -5,5 +5,5 @@ reconcile = static_library('reconcile',
   'address_use.c', 'new_addresses.c', 'pass.c', 'timing.c', 'failures.c', 'problem_log.c', 'service_problems.c',
   'health/checks.c', 'health/detectors.c', 'health/ejections.c', 'health/first_check.c',
   'query/backend_state.c', 'query/metrics.c', 'query/trace.c', 'query/traffic.c', 'query/view.c',
-  'query/dry_run.c',
+  'query/dry_run.c', 'query/own_addresses.c',
   include_directories: src)

@@ -154,6 +154,7 @@ struct reconcile {
 	struct history history; /* for `sluice history` */
 	struct problems problems;
 	struct open_problems open;
+	enum policy_plugin plugin;
 	bool journal_fails;      /* its last write failed */
 };
 
@@ -196,7 +197,10 @@ void problem_log(void *ctx, const struct problem *problem, bool begins, struct m
 /* passive_check.c */
 void passive_checks_note(struct reconcile *r, struct seen_vs *vs, const struct kernel_rss *read); /* after each reading of its real servers */
 /* Sets all of ret but its object; texts in arena. False: no backend in service is known to fail. */
-bool passive_checks_problem(const struct seen_vs *vs, struct arena *arena, struct view_problem *ret);
+bool passive_checks_problem(const struct reconcile *r, const struct seen_vs *vs, struct arena *arena, struct view_problem *ret);
+
+/* query/own_addresses.c */
+struct policy_gaps policy_gaps_find(const struct reconcile *r, struct arena *arena); /* looks at all backends */
 
 /* query/trace.c */
 void traces_view(const struct reconcile *r, const struct trace_target *target, struct view *view); /* sets ways */

@@ -49,7 +49,30 @@ void reconcile_passive_checks(struct reconcile *r)
 	service_problems_update(r);
 }
 
-bool passive_checks_problem(const struct seen_vs *vs, struct arena *arena, struct view_problem *ret)
+void reconcile_set_plugin(struct reconcile *r, enum policy_plugin plugin)
+{
+	const struct seen_vs *vs;
+
+	if (r->plugin == plugin)
+		return;
+	r->plugin = plugin;
+	MAP_EACH(&r->observed.vss, vs)
+		if (vs->unanswered)
+			service_problems_recheck_vs(r, &vs->key);
+	service_problems_update(r);
+}
+
+/* --masquerade-all would hide all clients from NetworkPolicy. owned: free() */
+static char *silence_advice(const struct reconcile *r, const char *at, const char *ip)
+{
+	if (r->plugin != PLUGIN_NONE || !r->options.facts.from_files)
+		return xfmt("does a NetworkPolicy deny these clients? If not, try %s from this node (ip route get %s). If it answers, "
+			    "its route to the clients must lead through this node", at, ip);
+	return xfmt("try %s from this node (ip route get %s). If it answers, its route to the clients must lead through this node, "
+		    "or use --masquerade-all", at, ip);
+}
+
+bool passive_checks_problem(const struct reconcile *r, const struct seen_vs *vs, struct arena *arena, struct view_problem *ret)
 {
 	CLEANUP(free_p) char *who = NULL, *text = NULL, *advice = NULL;
 	const struct seen_rs *first = NULL;
@@ -69,8 +92,14 @@ bool passive_checks_problem(const struct seen_vs *vs, struct arena *arena, struc
 	text = xfmt("%s: recent connections failed at %s; %s %s", vs_format(&vs->key, name), who, at,
 		    first->passive_check.refuses ? "refused them" : "did not answer through this node");
 	advice = first->passive_check.refuses ? xfmt("does a program listen at %s? Start it, or correct the port in the EndpointSlice", at) :
-		 xfmt("try %s from this node (ip route get %s). If it answers, its route to the clients must lead through this node, or use --masquerade-all", at, ip);
+		 silence_advice(r, at, ip);
 	ret->kind = n == n_all ? PROBLEM_NONE_ANSWERS : PROBLEM_SOME_DO_NOT_ANSWER;
+	if (r->plugin != PLUGIN_NONE && !first->passive_check.refuses) {
+		CLEANUP(free_p) char *fact = TAKE(text);
+
+		ret->kind = PROBLEM_MAY_BE_DENIED;
+		text = xfmt("a NetworkPolicy may deny the clients of %s", fact);
+	}
 	ret->text = arena_strdup(arena, text);
 	ret->advice = arena_strdup(arena, advice);
 	return true;

@@ -3,6 +3,7 @@
 #pragma once
 #include "base/cidr.h"
 #include "base/mono.h"
+#include "core/doctor/network_policy.h"
 #include "core/drain/backend_state.h"
 #include "core/wanted/listing.h"
 #include "reconcile/node_facts.h"
@@ -101,6 +102,8 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_query *
 struct problems *reconcile_problems(struct reconcile *r); /* for other producers, and listeners. Borrowed */
 /* Adds to the survey the virtual servers that take new connections and their backends. family 0: of both. */
 void reconcile_host_info(const struct reconcile *r, uint8_t family, struct host_info *ret);
+void reconcile_node_ports(const struct reconcile *r, struct host_info *ret); /* adds to ret->node_ports */
+void reconcile_set_plugin(struct reconcile *r, enum policy_plugin plugin); /* it enforces NetworkPolicy on this node */
 const struct catch_alls *reconcile_catch_alls(const struct reconcile *r); /* borrowed until the next turn */
 size_t reconcile_servers(const struct reconcile *r); /* number of virtual and real servers in the kernel */
 struct history *reconcile_history(struct reconcile *r); /* the last changes of each Service. Borrowed */

@@ -201,7 +201,7 @@ void problems_of_vs(const struct reconcile *r, const struct seen_vs *vs, const s
 		find_failing(&q);
 		find_ejections(&q);
 	}
-	if (!vs_problems_find(ret, PROBLEM_NONE_ANSWERS) && passive_checks_problem(vs, arena, &counted))
+	if (!vs_problems_find(ret, PROBLEM_NONE_ANSWERS) && passive_checks_problem(r, vs, arena, &counted))
 		keep(&q, counted);
 	if (w->inside_only)
 		add(&q, w->gap->kind, xstrdup(w->gap->text), NULL);

@@ -46,6 +46,7 @@ static const struct route {
 	{ .path = BACKEND_PATH, .sections = backend_sections, .backend = true },
 	{ .path = WHY_PATH, .text = traces_text, .trace = true },
 	{ .path = HISTORY_PATH, .text = history_text, .history = true },
+	{ .path = POLICY_GAPS_PATH, .text = policy_gaps_text },
 	{ .path = DRAIN_PATH, .order = true, .backend = true },
 	{ .path = UNDRAIN_PATH, .order = true, .backend = true, .undrain = true },
 	{ .path = RELOAD_PATH, .order = true, .reload = true },
@@ -161,6 +162,7 @@ static enum MHD_Result show(struct control *control, struct MHD_Connection *conn
 	ask.no_drains = ask.brief && route->sections == status_sections;
 	ask.no_problems = route->sections != status_sections && !route->trace;
 	ask.thorough = true;
+	ask.policy_gaps = route->text == policy_gaps_text;
 	ask.brief = ask.brief || route->sections == drains_sections;
 	ask.trace = route->trace ? &trace : NULL;
 	ask.history = route->history ? ask.service : NULL;

@@ -448,6 +448,16 @@ void history_text(const struct view *view, struct text *ret)
 	status_add_json(ret, JSON_COMPACT, json_pack("{s:s, s:o}", "version", SLUICE_VERSION, "records", records));
 }
 
+void policy_gaps_text(const struct view *view, struct text *ret)
+{
+	json_t *gaps = json_object();
+
+	for (int gap = 0; gap < POLICY_GAP_COUNT; gap++)
+		if (view->policy_gaps.services[gap])
+			(void)json_object_set_new(gaps, policy_gap_word((enum policy_gap)gap), status_word(view->policy_gaps.services[gap]));
+	status_add_json(ret, JSON_COMPACT, gaps);
+}
+
 void cluster_text(const char *end, const char *text, size_t other_nodes, struct text *ret)
 {
 	status_add_json(ret, JSON_COMPACT, json_pack("{s:o, s:o, s:I}", "end", status_word(end), "text", status_word(text),

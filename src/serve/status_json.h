@@ -17,6 +17,7 @@ struct json_t;
 #define READY_PATH "/v1/ready"     /* the same, and until the kernel has had all Services once */
 #define WHY_PATH "/v1/why"         /* ?to=TARGET&from=IP: where connections end */
 #define HISTORY_PATH "/v1/history" /* ?service=NAMESPACE/NAME */
+#define POLICY_GAPS_PATH "/v1/policy-gaps" /* {"hostBackend": "default/a, default/b", …} */
 #define TO_KEY "to"
 #define FROM_KEY "from"
 #define CLUSTER_PATH "/v1/cluster" /* ?address=ADDR[:PORT]&until=quiet|drained&timeout=TIME: answers when all nodes are done with it, or after TIME */
@@ -41,6 +42,7 @@ void status_text(const struct view *view, struct text *ret);
 void drains_text(const struct view *view, struct text *ret);
 void backend_text(const struct view *view, struct text *ret);  /* for a view of one backend */
 void traces_text(const struct view *view, struct text *ret);     /* {"ways": […]} */
+void policy_gaps_text(const struct view *view, struct text *ret);
 void history_text(const struct view *view, struct text *ret);  /* {"records": […]} */
 /* For CLUSTER_PATH: {"end": "reached", "text": "…", "otherNodes": 2} */
 void cluster_text(const char *end, const char *text, size_t other_nodes, struct text *ret);

@@ -14,4 +14,4 @@ node n2 203.0.113.2
 pass
 expect address 203.0.113.2 unbound unguarded
 run 1s
-expect vs 203.0.113.2:80/tcp none; cut 10.1.0.6:8080
+expect vs 203.0.113.2:80/tcp none

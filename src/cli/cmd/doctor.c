@@ -4,6 +4,7 @@
 #include "cli/cmd/commands.h"
 #include "cli/doctor_text.h"
 #include "cli/screen.h"
+#include "core/doctor/network_policy.h"
 #include "core/model/policy.h"
 #include "daemon/instance.h"
 #include "store/journal.h"
@@ -65,6 +66,20 @@ static void judge_reported(const json_t *answer, struct findings *ret)
 		if (strcmp(member_text(problem, "reason"), problem_info(PROBLEM_NODE)->reason) == 0 && !findings_have(ret, member_text(problem, "object"), DOCTOR_PROBLEM))
 			findings_add(ret, DOCTOR_PROBLEM, xstrdup(member_text(problem, "object")), xstrdup(member_text(problem, "text")),
 				     xstrdup(json_string_value(json_object_get(problem, "advice"))));
+}
+
+static void judge_policy_gaps(const char *run_dir, enum policy_plugin plugin, struct findings *ret)
+{
+	struct policy_gaps gaps;
+	struct err err = { "" };
+	json_t *answer = NULL;
+
+	if (plugin == PLUGIN_NONE || client_get(run_dir, POLICY_GAPS_PATH, NULL, &answer, &err) < 0)
+		return;
+	for (int gap = 0; gap < POLICY_GAP_COUNT; gap++)
+		gaps.services[gap] = json_string_value(json_object_get(answer, policy_gap_word((enum policy_gap)gap)));
+	doctor_judge_policy_gaps(plugin, &gaps, ret);
+	json_decref(answer);
 }
 
 /* Asks all nodes as a hook does, about a backend that none can have. */
@@ -148,6 +163,8 @@ static int run(void *target, const char *const *args, size_t n)
 	host_info.sluice_runs = judge_sluice(options->run_dir, &findings, &status);
 	doctor_judge(&host_info, device, &findings);
 	judge_reported(status, &findings);
+	if (status)
+		judge_policy_gaps(options->run_dir, policy_plugin_find(&host_info.foreign), &findings);
 	json_decref(status);
 	if (strcmp(options->output, "json") == 0)
 		doctor_json(&findings, &text);

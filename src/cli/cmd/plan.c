@@ -162,29 +162,43 @@ static void check_schedulers(struct dry_run_result *plan)
 	json_decref(lacks);
 }
 
-/* Only if there are any, because it reads all packet filters. */
-static void check_catch_alls(struct dry_run_result *plan)
+/* Takes found. warning: the kind of those that are no problem. */
+static void add_findings(struct dry_run_result *plan, struct findings *found, enum problem_kind warning)
+{
+	struct view_problem *all = arena_alloc(plan->arena, (plan->n_problems + found->rows.n) * sizeof(*all));
+
+	for (size_t i = 0; i < plan->n_problems; i++)
+		all[i] = plan->problems[i];
+	plan->problems = all;
+	for (const struct finding *f = found->rows.v; f && f < found->rows.v + found->rows.n; f++)
+		all[plan->n_problems++] = (struct view_problem){
+			.kind = f->level == DOCTOR_PROBLEM ? PROBLEM_NODE : warning,
+			.object = arena_strdup(plan->arena, f->entry), .text = arena_strdup(plan->arena, f->found),
+			.advice = arena_strdup(plan->arena, f->advice),
+		};
+	findings_fini(found);
+}
+
+/* The checks of `sluice doctor` that need the Services. Some things get worse only for a node that does not use IPVS yet. */
+static void check_node(struct dry_run_result *plan)
 {
 	struct findings found = { 0 };
-	struct view_problem *all;
 	struct host_info host;
 
 	host_info_read_running(true, NULL, &host);
 	catch_alls_copy(&plan->catch_alls, &host.catch_alls);
-	for (size_t i = 0; i < plan->n_vss; i++)
+	for (size_t i = 0; i < plan->n_vss; i++) {
 		*vec_push(&host.services) = plan->vss[i].key;
+		if (plan->vss[i].by_key)
+			*vec_push(&host.node_ports) = plan->vss[i].key.port;
+	}
+	if (doctor_sees_nat_mode(&host.foreign)) {
+		doctor_judge_policy_gaps(policy_plugin_find(&host.foreign), &plan->policy_gaps, &found);
+		add_findings(plan, &found, PROBLEM_POLICY_GAP);
+		(void)doctor_judge_node_ports(&host, &found);
+	}
 	doctor_judge_catch_alls(&host, &found);
-	all = arena_alloc(plan->arena, (plan->n_problems + found.rows.n) * sizeof(*all));
-	for (size_t i = 0; i < plan->n_problems; i++)
-		all[i] = plan->problems[i];
-	plan->problems = all;
-	for (const struct finding *f = found.rows.v; f && f < found.rows.v + found.rows.n; f++)
-		all[plan->n_problems++] = (struct view_problem){
-			.kind = f->level == DOCTOR_PROBLEM ? PROBLEM_NODE : PROBLEM_NODE_WARNING,
-			.object = arena_strdup(plan->arena, f->entry), .text = arena_strdup(plan->arena, f->found),
-			.advice = arena_strdup(plan->arena, f->advice),
-		};
-	findings_fini(&found);
+	add_findings(plan, &found, PROBLEM_NODE_WARNING);
 	host_info_fini(&host);
 }
 
@@ -265,8 +279,8 @@ static int run(void *target, const char *const *args, size_t n)
 		r = make(config, &gathered, &plan, &err);
 	if (r == 0 && !gathered.no_kernel && !lacks_scheduler("rr")) /* a machine without IPVS is only used to check files */
 		check_schedulers(&plan);
-	if (r == 0 && plan.catch_alls.list.n)
-		check_catch_alls(&plan);
+	if (r == 0 && !gathered.no_kernel)
+		check_node(&plan);
 	code = r < 0 ? say_failed(&err) : print(config, &gathered, &plan);
 	dry_run_result_fini(&plan);
 	model_free(gathered.model);

@@ -2,7 +2,7 @@
 #include "core/doctor/doctor.h"
 
 #include "base/text.h"
-#include "core/doctor/firewall_eval.h"
+#include "core/doctor/network_policy.h"
 #include "core/model/policy.h"
 
 #include <string.h>
@@ -384,17 +384,6 @@ static void judge_early_demux(const struct host_info *host_info, struct findings
 				  "plugin sets it unless its init container has DISABLE_TCP_EARLY_DEMUX=true", proto));
 }
 
-static void judge_calico(const struct host_info *host_info, struct findings *ret)
-{
-	if (!*host_info->calico)
-		return;
-	findings_add(ret, DOCTOR_PROBLEM, xstrdup("Calico"),
-		     xfmt("has devices here (%s), but kube-ipvs0 is missing, so it is not in its IPVS mode: "
-			  "NetworkPolicy lets the wrong connections to Services pass, and stops others", host_info->calico),
-		     xstrdup("modprobe dummy; ip link add kube-ipvs0 type dummy"));
-	findings_name(ret, "CalicoDevice");
-}
-
 static void judge_managers(const struct host_info *host_info, const char *device, struct findings *ret)
 {
 	static const char *const names[] = {
@@ -416,42 +405,6 @@ static void judge_managers(const struct host_info *host_info, const char *device
 			findings_add(ret, DOCTOR_OK, xstrdup(names[i]), xfmt("does not manage %s", device), NULL);
 		free(advice);
 	}
-}
-
-/* Is port in a list like "8080,30000-32767"? */
-static bool port_listed(const char *list, uint64_t port)
-{
-	while (list && *list) {
-		uint64_t from = take_number(&list), to = from;
-
-		if (*list == '-') {
-			list++;
-			to = take_number(&list);
-		}
-		if (port >= from && port <= to)
-			return true;
-		list += strcspn(list, ",");
-		list += *list == ',';
-	}
-	return false;
-}
-
-static void judge_ports(const struct host_info *host_info, struct findings *ret)
-{
-	const char *at = host_info->texts[TEXT_LOCAL_PORTS];
-	uint64_t from, to, n = 0;
-
-	if (!at)
-		return;
-	from = take_number(&at);
-	at += strspn(at, " \t");
-	to = take_number(&at);
-	for (uint64_t port = NODE_PORT_MIN; port <= NODE_PORT_MAX; port++)
-		n += port >= from && port <= to && !port_listed(host_info->texts[TEXT_RESERVED_PORTS], port);
-	findings_add(ret, n ? DOCTOR_WARNING : DOCTOR_OK, xstrdup("local ports"),
-		     n ? xfmt("%s: the node's own connections may use node ports (30000-32767)", host_info->texts[TEXT_LOCAL_PORTS])
-		       : xstrdup("the node's own connections use no node ports"),
-		     n ? xstrdup("sysctl -w net/ipv4/ip_local_reserved_ports=30000-32767, plus the ports that are already in it") : NULL);
 }
 
 static void judge_clock(const struct host_info *host_info, struct findings *ret)
@@ -495,7 +448,8 @@ void doctor_judge_daemon(const struct host_info *host_info, struct findings *ret
 	doctor_judge_routes(host_info, ret);
 	doctor_judge_tunnels(host_info, ret);
 	judge_early_demux(host_info, ret);
-	judge_calico(host_info, ret);
+	doctor_judge_calico(host_info, ret);
+	(void)doctor_judge_node_ports(host_info, ret);
 	doctor_judge_proxy(host_info, ret);
 	if (doctor_sees_proxy_rules(&host_info->foreign, AF_INET) || doctor_sees_proxy_rules(&host_info->foreign, AF_INET6))
 		doctor_judge_leftovers(host_info, ret);
@@ -527,11 +481,12 @@ void doctor_judge(const struct host_info *host_info, const char *device, struct 
 	doctor_judge_tunnels(host_info, ret);
 	judge_early_demux(host_info, ret);
 	if (host_info->services.n && (host_info->sluice_runs || host_info->foreign.own_nat[HOOK_OUTPUT]))
-		judge_calico(host_info, ret); /* not before sluice serves: a kube-proxy in iptables mode needs no such device */
+		doctor_judge_calico(host_info, ret); /* not before sluice serves: a kube-proxy in iptables mode needs no such device */
+	doctor_judge_policy_switch(&host_info->foreign, ret);
 	judge_iptables(host_info, ret);
 	note_forwarding6(host_info, ret);
 	judge_arp(host_info, ret);
 	judge_managers(host_info, device, ret);
-	judge_ports(host_info, ret);
+	doctor_judge_local_ports(host_info, ret);
 	judge_clock(host_info, ret);
 }

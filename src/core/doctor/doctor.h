@@ -54,6 +54,10 @@ void doctor_judge_replies(const struct host_info *host_info, struct findings *re
 void doctor_judge_hairpin(const struct host_info *host_info, struct findings *ret);
 /* The problems that stop a connection of survey->client to survey->services and survey->backends, in the order of its packets. */
 void doctor_judge_trace(const struct host_info *host_info, struct findings *ret);
+/* Only host_info->node_ports that the node's own connections may get as their source. Returns whether there are any. */
+bool doctor_judge_node_ports(const struct host_info *host_info, struct findings *ret);
+/* The same, or else the usual range of node ports. */
+void doctor_judge_local_ports(const struct host_info *host_info, struct findings *ret);
 /* Only a running kube-proxy. */
 void doctor_judge_proxy(const struct host_info *host_info, struct findings *ret);
 /* Only the rules of one that has stopped. */

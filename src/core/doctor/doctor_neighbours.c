@@ -262,13 +262,17 @@ static void judge_untracked(const struct host_info *host_info, struct findings *
 	}
 }
 
-/* kube-proxy up to 1.20 enables it in IPVS mode, and later versions do not disable it. */
+/* kube-proxy's iptables mode enables it for node ports at 127.0.0.1, and so did IPVS mode up to 1.20. Nothing disables it. */
 static void judge_localnet(const struct host_info *host_info, struct findings *ret)
 {
-	if (host_info_number(host_info, TEXT_ROUTE_LOCALNET))
-		findings_add(ret, DOCTOR_WARNING, xstrdup("sysctl net/ipv4/conf/all/route_localnet"),
-			     xstrdup("1: hosts on the node's networks can reach programs that listen on 127.0.0.1; kube-proxy up to 1.20 enabled it"),
-			     xstrdup("sysctl -w net/ipv4/conf/all/route_localnet=0, unless another program here needs it"));
+	if (!host_info_number(host_info, TEXT_ROUTE_LOCALNET))
+		return;
+	findings_add(ret, DOCTOR_WARNING, xstrdup("sysctl net/ipv4/conf/all/route_localnet"),
+		     xstrdup("1, as kube-proxy sets it for node ports at 127.0.0.1, which sluice does not serve. It also lets hosts on "
+			     "the node's networks reach programs that listen there"),
+		     xstrdup("give clients of localhost:NODEPORT, such as a registry's, the node's address or a host port. Once sluice "
+			     "serves: sysctl -w net/ipv4/conf/all/route_localnet=0, unless another program here needs it"));
+	findings_name(ret, "LocalhostNodePorts");
 }
 
 void doctor_judge_services(const struct host_info *host_info, struct findings *ret)

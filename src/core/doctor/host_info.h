@@ -187,6 +187,7 @@ struct host_info {
 	enum managed managers[MANAGER_COUNT];
 	VEC(struct vs_key) services; /* virtual servers, without firewall marks; none: unknown */
 	VEC(struct vs_key) backends; /* of some of them, on other hosts or in pods; none: unknown */
+	VEC(uint16_t) node_ports;    /* of those at the node's own addresses; one may come more than once */
 	struct catch_alls catch_alls;
 	struct ip client;            /* whose connections are followed through firewalls; family 0: anybody's */
 	bool client_here;            /* it is the node itself */

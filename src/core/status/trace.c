@@ -253,6 +253,18 @@ void trace_add_checks(struct trace *trace, struct arena *arena)
 	roll_end(&failing, trace, arena, "health checks");
 }
 
+/* sluice does not evaluate NetworkPolicy, and --masquerade-all would hide all clients from it. owned: free() */
+static char *served_advice(const struct trace_query *ask, const struct seen_rs *backend, bool needs_route)
+{
+	const bool policies = ask->plugin != PLUGIN_NONE || !ask->from_files;
+	char at[RS_TEXT];
+
+	return xfmt("if clients get no answer, %stry a backend itself from this node: %s%s%s",
+		    policies ? "first check whether a NetworkPolicy denies them. Then " : "", rs_format(&backend->key, at),
+		    needs_route ? ". If it answers, its route to the client has to go through this node" : "",
+		    needs_route && !policies ? " (or use --masquerade-all)" : "");
+}
+
 void trace_find(const struct trace_query *ask, struct arena *arena, struct trace *ret)
 {
 	const struct weights weights = weights_of(ask->overrides, ask->service, ask->wanted);
@@ -293,7 +305,7 @@ void trace_find(const struct trace_query *ask, struct arena *arena, struct trace
 		end(ret, arena, TRACE_UNANSWERED, refusal_checks_sentence(&vs->key, false), problem_advice(PROBLEM_FAILING, ask->service));
 		return;
 	}
-	if (ask->problem && ask->problem->kind == PROBLEM_NONE_ANSWERS) {
+	if (ask->problem && (ask->problem->kind == PROBLEM_NONE_ANSWERS || ask->problem->kind == PROBLEM_MAY_BE_DENIED)) {
 		end(ret, arena, TRACE_UNANSWERED, xstrdup(ask->problem->text), xstrdup(ask->problem->advice));
 		return;
 	}
@@ -304,9 +316,7 @@ void trace_find(const struct trace_query *ask, struct arena *arena, struct trace
 		    xstrdup("for what clients get now, run `sluice why` on the active director"));
 		return;
 	}
-	end(ret, arena, TRACE_SERVED, xstrdup("new connections go to a backend"),
-	    first ? xfmt("if clients get no answer, try a backend itself from this node: %s%s", rs_format(&first->key, text),
-			 needs_route ? ". If it answers, its route to the client has to go through this node (or use --masquerade-all)" : "") : NULL);
+	end(ret, arena, TRACE_SERVED, xstrdup("new connections go to a backend"), first ? served_advice(ask, first, needs_route) : NULL);
 }
 
 /* The client may be one of the backends. If there are others, or some ports have the mode, it may still be served. */

@@ -52,6 +52,7 @@ struct trace_query {
 	struct mono now;
 	struct ip client;
 	enum trace_client kind;
+	enum policy_plugin plugin;
 	bool from_files;
 	bool masquerade_all, pods_known; /* pods_known: pods can be told from other clients */
 };

@@ -3,6 +3,7 @@
 #pragma once
 #include "base/arena.h"
 #include "base/mono.h"
+#include "core/doctor/network_policy.h"
 #include "core/drain/drain.h"
 #include "core/drain/flow.h"
 #include "core/drain/operator_drain.h"
@@ -213,6 +214,7 @@ struct view {
 	size_t n_records;
 	struct trace *traces;              /* view_query.way */
 	size_t n_traces;
+	struct policy_gaps policy_gaps; /* view_query.policy_gaps */
 };
 /* What a view should contain. */
 struct view_query {
@@ -223,6 +225,7 @@ struct view_query {
 	const struct rs_key *rs; /* … this real server; NULL: for all */
 	const struct trace_target *trace; /* only .traces */
 	const char *history; /* only .records, of this Service */
+	bool policy_gaps;    /* only .policy_gaps */
 	bool brief;          /* leave out virtual servers and addresses */
 	bool no_drains, no_problems;
 	bool thorough;       /* an operator has asked: first look at the node again, however large its packet filters are */

@@ -196,6 +196,16 @@ static void apply_routes(struct binding *b, const struct op *ops, size_t n, stru
 		ret[i].code = codes[i] == -ESRCH ? -EADDRNOTAVAIL : codes[i];
 }
 
+/* Calico takes an address for the node's own until the kernel announces that its route on lo was deleted, which it does not for one
+ * that is replaced. If the process ends in between, the next one removes the standby route. */
+static void put_deletion_notice(struct nl_batch *batch, const struct route *moved)
+{
+	const struct route on_lo = { .to = moved->to, .role = ROUTE_STANDBY };
+
+	route_put(batch, ROUTE_SET, &on_lo);
+	route_put(batch, ROUTE_DEL, &on_lo);
+}
+
 /* Moves the routes that are not on the device with this index. Returns true if all are there now. */
 static bool move_routes(struct binding *b, int index)
 {
@@ -208,6 +218,8 @@ static bool move_routes(struct binding *b, int index)
 		if (routes.rows.v[i].role == ROUTE_BINDING && routes.rows.v[i].device != index) {
 			routes.rows.v[i].device = index;
 			route_put(&batch, ROUTE_SET, &routes.rows.v[i]);
+			if (index)
+				put_deletion_notice(&batch, &routes.rows.v[i]);
 		}
 	free(routes.rows.v);
 	if (!batch.count)

@@ -26,7 +26,7 @@
 #include <sys/socket.h>
 #include <sys/timex.h>
 
-#define TEXT_MAX 4096
+#define TEXT_MAX 32768 /* thousands of reserved ports */
 #define CNI_FILE_MAX 65536
 #define RULES_MAX 2000 /* of other programs, that the daemon reads */
 #define CONN_MAX_FAR (1 << 24) /* a limit of IPVS connections that only `sluice doctor` compares with their number */
@@ -45,7 +45,7 @@ static char *read_text(const char *root, const char *path)
 	for (char *c = text; *c; c++)
 		if (*c == '\n' || *c == '\t')
 			*c = ' ';
-	return TAKE(text);
+	return xstrdup(text);
 }
 
 static void read_texts(const char *root, struct host_info *ret)
@@ -338,6 +338,7 @@ void host_info_read(const struct host_info_options *options, struct host_info *r
 	read_legacy(SIZE_MAX, ret);
 	read_proxy_services(ret);
 	ways_read(options->device, ret);
+	ways_find_node_ports(options->device, ret);
 	read_bridge(ret);
 	read_hairpins(NULL, ret);
 	(void)calico_lacks_device(ret->calico);

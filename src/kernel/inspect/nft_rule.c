@@ -318,6 +318,11 @@ static int see_lookup(struct reading *r, const struct nlattr *data)
 		return nl_str(at[NFTA_LOOKUP_SET], r->ret->set, sizeof(r->ret->set));
 	}
 	r->ret->rule.vague = true;
+	if (verdict && (key == HAS_DEVICE || key == HAS_DEVICE_NAME) && !*r->ret->set) {
+		r->ret->keys = KEYS_DEVICES;
+		r->ret->map = true;
+		return nl_str(at[NFTA_LOOKUP_SET], r->ret->set, sizeof(r->ret->set));
+	}
 	if (verdict)
 		foreign_set_may_accept(r->ret);
 	return 0;

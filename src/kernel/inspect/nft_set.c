@@ -92,6 +92,10 @@ static uint16_t last_port(const struct reading *r, uint32_t first)
 /* Makes the key of each member a condition of its rule. */
 static void apply_keys(struct reading *r)
 {
+	if (r->rule->keys == KEYS_DEVICES) { /* any of the verdicts may apply */
+		r->vague = true;
+		return;
+	}
 	if (r->has_ranges && (r->vague || r->rule->keys != KEYS_PORTS)) {
 		r->members.n = 0;
 		r->vague = true;

@@ -1,4 +1,4 @@
-/* The set or map of nf_tables in which another program's rule looks up a conntrack state, a port or a protocol.
+/* The set or map of nf_tables in which another program's rule looks up a conntrack state, a port, a protocol or a device.
  * Private to the readers of foreign rules. */
 #pragma once
 #include "kernel/inspect/nft_rule.h"

@@ -5,7 +5,7 @@
 #define FOREIGN_NAME 256  /* of tables, chains and sets, with NUL */
 #define FOREIGN_RANGES 15 /* in a multiport match of iptables */
 
-enum set_keys { KEYS_STATES, KEYS_PORTS, KEYS_PROTOS };
+enum set_keys { KEYS_STATES, KEYS_PORTS, KEYS_PROTOS, KEYS_DEVICES /* only of a verdict map */ };
 struct rule_reading {
 	struct foreign_rule rule;
 	bool has_verdict;

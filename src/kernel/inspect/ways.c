@@ -239,3 +239,12 @@ void ways_read(const char *device, struct host_info *ret)
 	if (doctor_needs_addresses(ret))
 		read_own(device, &ret->ways);
 }
+
+void ways_find_node_ports(const char *device, struct host_info *ret)
+{
+	if (ret->services.n && !ret->ways.own.n)
+		read_own(device, &ret->ways);
+	for (size_t i = 0; i < ret->services.n; i++)
+		if (host_info_is_own(ret, &ret->services.v[i].ip))
+			*vec_push(&ret->node_ports) = ret->services.v[i].port;
+}

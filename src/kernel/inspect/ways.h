@@ -10,3 +10,5 @@ void ways_read(const char *device, struct host_info *ret);
 /* For tests: the parts. nl: of NETLINK_ROUTE, and of NETLINK_XFRM. */
 void ways_read_routes(struct nl_sock *nl, uint8_t family, struct host_info_ways *ret);
 void ways_read_tunnels(struct nl_sock *nl, struct host_info_ways *ret);
+/* Sets node_ports from services. */
+void ways_find_node_ports(const char *device, struct host_info *ret);

@@ -446,6 +446,14 @@ struct ipvs *kernel_linux_ipvs(struct kernel *k)
 	return &self(k)->ipvs;
 }
 
+int kernel_linux_make_proxy_device(struct kernel *k, struct err *err)
+{
+	struct kernel_linux *l = self(k);
+
+	assert(!l->read_only);
+	return address_prepare(l->calico.other_name ? &l->calico.device : &l->address, err);
+}
+
 int kernel_linux_remove_device(struct kernel *k, struct err *err)
 {
 	assert(self(k)->removes);

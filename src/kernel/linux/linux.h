@@ -36,3 +36,5 @@ bool kernel_linux_net_admin(void); /* does this process have CAP_NET_ADMIN in it
 /* Sets how long the kernel remembers idle connections, for all virtual servers of this network namespace. A
  * value of 0 is left as it is. 0: nothing to change; 1: changed, and ret_was has the old values. */
 MUST_CHECK int kernel_linux_timeouts(struct kernel *k, const struct ipvs_timeouts *want, struct ipvs_timeouts *ret_was, struct err *err);
+/* Creates kube-ipvs0, without addresses, unless it exists. */
+MUST_CHECK int kernel_linux_make_proxy_device(struct kernel *k, struct err *err);

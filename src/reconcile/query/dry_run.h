@@ -46,6 +46,7 @@ struct dry_run_result {
 	size_t n_checks, n_unchecked; /* n_unchecked: the other Services that have a virtual server */
 	bool checks_off;              /* the daemon would not make them (--health-checks) */
 	struct catch_alls catch_alls; /* in the kernel */
+	struct policy_gaps policy_gaps;
 	bool incomplete; /* some objects could not be read */
 };
 

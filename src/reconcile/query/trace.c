@@ -54,11 +54,14 @@ static void add_way(struct traces *traces, struct seen_vs *vs, const struct want
 		.vs = vs, .wanted = w, .service = service, .overrides = &r->overrides, .now = pass_now(r),
 		.client = client, .kind = client_of(r, &client), .masquerade_all = traffic->masquerade_all,
 		.pods_known = *traffic->pod_device || traffic->n_pod_cidrs, .from_files = r->options.facts.from_files,
+		.plugin = r->plugin,
 	};
 	struct vs_problems problems;
 
 	problems_of_vs(r, vs, w, service, traces->arena, &problems);
 	ask.problem = vs->served ? vs_problems_find(&problems, PROBLEM_NONE_ANSWERS) : NULL;
+	if (!ask.problem)
+		ask.problem = vs_problems_find(&problems, PROBLEM_MAY_BE_DENIED);
 	if (!ask.problem && problems.n)
 		ask.problem = problems.v;
 	trace_find(&ask, traces->arena, vec_push(&traces->list));

@@ -275,6 +275,10 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_query *
 		history_view(&r->history, ask->history, model_service(r->model, ask->history) != NULL, now, view);
 		return view;
 	}
+	if (ask && ask->policy_gaps) {
+		view->policy_gaps = policy_gaps_find(r, arena);
+		return view;
+	}
 	if (ask && ask->trace) {
 		traces_view(r, ask->trace, view);
 		return view;

@@ -268,7 +268,7 @@ static void map(struct nlmsghdr *nlh)
 	lookup(nlh, true);
 }
 
-static void map_of_something_else(struct nlmsghdr *nlh)
+static void map_of_devices(struct nlmsghdr *nlh)
 {
 	expr_meta(nlh, NFT_META_IIF, NFT_REG_1);
 	lookup(nlh, true);
@@ -335,7 +335,7 @@ static void rules_as_they_are_told(void **state)
 		{ "iptables, another match", iptables_physdev, 1, FOREIGN_DROP, 0, true },
 		{ "a set of states", drop_set, 1, FOREIGN_DROP, CT_INVALID | CT_ESTABLISHED, false },
 		{ "a map of states", map, 2, FOREIGN_DROP, CT_INVALID, false },
-		{ "another map", map_of_something_else, 1, FOREIGN_ACCEPT, 0, true },
+		{ "a map of devices", map_of_devices, 3, FOREIGN_DROP, 0, true },
 	};
 	struct kernel_side *k = *state;
 

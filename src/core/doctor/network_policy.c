@@ -1,0 +1,119 @@
+/* Recognises Calico and kube-router by their chains, and says where their policy does not hold. */
+#include "core/doctor/network_policy.h"
+
+#include "base/text.h"
+
+#include <string.h>
+
+/* In its nftables mode, Calico has one table, and the name of iptables' table is part of the chain's. */
+static bool has_chain(const struct foreign *foreign, const char *name)
+{
+	static const char prefix[] = "filter-";
+
+	for (size_t i = 0; i < foreign->chains.n; i++) {
+		const char *found = foreign->chains.v[i].name;
+
+		if (strcmp(strncmp(found, prefix, strlen(prefix)) == 0 ? found + strlen(prefix) : found, name) == 0)
+			return true;
+	}
+	return false;
+}
+
+static bool has_table(const struct foreign *foreign, const char *name)
+{
+	for (size_t i = 0; i < foreign->chains.n; i++)
+		if (strcmp(foreign->chains.v[i].table, name) == 0)
+			return true;
+	return false;
+}
+
+enum policy_plugin policy_plugin_find(const struct foreign *foreign)
+{
+	if (has_chain(foreign, "cali-INPUT"))
+		return PLUGIN_CALICO;
+	return has_chain(foreign, "KUBE-ROUTER-INPUT") ? PLUGIN_KUBE_ROUTER : PLUGIN_NONE;
+}
+
+const char *policy_plugin_name(enum policy_plugin plugin)
+{
+	static const char *const names[] = { [PLUGIN_NONE] = "", [PLUGIN_CALICO] = "Calico", [PLUGIN_KUBE_ROUTER] = "kube-router" };
+
+	return names[plugin];
+}
+
+bool calico_lacks_ipvs_rules(const struct foreign *foreign)
+{
+	return policy_plugin_find(foreign) == PLUGIN_CALICO && !has_chain(foreign, "cali-forward-check");
+}
+
+const char *policy_gap_word(enum policy_gap gap)
+{
+	return WORD_OF(POLICY_GAP_KINDS, gap);
+}
+
+void doctor_judge_policy_gaps(enum policy_plugin plugin, const struct policy_gaps *gaps, struct findings *ret)
+{
+	static const struct {
+		const char *effect, *advice;
+	} texts[POLICY_GAP_COUNT] = {
+		[POLICY_GAP_HOST_BACKEND] = {
+			"applies no egress policy to pods of this node that reach a backend in its host network",
+			"let these backends authenticate their clients, or keep restricted pods off their nodes",
+		},
+		[POLICY_GAP_OWN_ADDRESS] = {
+			"lets denied clients pass, and may stop allowed ones, at a service address on a device of this node",
+			"add these Services' ports to kubeNodePortRanges in the FelixConfiguration, unless they are in it",
+		},
+		[POLICY_GAP_OTHER_NODE] = {
+			"takes a pod for its node if it calls a load balancer at another node's address",
+			"let pods use the cluster IP, and admit the nodes' addresses only where all their pods may connect",
+		},
+	};
+
+	for (int gap = 0; plugin != PLUGIN_NONE && gap < POLICY_GAP_COUNT; gap++) {
+		if (!gaps->services[gap] || (gap == POLICY_GAP_OWN_ADDRESS && plugin != PLUGIN_CALICO))
+			continue;
+		findings_add(ret, DOCTOR_WARNING, xstrdup("NetworkPolicy"),
+			     xfmt("%s %s: %s", policy_plugin_name(plugin), texts[gap].effect, gaps->services[gap]),
+			     xstrdup(texts[gap].advice));
+		findings_name(ret, "PolicyGap");
+	}
+}
+
+#define WRONG_VERDICTS "NetworkPolicy lets the wrong connections to Services pass, and stops others"
+
+void doctor_judge_calico(const struct host_info *host_info, struct findings *ret)
+{
+	if (*host_info->calico) {
+		findings_add(ret, DOCTOR_PROBLEM, xstrdup("Calico"),
+			     xfmt("has devices here (%s), but kube-ipvs0 is missing, so it is not in its IPVS mode: " WRONG_VERDICTS,
+				  host_info->calico),
+			     xstrdup("modprobe dummy; ip link add kube-ipvs0 type dummy"));
+		findings_name(ret, "CalicoDevice");
+	} else if (host_info->foreign.own_nat[HOOK_OUTPUT] && calico_lacks_ipvs_rules(&host_info->foreign)) {
+		findings_add(ret, DOCTOR_PROBLEM, xstrdup("Calico"), xstrdup("has not written its rules for IPVS: " WRONG_VERDICTS),
+			     xstrdup("if this lasts, see the log of calico-node on this node, or restart it"));
+		findings_name(ret, "CalicoRules");
+	}
+}
+
+void doctor_judge_policy_switch(const struct foreign *foreign, struct findings *ret)
+{
+	const enum policy_plugin plugin = policy_plugin_find(foreign);
+
+	if (plugin == PLUGIN_NONE || foreign->own_nat[HOOK_OUTPUT] || !doctor_sees_nat_mode(foreign))
+		return;
+	findings_add(ret, DOCTOR_WARNING, xstrdup("NetworkPolicy"),
+		     xfmt("with IPVS, %s lets some denied connections pass: to backends in a node's host network, and to service "
+			  "addresses that are a node's own",
+			  policy_plugin_name(plugin)),
+		     xstrdup("SECURITY.md has the cases, and `sluice plan` names the Services"));
+	findings_name(ret, "PolicyGapsAhead");
+	if (!has_table(foreign, "calico") || !has_table(foreign, "kube-proxy"))
+		return;
+	findings_add(ret, DOCTOR_WARNING, xstrdup("Calico"),
+		     xstrdup("with nftablesMode Auto, it restarts and changes to iptables when kube-proxy's table is gone"),
+		     xstrdup("to keep nftables, first set nftablesMode: Enabled in the FelixConfiguration; Calico's operator "
+			     "overwrites the one named default, so use one named node.NODE there"));
+	findings_name(ret, "CalicoFollowsProxy");
+}
