@@ -109,7 +109,11 @@ Each line begins with its level:
 	The first rule that excludes a Service's address from conntrack, as node-local DNS does.
 
 *route_localnet*
-	Whether other hosts can reach programs that listen on 127.0.0.1. kube-proxy up to 1.20 enabled this.
+	Whether other hosts can reach programs that listen on 127.0.0.1. kube-proxy enables this for node ports at that address,
+	which sluice does not serve.
+
+*NetworkPolicy*
+	Beside Calico or kube-router: the Services for which IPVS bypasses a policy. Without a running sluice, *sluice plan* names them.
 
 *packet filters*
 	Each base chain, of nf_tables or *iptables-legacy*, that blocks a Service or drops everything it does not accept.
@@ -175,6 +179,7 @@ no handles.
 *problems*, *warnings*: their numbers.++
 *checks*: list of {level, subject, found, advice}; advice is null if there is nothing to do. The sentences may change.
 Checks that a move from kube-proxy depends on also have a stable _id_: *ProxyRuns*, *ProxyRules*, *PortmapNeedsChain*, *CalicoDevice*,
+*CalicoRules*, *CalicoFollowsProxy*, *PolicyGap*, *PolicyGapsAhead*, *LocalhostNodePorts*,
 *StrictArp*, *SysctlSetByRun*, *SysctlReadOnly* and *OtherNodes*.
 
 # SEE ALSO

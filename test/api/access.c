@@ -27,6 +27,39 @@ static void a_role_that_lacks_something(void **state)
 	assert_null(state_now.trouble);
 }
 
+/* Nothing listens at the URL, nor at two of the three servers. */
+static void direct_servers_are_tried_in_turn(void **state)
+{
+	struct api *w = *state;
+	CLEANUP(free_p) char *direct = xfmt("127.0.0.3,127.0.0.1:%d,127.0.0.4", w->port), *url = xfmt("http://127.0.0.2:%d", w->port);
+	char text[IP_TEXT];
+
+	w->options.master = url;
+	w->options.direct = direct;
+	follow_three(w);
+	assert_string_equal(ip_format(&model_api_server(w->model)->peer, text), "127.0.0.1");
+	assert_string_equal(ip_format(&model_api_server(w->model)->front, text), "127.0.0.2");
+	assert_int_equal(model_api_server(w->model)->port, w->port);
+	stop(w);
+}
+
+static void only_a_small_cluster_lists_its_nodes_on_demand(void **state)
+{
+	struct api *w = *state;
+	struct mono since;
+
+	w->options.node = "n";
+	follow_three(w);
+	say(w, "many nodes 60");
+	since = mono_after(mono_now(), 1);
+	run_for(w, 5);
+	assert_int_equal(w->source->v->list_nodes(w->source, since), NODES_COMING);
+	for (int i = 0; i < 2000 && w->source->v->list_nodes(w->source, since) != NODES_CURRENT; i++)
+		run_for(w, 10);
+	assert_non_null(model_node(w->model, "name-59"));
+	assert_int_equal(w->source->v->list_nodes(w->source, mono_after(mono_now(), 1)), NODES_LATER);
+}
+
 static void nodes_that_we_may_not_see(void **state)
 {
 	struct api *w = *state;
@@ -173,6 +206,8 @@ int main(int argc, char **argv)
 	const struct CMUnitTest tests[] = {
 		CLEAR(a_role_that_lacks_something),
 		CLEAR(nodes_that_we_may_not_see),
+		CLEAR(direct_servers_are_tried_in_turn),
+		CLEAR(only_a_small_cluster_lists_its_nodes_on_demand),
 		TLS(tokens_and_certificates),
 		TLS(whom_we_do_not_trust),
 		CLEAR(proxies),

@@ -113,6 +113,12 @@ class Moves(unittest.TestCase):
         said = self.expect("take-over", 0, "s s s")
         self.assertEqual([said.count(text) for text in ("module ip_vs", "bindAddress", "Calico")], [1, 1, 0])
 
+    def test_gaps_in_network_policy_need_consent(self):
+        self.n1.checks.append(dict(PROBLEM, level="warning", subject="NetworkPolicy", found="has gaps", id="PolicyGapsAhead"))
+        self.n1.plan = plan(0, ("NetworkPolicy", "PolicyGap"))
+        self.expect("take-over", 1, "k k k", "NetworkPolicy: has gaps", "is not served", "--accept-policy-gaps")
+        self.expect("take-over --accept-policy-gaps", 0, "s s s", "warning: NetworkPolicy: has gaps")
+
     def test_metallb_and_kube_vip_need_strict_arp(self):
         for static in (False, True):
             self.setUp()

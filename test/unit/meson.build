@@ -27,7 +27,7 @@ unit_tests = {
   'check': ['checker', 'datagram', 'overload', 'probe_tcp', 'queue', 'rise_fall', 'wheel'],
   'serve': ['control', 'metrics', 'routes', 'service_health', 'status_json'],
   'rollout': ['hooks', 'nodes', 'rollout'],
-  'reconcile': ['audit', 'ejections', 'healthz', 'large_table', 'rebind', 'remembered', 'sums', 'too_large'],
+  'reconcile': ['addresses', 'audit', 'ejections', 'healthz', 'large_table', 'rebind', 'remembered', 'sums', 'too_large'],
   'reconcile/query': ['traffic'],
   'options': ['config', 'config_file', 'option'],
   'daemon': ['history_saver', 'kube_events', 'process', 'sd_notify', 'standby_verdict'],

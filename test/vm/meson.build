@@ -45,6 +45,7 @@ foreach name, script : {
   'vm_oracle': 'differential/oracle.py',
   'vm_pair': 'pair/pair.py',
   'vm_plugins': 'plugins/matrix.py',
+  'vm_policy': 'plugins/policy.py',
   'vm_soak': 'soak.py',
   'vm_standby': 'standby.py',
   'vm_waiting': 'plugins/waiting.py',

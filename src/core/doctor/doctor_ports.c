@@ -56,12 +56,13 @@ bool doctor_judge_node_ports(const struct host_info *host_info, struct findings 
 	for (size_t i = 0; i < n; i++)
 		if ((!i || ports[i] != ports[i - 1]) && n_different++ < LISTED_MAX)
 			text_add(&list, "%s%u", i ? "," : "", ports[i]);
-	findings_add(ret, DOCTOR_WARNING, xstrdup("local ports"),
-		     xfmt("the node's own connections may get a node port that is in use (%s%s) as their source, and then "
-			  "their replies go to that Service",
-			  text_str(&list), n_different > LISTED_MAX ? ",..." : ""),
-		     xfmt("add these ports to the sysctl net/ipv4/ip_local_reserved_ports, or set ip_local_port_range outside %u-%u",
-			  ports[0], ports[n - 1]));
+	findings_add(
+		ret, DOCTOR_WARNING, xstrdup("local ports"),
+		xfmt("the node's own connections may get a node port that is in use (%s%s) as their source, and then "
+		     "their replies go to that Service",
+		     text_str(&list), n_different > LISTED_MAX ? ",..." : ""),
+		xfmt("add these ports to the sysctl net/ipv4/ip_local_reserved_ports, or set ip_local_port_range outside %u-%u",
+		     ports[0], ports[n - 1]));
 	return true;
 }
 
@@ -74,9 +75,12 @@ void doctor_judge_local_ports(const struct host_info *host_info, struct findings
 	for (uint64_t port = NODE_PORT_MIN; port <= NODE_PORT_MAX && !overlaps; port++)
 		overlaps = is_ephemeral(host_info, port);
 	if (overlaps)
-		findings_add(ret, DOCTOR_WARNING, xstrdup("local ports"),
-			     xfmt("%s: the node's own connections may use node ports (30000-32767)", host_info->texts[TEXT_LOCAL_PORTS]),
-			     xstrdup("sysctl -w net/ipv4/ip_local_reserved_ports=30000-32767, plus the ports that are already in it"));
+		findings_add(
+			ret, DOCTOR_WARNING, xstrdup("local ports"),
+			xfmt("%s: the node's own connections may use node ports (30000-32767)",
+			     host_info->texts[TEXT_LOCAL_PORTS]),
+			xstrdup("sysctl -w net/ipv4/ip_local_reserved_ports=30000-32767, plus the ports that are already in it"));
 	else
-		findings_add(ret, DOCTOR_OK, xstrdup("local ports"), xstrdup("the node's own connections use no node ports"), NULL);
+		findings_add(ret, DOCTOR_OK, xstrdup("local ports"), xstrdup("the node's own connections use no node ports"),
+			     NULL);
 }

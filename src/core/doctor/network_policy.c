@@ -36,7 +36,9 @@ enum policy_plugin policy_plugin_find(const struct foreign *foreign)
 
 const char *policy_plugin_name(enum policy_plugin plugin)
 {
-	static const char *const names[] = { [PLUGIN_NONE] = "", [PLUGIN_CALICO] = "Calico", [PLUGIN_KUBE_ROUTER] = "kube-router" };
+	static const char *const names[] = {
+		[PLUGIN_NONE] = "", [PLUGIN_CALICO] = "Calico", [PLUGIN_KUBE_ROUTER] = "kube-router"
+	};
 
 	return names[plugin];
 }
@@ -85,13 +87,15 @@ void doctor_judge_policy_gaps(enum policy_plugin plugin, const struct policy_gap
 void doctor_judge_calico(const struct host_info *host_info, struct findings *ret)
 {
 	if (*host_info->calico) {
-		findings_add(ret, DOCTOR_PROBLEM, xstrdup("Calico"),
-			     xfmt("has devices here (%s), but kube-ipvs0 is missing, so it is not in its IPVS mode: " WRONG_VERDICTS,
-				  host_info->calico),
-			     xstrdup("modprobe dummy; ip link add kube-ipvs0 type dummy"));
+		findings_add(
+			ret, DOCTOR_PROBLEM, xstrdup("Calico"),
+			xfmt("has devices here (%s), but kube-ipvs0 is missing, so it is not in its IPVS mode: " WRONG_VERDICTS,
+			     host_info->calico),
+			xstrdup("modprobe dummy; ip link add kube-ipvs0 type dummy"));
 		findings_name(ret, "CalicoDevice");
 	} else if (host_info->foreign.own_nat[HOOK_OUTPUT] && calico_lacks_ipvs_rules(&host_info->foreign)) {
-		findings_add(ret, DOCTOR_PROBLEM, xstrdup("Calico"), xstrdup("has not written its rules for IPVS: " WRONG_VERDICTS),
+		findings_add(ret, DOCTOR_PROBLEM, xstrdup("Calico"),
+			     xstrdup("has not written its rules for IPVS: " WRONG_VERDICTS),
 			     xstrdup("if this lasts, see the log of calico-node on this node, or restart it"));
 		findings_name(ret, "CalicoRules");
 	}

@@ -9,8 +9,8 @@ const char *policy_plugin_name(enum policy_plugin plugin);
 bool calico_lacks_ipvs_rules(const struct foreign *foreign);
 
 /* Where a plugin's verdict differs from that with kube-proxy's iptables mode. The words are keys in JSON. */
-#define POLICY_GAP_KINDS(X)                                                                        \
-	X(POLICY_GAP_HOST_BACKEND, "hostBackend") /* a backend has an address of this node */      \
+#define POLICY_GAP_KINDS(X)                                                                          \
+	X(POLICY_GAP_HOST_BACKEND, "hostBackend") /* a backend has an address of this node */        \
 	X(POLICY_GAP_OWN_ADDRESS, "ownAddress")   /* the service address is on one of its devices */ \
 	X(POLICY_GAP_OTHER_NODE, "otherNode")     /* it is another node's, with the policy Local */
 enum policy_gap { POLICY_GAP_KINDS(AS_ID) POLICY_GAP_COUNT };

@@ -13,9 +13,9 @@ enum address_claim {
 
 enum address_rule {
 	ADDRESS_BIND,
-	ADDRESS_IN_PLACE, /* this node has it, or VRRP moves it: serve and guard single ports */
+	ADDRESS_IN_PLACE,   /* this node has it, or VRRP moves it: serve and guard single ports */
 	ADDRESS_UNVERIFIED, /* wait: it may belong to a Node that is not known yet */
-	ADDRESS_TAKEN,    /* do not serve it: a virtual server alone would capture the node's connections to that port */
+	ADDRESS_TAKEN,      /* do not serve it: a virtual server alone would capture the node's connections to that port */
 };
 
 enum address_rule address_rule(const struct node_facts *facts, const struct ip *ip, enum address_claim claim);

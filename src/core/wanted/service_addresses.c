@@ -71,7 +71,8 @@ static void refuse(const struct sorting *s, const struct ip *ip, char *why, char
 {
 	struct compiled *out = s->out;
 
-	out->refused[out->n_refused++] = (struct refused_ip){ *ip, arena_strdup(out->arena, why), arena_strdup(out->arena, advice) };
+	out->refused[out->n_refused++] =
+		(struct refused_ip){ *ip, arena_strdup(out->arena, why), arena_strdup(out->arena, advice) };
 	free(why);
 	free(advice);
 }
@@ -80,9 +81,10 @@ static char *api_advice(const struct sorting *s, enum address_claim claim)
 {
 	if (claim != CLAIM_BALANCER || s->facts->api_service)
 		return NULL;
-	return xfmt("if this Service is the control plane's load balancer, set --api-server-service=%s, and list the API servers' "
-		    "own addresses in --api-server-direct",
-		    s->entry->name);
+	return xfmt(
+		"if this Service is the control plane's load balancer, set --api-server-service=%s, and list the API servers' "
+		"own addresses in --api-server-direct",
+		s->entry->name);
 }
 
 static void serve_or_refuse(struct sorting *s, const struct ip *ip, enum address_claim claim)
@@ -134,7 +136,8 @@ static void sort_external_ips(struct sorting *s)
 
 	for (size_t i = 0; i < s->service->n_external_ips; i++) {
 		const struct ip *ip = &s->service->external_ips[i], *cluster = service_cluster_ip(s->service, ip->family);
-		const bool sorted = cluster && (ip_equal(cluster, ip) || (ips_have(&balancers, ip) && !is_served_by_owner(s, ip)));
+		const bool sorted =
+			cluster && (ip_equal(cluster, ip) || (ips_have(&balancers, ip) && !is_served_by_owner(s, ip)));
 
 		if (!sorted)
 			serve_or_refuse(s, ip, CLAIM_EXTERNAL);

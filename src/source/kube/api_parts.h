@@ -32,8 +32,8 @@ struct kube_api {
 	struct source source;
 	struct kube_api_options options;
 	char *kubeconfig, *master, *name;
-	char *own, *others;         /* field selectors for Nodes; NULL: all Nodes */
-	struct api_server server;   /* without its peer */
+	char *own, *others;       /* field selectors for Nodes; NULL: all Nodes */
+	struct api_server server; /* without its peer */
 	uv_loop_t *loop;
 	struct source_sink sink;
 	struct kube_http *http;
@@ -49,13 +49,13 @@ struct kube_api {
 	bool running;
 	enum sync_state sync;
 	struct mono started, trouble_since;
-	struct mono others_listed;  /* when the list of other Nodes began that the model has */
-	char *trouble;              /* the present one; NULL: none */
+	struct mono others_listed; /* when the list of other Nodes began that the model has */
+	char *trouble;             /* the present one; NULL: none */
 	int trouble_code;
-	char *silence;                   /* the sentence for a server that has sent nothing since the start */
-	bool answered;              /* it has, if only with an error */
-	bool lost;                  /* the log has said that the server does not answer */
-	char stale[ERR_TEXT_MAX];   /* the reported error of the credentials' files */
+	char *silence;            /* the sentence for a server that has sent nothing since the start */
+	bool answered;            /* it has, if only with an error */
+	bool lost;                /* the log has said that the server does not answer */
+	char stale[ERR_TEXT_MAX]; /* the reported error of the credentials' files */
 };
 
 void watcher_schedule(struct kube_watcher *w); /* sets its timer for the next request */

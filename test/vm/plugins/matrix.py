@@ -17,9 +17,10 @@ from node import Call, Node, run, sysctl
 
 Case = collections.namedtuple("Case", "plugin mode masquerade_all bit")
 PLUGINS = {"marks": None, "calico": rules.calico, "calico-host-policy": rules.calico_host_policy, "flannel": rules.flannel,
-           "kube-router": rules.kube_router}
+           "kube-router": rules.kube_router, "calico-nftables": rules.calico}
 CASES = {"%s-%s%s" % (plugin, mode, "-masquerade-all" * everybody): Case(plugin, mode, everybody, 14)
-         for plugin in PLUGINS for mode in ("address", "route") for everybody in (False, True)}
+         for plugin in PLUGINS for mode in ("address", "route") for everybody in (False, True)
+         if not (everybody and plugin == "calico-nftables")}
 CASES["marks-another-masquerade-bit"] = Case("marks", "address", False, 31)
 QUICK = ("marks-address", "calico-route")
 SEED = int(os.environ.get("SEED", 1))
@@ -67,7 +68,7 @@ def wrong_connections(node, case, calls):
 
 
 def wrong_policy(node, case):
-    rules.load(PLUGINS[case.plugin])
+    rules.load(PLUGINS[case.plugin], nftables=case.plugin == "calico-nftables")
     pods = ["free"] if case.plugin == "flannel" else [pod for pod in PODS if pod != "backend"]
     yield from wrong_connections(node, case, matrix(node, pods + ["node", "outside"], KINDS))
 

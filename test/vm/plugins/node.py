@@ -142,7 +142,7 @@ class Node:
                 self.servers[s.fileno()] = s
 
     def start(self, options):
-        os.mkdir(self.directory + "/manifests")
+        os.makedirs(self.directory + "/manifests", exist_ok=True)
         with open(self.directory + "/manifests/all.yaml", "w") as f:
             f.write("".join("---\n%s\n" % json.dumps(thing) for thing in objects()))
         line = f"""run --manifests {self.directory}/manifests --run-dir {self.directory}/run --hostname-override node
