@@ -1,4 +1,4 @@
-/* At a switch from kube-proxy's iptables or nftables mode, leaves the connections to kube-proxy's rules until Calico is in its IPVS
+/* At a switch from kube-proxy's iptables or nftables mode, leaves the connections to its rules until Calico is in its IPVS
  * mode. Otherwise denied connections would get in, and stay open. Never wait without those rules: Calico needs the API server's
  * Service to restart. */
 #pragma once

@@ -1,4 +1,4 @@
-/* Holds back a Service's new external addresses until it is known that no Node has them. Other Nodes are only listed now and then,
+/* Holds back a Service's new external addresses until it is known that no Node has them. Other Nodes are seldom listed,
  * but K3s' load balancer lists a joining node's address at once, and binding that would cut the node off. */
 #pragma once
 #include "base/mono.h"

@@ -1,4 +1,4 @@
-/* Checks whether the node's own connections can get a port that a virtual server has. IPVS would take their replies for requests. */
+/* Checks whether the node's own connections can get the port of a virtual server. IPVS would take their replies for requests. */
 #include "core/doctor/doctor.h"
 
 #include "base/text.h"

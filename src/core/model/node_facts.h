@@ -12,7 +12,7 @@ void ips_sort(struct ips *ips);                            /* also removes dupli
 void ips_set(struct ips *ips, const struct ip *ip, bool there); /* adds or removes it; the list stays sorted */
 bool ips_equal(const struct ips *a, const struct ips *b);
 
-/* An address of another machine, or this node's own on a NAT router. If this node served it, it could no longer reach that machine. */
+/* An address of another machine, or this node's own on a NAT router. Serving it would make that machine unreachable. */
 struct taken {
 	struct ip ip;
 	const char *owner; /* "node n2", "the API server"; borrowed */

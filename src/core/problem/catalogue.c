@@ -167,7 +167,7 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 		"The kernel's sync daemons cannot be started, so a fail-over cuts connections.",
 		"the device of --connection-sync must exist and be up; sluice tries again in each --ipvs-sync-period" },
 	[PROBLEM_POLICY_GAP] = { "PolicyGap", SEVERITY_WARNING, 0,
-		"In `sluice plan`, beside kube-proxy's iptables or nftables mode: NetworkPolicy will not hold for these Services.",
+		"In `sluice plan`, beside kube-proxy's iptables or nftables mode: NetworkPolicy will not hold for a Service.",
 		"SECURITY.md has the cases" },
 	[PROBLEM_NODE] = { "NodeProblem", ERROR, 0,
 		"A setting, a full table or another program stops connections to Services. See `sluice doctor`.",
