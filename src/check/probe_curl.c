@@ -57,6 +57,8 @@ bool probe_can_send(const struct rs_key *to)
 						      connect(fd, (struct sockaddr *)&v6, sizeof(v6))) == 0;
 }
 
+#define TOO_LARGE 100 /* CURLE_TOO_LARGE, since libcurl 8.6: the library that is loaded may be newer than its header */
+
 static void on_ended(CURL *easy, CURLcode code)
 {
 	struct tls_probe *probe;
@@ -76,7 +78,7 @@ static void on_ended(CURL *easy, CURLcode code)
 		answer = xfmt("status %u%s", probe->status, missing ? " without the text" : "");
 	} else if (code == CURLE_OK) {
 		answer = xstrdup("the answer is not HTTP/1");
-	} else if (code == CURLE_OUT_OF_MEMORY) { /* libcurl's word for a line beyond CURL_MAX_HTTP_HEADER */
+	} else if (code == CURLE_OUT_OF_MEMORY || (int)code == TOO_LARGE) { /* libcurl's words for a line beyond CURL_MAX_HTTP_HEADER */
 		answer = xstrdup("no end of a header line in 100 kB");
 	} else if (code == CURLE_COULDNT_CONNECT && cause) {
 		end = cause == ECONNREFUSED || probe_can_send(&probe->to) ? PROBE_FAILED : PROBE_NOT_RUN;

@@ -493,7 +493,7 @@ static void where_the_packets_of_a_rule_go(void **state)
 			fail_msg("%s: %zu rules %s", cases[i].name, foreign.rules.n, err.text);
 		if (cases[i].to)
 			assert_int_equal(cidr_parse(cases[i].to, &to), 0);
-		goal = &foreign.rules.v[0].goal;
+		goal = cases[i].found ? &foreign.rules.v[0].goal : NULL;
 		if (cases[i].found && (foreign.rules.v[0].verdict != cases[i].verdict || memcmp(&goal->to, &to, sizeof(to)) != 0 || goal->proto != cases[i].proto ||
 				       goal->port_from != cases[i].port_from || goal->port_to != cases[i].port_to))
 			fail_msg("%s: verdict %d /%u proto %u ports %u-%u", cases[i].name, foreign.rules.v[0].verdict, goal->to.bits, goal->proto,
