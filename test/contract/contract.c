@@ -84,11 +84,12 @@ int main(int argc, char **argv)
 	const struct contract_test *const tables[] = { contract_ipvs, contract_net, contract_bind, contract_rounds, contract_flows };
 	bool real = argc > 1 && !strcmp(argv[1], "--real");
 	const char *only = argc > 1 + real ? argv[1 + real] : NULL;
+	const bool quick = only && !strcmp(only, "-q"); /* all but the rounds */
 	size_t passed = 0, failed = 0;
 
 	for (size_t i = 0; i < ARRAY_SIZE(tables); i++)
 		for (const struct contract_test *test = tables[i]; test->name; test++) {
-			if (only && !strstr(test->name, only))
+			if (quick ? tables[i] == contract_rounds : only && !strstr(test->name, only))
 				continue;
 			if (one(test, real))
 				passed++;

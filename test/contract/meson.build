@@ -3,5 +3,6 @@ if is_variable('kernel')
   contract = executable('contract', 'bind.c', 'contract.c', 'words.c', 'hand.c', 'ipvs.c', 'net.c', 'rounds.c',
     'flows.c', 'traffic.c', include_directories: test_inc,
     link_with: [fake, vm_frame, kernel, core, base], dependencies: [libmnl, dependency('threads')])
-  test('contract', contract, suite: 'contract', timeout: 120)
+  test('contract', contract, args: '-q', suite: 'contract', timeout: 120)
+  test('contract-rounds', contract, args: 'rounds_', suite: ['contract', 'faults'], timeout: 120)
 endif

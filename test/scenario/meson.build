@@ -7,7 +7,7 @@ if is_variable('kernel') and is_variable('reconcile')
     exe = executable(name, name + '.c', include_directories: test_inc,
       link_with: [play, fake, reconcile, kernel, store, core, base], dependencies: [libmnl])
     test(name, exe, args: meson.current_source_dir(),
-      suite: name == 'fault' ? ['scenario', 'faults'] : 'scenario', timeout: 300)
+      suite: name != 'scenario' ? ['scenario', 'faults'] : 'scenario', timeout: 300)
     if name == 'scenario' and get_option('b_sanitize') == 'none'
       test('verdict-mutants', files('mutants.sh'), args: meson.project_build_root(), depends: exe, suite: 'mutants',
         timeout: 600)
