@@ -3,9 +3,6 @@ project('sluice', 'c', version: '0.4.0', license: 'Apache-2.0', meson_version: '
 add_project_arguments('-D_GNU_SOURCE', '-DSLUICE_VERSION="' + meson.project_version() + '"', language: 'c')
 add_project_arguments(meson.get_compiler('c').get_supported_arguments(
   '-Wshadow', '-Wswitch-enum', '-Wmissing-prototypes', '-Wstrict-prototypes', '-Wvla', '-Wformat=2', '-Wno-unused-parameter'), language: 'c')
-if get_option('b_sanitize') != 'none' # the ASan of gcc 14 wraps b64_pton(), so the linker would drop libresolv
-  add_project_link_arguments('-Wl,--no-as-needed', language: 'c')
-endif
 src = include_directories('src')
 test_inc = include_directories('src', 'test', '.')
 
