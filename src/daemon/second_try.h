@@ -1,4 +1,4 @@
-/* Connects the reconciler's suspects with the outside: reads the packet filter's reports, and makes the probes. */
+/* Connects the outlier detection with the outside: reads the packet filter's reports, and makes the probes. */
 #pragma once
 #include "base/err.h"
 

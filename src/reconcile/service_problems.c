@@ -141,7 +141,7 @@ static struct tally tally_ejections(const struct weights *weights, bool counting
 	struct tally tally = { .only_nodes = true };
 
 	for (size_t i = 0; i < w->n_rs; i++) {
-		const struct ejected *ejected = verdict_ejected(verdict_find(weights->verdicts, &w->rs[i].key), w->key.proto);
+		const struct ejected *ejected = weight_verdict(weights, &w->rs[i].key);
 
 		if (!ejected->cause || ejected_counts(ejected, w->sticky) != counting)
 			continue;
@@ -166,9 +166,6 @@ static void find_ejections(struct inquiry *q)
 	else if (out.n)
 		add(q, PROBLEM_EJECTED, xfmt("%s: %zu of %u backends %s ejected; %s %s%s", q->name, out.n, q->w->n_rs,
 					     out.n == 1 ? "is" : "are", out.first, out.cause, outside_text(q->w)), NULL);
-	else if (weights_all_refuse(&q->weights))
-		add(q, PROBLEM_NONE_ANSWERS, xfmt("%s: its backends refuse connections", q->name),
-		    "does a program listen at their port? Start it, or correct the port in the EndpointSlice");
 	if (kept.n && !kept.only_nodes)
 		add(q, PROBLEM_SOME_DO_NOT_ANSWER,
 		    xfmt("%s: %zu of %u backends %s, but %s for now, because clients are sticky; %s %s",

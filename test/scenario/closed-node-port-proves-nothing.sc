@@ -10,7 +10,7 @@ endpoint log/in 10.1.4.5:514 on n2
 endpoint log/in 10.1.4.6:514 on n3
 endpoint dns/dns 10.1.5.6:53 on n3
 endpoint dns/dns 10.1.5.7:53 on n4
-probes lost 192.168.0.2
+probes lost 192.168.0.2 10.1.0.5 10.1.4.5
 pass
 node n1 192.168.0.1
 node n2 192.168.0.2
@@ -27,6 +27,8 @@ run 1s
 report 10.96.0.53:53/udp 10.1.5.6:53
 run 2s
 expect rs 10.1.0.6:8080 weight 1; rs 10.1.5.6:53 weight 1; problem none
+# From then on, its port counts no more.
+probes lost 10.1.0.6 10.1.4.6 10.1.5.6
 run 1s
 report 10.96.0.53:53/udp 10.1.5.6:53
 run 1m

@@ -23,7 +23,7 @@ expect ops rs-raise 10.1.0.5:8080; problem none; outcome none
 run 2m
 probes lost 10.1.0.5:8080
 report 10.96.0.10:80/tcp 10.1.0.5:8080
-run 849ms
+run 799ms
 expect ops none
 run 1ms
 expect ops rs-zero 10.1.0.5:8080; problem answer

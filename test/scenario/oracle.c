@@ -59,7 +59,6 @@ struct census {
 	size_t ejected, ejected_alone; /* alone: not with its node */
 	size_t spared;                 /* the same, but clients are sticky */
 	size_t weighted, unanswering;  /* in the kernel */
-	bool all_refuse;
 };
 
 static struct census census_of(const struct weights *weights, const struct seen_vs *vs)
@@ -69,7 +68,7 @@ static struct census census_of(const struct weights *weights, const struct seen_
 
 	for (size_t i = 0; i < w->n_rs; i++) {
 		const struct weight weight = weight_wanted(weights, &w->rs[i]);
-		const struct ejected *e = verdict_ejected(verdict_find(weights->verdicts, &w->rs[i].key), w->key.proto);
+		const struct ejected *e = weight_verdict(weights, &w->rs[i].key);
 		const struct seen_rs *seen = seen_rs_find(vs, &w->rs[i].key);
 		const bool spared = w->sticky && !e->firm, alone = e->cause && e->cause != EJECTED_NODE;
 
@@ -80,7 +79,6 @@ static struct census census_of(const struct weights *weights, const struct seen_
 		c.ejected += e->cause && !spared;
 		c.ejected_alone += alone && !spared;
 		c.spared += alone && spared;
-		c.all_refuse = c.all_refuse || e->all_refuse;
 	}
 	for (size_t i = 0; vs->served && i < vs->n_rs; i++) {
 		c.weighted += vs->rs[i].attrs.weight > 0;
@@ -97,7 +95,7 @@ static void find_kinds(const struct reconcile *r, const struct seen_vs *vs, cons
 	const bool refuses = !c.in_service && !(vs->present && vs->served);
 	const bool on_backups = weights->on_backups && !weights->all_ejected && c.backups_in_kernel;
 	const bool all_fail = weights->all_fail && !on_backups;
-	const bool none_works = c.ejected ? weights->all_ejected : c.all_refuse;
+	const bool none_works = c.ejected && weights->all_ejected;
 
 	applies[PROBLEM_DRAINED] = refuses && !c.failing && !c.unchecked && (w->n_rs || !w->gap);
 	applies[PROBLEM_UNCHECKED] = refuses && !c.failing && c.unchecked;

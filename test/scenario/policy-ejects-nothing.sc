@@ -38,7 +38,8 @@ report 10.96.0.10:80/tcp 10.1.0.5:8080 from node
 report 10.96.0.10:80/tcp 10.1.0.7:8080 served from node
 run 5s
 expect ops none
-# The pod on this node has crashed.
+# The pod on this node has crashed, and another one works.
+report 10.96.0.10:80/tcp 10.1.0.6:8080 served from 10.1.9.6
 probes refused 10.1.0.7:8080
 report 10.96.0.10:80/tcp 10.1.0.7:8080 reset from 10.1.9.5
 run 5ms

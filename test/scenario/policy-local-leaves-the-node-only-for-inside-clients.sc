@@ -10,6 +10,7 @@ report 10.96.0.10:80/tcp 10.1.0.5:8080
 run 5s
 expect ops rs-zero 10.1.0.5:8080@10.96.0.10:80/tcp
 probes refused 10.1.0.5:8080
+report 10.96.0.10:80/tcp 10.1.0.5:8080 reset
 run 2s
 expect rs 10.1.0.6:8080 weight 1 on 203.0.113.200:80/tcp; rs 10.1.0.5:8080 weight 0 on 203.0.113.200:80/tcp; element no-local-endpoints { 203.0.113.200 . tcp . 80 }
 probes accepted 10.1.0.5:8080

@@ -15,18 +15,8 @@ run 1ms
 expect ops rs-zero 10.1.0.5:8080
 probes accepted all
 run 2s
-# So do probes that have worked before.
-probes lost 10.1.0.5:8080
-report 10.96.0.10:80/tcp 10.1.0.5:8080
-run 9s
-expect ops none
-run 2s
-expect ops rs-zero 10.1.0.5:8080
-probes accepted all
-run 2s
-# A policy drops the probes, so the reset is from the pod itself.
-probes lost all
+probes refused 10.1.0.6:8080
 report 10.96.0.10:80/tcp 10.1.0.6:8080 reset
-run 1s
+run 5ms
 expect ops rs-zero 10.1.0.6:8080
 probes accepted all

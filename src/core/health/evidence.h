@@ -1,5 +1,6 @@
 /* What the second try learns of a backend: from clients' traffic, and from its own probes. */
 #pragma once
+#include "base/mono.h"
 #include "core/model/types.h"
 
 /* What a client has met. The words are the prefixes of the packet filter's reports. */
@@ -22,6 +23,12 @@ struct report {
 #define REPORT_BACKEND_MS 120000   /* for so long after a failure, the packet filter reports clients that the backend serves */
 #define REPORT_CLIENT_MS 30000     /* and for so long, backends that serve the client */
 
+/* Then SIGN_UNANSWERED means nothing. served_at: of the backend's last SIGN_SERVED. */
+static inline bool success_may_be_unreported(struct mono served_at, struct mono now)
+{
+	return mono_set(served_at) && now.ms - served_at.ms <= REPORT_SERVED_MS;
+}
+
 /* A probe is a TCP handshake that is not completed. */
 enum answer {
 	ANSWER_NONE,
@@ -32,6 +39,11 @@ enum answer {
 	ANSWER_NOT_RUN, /* this machine could not send it */
 };
 #define PROBE_LIFE_MS 1000 /* a later answer is not heard */
+
+static inline bool answer_shows_life(enum answer answer) /* of the machine */
+{
+	return answer == ANSWER_ACCEPTED || answer == ANSWER_REFUSED;
+}
 
 struct prober {
 	enum answer (*probe)(void *ctx, const struct rs_key *to); /* ANSWER_NONE: it is on its way */

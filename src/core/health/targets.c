@@ -2,18 +2,29 @@
 #include "core/health/targets.h"
 
 #include "base/hash.h"
+#include "core/model/slice_index.h"
 
 #include <string.h>
+
+bool target_covers(const struct target *pod, const struct target *endpoint)
+{
+	return (!endpoint->node || endpoint->node == pod->node) && (!endpoint->uid || !pod->uid || endpoint->uid == pod->uid);
+}
 
 void targets_fini(struct targets *targets)
 {
 	free(targets->list.v);
 }
 
+static bool is_serving(const struct slice_endpoint *e)
+{
+	return e->ready || (e->serving && e->terminating);
+}
+
 static void add_serving(struct targets *to, const struct slice *slice, uint16_t port)
 {
 	for (const struct slice_endpoint *e = slice->endpoints; e < slice->endpoints + slice->n_endpoints; e++)
-		if (e->ready || (e->serving && e->terminating))
+		if (is_serving(e))
 			*vec_push(&to->list) = (struct target){ { .ip = e->ip, .port = port }, e->node, e->uid };
 }
 
@@ -30,6 +41,18 @@ struct targets targets_of(const struct model *model, const char *service, const 
 				add_serving(&all, slice, slice->ports[p].port);
 	}
 	return all;
+}
+
+size_t targets_on(const struct model *model, uint64_t node, struct rs_key *ret, size_t most)
+{
+	const struct slice *slice;
+	size_t n = 0;
+
+	MAP_EACH(model_slices_in(model, slice_bucket(node, &(struct ip){ 0 })), slice)
+		for (size_t i = 0; slice->n_ports && i < slice->n_endpoints && n < most; i++)
+			if (slice->endpoints[i].node == node && is_serving(&slice->endpoints[i]))
+				ret[n++] = (struct rs_key){ .ip = slice->endpoints[i].ip, .port = slice->ports[0].port };
+	return n;
 }
 
 const struct target *targets_find(const struct targets *targets, const struct rs_key *at)

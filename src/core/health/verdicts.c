@@ -66,9 +66,14 @@ void verdicts_fini(struct verdicts *verdicts)
 	map_fini(&verdicts->services);
 }
 
-static bool says_anything(const struct ejected *ejected)
+bool ejected_equal(const struct ejected *a, const struct ejected *b)
 {
-	return ejected->cause || ejected->all_refuse;
+	return a->cause == b->cause && a->firm == b->firm && a->on_trial == b->on_trial && a->unproven == b->unproven;
+}
+
+bool ejected_fails(const struct ejected *ejected)
+{
+	return ejected->cause || ejected->unproven;
 }
 
 /* sign: 1 or -1. */
@@ -76,7 +81,7 @@ static void count(struct service_verdicts *of, const struct verdict *verdict, in
 {
 	of->n_unchecked += (size_t)(sign * (verdict->check == VERDICT_UNCHECKED));
 	of->n_failing += (size_t)(sign * (verdict->check == VERDICT_FAILS));
-	of->n_ejected += (size_t)(sign * (says_anything(&verdict->tcp) + says_anything(&verdict->udp)));
+	of->n_ejected += (size_t)(sign * (ejected_fails(&verdict->tcp) + ejected_fails(&verdict->udp)));
 }
 
 static struct service_verdicts *add_service(struct verdicts *verdicts, const char *service)
@@ -108,7 +113,7 @@ static void store(struct verdicts *verdicts, const char *service, const struct r
 	count(of, entry, -1);
 	*entry = value;
 	count(of, entry, 1);
-	if (value.check || says_anything(&value.tcp) || says_anything(&value.udp))
+	if (value.check || ejected_fails(&value.tcp) || ejected_fails(&value.udp))
 		return;
 	map_remove(&of->backends, &value.number, sizeof(value.number), entry);
 	free(entry);
@@ -139,8 +144,7 @@ bool verdicts_set_ejected(struct verdicts *verdicts, const char *service, uint8_
 	struct ejected *e = proto == PROTO_UDP ? &value.udp : &value.tcp;
 	const struct mono since = e->cause ? e->since : now;
 
-	if (e->cause == ejected->cause && e->firm == ejected->firm && e->on_trial == ejected->on_trial &&
-	    e->all_refuse == ejected->all_refuse && e->node == ejected->node)
+	if (ejected_equal(e, ejected))
 		return false;
 	*e = *ejected;
 	e->since = since;
@@ -160,8 +164,12 @@ const struct verdict *verdict_find(const struct service_verdicts *of, const stru
 	return verdict ? verdict : &healthy;
 }
 
-const struct ejected *verdict_ejected(const struct verdict *verdict, uint8_t proto)
+const struct ejected *verdict_ejected(const struct verdict *verdict, uint8_t proto, bool masquerades)
 {
+	static const struct ejected unproven = { .unproven = true };
+
+	if (proto == PROTO_TCP && verdict->tcp.unproven && !masquerades)
+		return &unproven;
 	return proto == PROTO_TCP ? &verdict->tcp : proto == PROTO_UDP ? &verdict->udp : &healthy.tcp;
 }
 

@@ -26,10 +26,11 @@ struct ejected { /* {0}: it is not */
 	enum ejection cause;
 	bool firm;       /* it refuses, or has long been silent: steps that cannot be undone are allowed too */
 	bool on_trial;   /* it has its weight again, until a client shows whether it works */
-	bool all_refuse; /* so do its siblings, and a second try is useless. This needs no cause */
-	uint64_t node;   /* with EJECTED_NODE, as in struct slice_endpoint */
+	bool unproven;   /* clients fail, but a policy may block them. A cause counts only where all clients are masqueraded */
 	struct mono since;
 };
+bool ejected_equal(const struct ejected *a, const struct ejected *b); /* ignores since */
+bool ejected_fails(const struct ejected *ejected);                    /* it is not {0} */
 
 /* A check counts for all ports of the Service that lead to this address and port; an ejection for one protocol. */
 struct verdict {
@@ -58,7 +59,8 @@ bool verdicts_set_ejected(struct verdicts *verdicts, const char *service, uint8_
 /* verdicts and service may be NULL. NULL: all its backends are healthy. Borrowed until the next change, as are all below. */
 const struct service_verdicts *verdicts_of(const struct verdicts *verdicts, const char *service);
 const struct verdict *verdict_find(const struct service_verdicts *of, const struct rs_key *rs); /* never NULL; of may be */
-const struct ejected *verdict_ejected(const struct verdict *verdict, uint8_t proto);            /* never NULL */
+/* For a virtual server that masquerades all its clients, or one that does not. Never NULL. */
+const struct ejected *verdict_ejected(const struct verdict *verdict, uint8_t proto, bool masquerades);
 enum check_verdict verdicts_check(const struct verdicts *verdicts, const char *service, const struct rs_key *rs);
 
 /* sticky: clients keep their backend, so that weight 0 would move them. */

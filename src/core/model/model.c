@@ -42,6 +42,7 @@ void model_free(struct model *model)
 	map_fini(&model->objects);
 	map_fini(&model->nodes);
 	map_fini(&model->entries);
+	slice_index_fini(&model->slices);
 	free(model);
 }
 
@@ -102,6 +103,7 @@ static void replace(struct model *model, const struct change *was, const struct 
 		from->slices.v[i] = from->slices.v[--from->slices.n];
 	if (is->slice && from != to)
 		*vec_push(&to->slices) = is->slice;
+	slice_index_replace(&model->slices, was->slice, is->slice);
 	if (!differs)
 		return;
 	if (from)
@@ -312,6 +314,11 @@ const struct service *model_service_at(const struct model *model, const struct i
 			if (ip_equal(&s->service->cluster_ips[i], cluster_ip))
 				return s->service;
 	return NULL;
+}
+
+const struct map *model_slices_in(const struct model *model, size_t bucket)
+{
+	return &model->slices.buckets[bucket];
 }
 
 const struct node *model_node(const struct model *model, const char *name)

@@ -15,6 +15,7 @@ struct service_entry {
 	bool dirty;
 	struct service_entry *next_dirty;
 };
+struct map;
 struct model;
 
 struct model *model_new(void); /* owned: model_free() */
@@ -109,6 +110,7 @@ void model_touch_one(struct model *model, const char *name);
 const struct service_entry *model_entry(const struct model *model, const char *name);
 const struct service *model_service(const struct model *model, const char *name); /* "namespace/name" */
 const struct service *model_service_at(const struct model *model, const struct ip *cluster_ip);
+const struct map *model_slices_in(const struct model *model, size_t bucket); /* of slice_index.h; never NULL */
 const struct node *model_node(const struct model *model, const char *name);
 void model_each_node(const struct model *model, void (*each)(void *ctx, const struct node *node), void *ctx);
 const struct api_server *model_api_server(const struct model *model); /* all 0: none, or not known yet */

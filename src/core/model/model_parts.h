@@ -2,6 +2,7 @@
 #pragma once
 #include "base/map.h"
 #include "core/model/model.h"
+#include "core/model/slice_index.h"
 
 #include <string.h>
 #include <utlist.h>
@@ -39,6 +40,7 @@ struct model {
 	size_t n_doubles;               /* definitions of objects that have another one */
 	struct map entries;             /* struct service_entry by "namespace/name" */
 	struct service_entry *dirty, **dirty_end;
+	struct slice_index slices;
 	struct api_server api_server;
 	bool nodes_changed;
 	struct slice_versions versions;

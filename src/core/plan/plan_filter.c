@@ -36,7 +36,7 @@ static bool has_second_try(const struct weights *weights, const struct wanted_vs
 {
 	size_t n = w->n_rs && w->spare;
 
-	if (!w->second_try || weights_all_refuse(weights))
+	if (!w->second_try)
 		return false;
 	if (w->udp_check) /* the check needs the clients' errors */
 		return true;

@@ -23,7 +23,7 @@ static void judge(const struct weights *weights, const struct seen_rs *seen, con
 {
 	const struct weight weight = weight_wanted(weights, want);
 	const struct verdict *verdict = verdict_find(weights->verdicts, &want->key);
-	const struct ejected *ejected = verdict_ejected(verdict, weights->vs->key.proto);
+	const struct ejected *ejected = weight_verdict(weights, &want->key);
 	const struct ramp *ramp = weight.why == WEIGHT_RISING ? ramps_find(weights->ramps, &want->key) : NULL;
 	struct standing *s = &row->standing;
 

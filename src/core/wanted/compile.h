@@ -22,6 +22,7 @@ struct wanted_vs {
 	bool inside_only;           /* the policy is Local, but rs are on other nodes: only pods and the node may use them */
 	bool is_node_port : 1;
 	bool second_try : 1;        /* its backends may be probed and ejected */
+	bool masquerades : 1;       /* all its clients, so backends see the same address as with probes */
 	bool sticky : 1;            /* a client keeps its backend, by affinity or by a hash of its address */
 	bool spare : 1, any_stand_in : 1, any_backup : 1; /* as in struct choice */
 	bool may_leave : 1;         /* it would become inside_only if no local backend worked */

@@ -268,7 +268,7 @@ bool is_fit(const struct fitness *f, const struct rs_key *rs, bool leaves)
 {
 	const struct verdict *verdict = verdict_find(f->verdicts, rs);
 
-	if (verdict->check || ejected_counts(verdict_ejected(verdict, f->proto), f->sticky || leaves))
+	if (verdict->check || ejected_counts(verdict_ejected(verdict, f->proto, false), f->sticky || leaves))
 		return false;
 	return !f->drains || !f->drains->list.n || !operator_drains_find(f->drains, f->service, rs);
 }

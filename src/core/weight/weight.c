@@ -22,7 +22,7 @@ static struct weight none(enum weight_reason why, const struct operator_drain *b
 static const struct ejected *ejection_of(const struct weights *weights, const struct verdict *verdict)
 {
 	const struct wanted_vs *vs = weights->vs;
-	const struct ejected *ejected = vs ? verdict_ejected(verdict, vs->key.proto) : NULL;
+	const struct ejected *ejected = vs ? verdict_ejected(verdict, vs->key.proto, vs->masquerades) : NULL;
 
 	return ejected && ejected_counts(ejected, vs->sticky) ? ejected : NULL;
 }
@@ -73,7 +73,7 @@ static struct weight decide(const struct weights *weights, const struct rs_key *
 	ejected = ejection_of(weights, verdict);
 	if (!ejected || (weights->all_ejected && is_last_resort(weights, want) && !(weights->may_pause && ejected->firm)))
 		return in_service(weights, want);
-	if (ejected->on_trial && in_service(weights, want).value)
+	if ((ejected->on_trial || weights->none_works) && in_service(weights, want).value)
 		return (struct weight){ .value = in_service(weights, want).value, .why = WEIGHT_TRIAL, .ejected = ejected };
 	return (struct weight){ .why = WEIGHT_EJECTED, .ejected = ejected };
 }
@@ -115,14 +115,9 @@ const struct ejected *weight_ejection(const struct weights *weights, const struc
 	return ejection_of(weights, verdict_find(weights->verdicts, rs));
 }
 
-bool weights_all_refuse(const struct weights *weights)
+const struct ejected *weight_verdict(const struct weights *weights, const struct rs_key *rs)
 {
-	const struct wanted_vs *vs = weights->vs;
-
-	for (size_t i = 0; weights->verdicts && weights->verdicts->n_ejected && vs && i < vs->n_rs; i++)
-		if (verdict_ejected(verdict_find(weights->verdicts, &vs->rs[i].key), vs->key.proto)->all_refuse)
-			return true;
-	return false;
+	return verdict_ejected(verdict_find(weights->verdicts, rs), weights->vs->key.proto, weights->vs->masquerades);
 }
 
 bool weights_have_notes(const struct wanted_vs *vs)
@@ -188,7 +183,7 @@ static struct weights with_turn(struct weights weights, bool on_backups)
 
 /* Backups that fail their checks still come before other backends that do: a server that says "sorry" is likely to give a check
  * the same answer. Ejected backups come last. And no backup takes over from a backend that may only pause. */
-struct weights weights_of(const struct weight_overrides *overrides, const char *service, const struct wanted_vs *vs)
+static struct weights choose_turn(const struct weight_overrides *overrides, const char *service, const struct wanted_vs *vs)
 {
 	static const struct weight_overrides no_overrides;
 	struct weights plain = { .overrides = overrides ? overrides : &no_overrides, .service = service, .vs = vs };
@@ -204,6 +199,25 @@ struct weights weights_of(const struct weight_overrides *overrides, const char *
 		return others;
 	backups = with_turn(plain, true);
 	return any_serves(&others) && (backups.all_ejected || !any_serves(&backups)) ? others : backups;
+}
+
+static bool any_works(const struct weights *weights)
+{
+	for (size_t i = 0; i < weights->vs->n_rs; i++) {
+		const struct wanted_rs *rs = &weights->vs->rs[i];
+
+		if (weight_wanted(weights, rs).value && !ejected_fails(weight_verdict(weights, &rs->key)))
+			return true;
+	}
+	return false;
+}
+
+struct weights weights_of(const struct weight_overrides *overrides, const char *service, const struct wanted_vs *vs)
+{
+	struct weights weights = choose_turn(overrides, service, vs);
+
+	weights.none_works = vs && weights.verdicts && weights.verdicts->n_ejected && !any_works(&weights);
+	return weights;
 }
 
 void weight_overrides_fini(struct weight_overrides *overrides)

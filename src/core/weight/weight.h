@@ -57,6 +57,7 @@ struct weights {
 	bool all_fail;              /* every backend that no operator drained fails its checks, and there is one */
 	bool all_ejected;           /* ejections would leave no backend in service, so they do not count */
 	bool may_pause;             /* some of those are not firm: only these do not count */
+	bool none_works;            /* clients fail at each backend in service, so all ejected ones are on trial */
 	bool near_only;             /* all_fail and all_ejected keep no stand-in in service */
 };
 /* Linear in the backends of vs: call it outside of a loop over them. overrides NULL: none. */
@@ -67,8 +68,8 @@ struct weight weight_unwanted(const struct weights *weights, const struct rs_key
 bool weight_keeps_flows(const struct weights *weights, const struct rs_key *rs);
 /* NULL: it is not ejected, or not firmly enough to count here. It may be in service all the same, if no backend works. */
 const struct ejected *weight_ejection(const struct weights *weights, const struct rs_key *rs);
-/* Do all backends refuse connections, so that a second try is useless? */
-bool weights_all_refuse(const struct weights *weights);
+/* What the second try says of it, whether that counts or not. Needs weights->vs. Never NULL. */
+const struct ejected *weight_verdict(const struct weights *weights, const struct rs_key *rs);
 /* False: weight_note() is NULL for all its backends. */
 bool weights_have_notes(const struct wanted_vs *vs);
 

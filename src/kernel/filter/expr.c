@@ -245,6 +245,10 @@ void load_tracked_key(struct nlmsghdr *nlh, enum filter_set_id set, bool backend
 	const uint32_t n = v6 ? 16 : 4, src = v6 ? NFT_CT_SRC_IP6 : NFT_CT_SRC_IP, dst = v6 ? NFT_CT_DST_IP6 : NFT_CT_DST_IP;
 	const int direction = backend ? IP_CT_DIR_REPLY : IP_CT_DIR_ORIGINAL;
 
+	if (filter_set_shape(set) == SHAPE_ACK) {
+		expr_payload(nlh, NFT_PAYLOAD_TRANSPORT_HEADER, TCP_ACK_AT, 4, NFT_REG_1);
+		return;
+	}
 	if (filter_set_shape(set) == SHAPE_CONNECTION) {
 		expr_ct(nlh, src, direction, NFT_REG_1);
 		expr_ct(nlh, NFT_CT_PROTO_SRC, direction, reg_at(n));

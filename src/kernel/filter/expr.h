@@ -34,7 +34,7 @@ void load_key(struct nlmsghdr *nlh, enum filter_set_id set); /* loads the packet
 void load_source_key(struct nlmsghdr *nlh, enum filter_set_id set); /* the same with its source, for SHAPE_IP and SHAPE_KEY */
 
 /* These take the key from the packet's entry in conntrack, so they work behind IPVS and for ICMP errors. SHAPE_KEY: that of the
- * virtual server, or with backend that of the real server. */
+ * virtual server, or with backend that of the real server. Only SHAPE_ACK comes from the packet. */
 void load_tracked_key(struct nlmsghdr *nlh, enum filter_set_id set, bool backend);
 #define NO_DIRECTION (-1)
 void expr_ct(struct nlmsghdr *nlh, uint32_t key, int direction, uint32_t reg); /* enum nft_ct_keys → register */

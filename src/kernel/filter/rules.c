@@ -259,13 +259,14 @@ const struct filter_rule filter_rules[] = {
 	{ CHAIN_HOLD, "", { ICMP4, REPORT_TCP(SIGN_ICMP, SET_REPORTED4) }, 0 },
 	{ CHAIN_HOLD, "", { ICMP6, REPORT_TCP(SIGN_ICMP, SET_REPORTED6) }, 0 },
 	/* TCP ignores a reset with a wrong acknowledgement number, and Linux repeats its first SYN at once then
-	 * (tcp_rcv_synsent_state_process()). That try does not count. The number has to be only a little too low, or a client's
-	 * conntrack finds the reset invalid. */
-	{ CHAIN_HOLD, "", { ACK_ENDS_IN_0, AT_MOST(3, SET_HELD4), DROP }, 0 },
-	{ CHAIN_HOLD, "", { ACK_ENDS_IN_0, AT_MOST(3, SET_HELD6), DROP }, 0 },
-	{ CHAIN_HOLD, "", { L4PROTO(IPPROTO_TCP), AT_MOST(3, SET_HELD4), STEP(STEP_SPOIL_ACK), RETURN }, 0 },
-	{ CHAIN_HOLD, "", { L4PROTO(IPPROTO_TCP), AT_MOST(3, SET_HELD6), STEP(STEP_SPOIL_ACK), RETURN }, 0 },
-	{ CHAIN_HOLD, "", { ICMP4, AT_MOST(2, SET_HELD4), DROP }, 0 },
-	{ CHAIN_HOLD, "", { ICMP6, AT_MOST(2, SET_HELD6), DROP }, 0 },
+	 * (tcp_rcv_synsent_state_process()). The number has to be only a little too low, or a client's conntrack finds the reset
+	 * invalid. A further try would take seconds, so the second reset passes. It is known by its number, because a NAT on the
+	 * way may give each try another port. */
+	{ CHAIN_HOLD, "", { V4, ACK_ENDS_IN_0, AT_MOST(1, SET_RESETS4), DROP }, 0 },
+	{ CHAIN_HOLD, "", { V6, ACK_ENDS_IN_0, AT_MOST(1, SET_RESETS6), DROP }, 0 },
+	{ CHAIN_HOLD, "", { V4, L4PROTO(IPPROTO_TCP), AT_MOST(1, SET_RESETS4), STEP(STEP_SPOIL_ACK), RETURN }, 0 },
+	{ CHAIN_HOLD, "", { V6, L4PROTO(IPPROTO_TCP), AT_MOST(1, SET_RESETS6), STEP(STEP_SPOIL_ACK), RETURN }, 0 },
+	{ CHAIN_HOLD, "", { ICMP4, AT_MOST(1, SET_HELD4), DROP }, 0 },
+	{ CHAIN_HOLD, "", { ICMP6, AT_MOST(1, SET_HELD6), DROP }, 0 },
 };
 const size_t filter_n_rules = ARRAY_SIZE(filter_rules);

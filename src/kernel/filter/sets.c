@@ -13,7 +13,7 @@
 #include <string.h>
 
 #define ROOM 2048
-#define HELD_MS 8000       /* longer than a client needs for four tries */
+#define HELD_MS 8000       /* longer than a client needs to repeat its SYN */
 #define REPORTED_MS 5000
 #define COLLECT_MS 10000   /* between two searches for expired elements, which count as absent before */
 #define KEYS_BYTES 60000 /* of elements in one message: the length of an attribute has 16 bits */
@@ -104,6 +104,9 @@ static size_t parts_of(enum filter_set_id id, struct part ret[4])
 	switch (filter_set_shape(id)) {
 	case SHAPE_IP:
 		return 1;
+	case SHAPE_ACK:
+		ret[0] = (struct part){ 19, 4 }; /* a mark: nft cannot load a saved set of plain integers */
+		return 1;
 	case SHAPE_PAIR:
 		return 2;
 	case SHAPE_KEY:
@@ -145,12 +148,12 @@ static void put_dynamic(struct nlmsghdr *nlh, enum filter_set_id id)
 {
 	static const uint32_t timeouts_ms[] = {
 		[SET_HELD4] = HELD_MS, [SET_FAILED4] = REPORT_BACKEND_MS, [SET_CLIENTS4] = REPORT_CLIENT_MS,
-		[SET_ANSWERS4] = REPORTED_MS, [SET_REPORTED4] = REPORTED_MS,
+		[SET_ANSWERS4] = REPORTED_MS, [SET_REPORTED4] = REPORTED_MS, [SET_RESETS4] = HELD_MS,
 	};
 
 	nl_put_be32(nlh, NFTA_SET_FLAGS, NFT_SET_EVAL | NFT_SET_TIMEOUT);
 	mnl_attr_put_u64(nlh, NFTA_SET_TIMEOUT, htobe64(timeouts_ms[id - is_v6(id)]));
-	if (filter_set_shape(id) != SHAPE_CONNECTION) /* that one can fill up */
+	if (id > SET_RESETS6) /* those with an element for each connection can fill up */
 		nl_put_be32(nlh, NFTA_SET_GC_INTERVAL, COLLECT_MS);
 }
 

@@ -21,6 +21,7 @@ enum filter_shape {
 	SHAPE_SOURCE, /* address, protocol, port, source address with the host bits cleared */
 	SHAPE_CONNECTION, /* source address and port, destination address and port */
 	SHAPE_CLIENT, /* address, protocol, port, source address */
+	SHAPE_ACK,    /* TCP's acknowledgement number */
 	SHAPE_PAIR,   /* source address, destination address */
 };
 /* The names are those of kube-proxy's ipsets where it has one. */
@@ -41,6 +42,7 @@ enum filter_shape {
 	X(SECOND_TRY, "second-try", SHAPE_KEY)                                                        \
 	X(FTP, "ftp", SHAPE_KEY)                                                                      \
 	X(HELD, "held-refusals", SHAPE_CONNECTION) /* rules fill this one and all below */            \
+	X(RESETS, "held-resets", SHAPE_ACK)        /* the one above is for ICMP errors */             \
 	X(FAILED, "failed-backends", SHAPE_KEY)    /* their successes are reported */                 \
 	X(CLIENTS, "failed-clients", SHAPE_CLIENT) /* theirs too */                                   \
 	X(ANSWERS, "reported-answers", SHAPE_KEY)  /* limits the reports of a backend's answers … */  \

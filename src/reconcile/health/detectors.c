@@ -9,7 +9,7 @@ void detectors_fini(struct detectors *d)
 {
 	verdicts_fini(&d->remembered);
 	checks_forget_news(d);
-	suspects_fini(&d->suspects);
+	outliers_fini(&d->outliers);
 }
 
 struct mono detectors_now(const struct detectors *d)
@@ -41,7 +41,7 @@ void detectors_before_compile(struct detectors *d, const struct service_entry *e
 {
 	const struct service_verdicts *of = verdicts_of(d->verdicts, entry->name);
 
-	if (d->suspects.n_verdicts || (of && of->n_ejected))
+	if (d->outliers.n_verdicts || (of && of->n_ejected))
 		ejections_write(d, entry);
 }
 

@@ -1,7 +1,7 @@
 /* The detectors that write the table of verdicts (core/health/verdicts.h): health checks, and the second try. The reconciler owns
  * them, and src/daemon brings them what happens on the network. After a call that changes a verdict, take a turn. */
 #pragma once
-#include "core/health/suspects.h"
+#include "core/health/outliers.h"
 #include "core/wanted/compile.h"
 
 struct history;
@@ -35,8 +35,7 @@ struct detectors {
 	bool started;                      /* the kernel has been read */
 	struct verdicts remembered;        /* of the last run, for backends that no Service has asked to check yet */
 	VEC(struct check_news) check_news; /* what the checker has not heard yet */
-	struct suspects suspects;
-	bool recount_nodes;                /* an ejected node may have lost its last backend */
+	struct outliers outliers;
 	size_t next_route;                 /* where the search for backends without a route goes on */
 };
 

@@ -96,7 +96,7 @@ void reconcile_measure(const struct reconcile *r, size_t per_service, struct met
 	struct seen_vs *vs;
 
 	ret->counters = &r->counters;
-	ret->ejections = r->detectors.suspects.ejections;
+	ret->ejections = r->detectors.outliers.ejections;
 	ret->synced = r->lists.complete;
 	ret->partial = pass_in_doubt(r);
 	ret->mono_ms = now.ms;

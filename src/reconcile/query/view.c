@@ -269,7 +269,7 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_query *
 	view->ops = counters_ops(&r->counters, OP_DONE) + counters_ops(&r->counters, OP_FAILED);
 	view->op_failures = counters_ops(&r->counters, OP_FAILED);
 	view->drift_repairs = r->counters.drift_repairs;
-	view->ejections = r->detectors.suspects.ejections;
+	view->ejections = r->detectors.outliers.ejections;
 	view->audit_age_ms = mono_set(r->reads.audit_done) ? now.ms - r->reads.audit_done.ms : -1;
 	if (ask && ask->history) {
 		history_view(&r->history, ask->history, model_service(r->model, ask->history) != NULL, now, view);

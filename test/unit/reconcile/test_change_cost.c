@@ -145,7 +145,7 @@ static void begin(struct world *w, struct size size, unsigned endpoints)
 	struct reconcile_options options = {
 		.facts = { .node = "n1", .sched = "rr", .traffic = kernel_traffic_standard,
 			   .drain = { .tcp = true, .limit_ms = LIMIT_NONE, .gone_limit_ms = LIMIT_NONE } },
-		.sync_period_ms = 3600000, .check_backends = true, .clock = turns_clock,
+		.sync_period_ms = 3600000, .check_backends = true, .second_try = true, .clock = turns_clock,
 	};
 
 	log_sink(drop_line, NULL);
@@ -232,11 +232,37 @@ static void a_verdict_in_a_service_with_many_ports(void **state)
 	assert_in_range(took[1], 1, FACTOR * took[0]);
 }
 
+static enum answer find_no_route(void *ctx, const struct rs_key *to)
+{
+	return ANSWER_NO_ROUTE;
+}
+
+static void an_ejection_beside_many_services(void **state)
+{
+	const struct report report = { .sign = SIGN_ICMP, .vs = vs_of("10.96.0.1:1/tcp"), .rs = backend(1) };
+	const struct prober prober = { .probe = find_no_route };
+	size_t took[2];
+
+	for (int many = 0; many < 2; many++) {
+		struct world w;
+		bool changed;
+
+		begin(&w, (struct size){ 1, 1, many ? 250 : 0, false }, 2);
+		ejections_report(reconcile_detectors(w.r), &report, &prober);
+		(void)ejections_run(reconcile_detectors(w.r), &prober, &changed);
+		took[many] = work;
+		(void)work_until_rest(&w, 1);
+		end(&w);
+	}
+	assert_in_range(took[1], 1, took[0] + 100);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_change_in_a_large_service),
 		cmocka_unit_test(a_change_beside_many_checked_backends),
+		cmocka_unit_test(an_ejection_beside_many_services),
 		cmocka_unit_test(a_verdict_in_a_service_with_many_ports),
 	};
 

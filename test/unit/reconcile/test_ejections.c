@@ -4,6 +4,7 @@
 #include "test/unit/support/objects.h"
 
 #include "base/log.h"
+#include "core/health/tcp_health.h"
 #include "reconcile/pass.h"
 #include "test/unit/support/turns.h"
 
@@ -201,7 +202,7 @@ static void tick(struct world *w)
 
 		if (w->backends[i] != ANSWER_ACCEPTED)
 			w->works_since[i] = w->any_failed_at = now;
-		if (e->cause && now.ms - w->works_since[i].ms > SUSPECT_OUT_MAX_MS + SUSPECT_WATCH_MS)
+		if (e->cause && now.ms - w->works_since[i].ms > EJECTION_MAX_MS + PROBE_PERIOD_MS)
 			fail_msg("seed %u: backend %zu works, and is still ejected", w->seed, i);
 		if (e->cause && !w->any_failed_at.ms)
 			fail_msg("seed %u: backend %zu is ejected, although nothing has failed", w->seed, i);
@@ -254,34 +255,32 @@ static void working_backends_stay(void **state)
 			ticks(&w, 1 + below(&w, 3000));
 		}
 		heal(&w);
-		ticks(&w, SUSPECT_OUT_MAX_MS + 2L * SUSPECT_WATCH_MS);
-		run(&w, SUSPECT_FIRM_MS);
+		ticks(&w, EJECTION_MAX_MS + 2L * PROBE_PERIOD_MS);
+		run(&w, FIRM_MS);
 		for (size_t i = 0; i < BACKENDS; i++)
 			assert_false(ejected(&w, i)->cause);
 		w.probes = 0;
 		run(&w, REPORT_BACKEND_MS);
 		assert_int_equal(w.probes, 0);
 		assert_false(mono_set(step(&w)));
-		assert_int_equal(w.r->detectors.suspects.all.n, 0);
-		ejections += w.r->detectors.suspects.ejections;
+		assert_int_equal(w.r->detectors.outliers.tcp.n + w.r->detectors.outliers.failing_nodes.n, 0);
+		ejections += w.r->detectors.outliers.ejections;
 		finish(&w);
 	}
 	assert_true(ejections > SEEDS);
 }
 
-/* Idle entries make room, accused ones do not. */
+/* Healthy backends make room, failing ones do not. */
 static void a_full_table_is_a_warning(void **state)
 {
 	struct world w = { .fake = fake_kernel_new() };
 	struct report other = { SIGN_RESET, ip_of("10.1.9.9"), vs_of("10.96.0.10:80/tcp"), key_at("10.1.0.0:1", 0), false };
-	struct suspects *suspects;
 
 	begin(&w);
-	suspects = &w.r->detectors.suspects;
-	assert_non_null(suspects_get(suspects, PROTO_UDP, &other.rs, fake_now(w.fake)));
-	fake_advance(w.fake, 1);
-	for (other.rs.port = 1; other.rs.port < SUSPECTS_MAX; other.rs.port++)
-		assert_true(suspects_report(suspects, "default/gone", "", &other, fake_now(w.fake)));
+	report(&w, "10.1.9.9", 2, ANSWER_REFUSED);
+	run(&w, 100);
+	for (other.rs.port = 1; other.rs.port < OUTLIERS_MAX; other.rs.port++)
+		assert_true(tcp_health_failure(&w.r->detectors.outliers, &other, false));
 	report(&w, "10.1.9.9", 0, ANSWER_REFUSED);
 	assert_int_equal(w.r->problems.counts[PROBLEM_NODE_WARNING], 0);
 	report(&w, "10.1.9.9", 1, ANSWER_REFUSED);

@@ -77,7 +77,6 @@ static void a_refusing_backend_is_ejected_and_returns(void)
 static void refusals_are_held_back_without_sluice(void)
 {
 	struct scene *s = scene_new("");
-	int64_t began_us;
 
 	daemon_end(s->daemon, SIGTERM);
 	server_close(s->servers[0]);
@@ -87,9 +86,11 @@ static void refusals_are_held_back_without_sluice(void)
 	}
 	server_close(s->servers[1]);
 	server_close(s->servers[2]);
-	began_us = now_us();
-	need(dial(s, CLIENT, 0, PATIENCE_MS) == -ECONNREFUSED, "the last refusal does not reach the client");
-	need(now_us() - began_us > 1900000, "fewer than three refusals were held back");
+	need(dial(s, CLIENT, 0, AT_ONCE_MS) == -ECONNREFUSED, "the second refusal does not reach the client");
+	world_must(s->w, CLIENT, "nft 'add table inet t; add chain inet t out { type nat hook postrouting priority 100; }; "
+		   "add rule inet t out meta l4proto tcp masquerade fully-random'");
+	for (int v6 = 0; v6 < 2; v6++)
+		need(dial(s, CLIENT, v6, AT_ONCE_MS) == -ECONNREFUSED, "a client hangs if each of its tries has another port");
 }
 
 /* Without the daemon, each third connection meets the backend that refuses. */
@@ -161,11 +162,13 @@ static void if_all_refuse_clients_learn_it_at_once(void)
 
 	for (int i = 0; i < BACKENDS; i++)
 		server_close(s->servers[i]);
-	await(2 * PATIENCE_MS, dial(s, CLIENT, 0, AT_ONCE_MS) == -ECONNREFUSED, "refusals are still held back");
+	for (int i = 0; i < 2 * BACKENDS; i++)
+		need(dial(s, CLIENT, 0, AT_ONCE_MS) == -ECONNREFUSED, "refusal %d is held back", i);
 	need(weight(s, 0, 1) && weight(s, 0, 2) && weight(s, 0, 3), "a backend was ejected");
-	status_says(s, "its backends refuse connections");
+	status_says(s, "refuse");
 	server_listen(s->servers[2]);
-	await(PATIENCE_MS, !weight(s, 0, 1) || !weight(s, 0, 2), "nothing is ejected, although one backend works again");
+	await(PATIENCE_MS, !dial(s, CLIENT, 0, AT_ONCE_MS) && !weight(s, 0, 1) && !weight(s, 0, 2),
+	      "the others are not ejected, although one backend works again");
 	all_are_served(s, CLIENT, 0);
 }
 

@@ -6,6 +6,7 @@ from world import ALWAYS, CALM_S, RETURN_S, SHORT_S, describe
 
 PROBE_PAUSE_S = 10  # between two probes of a pod or node, on average, while all is well
 PRECAUTION_S = 7  # a client notices the silence, and makes its next two tries
+RESET_S, ICMP_S = 0.1, 2.2  # by which the second try may delay a failure
 
 
 def between(attempts, begin, end):
@@ -43,6 +44,19 @@ def no_more_failures(world, on, off):
             ours, theirs = failed(with_it, begin, end), failed(without, begin, end)
             if ours > theirs + noise(service, theirs):
                 yield "%s: %d fail from %g to %g s, and %d without the second try" % (name, ours, begin, end, theirs)
+
+
+def slowest_failure(clients, attempts):
+    return max((clients.patience if a.took is None else a.took for a in attempts if not a.pod), default=0)
+
+
+def failures_are_prompt(world, on, off):
+    """A client may have somewhere else to go. One that gets no error learns of the failure when its patience ends."""
+    icmp = any(fault.kind in ("unreachable", "no-route") or fault.how in ("icmp", "arp") for fault in world.faults)
+    for name, _, clients, with_it, without in streams(world, on, off):
+        ours, theirs = slowest_failure(clients, with_it), slowest_failure(clients, without)
+        if theirs and ours > theirs + (ICMP_S if icmp else RESET_S):
+            yield "%s: a failure takes %.2f s, and %.2f s without the second try" % (name, ours, theirs)
 
 
 def it_helps(world, on, off):
@@ -110,10 +124,11 @@ def probes_are_rare(world, on, off):
 
 
 def is_precaution(world, name, address, when):
-    """When a sibling falls silent, a pod that no probe reaches may be left out too: waiting clients have one try left."""
+    """When a sibling fails, a pod that no probe reaches may be left out too: waiting clients have one try left."""
     service, = (s for s in world.services if s.name == name)
-    return (any(f.kind == "no-node" and address in f.pods and f.begin <= when for f in world.faults) and
-            any(f.kind != "crash" and f.begin <= when <= f.begin + PRECAUTION_S for f in world.faults_of(service)))
+    blocks = {f.how for f in world.faults if f.kind == "no-node" and address in f.pods and f.begin <= when}
+    return any(blocks - {"drop"} if f.kind == "crash" else blocks
+               for f in world.faults_of(service) if f.begin <= when <= f.begin + PRECAUTION_S)
 
 
 def only_the_faulty_are_ejected(world, on, off):
@@ -147,7 +162,7 @@ def the_world_works(world, on, off):
             yield "%s: %d fail in the calm end without the second try" % (name, failed(without, world.calm()))
 
 
-RULES = (the_world_works, no_more_failures, it_helps, nothing_moves, probes_are_unseen, probes_are_rare,
+RULES = (the_world_works, no_more_failures, failures_are_prompt, it_helps, nothing_moves, probes_are_unseen, probes_are_rare,
          only_the_faulty_are_ejected, backends_return)
 
 
@@ -167,12 +182,12 @@ def spans(times):
 
 
 def figures(world, on, off):
-    for name, _, _, with_it, without in streams(world, on, off):
+    for name, _, clients, with_it, without in streams(world, on, off):
         yield "%s: %d attempts" % (name, len(with_it))
         for mode, attempts in (("on ", with_it), ("off", without)):
             errors = collections.Counter(a.error for a in attempts if not a.pod)
-            yield "    %s slowest answer %.2f s; %d failed%s" % (
-                mode, max((a.took for a in attempts if a.pod), default=0), failed(attempts),
+            yield "    %s slowest answer %.2f s, failure %.2f s; %d failed%s" % (
+                mode, max((a.took for a in attempts if a.pod), default=0), slowest_failure(clients, attempts), failed(attempts),
                 " %s at %s s" % (dict(errors), spans(a.began for a in attempts if not a.pod)) if errors else "")
     ejected = collections.defaultdict(list)
     for when, *what in on.ejected:

@@ -73,8 +73,9 @@ NAMED = {
         Service("shop", THREE, (Clients(rate=3, members=6, most=15),), affinity=True),
     ), (Fault("pause", 4, 34, nodes=(1,)),)),
 
+    # The pod has to serve another client while it is probed: otherwise nothing tells it from a dead one.
     "a-blocked-pod-where-probes-are-blocked-too": World(3, (
-        Service("web", THREE, (Clients(rate=3, most=0), Clients("stranger", 6))),
+        Service("web", THREE, (Clients(rate=10, most=0), Clients("stranger", 3))),
     ), (Fault("no-node", pods=THREE[:2], how="drop"), Fault("no-stranger", 2, 10, THREE[:1], how="drop"),
         Fault("no-stranger", 12, 20, THREE[1:2], how="reset"))),
 
@@ -86,10 +87,39 @@ NAMED = {
     ), (Fault("no-node", pods=MIXED, how="drop"), Fault("no-node", 12, pods=OTHERS, how="reset"))),
 
     # When the pause is over, the policy's refusal of a probe looks like the backend's.
+    # When ARP gives up, a connection with two queued SYNs gets two errors, and the second one passes.
     "a-pause-where-probes-are-rejected": World(2, (
-        Service("web", MIXED[1:], FLAWLESS),
+        Service("web", MIXED[1:], (Clients(most=2),)),
         Service("shop", MIXED[1:], (Clients(rate=0.8, members=4),), affinity=True),
         Service("database", (pod(1),), (Clients(rate=0.5),), backups=(pod(2, 1),)),
     ), (Fault("no-node", pods=MIXED, how="reset"), Fault("pause", 6, 8.5, nodes=(1,)), Fault("silence", 16, 19, (pod(1),)),
         Fault("pause", 27, 31, nodes=(1,), how="arp"))),
+
+    # Only the leader listens. Its clients try each pod.
+    "backends-take-turns": World(2, (
+        Service("guarded", MIXED[1:], (Clients(rate=2, tries=3, most=0),)),
+        Service("open", OTHERS[1:], (Clients(rate=2, tries=3, most=0),)),
+    ), (Fault("no-node", pods=MIXED, how="drop"),
+        *(Fault("crash", at, at + 14, (pod(node), pod(node, 1))) for at, node in ((1, 1), (15, 2), (29, 1))))),
+
+    "all-refuse": World(2, (
+        Service("web", MIXED[1:], (Clients(rate=1), Clients("node-port", 1))),
+        Service("proxied", OTHERS, (Clients(rate=2, patience=0.5, spare=True, most=0),), family=6),
+    ), (Fault("crash", 2, 12, MIXED + OTHERS),)),
+
+    "all-are-unreachable": World(2, (
+        Service("web", MIXED[1:], (Clients(rate=1), Clients("outside", 1, 1.5, spare=True, most=0))),
+        Service("local", (pod(0, 1), pod(0, 2)), (Clients("node", 1),)),
+    ), (Fault("unreachable", 2, 12, MIXED), Fault("no-route", 2, 12, (pod(0, 1), pod(0, 2))))),
+
+    "half-of-the-pods-stop": World(6, (
+        Service("web", TWELVE, (Clients(patience=0.5, most=0),)),
+    ), (Fault("crash", 2, 10, TWELVE[:6]),)),
+
+    # One pod is on this node, so no sibling shows whether probes get through to the other.
+    "two-replicas": World(1, (
+        Service("public", (pod(0), pod(1)), (Clients("node-port", 1, most=0),)),
+        Service("internal", (pod(0, 1), pod(1, 1)), (Clients(rate=2, most=0),)),
+        Service("guarded", (pod(0, 2), pod(1, 2)), (Clients(rate=0.5, most=0), Clients("node-port", 2))),
+    ), (Fault("no-node", pods=(pod(1, 2),), how="drop"), Fault("silence", 2, 14, (pod(1), pod(1, 1))))),
 }

@@ -33,6 +33,11 @@ def cluster_ip(world, service):
     return in_family("10.96.0.%d" % (10 + world.services.index(service)), service.family)
 
 
+def node_port(world, service):
+    """None: it needs none."""
+    return 30000 + world.services.index(service) if any(c.place == "node-port" for c in service.clients) else None
+
+
 def hardware(node):
     return "02:00:00:00:00:%02x" % (node + 1)
 
@@ -55,7 +60,8 @@ def objects(world, withdrawn):
         if service.backups:
             notes["sluice/health-check"] = "http://:%d/" % CHECK_PORT
         yield {"apiVersion": "v1", "kind": "Service", "metadata": {"name": service.name, "annotations": notes},
-               "spec": {"clusterIP": cluster_ip(world, service), "ports": [{"port": 80, "protocol": service.protocol}],
+               "spec": {"clusterIP": cluster_ip(world, service), "type": "NodePort" if node_port(world, service) else "ClusterIP",
+                        "ports": [{"port": 80, "protocol": service.protocol, "nodePort": node_port(world, service)}],
                         "sessionAffinity": "ClientIP" if service.affinity else "None"}}
         for backup, pods in (("false", service.pods), ("true", service.backups)):
             if pods:
@@ -99,7 +105,7 @@ class Network:
                 sysctl(key, 0)
         sysctl("ipv4/ip_forward", 1)
         sysctl("ipv6/conf/all/forwarding", 1)
-        self.spaces["stranger"] = self.spaces["pod"]
+        self.spaces["stranger"], self.spaces["node-port"] = self.spaces["pod"], self.spaces["outside"]
         self.wire()
 
     def wire(self):

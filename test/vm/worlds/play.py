@@ -12,7 +12,7 @@ from socket import SOCK_DGRAM, SOCK_STREAM
 
 import network
 from network import CHECK_PORT, HEALTH_PORT, PORT
-from world import ALWAYS, in_family, node_of
+from world import ALWAYS, SPARE, in_family, node_of
 
 CLIENT_MSS = 1000  # by which a server tells a client that has given up from a probe, whatever their addresses
 QUEUE = {False: 128, True: 5}  # of a listener, by whether its pod has a capacity
@@ -49,7 +49,7 @@ class Loop:
 
 
 class Attempt:
-    """A connection or datagram. pod: the one that has served it in time, or None."""
+    """A connection or datagram. pod: the one that has served it in time, or None. took: until its answer or its error."""
     __slots__ = "began", "member", "pod", "took", "error"
 
     def __init__(self, began, member):
@@ -137,6 +137,8 @@ class Caller:
         self.play, self.loop, self.service, self.clients = play, play.loop, service, service.clients[index]
         self.attempts = play.record.attempts[service.name, index] = []
         self.to, self.sessions = (network.cluster_ip(play.world, service), 80), {}
+        if self.clients.place == "node-port":
+            self.to = in_family(network.node_address(0), service.family), network.node_port(play.world, service)
         self.random = random.Random("%s %d" % (service, index))
         self.peaks = [fault for fault in play.world.faults_of(service) if fault.kind == "peak"]
         self.lull = (0, 0) if service.capacity else lull(play.world, service)
@@ -171,7 +173,15 @@ class Caller:
         if attempt.took < self.clients.patience:
             attempt.pod = address
 
-    def connect(self, attempt):
+    def failed(self, attempt, code, tries):
+        if tries < self.clients.tries:
+            self.connect(attempt, tries + 1)
+        elif self.clients.spare:
+            self.served(attempt, SPARE)
+        else:
+            attempt.error, attempt.took = errno.errorcode[code], self.loop.now() - attempt.began
+
+    def connect(self, attempt, tries=1):
         def step(s):
             try:
                 if not asked:
@@ -182,7 +192,7 @@ class Caller:
                 attempt.error = "closed"
                 self.served(attempt, s.recv(99).decode() or None)
             except OSError as e:
-                attempt.error = errno.errorcode[e.errno]
+                self.failed(attempt, e.errno, tries)
             self.loop.close(s)
 
         s, asked = self.open(attempt, SOCK_STREAM), []
@@ -191,7 +201,7 @@ class Caller:
         if (code := s.connect_ex(self.to)) in (0, errno.EINPROGRESS):
             self.loop.watch(s, step, select.EPOLLOUT)
         else:
-            attempt.error = errno.errorcode[code]
+            self.failed(attempt, code, tries)
 
     def send(self, attempt):
         s = self.sessions.get(attempt.member) or self.open(attempt, SOCK_DGRAM)
@@ -233,8 +243,9 @@ class Play:
         self.network.change(before, self.faults)
 
     def ejected(self):
+        """Not from node ports, where a pod that keeps the node out serves nobody."""
         services = {network.cluster_ip(self.world, service): service for service in self.world.services}
-        for virtual in self.network.status()["virtualServers"]:
+        for virtual in (v for v in self.network.status()["virtualServers"] if v["address"] in services):
             service = services[virtual["address"]]
             for real in (real for real in virtual["realServers"] if "ejected" in real):
                 address, = (a for a in service.backends() if in_family(a, service.family) == real["address"])

@@ -9,6 +9,7 @@ POLICIES = ("no-stranger", "no-node", "closed-port")
 SHORT_S = 5    # a silence up to this long may not move what cannot return
 RETURN_S = 30  # after its fault, a backend has to be in service again
 CALM_S = 15    # the end of a world, in which all has to be as if nothing had happened
+SPARE = "spare"  # in place of a pod
 
 
 def pod(node, n=0):
@@ -25,11 +26,13 @@ def in_family(address, family):
 
 
 class Clients(NamedTuple):
-    place: str = "pod"     # pod, stranger (another pod), node, outside
+    place: str = "pod"     # pod, stranger (another pod), node, outside, node-port (outside too)
     rate: float = 5        # connections or datagrams a second, of all together
     patience: float = 5    # seconds. A datagram is sent once.
     members: int = 0       # so many take turns, and expect to keep their backend: by affinity (TCP), or by their socket (UDP)
     one_way: bool = False  # datagrams that get no answer
+    tries: int = 1         # after an error, the client connects again at once
+    spare: bool = False    # after its last error, another server takes the request
     most: float = ALWAYS   # so many may fail with the second try
 
 

@@ -37,10 +37,10 @@ static void an_ejection_belongs_to_one_protocol(void **state)
 	assert_true(verdicts_set_check(&verdicts, "a/b", &rs, VERDICT_FAILS, later));
 	assert_true(verdicts_set_check(&verdicts, "a/b", &rs, VERDICT_PASSES, later));
 	verdict = verdict_find(verdicts_of(&verdicts, "a/b"), &rs);
-	assert_true(verdict_ejected(verdict, PROTO_TCP)->firm);
-	assert_int_equal(verdict_ejected(verdict, PROTO_TCP)->since.ms, first.ms);
-	assert_int_equal(verdict_ejected(verdict, PROTO_UDP)->cause, EJECTED_NOT);
-	assert_int_equal(verdict_ejected(verdict, PROTO_SCTP)->cause, EJECTED_NOT);
+	assert_true(verdict_ejected(verdict, PROTO_TCP, false)->firm);
+	assert_int_equal(verdict_ejected(verdict, PROTO_TCP, false)->since.ms, first.ms);
+	assert_int_equal(verdict_ejected(verdict, PROTO_UDP, false)->cause, EJECTED_NOT);
+	assert_int_equal(verdict_ejected(verdict, PROTO_SCTP, false)->cause, EJECTED_NOT);
 	assert_true(verdicts_set_ejected(&verdicts, "a/b", PROTO_TCP, &rs, &(struct ejected){ 0 }, later));
 	assert_null(verdicts_of(&verdicts, "a/b"));
 }

@@ -73,7 +73,7 @@ static void ejected_servers(void **state)
 		{ "e.", ".f", "wf", false, true },  { "e.", ".f", "wf", true, true },   { "e.", "ff", "ew", false, false },
 		{ "e.", "ff", "ff", true, false },  { "ee", "ff", "ww", false, true },  { "e.", "fd", "wd", false, true },
 		{ "p.", "..", "ew", false, false }, { "t.", "..", "tw", false, false }, { "te", "..", "ww", false, true },
-		{ "pe", "..", "we", false, true },  { "t.", "f.", "fw", false, false },
+		{ "pe", "..", "wt", false, true },  { "t.", "f.", "fw", false, false },
 	};
 	struct wanted_rs rss[] = { { .key = rs_of("10.1.0.5:80"), .weight = 3 }, { .key = rs_of("10.1.0.6:80"), .weight = 7 } };
 	const struct wanted_vs vs = { .rs = rss, .n_rs = 2, .key.proto = PROTO_TCP };

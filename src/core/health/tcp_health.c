@@ -1,0 +1,379 @@
+/* First the state machine, then the sources of events: reports, probes and timers. */
+#include "core/health/tcp_health.h"
+
+#include "core/health/failed_clients.h"
+
+#define SILENT_PROBES 4 /* counted instead of time, which also passes while sluice is stalled */
+#define SIBLINGS 16
+#define SIBLINGS_AGAIN 4       /* after a round that has proved nothing */
+#define RETRY_MS 3000          /* until waiting clients have repeated their SYN */
+#define EJECTION_MS 15000      /* probes will probably show its return sooner … */
+#define EJECTION_BLIND_MS 3000 /* … unless a policy blocks them */
+
+enum tcp_state { HEALTHY, SUSPECT, UNPROVEN, EJECTED, HALF_OPEN, COMPARED, SKIPPED };
+enum tcp_event { SUCCESS, FAILURE, CONFIRMED, TIMEOUT, SIBLING_FAILS, FAILS_ALIKE };
+
+/* Why no policy explains the failures. The weakest comes first. */
+enum proof {
+	PROOF_NONE,
+	PROOF_MASQUERADED, /* one may, but it would block all clients of a virtual server that masquerades */
+	PROOF_CLIENT,      /* it would block that client from the siblings too */
+	PROOF_PROBE,       /* probes get through */
+};
+
+struct probes {
+	struct mono sent_at;
+	enum answer answer; /* the last one */
+	unsigned missed;    /* since then */
+};
+
+/* What clients have met since the backend became suspect. */
+struct outage {
+	struct mono first, last;
+	struct vs_key vs; /* of the last failure */
+	enum sign sign;   /* likewise */
+	enum proof proof;
+	unsigned ejections;
+	bool firm;
+	bool masquerades; /* one of their virtual servers does */
+};
+
+struct siblings {
+	size_t wanted; /* 0: they have been chosen */
+	size_t n;
+	struct rs_key at[SIBLINGS];
+};
+
+struct tcp_backend {
+	struct outlier base;
+	enum tcp_state state;
+	struct mono served_at;
+	bool admits_probes; /* it has accepted one */
+	struct probes probes;
+	struct outage outage;
+	struct failed_clients clients;
+	struct siblings siblings;
+};
+static const struct tcp_backend blank = { .served_at = { -1 }, .outage = { .first = { -1 }, .last = { -1 } } };
+
+static enum tcp_state next_state(const struct tcp_backend *b, enum tcp_event event)
+{
+	if (event == SUCCESS)
+		return HEALTHY;
+	switch (b->state) {
+	case HEALTHY:
+		if (event == FAILURE)
+			return SUSPECT;
+		return event == SIBLING_FAILS ? COMPARED : b->state;
+	case SUSPECT:
+		if (event == CONFIRMED)
+			return EJECTED;
+		return event == TIMEOUT ? UNPROVEN : b->state;
+	case UNPROVEN:
+		if (event == FAILURE)
+			return SUSPECT;
+		return event == TIMEOUT ? HEALTHY : b->state;
+	case EJECTED:
+		return event == TIMEOUT ? HALF_OPEN : b->state;
+	case HALF_OPEN:
+		if (event == FAILURE)
+			return EJECTED;
+		if (event == FAILS_ALIKE)
+			return SKIPPED;
+		return event == TIMEOUT ? HEALTHY : b->state;
+	case COMPARED:
+		if (event == FAILURE)
+			return SUSPECT;
+		if (event == FAILS_ALIKE)
+			return SKIPPED;
+		return event == TIMEOUT ? HEALTHY : b->state;
+	case SKIPPED:
+		if (event == FAILURE)
+			return EJECTED;
+		if (event == TIMEOUT)
+			return b->outage.ejections ? HALF_OPEN : HEALTHY;
+	}
+	return b->state;
+}
+
+static bool is_probed(const struct tcp_backend *b)
+{
+	return b->state != HEALTHY && b->state != UNPROVEN;
+}
+
+static void handle(struct outliers *o, struct tcp_backend *b, enum tcp_event event)
+{
+	const enum tcp_state next = next_state(b, event);
+
+	if (next == b->state)
+		return;
+	if (!is_probed(b))
+		b->probes = (struct probes){ .sent_at = MONO_NEVER };
+	if (event == FAILURE)
+		b->siblings = (struct siblings){ .wanted = b->state == UNPROVEN ? SIBLINGS_AGAIN : SIBLINGS };
+	if (next == HEALTHY || next == SUSPECT)
+		b->outage = blank.outage;
+	if (next == SKIPPED)
+		b->outage.proof = PROOF_PROBE;
+	if (next == EJECTED && ++b->outage.ejections == 1)
+		o->ejections++;
+	b->state = next;
+	b->base.entered_at = o->due = o->now;
+}
+
+static bool times_out(struct outliers *o, const struct tcp_backend *b)
+{
+	int64_t ms = b->outage.proof == PROOF_CLIENT ? EJECTION_BLIND_MS : EJECTION_MS;
+
+	switch (b->state) {
+	case HEALTHY:
+		return outliers_elapsed(o, b->base.entered_at, REPORT_BACKEND_MS);
+	case UNPROVEN:
+	case HALF_OPEN: /* the packet filter would no longer report a success */
+		return outliers_elapsed(o, b->outage.last, REPORT_BACKEND_MS);
+	case SUSPECT:
+	case SKIPPED:
+		return outliers_elapsed(o, b->base.entered_at, RETRY_MS);
+	case COMPARED:
+		return outliers_elapsed(o, b->base.entered_at, PROBE_PERIOD_MS);
+	case EJECTED:
+		for (unsigned i = 1; i < b->outage.ejections && ms < EJECTION_MAX_MS; i++)
+			ms *= 2;
+	}
+	return outliers_elapsed(o, b->base.entered_at, ms < EJECTION_MAX_MS ? ms : EJECTION_MAX_MS);
+}
+
+static struct ejected verdict_of(const struct tcp_backend *b)
+{
+	struct ejected verdict = { .cause = EJECTED_SILENT, .firm = b->outage.firm, .on_trial = b->state == HALF_OPEN };
+
+	if (b->state == HEALTHY || b->state == COMPARED)
+		return (struct ejected){ 0 };
+	if (b->state == SUSPECT || b->state == UNPROVEN)
+		return (struct ejected){ .unproven = !b->admits_probes }; /* otherwise a probe is about to tell */
+	verdict.unproven = b->outage.proof == PROOF_MASQUERADED;
+	if (b->probes.answer == ANSWER_REFUSED || b->outage.sign == SIGN_RESET)
+		verdict.cause = EJECTED_REFUSES;
+	else if (b->probes.answer || b->outage.sign == SIGN_ICMP)
+		verdict.cause = EJECTED_UNREACHABLE;
+	return verdict;
+}
+
+static void note_failure(struct outage *outage, const struct report *report, bool masquerades, struct mono now)
+{
+	outage->first = mono_min(outage->first, now);
+	outage->last = now;
+	outage->vs = report->vs;
+	outage->sign = report->sign;
+	outage->masquerades = outage->masquerades || masquerades;
+	/* The first client had waited a second before it was reported. */
+	if (report->sign == SIGN_RESET || now.ms - outage->first.ms >= FIRM_MS - 1000)
+		outage->firm = true;
+}
+
+/* The first refusal of the first trial may be a blocked client's, before any other has had a chance. */
+static bool is_forgiven(const struct tcp_backend *b, enum sign sign)
+{
+	return b->state == HALF_OPEN && b->outage.ejections == 1 && sign != SIGN_UNANSWERED &&
+	       b->outage.last.ms < b->base.entered_at.ms;
+}
+
+bool tcp_health_failure(struct outliers *o, const struct report *report, bool masquerades)
+{
+	struct tcp_backend *b = outlier_get(&o->tcp, &report->rs, &blank, sizeof(blank));
+	struct failed_client *client;
+
+	if (!b)
+		return false;
+	if (report->sign == SIGN_UNANSWERED && success_may_be_unreported(b->served_at, o->now))
+		return true;
+	if (b->state == HEALTHY)
+		b->base.entered_at = o->now; /* remember blocked clients while they try */
+	client = failed_clients_add(&b->clients, report);
+	if (client->state == CLIENT_BLOCKED && !b->admits_probes)
+		return true;
+	if (is_probed(b) ? !is_forgiven(b, report->sign) : failed_client_take_turn(client, o->now))
+		handle(o, b, FAILURE);
+	if (b->state != HEALTHY)
+		note_failure(&b->outage, report, masquerades, o->now);
+	return true;
+}
+
+void tcp_health_success(struct outliers *o, const struct report *report)
+{
+	struct tcp_backend *b = outlier_find(&o->tcp, &report->rs), *any;
+
+	MAP_EACH(&o->tcp, any)
+		failed_clients_served(&any->clients, report, any == b);
+	if (!b)
+		return;
+	if (b->outage.ejections) /* a policy may have begun to block the probes */
+		b->admits_probes = false;
+	b->served_at = o->now;
+	failed_clients_block(&b->clients);
+	handle(o, b, SUCCESS);
+	node_health_success(o, b->base.id.node);
+}
+
+void tcp_health_probed(struct outliers *o, const struct rs_key *to, enum answer answer)
+{
+	struct tcp_backend *b = outlier_find(&o->tcp, to);
+
+	if (b && answer == ANSWER_NOT_RUN && b->probes.missed)
+		b->probes.missed--;
+	if (!b || answer == ANSWER_NOT_RUN || answer == ANSWER_NONE)
+		return;
+	b->probes.answer = answer;
+	b->probes.missed = 0;
+	if (answer_shows_life(answer))
+		node_health_success(o, b->base.id.node);
+	if (answer != ANSWER_ACCEPTED)
+		return;
+	b->admits_probes = true;
+	if (b->outage.ejections) /* its clients were right */
+		b->clients.n = 0;
+	failed_clients_block(&b->clients);
+	handle(o, b, SUCCESS);
+}
+
+/* Starts from scratch if the pod has left (listed NULL), or another one has its address. */
+static void identify(struct outliers *o, struct tcp_backend *b, const struct target *listed)
+{
+	if (!listed || !(target_covers(&b->base.id, listed) || target_covers(listed, &b->base.id))) {
+		b->clients.n = 0;
+		b->admits_probes = false;
+		handle(o, b, SUCCESS);
+	}
+	if (listed)
+		outlier_identify(o, &b->base, listed);
+}
+
+static void probe(struct outliers *o, struct tcp_backend *b)
+{
+	if (mono_set(b->outage.last)) {
+		CLEANUP(targets_fini) struct targets pods = o->backends_of(o->ctx, &b->outage.vs);
+
+		identify(o, b, targets_find(&pods, &b->base.id.at));
+	}
+	if (b->state == HEALTHY)
+		return;
+	b->probes.sent_at = o->due = o->now;
+	if (++b->probes.missed > 1)
+		b->probes.answer = ANSWER_NONE;
+	tcp_health_probed(o, &b->base.id.at, o->prober->probe(o->prober->ctx, &b->base.id.at));
+}
+
+/* The last answer is a failure, or n probes have had their time. */
+static bool probes_fail(struct outliers *o, const struct probes *probes, unsigned n)
+{
+	if (probes->answer)
+		return probes->answer != ANSWER_ACCEPTED;
+	return probes->missed > n || (probes->missed == n && outliers_elapsed(o, probes->sent_at, PROBE_GAP_MS));
+}
+
+static void probe_siblings_and_node(struct outliers *o, struct tcp_backend *b)
+{
+	CLEANUP(targets_fini) struct targets pods = o->backends_of(o->ctx, &b->outage.vs);
+
+	targets_shuffle(&pods, SIBLINGS + 1, o->here + (uint64_t)o->now.ms);
+	for (size_t i = 0; i < pods.list.n && b->siblings.n < b->siblings.wanted; i++) {
+		struct tcp_backend *sibling = outlier_get(&o->tcp, &pods.list.v[i].at, &blank, sizeof(blank));
+
+		if (!sibling || sibling == b)
+			continue;
+		if (sibling->state == HEALTHY)
+			identify(o, sibling, &pods.list.v[i]);
+		handle(o, sibling, SIBLING_FAILS);
+		b->siblings.at[b->siblings.n++] = sibling->base.id.at;
+	}
+	b->siblings.wanted = 0;
+	if (b->outage.sign != SIGN_RESET && b->probes.answer != ANSWER_REFUSED)
+		node_health_failure(o, b->base.id.node, false);
+}
+
+/* No NetworkPolicy stands between a node and its own pods, so those say nothing about the others. */
+static bool remote_sibling_accepts(const struct outliers *o, const struct tcp_backend *b)
+{
+	for (size_t i = 0; i < b->siblings.n; i++) {
+		const struct tcp_backend *sibling = outlier_find(&o->tcp, &b->siblings.at[i]);
+
+		if (sibling && sibling->probes.answer == ANSWER_ACCEPTED && sibling->base.id.node != o->here)
+			return true;
+	}
+	return false;
+}
+
+static enum proof find_proof(struct outliers *o, const struct tcp_backend *b)
+{
+	if (!probes_fail(o, &b->probes, SILENT_PROBES))
+		return PROOF_NONE;
+	if (b->admits_probes || b->base.id.node == o->here || b->probes.answer == ANSWER_NO_ROUTE)
+		return PROOF_PROBE;
+	/* Policies reject by ICMP, and that client waits a second in any case: give others time to succeed. */
+	if (b->outage.sign == SIGN_ICMP && !outliers_elapsed(o, b->outage.first, (int64_t)SILENT_PROBES * PROBE_GAP_MS))
+		return PROOF_NONE;
+	if (remote_sibling_accepts(o, b))
+		return PROOF_PROBE;
+	if (failed_clients_served_elsewhere(&b->clients))
+		return PROOF_CLIENT;
+	return b->outage.masquerades ? PROOF_MASQUERADED : PROOF_NONE;
+}
+
+/* Backends often fail together, and a client's retry must not meet the next one. Their probes began one later. */
+static void skip_failing_siblings(struct outliers *o, const struct tcp_backend *b)
+{
+	for (size_t i = 0; i < b->siblings.n; i++) {
+		struct tcp_backend *sibling = outlier_find(&o->tcp, &b->siblings.at[i]);
+
+		if (sibling && probes_fail(o, &sibling->probes, SILENT_PROBES - 1) &&
+		    (sibling->probes.answer == ANSWER_REFUSED) == (b->outage.sign == SIGN_RESET))
+			handle(o, sibling, FAILS_ALIKE);
+	}
+}
+
+static void step(struct outliers *o, struct tcp_backend *b)
+{
+	const bool undecided = !b->probes.answer && b->probes.missed < SILENT_PROBES;
+	enum proof proof;
+
+	if (times_out(o, b))
+		handle(o, b, TIMEOUT);
+	if (is_probed(b) && outliers_elapsed(o, b->probes.sent_at, undecided ? PROBE_GAP_MS : PROBE_PERIOD_MS))
+		probe(o, b);
+	if (b->state != SUSPECT && b->state != EJECTED)
+		return;
+	if (b->siblings.wanted && probes_fail(o, &b->probes, 1))
+		probe_siblings_and_node(o, b);
+	proof = find_proof(o, b);
+	if (proof > b->outage.proof) {
+		b->outage.proof = proof;
+		handle(o, b, CONFIRMED);
+	}
+	if (b->state == EJECTED && o->now.ms - b->base.entered_at.ms < RETRY_MS && remote_sibling_accepts(o, b))
+		skip_failing_siblings(o, b);
+}
+
+void tcp_health_run(struct outliers *o)
+{
+	struct tcp_backend *b, *active[OUTLIERS_MAX]; /* a step may add backends, and drop healthy ones */
+	size_t n = 0;
+
+	MAP_EACH(&o->tcp, b)
+		if (b->state != HEALTHY)
+			active[n++] = b;
+	for (size_t i = 0; i < n; i++)
+		step(o, active[i]);
+	MAP_EACH(&o->tcp, b) {
+		outlier_publish(o, &b->base, verdict_of(b));
+		b->base.idle = b->state == HEALTHY;
+		if (times_out(o, b) && b->base.idle)
+			outlier_drop(&o->tcp, &b->base);
+	}
+}
+
+struct mono tcp_health_failed_at(const struct outliers *o, const struct rs_key *at)
+{
+	const struct tcp_backend *b = outlier_find(&o->tcp, at);
+
+	return b ? b->outage.last : MONO_NEVER;
+}

@@ -1,0 +1,32 @@
+/* Ejects a TCP backend at which clients and probes fail, unless a policy may block them. Pure.
+ *
+ *   state      event                                     next state  action
+ *   any        SUCCESS of a client or a probe            HEALTHY
+ *   HEALTHY    FAILURE of a client                       SUSPECT     probe it, then its siblings and its node
+ *   HEALTHY    SIBLING_FAILS                             COMPARED    probe it
+ *   SUSPECT    CONFIRMED: probes fail, see find_proof()  EJECTED     weight 0
+ *   SUSPECT    TIMEOUT                                   UNPROVEN    stop probing
+ *   UNPROVEN   FAILURE                                   SUSPECT
+ *   UNPROVEN   TIMEOUT: no client has come               HEALTHY
+ *   EJECTED    TIMEOUT                                   HALF_OPEN   restore the weight
+ *   HALF_OPEN  FAILURE                                   EJECTED     weight 0, for twice as long
+ *   HALF_OPEN  FAILS_ALIKE: as a sibling just ejected    SKIPPED     weight 0, for the retry of that one's clients
+ *   HALF_OPEN  TIMEOUT: no client has come               HEALTHY
+ *   COMPARED   FAILURE                                   SUSPECT
+ *   COMPARED   FAILS_ALIKE                               SKIPPED
+ *   COMPARED   TIMEOUT                                   HEALTHY
+ *   SKIPPED    FAILURE                                   EJECTED
+ *   SKIPPED    TIMEOUT                                   HEALTHY, or back to HALF_OPEN
+ *
+ * Where no backend in service works, core/weight treats the ejected ones as half-open. */
+#pragma once
+#include "core/health/node_health.h"
+
+#define EJECTION_MAX_MS 60000 /* until a backend is half-open */
+
+/* masquerades: the virtual server, all its clients. False: the report is ignored, because the table is full. */
+bool tcp_health_failure(struct outliers *o, const struct report *report, bool masquerades);
+void tcp_health_success(struct outliers *o, const struct report *report);
+void tcp_health_probed(struct outliers *o, const struct rs_key *to, enum answer answer);
+void tcp_health_run(struct outliers *o);
+struct mono tcp_health_failed_at(const struct outliers *o, const struct rs_key *at); /* MONO_NEVER: it has worked since */
