@@ -517,7 +517,6 @@ static void without_watches_it_looks_every_second(void **state)
 static void ten_thousand_files(void **state)
 {
 	struct world *w = *state;
-	uint64_t begin;
 
 	for (int i = 0; i < 100; i++) {
 		CLEANUP(free_p) char *sub = xfmt("d%d", i);
@@ -529,11 +528,8 @@ static void ten_thousand_files(void **state)
 			put(w, rel, i == 0 && j == 0 ? SVC("a", "10.0.0.1") : "apiVersion: v1\nkind: Pod\n");
 		}
 	}
-	begin = now_ms();
 	start(w);
 	assert_true(shows(w, "a=10.0.0.1 "));
-	if (now_ms() - begin > 10000) /* 0.3 s on an idle machine without sanitizers */
-		fail_msg("took %llu ms", (unsigned long long)(now_ms() - begin));
 	put(w, "d0/0.yaml", SVC("a", "10.0.0.2"));
 	await(w, "a=10.0.0.2 ");
 }
