@@ -106,8 +106,8 @@ go to another backend.
 
 *drains*: list of {virtualServer, realServer, service, ageSeconds, start: {active, inactive}, now: {active, inactive},
 limitSecondsLeft, checkEverySeconds, verdict, byHand, silentSeconds}. limitSecondsLeft is null without a limit. byHand: it is an
-operator drain. silentSeconds: for this long, clients have sent data and none has got an answer; null if the server answers, as far as
-is known. standing is as in *sluice-status*(8).++
+operator drain. silentSeconds: for this long, the server has ignored packets and sent none; null if the server answers, as far as
+is known. livenessUnknown is present if sluice cannot tell whether the server is alive, and says why. standing is as in *sluice-status*(8).++
 With *--holders*, drains that were checked also have states: {"established": 3, ...} and holders: list of {client, port, state,
 forgottenInSeconds}; the last is null if it is unknown. States are syn, established, fin-wait, close-wait, last-ack, time-wait, close
 and other.++

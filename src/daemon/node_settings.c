@@ -3,7 +3,7 @@
 
 #include "base/log.h"
 #include "base/text.h"
-#include "core/drain/gone_pod.h"
+#include "core/drain/flow.h"
 #include "core/problem/problems.h"
 #include "daemon/cleanup.h"
 #include "kernel/ipvs/ipvs.h"

@@ -17,7 +17,6 @@
 #include "daemon/second_try.h"
 #include "daemon/listeners.h"
 #include "daemon/node_settings.h"
-#include "daemon/notify_clients.h"
 #include "daemon/process.h"
 #include "daemon/history_saver.h"
 #include "daemon/rollouts.h"
@@ -28,6 +27,7 @@
 #include "daemon/tenure.h"
 #include "kernel/inspect/host_info.h"
 #include "kernel/linux/linux.h"
+#include "kernel/linux/wire.h"
 #include "serve/metrics.h"
 #include "source/source.h"
 
@@ -332,6 +332,20 @@ static enum nodes_known list_nodes(void *ctx, struct mono since)
 	return source->v->list_nodes ? source->v->list_nodes(source, since) : NODES_CURRENT;
 }
 
+/* A missing right to open raw sockets is no reason not to serve. */
+static void open_wire(const struct run *run, struct reconcile_options *options)
+{
+	struct err err;
+
+	if (wire_linux_open(run->kernel, &options->wire, &err) < 0) {
+		log_warn("conntrack: %s: dead backends will not be noticed", err.text);
+	} else if (strcmp(run->config->notify_clients, "on") == 0) {
+		options->notifies = wire_linux_open_raw(options->wire, &err) == 0;
+		if (!options->notifies)
+			log_warn("%s: clients that only wait will not notice a cut (--notify-clients=off accepts that)", err.text);
+	}
+}
+
 static void open_reconcile(struct run *run)
 {
 	struct reconcile_options options = config_reconcile(run->config, run->node);
@@ -342,7 +356,8 @@ static void open_reconcile(struct run *run)
 		err_wrap(&err, "connections get no second try (--second-try=off accepts that)");
 	}
 	options.facts.traffic.yields = !options.facts.traffic.untracked && proxy_translates(&run->calico);
-	options.wire = notify_clients_open(run->config);
+	if (!options.facts.traffic.untracked)
+		open_wire(run, &options);
 	options.before_cut = node_settings_keep_sysctls;
 	options.before_cut_ctx = &run->settings;
 	options.list_nodes = list_nodes;

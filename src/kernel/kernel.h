@@ -99,7 +99,6 @@ bool kernel_traffic_equal(const struct kernel_traffic *a, const struct kernel_tr
 struct kernel_flows {
 	VEC(struct flow) rows;
 	uint32_t n[FLOW_STATES];  /* of all connections, also those that rows has no room for */
-	bool uncounted;           /* the kernel is not counting the packets of real servers now */
 };
 struct kernel;
 struct kernel_vtbl {

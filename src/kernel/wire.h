@@ -15,6 +15,10 @@ enum wire_segment {
 	WIRE_END,          /* a reset in the client's name, which ends both entries. The server ignores it */
 };
 
+/* The acknowledgement number of those segments, and so the sequence number of a reset that answers one. Such a reset may come
+ * from a router that has forgotten a live connection, so the packet filter drops it. */
+#define WIRE_ACK 0x736c7569u
+
 /* A prompted connection. */
 struct wire_probe {
 	struct connection connection;
@@ -25,27 +29,34 @@ struct wire_probe {
 };
 #define WIRE_PROBES_MAX 125
 
+enum wire_table { WIRE_NONE, WIRE_CONNTRACK, WIRE_IPVS };
 typedef void connection_fn(void *ctx, const struct connection *connection);
 
 struct wire;
 struct wire_vtbl {
-	/* Calls each() for the open TCP connections of the node that have another server than their destination. */
-	void (*list)(struct wire *w, connection_fn *each, void *ctx);
-	/* The same in parts. False: this was the last part, and the next call begins again. */
-	bool (*sweep)(struct wire *w, connection_fn *each, void *ctx);
+	/* Calls each() for the next slice of a table; a change of table begins anew. Returns 1 if there is more,
+	 * 0 at its end, or a negative errno. A connection may be missing or come twice. conntrack gives those with another
+	 * server than their destination. IPVS gives established TCP connections, and only their addresses. */
+	int (*walk)(struct wire *w, enum wire_table table, connection_fn *each, void *ctx);
+	/* Reads connection->flow again, with the timeouts of the last walk. False: conntrack does not have it. */
+	bool (*fetch)(struct wire *w, struct connection *connection);
+	bool (*counts_packets)(struct wire *w); /* does IPVS update the counters of real servers? */
+	bool (*is_blackholed)(struct wire *w, const struct connection *connection); /* the route to its client */
 
 	/* Lets a notice and its answer pass this node's firewalls: gives conntrack a closed connection between client and service
 	 * address, for some seconds. False: it has an entry for them already, or cannot make one. */
 	bool (*track)(struct wire *w, const struct connection *connection);
 	/* Sets client_quiet and server_quiet of the connection. Changes neither its state nor its timeout. */
 	void (*mark)(struct wire *w, const struct connection *connection);
+	/* Makes the entry established again, for flow.tracked_s. */
+	void (*reopen)(struct wire *w, const struct connection *connection);
 	/* False: it was not sent, perhaps because a rule of this node has dropped it. */
 	bool (*send)(struct wire *w, const struct connection *connection, enum wire_segment segment);
 
-	/* From now on collects the ACKs of these clients, and no others. Each packet of the node costs more until n is 0. */
-	void (*listen)(struct wire *w, const struct wire_probe *probes, size_t n);
-	/* Repeats each ACK that has come as a keepalive in the client's name, and sets sent. */
-	void (*keep_alive)(struct wire *w, struct wire_probe *probes, size_t n);
+	/* Collects the ACKs of these clients, and no others. Each packet of the node costs more until probes is NULL. */
+	void (*listen)(struct wire *w, struct wire_probe *const *probes, size_t n);
+	/* Repeats each ACK that has come as a keepalive in the client's name, and sets sent. True: all are sent. */
+	bool (*keep_alive)(struct wire *w, struct wire_probe *const *probes, size_t n);
 
 	void (*free)(struct wire *w);
 };

@@ -207,8 +207,9 @@ static void record(struct reconcile *r, const char *service, const struct op *op
 	history_note(&r->history, service, text, pass_now(r));
 }
 
-static void take_result(struct reconcile *r, const struct op *op, struct op_result result, uint32_t notified)
+static void take_result(struct reconcile *r, const struct op *op, struct op_result result)
 {
+	const uint32_t notified = result.code == 0 ? observer_notify(&r->observer, op, pass_now(r)) : 0;
 	const bool many = are_many(r);
 	struct mono now = pass_now(r);
 	struct text text = { 0 };
@@ -236,6 +237,8 @@ static void take_result(struct reconcile *r, const struct op *op, struct op_resu
 	}
 	if (vs && (!s.done || op->kind == OP_SERVE || op->kind == OP_UNSERVE || op->kind == OP_VS_ADD || op->kind == OP_VS_SET))
 		service_problems_recheck_vs(r, &op->vs);
+	if (vs && vs->n_draining)
+		schedule_check(r, vs, now);
 	r->counters.ops[op->kind][end]++;
 	r->pass.done += end == OP_DONE;
 	if (s.drain_ended && vs)
@@ -293,7 +296,6 @@ static void send_some(struct reconcile *r)
 {
 	struct op *ops = r->pass.plan.ops.v, chunk[KERNEL_OPS_MAX];
 	struct op_result results[KERNEL_OPS_MAX];
-	struct notice_list clients[KERNEL_OPS_MAX];
 	enum op_kind kind = ops[r->pass.next].kind;
 	size_t n = 0, most = call_size(r, kind);
 	bool cut = false;
@@ -305,6 +307,8 @@ static void send_some(struct reconcile *r)
 			leave_out(r, &ops[r->pass.next]);
 			continue;
 		}
+		if (!observer_may_send(&r->observer, &ops[r->pass.next], pass_now(r)))
+			continue;
 		chunk[n++] = ops[r->pass.next];
 		if (kind == OP_UNSERVE)
 			chunk[n - 1].last_on_ip = plan_last_on_ip(&chunk[n - 1], &r->observed);
@@ -324,13 +328,12 @@ static void send_some(struct reconcile *r)
 		return;
 	}
 	memset(results, 0, n * sizeof(*results));
-	notices_list(r, chunk, n, clients);
 	call_kernel(r, chunk, n, results);
 	log_hold();
 	for (size_t i = 0; i < n; i++) {
 		if (results[i].code == 0)
 			count_own_change(r, &chunk[i]);
-		take_result(r, &chunk[i], results[i], notices_queue(r, &chunk[i], results[i].code == 0, &clients[i]));
+		take_result(r, &chunk[i], results[i]);
 	}
 	log_release();
 	address_use_after(r, chunk, n);
@@ -342,7 +345,6 @@ void apply_step(struct reconcile *r)
 	if (!r->pass.next && are_many(r))
 		tell_sums(r);
 	send_some(r);
-	r->reads.drains_due = pass_now(r);
 	if (r->pass.next < r->pass.plan.ops.n)
 		return;
 	if (are_many(r))
@@ -380,16 +382,22 @@ static void journal_linger(struct reconcile *r, struct seen_addr *addr)
 		journal_drop(r->journal, &e);
 }
 
+/* A Service that is deleted or comes back while all its backends drain needs no operation, but a new deadline in the journal. */
+void apply_planned_drains(void *ctx, struct seen_vs *vs)
+{
+	struct reconcile *r = ctx;
+
+	schedule_check(r, vs, pass_now(r));
+	if (r->journal)
+		journal_gone(r, vs);
+}
+
 void apply_journal_lifetimes(struct reconcile *r)
 {
 	struct seen_addr *addr;
-	struct seen_vs *draining;
 
 	if (!r->journal || r->dry)
 		return;
-	/* A Service that is deleted or comes back while all its backends drain needs no operation, but a new deadline in the journal. */
-	for (draining = r->observed.draining; draining; draining = draining->next_draining)
-		journal_gone(r, draining);
 	for (size_t i = 0; i < r->pass.plan.ops.n; i++) {
 		const struct op *op = &r->pass.plan.ops.v[i];
 		struct seen_vs *vs = op->vs.proto ? observed_vs(&r->observed, &op->vs) : NULL;

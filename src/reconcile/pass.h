@@ -1,20 +1,20 @@
 /* The state that the files of the reconciler share, and the steps of a turn. Only for src/reconcile; others use reconcile.h. */
 #pragma once
+#include "core/drain/check_queue.h"
 #include "core/status/traffic.h"
 #include "core/plan/plan.h"
 #include "core/status/history.h"
 #include "core/plan/ack.h"
 #include "core/status/counters.h"
 #include "store/journal.h"
-#include "reconcile/clients.h"
 #include "reconcile/health/detectors.h"
 #include "reconcile/new_addresses.h"
+#include "reconcile/observer/observer.h"
 #include "reconcile/reconcile.h"
 #include "core/status/drain_samples.h"
 
 #define READS_PER_TURN 64
-#define CHECKS_PER_TURN 1000 /* of drains; each turn goes through the list of drains, and plans */
-#define ASKING_US 20000 /* the time for questions to conntrack in one turn */
+#define CHECKS_PER_TURN 250 /* of drains */
 #define COMPILES_PER_TURN 250
 #define PAST_DRAINS 64
 #define COUNTED_NOW 256 /* up to this many virtual servers are read for a view; more only by the audit */
@@ -61,14 +61,14 @@ struct pass {
 	struct mono wake;  /* when the last plan has to be looked at again */
 };
 
-/* read.c, read_conntrack.c */
+/* read.c */
 struct reads {
 	struct retry retry;         /* of lists */
 	struct kernel_rss rss;      /* kept for its memory */
 	struct catch_alls catch_alls; /* of the last list */
 	bool filter_intact;         /* result of the last read of the filter */
 	int64_t vs_count;           /* how many virtual servers the kernel should have, if no other process made or deleted any */
-	struct mono drains_due;     /* no drain needs a check before; a plan or an operation sets it to the present */
+	struct check_queue checks;  /* virtual servers with drains */
 	struct mono count_next;
 	struct mono passive_checks_next;   /* reconcile_passive_checks() does nothing before */
 	VEC(struct vs_key) audit;   /* virtual servers that this audit reads */
@@ -76,8 +76,6 @@ struct reads {
 	struct mono audit_began, audit_next, audit_done; /* audit_done: end of the last complete one */
 	struct mono list_next;      /* no audit before then lists the virtual servers */
 	int64_t check_cost_us;      /* of checking one drain: drain_cost() */
-	int64_t ask_cost_us;        /* of asking conntrack once */
-	int64_t asked_us;           /* of all questions to conntrack */
 };
 
 /* Drains that are over, and the connection counts of all drains. */
@@ -145,7 +143,7 @@ struct reconcile {
 	struct starting start;
 	struct pass pass;
 	struct reads reads;
-	struct clients clients;
+	struct observer observer;
 	struct ended ended;
 	struct measures measures;
 	struct health health;
@@ -220,17 +218,12 @@ MUST_CHECK int prepare_device(struct reconcile *r); /* creates device and filter
 void read_count(struct reconcile *r);        /* if due: has another process made or deleted virtual servers? */
 void count_own_change(struct reconcile *r, const struct op *op); /* we made or deleted one */
 bool read_stale(struct reconcile *r);        /* reads stale entries that are due; true: something was read */
+void schedule_check(struct reconcile *r, struct seen_vs *vs, struct mono at); /* of its drains, at the latest then */
 bool check_drains(struct reconcile *r);       /* checks drains that are due; true: there were some */
 bool read_audit(struct reconcile *r);        /* one step of the audit if due; true: something was read */
 struct mono read_due(const struct reconcile *r);
 
-/* read_conntrack.c: questions to conntrack. */
-void check_closed(struct reconcile *r, struct seen_vs *vs); /* are its drains' remaining connections closed? After read_vs() */
-void check_dead_backends(struct reconcile *r, struct seen_vs *vs); /* do its draining backends still answer? */
-void check_idle(struct reconcile *r, struct seen_vs *vs); /* have the connections of its drains been idle for too long? */
-int64_t dead_limit_of(const struct reconcile *r, const struct seen_vs *vs); /* how long a draining backend may leave all clients without an answer; LIMIT_NONE */
-bool check_flushes(struct reconcile *r);      /* true: the kernel has forgotten the connections of a deleted server */
-struct mono flushes_due(const struct reconcile *r);
+/* query/holders.c */
 void read_holders(const struct reconcile *r, struct view *view, const struct view_query *ask); /* adds the clients that hold drains, as many as time allows */
 
 /* start.c. True: a step was done; false: waiting for a retry. */
@@ -247,6 +240,7 @@ void address_use_after(const struct reconcile *r, const struct op *ops, size_t n
 /* apply.c: sends the next operations of the pass. */
 void apply_step(struct reconcile *r);
 void apply_journal_vs(struct reconcile *r, struct seen_vs *vs); /* notes that it is ours, and its drain policy */
+void apply_planned_drains(void *r, struct seen_vs *vs); /* for struct plan_settings */
 void apply_journal_lifetimes(struct reconcile *r); /* after a plan: notes new deadlines */
 
 /* operator_drain.c */

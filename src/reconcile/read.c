@@ -88,13 +88,13 @@ static struct mono vs_due(struct seen_vs *vs)
 	return due;
 }
 
-/* Returns whether it is due now. */
-static bool note_due(struct reconcile *r, struct seen_vs *vs, struct mono now)
+/* An entry of the queue counts only if it has the time in check_at. */
+void schedule_check(struct reconcile *r, struct seen_vs *vs, struct mono at)
 {
-	const struct mono due = retry_waits(&vs->retry, now) ? vs->retry.at : vs_due(vs);
-
-	r->reads.drains_due = mono_min(r->reads.drains_due, due);
-	return mono_reached(due, now);
+	if (!mono_set(at) || (vs->check_at.ms && vs->check_at.ms <= at.ms))
+		return;
+	vs->check_at = at;
+	check_queue_add(&r->reads.checks, (struct queued_check){ at, vs->key });
 }
 
 static void read_rss(struct reconcile *r, struct seen_vs *vs, bool for_drains)
@@ -107,8 +107,7 @@ static void read_rss(struct reconcile *r, struct seen_vs *vs, bool for_drains)
 	/* One dump may skip rows that exist, so a second one decides. */
 	if (rc == 0 && again)
 		rc = list_rss(r, vs, false, &again, &err);
-	if (vs->n_draining)
-		(void)note_due(r, vs, pass_now(r));
+	schedule_check(r, vs, vs_due(vs));
 	if (rc == 0)
 		return;
 	vs->stale = true;
@@ -119,7 +118,7 @@ static void read_rss(struct reconcile *r, struct seen_vs *vs, bool for_drains)
 	failure_raise(r, FAILURE_VS, &vs->key, err.text);
 }
 
-/* Also counts the connections of drains. It must not postpone their next check, because only a check queries conntrack. */
+/* Also counts the connections of drains. It must not postpone their next check, because only a check tells the observer. */
 void read_vs(struct reconcile *r, struct seen_vs *vs)
 {
 	const struct mono due = vs_due(vs);
@@ -130,7 +129,7 @@ void read_vs(struct reconcile *r, struct seen_vs *vs)
 		return;
 	SEEN_EACH_DRAIN(vs, rs)
 		rs->drain->next_check = mono_min(rs->drain->next_check, due);
-	r->reads.drains_due = mono_min(r->reads.drains_due, due);
+	schedule_check(r, vs, due);
 }
 
 static int list_failed(struct reconcile *r, const char *what, int rc, const struct err *err)
@@ -413,11 +412,8 @@ static void after_check(struct reconcile *r, struct seen_vs *vs)
 static void check(struct reconcile *r, struct seen_vs *vs)
 {
 	read_rss(r, vs, true);
-	check_closed(r, vs);
-	check_dead_backends(r, vs);
-	check_idle(r, vs);
+	observer_check(&r->observer, vs, pass_now(r));
 	after_check(r, vs);
-	observed_weigh(&r->observed, vs);
 }
 
 /* took_us: the cost of n checks. Many checks weigh more in the average than few. */
@@ -430,26 +426,31 @@ static void weigh_cost(struct reconcile *r, int64_t took_us, size_t n)
 bool check_drains(struct reconcile *r)
 {
 	struct mono now = pass_now(r);
-	const int64_t asked_us = r->reads.asked_us; /* without questions to conntrack, which have their own limit */
-	struct seen_vs *vs, *next;
-	int64_t began_us = 0;
-	size_t n = 0;
+	VEC(struct seen_vs *) taken = { 0 }; /* all before any check: one can stay due until a plan has acted */
+	int64_t began_us;
 
-	if (!mono_reached(r->reads.drains_due, now))
-		return false;
-	r->reads.drains_due = MONO_NEVER;
-	DL_FOREACH_SAFE2(r->observed.draining, vs, next, next_draining) {
-		if (!note_due(r, vs, now) || vs->stale) /* before its check, so that the next turn goes on with the rest */
+	while (taken.n < per_turn(r, CHECKS_PER_TURN) && mono_reached(check_queue_due(&r->reads.checks), now)) {
+		const struct queued_check next = check_queue_take(&r->reads.checks);
+		struct seen_vs *vs = observed_vs(&r->observed, &next.vs);
+		struct mono due;
+
+		if (!vs || vs->check_at.ms != next.at.ms)
 			continue;
-		if (!n)
-			began_us = mono_cpu_us();
-		check(r, vs);
-		if (++n >= per_turn(r, CHECKS_PER_TURN) || r->reads.asked_us - asked_us > ASKING_US)
-			break;
+		vs->check_at.ms = 0;
+		due = retry_waits(&vs->retry, now) ? vs->retry.at : vs_due(vs);
+		if (!mono_reached(due, now))
+			schedule_check(r, vs, due);
+		else if (!vs->stale) /* otherwise read_stale() schedules it */
+			*vec_push(&taken) = vs;
 	}
-	if (n)
-		weigh_cost(r, mono_cpu_us() - began_us - (r->reads.asked_us - asked_us), n);
-	return n > 0;
+	if (!taken.n)
+		return false;
+	began_us = mono_cpu_us();
+	for (size_t i = 0; i < taken.n; i++)
+		check(r, taken.v[i]);
+	weigh_cost(r, mono_cpu_us() - began_us, taken.n);
+	free(taken.v);
+	return true;
 }
 
 /* If the kernel sends notifications, addresses and filter are read after one, and not again here. Asks for them even if they were
@@ -521,7 +522,7 @@ bool read_audit(struct reconcile *r)
 
 struct mono read_due(const struct reconcile *r)
 {
-	struct mono due = mono_min(mono_min(r->reads.audit_next, r->reads.vs_count < 0 ? MONO_NEVER : r->reads.count_next), flushes_due(r));
+	struct mono due = mono_min(r->reads.audit_next, r->reads.vs_count < 0 ? MONO_NEVER : r->reads.count_next);
 
 	if (r->observed.vss_stale || r->observed.addrs_stale || r->observed.filter_stale)
 		due = mono_min(due, r->reads.retry.at);
@@ -531,5 +532,5 @@ struct mono read_due(const struct reconcile *r)
 		due = mono_min(due, (struct mono){ (next_ms + COUNT_MS - 1) / COUNT_MS * COUNT_MS });
 		due = mono_min(due, mono_after(r->reads.audit_began, share));
 	}
-	return mono_min(due, r->reads.drains_due);
+	return mono_min(due, check_queue_due(&r->reads.checks));
 }

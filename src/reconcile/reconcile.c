@@ -46,6 +46,11 @@ struct reconcile *reconcile_new(const struct reconcile_options *options, struct 
 		.clock = options->clock, .clock_ctx = options->clock_ctx, .recheck = service_problems_recheck, .recheck_ctx = r,
 		.makes_checks = options->check_backends,
 	};
+	r->observer = (struct observer){
+		.wire = options->wire, .observed = &r->observed, .model = r->model, .facts = &r->facts.now,
+		.counters = &r->counters, .dead_limit_ms = options->facts.drain.dead_limit_ms,
+		.notifies = options->notifies, .keeps_idle = options->keeps_idle, .synced = options->synced,
+	};
 	r->open.started_at = r->open.update_at = MONO_NEVER;
 	problems_listen(&r->problems, (struct problem_listener){ problem_log, r });
 	operator_load(r);
@@ -65,9 +70,8 @@ void reconcile_free(struct reconcile *r)
 	kernel_rss_fini(&r->reads.rss);
 	if (r->options.wire)
 		r->options.wire->v->free(r->options.wire);
-	notices_fini(&r->clients.notices);
-	free(r->clients.probes.v);
-	free(r->clients.prompted_at.v);
+	observer_fini(&r->observer);
+	free(r->reads.checks.heap.v);
 	free(r->reads.catch_alls.list.v);
 	observed_fini(&r->observed);
 	wanted_free(r->wanted);
@@ -431,6 +435,8 @@ static void plan(struct reconcile *r)
 		.address_linger_ms = r->options.address_linger_ms,
 		.overrides = &r->overrides,
 		.max_work = r->dry ? 0 : plan_part(r),
+		.planned_drains = r->dry ? NULL : apply_planned_drains,
+		.ctx = r,
 	};
 
 	settings.elements = r->elements.list.v;
@@ -446,7 +452,6 @@ static void plan(struct reconcile *r)
 	wanted_next_generation(r->wanted);
 	r->pass.next = r->pass.done = 0;
 	r->pass.wake = mono_min(mono_min(r->pass.plan.wake, wake), r->lists.brake_until);
-	r->reads.drains_due = pass_now(r);
 	r->counters.passes++;
 }
 
@@ -492,7 +497,6 @@ static struct mono step(struct reconcile *r)
 		return now;
 	}
 	checked = check_drains(r); /* decide at once, not after all others were read */
-	checked = check_flushes(r) || checked;
 	if (planning_due(r)) {
 		reconcile_plan(r);
 		apply_journal_lifetimes(r);
@@ -528,5 +532,5 @@ struct mono reconcile_turn(struct reconcile *r)
 		r->open.update_at = mono_after(now, PROBLEMS_LATE_MS);
 	if (!mono_set(r->open.started_at) && mono_set(r->counters.done_at))
 		r->open.started_at = now;
-	return mono_min(mono_min(due, notices_step(r)), mono_min(keepalives_step(r), vanished_step(r)));
+	return r->phase == PHASE_RUN ? mono_min(due, observer_step(&r->observer, pass_now(r))) : due;
 }

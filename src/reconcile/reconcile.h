@@ -33,8 +33,9 @@ struct reconcile_options {
 	bool refuse_if_all_fail;        /* if all backends of a virtual server fail their checks; false: they all stay in service */
 	bool second_try;                /* hold refusals back, and eject backends */
 	bool synced;                    /* connections of other directors count here too */
-	bool keeps_idle;                /* IPVS keeps idle connections longer than by default: see core/drain/gone_pod.h */
-	struct wire *wire;              /* the reconciler takes it; NULL: clients are sent nothing */
+	bool keeps_idle;                /* IPVS keeps idle connections longer than by default: see observer/scan.c */
+	struct wire *wire;              /* the reconciler takes it; NULL: connections are not tracked */
+	bool notifies;                  /* wire may send segments */
 	bool verbose;                   /* log each check of each drain */
 	/* Makes sure that the kernel resets connections of deleted servers (sysctl expire_nodest_conn). Called before real servers are deleted that
 	 * may have connections; may be NULL. */

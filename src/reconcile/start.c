@@ -156,6 +156,7 @@ static bool take_lifetime(struct reconcile *r, const struct journal_entry *e)
 		seen_drain_begin(&r->observed, vs, rs, e->since, pass_now(r));
 		rs->drain->limit_at = e->until;
 		rs->uid = e->uid;
+		schedule_check(r, vs, pass_now(r));
 		return true;
 	case JOURNAL_GONE:
 		if (!vs || !vs->present || !vs->ours || wanted_find(r->wanted, &e->vs, NULL))
@@ -242,7 +243,6 @@ void start_lifetimes(struct reconcile *r)
 	r->start.unread_drains = false;
 	each_entry(r, take_lifetime);
 	go_on_leaving(r);
-	r->reads.drains_due = pass_now(r);
 }
 
 bool start_lead(struct reconcile *r)

@@ -166,6 +166,8 @@ static json_t *view_drain(const struct view_drain *drain)
 			 "checkEverySeconds", status_seconds(drain->period_ms), "verdict", status_word(drain->verdict));
 	(void)json_object_set_new(object, "byHand", json_boolean(drain->by_operator));
 	(void)json_object_set_new(object, "silentSeconds", status_seconds(drain->silent_ms));
+	if (drain->doubt)
+		(void)json_object_set_new(object, "livenessUnknown", json_string(drain->doubt));
 	if (drain->check)
 		(void)json_object_set_new(object, "check", check_json(drain->check));
 	(void)json_object_set_new(object, "standing", standing_json(&row));

@@ -3,6 +3,7 @@
 #include "contract/contract.h"
 
 #include "kernel/linux/linux.h"
+#include "kernel/linux/wire.h"
 #include "kernel/sysctl.h"
 
 #include <fcntl.h>
@@ -49,13 +50,17 @@ static bool begin(struct contract *c, bool real, bool clients, struct err *err)
 	if (!real) {
 		c->fake = fake_kernel_new();
 		c->k = fake_port(c->fake);
+		c->wire = fake_wire(c->fake);
 		return true;
 	}
 	if (clients)
 		c->traffic = traffic_new();
 	else if (unshare(CLONE_NEWNET) < 0 || !loopback_up())
 		return err_set(err, -1, "a network namespace: %m") == 0;
-	return kernel_linux_open(&options, &c->k, err) == 0 && (!clients || sysctl_apply(&sysctls, nothing, NULL, err) == 0);
+	if (kernel_linux_open(&options, &c->k, err) < 0)
+		return false;
+	return !clients || (sysctl_apply(&sysctls, nothing, NULL, err) == 0 && wire_linux_open(c->k, &c->wire, err) == 0 &&
+			    wire_linux_open_raw(c->wire, err) == 0);
 }
 
 static bool one(const struct contract_test *test, bool real)
@@ -71,6 +76,8 @@ static bool one(const struct contract_test *test, bool real)
 	ok = c.failure.n == 0;
 	(void)printf("%s %s%s%s\n", ok ? "ok  " : "FAIL", test->name, ok ? "" : ": ", text_str(&c.failure));
 	(void)fflush(stdout);
+	if (c.wire)
+		c.wire->v->free(c.wire);
 	if (c.k)
 		c.k->v->free(c.k);
 	fake_kernel_free(c.fake);
@@ -81,7 +88,8 @@ static bool one(const struct contract_test *test, bool real)
 
 int main(int argc, char **argv)
 {
-	const struct contract_test *const tables[] = { contract_ipvs, contract_net, contract_bind, contract_rounds, contract_flows };
+	const struct contract_test *const tables[] = { contract_ipvs, contract_net, contract_bind, contract_rounds, contract_flows,
+						       contract_wire };
 	bool real = argc > 1 && !strcmp(argv[1], "--real");
 	const char *only = argc > 1 + real ? argv[1 + real] : NULL;
 	const bool quick = only && !strcmp(only, "-q"); /* all but the rounds */

@@ -6,6 +6,7 @@
 /* What a test works with: a kernel without any objects. hand_…() changes it like another program. */
 struct contract {
 	struct kernel *k;
+	struct wire *wire;        /* for tests with clients */
 	struct fake_kernel *fake; /* NULL: the real kernel, in the test's own network namespace */
 	struct traffic *traffic;  /* real kernel only, for tests with clients; the test then runs in the node's namespace */
 	struct text failure;      /* empty: no failure so far */
@@ -20,6 +21,7 @@ struct contract_test {
 
 /* Tables of tests; the last entry has a NULL name. */
 extern const struct contract_test contract_ipvs[], contract_net[], contract_bind[], contract_rounds[], contract_flows[];
+extern const struct contract_test contract_wire[];
 
 void contract_fail(struct contract *c, const char *file, int line, const char *fmt, ...) PRINTF(4, 5);
 /* Ends the test as failed if the condition is false. */
@@ -98,6 +100,11 @@ void hand_datagram(struct contract *c, const char *client, const char *vs);     
 void hand_half_close(struct contract *c, const char *client);
 void hand_close(struct contract *c, const char *client);
 void hand_reset(struct contract *c, const char *client);
+void hand_send(struct contract *c, const char *client);        /* one byte */
+void hand_silence(struct contract *c, const char *rs, bool silent); /* the first server drops all TCP */
+void hand_deafen(struct contract *c, const char *client);      /* the clients' firewall drops prompts */
+void hand_remove_client(struct contract *c, const char *client); /* conntrack is flushed, and the client gets a blackhole route */
+bool hand_was_reset(struct contract *c, const char *client);
 void hand_wait(struct contract *c, int ms);
 void hand_short_idle(struct contract *c); /* IPVS soon forgets idle connections that are made from now on… */
 void hand_wait_idle(struct contract *c);  /* …and this waits until it has */

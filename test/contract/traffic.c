@@ -2,10 +2,13 @@
  * namespaces around the node. */
 #include "contract/contract.h"
 
+#include "kernel/netlink.h"
 #include "vm/harness/client.h"
 #include "vm/harness/server.h"
 
 #include <errno.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/netfilter/nfnetlink_conntrack.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -139,6 +142,65 @@ void hand_reset(struct contract *c, const char *client)
 		conn_reset(find(c, client));
 	else if (fake_reset(c->fake, client) < 0)
 		abort();
+}
+
+void hand_send(struct contract *c, const char *client)
+{
+	if (c->fake ? fake_send(c->fake, client) < 0 : send(find(c, client)->fd, "x", 1, 0) != 1)
+		abort();
+}
+
+static void filter_input(struct contract *c, enum place place, const char *rule)
+{
+	world_must(c->traffic->w, place, "nft 'flush ruleset; table inet t { chain in { type filter hook input priority 0; %s; }; }'", rule);
+}
+
+void hand_silence(struct contract *c, const char *rs, bool silent)
+{
+	const struct rs_key key = rs_of(rs);
+
+	if (c->fake)
+		fake_mute(c->fake, &key, silent);
+	else
+		filter_input(c, BACKEND1, silent ? "meta l4proto tcp drop" : "accept");
+}
+
+void hand_deafen(struct contract *c, const char *client)
+{
+	if (!c->fake)
+		filter_input(c, CLIENT, "tcp flags & syn == syn drop");
+	else if (fake_deafen(c->fake, client) < 0)
+		abort();
+}
+
+void hand_remove_client(struct contract *c, const char *client)
+{
+	CLEANUP(nl_batch_fini) struct nl_batch flush = { 0 };
+	const struct rs_key key = rs_of(client);
+	const struct nfgenmsg all = { 0 };
+	char ip[IP_TEXT];
+	struct nl_sock nl;
+	int code;
+
+	if (c->fake) {
+		(void)fake_trouble(c->fake, client, FAKE_REMOVED);
+		return;
+	}
+	world_must(c->traffic->w, NODE, "ip route add blackhole %s", ip_format(&key.ip, ip));
+	need(nl_open(&nl, NETLINK_NETFILTER, NULL) == 0, "no netlink socket");
+	nl_batch_end(&flush, nl_batch_put(&flush, NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_DELETE, 0, &all, sizeof(all), 0));
+	nl_apply(&nl, &flush, 1, &code);
+	nl_close(&nl);
+	need(code == 0, "flush conntrack: %s", strerror(-code));
+}
+
+bool hand_was_reset(struct contract *c, const char *client)
+{
+	char byte;
+
+	if (c->fake)
+		return strcmp(fake_notified_word(c->fake, client), "nobody") != 0;
+	return recv(find(c, client)->fd, &byte, 1, MSG_DONTWAIT) < 0 && errno == ECONNRESET;
 }
 
 void hand_wait(struct contract *c, int ms)

@@ -55,7 +55,8 @@ void conn_counts(const struct fake_kernel *f, const struct vs_key *vs, const str
 {
 	*ret = (struct rs_row){ .key = rs->key, .attrs.forwarding = rs->forwarding, .attrs.weight = rs->weight,
 				.active = rs->active, .inactive = rs->inactive,
-				.packets = { rs->packets[0], rs->packets[1] }, .connections = rs->connections };
+				.packets = { rs->packets[0], rs->packets[1] }, .bytes = { rs->bytes[0], rs->bytes[1] },
+				.connections = rs->connections };
 	for (size_t i = 0; i < f->conns.n; i++) {
 		const struct fake_conn *c = &f->conns.v[i];
 
@@ -90,7 +91,7 @@ void conn_client(const struct fake_kernel *f, const struct fake_conn *c, struct 
 
 bool conn_flow(const struct fake_kernel *f, const struct fake_conn *c, struct flow *ret)
 {
-	const bool stalled = c->stalled && c->state == CONN_OPEN;
+	const bool stalled = (c->stalled || c->lagged) && c->state == CONN_OPEN;
 	int64_t left_ms;
 
 	if (!has_entry(c) || c->untracked)
@@ -99,7 +100,8 @@ bool conn_flow(const struct fake_kernel *f, const struct fake_conn *c, struct fl
 	if (left_ms <= 0)
 		return false;
 	*ret = (struct flow){ .state = (uint8_t)clocks_of(c)->word, .tracked_s = (uint32_t)(left_ms / 1000), .stalled = stalled,
-			      .unanswered = c->unanswered, .client_quiet = c->client_quiet, .server_quiet = c->server_quiet };
+			      .unanswered = c->unanswered, .unheard = c->stalled,
+			      .client_quiet = c->client_quiet, .server_quiet = c->server_quiet };
 	conn_client(f, c, ret);
 	if (ret->state == FLOW_ESTABLISHED) /* computed from the IPVS timeout, which ends first */
 		left_ms = c->expires.ms - f->now.ms;
@@ -348,7 +350,7 @@ void fake_mute(struct fake_kernel *f, const struct rs_key *rs, bool mute)
 
 bool conn_is_mute(const struct fake_kernel *f, const struct fake_conn *c)
 {
-	return find_mute(f, &c->rs) < f->mutes.n;
+	return c->lost || find_mute(f, &c->rs) < f->mutes.n;
 }
 
 void conn_renew(struct fake_kernel *f, struct fake_conn *c)
@@ -357,20 +359,30 @@ void conn_renew(struct fake_kernel *f, struct fake_conn *c)
 	c->expires = mono_after(f->now, life_ms(f, c));
 }
 
+void conn_count(const struct fake_kernel *f, const struct fake_conn *c, int back, uint32_t packets, uint32_t size)
+{
+	const struct fake_vs *vs = table_vs(f, &c->vs);
+	struct fake_rs *rs = vs ? table_rs(vs, &c->rs) : NULL;
+
+	if (rs) {
+		rs->packets[back] += packets;
+		rs->bytes[back] += packets * (size + (c->vs.ip.family == AF_INET ? 20 : 40));
+	}
+}
+
 /* Small packets, each with an answer if the server answers. */
 static void carry(const struct fake_kernel *f, struct fake_vs *vs, struct fake_conn *c, uint32_t packets)
 {
-	struct fake_rs *rs = table_rs(vs, &c->rs);
+	const bool mute = conn_is_mute(f, c);
 
 	c->heard = f->now;
-	c->unanswered = conn_is_mute(f, c);
+	c->unanswered = mute || c->full;
 	c->client_quiet = false;
-	c->server_quiet = c->server_quiet && c->unanswered;
-	for (int i = 0; i < (c->unanswered ? 1 : 2); i++) {
+	c->server_quiet = c->server_quiet && mute;
+	for (int i = 0; i < (mute ? 1 : 2); i++) {
 		vs->traffic_count.packets[i] += packets;
 		vs->traffic_count.bytes[i] += packets * 60;
-		if (rs)
-			rs->packets[i] += packets;
+		conn_count(f, c, i, packets, 100);
 	}
 }
 

@@ -91,6 +91,14 @@ const struct rs_key *fake_conn_rs(const struct fake_kernel *f, const char *name)
 struct wire *fake_wire(struct fake_kernel *f);           /* borrowed; its free() does nothing */
 int fake_deafen(struct fake_kernel *f, const char *name); /* the client's firewall drops them */
 int fake_stall(struct fake_kernel *f, const char *name);  /* the server sends data, gets no answer, and gives up */
+enum fake_trouble {
+	FAKE_FULL,    /* the server answers its packets, but acknowledges no data */
+	FAKE_LOST,    /* its packets do not reach the server */
+	FAKE_LAGGED,  /* duplicate ACKs have shortened its timeout in conntrack */
+	FAKE_REMOVED, /* the client was a pod that Calico has removed */
+};
+int fake_trouble(struct fake_kernel *f, const char *name, enum fake_trouble trouble);
+size_t fake_walks(const struct fake_kernel *f);          /* of conntrack */
 const char *fake_notified_word(const struct fake_kernel *f, const char *name); /* "nobody", "client", "both" */
 size_t fake_segments(const struct fake_kernel *f);       /* all that were sent */
 

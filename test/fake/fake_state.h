@@ -16,7 +16,7 @@ struct fake_rs {
 	struct forwarding forwarding;
 	uint32_t active, inactive; /* set by fake_counters() */
 	bool foreign;              /* added by another program, and never touched by sluice */
-	uint32_t packets[2];       /* to the server, and back */
+	uint32_t packets[2], bytes[2]; /* to the server, and back */
 	uint32_t connections;      /* all so far */
 	UT_hash_handle hh;
 };
@@ -62,6 +62,7 @@ struct fake_conn {
 	bool client_quiet, server_quiet; /* as in struct flow */
 	bool deaf;                /* its client answers no prompt */
 	bool stalled;             /* its server has given up: conntrack forgets it five minutes after its last packet */
+	bool full, lost, lagged, blackholed; /* enum fake_trouble */
 	bool acked;               /* its client has answered a prompt, and sluice has not read that yet */
 	bool notified, server_notified;
 	bool stranded;            /* another program removed the virtual server or the address */
@@ -93,7 +94,8 @@ struct row_rule {
 struct fake_kernel {
 	struct kernel port;
 	struct wire wire;
-	size_t segments;
+	size_t segments, walks, walk_next;
+	enum wire_table walked;
 	struct mono now;
 	struct fake_vs *vss;
 	struct fake_addr *addrs;
@@ -166,6 +168,10 @@ struct fake_conn *conn_find(const struct fake_kernel *f, const char *name); /* N
 bool conn_is_mute(const struct fake_kernel *f, const struct fake_conn *c);  /* its server */
 void conn_renew(struct fake_kernel *f, struct fake_conn *c);                /* a packet has passed */
 void conn_client(const struct fake_kernel *f, const struct fake_conn *c, struct flow *ret); /* sets client and port */
+#define TCP_HEADER 20
+#define TCP_ACK_SIZE 32
+/* Adds to the counters of its real server. size: of each packet, without its IP header. */
+void conn_count(const struct fake_kernel *f, const struct fake_conn *c, int back, uint32_t packets, uint32_t size);
 void conn_unbound(struct fake_kernel *f, const struct ip *ip);
 void conn_tick(struct fake_kernel *f);
 

@@ -1,5 +1,5 @@
-/* kernel/wire.h for the connections of the fake kernel. Each end answers at once, or never. test/vm/plugins/waiting.py shows the
- * same on a real kernel. */
+/* kernel/wire.h for the connections of the fake kernel. Each end answers at once, or never. test/contract/wire.c
+ * compares it with a real kernel. */
 #include "fake/fake_state.h"
 
 #include <errno.h>
@@ -22,22 +22,46 @@ static struct fake_conn *find(const struct fake_kernel *f, const struct connecti
 	abort(); /* sluice has made it up */
 }
 
-static void list(struct wire *w, connection_fn *each, void *ctx)
+/* One connection in each slice. */
+static int walk(struct wire *w, enum wire_table table, connection_fn *each, void *ctx)
 {
-	const struct fake_kernel *f = self(w);
+	struct fake_kernel *f = self(w);
+	const struct fake_conn *conn;
+	struct connection c;
 
-	for (size_t i = 0; i < f->conns.n && !f->no_conntrack && !f->dead; i++) {
-		struct connection c = { .vs = f->conns.v[i].vs, .rs = rs_first(&f->conns.v[i].rs) };
-
-		if (c.vs.proto == PROTO_TCP && conn_flow(f, &f->conns.v[i], &c.flow) && flow_is_open(&c.flow))
-			each(ctx, &c);
-	}
+	if (table != f->walked)
+		f->walk_next = 0;
+	f->walks += table != f->walked && table == WIRE_CONNTRACK;
+	f->walked = table;
+	if (f->dead || (table == WIRE_CONNTRACK && f->no_conntrack))
+		return -EIO;
+	if (table == WIRE_NONE || f->walk_next == f->conns.n)
+		return 0;
+	conn = &f->conns.v[f->walk_next++];
+	c = (struct connection){ conn->vs, rs_first(&conn->rs), { .state = FLOW_ESTABLISHED } };
+	conn_client(f, conn, &c.flow);
+	if (table == WIRE_CONNTRACK ? conn_flow(f, conn, &c.flow) : c.vs.proto == PROTO_TCP && conn->state == CONN_OPEN)
+		each(ctx, &c);
+	return 1;
 }
 
-static bool sweep(struct wire *w, connection_fn *each, void *ctx)
+static bool fetch(struct wire *w, struct connection *connection)
 {
-	list(w, each, ctx);
-	return false;
+	return conn_flow(self(w), find(self(w), connection), &connection->flow);
+}
+
+static bool counts_packets(struct wire *w)
+{
+	return true;
+}
+
+static bool is_blackholed(struct wire *w, const struct connection *connection)
+{
+	return find(self(w), connection)->blackholed;
+}
+
+static void reopen(struct wire *w, const struct connection *connection)
+{
 }
 
 static bool track(struct wire *w, const struct connection *connection)
@@ -54,25 +78,16 @@ static void mark(struct wire *w, const struct connection *connection)
 	c->client_quiet = c->server_quiet = true;
 }
 
-static void count(struct fake_kernel *f, const struct fake_conn *c, uint32_t to_server, uint32_t back)
-{
-	struct fake_vs *vs = table_vs(f, &c->vs);
-	struct fake_rs *rs = vs ? table_rs(vs, &c->rs) : NULL;
-
-	if (rs) {
-		rs->packets[0] += to_server;
-		rs->packets[1] += back;
-	}
-}
-
 static void prompt(struct fake_kernel *f, struct fake_conn *c)
 {
-	count(f, c, !c->deaf, 1);
+	conn_count(f, c, 1, 1, TCP_HEADER);
+	conn_count(f, c, 0, !c->deaf, TCP_ACK_SIZE);
 	if (c->deaf || c->state != CONN_OPEN)
 		return;
 	conn_renew(f, c);
 	c->client_quiet = false;
 	c->acked = true;
+	c->lagged = false;
 	if (c->stalled)
 		c->notified = fake_reset(f, c->name) == 0;
 }
@@ -96,32 +111,38 @@ static bool send_segment(struct wire *w, const struct connection *connection, en
 		prompt(f, c);
 		break;
 	case WIRE_END:
-		if (!c->stalled)
+		if (!c->stalled && !c->blackholed)
 			watch_blame(f, FAKE_CUT, c->name, &c->rs, 1, &f->op);
 		return fake_reset(f, c->name) == 0;
 	}
 	return true;
 }
 
-static void listen_to(struct wire *w, const struct wire_probe *probes, size_t n)
+static void listen_to(struct wire *w, struct wire_probe *const *probes, size_t n)
 {
 }
 
-static void keep_alive(struct wire *w, struct wire_probe *probes, size_t n)
+/* Behind data that it lacks, the server finds a keepalive inside its window, and does not answer. */
+static bool keep_alive(struct wire *w, struct wire_probe *const *probes, size_t n)
 {
 	struct fake_kernel *f = self(w);
+	size_t sent = 0;
 
 	for (size_t i = 0; i < n; i++) {
-		struct fake_conn *c = find(f, &probes[i].connection);
+		struct fake_conn *c = find(f, &probes[i]->connection);
+		const bool answers = !conn_is_mute(f, c) && (!c->unanswered || c->full);
 
-		if (!c->acked)
-			continue;
+		if (c->acked && c->server_quiet) {
+			c->server_quiet = !answers;
+			conn_count(f, c, 0, 1, TCP_ACK_SIZE);
+			conn_count(f, c, 1, answers, TCP_ACK_SIZE);
+			f->segments++;
+			probes[i]->sent = true;
+		}
 		c->acked = false;
-		c->server_quiet = c->server_quiet && conn_is_mute(f, c);
-		count(f, c, 1, !conn_is_mute(f, c));
-		f->segments++;
-		probes[i].sent = true;
+		sent += probes[i]->sent;
 	}
+	return sent == n;
 }
 
 static void wire_free(struct wire *w)
@@ -130,7 +151,9 @@ static void wire_free(struct wire *w)
 
 struct wire *fake_wire(struct fake_kernel *f)
 {
-	static const struct wire_vtbl vtbl = { list, sweep, track, mark, send_segment, listen_to, keep_alive, wire_free };
+	static const struct wire_vtbl vtbl = {
+		walk, fetch, counts_packets, is_blackholed, track, mark, reopen, send_segment, listen_to, keep_alive, wire_free,
+	};
 
 	f->wire.v = &vtbl;
 	return &f->wire;
@@ -154,6 +177,34 @@ int fake_stall(struct fake_kernel *f, const char *name)
 	c->stalled = true;
 	conn_renew(f, c);
 	return 0;
+}
+
+int fake_trouble(struct fake_kernel *f, const char *name, enum fake_trouble trouble)
+{
+	struct fake_conn *c = conn_find(f, name);
+
+	if (!c)
+		return -ENOENT;
+	switch (trouble) {
+	case FAKE_FULL:
+		c->full = true;
+		break;
+	case FAKE_LOST:
+		c->lost = true;
+		break;
+	case FAKE_LAGGED:
+		c->lagged = true;
+		break;
+	case FAKE_REMOVED:
+		c->blackholed = c->untracked = c->deaf = true;
+		break;
+	}
+	return 0;
+}
+
+size_t fake_walks(const struct fake_kernel *f)
+{
+	return f->walks;
 }
 
 const char *fake_notified_word(const struct fake_kernel *f, const char *name)

@@ -11,5 +11,5 @@ endpoint web/http 10.1.0.5:8080 dying
 run 40m
 expect drain 10.1.0.5:8080 keep; conn pool open
 remove endpoint web/http 10.1.0.5:8080
-run 32s
+run 62s
 expect outcome 10.1.0.5:8080 idle-expired cut 1; cut pool

@@ -30,5 +30,5 @@ run 13m
 expect drain 10.1.0.6:8080 keep; drain 10.1.0.7:8080 keep
 run 1m
 expect outcome 10.1.0.7:8080 idle-expired cut 1; cut used; drain 10.1.0.6:8080 keep
-run 65s
+run 2m
 expect outcome 10.1.0.6:8080 idle-expired cut 1; cut unseen

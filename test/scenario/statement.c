@@ -168,6 +168,18 @@ static bool st_stall(struct play *p, char **a, size_t n)
 	return on_conn(p, a, n, fake_stall);
 }
 
+static bool st_trouble(struct play *p, char **a, size_t n)
+{
+	static const char *const words[] = {
+		[FAKE_FULL] = "full", [FAKE_LOST] = "lost", [FAKE_LAGGED] = "lagged", [FAKE_REMOVED] = "removed",
+	};
+
+	for (size_t i = 0; n == 2 && i < ARRAY_SIZE(words); i++)
+		if (word_is(a[1], words[i]) && fake_trouble(p->w.fake, a[0], (enum fake_trouble)i) == 0)
+			return true;
+	return play_fail(p, "trouble NAME full|lost|lagged|removed");
+}
+
 /* mute RS [no] */
 static bool st_mute(struct play *p, char **a, size_t n)
 {
@@ -346,7 +358,7 @@ static const struct {
 	{ "sync", st_sync },           { "option", st_option },         { "pass", st_pass },           { "clock", st_clock },
 	{ "run", st_run },             { "counters", st_counters },     { "connect", st_connect },     { "straggler", st_straggler },
 	{ "close", st_close },         { "reset", st_reset },           { "fin", st_fin },             { "untrack", st_untrack },             { "send", st_send },
-	{ "deafen", st_deafen },       { "stall", st_stall },
+	{ "deafen", st_deafen },       { "stall", st_stall },           { "trouble", st_trouble },
 	{ "mute", st_mute },           { "probes", st_probes },         { "report", st_report },
 	{ "foreign", st_foreign },     { "quietly", st_quietly },       { "ours", st_ours },           { "theirs", st_theirs },
 	{ "fail", st_fail },           	{ "silent", st_silent },       { "die", st_die },               { "heal", st_heal },           { "interrupt", st_interrupt },

@@ -377,7 +377,7 @@ bool st_option(struct play *p, char **a, size_t n)
 		return true;
 	}
 	if (word_is(a[0], "notify")) {
-		o->wire = word_is(a[1], "on") ? fake_wire(p->w.fake) : NULL;
+		o->notifies = word_is(a[1], "on");
 		return true;
 	}
 	if (word_is(a[0], "keep-idle")) {

@@ -78,6 +78,7 @@ void world_init(struct world *w, const char *tmp_dir)
 		.check_backends = true,
 		.seed = 7,
 		.wire = fake_wire(w->fake),
+		.notifies = true,
 		.verbose = true,
 		.clock = clock_of,
 		.clock_ctx = w,

@@ -41,6 +41,7 @@ executable('vm_replies', 'cases/vm_replies.c', include_directories: test_inc, li
 foreach name, script : {
   'vm_demo': 'demo.sh',
   'vm_differential': 'differential/compare.py',
+  'vm_drain_worlds': 'plugins/drain_worlds.py',
   'vm_ftp': 'ftp.py',
   'vm_oracle': 'differential/oracle.py',
   'vm_pair': 'pair/pair.py',

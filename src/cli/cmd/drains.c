@@ -34,6 +34,7 @@ static const char *const holder_spare[] = { "FORGOTTEN IN", "VIRTUAL SERVER", "S
 
 #define HOLDERS_TEXT "20" /* clients shown for one drain, at most */
 #define HELD_LONG_S 900   /* by then, the connections of a pod that is gone have expired */
+#define UNKNOWN_SHOWN 10
 #define ENDED_SHOWN 10    /* in the table; JSON has all that the daemon remembers */
 
 static const char *name_of(const json_t *object)
@@ -169,7 +170,8 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 {
 	struct table now = { .columns = now_columns, .n_columns = screen_wide(options) ? ARRAY_SIZE(now_columns) : NARROW };
 	const json_t *item;
-	size_t i, n_long = 0, n_silent = 0;
+	size_t i, n_long = 0, n_silent = 0, n_unknown = 0;
+	struct text unknown = { 0 };
 
 	json_array_foreach(json_object_get(answer, "drains"), i, item) {
 		if (!is_of_service(item, service))
@@ -177,6 +179,9 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 		add_drain(&now, item);
 		n_long += kept_long(item);
 		n_silent += json_is_number(json_object_get(item, "silentSeconds"));
+		if (*member_text(item, "livenessUnknown") && n_unknown++ < UNKNOWN_SHOWN)
+			text_add(&unknown, "%s %s: %s\n", member_text(item, "virtualServer"), member_text(item, "realServer"),
+				 member_text(item, "livenessUnknown"));
 	}
 	if (!now.cells.n && !options->no_headers)
 		text_add(ret, "no backend%s%s is draining\n", service ? " of " : "", service ? service : "");
@@ -187,6 +192,10 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 	if (n_long && !options->no_headers)
 		text_add(ret, "\n%zu kept for more than 15 minutes by open connections: --holders lists their clients; "
 			      "--drain-limit or the Service's annotation sluice/drain-limit sets a limit\n", n_long);
+	if (n_unknown && !options->no_headers)
+		text_add(ret, "\n%zu kept because sluice cannot tell whether the backend is alive%s:\n%s", n_unknown,
+			 n_unknown > UNKNOWN_SHOWN ? " (-o json has all)" : "", text_str(&unknown));
+	text_fini(&unknown);
 }
 
 static void draw_holders(const json_t *answer, const char *service, const struct screen_options *options, struct text *ret)

@@ -15,12 +15,17 @@ const char *drain_outcome_word(enum drain_outcome outcome)
 
 static bool is_zero(const struct drain *drain, uint32_t active, uint32_t inactive)
 {
-	return active == 0 && (inactive == 0 || (mono_set(drain->over_at) && drain->over_at.ms == drain->counted_at.ms));
+	return active == 0 && inactive <= drain->closed;
 }
 
 struct mono drain_limit(const struct drain *drain)
 {
 	return drain->operator_limited ? drain->operator_until : drain->limit_at;
+}
+
+struct mono drain_dead_at(const struct drain *drain)
+{
+	return drain->liveness.state == LIVENESS_DEAD ? drain->liveness.due : MONO_NEVER;
 }
 
 enum drain_verdict drain_judge(const struct drain *drain, uint32_t active, uint32_t inactive, struct mono now)
@@ -50,11 +55,8 @@ void drain_begin(struct drain *drain, struct mono since, struct mono now, int64_
 		.limit_at = limit_ms == LIMIT_NONE ? MONO_NEVER : mono_after(now, limit_ms),
 		.deadline = MONO_NEVER,
 		.next_check = mono_after(now, DRAIN_TWICE_MS),
-		.next_ask = now,
-		.zero_before = MONO_NEVER,
-		.over_at = MONO_NEVER,
-		.dead_backend = dead_backend_begin(now),
-		.gone_pod = gone_pod_begin(now),
+		.expired_at = MONO_NEVER,
+		.liveness = liveness_begin(now),
 		.verdict = DRAIN_SETTLE,
 	};
 }
@@ -62,7 +64,8 @@ void drain_begin(struct drain *drain, struct mono since, struct mono now, int64_
 void drain_again(struct drain *drain, struct mono now)
 {
 	drain->zeroed_at = now;
-	drain->zero_since = drain->zero_before = drain->over_at = MONO_NEVER;
+	drain->zero_since = MONO_NEVER;
+	drain->closed = 0;
 	drain->next_check = mono_after(now, DRAIN_TWICE_MS);
 	drain->verdict = DRAIN_SETTLE;
 }
@@ -78,7 +81,7 @@ static int64_t wait_ms(const struct drain *drain, int64_t period_ms)
 	return drain->checks <= ARRAY_SIZE(first) ? first[drain->checks - 1] : period_ms;
 }
 
-/* Each check of one drain goes through the list of all drains, so slow checks fall on whole seconds, all together. */
+/* Slow checks fall on whole seconds, all together, because waking up costs more than a check. */
 static struct mono next_check(const struct drain *drain, int64_t period_ms)
 {
 	int64_t wait = wait_ms(drain, period_ms);
@@ -110,7 +113,7 @@ void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct 
 	}
 	if (drain->checks < UINT8_MAX)
 		drain->checks++;
-	drain->zero_before = drain->zero_since;
+	drain->closed = zero ? inactive : 0;
 	if (!zero) {
 		drain->zero_since = MONO_NEVER;
 		drain->dropped_at_once = false;
@@ -120,11 +123,10 @@ void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct 
 	drain->next_check = next_check(drain, period_ms);
 }
 
-void drain_over(struct drain *drain, int64_t period_ms)
+void drain_all_closed(struct drain *drain, uint32_t inactive, struct mono now)
 {
-	drain->over_at = drain->counted_at;
-	drain->zero_since = mono_set(drain->zero_before) ? drain->zero_before : drain->counted_at;
-	drain->next_check = next_check(drain, period_ms);
+	drain->closed = inactive;
+	drain->next_check = now;
 }
 
 int64_t drain_cost(int64_t smoothed_us, int64_t check_us)

@@ -5,8 +5,7 @@
  * least DRAIN_TWICE_MS apart, when its limit is reached, or when another pod gets its address. */
 #pragma once
 #include "base/mono.h"
-#include "core/drain/dead_backend.h"
-#include "core/drain/gone_pod.h"
+#include "core/drain/liveness.h"
 
 #define DRAIN_TWICE_MS 10        /* between two counts of zero */
 #define DRAIN_PERIOD_MIN_MS 1000 /* between two checks of a server that still has connections */
@@ -56,16 +55,15 @@ struct drain {
 	struct mono deadline;    /* the first of all limits, its virtual server's too */
 	struct mono next_check;
 	uint32_t active_start, inactive_start;
-	struct mono next_ask;    /* not before then is conntrack asked which of its connections are closed already */
-	struct mono zero_before; /* zero_since before the last count */
-	struct mono over_at;     /* the count at this time had only closed connections; MONO_NEVER */
-	struct dead_backend dead_backend;  /* does it still answer? */
-	struct gone_pod gone_pod;
+	uint32_t closed;         /* this many inactive connections are known to be closed, and no other is left */
+	struct mono expired_at;  /* its pod is gone, and all connections have been idle for too long; MONO_NEVER */
+	struct liveness liveness;
 	enum drain_verdict verdict; /* of the last check */
 };
 
 /* The earliest limit that is its own, not its virtual server's; MONO_NEVER: none. */
 struct mono drain_limit(const struct drain *drain);
+struct mono drain_dead_at(const struct drain *drain); /* MONO_NEVER: its backend is not known to be dead */
 
 /* active, inactive: the counts that drain_note() recorded last. */
 enum drain_verdict drain_judge(const struct drain *drain, uint32_t active, uint32_t inactive, struct mono now);
@@ -78,10 +76,10 @@ void drain_again(struct drain *drain, struct mono now);
  * then every period_ms; 10 ms after a first zero. Counts from before weight 0 are ignored. */
 void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct mono counted_at, uint32_t active_before, int64_t period_ms);
 
-/* Call this if the last count had only inactive connections, and conntrack, asked after the count, showed at least as many
- * closed connections and no open one. The count is then taken as zero. An earlier answer from conntrack proves nothing: the
+/* Call this if a count had only inactive connections, and conntrack, asked after the count, showed at least as many
+ * closed connections and no open one. Such counts are then taken as zero. An earlier answer from conntrack proves nothing: the
  * closed connections may be forgotten since, and the ones that were counted be alive. */
-void drain_over(struct drain *drain, int64_t period_ms);
+void drain_all_closed(struct drain *drain, uint32_t inactive, struct mono now);
 
 /* The cost of one check in microseconds of CPU time, smoothed. One expensive check changes it little: time that a hypervisor
  * takes away is counted as ours, and must not slow the drains down. */

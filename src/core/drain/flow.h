@@ -1,8 +1,11 @@
 /* One connection through a real server, as conntrack shows it. conntrack's timeouts differ from
  * those of IPVS, so only the counters of IPVS decide whether a server is empty, except with
- * ignore-time-wait: see drain_over(). */
+ * ignore-time-wait: see drain_all_closed(). */
 #pragma once
 #include "core/model/types.h"
+
+#define IPVS_DEFAULT_IDLE_S 900
+#define TCP_GAVE_UP_S 130 /* TCP repeats a segment after 120 s at the latest */
 
 #define FLOW_STATES_OF(X)                                                              \
 	X(FLOW_SYN, "syn")                 /* not open yet */                          \
@@ -38,6 +41,12 @@ struct connection {
 	struct rs_key rs;
 	struct flow flow;
 };
+
+/* Of a connection that conntrack has picked up, it may not record the answer to a keepalive. */
+static inline bool flow_is_testable(const struct flow *flow)
+{
+	return flow->state == FLOW_ESTABLISHED && !flow->picked_up;
+}
 
 /* Can an end still wait for data? */
 static inline bool flow_is_open(const struct flow *flow)

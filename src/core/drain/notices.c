@@ -5,7 +5,7 @@
 #define PAUSE_MS 4
 #define WAITING_MAX 1000000
 #define EXPIRING_GAP_MS 2000
-#define EXPIRING_ROUNDS 40 /* the kernel's long timers are late by up to an eighth */
+#define EXPIRING_ROUNDS 55 /* a minute and more: the kernel's long timers are late by up to an eighth */
 
 /* The time before a round; -1: there is none. The kernel needs some ms to flush the connections of a deleted server, and Linux
  * answers one such segment in half a second. */
@@ -87,15 +87,4 @@ void notices_fini(struct notices *notices)
 		free(notices->batches.v[i].list.rows.v);
 	free(notices->batches.v);
 	*notices = (struct notices){ 0 };
-}
-
-struct mono notices_next_look(const struct flow *flows, size_t n, struct mono now)
-{
-	const uint32_t margin_s = EXPIRING_S * 2 / 3;
-	uint32_t left_s = 600;
-
-	for (size_t i = 0; i < n; i++)
-		if (flows[i].state == FLOW_ESTABLISHED && !notice_is_expiring(&flows[i]) && flows[i].left_s < left_s)
-			left_s = flows[i].left_s;
-	return mono_after(now, (left_s - margin_s) * INT64_C(1000));
 }

@@ -37,11 +37,3 @@ size_t notices_add(struct notices *notices, struct notice_list *list, enum notic
 typedef void notice_fn(void *ctx, struct notice *notice, enum notice_cause cause, unsigned round);
 struct mono notices_send(struct notices *notices, notice_fn *send, void *ctx, struct mono now);
 void notices_fini(struct notices *notices);
-
-#define EXPIRING_S 30
-static inline bool notice_is_expiring(const struct flow *flow)
-{
-	return flow->state == FLOW_ESTABLISHED && flow->left_s <= EXPIRING_S;
-}
-/* When to look again for connections that IPVS is about to forget. */
-struct mono notices_next_look(const struct flow *flows, size_t n, struct mono now);

@@ -100,6 +100,7 @@ struct seen_vs {
 	char *service;        /* "namespace/name" of the last Service that wanted it; NULL: unknown */
 	struct mono gone_since; /* when it was no longer wanted; MONO_NEVER: it is wanted */
 	struct mono gone_until; /* the limit for its connections then; MONO_NEVER: none */
+	struct mono check_at;   /* its place in the queue of checks of drains; 0: none */
 	struct retry retry;
 	struct no_sched *no_sched; /* NULL: the kernel has its scheduler */
 	struct seen_rs *rs;   /* sorted by rs_cmp() */
@@ -213,9 +214,6 @@ bool observed_take_rss(struct observed *o, struct seen_vs *vs, const struct rs_r
  * nothing, because real servers have come or gone, or it has to be read anyway. Then call observed_take_rss(). */
 bool observed_take_drains(struct observed *o, struct seen_vs *vs, const struct rs_row *rows, size_t n, struct mono dumped_at,
 			  int64_t period_ms, const struct observed_listener *listener);
-/* Marks it dirty if a drain needs planning: its verdict has changed, or asks for an operation. A drain that only waits costs no
- * plan. observed_take_rss() does this; call it again when conntrack has told more. */
-void observed_weigh(struct observed *o, struct seen_vs *vs);
 /* The kernel does not have this virtual server. */
 void observed_take_absent(struct observed *o, struct seen_vs *vs, const struct observed_listener *listener);
 /* Records a list of all virtual servers. A missing one becomes stale, and reading it decides. */

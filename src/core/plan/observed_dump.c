@@ -38,9 +38,7 @@ static void take_row(struct observed *o, struct seen_vs *vs, const struct rs_row
 	rs->in_dump = true;
 	rs->missed = false;
 	if (rs->drain->on) {
-		if (memcmp(rs->drain->dead_backend.packets, row->packets, sizeof(row->packets)) != 0)
-			rs->drain->gone_pod.used_at = dumped_at;
-		memcpy(rs->drain->dead_backend.packets, row->packets, sizeof(row->packets));
+		liveness_count(&rs->drain->liveness, row, !mono_set(rs->drain->counted_at), dumped_at);
 		drain_note(rs->drain, rs->active, rs->inactive, dumped_at, active_before, period_ms);
 	}
 }
@@ -52,7 +50,8 @@ static bool only_waits(const struct seen_rs *rs)
 	return verdict == rs->drain->verdict && (verdict == DRAIN_KEEP || verdict == DRAIN_SETTLE || verdict == DRAIN_DRAINED);
 }
 
-void observed_weigh(struct observed *o, struct seen_vs *vs)
+/* A drain needs planning if its verdict has changed, or asks for an operation. */
+static void observed_weigh(struct observed *o, struct seen_vs *vs)
 {
 	const struct seen_rs *rs;
 

@@ -75,8 +75,8 @@ static void plan_drain(struct planner *p, struct seen_vs *vs, struct seen_rs *rs
 	rs->drain->wanted = weight.why != WEIGHT_LEAVING && weight.why != WEIGHT_STANDBY;
 	rs->drain->operator_limited = by_operator && by_operator->limited;
 	rs->drain->operator_until = by_operator ? by_operator->until : MONO_NEVER;
-	rs->drain->deadline = mono_min(mono_min(drain_limit(rs->drain), vs->gone_until), rs->drain->dead_backend.dead_at); /* I9 */
-	rs->drain->deadline = mono_min(rs->drain->deadline, rs->drain->gone_pod.expired_at);
+	rs->drain->deadline = mono_min(mono_min(drain_limit(rs->drain), vs->gone_until), drain_dead_at(rs->drain)); /* I9 */
+	rs->drain->deadline = mono_min(rs->drain->deadline, rs->drain->expired_at);
 	rs->drain->verdict = rs->superseded ? DRAIN_SUPERSEDE : drain_judge(rs->drain, rs->active, rs->inactive, p->now);
 	switch (rs->drain->verdict) {
 	case DRAIN_DELETE:
@@ -469,6 +469,8 @@ static size_t plan_dirty_vs(struct planner *p, struct seen_vs *vs)
 
 	vs->dirty = vs->later = false;
 	plan_vs(p, vs);
+	if (vs->n_draining && p->set->planned_drains)
+		p->set->planned_drains(p->set->ctx, vs);
 	if (vs->dirty)
 		compared = 0;
 	else if (p->out->ops.n == planned)

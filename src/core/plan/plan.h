@@ -15,6 +15,8 @@ struct plan_settings {
 	const struct element *elements; /* what the filter should have for the node as a whole; sorted */
 	size_t n_elements;
 	size_t max_work;                /* stop after about this many virtual servers, real servers and operations; 0: no limit */
+	void (*planned_drains)(void *ctx, struct seen_vs *vs); /* its drains may have new deadlines; may be NULL */
+	void *ctx;
 };
 struct plan {
 	VEC(struct op) ops; /* in the order of enum op_kind; within one kind in the order of planning */

@@ -88,6 +88,7 @@ struct view_drain {
 	int64_t limit_left_ms; /* < 0: no limit. If the server does not answer, the time until it counts as dead is a limit, too */
 	int64_t period_ms;     /* current time between two checks */
 	int64_t silent_ms;     /* how long it has answered none of its clients; < 0: it answers, as far as is known */
+	const char *doubt;     /* why it is unknown whether its backend is alive; NULL: it is known, or does not matter */
 	const char *verdict;   /* drain_verdict_word() of the last check */
 	bool by_operator;      /* an operator drain: it stays out of service until `sluice undrain` */
 	bool asked;            /* conntrack was asked for its connections: by_state and holders are filled */

@@ -2,7 +2,6 @@
 #include "kernel/conntrack/idle_time.h"
 
 #include "base/file.h"
-#include "core/drain/gone_pod.h"
 #include "kernel/ipvs/ipvs.h"
 
 /* A constant of IPVS (ip_vs_proto_tcp.c). */

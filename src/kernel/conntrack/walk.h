@@ -12,6 +12,8 @@ struct walk {
 	bool running;
 };
 
-/* As wire_vtbl.sweep(). An error ends the walk. */
-bool walk_step(struct walk *walk, connection_fn *each, void *ctx);
+struct ipvs;
+
+/* As wire_vtbl.walk(). ipvs: to read its timeouts. */
+int walk_step(struct walk *walk, struct ipvs *ipvs, connection_fn *each, void *ctx);
 void walk_end(struct walk *walk);

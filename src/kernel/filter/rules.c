@@ -2,6 +2,8 @@
  * one. */
 #include "kernel/filter/rules.h"
 
+#include "kernel/wire.h"
+
 /* Each packet costs time in each filter chain with a hook. The kernel asks nat chains only about the first
  * packet of a connection. */
 const struct filter_chain filter_chains[] = {
@@ -14,6 +16,7 @@ const struct filter_chain filter_chains[] = {
 	{ CHAIN_MARK, NULL, 0, 0, 0 },
 	{ CHAIN_MASQUERADE, NULL, 0, 0, 0 },
 	{ CHAIN_KEEP, NULL, 0, 0, 0 },
+	{ CHAIN_RESETS, NULL, 0, 0, WHEN_TRACKED },
 	{ CHAIN_REPLIES, NULL, 0, 0, WHEN_TRACKED },
 	{ CHAIN_RESTORE, NULL, 0, 0, WHEN_TRACKED },
 	{ CHAIN_FTP, NULL, 0, 0, WHEN_FTP },
@@ -34,6 +37,8 @@ const struct filter_chain filter_chains[] = {
 const size_t filter_n_chains = ARRAY_SIZE(filter_chains);
 _Static_assert(ARRAY_SIZE(filter_chains) <= FILTER_CHAINS_MAX, "too many chains");
 
+#define WIRE_ACK_BYTE(i) (WIRE_ACK >> (24 - 8 * (i)) & 0xff)
+#define SEQ_BYTE(i) BYTE(4 + (i), 0xff, WIRE_ACK_BYTE(i), WIRE_ACK_BYTE(i))
 #define FTP(set) L4PROTO(IPPROTO_TCP), FTP_IN(set)
 #define UNANSWERED STATUS(IPS_SEEN_REPLY, 0)
 #define REPEATED_SYN STATUS(IPS_CONFIRMED | IPS_SEEN_REPLY, IPS_CONFIRMED), NEW_TCP
@@ -58,9 +63,12 @@ const struct filter_rule filter_rules[] = {
 	{ CHAIN_INPUT, "", { V4, IN(SET_FIREWALL4), JUMP(CHAIN_RANGES) }, WHEN_RANGES },
 	{ CHAIN_INPUT, "", { V6, IN(SET_FIREWALL6), JUMP(CHAIN_RANGES) }, WHEN_RANGES },
 	/* Most packets end here. A SYN is no part of an open connection, even if conntrack says so. */
-	{ CHAIN_INPUT, "open connections", { L4PROTO(IPPROTO_TCP), BYTE(TCP_FLAGS, TCP_SYN, 0, 0), CT(CT_KNOWN), ACCEPT }, 0 },
+	{ CHAIN_INPUT, "open connections", { L4PROTO(IPPROTO_TCP), BYTE(TCP_FLAGS, TCP_SYN | TCP_RST, 0, 0), CT(CT_KNOWN), ACCEPT }, 0 },
 	{ CHAIN_INPUT, "open connections", { L4PROTO(IPPROTO_TCP), BYTE(TCP_FLAGS, TCP_SYN, 0, 0), ACCEPT }, WHEN_UNTRACKED },
 	{ CHAIN_INPUT, "open flows", { L4PROTO(IPPROTO_UDP), CT(CT_KNOWN), ACCEPT }, 0 },
+	/* IPVS believes any reset, whatever its sequence number. */
+	{ CHAIN_INPUT, "", { L4PROTO(IPPROTO_TCP), BYTE(TCP_FLAGS, TCP_SYN | TCP_RST, TCP_RST, TCP_RST), GOTO(CHAIN_RESETS) }, WHEN_TRACKED },
+	{ CHAIN_RESETS, "answers a prompt", { SEQ_BYTE(0), SEQ_BYTE(1), SEQ_BYTE(2), SEQ_BYTE(3), DROP }, WHEN_TRACKED },
 	{ CHAIN_INPUT, "", { V4, IN(SET_GUARDED4), GOTO(CHAIN_GUARD) }, 0 },
 	{ CHAIN_INPUT, "", { V6, IN(SET_GUARDED6), GOTO(CHAIN_GUARD) }, 0 },
 	{ CHAIN_INPUT, "service range", { TO_RANGE, GOTO(CHAIN_GUARD) }, 0 },

@@ -4,6 +4,7 @@
 
 #define CHAIN_INPUT "ipvs-filter"
 #define CHAIN_OUTPUT "ipvs-filter-out"
+#define CHAIN_RESETS "resets"
 #define CHAIN_GUARD "guard"
 #define CHAIN_GUARD_OUT "guard-out"
 #define CHAIN_CLUSTER "cluster-ip"

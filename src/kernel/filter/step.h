@@ -90,6 +90,7 @@ struct step {
 
 #define TCP_FLAGS 13 /* offset */
 #define TCP_SYN 0x02
+#define TCP_RST 0x04
 #define TCP_SYN_ACK 0x12
 #define TCP_SYN_RST_ACK 0x16
 #define TCP_RST_ACK 0x14

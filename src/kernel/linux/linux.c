@@ -10,7 +10,6 @@
 #include "kernel/ipvs/ipvs.h"
 #include "kernel/module.h"
 #include "kernel/address/node_addresses.h"
-#include "kernel/ipvs/totals.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -140,10 +139,8 @@ static int list_flows(struct kernel *k, const struct vs_key *vs, const struct rs
 		return err_set(err, -EOPNOTSUPP, "cannot list the connections of a firewall mark");
 	if (self(k)->read_only && !module_present("nf_conntrack_netlink", "ctnetlink_dump_table"))
 		return err_set(err, -EOPNOTSUPP, "cannot list connections: module nf_conntrack_netlink is not loaded");
-	if (max) { /* otherwise the caller only wants their number */
+	if (max) /* otherwise the caller only wants their number */
 		ipvs_read_timeouts(&self(k)->ipvs, &self(k)->flows.ipvs);
-		ret->uncounted = totals_frozen("/proc");
-	}
 	return flows_list(&self(k)->flows, vs, rs, max, ret, err);
 }
 

@@ -7,8 +7,16 @@
 
 #include "kernel/conntrack/entry.h"
 #include "kernel/conntrack/walk.h"
+#include "kernel/ipvs/ipvs.h"
+#include "kernel/ipvs/proc.h"
+#include "kernel/ipvs/totals.h"
+#include "kernel/linux/linux.h"
 #include "kernel/segment/raw.h"
 
+#include <errno.h>
+#include <string.h>
+
+#define IPVS_SLICE 40     /* rows: about one page, for which the kernel walks its table from the start */
 #define RECEIVES_MAX 2000 /* in one call */
 _Static_assert(2 * WIRE_PROBES_MAX <= RAW_PORTS_MAX, "the filter is too short");
 
@@ -16,7 +24,10 @@ struct wire_linux {
 	struct wire port;
 	struct raw raw;
 	struct nl_sock nl;
-	struct walk sweep;
+	struct ipvs *ipvs;
+	enum wire_table table;
+	struct walk conntrack;
+	FILE *ipvs_table;
 };
 
 static struct wire_linux *self(struct wire *w)
@@ -24,17 +35,63 @@ static struct wire_linux *self(struct wire *w)
 	return (struct wire_linux *)w; /* port is the first member */
 }
 
-static void list(struct wire *w, connection_fn *each, void *ctx)
+static int walk_ipvs(struct wire_linux *l, connection_fn *each, void *ctx)
 {
-	struct walk walk = { 0 };
+	struct ipvs_connection row;
 
-	while (walk_step(&walk, each, ctx))
-		;
+	if (!l->ipvs_table)
+		l->ipvs_table = fopen("/proc/thread-self/net/ip_vs_conn", "re");
+	if (!l->ipvs_table)
+		return -errno;
+	for (int i = 0; i < IPVS_SLICE; i++) {
+		struct flow flow = { .state = FLOW_ESTABLISHED };
+
+		if (!ipvs_connection_next(l->ipvs_table, &row))
+			return 0;
+		flow.client = flow.seen_as = row.client;
+		flow.port = flow.seen_port = row.port;
+		if (row.vs.proto == PROTO_TCP && strcmp(row.state, "ESTABLISHED") == 0)
+			each(ctx, &(struct connection){ row.vs, row.rs, flow });
+	}
+	return 1;
 }
 
-static bool sweep(struct wire *w, connection_fn *each, void *ctx)
+static int walk(struct wire *w, enum wire_table table, connection_fn *each, void *ctx)
 {
-	return walk_step(&self(w)->sweep, each, ctx);
+	struct wire_linux *l = self(w);
+
+	if (table != l->table) {
+		walk_end(&l->conntrack);
+		if (l->ipvs_table)
+			(void)fclose(TAKE(l->ipvs_table));
+	}
+	l->table = table;
+	if (table == WIRE_CONNTRACK)
+		return walk_step(&l->conntrack, l->ipvs, each, ctx);
+	return table == WIRE_IPVS ? walk_ipvs(l, each, ctx) : 0;
+}
+
+static bool fetch(struct wire *w, struct connection *connection)
+{
+	if (entry_fetch(&self(w)->nl, connection) < 0)
+		return false;
+	idle_time(&self(w)->conntrack.clocks, &connection->flow);
+	return true;
+}
+
+static bool counts_packets(struct wire *w)
+{
+	return !totals_frozen("/proc");
+}
+
+static bool is_blackholed(struct wire *w, const struct connection *c)
+{
+	return raw_is_blackholed(&self(w)->raw, &(struct segment){ .src = c->vs.ip, .dst = c->flow.client });
+}
+
+static void reopen(struct wire *w, const struct connection *connection)
+{
+	(void)entry_reopen(&self(w)->nl, connection);
 }
 
 static bool track(struct wire *w, const struct connection *connection)
@@ -50,7 +107,7 @@ static void mark(struct wire *w, const struct connection *connection)
 /* A window of 0 would make conntrack forget the connection after five minutes. */
 static struct segment between(const struct ip *src, uint16_t src_port, const struct ip *dst, uint16_t dst_port, uint8_t flags)
 {
-	return (struct segment){ *src, *dst, src_port, dst_port, .seq = 1, .window = 1, .flags = flags };
+	return (struct segment){ *src, *dst, src_port, dst_port, .seq = 1, .ack = WIRE_ACK, .window = 1, .flags = flags };
 }
 
 static bool send_segment(struct wire *w, const struct connection *c, enum wire_segment kind)
@@ -71,23 +128,22 @@ static bool send_segment(struct wire *w, const struct connection *c, enum wire_s
 		s = between(&c->rs.ip, c->rs.port, &f->seen_as, f->seen_port, syn_ack);
 		break;
 	case WIRE_END:
-		if (entry_trust(&self(w)->nl, c) < 0)
-			return false;
+		(void)entry_trust(&self(w)->nl, c);
 		s = between(&f->client, f->port, &c->vs.ip, c->vs.port, SEGMENT_RST);
 		break;
 	}
 	return raw_send(&self(w)->raw, &s);
 }
 
-static void listen_to(struct wire *w, const struct wire_probe *probes, size_t n)
+static void listen_to(struct wire *w, struct wire_probe *const *probes, size_t n)
 {
 	uint16_t ports[2 * WIRE_PROBES_MAX];
 
 	for (size_t i = 0; i < n; i++) {
-		ports[2 * i] = probes[i].connection.flow.port;
-		ports[2 * i + 1] = probes[i].connection.flow.seen_port;
+		ports[2 * i] = probes[i]->connection.flow.port;
+		ports[2 * i + 1] = probes[i]->connection.flow.seen_port;
 	}
-	raw_listen(&self(w)->raw, ports, 2 * n);
+	raw_listen(&self(w)->raw, probes ? ports : NULL, 2 * n);
 }
 
 static bool is_between(const struct segment *s, const struct ip *src, uint16_t src_port, const struct ip *dst, uint16_t dst_port)
@@ -95,9 +151,14 @@ static bool is_between(const struct segment *s, const struct ip *src, uint16_t s
 	return s->src_port == src_port && s->dst_port == dst_port && ip_equal(&s->src, src) && ip_equal(&s->dst, dst);
 }
 
-/* As TCP's own keepalive: no data, and the number of a byte that the server has already. */
+/* As TCP's own keepalive: no data, and the number of a byte that the server has already. conntrack must have accepted
+ * the ACK, and the connection must not have moved on: an invalid segment is not masqueraded, and the server would reset it. */
 static bool send_keepalive(struct wire *w, const struct connection *c, struct segment ack)
 {
+	struct connection now = *c;
+
+	if (!fetch(w, &now) || now.flow.client_quiet || !now.flow.server_quiet)
+		return false;
 	ack.src = c->flow.client;
 	ack.src_port = c->flow.port;
 	ack.dst = c->vs.ip;
@@ -122,35 +183,45 @@ static void take_ack(struct wire *w, struct wire_probe *probe, const struct segm
 
 /* A rule after IPVS may drop only what the node itself has made, and sendto() does not report that. If the
  * client's ACK does not leave either, there is no way to the server, for example because it does not answer ARP. */
-static void keep_alive(struct wire *w, struct wire_probe *probes, size_t n)
+static bool keep_alive(struct wire *w, struct wire_probe *const *probes, size_t n)
 {
 	int left = RECEIVES_MAX;
+	size_t sent = 0;
 	struct segment s;
 
 	for (; left && raw_receive(&self(w)->raw, &s); left--)
 		for (size_t i = 0; i < n && s.flags == SEGMENT_ACK; i++)
-			take_ack(w, &probes[i], &s);
-	for (size_t i = 0; i < n && left; i++)
-		probes[i].sent = probes[i].repeated && (probes[i].keepalive_left || !probes[i].ack_left);
+			take_ack(w, probes[i], &s);
+	for (size_t i = 0; i < n && left; i++) {
+		probes[i]->sent = probes[i]->repeated && (probes[i]->keepalive_left || !probes[i]->ack_left);
+		sent += probes[i]->sent;
+	}
+	return sent == n;
 }
 
 static void wire_free(struct wire *w)
 {
-	walk_end(&self(w)->sweep);
+	(void)walk(w, WIRE_NONE, NULL, NULL);
 	nl_close(&self(w)->nl);
 	raw_close(&self(w)->raw);
 	free(w);
 }
 
-int wire_linux_open(struct wire **ret, struct err *err)
+int wire_linux_open_raw(struct wire *w, struct err *err)
 {
-	static const struct wire_vtbl vtbl = { list, sweep, track, mark, send_segment, listen_to, keep_alive, wire_free };
-	struct wire_linux *l = xzalloc(sizeof(*l));
-	int code = raw_open(&l->raw, err);
+	return raw_open(&self(w)->raw, err);
+}
 
-	l->port.v = &vtbl;
-	if (!code)
-		code = nl_open(&l->nl, NETLINK_NETFILTER, err);
+int wire_linux_open(struct kernel *k, struct wire **ret, struct err *err)
+{
+	static const struct wire_vtbl vtbl = {
+		walk, fetch, counts_packets, is_blackholed, track, mark, reopen, send_segment, listen_to, keep_alive, wire_free,
+	};
+	struct wire_linux *l = xmalloc(sizeof(*l));
+	int code;
+
+	*l = (struct wire_linux){ .port.v = &vtbl, .raw = { -1, -1, -1 }, .ipvs = kernel_linux_ipvs(k) };
+	code = nl_open(&l->nl, NETLINK_NETFILTER, err);
 	if (code)
 		wire_free(&l->port);
 	else

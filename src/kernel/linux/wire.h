@@ -2,5 +2,9 @@
 #pragma once
 #include "kernel/wire.h"
 
-/* Fails without CAP_NET_RAW. owned: (*ret)->v->free(*ret). */
-MUST_CHECK int wire_linux_open(struct wire **ret, struct err *err);
+struct kernel;
+
+/* Borrows k, of kernel_linux_open(). owned: (*ret)->v->free(*ret). */
+MUST_CHECK int wire_linux_open(struct kernel *k, struct wire **ret, struct err *err);
+/* Until then it sends no segment. Fails without CAP_NET_RAW. */
+MUST_CHECK int wire_linux_open_raw(struct wire *w, struct err *err);

@@ -12,6 +12,8 @@
 
 /* A segment to a neighbour that does not answer ARP counts against the buffer for three seconds. */
 #define SEND_BUFFER (8 << 20)
+#define TAP_BUFFER (1 << 20)
+#define ROUTE_ONLY 0x10 /* MSG_PROBE, which libc does not name */
 #define FLAGS (SOCK_NONBLOCK | SOCK_CLOEXEC)
 
 static int open_sender(int family)
@@ -20,6 +22,8 @@ static int open_sender(int family)
 
 	if (fd >= 0)
 		(void)setsockopt(fd, SOL_SOCKET, SO_SNDBUFFORCE, &size, sizeof(size));
+	if (fd >= 0 && family == AF_INET6)
+		(void)setsockopt(fd, IPPROTO_IPV6, IPV6_FREEBIND, &(int){ 1 }, sizeof(int));
 	return fd;
 }
 
@@ -40,18 +44,40 @@ void raw_close(struct raw *raw)
 	*raw = (struct raw){ -1, -1, -1 };
 }
 
+/* Routing ignores the source in the header, so `ip rule from` needs it as ancillary data too. */
+static ssize_t transmit(const struct raw *raw, const struct segment *segment, int flags)
+{
+	const bool v4 = segment->dst.family == AF_INET;
+	struct sockaddr_in to4 = { .sin_family = AF_INET };
+	struct sockaddr_in6 to6 = { .sin6_family = AF_INET6 };
+	_Alignas(struct cmsghdr) uint8_t control[CMSG_SPACE(sizeof(struct in6_pktinfo))] = { 0 };
+	uint8_t packet[SEGMENT_MAX];
+	const struct msghdr msg = {
+		.msg_name = v4 ? (void *)&to4 : (void *)&to6,
+		.msg_namelen = v4 ? sizeof(to4) : sizeof(to6),
+		.msg_iov = &(struct iovec){ packet, segment_write(segment, packet) },
+		.msg_iovlen = 1,
+		.msg_control = control,
+		.msg_controllen = CMSG_LEN(v4 ? sizeof(struct in_pktinfo) : sizeof(struct in6_pktinfo)),
+	};
+	struct cmsghdr *source = CMSG_FIRSTHDR(&msg);
+
+	*source = (struct cmsghdr){ msg.msg_controllen, v4 ? IPPROTO_IP : IPPROTO_IPV6, v4 ? IP_PKTINFO : IPV6_PKTINFO };
+	memcpy(CMSG_DATA(source) + (v4 ? offsetof(struct in_pktinfo, ipi_spec_dst) : 0), segment->src.bytes,
+	       ip_size(&segment->src));
+	memcpy(&to4.sin_addr, segment->dst.bytes, sizeof(to4.sin_addr));
+	memcpy(&to6.sin6_addr, segment->dst.bytes, sizeof(to6.sin6_addr));
+	return sendmsg(v4 ? raw->v4 : raw->v6, &msg, flags);
+}
+
 bool raw_send(const struct raw *raw, const struct segment *segment)
 {
-	struct sockaddr_in v4 = { .sin_family = AF_INET };
-	struct sockaddr_in6 v6 = { .sin6_family = AF_INET6 };
-	uint8_t packet[SEGMENT_MAX];
-	const size_t n = segment_write(segment, packet);
+	return transmit(raw, segment, 0) > 0;
+}
 
-	memcpy(&v4.sin_addr, segment->dst.bytes, sizeof(v4.sin_addr));
-	memcpy(&v6.sin6_addr, segment->dst.bytes, sizeof(v6.sin6_addr));
-	if (segment->dst.family == AF_INET)
-		return sendto(raw->v4, packet, n, 0, (const struct sockaddr *)&v4, sizeof(v4)) > 0;
-	return sendto(raw->v6, packet, n, 0, (const struct sockaddr *)&v6, sizeof(v6)) > 0;
+bool raw_is_blackholed(const struct raw *raw, const struct segment *segment)
+{
+	return transmit(raw, segment, ROUTE_ONLY) < 0 && errno == EINVAL;
 }
 
 /* Offsets count from the IP header. */
@@ -85,14 +111,19 @@ static bool set_filter(int fd, const uint16_t *ports, size_t n)
 void raw_listen(struct raw *raw, const uint16_t *ports, size_t n)
 {
 	const struct sockaddr_ll all = { .sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL) };
-	const bool opens = n && raw->tap < 0;
+	const bool opens = ports && raw->tap < 0;
 
 	assert(n <= RAW_PORTS_MAX);
 	if (opens)
 		raw->tap = socket(AF_PACKET, SOCK_DGRAM | FLAGS, 0); /* it gets nothing until it has its filter and is bound */
 	if (raw->tap < 0)
 		return;
-	if (!n || !set_filter(raw->tap, ports, n) || (opens && bind(raw->tap, (const struct sockaddr *)&all, sizeof(all)) < 0))
+	if (opens)
+		(void)setsockopt(raw->tap, SOL_SOCKET, SO_RCVBUFFORCE, &(int){ TAP_BUFFER }, sizeof(int));
+	while (n && recv(raw->tap, NULL, 0, 0) >= 0)
+		;
+	if (!ports || !set_filter(raw->tap, ports, n) ||
+	    (opens && bind(raw->tap, (const struct sockaddr *)&all, sizeof(all)) < 0))
 		(void)close(TAKE_FD(raw->tap));
 }
 

@@ -15,8 +15,10 @@ void raw_close(struct raw *raw);
 
 /* The segment passes the output hooks like a packet of the node. False: it was not sent. */
 bool raw_send(const struct raw *raw, const struct segment *segment);
+bool raw_is_blackholed(const struct raw *raw, const struct segment *segment); /* its route; sends nothing */
 
-/* Collects the segments that come from these ports, on all devices and in both directions. n 0 ends that. */
+/* Collects the segments that come from these ports, on all devices and in both directions. Earlier ones are dropped.
+ * ports NULL ends that. */
 void raw_listen(struct raw *raw, const uint16_t *ports, size_t n);
 /* False: no more have come. ret is all 0 for a packet that segment_read() does not take. */
 MUST_CHECK bool raw_receive(const struct raw *raw, struct segment *ret);

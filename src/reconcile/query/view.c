@@ -160,8 +160,8 @@ static void add_drains(const struct reconcile *r, struct view *view, const struc
 
 			if (!d->on || (only && !backend_is(only, vs->service, &rs->key)))
 				continue;
-			if (mono_set(d->dead_backend.since))
-				limit = mono_min(limit, mono_after(d->dead_backend.since, dead_limit_of(r, vs)));
+			if (mono_set(d->liveness.silent_since))
+				limit = mono_min(limit, mono_after(d->liveness.silent_since, observer_dead_limit(&r->observer, vs)));
 			view->drains[view->n_drains++] = (struct view_drain){
 				.vs = vs->key, .rs = rs->key, .service = keep(view, vs->service),
 				.age_ms = now.ms - d->since.ms,
@@ -170,7 +170,8 @@ static void add_drains(const struct reconcile *r, struct view *view, const struc
 				.active = rs->active, .inactive = rs->inactive,
 				.limit_left_ms = mono_set(limit) ? limit.ms - now.ms : -1,
 				.period_ms = pass_drain_period(r),
-				.silent_ms = mono_set(d->dead_backend.since) ? now.ms - d->dead_backend.since.ms : -1,
+				.silent_ms = mono_set(d->liveness.silent_since) ? now.ms - d->liveness.silent_since.ms : -1,
+				.doubt = observer_doubt(&r->observer, vs, rs),
 				.verdict = drain_verdict_word(d->verdict),
 				.by_operator = operator_drains_find(&r->overrides.drains, vs->service, &rs->key),
 			};

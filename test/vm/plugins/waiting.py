@@ -1,7 +1,8 @@
 #!/usr/bin/python3 -B
 """waiting.py [-l] [NAME...]: clients that only wait hear when their connection is cut, and idle ones that live stay. The
 cases of a plugin use every kind of Service, client and backend, by IPv4 and IPv6, beside its rules. -l lists the cases.
-Needs root and IPVS; SLUICE names the program. CLIENTS: for the case many-clients."""
+Needs root and IPVS; SLUICE names the program. CLIENTS: for the case many-clients; PODS and FLOWS: for
+many-dead-pods."""
 import collections
 import functools
 import itertools
@@ -24,6 +25,7 @@ from rig import run, sysctl, until
 
 API = os.path.dirname(os.path.realpath(__file__)) + "/../../api/server.py"
 TCP_REPAIR = 19
+CT_NEW, CT_DELETE, NLM_F_CREATE, NESTED = 0x100, 0x102, 0x400, 0x8000
 # Like Calico on the backend's node with a policy that admits nobody any more: only open connections pass.
 FIREWALL = "ct state established accept; ct state invalid drop; tcp dport %d drop" % TARGET_PORT
 SILENT = "tcp dport %d drop" % TARGET_PORT
@@ -56,6 +58,23 @@ class Cluster(Node):
             for endpoint in thing.get("endpoints", []):
                 endpoint["conditions"] = {"ready": ready}
             self.order("object %ss %s" % (kind.lower(), json.dumps(thing)))
+
+    def offer(self, number, family, ready=True):
+        """One more Service, whose backend is a port of its own at the place "there". Returns both addresses."""
+        name, address = "more-%d" % number, ("10.96.1.%d" if family == 4 else "2001:db8:5::1:%d") % (number + 1)
+        head = {"name": name, "namespace": "default", "labels": {"kubernetes.io/service-name": name}}
+        backend = BACKENDS["there"][family], 1100 + number
+        if ready:
+            self.order("object services " + json.dumps({
+                "apiVersion": "v1", "kind": "Service", "metadata": head,
+                "spec": {"clusterIPs": [address], "ports": [{"port": 80}]}}))
+        self.order("object endpointslices " + json.dumps({
+            "apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "metadata": head, "addressType": "IPv%d" % family,
+            "ports": [{"port": backend[1]}], "endpoints": [{"addresses": [backend[0]], "conditions": {"ready": ready}}]}))
+        return (address, 80), backend
+
+    def await_offers(self, count):
+        until(lambda: len(re.findall(" serve .*/more-", self.log())) >= count, "the Services are not served", pause_s=0.5)
 
     def withdraw(self):
         self.publish("EndpointSlice", ready=False)
@@ -216,22 +235,71 @@ def no_keepalive_proves_nothing(node):
     node.filter(["free"], "meta nfproto ipv6 tcp flags & syn == syn drop")
     node.withdraw()
     time.sleep(12)
+    reasons = [drain.get("livenessUnknown", "") for drain in node.ask("drains")["drains"] if drain["now"]["active"]]
+    assert len(reasons) == 3 and all("no keepalive could be sent" in reason for reason in reasons), reasons
     need_alive(pairs)
+
+
+def notices_follow_rules_for_their_source(node):
+    node.begin_to_serve("--drain-limit 1s")
+    pairs = [node.connect(call) for call in SOME if call.client == "outside"]
+    for pair in pairs:
+        family = pair.call.family
+        run("ip -%d -batch -" % family, f"""rule add from {destination(pair.call)[0]} table 7
+            route add default via {BACKENDS["host"][family]} table 7
+            route add {OUTSIDE[family]} dev califree\n""")
+    need_alive(pairs)
+    node.withdraw()
+    await_resets(pairs, "client")
+
+
+def a_removed_pod_resets_its_clients(node):
+    """Calico deletes its route, and its entries in conntrack. One client of each family sends."""
+    node.begin_to_serve("--dead-drain-limit 5s")
+    rules.load(matrix.PLUGINS["calico"])
+    pairs = [node.connect(call._replace(place="here")) for call in SOME]
+    node.spaces["node"].ip(["link del calibackend", *("route add blackhole " + a for a in BACKENDS["here"].values())])
+    tell_conntrack(CT_DELETE, 0, [bytes(4)])
+    node.withdraw()
+    for pair in pairs[:2]:
+        pair.client.send(b"x")
+    await_resets(pairs, "client")
+
+
+def attr(kind, value):
+    return struct.pack("HH", 4 + len(value), kind) + value + bytes(-len(value) % 4)
+
+
+def tuple_attr(kind, family, *ends):
+    first = 1 if family == socket.AF_INET else 3
+    ips = b"".join(attr(first + i, socket.inet_pton(family, end[0])) for i, end in enumerate(ends))
+    ports = attr(1, b"\6") + b"".join(attr(2 + i, struct.pack("!H", end[1])) for i, end in enumerate(ends))
+    return attr(NESTED | kind, attr(NESTED | 1, ips) + attr(NESTED | 2, ports))
+
+
+def tell_conntrack(kind, flags, bodies):
+    """The bodies have one length."""
+    head = struct.pack("IHHII", 16 + len(bodies[0]), kind, 1 | flags, 0, 0)
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, 12) as s:
+        s.send(head + head.join(bodies))
+        assert not select.select([s], [], [], 0)[0], "conntrack refuses the request"
 
 
 def set_timeout(client, seconds):
     """Of its entry in conntrack. `conntrack -U` would also stop the tracking of its windows."""
-    def attr(kind, value):
-        return struct.pack("HH", 4 + len(value), kind) + value + bytes(-len(value) % 4)
+    ends = tuple_attr(1, client.family, client.getsockname(), client.getpeername())
+    tell_conntrack(CT_NEW, 0, [bytes([client.family, 0, 0, 0]) + ends + attr(7, struct.pack("!I", seconds))])
 
-    ends, nested, first = (client.getsockname(), client.getpeername()), 0x8000, 1 if client.family == socket.AF_INET else 3
-    ips = b"".join(attr(first + i, socket.inet_pton(client.family, end[0])) for i, end in enumerate(ends))
-    ports = attr(1, b"\6") + b"".join(attr(2 + i, struct.pack("!H", end[1])) for i, end in enumerate(ends))
-    body = bytes([client.family, 0, 0, 0]) + attr(nested | 1, attr(nested | 1, ips) + attr(nested | 2, ports))
-    body += attr(7, struct.pack("!I", seconds))
-    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, 12) as s:
-        s.send(struct.pack("IHHII", 16 + len(body), 0x100, 5, 0, 0) + body)
-        assert s.recv(999)[16:20] == bytes(4), "conntrack has no such entry"
+
+def fill_conntrack(count):
+    """With open connections through a Service that stays."""
+    client, call = ("198.18.0.0", 40000), Call("free", "cluster-ip", "there", 4, "tcp")
+    body = (bytes([socket.AF_INET, 0, 0, 0]) + tuple_attr(1, socket.AF_INET, client, destination(call)) +
+            tuple_attr(2, socket.AF_INET, (BACKENDS["there"][4], TARGET_PORT), client) + attr(7, struct.pack("!I", 86000)) +
+            attr(NESTED | 4, attr(NESTED | 1, attr(1, b"\3"))))
+    parts, numbers = body.split(socket.inet_aton(client[0])), range(0xc6120000, 0xc6120000 + count)
+    for first in range(0, count, 500):
+        tell_conntrack(CT_NEW, NLM_F_CREATE, [n.to_bytes(4, "big").join(parts) for n in numbers[first:first + 500]])
 
 
 def vanished_clients_are_forgotten(node):
@@ -281,13 +349,53 @@ def many_clients(node):
     print("     %d clients in %.1f s; the slowest answer of sluice took %.2f s" % (count, took, slowest))
 
 
+def many_dead_pods(node):
+    """Prints when their clients are reset, and the slowest answer of sluice's loop meanwhile. Each pod has four clients."""
+    def cpu_s():
+        with open("/proc/%d/schedstat" % node.sluice.pid) as f:
+            return int(f.read().split()[0]) / 1e9
+
+    def answer_s():
+        asked = time.monotonic()
+        with socket.socket() as s:
+            s.connect(("127.0.0.1", 10249))
+            s.send(b"GET /proxyMode HTTP/1.0\r\n\r\n")
+            s.recv(999)
+        return time.monotonic() - asked
+
+    pods, flows = int(os.environ.get("PODS", 20)), int(os.environ.get("FLOWS", 2000))
+    node.begin_to_serve("")
+    offers, sockets, poll = [node.offer(i, 4) for i in range(pods)], [], select.epoll()
+    node.await_offers(pods)
+    for address, backend in offers:
+        with node.spaces["far"].entered():
+            sockets.append(socket.create_server(backend))
+        with node.spaces["free"].entered():
+            sockets += [socket.create_connection(address) for _ in range(4)]
+        for client in sockets[-4:]:
+            poll.register(client, select.EPOLLERR | select.EPOLLONESHOT)
+    fill_conntrack(flows)
+    node.filter(["far"], "meta l4proto tcp drop")
+    time.sleep(3)
+    began, cpu_before, slowest, times = time.monotonic(), cpu_s(), 0.0, []
+    for i in range(pods):
+        node.offer(i, 4, ready=False)
+    while len(times) < 4 * pods or time.monotonic() < began + times[-1] + 4:
+        assert time.monotonic() < began + 600, "only %d clients were reset" % len(times)
+        times += [time.monotonic() - began for _ in poll.poll(0.01)]
+        slowest = max(slowest, answer_s())
+    print("     %d pods, %d other connections: resets after %.1f to %.1f s; slowest answer %.0f ms; %.1f s of CPU time" % (
+        pods, flows, times[0], times[-1], slowest * 1000, cpu_s() - cpu_before))
+
+
 CASES = {"%s-%s" % (plugin, mode): functools.partial(beside, plugin, mode)
          for plugin in matrix.PLUGINS for mode in ("address", "route")}
 CASES["switched-off"] = functools.partial(without_notices, "--notify-clients off", "", 0)
 CASES["without-the-capability"] = functools.partial(without_notices, "", "setpriv --bounding-set -net_raw", 1)
 CASES.update((case.__name__.replace("_", "-"), case) for case in (
     a_pause_cuts_nothing, a_backend_that_answers_no_arp_is_dead, no_keepalive_proves_nothing,
-    vanished_clients_are_forgotten, many_clients))
+    notices_follow_rules_for_their_source, a_removed_pod_resets_its_clients, vanished_clients_are_forgotten,
+    many_clients, many_dead_pods))
 
 
 def passes(name):

@@ -1,0 +1,84 @@
+/* Is a draining backend dead? Kubernetes reports a pod on a dead node like one that only fails its readiness probe.
+ *
+ * A backend is dead when packets have demonstrably been sent to it, and it has sent nothing at all to any client of this
+ * node for the limit. reconcile/observer collects the evidence, by walks of conntrack and rounds of keepalives. Pure.
+ *
+ *   state           event                                     next state
+ *   UNKNOWN, ALIVE  a test is due                             SAMPLING
+ *   SAMPLING        a walk has chosen connections             TESTING
+ *   TESTING         the backend ignores a round               MARKING
+ *   TESTING         three rounds send it nothing              UNKNOWN
+ *   MARKING         a walk has marked all its connections     SILENT
+ *   SILENT          it ignores a round after the limit        CONFIRMING
+ *   SILENT          no such round within two more minutes     UNKNOWN
+ *   CONFIRMING      a walk has found all marks intact         DEAD
+ *   these two       IPVS counts a packet of the backend       SILENT, and the limit starts over
+ *   any             it answers on a marked connection         ALIVE */
+#pragma once
+#include "base/mono.h"
+#include "core/drain/flow.h"
+
+enum liveness_state {
+	LIVENESS_UNKNOWN,
+	LIVENESS_ALIVE,
+	LIVENESS_SAMPLING,
+	LIVENESS_TESTING,
+	LIVENESS_MARKING,
+	LIVENESS_SILENT,
+	LIVENESS_CONFIRMING,
+	LIVENESS_DEAD,
+};
+
+/* Why the state is UNKNOWN. */
+#define DOUBTS(X)                                                                                       \
+	X(DOUBT_UNTESTED, "no client waits for it, and sluice sends it no keepalives")                  \
+	X(DOUBT_NO_KEEPALIVE, "no keepalive could be sent: clients are asleep, or a firewall drops it") \
+	X(DOUBT_UNTRACKED, "conntrack does not show all its connections")                               \
+	X(DOUBT_UNCOUNTED, "IPVS counts no packets (sysctl net.ipv4.vs.run_estimation)")                \
+	X(DOUBT_DIRECT, "its replies do not pass this node")
+enum doubt { DOUBTS(AS_ID) };
+
+/* What IPVS has counted since the last round. */
+enum client_data {
+	DATA_NONE,
+	DATA_SENT,    /* and packets have come back, which may be ICMP errors */
+	DATA_IGNORED, /* and nothing has come back */
+};
+
+/* Part of a drain. */
+struct liveness {
+	enum liveness_state state;
+	enum doubt doubt;
+	struct mono due;          /* of the next test or round; in DEAD, since when */
+	struct mono silent_since; /* MONO_NEVER: it has not ignored anything */
+	struct mono give_up_at;   /* in SILENT */
+	uint8_t rounds, rests;    /* rounds in TESTING; tests that have ended */
+	bool idle_done;           /* Keepalives start no further test: they would stop idle connections from expiring. */
+	bool untracked;           /* marks cannot show all its packets */
+
+	enum client_data data;
+	uint32_t packets[2], bytes[2];    /* as in struct rs_row, at the last count */
+	uint32_t prompts;                 /* that IPVS has yet to count, as packets of the backend */
+	struct mono prompted_at, used_at; /* the last prompt; the last change of the counters */
+};
+
+struct liveness_settings {
+	int64_t limit_ms;
+	bool tests_idle; /* keepalives may start a test; otherwise only a client's data does */
+	bool test_once;
+};
+
+struct liveness liveness_begin(struct mono now);
+/* Records the counters of IPVS. first: there are no earlier ones. */
+void liveness_count(struct liveness *l, const struct rs_row *row, bool first, struct mono now);
+
+/* The events of the table. liveness_start() returns whether a test was due. */
+bool liveness_start(struct liveness *l, const struct liveness_settings *s, struct mono now);
+void liveness_walked(struct liveness *l, const struct liveness_settings *s, struct mono now);
+/* ignored: liveness_is_ignored() of any connection of the round. */
+void liveness_round(struct liveness *l, const struct liveness_settings *s, bool ignored, struct mono began, struct mono now);
+void liveness_answered(struct liveness *l, const struct liveness_settings *s, struct mono now);
+void liveness_give_up(struct liveness *l, const struct liveness_settings *s, enum doubt doubt, struct mono now);
+
+/* For a marked connection without a packet of the backend: was one sent to the backend? */
+bool liveness_is_ignored(const struct liveness *l, const struct flow *flow, bool keepalive_sent);

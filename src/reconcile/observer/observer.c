@@ -1,0 +1,172 @@
+/* Keeps the watches, and gives each its turn. */
+#include "reconcile/observer/watch.h"
+
+static bool is_backend(const void *watch, const void *key)
+{
+	return rs_same(&((const struct watch *)watch)->rs, key);
+}
+
+struct watch *watch_first(const struct observer *o, const struct rs_key *backend)
+{
+	const struct rs_key key = rs_first(backend);
+
+	return map_find(&o->backends, &key, sizeof(key), is_backend);
+}
+
+struct watch *watch_find(const struct observer *o, const struct vs_key *vs, const struct rs_key *rs)
+{
+	struct watch *w = watch_first(o, rs);
+
+	while (w && (vs_cmp(&w->vs, vs) != 0 || w->rs.second != rs->second))
+		w = w->next;
+	return w;
+}
+
+void watch_want(struct observer *o, const struct vs_key *vs, const struct rs_key *rs, unsigned jobs)
+{
+	const struct rs_key key = rs_first(rs);
+	struct watch *first = watch_first(o, rs), *w = watch_find(o, vs, rs);
+
+	if (!w) {
+		w = xmalloc(sizeof(*w));
+		*w = (struct watch){ .vs = *vs, .rs = *rs, .round_began = MONO_NEVER };
+		if (first)
+			LL_PREPEND(first->next, w);
+		else
+			map_add(&o->backends, &key, sizeof(key), w);
+	}
+	w->wants |= jobs;
+	o->walk.wants |= jobs;
+}
+
+static void forget_backend(struct observer *o, struct watch *first)
+{
+	const struct rs_key key = rs_first(&first->rs);
+	struct watch *w, *next;
+
+	map_remove(&o->backends, &key, sizeof(key), first);
+	LL_FOREACH_SAFE(first, w, next) {
+		free(w->idle.flows.v);
+		free(w->waiting.flows.v);
+		free(w->round.v);
+		free(w->clients.rows.v);
+		free(w->expiring.rows.v);
+		free(w);
+	}
+}
+
+void observer_fini(struct observer *o)
+{
+	struct watch *first;
+
+	MAP_EACH(&o->backends, first)
+		forget_backend(o, first);
+	map_fini(&o->backends);
+	notices_fini(&o->notices);
+	free(o->batch.probes.v);
+}
+
+int64_t observer_dead_limit(const struct observer *o, const struct seen_vs *vs)
+{
+	return vs->policy.dead_limit_ms == LIMIT_NODE ? o->dead_limit_ms : vs->policy.dead_limit_ms;
+}
+
+/* A backend on this node cannot be dead: its kernel resets what it lacks. */
+bool watch_may_prompt(const struct observer *o, const struct seen_rs *rs)
+{
+	return o->notifies && !ips_have(o->facts->own, &rs->key.ip);
+}
+
+/* Idle clients are left alone until the source has withdrawn their backend. */
+static struct liveness_settings settings_of(const struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	return (struct liveness_settings){
+		.limit_ms = observer_dead_limit(o, vs),
+		.tests_idle = rs->listed && !rs->drain->wanted && !rs->drain->liveness.idle_done && watch_may_prompt(o, rs),
+		.test_once = !o->keeps_idle,
+	};
+}
+
+static bool needs_tests(const struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	return vs->key.proto == PROTO_TCP && rs->active && observer_dead_limit(o, vs) != LIMIT_NONE;
+}
+
+struct liveness *watch_resolve(const struct observer *o, struct watch *w)
+{
+	w->seen_vs = observed_vs(o->observed, &w->vs);
+	w->seen_rs = w->seen_vs ? seen_rs_find(w->seen_vs, &w->rs) : NULL;
+	if (!w->seen_rs || !w->seen_rs->drain->on)
+		return NULL;
+	w->settings = settings_of(o, w->seen_vs, w->seen_rs);
+	if (w->seen_rs->drain->liveness.state > LIVENESS_ALIVE && !needs_tests(o, w->seen_vs, w->seen_rs))
+		liveness_give_up(&w->seen_rs->drain->liveness, &(struct liveness_settings){ 0 }, DOUBT_UNTESTED, o->now);
+	return &w->seen_rs->drain->liveness;
+}
+
+const char *observer_doubt(const struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	const struct liveness *l = &rs->drain->liveness;
+
+	if (l->state != LIVENESS_UNKNOWN || !needs_tests(o, vs, rs))
+		return NULL;
+	if (forwarding_is_direct(&rs->attrs.forwarding))
+		return WORD_OF(DOUBTS, DOUBT_DIRECT);
+	if (!o->wire)
+		return WORD_OF(DOUBTS, DOUBT_UNTRACKED);
+	return l->doubt == DOUBT_UNTESTED && settings_of(o, vs, rs).tests_idle ? NULL : WORD_OF(DOUBTS, l->doubt);
+}
+
+void observer_check(struct observer *o, struct seen_vs *vs, struct mono now)
+{
+	struct seen_rs *rs;
+
+	SEEN_EACH_DRAIN(vs, rs) {
+		const struct liveness_settings settings = settings_of(o, vs, rs);
+
+		if (!o->wire || forwarding_is_direct(&rs->attrs.forwarding))
+			continue;
+		if (needs_tests(o, vs, rs) && liveness_start(&rs->drain->liveness, &settings, now))
+			watch_want(o, &vs->key, &rs->key, JOB_SAMPLE);
+		if (vs->policy.ignore_time_wait && !rs->active && rs->inactive > rs->drain->closed)
+			watch_want(o, &vs->key, &rs->key, JOB_CLOSED);
+	}
+}
+
+/* Advances the rounds, and forgets backends that have no job left. */
+static void attend(struct observer *o)
+{
+	size_t fetches_left = WIRE_PROBES_MAX;
+	struct watch *first;
+
+	o->due = MONO_NEVER;
+	MAP_EACH(&o->backends, first) {
+		bool busy = false;
+
+		for (struct watch *w = first; w; w = w->next) {
+			struct mono due = rounds_advance(o, w, watch_resolve(o, w), &fetches_left);
+
+			if (!mono_reached(w->listed_until, o->now))
+				due = mono_min(due, w->listed_until);
+			busy = busy || mono_set(due) || w->wants || w->gets;
+			o->due = mono_min(o->due, due);
+		}
+		if (!busy)
+			forget_backend(o, first);
+	}
+}
+
+struct mono observer_step(struct observer *o, struct mono now)
+{
+	struct mono due;
+
+	o->now = now;
+	due = cuts_advance(o);
+	if (!o->wire)
+		return due;
+	if (!o->batch.probes.n && mono_reached(o->due, now))
+		attend(o);
+	due = mono_min(due, rounds_send(o));
+	due = mono_min(due, walk_advance(o));
+	return o->batch.probes.n ? due : mono_min(due, o->due);
+}

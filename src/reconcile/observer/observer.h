@@ -1,0 +1,51 @@
+/* Watches single connections for the reconciler. One walk of conntrack, in slices, serves all drains; tested connections are
+ * fetched by tuple. The results go into struct drain and observed.flushes. */
+#pragma once
+#include "core/drain/notices.h"
+#include "core/plan/observed.h"
+#include "core/plan/op.h"
+#include "core/status/counters.h"
+#include "kernel/wire.h"
+
+struct observer {
+	/* Set by the owner, and borrowed. The rest is 0 at first. */
+	struct wire *wire; /* NULL: connections are not tracked */
+	struct observed *observed;
+	const struct model *model;
+	const struct node_facts *facts;
+	struct counters *counters;
+	int64_t dead_limit_ms;
+	bool notifies, keeps_idle, synced; /* as in struct reconcile_options */
+
+	struct mono now;
+	struct map backends; /* the first struct watch of each, by address and port */
+	struct mono due;     /* no watch needs attention before */
+	struct notices notices;
+	struct {
+		enum wire_table table; /* WIRE_NONE: no walk runs */
+		unsigned wants, gets;  /* as in struct watch, for all together */
+		struct mono began, scan_due;
+		struct mono paid_at; /* the budget covers the earlier walks by then */
+		int64_t cost_us, ipvs_cost_us;
+	} walk;
+	struct {
+		VEC(struct wire_probe *) probes; /* that wait for their client's ACK */
+		struct mono began;
+		bool prompted, listening;
+	} batch;
+};
+void observer_fini(struct observer *o);
+
+/* One bounded step. Returns when the next is due; MONO_NEVER. */
+struct mono observer_step(struct observer *o, struct mono now);
+/* The connections of its drains have just been counted. */
+void observer_check(struct observer *o, struct seen_vs *vs, struct mono now);
+
+/* False: op would cut connections whose clients are not listed yet. Its virtual server becomes dirty when they are. */
+bool observer_may_send(struct observer *o, const struct op *op, struct mono now);
+/* op has succeeded. Returns how many clients are going to be notified. */
+uint32_t observer_notify(struct observer *o, const struct op *op, struct mono now);
+
+int64_t observer_dead_limit(const struct observer *o, const struct seen_vs *vs); /* or LIMIT_NONE */
+/* Why it is unknown whether this draining backend is alive; NULL: it is known, or does not matter. */
+const char *observer_doubt(const struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs);

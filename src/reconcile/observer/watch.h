@@ -1,0 +1,72 @@
+/* What the observer keeps about a real server while it has a job for it. Private to this folder. */
+#pragma once
+#include "reconcile/observer/observer.h"
+
+/* What a walk does for a real server (bits). */
+enum job {
+	JOB_SAMPLE = 1, /* choose connections to test */
+	JOB_MARK = 2,   /* mark all connections of its backend; one that has lost its mark is a sign of life */
+	JOB_CLOSED = 4, /* are only closed connections left? */
+	JOB_LIST = 8,   /* list its clients before it is deleted */
+	JOB_FLUSH = 16, /* has the kernel forgotten its connections since it was deleted? */
+	JOB_SCAN = 32,  /* look for idle and stale connections */
+};
+
+#define SCAN_PERIOD_S 60
+#define LISTED_MS 5000
+#define SAMPLE_MAX 64
+struct sample {
+	VEC(struct flow) flows;
+	size_t next;
+};
+
+struct watch {
+	struct vs_key vs;
+	struct rs_key rs;
+	struct watch *next;   /* the same backend in another virtual server */
+	unsigned wants, gets; /* enum job: from the next walk, and from the one that runs */
+	struct tally {
+		enum liveness_state state; /* these two as the walk began */
+		uint32_t inactive;
+		uint32_t open, closed, active, picked_up; /* active: as IPVS counts */
+		bool incomplete;                          /* its jobs need the connections that only IPVS has */
+		uint32_t idle_s;                          /* the least of any open connection */
+	} tally;
+
+	struct sample idle, waiting;  /* waiting: for the backend to acknowledge data */
+	VEC(struct wire_probe) round; /* not judged yet */
+	struct mono round_began;      /* MONO_NEVER: there is no round */
+
+	struct notice_list clients, expiring;
+	struct mono listed_until; /* clients is complete until then */
+
+	/* Set by watch_resolve(), and valid within one step. */
+	struct seen_vs *seen_vs;
+	struct seen_rs *seen_rs;
+	struct liveness_settings settings;
+};
+#define EACH_WATCH(o, w)            \
+	MAP_EACH(&(o)->backends, w) \
+		for (; (w); (w) = (w)->next)
+
+/* observer.c */
+struct watch *watch_first(const struct observer *o, const struct rs_key *backend); /* NULL: none */
+struct watch *watch_find(const struct observer *o, const struct vs_key *vs, const struct rs_key *rs);
+void watch_want(struct observer *o, const struct vs_key *vs, const struct rs_key *rs, unsigned jobs);
+struct liveness *watch_resolve(const struct observer *o, struct watch *w); /* NULL: it does not drain */
+bool watch_may_prompt(const struct observer *o, const struct seen_rs *rs);
+
+/* Each returns when it is due again. */
+struct mono walk_advance(struct observer *o);
+struct mono rounds_advance(struct observer *o, struct watch *w, struct liveness *l, size_t *fetches_left);
+struct mono rounds_send(struct observer *o);
+struct mono cuts_advance(struct observer *o);
+
+/* rounds.c. If the connection has lost an earlier mark, the silent drains of its backend learn that first. */
+void rounds_mark(struct observer *o, const struct connection *c);
+/* cuts.c: a walk has ended. */
+void cuts_end_flushes(struct observer *o, bool complete);
+/* scan.c */
+void scan_begin(struct observer *o);
+void scan_connection(struct observer *o, const struct connection *c);
+void scan_end(struct observer *o, struct watch *w, bool counted);
