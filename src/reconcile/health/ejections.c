@@ -241,7 +241,7 @@ struct mono ejections_run(struct detectors *d, const struct prober *prober, bool
 		node_health_run(o);
 		udp_health_run(o);
 	} while (mono_reached(o->due, o->now));
-	*ret_changed = memchr(o->changed, true, sizeof(o->changed));
+	*ret_changed = memchr(o->changed, 1, sizeof(o->changed)) != NULL;
 	if (*ret_changed)
 		write_changes(d);
 	if (o->tcp.n <= ROOM_AGAIN && o->udp.n <= ROOM_AGAIN)
