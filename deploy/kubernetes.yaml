@@ -10,6 +10,9 @@ metadata:
   labels:
     app.kubernetes.io/name: sluice
     app.kubernetes.io/version: "0.4.0"
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
+    kustomize.toolkit.fluxcd.io/prune: disabled
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -18,6 +21,9 @@ metadata:
   labels:
     app.kubernetes.io/name: sluice
     app.kubernetes.io/version: "0.4.0"
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
+    kustomize.toolkit.fluxcd.io/prune: disabled
 rules:
 - apiGroups: [""]
   resources: [services, nodes]
@@ -36,6 +42,9 @@ metadata:
   labels:
     app.kubernetes.io/name: sluice
     app.kubernetes.io/version: "0.4.0"
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
+    kustomize.toolkit.fluxcd.io/prune: disabled
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -53,6 +62,9 @@ metadata:
   labels:
     app.kubernetes.io/name: sluice
     app.kubernetes.io/version: "0.4.0"
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
+    kustomize.toolkit.fluxcd.io/prune: disabled
 rules: # to find out whether a node is meant to have kube-proxy, before that has started
 - apiGroups: [apps]
   resources: [daemonsets]
@@ -69,6 +81,9 @@ metadata:
   labels:
     app.kubernetes.io/name: sluice
     app.kubernetes.io/version: "0.4.0"
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
+    kustomize.toolkit.fluxcd.io/prune: disabled
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -86,6 +101,9 @@ metadata:
   labels:
     app.kubernetes.io/name: sluice
     app.kubernetes.io/version: "0.4.0"
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   selector:
     matchLabels:
@@ -173,4 +191,4 @@ spec:
       - name: modules # only to report missing modules; the kernel loads them itself
         hostPath:
           path: /lib/modules
-# Checksum of the chart and the lines above: aec07422dad7b502e90a70db6a7ce6d9ba53feb5b8a7646da25561a228f1dcb7
+# Checksum of the chart and the lines above: defd08977e2ea304504f076f87d66dc41a382ac620e37572479a7ebbee75c4ff

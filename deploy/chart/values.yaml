@@ -46,6 +46,9 @@ tolerations:
 
 # That of kube-proxy. On a node that is full, the scheduler evicts a pod with a lower priority to make room for sluice's.
 priorityClassName: system-node-critical
+# When the pods get it: at the `install`, or at `take-over`, so that pods which only watch evict none.
+# auto: at take-over if Helm finds kube-proxy. `helm template` cannot look, so with it, or with Argo CD, set take-over yourself.
+priorityFrom: auto
 
 # For files that `options` or the configuration name, such as a kubeconfig. As in a pod, and in its container.
 extraVolumes: []
@@ -68,6 +71,8 @@ podMonitor:
   # 0.0.0.0: all addresses of the node. $(NODE_IP): only the one that Prometheus asks.
   address: 0.0.0.0
   port: 10249
+  # The label `job` of the metrics. Empty: sluice. kube-proxy keeps kube-prometheus' dashboard and its alert KubeProxyDown working.
+  job: ""
   # Empty: that of Prometheus.
   interval: ""
   # Those by which your Prometheus selects PodMonitors, like {release: kube-prometheus-stack}.

@@ -8,7 +8,8 @@ import sys
 
 sys.dont_write_bytecode = True  # a checkout stays clean
 
-import move  # noqa: E402
+import hand_back  # noqa: E402
+import take_over  # noqa: E402
 import views  # noqa: E402
 from kubectl import Failure, Kubectl, add_options  # noqa: E402
 from terminal import say  # noqa: E402
@@ -19,8 +20,8 @@ COMMANDS = {
     "why": ("where a client's connection to a Service ends on each node, and what to do", views.add_why_options, views.run),
     "drains": ("which backends drain, and on which nodes", views.add_options, views.run),
     "doctor": ("what prevents connections to Services on each node, and how to fix it", views.add_options, views.run),
-    "take-over": ("replace kube-proxy with sluice, node by node", move.add_take_over_options, move.take_over),
-    "hand-back": ("give the nodes back to kube-proxy, node by node", move.add_options, move.hand_back),
+    "take-over": ("replace kube-proxy with sluice, node by node", take_over.add_options, take_over.run),
+    "hand-back": ("give the nodes back to kube-proxy, node by node", hand_back.add_options, hand_back.run),
 }
 OF_ONE_NODE = ("config", "drain", "history", "traffic", "undrain", "version", "wait")
 

@@ -4,6 +4,9 @@
     avoiding   during a move: not on nodes with sluice/serve=yes, so a node that joins gets kube-proxy
     selecting  after the move: only on nodes with sluice/back=yes, so a node that joins gets sluice
 
+A server-side apply replaces a nodeSelector or an affinity as a whole, but only if the manifest has one. So the last state is
+written into both.
+
 While it is bound, its strategy is OnDelete, so that a change of state restarts no pod."""
 from __future__ import annotations
 
@@ -12,12 +15,15 @@ import json
 
 from errand import NotYet, wait, watch
 from kubectl import BACK, SERVE, Json, Kubectl
+from pods import OS
 
 SYSTEM = "kube-system"
 STRATEGY = "sluice/update-strategy"  # annotation of the DaemonSet: as it was
 REVISION = "controller-revision-hash"
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
-EITHER = ({"key": SERVE, "operator": "NotIn", "values": ["yes"]}, {"key": BACK, "operator": "In", "values": ["yes"]})
+NOT_GIVEN = {"key": SERVE, "operator": "NotIn", "values": ["yes"]}
+HANDED_BACK = {"key": BACK, "operator": "In", "values": ["yes"]}
+EITHER = (NOT_GIVEN, HANDED_BACK)
 NAMES_AT_ONCE = 50
 
 
@@ -49,19 +55,40 @@ def free(spec: Json) -> Json:
     terms: list[Json] = []
     for term in terms_of(spec):
         own = pruned(dict(term, matchExpressions=[one for one in term.get("matchExpressions", []) if one not in EITHER]))
-        terms += [own] * (bool(own) and own not in terms)
+        if own and own not in terms:
+            terms.append(own)
     selector = {key: value for key, value in spec.get("nodeSelector", {}).items() if key != BACK}
     return dict(with_terms(spec, terms), nodeSelector=selector)
 
 
-def avoiding(spec: Json) -> Json:
+def requiring(spec: Json, *alternatives: Json) -> Json:
     """A node has to meet one term, and all of that term."""
     return with_terms(spec, [dict(term, matchExpressions=[*term.get("matchExpressions", []), one])
-                             for term in terms_of(spec) or [{}] for one in EITHER])
+                             for term in terms_of(spec) or [{}] for one in alternatives])
+
+
+def avoiding(spec: Json) -> Json:
+    return requiring(spec, *EITHER)
 
 
 def selecting(spec: Json) -> Json:
-    return dict(spec, nodeSelector={**spec["nodeSelector"], BACK: "yes"})
+    return dict(requiring(spec, HANDED_BACK), nodeSelector={**spec["nodeSelector"], BACK: "yes"})
+
+
+def meets(value: str | None, requirement: Json) -> bool:
+    """Gt and Lt count as met if the node has the label, as in the daemon."""
+    listed = value in requirement.get("values", [])
+    return {"In": listed, "NotIn": not listed, "DoesNotExist": value is None}.get(requirement["operator"], value is not None)
+
+
+def alternatives_of(spec: Json) -> list[list[Json]]:
+    """A node has to meet all requirements in one of these lists. Taints are left out: kube-proxy tolerates all."""
+    always = [{"key": key, "operator": "In", "values": [value]} for key, value in spec.get("nodeSelector", {}).items()]
+    return [always + term.get("matchExpressions", []) + term.get("matchFields", []) for term in terms_of(spec) or [{}]]
+
+
+def is_for_linux(spec: Json) -> bool:
+    return any(all(meets("linux", one) for one in needs if one["key"].endswith(OS)) for needs in alternatives_of(spec))
 
 
 def label(kubectl: Kubectl, kind: str, names: list[str], *labels: str) -> None:
@@ -82,17 +109,30 @@ class Binding:
         self.name: str = daemonset["metadata"]["name"]
 
     def selects(self) -> bool:
-        return BACK in spec_of(self.daemonset).get("nodeSelector", {})
+        return all(HANDED_BACK in needs for needs in alternatives_of(spec_of(self.daemonset)))
 
     def is_bound(self) -> bool:
-        return self.selects() or any(EITHER[0] in term.get("matchExpressions", []) for term in terms_of(spec_of(self.daemonset)))
+        return any(HANDED_BACK in needs for needs in alternatives_of(spec_of(self.daemonset)))
+
+    def is_meant_for(self, node: Json) -> bool:
+        """By its installer."""
+        facts = {**node["metadata"].get("labels", {}), "metadata.name": node["metadata"]["name"]}
+        return any(all(meets(facts.get(one["key"]), one) for one in needs)
+                   for needs in alternatives_of(free(spec_of(self.daemonset))))
+
+    def annotation(self, key: str) -> str:
+        return str(self.daemonset["metadata"].get("annotations", {}).get(key, ""))
+
+    def annotate(self, key: str, value: str) -> None:
+        """An empty value removes it."""
+        if value != self.annotation(key):
+            self.patch({"metadata": {"annotations": {key: value or None}}})
 
     def saved_strategy(self) -> str:
-        return str(self.daemonset["metadata"].get("annotations", {}).get(STRATEGY, ""))
+        return self.annotation(STRATEGY)
 
     def patch(self, change: Json) -> None:
-        self.daemonset = json.loads(self.kubectl.run("patch", "daemonset", self.name, "--type=merge", "--output=json",
-                                                     "--patch=" + json.dumps(change), namespace=SYSTEM))
+        self.daemonset = self.kubectl.patch("daemonset", self.name, change, namespace=SYSTEM)
 
     def placing(self, spec: Json) -> Json:
         keys = "affinity", "nodeSelector"

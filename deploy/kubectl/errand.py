@@ -56,7 +56,7 @@ def state_of(pod: Json) -> str:
     status = pod.get("status", {})
     if status.get("phase") == "Failed" and status.get("reason"):
         raise Refused(f"the pod {pod['metadata']['name']} has failed: {status['reason']}: {status.get('message', '')}")
-    for container in status.get("containerStatuses", []):
+    for container in status.get("initContainerStatuses", []) + status.get("containerStatuses", []):
         waiting = container["state"].get("waiting", {})
         text = ": ".join(filter(None, (waiting.get("reason"), waiting.get("message"))))
         if waiting.get("reason") in HOPELESS:
@@ -70,13 +70,16 @@ def main_container(spec: Json) -> Json:
     return next((c for c in spec["containers"] if c["name"] == "sluice"), (runs_kube_proxy(spec) or spec["containers"])[0])
 
 
-def template(daemonset: Json) -> Json:
-    """The spec of a pod with the main container alone, which needs nothing of the cluster once it runs."""
+def template(daemonset: Json, urgent: bool = False) -> Json:
+    """The spec of a pod with the main container alone, which needs nothing of the cluster once it runs.
+    urgent: it keeps its priority, so a full node evicts a pod for it."""
     spec = copy.deepcopy(daemonset["spec"]["template"]["spec"])
     keep = ("name", "image", "imagePullPolicy", "env", "envFrom", "securityContext", "volumeMounts")
     container = {key: copy.deepcopy(value) for key, value in main_container(spec).items() if key in keep}
-    for key in ("affinity", "nodeSelector", "initContainers", "readinessGates", "priorityClassName"):  # it must evict no pod
+    for key in ("affinity", "nodeSelector", "initContainers", "readinessGates"):
         spec.pop(key, None)
+    if not urgent:
+        spec.pop("priorityClassName", None)
     spec["volumes"] = [volume for volume in spec.get("volumes", []) if "hostPath" in volume]
     names = {volume["name"] for volume in spec["volumes"]}
     container["volumeMounts"] = [mount for mount in container.get("volumeMounts", []) if mount["name"] in names]
@@ -96,7 +99,9 @@ class Errand:
 
     def phase(self, *wanted: str) -> str:
         """For wait()."""
-        pod = watch(self.kubectl, self.namespace, "pod", self.name)
+        pod = watch(self.kubectl, self.namespace, "pod", self.name, "--ignore-not-found")
+        if not pod:
+            raise Failure(f"the pod {self.name} was deleted")
         state, phase = state_of(pod), str(pod.get("status", {}).get("phase"))
         if phase not in wanted:
             raise NotYet(f"the pod {self.name} is {state}")

@@ -9,6 +9,7 @@ Facts = Dict[str, str]  # from what is compared to what is shown
 Found = Iterator[Tuple[str, str]]
 PROBLEM = "problem: "  # begins what is shown of a fact that fails the command
 SENDS = " sends to "
+RUN_OPTION = r"(?:sluice run|run sluice with) (--[\w=-]+)"  # in advice
 UNSERVED = ": unserved"
 
 

@@ -13,8 +13,10 @@ CONTAINER = "sluice"
 SERVE = "sluice/serve"  # the label of nodes that were given to sluice
 BACK = "sluice/back"  # the label of nodes that are kube-proxy's
 MOVING = "sluice/moving"  # annotation of a node: the command that has not finished there
+PRIORITY = "sluice/priority-class"  # annotation of sluice's pods: the class that the chart has left to take-over
 PASSED_ON = ("kubeconfig", "context", "as", "as-group")
 TIMEOUT = 60.0
+AT_ONCE = 16  # pods that are queried
 
 
 class Failure(Exception):
@@ -77,6 +79,19 @@ class Kubectl:
         except ValueError:
             raise Failure(f"`kubectl get {words[0]}` printed no JSON: is `kubectl` the real program?") from None
 
-    def sluice(self, pod: str, *words: str, timeout: float = TIMEOUT) -> Result:
+    def visible(self, *words: str, namespace: str = "") -> list[Json]:
+        """A list that only improves the answer: it is empty if the user may not read it."""
+        try:
+            return list(self.get(*words, namespace=namespace)["items"])
+        except Failure:
+            return []
+
+    def patch(self, kind: str, name: str, change: Json, namespace: str = "") -> Json:
+        """Returns the new object."""
+        return json.loads(self.run("patch", kind, name, "--type=merge", "--output=json", "--patch=" + json.dumps(change),
+                                   namespace=namespace))
+
+    def sluice(self, pod: str, *words: str, stdin: str = "", timeout: float = TIMEOUT) -> Result:
         """Runs a command of sluice in one of its pods."""
-        return self.attempt("exec", pod, "--container=" + CONTAINER, "--", "sluice", *words, timeout=timeout)
+        flags = ["--stdin"] if stdin else []
+        return self.attempt("exec", pod, "--container=" + CONTAINER, *flags, "--", "sluice", *words, stdin=stdin, timeout=timeout)

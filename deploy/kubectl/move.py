@@ -1,4 +1,4 @@
-"""take-over and hand-back: which nodes, in which order, and what is said at the end."""
+"""What take-over and hand-back share: their options, the order of the nodes, and what is said of those that are not done."""
 from __future__ import annotations
 
 import argparse
@@ -8,15 +8,11 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from typing import Callable
 
-import objections
-from binding import spec_of
-from errand import INTERRUPTED, LABEL, NotYet
-from kubectl import BACK, SERVE, Failure, Json, Kubectl
-from node_move import HAND_OVER, PRINTING, NodeMove
-from proxies import Proxies, holds, owner
-from sluice_pod import SluicePod
-from terminal import count, names, say
-from views import AT_ONCE
+from errand import INTERRUPTED
+from kubectl import Failure, Json
+from node_move import PRINTING, NodeMove
+from proxies import Proxies
+from terminal import names, say
 
 
 def positive(text: str) -> int:
@@ -34,200 +30,82 @@ def add_options(parser: argparse.ArgumentParser) -> None:
                         help="a DaemonSet of kube-proxy in kube-system; may be repeated (default: all that run that program)")
 
 
-def add_take_over_options(parser: argparse.ArgumentParser) -> None:
-    add_options(parser)
-    parser.add_argument("--accept-policy-gaps", action="store_true",
-                        help="go on although NetworkPolicy has gaps with IPVS that kube-proxy's mode does not have")
-    parser.add_argument("--force", action="store_true", help="go on in spite of objections")
+class Round:
+    """One pass over the nodes that need it, or that the user has named. Those that a run has left unfinished come first."""
 
+    def __init__(self, proxies: Proxies, options: argparse.Namespace, needs_it: Callable[[str], bool],
+                 is_up: Callable[[Json], bool]) -> None:
+        self.proxies, self.options = proxies, options
+        unknown = [node for node in options.nodes if node not in proxies.nodes]
+        if unknown:
+            raise Failure(f"there is no node {names(unknown)}", 2)
+        chosen: list[str] = list(dict.fromkeys(options.nodes)) or sorted(filter(needs_it, proxies.nodes))
+        chosen.sort(key=lambda node: not proxies.moving(node))
+        self.down = [node for node in chosen if not is_up(proxies.nodes[node])]
+        self.nodes = [node for node in chosen if node not in self.down]  # one that leaves the cluster is taken out
+        self.done: list[str] = []
+        self.stopped = threading.Event()
 
-def choose(proxies: Proxies, options: argparse.Namespace, needs_it: Callable[[str], bool],
-           is_up: Callable[[Json], bool]) -> tuple[list[str], list[str]]:
-    """The nodes to work on, those that a run has left unfinished first; and those that are down."""
-    unknown = [node for node in options.nodes if node not in proxies.nodes]
-    if unknown:
-        raise Failure(f"there is no node {names(unknown)}", 2)
-    nodes = list(dict.fromkeys(options.nodes)) or sorted(filter(needs_it, proxies.nodes))
-    nodes.sort(key=lambda node: not proxies.moving(node))
-    down = [node for node in nodes if not is_up(proxies.nodes[node])]
-    return [node for node in nodes if node not in down], down
-
-
-def each(proxies: Proxies, options: argparse.Namespace, nodes: list[str], step: Callable[[NodeMove], None]) -> list[str]:
-    """The first node goes alone. After a failure no further node is begun, except in a dry run. Returns those that are done."""
-    done: list[str] = []
-    failed = threading.Event()
-
-    def one(node: str) -> None:
-        if INTERRUPTED.is_set() or (failed.is_set() and not options.dry_run):
-            return
-        move, start = NodeMove(proxies, options, node), time.monotonic()
+    def attempt(self, move: NodeMove, step: Callable[[NodeMove], None]) -> bool:
+        """False: the node has left the cluster."""
         try:
+            if self.proxies.has_left(move.node):
+                return False
             step(move)
+        except Failure:
+            if not self.proxies.has_left(move.node):
+                raise
+            return False
+        return True
+
+    def visit(self, node: str, step: Callable[[NodeMove], None]) -> None:
+        if INTERRUPTED.is_set() or (self.stopped.is_set() and not self.options.dry_run):
+            return
+        move, start = NodeMove(self.proxies, self.options, node), time.monotonic()
+        try:
+            exists = self.attempt(move, step)
         except BaseException as error:
-            failed.set()
+            self.stopped.set()
             if not isinstance(error, Failure) or INTERRUPTED.is_set():
                 raise
             with PRINTING:
                 say(f"{node}: {error}", sys.stderr)
-        else:
-            done.append(node)
-            if not options.dry_run:
-                move.tell(f"done in {time.monotonic() - start:.0f} s ({len(done)} of {len(nodes)})")
+            return
+        if not exists:
+            self.nodes.remove(node)
+            move.tell("has left the cluster")
+            return
+        self.done.append(node)
+        if not self.options.dry_run:
+            move.tell(f"done in {time.monotonic() - start:.0f} s ({len(self.done)} of {len(self.nodes)})")
 
-    with ThreadPoolExecutor(options.parallel) as pool:
-        try:
-            list(pool.map(one, nodes[:1]))
-            list(pool.map(one, nodes[1:]))
-        except KeyboardInterrupt:
-            INTERRUPTED.set()
-            say("interrupted. Run the command again: a node may be switched but not yet checked and cleaned up.", sys.stderr)
-            raise
-    return done
+    def run(self, step: Callable[[NodeMove], None]) -> None:
+        """The first node goes alone. After a failure no further node is begun, except in a dry run."""
+        waiting = list(self.nodes)
+        with ThreadPoolExecutor(self.options.parallel) as pool:
+            try:
+                while waiting and not self.done and not self.stopped.is_set():
+                    pool.submit(self.visit, waiting.pop(0), step).result()
+                list(pool.map(lambda node: self.visit(node, step), waiting))
+            except KeyboardInterrupt:
+                INTERRUPTED.set()
+                say("interrupted. Run the command again: a node may be switched but not yet checked and cleaned up.", sys.stderr)
+                raise
 
+    def failed(self) -> list[str]:
+        """With those that were not begun."""
+        return [node for node in self.nodes if node not in self.done]
 
-def conclude(options: argparse.Namespace, nodes: list[str], done: list[str], down: list[str]) -> int:
-    if down:
-        say(f"not ready, and left as they are: {names(down)}. Run the command again when they are back, or deleted.", sys.stderr)
-    if len(done) < len(nodes):
-        rest = names([node for node in nodes if node not in done])
-        say(f"would stop at: {rest}" if options.dry_run else f"stopped. Not done: {rest}. Run it again to continue.", sys.stderr)
-    if options.dry_run:
-        say("This was a dry run: no node was switched.")
-    return int(bool(down) or len(done) < len(nodes))
-
-
-def refuse_impossible(proxies: Proxies, options: argparse.Namespace) -> None:
-    """Before anything changes."""
-    proxies.refuse_managed()
-    if proxies.old_chart:
-        serves = any(node in proxies.scheduled and proxies.is_sluices(node) for node in proxies.nodes)
-        if serves and not options.dry_run and proxies.bind():
-            say("kube-proxy is kept off the nodes that sluice serves.")
-        raise Failure("the chart or manifest is older than this plug-in: upgrade it, then run this command again")
-    fixed = sorted(node for node, pod in proxies.kube_proxies.items() if node in (options.nodes or proxies.with_pod)
-                   and owner(pod) not in [binding.name for binding in proxies.bindings])
-    if fixed:
-        raise Failure(f"on {names(fixed)}, kube-proxy is a static pod or belongs to no DaemonSet that was named, so nothing was "
-                      "changed: docs/migration.md says how to replace it")
-    unsuited = [node for node in options.nodes if node in proxies.nodes and node not in proxies.with_pod]
-    if unsuited:
-        raise Failure(f"sluice cannot run on {names(unsuited)}: its DaemonSet has no pod there", 2)
-
-
-def move_over(proxies: Proxies, options: argparse.Namespace) -> tuple[list[str], list[str], list[str]]:
-    """One round. Returns its nodes, those that are done, and those that are down."""
-    def needs_it(node: str) -> bool:
-        done = proxies.is_sluices(node) and proxies.has(node, SERVE) and not proxies.moving(node)
-        return node in proxies.with_pod and not done
-
-    nodes, down = choose(proxies, options, needs_it, lambda node: holds(node, "Ready"))
-    preparing, prepared = threading.Lock(), threading.Event()
-
-    def prepare() -> None:
-        with preparing:
-            if not prepared.is_set():
-                proxies.guard()
-                if proxies.bind():
-                    say(f"kube-proxy's DaemonSet now excludes nodes with the label {SERVE}=yes. New nodes still get kube-proxy.")
-                prepared.set()
-
-    announcer, targets = (proxies.find_announcer(), objections.targets(proxies.kubectl)) if nodes else ("", [])
-    return nodes, each(proxies, options, nodes, lambda move: move.take_over(prepare, announcer, targets)), down
-
-
-def complete(proxies: Proxies) -> bool:
-    """Lets new nodes get sluice, once no node has kube-proxy. Returns whether that is a change."""
-    waiting = [binding for binding in proxies.bindings if binding.is_bound() and not binding.selects()]
-    if not waiting or proxies.kube_proxies or any(proxies.has(node, BACK) for node in proxies.with_pod & set(proxies.nodes)):
-        return False
-    for binding in waiting:
-        binding.bind(whole=True)
-    say("From now on, nodes that join get sluice. Keep upgrades from recreating kube-proxy's DaemonSet: with kubeadm, set\n"
-        "  `proxy: {disabled: true}` in the ClusterConfiguration of the ConfigMap kubeadm-config.")
-    if set(spec_of(proxies.sluice).get("nodeSelector", {})) - {"kubernetes.io/os"}:
-        say(f"warning: a new node outside sluice's nodeSelector has no proxy until it gets the label {BACK}=yes")
-    return True
-
-
-def take_over(kubectl: Kubectl, options: argparse.Namespace) -> int:
-    proxies = Proxies(kubectl, options)
-    refuse_impossible(proxies, options)
-    if proxies.managers():
-        say(f"warning: {', '.join(proxies.managers())} may undo the change of kube-proxy's DaemonSet, and so the move.")
-    unsuited = sorted(set(proxies.nodes) - proxies.with_pod)
-    if unsuited and not options.nodes:
-        say(f"left as they are, because sluice's DaemonSet has no pod there: {names(unsuited)}")
-    seen = set(proxies.nodes)
-    while True:  # nodes may join meanwhile
-        nodes, done, down = move_over(proxies, options)
-        if options.dry_run or len(done) < len(nodes):
-            return conclude(options, nodes, done, down)
-        proxies = Proxies(kubectl, options)
-        if complete(proxies):
-            proxies = Proxies(kubectl, options)
-        if options.nodes or set(proxies.nodes) <= seen:
-            break
-        seen |= set(proxies.nodes)
-    say(f"sluice serves {sum(map(proxies.is_sluices, proxies.nodes))} of {count(len(proxies.nodes), 'node')}.")
-    return conclude(options, nodes, done, down)
-
-
-def report_errands(kubectl: Kubectl) -> None:
-    selector = f"--selector={LABEL}={HAND_OVER}"
-    kubectl.run("delete", "pods", selector, "--field-selector=status.phase=Succeeded")
-    pods = kubectl.get("pods", selector)["items"]
-    for phase, text in (("Running", "connections still go through IPVS on {}. A pod there removes the rest when they have ended"),
-                        ("Failed", "the clean-up has failed on {}. Name these nodes to repeat it")):
-        nodes = sorted(pod["spec"]["nodeName"] for pod in pods
-                       if pod["status"]["phase"] == phase and "deletionTimestamp" not in pod["metadata"])
-        if nodes:
-            say(f"{text.format(names(nodes))}:\n  kubectl --namespace={kubectl.namespace} logs {selector} --prefix")
-
-
-def expect_no_sluice(proxies: Proxies, options: argparse.Namespace) -> None:
-    """Without a DaemonSet of kube-proxy, this command can start none."""
-    def is_kube_proxys(node: str) -> bool:
-        try:
-            state = SluicePod(proxies, node, options.timeout).state()
-        except (NotYet, Failure):
-            return False
-        return state.get("reason") == "ProxyAtWork" and not state["handOver"]
-
-    nodes = sorted(proxies.with_pod)
-    with ThreadPoolExecutor(AT_ONCE) as pool:
-        rest = [node for node, fine in zip(nodes, pool.map(is_kube_proxys, nodes)) if not fine]
-    if rest:
-        raise Failure(f"there is no DaemonSet of kube-proxy in kube-system, and sluice is still needed on {names(rest)}.\n"
-                      "Start kube-proxy there: sluice hands the node over by itself. Then run this command again.")
-
-
-def hand_back(kubectl: Kubectl, options: argparse.Namespace) -> int:
-    proxies = Proxies(kubectl, options)
-
-    def needs_it(node: str) -> bool:
-        return bool(proxies.bindings) and (proxies.is_sluices(node) or proxies.has(node, SERVE) or bool(proxies.moving(node)))
-
-    def is_up(node: Json) -> bool:
-        """A kubelet that says that its node is not ready still runs pods, and the cause may be sluice."""
-        return holds(node, "Ready") or holds(node, "Ready", "False")
-
-    if not proxies.bindings:
-        expect_no_sluice(proxies, options)
-        options.nodes = []
-    nodes, down = choose(proxies, options, needs_it, is_up)
-    if nodes and proxies.uses_nftables():
-        say("warning: in nftables mode, kube-proxy flushes IPVS when it starts, which cuts the open connections through\n"
-            "  Services. With `mode: iptables` in its ConfigMap, none is cut.")
-    done = each(proxies, options, nodes, NodeMove.hand_back)
-    if not options.dry_run:
-        report_errands(kubectl)
-        proxies = Proxies(kubectl, options)  # nodes may have joined meanwhile
-        rest = sorted(filter(needs_it, proxies.nodes))
-        if rest:
-            say(f"sluice is still needed on {names(rest)}: do not uninstall it yet.")
-        else:
-            proxies.release(options.timeout)
-            say(f"kube-proxy serves all nodes{', and its DaemonSet is as it was' * bool(proxies.bindings)}. To remove sluice:\n"
-                f"  helm uninstall sluice --namespace={kubectl.namespace}\n  kubectl label nodes --all {BACK}-")
-    return conclude(options, nodes, done, down)
+    def conclude(self) -> int:
+        """Returns the exit code."""
+        down = [node for node in self.down if not self.proxies.has_left(node)]
+        if down:
+            say(f"not ready, and left as they are: {names(down)}. Run the command again when they are back, or deleted.",
+                sys.stderr)
+        if self.failed() and self.options.dry_run:
+            say(f"would stop at: {names(self.failed())}", sys.stderr)
+        elif self.failed():
+            say(f"stopped. Not done: {names(self.failed())}. Run it again to continue.", sys.stderr)
+        if self.options.dry_run:
+            say("This was a dry run: no node was switched.")
+        return int(bool(down or self.failed()))

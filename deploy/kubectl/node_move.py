@@ -11,7 +11,7 @@ import threading
 from typing import Callable, Iterator, Sequence
 
 import objections
-from binding import spec_of
+import priority
 from errand import INTERRUPTED, Errand, NotYet, Refused, brief, dismiss, state_of, template, wait
 from kubectl import Failure, Json
 from leftovers import Leftovers
@@ -45,13 +45,13 @@ class NodeMove:
                 self.tell("warning: " + line)
 
     @contextlib.contextmanager
-    def tools(self) -> Iterator[Errand | None]:
+    def tools(self, urgent: bool = False) -> Iterator[Errand | None]:
         """A pod of kube-proxy's image, for its iptables and ipset. To stay, it waits for rules that never come."""
         daemonset = self.proxies.daemonset_for(self.node)
         if not daemonset:
             yield None
             return
-        spec = template(daemonset)
+        spec = template(daemonset, urgent)
         spec["containers"][0].update(name="tools", command=["iptables-nft-restore", "--noflush", "--test"], stdin=True)
         with brief(self.kubectl, daemonset, self.node, "tools", spec) as errand:
             yield errand
@@ -83,6 +83,16 @@ class NodeMove:
         if found:
             self.tell(listing("going on in spite of (--force):", found))
 
+    def check_rules(self, tools: Errand, verdict: objections.Verdict) -> None:
+        try:
+            left = self.leftovers(tools, False, verdict.plugin)
+            verdict.objections += left.failed
+            verdict.forward_drops |= left.forward_drops
+        except Refused:
+            self.tell("the node is full, so the pod that removes kube-proxy's rules has to wait for kube-proxy's place")
+        except Failure as failure:
+            verdict.objections.append(f"kube-proxy's rules could not be removed: {failure}")
+
     def check(self, tools: Errand | None, state: Json, announcer: str, targets: list[str]) -> objections.Verdict:
         self.tell("asking doctor and plan")
         verdict = objections.Verdict(self.pod)
@@ -90,12 +100,12 @@ class NodeMove:
         verdict.try_targets(targets)
         if state["state"] == "watching":
             verdict.hear_plan()
-            verdict.ask_consent(self.options.accept_policy_gaps)
-            verdict.hear_settings(state if state["reason"] in ("ProxyAtWork", "ProxyExpected") else None, announcer)
-            try:
-                verdict.objections += self.leftovers(tools, False, verdict.plugin).failed if tools else []
-            except Failure as failure:
-                verdict.objections.append(f"kube-proxy's rules could not be removed: {failure}")
+            verdict.ask_policy_consent(self.options.accept_policy_gaps)
+            has_proxy = self.node in self.proxies.kube_proxies or state["reason"] in ("ProxyAtWork", "ProxyExpected")
+            verdict.hear_settings(has_proxy, announcer)
+            if tools:
+                self.check_rules(tools, verdict)
+        verdict.ask_forward_consent(self.options.accept_forward_drop or state["state"] != "watching")
         self.warn(verdict.warnings)
         if state["state"] == "watching":
             self.object_to(verdict.objections)
@@ -121,11 +131,27 @@ class NodeMove:
         try:
             yield
         except Failure as failure:
-            if INTERRUPTED.is_set() or not switched or not self.proxies.bindings:
+            if INTERRUPTED.is_set() or not switched or not self.proxies.bindings or self.proxies.has_left(self.node):
                 raise
             self.tell(f"sluice does not serve: {failure}")
             self.give_back()
             raise Failure("it has kube-proxy again") from None
+
+    def proxy_has_ended(self) -> None:
+        """For wait()."""
+        if any(self.proxies.pods(binding.daemonset, "spec.nodeName=" + self.node) for binding in self.proxies.bindings):
+            raise NotYet("kube-proxy's pod has not ended")
+
+    def remove_leftovers(self, tools: Errand, plugin: str) -> Leftovers:
+        """A full node has room for the tools once kube-proxy's pod is gone."""
+        with contextlib.suppress(Refused):
+            return self.leftovers(tools, True, plugin)
+        wait(self.proxy_has_ended, self.timeout)
+        with self.tools() as second, contextlib.suppress(Refused):
+            return self.leftovers(self.start_of(second), True, plugin)
+        self.tell("warning: another pod has taken kube-proxy's place, so the node evicts one for the clean-up")
+        with self.tools(urgent=True) as third:
+            return self.leftovers(self.start_of(third), True, plugin)
 
     def remove_rules(self, tools: Errand | None, plugin: str) -> list[str]:
         """Returns what has failed."""
@@ -135,7 +161,7 @@ class NodeMove:
             return []
         self.tell("sluice serves; removing kube-proxy's rules")
         try:
-            left = self.leftovers(tools, True, plugin)
+            left = self.remove_leftovers(tools, plugin)
         except Failure as failure:
             return [str(failure)]
         kinds = collections.Counter(re.sub(r"^ip6?tables\S* (chain).*|^(ipset).*|^nft (table).*", r"\1\2\3", line)
@@ -147,8 +173,14 @@ class NodeMove:
 
     def take_over(self, prepare: Callable[[], None], announcer: str, targets: list[str]) -> None:
         unfinished = self.proxies.moving(self.node) == "take-over"
+        resumes = unfinished and self.proxies.is_sluices(self.node) and not self.options.dry_run
+        if not self.options.dry_run:
+            with self.falling_back(resumes):
+                wait(lambda: priority.arrived(self.proxies, self.node), self.timeout)
+        elif self.node in priority.crowded(self.proxies):
+            raise Failure("cannot be checked, because there is no room for sluice's pod")
         with self.tools() as tools:
-            with self.falling_back(unfinished and self.proxies.is_sluices(self.node) and not self.options.dry_run):
+            with self.falling_back(resumes):
                 wait(lambda: self.pod.find(current=True), self.timeout)
                 if unfinished and self.proxies.is_sluices(self.node):
                     wait(self.serves, self.timeout)
@@ -196,12 +228,10 @@ class NodeMove:
         return bool(state["handOver"])
 
     def cleaner(self, urgent: bool = False) -> Errand:
-        """It stays as long as connections need IPVS, also after an uninstall. urgent: a full node evicts a pod for it."""
-        spec = template(self.proxies.sluice)
+        """It stays as long as connections need IPVS, also after an uninstall."""
+        spec = template(self.proxies.sluice, urgent)
         options = some_options(self.pod.spec, "--run-dir", "--ipvs-device") + ["--output=json"] * (not self.proxies.old_chart)
         spec["containers"][0].update(name=HAND_OVER, args=["cleanup", "--hand-over", "--wait", *options])
-        if urgent:
-            spec["priorityClassName"] = spec_of(self.proxies.sluice).get("priorityClassName")
         return Errand(self.kubectl, self.proxies.sluice, self.node, HAND_OVER, spec)
 
     def cleaned(self, errand: Errand) -> bool:

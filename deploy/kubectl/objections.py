@@ -6,8 +6,9 @@ import re
 import settings
 from binding import SYSTEM
 from errand import INTERRUPTED
-from facts import join
-from kubectl import Failure, Json, Kubectl
+from facts import RUN_OPTION, join
+from kubectl import Failure, Kubectl
+from leftovers import REPLIES
 from sluice_pod import SluicePod, some_options
 from terminal import count
 
@@ -19,6 +20,10 @@ NO_OBJECTION = r"No(Ready|Local)?Endpoint(Slice|Port|OnNode)?|NoEffect|WeightsIg
 NOT_SERVING = ("KernelRefuses", "KernelUnreadable", "JournalFails")
 TARGETS = 3
 TRIES = 3
+FORWARD_DROPS = f"""FORWARD drops by default, and kube-proxy's rules let the replies of backends pass. take-over adds a rule for
+  them, but after a reboot, and on new nodes, clients outside the cluster would get no answer
+  -> have each node run this at boot, and the same with ip6tables (docs/migration.md has a unit):
+     iptables -I FORWARD {REPLIES}"""
 
 
 def targets(kubectl: Kubectl) -> list[str]:
@@ -42,6 +47,7 @@ class Verdict:
         self.policy_gaps: list[str] = []  # that come with the move, and need consent
         self.plugin = ""  # what needs KUBE-MARK-MASQ
         self.answers_arp = False
+        self.forward_drops = False  # and only kube-proxy accepts replies there
         self.reached: list[str] = []  # targets that have accepted a connection
 
     def hear_doctor(self) -> None:
@@ -50,7 +56,8 @@ class Verdict:
             self.objections.append("doctor failed: " + result.err)
             return
         for check in result.json()["checks"]:
-            line = f"{check['subject']}: {check['found']}" + (f"\n  -> {check['advice']}" if check.get("advice") else "")
+            advice = re.sub(RUN_OPTION, lambda found: settings.cure(self.pod, [found[1]]), check.get("advice") or "")
+            line = f"{check['subject']}: {check['found']}" + (f"\n  -> {advice}" if advice else "")
             if check.get("id") == "PortmapNeedsChain":
                 self.plugin = "the CNI plugin portmap"
             if check.get("id") == "StrictArp":
@@ -59,6 +66,8 @@ class Verdict:
                 continue
             if check.get("id") == "PolicyGapsAhead":
                 self.policy_gaps.append(f"{check['subject']}: {check['found']}")
+            elif check.get("id") == "ForwardNeedsProxy":
+                self.forward_drops = True
             elif check["level"] in ("problem", "warning"):
                 (self.objections if check["level"] == "problem" else self.warnings).append("doctor: " + line)
 
@@ -76,21 +85,26 @@ class Verdict:
         self.policy_gaps += [problem["text"] for problem in plan["problems"] if problem["reason"] == "PolicyGap"]
         self.warnings += ["plan: " + line for line in said if line not in problems and "/proc/net/ip_vs" not in line]
 
-    def ask_consent(self, given: bool) -> None:
+    def ask_forward_consent(self, given: bool) -> None:
+        if self.forward_drops and given:
+            self.warnings.append(FORWARD_DROPS)
+        elif self.forward_drops:
+            self.objections.append(FORWARD_DROPS + "\n     then go on with --accept-forward-drop")
+
+    def ask_policy_consent(self, given: bool) -> None:
         text = "\n  ".join(self.policy_gaps)
         if text and given:
             self.warnings.append(text)
         elif text:
             self.objections.append(text + "\n  -> SECURITY.md has the cases; --accept-policy-gaps accepts them")
 
-    def hear_settings(self, state: Json, announcer: str) -> None:
-        """state: of a sluice that watches a kube-proxy; None: there is none to compare with."""
+    def hear_settings(self, has_proxy: bool, announcer: str) -> None:
         result = self.pod.ask("config", *self.pod.options())
         if result.code:
             self.objections.append("config failed: " + result.err)
             return
-        if state:
-            objections, warnings = settings.compare(self.pod, state, result.json())
+        if has_proxy:
+            objections, warnings = settings.compare(self.pod, result.json())
             self.objections += objections
             self.warnings += warnings
         strict = any(row["value"] for row in result.json() if row["option"] == "ipvs-strict-arp")

@@ -4,7 +4,9 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
-from kubectl import BACK, CONTAINER, MOVING, SELECTOR, SERVE, Failure, Json, Kubectl
+from kubectl import BACK, CONTAINER, MOVING, PRIORITY, SELECTOR, SERVE, Failure, Json, Kubectl
+
+OS = "kubernetes.io/os"
 
 
 class Place(NamedTuple):
@@ -14,6 +16,8 @@ class Place(NamedTuple):
     moving: str = ""   # the command that has not finished there
     addresses: tuple[str, ...] = ()
     given: bool = False
+    handed_back: bool = False
+    lacks_priority: bool = False
 
 
 def runs_kube_proxy(spec: Json) -> list[Json]:
@@ -23,9 +27,40 @@ def runs_kube_proxy(spec: Json) -> list[Json]:
                     for word in (container["name"], container.get("image", ""), *container.get("command", [])[:1]))]
 
 
-def is_virtual(node: Json) -> bool:
+def suits_sluice(node: Json) -> bool:
+    """It runs Linux, and is not virtual."""
     labels = node["metadata"].get("labels", {})
-    return bool(labels.get("eks.amazonaws.com/compute-type") == "fargate" or labels.get("type") == "virtual-kubelet")
+    virtual = (labels.get("eks.amazonaws.com/compute-type") == "fargate" or labels.get("type") == "virtual-kubelet"
+               or any(taint["key"] == "virtual-kubelet.io/provider" for taint in node.get("spec", {}).get("taints", [])))
+    return labels.get(OS, "linux") == "linux" and not virtual
+
+
+def missing_priority(pod: Json) -> str:
+    """The class that a pod, or a template, needs before it serves; empty if it has that."""
+    wanted: str = pod["metadata"].get("annotations", {}).get(PRIORITY, "")
+    return "" if wanted == pod["spec"].get("priorityClassName") else wanted
+
+
+def lacks_room(pod: Json) -> bool:
+    conditions = pod.get("status", {}).get("conditions", [])
+    return any(re.search("Insufficient |Too many pods", condition.get("message", "")) for condition in conditions)
+
+
+def why_missing(kubectl: Kubectl) -> str:
+    """Why nodes have no pod of sluice."""
+    for daemonset in kubectl.visible("daemonsets", "--selector=" + SELECTOR):
+        status = daemonset.get("status", {})
+        if status.get("observedGeneration") and status.get("currentNumberScheduled") == status.get("desiredNumberScheduled"):
+            continue
+        uid = daemonset.get("metadata", {}).get("uid")
+        events = kubectl.visible("events", f"--field-selector=reason=FailedCreate,involvedObject.uid={uid}")
+        if events:
+            text: str = max(events, key=lambda event: str(event.get("lastTimestamp")))["message"]
+            if "violates PodSecurity" not in text:
+                return text
+            return (f"Pod Security forbids it in the namespace {kubectl.namespace}\n-> kubectl label namespace "
+                    f"{kubectl.namespace} pod-security.kubernetes.io/enforce=privileged --overwrite")
+    return "see the chart's nodeSelector and tolerations"
 
 
 def node_of(pod: Json) -> str:
@@ -39,6 +74,9 @@ def why_not_running(pod: Json) -> str:
     """Empty if sluice's container runs."""
     status, name = pod.get("status", {}), pod["metadata"]["name"]
     where = f"--namespace={pod['metadata']['namespace']} {name}"
+    for container in status.get("initContainerStatuses", []):
+        if reason := container["state"].get("waiting", {}).get("reason"):
+            return f"sluice does not run ({reason}): `kubectl describe pod {where}` says why"
     for container in status.get("containerStatuses", []):
         if container["name"] == CONTAINER:
             if "running" in container["state"]:
@@ -48,6 +86,8 @@ def why_not_running(pod: Json) -> str:
             return f"sluice does not run ({reason}): `kubectl {'logs' if ran else 'describe pod'} {where}` says why"
     if any("anti-affinity" in condition.get("message", "") for condition in status.get("conditions", [])):
         return "sluice waits, because kube-proxy runs there: `kubectl sluice take-over` replaces it, --dry-run only checks"
+    if lacks_room(pod) and missing_priority(pod):
+        return "there is no room for sluice's pod: make some, or let `kubectl sluice take-over --accept-evictions` do so"
     return f"its pod is {status.get('phase', 'Pending')}: `kubectl describe pod {where}` says why"
 
 
@@ -57,21 +97,20 @@ def find(kubectl: Kubectl) -> list[Place]:
     for pod in kubectl.get("pods", "--selector=" + SELECTOR)["items"]:
         node, trouble = node_of(pod), why_not_running(pod)
         if node and (node not in places or not trouble):
-            places[node] = Place(node, "" if trouble else pod["metadata"]["name"], trouble)
+            places[node] = Place(node, "" if trouble else pod["metadata"]["name"], trouble,
+                                 lacks_priority=bool(missing_priority(pod)))
     if not places and not kubectl.get("daemonsets", "--selector=" + SELECTOR)["items"]:
         raise Failure(f"sluice is not installed in the namespace {kubectl.namespace}: install it, or use --sluice-namespace")
-    try:
-        nodes = kubectl.get("nodes", "--selector=kubernetes.io/os=linux")["items"]
-    except Failure:
-        nodes = []
-    for item in nodes:
+    cause = ""
+    for item in kubectl.visible("nodes", f"--selector={OS}=linux"):
         node, labels = item["metadata"]["name"], item["metadata"].get("labels", {})
-        if node not in places and is_virtual(item):
+        if not suits_sluice(item):
+            places.pop(node, None)
             continue
         if node not in places:
-            back = BACK in labels
-            places[node] = Place(node, trouble="" if back else "no pod of sluice: see the chart's nodeSelector and tolerations")
+            cause = cause or why_missing(kubectl)
+            places[node] = Place(node, trouble="" if BACK in labels else "no pod of sluice: " + cause)
         addresses = tuple(address["address"] for address in item.get("status", {}).get("addresses", []))
         places[node] = places[node]._replace(moving=item["metadata"].get("annotations", {}).get(MOVING, ""), addresses=addresses,
-                                             given=labels.get(SERVE) == "yes" and BACK not in labels)
+                                             given=labels.get(SERVE) == "yes", handed_back=BACK in labels)
     return sorted(places.values())

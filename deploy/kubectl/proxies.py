@@ -4,14 +4,15 @@ from __future__ import annotations
 import argparse
 import json
 import re
+from concurrent.futures import ThreadPoolExecutor
 
-from binding import SYSTEM, Binding, label, selector_of, spec_of
+import guard
+import uninstalled
+from binding import SYSTEM, Binding, is_for_linux, label, selector_of, spec_of
 from errand import LABEL, Late, NotYet, main_container, wait, watch
-from kubectl import BACK, MOVING, SELECTOR, SERVE, Failure, Json, Kubectl
-from pods import node_of, runs_kube_proxy
+from kubectl import AT_ONCE, BACK, MOVING, SELECTOR, SERVE, Failure, Json, Kubectl
+from pods import node_of, runs_kube_proxy, suits_sluice
 
-# While it exists, `helm uninstall` fails: see the chart's uninstall-guard.yaml.
-GUARD = "sluice-still-serves.first-run-kubectl-sluice-hand-back.or-insist-with-no-hooks"
 PODS_COME = 30  # seconds
 # Labels and annotations of a DaemonSet.
 UNDONE_AT_ONCE = {"addonmanager.kubernetes.io/mode=Reconcile": "the add-on manager", "kubernetes.azure.com/managedby=aks": "AKS",
@@ -38,35 +39,64 @@ class Proxies:
     def __init__(self, kubectl: Kubectl, options: argparse.Namespace) -> None:
         self.kubectl = kubectl
         self.nodes = {node["metadata"]["name"]: node for node in kubectl.get("nodes")["items"]}
-        try:
-            self.sluice, own = wait(lambda: self.find_sluice(whole=True), PODS_COME)
-        except Late:  # the way back has to work without them
-            self.sluice, own = wait(lambda: self.find_sluice(whole=False), options.timeout)
-        self.with_pod = {node_of(pod) for pod in own}
-        # The chart of 0.2.0 has no pod that watches: its pods serve, or wait for the scheduler.
-        self.old_chart = not any(word.startswith("--serve=") for word in main_container(spec_of(self.sluice)).get("args", []))
-        self.scheduled = {pod["spec"].get("nodeName") for pod in own}
         daemonsets = kubectl.get("daemonsets", namespace=SYSTEM)["items"]
         self.bindings = [Binding(kubectl, item) for item in daemonsets
                          if (item["metadata"]["name"] in options.kube_proxy if options.kube_proxy
                              else runs_kube_proxy(spec_of(item)))
-                         and spec_of(item).get("nodeSelector", {}).get("kubernetes.io/os", "linux") == "linux"]
+                         and is_for_linux(spec_of(item))]
         for name in sorted(set(options.kube_proxy) - {binding.name for binding in self.bindings}):
             raise Failure(f"--kube-proxy: there is no DaemonSet {name} for Linux in {SYSTEM}", 2)
+        try:
+            found, self.own_pods = wait(lambda: self.find_sluice(whole=True), PODS_COME)
+        except Late:  # the way back has to work without them
+            found, self.own_pods = wait(lambda: self.find_sluice(whole=False), options.timeout)
+        self.installed = bool(found)
+        self.sluice = found or self.stand_in(options)
+        # The chart of 0.2.0 has no pod that watches: its pods serve, or wait for the scheduler.
+        args = main_container(spec_of(self.sluice)).get("args", [])
+        self.old_chart = self.installed and not any(word.startswith("--serve=") for word in args)
+        self.scheduled = {pod["spec"].get("nodeName"): pod for pod in self.own_pods}
         self.system_pods = kubectl.get("pods", namespace=SYSTEM)["items"]
         self.kube_proxies = {pod["spec"]["nodeName"]: pod for pod in self.system_pods
                              if self.is_kube_proxy(pod) and pod["spec"].get("nodeName") in self.nodes}
+        self.suited = {name for name, node in self.nodes.items() if suits_sluice(node)}
+        self.with_pod = self.suited & {node_of(pod) for pod in self.own_pods}
+        self.movable = self.suited - self.find_avoided()  # a move is complete when all of these have the new proxy
 
     def find_sluice(self, whole: bool) -> tuple[Json, list[Json]]:
         """For wait(): right after an install, the DaemonSet has yet to make its pods."""
         found = self.kubectl.get("daemonsets", "--selector=" + SELECTOR)["items"]
         if not found:
-            raise Failure(f"sluice is not installed in the namespace {self.kubectl.namespace}, and both ways need it: "
-                          "install it, or use --sluice-namespace")
+            return None, []
         pods, status = self.pods(found[0]), found[0].get("status", {})
         if whole and (not status.get("observedGeneration") or len(pods) < status.get("desiredNumberScheduled", 0)):
             raise NotYet("the DaemonSet sluice lacks pods")
+        if whole and not all(pod["spec"].get("nodeName") or pod["status"].get("conditions") for pod in pods):
+            raise NotYet("the scheduler has not seen all pods of sluice")
         return found[0], pods
+
+    def stand_in(self, options: argparse.Namespace) -> Json:
+        for other in self.kubectl.visible("daemonsets", "--all-namespaces", "--selector=" + SELECTOR):
+            raise Failure(f"sluice is in another namespace: add --sluice-namespace={other['metadata']['namespace']}")
+        if options.command == "hand-back":
+            if not self.bindings:
+                raise Failure(f"neither sluice nor a DaemonSet of kube-proxy is installed: first create that in {SYSTEM}")
+            was_moved = any(binding.is_bound() for binding in self.bindings) or any(self.has(node, SERVE) for node in self.nodes)
+            if was_moved or uninstalled.recorded(self.bindings) or options.image:
+                return uninstalled.stand_in(self.bindings, self.kubectl.namespace, options.image)
+        raise Failure(f"sluice is not installed in the namespace {self.kubectl.namespace}: install it, or use --sluice-namespace")
+
+    def find_avoided(self) -> set[str]:
+        """Nodes that kube-proxy's installer has left out, and that sluice does not serve: they may have a third proxy."""
+        def serves(node: str) -> bool:
+            pod = self.scheduled.get(node)
+            state = self.kubectl.sluice(pod["metadata"]["name"], "probe", "up", "--output=json").json() if pod else None
+            return isinstance(state, dict) and state.get("state") == "serving"
+
+        nodes = [node for node in self.suited if self.bindings and node not in self.kube_proxies and not self.has(node, SERVE)
+                 and not any(binding.is_meant_for(self.nodes[node]) for binding in self.bindings)]
+        with ThreadPoolExecutor(AT_ONCE) as pool:
+            return {node for node, served in zip(nodes, pool.map(serves, nodes)) if not served}
 
     def is_kube_proxy(self, pod: Json) -> bool:
         return (LABEL not in pod["metadata"].get("labels", {}) and "deletionTimestamp" not in pod["metadata"]
@@ -85,16 +115,17 @@ class Proxies:
                 raise Failure(f"{who} undoes each change of the DaemonSet {binding.name}, so nothing was changed: "
                               "switch kube-proxy off in the provider's settings instead; see docs/migration.md")
 
+    def release_name(self) -> str:
+        """Empty unless Helm itself has installed sluice."""
+        return str(self.sluice["metadata"].get("annotations", {}).get("meta.helm.sh/release-name", ""))
+
     def managers(self) -> list[str]:
         return sorted({who for binding in self.bindings for mark in marks(binding.daemonset)
                        for part, who in UNDONE_LATER.items() if part in mark})
 
     def find_announcer(self) -> str:
         """A DaemonSet or static pod of MetalLB or kube-vip, if the user may see it."""
-        try:
-            specs = [(item, spec_of(item)) for item in self.kubectl.get("daemonsets", "--all-namespaces")["items"]]
-        except Failure:
-            specs = []
+        specs = [(item, spec_of(item)) for item in self.kubectl.visible("daemonsets", "--all-namespaces")]
         return next((f"{item['metadata']['namespace']}/{item['metadata']['name']}"
                      for item, spec in specs + [(pod, pod["spec"]) for pod in self.system_pods]
                      for container in spec["containers"] if re.search("metallb|kube-vip", container.get("image", ""))), "")
@@ -115,7 +146,15 @@ class Proxies:
 
     def is_sluices(self, node: str) -> bool:
         """As far as the API server knows."""
-        return node in self.with_pod and not self.has(node, BACK) and node not in self.kube_proxies
+        return node in self.with_pod and node in self.movable and not self.has(node, BACK) and node not in self.kube_proxies
+
+    def has_left(self, node: str) -> bool:
+        """Since this was made. An API server that does not answer proves nothing."""
+        result = self.kubectl.attempt("get", "node", node, "--ignore-not-found", "--output=name")
+        return not result.code and not result.out.strip()
+
+    def no_pod(self, node: str, proxy: str) -> Exception:
+        return Failure("the node was deleted") if self.has_left(node) else NotYet(proxy + " has no pod on this node")
 
     def pods(self, daemonset: Json, *fields: str) -> list[Json]:
         selectors = [selector_of(daemonset), *("--field-selector=" + field for field in fields)]
@@ -126,14 +165,14 @@ class Proxies:
         for pod in self.pods(self.sluice, "spec.nodeName=" + node):
             if "deletionTimestamp" not in pod["metadata"]:
                 return pod
-        raise NotYet("sluice has no pod on this node")
+        raise self.no_pod(node, "sluice")
 
     def kube_proxy_pod(self, node: str) -> Json:
         """For wait()."""
         for pod in filter(self.is_kube_proxy,
                           watch(self.kubectl, SYSTEM, "pods", "--field-selector=spec.nodeName=" + node)["items"]):
             return pod
-        raise NotYet("kube-proxy has no pod on this node")
+        raise self.no_pod(node, "kube-proxy")
 
     def renew_refused(self, node: str) -> None:
         """For wait(), with the old chart. If its anti-affinity has refused a pod of kube-proxy, the scheduler of Kubernetes 1.34
@@ -145,7 +184,7 @@ class Proxies:
                 self.kubectl.attempt("delete", "pod", pod["metadata"]["name"], "--wait=false", namespace=SYSTEM)
 
     def patch_node(self, node: str, change: Json) -> None:
-        self.kubectl.run("patch", "node", node, "--type=merge", "--patch=" + json.dumps({"metadata": change}))
+        self.kubectl.patch("node", node, {"metadata": change})
 
     def switch(self, node: str, command: str) -> None:
         """In one write, which both proxies follow without this program, and which tells a second run what to finish."""
@@ -154,12 +193,6 @@ class Proxies:
 
     def finish(self, node: str) -> None:
         self.patch_node(node, {"annotations": {MOVING: None}})
-
-    def guard(self) -> None:
-        if not self.kubectl.get("configmap", GUARD, "--ignore-not-found"):
-            self.kubectl.run("create", "--filename=-", stdin=json.dumps(
-                {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": GUARD}, "immutable": True,
-                 "data": {"serves": "yes"}}))
 
     def bind(self) -> bool:
         """Takes kube-proxy off no node. So where it has returned, the node has to be given anew. False: nothing to do."""
@@ -179,4 +212,6 @@ class Proxies:
             label(self.kubectl, "nodes", [node for node in self.nodes if not self.has(node, BACK)], BACK + "=yes")
         for binding in self.bindings:
             binding.release(timeout)
-        self.kubectl.run("delete", "configmap", GUARD, "--ignore-not-found")
+        guard.remove(self.kubectl, timeout)
+        for binding in self.bindings:
+            binding.annotate(uninstalled.RECORD, "")

@@ -3,9 +3,11 @@ from __future__ import annotations
 
 import json
 import shlex
+from functools import partial
 
-from errand import main_container
-from kubectl import Json
+import proxy_config
+from errand import main_container, wait
+from kubectl import Failure, Json
 from sluice_pod import SluicePod, run_options
 
 # Of the options that kube-proxy has too, these change nothing for clients, load balancers or monitoring.
@@ -13,16 +15,6 @@ HARMLESS = ("hostname-override", "kubeconfig", "kube-api-content-type", "v", "lo
             "bind-address-hard-fail", "ipvs-sync-period")
 WITHOUT_KEY = ("healthz-port", "metrics-port")
 GATE = "AllowServiceExternalIPs=false"  # the only one that sluice obeys
-
-
-def seen_from_sluice(proxy: Json) -> list[str]:
-    """kube-proxy's command line, with the path of its file as another container finds it."""
-    def path(name: str) -> str:
-        return f"/proc/{proxy['pid']}/{'root' if name.startswith('/') else 'cwd/'}{name}" if name else ""
-
-    words: list[str] = proxy["command"][1:]
-    return [path(word) if before == "--config" else "--config=" + path(word[9:]) if word.startswith("--config=") else word
-            for before, word in zip(["", *words], words)]
 
 
 def text_of(row: Json) -> str:
@@ -40,21 +32,30 @@ def users_options(spec: Json) -> list[str]:
 
 def cure(pod: SluicePod, more: list[str]) -> str:
     meta = pod.proxies.sluice["metadata"]
-    release = meta.get("labels", {}).get("app.kubernetes.io/instance")
+    release = pod.proxies.release_name()
     if not release:
-        return "add to the args of the DaemonSet sluice: " + shlex.join(more)
+        is_rendered = "helm.sh/chart" in meta.get("labels", {})
+        place = "the chart's value `options`" if is_rendered else "the args of the DaemonSet sluice"
+        return f"add to {place}: {shlex.join(more)}"
     return (f"helm upgrade {release} CHART -n {meta['namespace']} --reset-then-reuse-values --set-json "
             + shlex.quote("options=" + json.dumps(users_options(pod.spec) + more)))
 
 
-def compare(pod: SluicePod, state: Json, ours: Json) -> tuple[list[str], list[str]]:
-    """Objections and warnings. A difference that the user has asked for, by an option, is only a warning."""
-    if not (state.get("proxy") or {}).get("command"):
-        return [f"kube-proxy's settings cannot be compared, because its process is not seen: {state.get('text')}"], []
-    answer = pod.ask("config", *seen_from_sluice(state["proxy"]))
+def of_kube_proxy(pod: SluicePod) -> dict[str, str]:
+    proxy = pod.proxies.kube_proxies.get(pod.node) or wait(partial(pod.proxies.kube_proxy_pod, pod.node), pod.timeout)
+    flags, text = proxy_config.read(pod.proxies.kubectl, proxy, pod.address)
+    answer = pod.ask("config", *flags, stdin=text)
     if answer.code:
-        return ["kube-proxy's settings cannot be compared: " + answer.err.removeprefix("sluice: ")], []
-    theirs = {row["option"]: text_of(row) for row in answer.json()}
+        raise Failure(answer.err.removeprefix("sluice: ").replace("/dev/stdin", "its configuration file"))
+    return {row["option"]: text_of(row) for row in answer.json()}
+
+
+def compare(pod: SluicePod, ours: Json) -> tuple[list[str], list[str]]:
+    """Objections and warnings. A difference that the user has asked for, by an option, is only a warning."""
+    try:
+        theirs = of_kube_proxy(pod)
+    except Failure as failure:
+        return [f"kube-proxy's settings cannot be compared: {failure}"], []
     lost, more, warnings = [], [], []
     for row in ours:
         name, value = row["option"], theirs[row["option"]]

@@ -46,18 +46,18 @@ class SluicePod:
         """With the variables that the chart defines."""
         return [word.replace("$(NODE_NAME)", self.node).replace("$(NODE_IP)", self.address) for word in run_options(self.spec)]
 
-    def try_to_ask(self, *words: str) -> Result:
+    def try_to_ask(self, *words: str, stdin: str = "") -> Result:
         """For wait(): returns if sluice itself has answered, in JSON or with a message."""
         if not self.name:
             self.find()
-        result = self.proxies.kubectl.sluice(self.name, *words, "--output=json", timeout=self.timeout)
+        result = self.proxies.kubectl.sluice(self.name, *words, "--output=json", stdin=stdin, timeout=self.timeout)
         if result.json() is None and not result.err.startswith("sluice"):
             self.name = ""
             raise NotYet(result.err or f"`sluice {words[0]}` has no answer (exit code {result.code})")
         return result
 
-    def ask(self, *words: str) -> Result:
-        return wait(lambda: self.try_to_ask(*words), self.timeout)
+    def ask(self, *words: str, stdin: str = "") -> Result:
+        return wait(lambda: self.try_to_ask(*words, stdin=stdin), self.timeout)
 
     def state(self) -> Json:
         """For wait(). See sluice-probe(8)."""

@@ -3,22 +3,24 @@ from __future__ import annotations
 
 import argparse
 import json
+import re
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from typing import AbstractSet, Iterator, NamedTuple
 
 import facts
+import guard
 import pods
-from kubectl import Failure, Json, Kubectl, Result
+from kubectl import AT_ONCE, Failure, Json, Kubectl, Result
 from terminal import count, names, progress, say
 
-AT_ONCE = 16
 TABLES = 50  # on more nodes, whole tables would be a load for the API server
 GROUPS_SHOWN = 10
 FACTS_SHOWN = 10
 USAGE = 2  # sluice's exit code for a wrong option
-RETURNED = """kube-proxy has returned, and serves although the node was given to sluice
+RETURNED = """kube-proxy has returned, and serves although sluice has replaced it
 -> keep upgrades from recreating its DaemonSet (kubeadm: proxy.disabled), then run `kubectl sluice take-over` again"""
+NO_PRIORITY = "sluice serves without its priority, so its pod may be evicted\n-> run `kubectl sluice take-over`, which sets it"
 
 
 class Answer(NamedTuple):
@@ -80,7 +82,7 @@ def watcher(place: pods.Place, state: Json) -> Answer:
                              "-> repair kube-proxy, or give the node to sluice: kubectl sluice take-over NODE")
     if state.get("handOver") == "failed":
         return Answer(place, f"kube-proxy runs, but sluice's rules could not be removed: {state.get('handOverText')}")
-    if place.given and not place.moving:
+    if place.given and not place.handed_back and not place.moving:
         return Answer(place, RETURNED)
     return Answer(place, watches=True)
 
@@ -114,10 +116,7 @@ def ask_all(kubectl: Kubectl, places: list[pods.Place], words: list[str], timeou
 
 def local_services(kubectl: Kubectl) -> set[str]:
     """Empty without permission to list Services, so intended differences are shown too."""
-    try:
-        services = kubectl.get("services", "--all-namespaces")["items"]
-    except Failure:
-        return set()
+    services = kubectl.visible("services", "--all-namespaces")
     return {"{namespace}/{name}".format(**service["metadata"]) for service in services if facts.depends_on_node(service)}
 
 
@@ -133,6 +132,8 @@ def sort_out(command: str, answers: Iterator[Answer], local: AbstractSet[str]) -
         if answer.trouble:
             silent.setdefault(answer.trouble, []).append(answer.place.node)
             continue
+        if command == "status" and answer.place.lacks_priority:
+            found[NO_PRIORITY] = facts.PROBLEM + NO_PRIORITY
         failed = bool(answer.code) or any(text.startswith(facts.PROBLEM) for text in found.values())
         groups.setdefault((frozenset(found), failed), Group(found, failed)).places.append(answer.place)
     return sorted(groups.values(), key=lambda g: (-len(g.places), g.failed, facts.oddness(g.facts))), silent
@@ -191,6 +192,15 @@ def owners(places: list[pods.Place], words: list[str]) -> list[pods.Place]:
     return [place for place in places if hosts & {a for a in place.addresses if a[:1].isdigit() or ":" in a}] or places
 
 
+def explain_advice(groups: list[Group]) -> None:
+    """sluice words its advice for one node."""
+    advice = "\n".join(text.partition("\n")[2] for group in groups for text in group.facts.values())
+    if found := re.search(facts.RUN_OPTION, advice):
+        say(f"\nWith the chart, options of `sluice run` go into the value `options`, as in: options: [{found[1]}]")
+    if "kube-proxy-leftovers" in advice:
+        say("\nIn a cluster, `kubectl sluice take-over NODE` does the work of kube-proxy-leftovers.")
+
+
 def as_json(answer: Answer) -> Json:
     return {"error": answer.trouble} if answer.trouble else {"exitCode": answer.code, "answer": answer.json}
 
@@ -206,6 +216,8 @@ def run(kubectl: Kubectl, options: argparse.Namespace) -> int:
     if {"-w", "--watch"} & set(options.more):
         raise Failure("--watch works on one node only: use `kubectl exec -it` with its pod", USAGE)
     everywhere = chosen(pods.find(kubectl), options.node)
+    if options.command == "status" and guard.move_was_undone(kubectl):
+        everywhere = [place._replace(given=True) for place in everywhere]
     if options.command == "why":
         everywhere = owners(everywhere, options.more)
     places = [place for place in everywhere if place.pod or place.trouble]
@@ -242,6 +254,8 @@ def run(kubectl: Kubectl, options: argparse.Namespace) -> int:
             f"`kubectl sluice {command}` has not finished there; unless it is still running, run it again")
     for trouble, nodes in silent.items():
         say(f"\n{names(nodes)}: {trouble}")
+    if groups and NO_PRIORITY in groups[0].facts:
+        say(f"\n{names(groups[0].nodes())}: {NO_PRIORITY}")
     if groups:
         show_differences(groups, options.output == "wide")
     if back:
@@ -251,4 +265,5 @@ def run(kubectl: Kubectl, options: argparse.Namespace) -> int:
     if groups:
         say(f"\n== {node}" + " (for another one: --node NAME)" * (len(places) > 1))
         say("\n".join(filter(None, (whole.out.rstrip("\n"), whole.err))))
+    explain_advice(groups)
     return bool(silent or moving or whole.code) or any(group.failed for group in groups)

@@ -179,7 +179,7 @@ no handles.
 *problems*, *warnings*: their numbers.++
 *checks*: list of {level, subject, found, advice}; advice is null if there is nothing to do. The sentences may change.
 Checks that a move from kube-proxy depends on also have a stable _id_: *ProxyRuns*, *ProxyRules*, *PortmapNeedsChain*, *CalicoDevice*,
-*CalicoRules*, *CalicoFollowsProxy*, *PolicyGap*, *PolicyGapsAhead*, *LocalhostNodePorts*,
+*CalicoRules*, *CalicoFollowsProxy*, *PolicyGap*, *PolicyGapsAhead*, *LocalhostNodePorts*, *ForwardNeedsProxy*,
 *StrictArp*, *SysctlSetByRun*, *SysctlReadOnly* and *OtherNodes*.
 
 # SEE ALSO

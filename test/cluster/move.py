@@ -131,7 +131,9 @@ def leftovers(node):
 def check_replaced():
     for node in NODES:
         assert not leftovers(node), (node, leftovers(node))
+    chart.rolled_out()  # take-over has restarted sluice's pods, to give them their priority
     assert not proxy_pods() and chart.daemonset(".status.numberReady") == str(len(NODES))
+    assert chart.daemonset(".spec.template.spec.priorityClassName") == "system-node-critical"
     assert not errands()
 
 

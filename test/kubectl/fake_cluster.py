@@ -61,9 +61,8 @@ class Node:
         self.checks = [{"level": "warning", "subject": "kube-proxy", "found": "runs", "id": "ProxyRuns"}]
         self.later_checks, self.problems = [], []  # once sluice serves
         self.plan = plan(0, ("shop/empty", "NoEndpoint"))
-        self.flags = []    # of kube-proxy
         self.waiting = {}  # by job or DaemonSet: why its container does not run
-        self.ready, self.full = True, False
+        self.ready, self.is_full = True, lambda: False
         self.connects = lambda serves: True
         self.hand_over, self.cleanup = None, ("Succeeded", "done")  # by sluice's pod, and by another one
         self.saved, self.restored, self.restore_fails = SAVED, "", False
@@ -76,6 +75,7 @@ class Cluster:
         self.proxy = daemonset("kube-proxy", {"k8s-app": "kube-proxy"}, {})
         self.args = ["run", "--serve=if-given", "--ipvs-scheduler", "mh", "--hostname-override=$(NODE_NAME)"]
         self.sluice = daemonset("sluice", {"app.kubernetes.io/name": "sluice"}, {"args": self.args, "livenessProbe": {}})
+        self.sluice["metadata"]["annotations"]["meta.helm.sh/release-name"] = "sluice"
         self.mode, self.others, self.guard = "ipvs", [], None
         self.pods, self.made, self.lock, self.hook = [], [], threading.Lock(), lambda words: None
         self.numbers, self.revisions = itertools.count(), []
@@ -88,7 +88,7 @@ class Cluster:
         if kind in self.nodes[node].waiting:
             state = {"waiting": {"reason": self.nodes[node].waiting[kind]}}
             status = {"phase": "Pending", "containerStatuses": [{"state": state}]}
-        if self.nodes[node].full and not spec.get("priorityClassName"):
+        if self.nodes[node].is_full() and not spec.get("priorityClassName"):
             status = {"phase": "Failed", "reason": "OutOfpods"}
         meta = {"name": "%s-%d" % (kind, next(self.numbers)), "namespace": "kube-system", "labels": labels,
                 "ownerReferences": [{"kind": "DaemonSet", "name": kind}]}
@@ -110,7 +110,8 @@ class Cluster:
         template = copy.deepcopy(self.proxy["spec"]["template"])
         self.revisions = [other for other in self.revisions if other != template] + [template]
         for name in self.nodes:
-            self.keep(name, self.sluice, self.sluice["metadata"]["labels"])
+            if self.sluice:
+                self.keep(name, self.sluice, self.sluice["metadata"]["labels"])
             self.keep(name, self.proxy, {"k8s-app": "kube-proxy", HASH: revision_of(template)})
 
     def proxy_of(self, name):
@@ -133,11 +134,14 @@ class Cluster:
 
     def get(self, flags, kind, name=None):
         api = {"spec": {"clusterIPs": ["10.96.0.1"], "ports": [{"port": 443, "protocol": "TCP"}]}}
+        if kind == "node":
+            return self.nodes[name].item if name in self.nodes else None
+        own = [self.sluice] if self.sluice else []
         if name:
             return self.pod(name) if kind == "pod" else {"daemonset": self.proxy, "service": api, "configmap": self.guard}[kind]
         return {"items": self.select(flags) if kind == "pods" else {
-            "nodes": [node.item for node in self.nodes.values()], "services": [],
-            "daemonsets": [self.sluice, self.proxy, *self.others][:1 if "selector" in flags else None],
+            "nodes": [node.item for node in self.nodes.values()], "services": [], "podmonitors": [],
+            "daemonsets": own if "selector" in flags else [*own, self.proxy, *self.others],
             "controllerrevisions": [{"revision": n, "metadata": {"labels": {HASH: revision_of(template)}},
                                      "data": {"spec": {"template": template}}}
                                      for n, template in enumerate(self.revisions)]}[kind]}
@@ -157,8 +161,7 @@ class Cluster:
         if words[0] == "probe" and words[1] != "up":
             return (0, "{}", "") if node.connects(serves) else (1, "{}", "sluice: connect to 10.96.0.1:443: Connection refused")
         state = {"state": "serving" if node.ready else "not-serving", "text": "does not serve yet"} if serves else {
-            "state": "watching", "reason": "ProxyAtWork", "text": "", "handOver": node.hand_over, "handOverText": "no room",
-            "proxy": {"pid": 7, "command": ["kube-proxy", *node.flags]}}
+            "state": "watching", "reason": "ProxyAtWork", "text": "", "handOver": node.hand_over, "handOverText": "no room"}
         return 0, json.dumps({"probe": state, "doctor": {"checks": node.later_checks if serves else node.checks},
                               "status": {"problems": node.problems}, "cleanup": {"removed": []},
                               "config": config(words)}[words[0]]), ""
@@ -182,6 +185,8 @@ class Cluster:
         if verb == "get":
             found = self.get(flags, *words)
             return json.dumps(found) if found else ""
+        if verb == "apply" or "dry-run" in flags or "sluice-guard" in words:  # test/moves has the admission policy
+            return ""
         if verb == "create":
             return self.create(json.loads(stdin))
         if verb == "logs":

@@ -16,6 +16,7 @@ PLUGIN = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../deploy/
 sys.path.insert(0, PLUGIN)
 import errand  # noqa: E402
 import node_move  # noqa: E402
+import proxy_config  # noqa: E402
 from fake_cluster import Cluster, Node, daemonset, plan  # noqa: E402
 
 MAIN = runpy.run_path(PLUGIN + "/__main__.py")["main"]
@@ -79,7 +80,10 @@ class Moves(unittest.TestCase):
         self.assertFalse({"affinity", "nodeSelector", "priorityClassName"} & set(pod["spec"]))
 
     def test_a_setting_that_would_be_lost_is_an_objection_unless_the_user_has_chosen_it(self):
-        self.n1.flags = ["--nodeport-addresses=10.0.0.0/24", "--healthz-bind-address=192.0.2.1:10256", "--v=4"]
+        self.cluster.on("n1", "kube-proxy")[0]["spec"]["containers"][0].update(
+            args=["--nodeport-addresses=10.0.0.0/24", "--healthz-bind-address=$(IP):10256", "--v=4"],
+            env=[{"name": "IP", "valueFrom": {"fieldRef": {"fieldPath": "status.hostIP"}}}])
+        self.cluster.sluice["metadata"]["annotations"].clear()
         said = self.expect("take-over", 1, "k k k", "--nodeport-addresses is 10.0.0.0/24 for kube-proxy, and empty for sluice",
                            "sluice: --nodeport-addresses=10.0.0.0/24 '--healthz-bind-address=$(NODE_IP):10256'\n")
         self.assertNotIn("--v", said)
@@ -119,6 +123,57 @@ class Moves(unittest.TestCase):
         self.expect("take-over", 1, "k k k", "NetworkPolicy: has gaps", "is not served", "--accept-policy-gaps")
         self.expect("take-over --accept-policy-gaps", 0, "s s s", "warning: NetworkPolicy: has gaps")
 
+    def test_a_forward_chain_that_drops_needs_consent(self):
+        self.n1.saved = "*filter\n:FORWARD DROP\n:KUBE-FORWARD -\n-A FORWARD -j KUBE-FORWARD\nCOMMIT\n"
+        self.n2.checks.append(dict(PROBLEM, level="warning", id="ForwardNeedsProxy"))
+        for node in ("n1", "n2"):
+            self.expect("take-over " + node, 1, "k k k", "after a reboot", "--accept-forward-drop")
+        self.expect("take-over --accept-forward-drop", 0, "s s s", "warning: FORWARD drops")
+        self.assertIn("-I FORWARD 1 -m conntrack", self.n1.restored)
+
+    def test_the_advice_of_doctor_names_the_value_of_the_chart(self):
+        self.n1.checks.append(dict(PROBLEM, advice="do without it: sluice run --second-try=off"))
+        self.expect("take-over", 1, "k k k", "do without it: helm upgrade sluice", 'options=["--second-try=off"]')
+
+    def test_the_flags_of_kube_proxy_are_found_behind_wrappers(self):
+        for command in (["/go-runner", "--log-file=/log/kube-proxy", "/bin/kube-proxy", "--v=2", "--a=b c"],
+                        ["/bin/sh", "-c", "mkdir /run/kube-proxy; exec kube-proxy --v=2 \\\n '--a=b c' 1>>/kube-proxy.log 2>&1"]):
+            self.assertEqual(proxy_config.flags_of({"command": command}), ["--v=2", "--a=b c"])
+        self.cluster.on("n1", "kube-proxy")[0]["spec"]["containers"][0]["command"] = ["/start"]
+        self.expect("take-over", 1, "k k k", "settings cannot be compared", "/start")
+
+    def test_a_full_node_evicts_a_pod_only_if_the_place_of_kube_proxy_is_taken(self):
+        self.n1.is_full = lambda: self.cluster.on("n1", "kube-proxy")
+        self.n2.is_full = lambda: True
+        self.expect("take-over", 0, "s s s", "n1: removed 2 chains", "n2: removed 2 chains")
+        self.assertEqual([pod["spec"]["nodeName"] for pod in self.made("tools") if "priorityClassName" in pod["spec"]], ["n2"])
+
+    def test_a_linux_node_without_a_pod_of_sluice_leaves_the_move_incomplete(self):
+        self.cluster.sluice["spec"]["template"]["spec"]["nodeSelector"]["pool"] = self.n1.labels["pool"] = "a"
+        self.cluster.settle()
+        self.expect("take-over --dry-run", 1, "k k k", "no pod on n2, n3")
+        self.expect("take-over", 1, "s k k", "not complete", "no pod on n2, n3: see the chart's nodeSelector")
+        self.expect("take-over n1", 0, "s k k")
+
+    def test_a_node_that_kube_proxy_avoids_is_left_alone(self):
+        self.cluster.proxy["spec"]["template"]["spec"]["nodeSelector"]["pool"] = self.n1.labels["pool"] = "a"
+        self.n2.ready = self.n3.ready = False
+        self.cluster.settle()
+        for command in ("take-over", "hand-back"):
+            self.assertEqual((self.plugin(command)[0], self.n2.labels), (0, {"kubernetes.io/os": "linux"}))
+
+    def test_the_way_back_works_after_sluice_was_deleted(self):
+        self.expect("take-over", 0, "s s s")
+        self.cluster.sluice, self.cluster.pods = None, []
+        self.expect("take-over", 1, "- - -", "not installed")
+        self.expect("hand-back n1", 0, "k - -", "without a working proxy: n2, n3")
+        del self.cluster.proxy["metadata"]["annotations"]["sluice/cleanup-pod"]  # as after a move by 0.3.0
+        self.expect("hand-back", 1, "k - -", "--image")
+        self.assertNotIn("helm", self.expect("hand-back --image=other:2", 0, "k k k"))
+        self.assertEqual([pod["spec"]["containers"][0]["image"] for pod in self.made("hand-over")],
+                         ["sluice:1", "other:2", "other:2"])
+        self.assertEqual(self.cluster.proxy, self.original)
+
     def test_metallb_and_kube_vip_need_strict_arp(self):
         for static in (False, True):
             self.setUp()
@@ -134,7 +189,8 @@ class Moves(unittest.TestCase):
 
     def test_a_dry_run_asks_all_nodes_and_changes_nothing(self):
         self.n1.checks.append(PROBLEM)
-        self.expect("take-over --dry-run", 1, "k k k", "n3: no objection", "would stop at: n1")
+        self.expect("take-over --dry-run", 1, "k k k", "n3: no objection", "would stop at: n1",
+                    "switch 2 nodes to sluice, and remove kube-proxy's rules there: n2, n3", "podMonitor.job=kube-proxy")
         self.assertEqual((self.cluster.proxy, self.n3.restored), (self.original, ""))
         self.expect("take-over n2", 0, "k s k")
         self.assertNotIn("cuts", self.expect("hand-back --dry-run", 0, "k s k", "n2: would get"))
@@ -152,7 +208,7 @@ class Moves(unittest.TestCase):
 
     def test_the_way_back_works_on_nodes_that_are_full_or_not_ready(self):
         self.expect("take-over", 0, "s s s")
-        self.n1.full = self.n3.full = True
+        self.n1.is_full = self.n3.is_full = lambda: True
         self.n2.item["status"]["conditions"] = [{"type": "Ready", "status": "False"}]
         self.break_image("n2")
         self.break_image("n3")
@@ -223,7 +279,7 @@ class Moves(unittest.TestCase):
         self.n1.item["status"]["conditions"] = []
         self.n2.labels["kubernetes.io/os"] = "windows"
         self.cluster.settle()
-        self.expect("take-over", 1, "k - s", "not ready, and left as they are: n1", "no pod there: n2")
+        self.expect("take-over", 1, "k - s", "not ready, and left as they are: n1", "do not run Linux: n2")
         self.expect("take-over n2", 2, "k - s", "sluice cannot run on n2")
         self.n3.item["status"]["conditions"] = []
         self.assertNotIn("helm", self.expect("hand-back", 1, "k - s", "left as they are: n3"))

@@ -3,6 +3,7 @@ import json
 import os
 import random
 import re
+import shutil
 import signal
 import subprocess
 import sys
@@ -15,6 +16,9 @@ from plane import HOST, TREE, Plane
 SYSTEM = "/api/v1/namespaces/kube-system"
 DAEMONSETS = "/apis/apps/v1/namespaces/kube-system/daemonsets"
 RELEASED = "e7d7a104"  # 0.2.0
+QUICK = "--set minReadySeconds=0,updateStrategy.rollingUpdate.maxUnavailable=100%"
+RENDER = f"helm template sluice deploy/chart -n kube-system {QUICK},priorityFrom=take-over"
+SYNC = "kubectl apply --server-side --force-conflicts --field-manager=gitops -f"
 PATIENCE = 180  # seconds
 SETTINGS = {"nodeport-addresses": "10.0.0.0/24,10.1.0.0/24", "ipvs-scheduler": "lc", "ipvs-udp-timeout": "10s",
             "cluster-cidr": "10.244.0.0/16", "masquerade-all": "true"}
@@ -82,8 +86,7 @@ def spec_of(name="kube-proxy"):
 
 
 def install(more="", *parts, chart="deploy/chart", code=0):
-    quick = "--set minReadySeconds=0,updateStrategy.rollingUpdate.maxUnavailable=100%"
-    return sh(f"helm install sluice {chart} -n kube-system {quick} {more}", *parts, code=code)
+    return sh(f"helm install sluice {chart} -n kube-system {QUICK} {more}", *parts, code=code)
 
 
 def restart_sluice():
@@ -94,7 +97,8 @@ def restart_sluice():
 
 def uninstall(refused=False):
     if refused:
-        sh("helm uninstall sluice -n kube-system", "run-kubectl-sluice-hand-back", code=1)
+        until("the admission policy", plane.is_guarded)
+        sh("helm uninstall sluice -n kube-system", "First run `kubectl sluice hand-back`", code=1)
         assert spec_of("sluice")
     else:
         sh("helm uninstall sluice -n kube-system")
@@ -135,7 +139,7 @@ def there_and_back():
     become("s k k")
     plane.call("POST", "/api/v1/nodes",
                {"metadata": {"name": "v", "labels": {"kubernetes.io/os": "linux", "type": "virtual-kubelet"}}})
-    sh("kubectl sluice take-over --parallel 2", "no pod there: v", "sluice serves 3 of 4", "proxy: {disabled: true}")
+    sh("kubectl sluice take-over --parallel 2", "do not run Linux: v", "sluice serves 3 of 4", "proxy: {disabled: true}")
     plane.call("DELETE", "/api/v1/nodes/v")
     assert not any(node.proxy_rules for node in plane.nodes.values())
     plane.join("n4")
@@ -164,9 +168,11 @@ def way_back():
 
 def kubeadm_upgrade():
     """kube-proxy returns unasked. sluice hands over, says so, and takes the nodes again when it is told to."""
-    cluster(2)
+    cluster(1)
     install()
     sh("kubectl sluice take-over")
+    plane.join("n2")  # it has no label
+    become("s s")
     expecting_return(kubeadm)
     restart_sluice()
     watched()
@@ -252,8 +258,123 @@ def alone():
     plane.join("n1")
     install("--set apiServer=" + plane.url, "sluice serves each node")
     become("s")
+    assert priorities() == {"system-node-critical"}
     uninstall(refused=True)
+    plane.unguard()  # as before Kubernetes 1.30
+    sh("helm uninstall sluice -n kube-system", "run-kubectl-sluice-hand-back", code=1)
     sh("helm uninstall sluice -n kube-system --no-hooks")
+
+
+def priorities():
+    return {node.sluice_pod["spec"].get("priorityClassName") for node in plane.nodes.values()}
+
+
+def packed():
+    """n2 has no CPU left, and n3 no room for another pod. Only take-over evicts, and only with consent."""
+    def workloads():
+        return len(plane.call("GET", "/api/v1/namespaces/default/pods")["items"])
+
+    cluster(3)
+    plane.call("PATCH", "/api/v1/nodes/n3/status", {"status": {"allocatable": {"pods": "2"}}})
+    for node, cpu in (("n2", "3990m"), ("n3", "10m")):
+        container = {"name": "work", "image": "i", "resources": {"requests": {"cpu": cpu}}}
+        assert plane.call("POST", "/api/v1/namespaces/default/pods",
+                          {"metadata": {"name": node}, "spec": {"nodeName": node, "containers": [container]}})
+    install()
+    upgrade = "helm upgrade sluice deploy/chart -n kube-system --reset-then-reuse-values"
+    sh(upgrade)
+    sh("kubectl sluice take-over --dry-run", "n2: cannot be checked", "switch 1 node", "--accept-evictions", code=1)
+    sh("kubectl sluice take-over n1", "no room for sluice's pod on n2, n3", code=1)
+    sh("kubectl sluice status", "n2, n3: there is no room", code=1)
+    assert (states(), workloads()) == ("k k k", 2)
+    sh("kubectl sluice take-over --accept-evictions --parallel=2")
+    assert (states(), workloads(), priorities()) == ("s s s", 0, {"system-node-critical"})
+    moved = spec_of("sluice")
+    for command in (upgrade, "helm rollback sluice 1 -n kube-system"):
+        sh(command)
+        assert spec_of("sluice") == moved
+    plane.call("PATCH", DAEMONSETS + "/sluice", {"spec": {"template": {"spec": {"priorityClassName": None}}}})
+    until("a complaint", lambda: "serves without its priority" in sh("kubectl sluice status", code=None))
+    sh("helm uninstall sluice -n kube-system --no-hooks")
+
+
+def gitops():
+    """Both proxies are applied from manifests, again and again. sluice's is reverted, first in vain and then by force."""
+    cluster(1)
+    before = spec_of()
+    plane.write("proxy.json", json.dumps({"apiVersion": "apps/v1", "kind": "DaemonSet", "spec": before,
+                                          "metadata": {"name": "kube-proxy", "namespace": "kube-system"}}))
+    sh(f"{RENDER} >~/sluice.yaml && {SYNC} ~/sluice.yaml")
+    watched()
+    assert priorities() == {None}
+    sh("kubectl sluice take-over")
+    sh(f"{SYNC.replace('apply', 'diff')} ~/sluice.yaml && {SYNC} ~/sluice.yaml && {SYNC} ~/proxy.json")
+    plane.join("n2")
+    become("s s")
+    assert priorities() == {"system-node-critical"}
+    assert " deleted" not in sh("kubectl delete -f ~/sluice.yaml", "First run `kubectl sluice hand-back`", code=1)
+    for item in json.loads(sh("kubectl get -f ~/sluice.yaml -o json"))["items"]:
+        assert "Prune=confirm" in item["metadata"]["annotations"]["argocd.argoproj.io/sync-options"]
+    plane.unguard()
+    sh("kubectl delete -f ~/sluice.yaml")
+    become("- -")
+    sh("kubectl sluice hand-back")
+    assert (states(), spec_of()) == ("k k", before) and not any(node.sluice_rules for node in plane.nodes.values())
+
+
+def odd_nodes():
+    """A virtual and a Windows node have pods of kube-proxy, and a node is scaled away during its check."""
+    cluster(2)
+    for name, labels in (("v", {"kubernetes.io/os": "linux", "type": "virtual-kubelet"}), ("w", {"kubernetes.io/os": "windows"})):
+        plane.call("POST", "/api/v1/nodes", {"metadata": {"name": name, "labels": labels}, "status": {"capacity": {"pods": "9"}}})
+    daemonset("kube-proxy-windows", {"k8s-app": "windows"}, [], nodeSelector={"kubernetes.io/os": "windows"})
+
+    def foreign_pods():
+        return {pod["metadata"]["name"] for pod in plane.call("GET", SYSTEM + "/pods")["items"]
+                if pod["spec"].get("nodeName") in ("v", "w") and "deletionTimestamp" not in pod["metadata"]}
+
+    def scale_away(words, text=""):
+        plane.leave("n1")
+        return 1, "", "error: lost connection to pod"
+
+    until("their pods", lambda: len(foreign_pods()) == 2)
+    before = foreign_pods()
+    install()
+    plane.nodes["n1"].execute = scale_away
+    sh("kubectl sluice take-over", "n1: has left the cluster", "do not run Linux: v, w", "nodes that join get sluice")
+    plane.join("n3")
+    become("s s")
+    assert foreign_pods() == before
+
+
+def pod_security():
+    """The namespace forbids sluice's pods. Each command names the cause."""
+    cluster(1)
+    labels = {"pod-security.kubernetes.io/enforce": "baseline"}
+    plane.call("POST", "/api/v1/namespaces", {"metadata": {"name": "strict", "labels": labels}})
+    sh(f"helm install sluice deploy/chart -n strict --set apiServer={plane.url}", "Pod Security level baseline")
+    for command in ("take-over", "status"):
+        sh(f"kubectl sluice {command} --sluice-namespace=strict", "Pod Security forbids", "enforce=privileged", code=1)
+    sh("kubectl sluice hand-back", "add --sluice-namespace=strict", code=1)
+
+
+def monitoring():
+    """promtool applies the PodMonitor's relabelling, and then evaluates the condition of kube-prometheus' KubeProxyDown."""
+    assert shutil.which("promtool"), "promtool is missing: tools/install-deps viewers"
+    for value, fires in (("", True), ("kube-proxy", False)):
+        monitor = json.loads(sh(f"{RENDER},podMonitor.enabled=true,podMonitor.job={value} -s templates/podmonitor.yaml"
+                                "| kubectl label --local -f - -o json a=b"))
+        rules = [{re.sub("Label", "_label", key): item for key, item in rule.items()}
+                 for rule in monitor["spec"]["podMetricsEndpoints"][0]["relabelings"]]
+        pod = {"targets": ["192.0.2.99:10249"], "labels": {"__meta_kubernetes_pod_node_name": "n1"}}
+        plane.write("scrape.json", json.dumps(
+            {"scrape_configs": [{"job_name": "sluice", "static_configs": [pod], "relabel_configs": rules}]}))
+        labels = json.loads(sh("promtool check service-discovery ~/scrape.json sluice --timeout=2s 2>/dev/null"))[0]["labels"]
+        plane.write("rules.json", json.dumps({"tests": [{
+            "interval": "1m", "input_series": [{"series": 'up{job="%(job)s",instance="%(instance)s"}' % labels, "values": "1"}],
+            "promql_expr_test": [{"expr": 'absent(up{job="kube-proxy"} == 1)', "eval_time": "0m",
+                                  "exp_samples": [{"labels": "{}", "value": 1}] if fires else []}]}]}))
+        sh("promtool test rules ~/rules.json", "SUCCESS")
 
 
 def released():
@@ -371,6 +492,7 @@ def disturbed():
 
 CASES = {case.__name__: case for case in (
     inert, there_and_back, way_back, kubeadm_upgrade, flags, other_configmap, not_movable, alone,
+    packed, gitops, odd_nodes, pod_security, monitoring,
     upgrade_chart, upgrade_manifest, upgrade_after_kubeadm, disturbed)}
 
 

@@ -165,7 +165,7 @@ class Node:
             self.sluice_rules = False
         self.alone_since = self.alone_since or time.monotonic() if self.state() == "-" else None
 
-    def execute(self, words):
+    def execute(self, words, text=""):
         """Returns the exit code, the output and the errors."""
         if words[0] == "iptables-nft-save":
             return 0, RULES * self.proxy_rules, ""
@@ -187,5 +187,5 @@ class Node:
             return says({"state": "serving"})
         if words[1] == "status" and self.serves:
             return says({"summary": {"ok": True}, "problems": []}) if "--output=json" in words else (0, "OK", "")
-        done = subprocess.run([*self.enter, self.plane.sluice, *words[1:]], capture_output=True, text=True)
+        done = subprocess.run([*self.enter, self.plane.sluice, *words[1:]], input=text, capture_output=True, text=True)
         return done.returncode, done.stdout, done.stderr

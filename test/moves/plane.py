@@ -58,7 +58,7 @@ class Plane(Cluster):
 
         class Handler(socketserver.StreamRequestHandler):
             def handle(self):
-                self.wfile.write(json.dumps(plane.answer(json.loads(self.rfile.readline()))).encode())
+                self.wfile.write(json.dumps(plane.answer(*json.loads(self.rfile.readline()))).encode())
 
         for work in (socketserver.ThreadingUnixStreamServer(self.path("kubelets"), Handler).serve_forever, self.kubelets):
             threading.Thread(target=work, daemon=True).start()
@@ -93,12 +93,39 @@ class Plane(Cluster):
             self.set_ready(name, ready)
         return self.nodes[name]
 
+    def leave(self, name):
+        """With its pods, as after their garbage collection."""
+        with self.lock:
+            self.nodes.pop(name).stop()
+            self.call("DELETE", "/api/v1/nodes/" + name)
+        for pod in self.call("GET", "/api/v1/pods?fieldSelector=spec.nodeName%3D" + name)["items"]:
+            self.call("DELETE", path_of(pod) + "?gracePeriodSeconds=0")
+
+    def is_guarded(self):
+        """The API server follows a change of an admission policy about a second later."""
+        try:
+            self.call("POST", "/api/v1/namespaces/kube-system/configmaps?dryRun=All", {"metadata": {"name": "sluice-uninstall"}})
+        except Refused:
+            return True
+        return False
+
+    def unguard(self):
+        for kind in ("validatingadmissionpolicybindings", "validatingadmissionpolicies"):
+            self.call("DELETE", "/apis/admissionregistration.k8s.io/v1/" + kind)
+        while self.is_guarded():
+            time.sleep(0.2)
+
     def reset(self):
+        self.unguard()
         releases = self.call("GET", "/api/v1/secrets?labelSelector=owner%3Dhelm")["items"]
         for namespace in {release["metadata"]["namespace"] for release in releases}:
             subprocess.run(["helm", "uninstall", "sluice", "--no-hooks", "--namespace=" + namespace], capture_output=True)
         self.call("DELETE", "/apis/apps/v1/namespaces/kube-system/daemonsets")
         self.call("DELETE", "/api/v1/namespaces/kube-system/configmaps")
+        self.call("DELETE", "/api/v1/namespaces/kube-system/serviceaccounts/sluice")
+        for kind in ("clusterroles", "clusterrolebindings",
+                     "namespaces/kube-system/roles", "namespaces/kube-system/rolebindings"):
+            self.call("DELETE", f"/apis/rbac.authorization.k8s.io/v1/{kind}/sluice")
         with self.lock:
             for node in self.nodes.values():
                 node.stop()
@@ -107,13 +134,13 @@ class Plane(Cluster):
         for pod in self.call("GET", "/api/v1/pods")["items"]:
             self.call("DELETE", path_of(pod) + "?gracePeriodSeconds=0")
 
-    def answer(self, words):
+    def answer(self, words, text):
         verb, name = [word for word in words if not word.startswith("-")][:2]
         if verb == "logs":
             return 0, "", ""
         for node in list(self.nodes.values()):
             if name in node.pods and not node.down:
-                return node.execute(words[words.index("--") + 1:])
+                return node.execute(words[words.index("--") + 1:], text)
         return 1, "", "error: unable to upgrade connection"
 
     def tend(self, node, pod):

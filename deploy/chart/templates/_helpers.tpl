@@ -47,3 +47,28 @@ What the cluster says about kube-proxy, as JSON. Without a cluster, as with `hel
 {{- end }}
 {{- toJson $found }}
 {{- end }}
+
+{{/* Argo CD asks before it deletes an object with these annotations, and Flux keeps it. Neither runs the hooks of uninstall-guard.yaml. */}}
+{{- define "sluice.keep" -}}
+argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
+kustomize.toolkit.fluxcd.io/prune: disabled
+{{- end }}
+
+{{/*
+The priority class, if the chart leaves it to `kubectl sluice take-over`. An install that began so stays so: if a later revision
+had the field, a rollback would take it from pods that serve.
+*/}}
+{{- define "sluice.laterPriority" -}}
+{{- $class := .Values.priorityClassName | default "" }}
+{{- $from := .Values.priorityFrom | default "auto" }}
+{{- if eq $from "take-over" }}
+{{- $class }}
+{{- else if and (eq $from "auto") .Values.kubeProxy.antiAffinity }}
+{{- $old := dig "spec" "template" dict (lookup "apps/v1" "DaemonSet" .Release.Namespace "sluice") }}
+{{- $proxy := include "sluice.kubeProxy" . | fromJson }}
+{{- $watches := and (or $proxy.pods $proxy.onNodes) (not $proxy.bound) (not (dig "spec" "priorityClassName" "" $old)) }}
+{{- if or $watches (eq $class (dig "metadata" "annotations" "sluice/priority-class" "" $old)) }}
+{{- $class }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,4 +1,5 @@
 {{- $key := include "sluice.configKey" . }}
+{{- $later := include "sluice.laterPriority" . }}
 {{- if and (regexMatch "^v?0\\.[012]\\.[0-9]+$" .Values.image.tag) (ne .Values.image.tag .Chart.AppVersion) }}
 {{- fail (printf "image.tag %s is too old for this chart, which needs the option --serve: set image.tag=\"\"" .Values.image.tag) }}
 {{- end -}}
@@ -9,6 +10,8 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "sluice.labels" . | nindent 4 }}
+  annotations:
+    {{- include "sluice.keep" . | nindent 4 }}
 spec:
   selector:
     matchLabels:
@@ -24,7 +27,7 @@ spec:
     metadata:
       labels:
         {{- merge (dict "app.kubernetes.io/name" "sluice") .Values.podLabels | toYaml | nindent 8 }}
-      {{- with .Values.podAnnotations }}
+      {{- with merge (ternary (dict) (dict "sluice/priority-class" $later) (empty $later)) (.Values.podAnnotations | default dict) }}
       annotations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -32,8 +35,8 @@ spec:
       serviceAccountName: sluice
       hostNetwork: true
       hostPID: true # to see whether kube-proxy runs
-      {{- with .Values.priorityClassName }}
-      priorityClassName: {{ . }}
+      {{- if and .Values.priorityClassName (not $later) }}
+      priorityClassName: {{ .Values.priorityClassName }}
       {{- end }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:

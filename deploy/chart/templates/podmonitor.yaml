@@ -25,4 +25,9 @@ spec:
     - action: replace
       sourceLabels: [__meta_kubernetes_pod_node_name]
       targetLabel: instance
+    {{- with .Values.podMonitor.job }}
+    - action: replace
+      replacement: {{ quote . }}
+      targetLabel: job
+    {{- end }}
 {{- end }}

@@ -5,6 +5,8 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "sluice.labels" . | nindent 4 }}
+  annotations:
+    {{- include "sluice.keep" . | nindent 4 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -12,6 +14,8 @@ metadata:
   name: sluice
   labels:
     {{- include "sluice.labels" . | nindent 4 }}
+  annotations:
+    {{- include "sluice.keep" . | nindent 4 }}
 rules:
 - apiGroups: [""]
   resources: [services, nodes]
@@ -29,6 +33,8 @@ metadata:
   name: sluice
   labels:
     {{- include "sluice.labels" . | nindent 4 }}
+  annotations:
+    {{- include "sluice.keep" . | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -45,6 +51,8 @@ metadata:
   namespace: kube-system
   labels:
     {{- include "sluice.labels" . | nindent 4 }}
+  annotations:
+    {{- include "sluice.keep" . | nindent 4 }}
 rules: # to find out whether a node is meant to have kube-proxy, before that has started
 - apiGroups: [apps]
   resources: [daemonsets]
@@ -60,6 +68,8 @@ metadata:
   namespace: kube-system
   labels:
     {{- include "sluice.labels" . | nindent 4 }}
+  annotations:
+    {{- include "sluice.keep" . | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role

@@ -165,6 +165,8 @@ static bool judge_chain(const struct host_info *host_info, size_t i, struct find
 					  ? "only kube-proxy's chains accept all replies of backends: a reboot removes them"
 					  : "none accepts all replies of backends: clients outside may get no answer"),
 			     firewall_opening_for_replies(chain));
+		if (course.proxy_accepts)
+			findings_name(ret, "ForwardNeedsProxy");
 		return true;
 	}
 	findings_add(ret, course.accepts_some ? DOCTOR_WARNING : DOCTOR_PROBLEM, foreign_chain_name(chain),
