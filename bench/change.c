@@ -1,4 +1,4 @@
-/* What one change costs in a large Service, and beside many checked backends, compared with a Service of one slice. Changes come
+/* What one change costs in a large Service, and beside many checked backends or drains, compared with a Service of one slice. Changes come
  * from an API server in protobuf, the cheapest way, which gives the largest ratios. Needs no root, and sends no health check. */
 #include "api_rig.h"
 
@@ -14,10 +14,11 @@
 #define SLICE 100 /* endpoints: the default of Kubernetes */
 #define ROUNDS 25
 
-enum step { REMOVAL, ADDITION, VERDICT, STEPS };
+enum step { REMOVAL, ADDITION, EJECTION, VERDICT, STEPS };
 
 struct row {
 	size_t endpoints, others; /* others: checked backends of other Services */
+	size_t drains;            /* of those, in each hundred */
 	bool checked;
 	double ms[STEPS];
 };
@@ -86,6 +87,43 @@ static __attribute__((noinline)) size_t step_verdict(struct rig *b)
 	return 2;
 }
 
+static enum answer no_route(void *ctx, const struct rs_key *to)
+{
+	return rs_same(to, ctx) ? ANSWER_NO_ROUTE : ANSWER_ACCEPTED;
+}
+
+static __attribute__((noinline)) size_t step_ejection(struct rig *b)
+{
+	struct detectors *d = reconcile_detectors(b->reconcile);
+	struct report report = { .sign = SIGN_RESET, .client = backend(2).ip, .rs = backend(1),
+				 .vs = { .ip = { .family = AF_INET, .bytes = { 10, 96, 0, 1 } }, .port = 80, .proto = PROTO_TCP } };
+	const struct prober prober = { .probe = no_route, .ctx = &report.rs };
+	bool changed;
+
+	ejections_report(d, &report, &prober);
+	(void)ejections_run(d, &prober, &changed);
+	rig_settle(b);
+	ejections_probed(d, &report.rs, ANSWER_ACCEPTED);
+	(void)ejections_run(d, &prober, &changed);
+	rig_settle(b);
+	return 2;
+}
+
+/* The median leaves out the checks of these drains, which follow the clock and not the change. */
+static void start_drains(struct rig *b, const struct row *row)
+{
+	b->kernel.active = 1;
+	b->kernel.idle_ip = backend(0).ip;
+	for (size_t first = row->endpoints; first < row->endpoints + row->others; first += SLICE) {
+		put_slice(b, first / SLICE, first, row->drains);
+		rig_hear(b);
+	}
+	for (int second = 0; second < 60; second++) {
+		b->skipped_ms += 1000;
+		rig_settle(b);
+	}
+}
+
 static double cost_ms(struct rig *b, size_t (*step)(struct rig *b))
 {
 	const double began = cpu_ms() - (double)b->kernel.own_ns * 1e-6;
@@ -124,11 +162,14 @@ static void measure(struct row *row)
 	(void)uv_loop_init(&never_run);
 	checks_init(&b.checks, &never_run, b.reconcile, no_wake, NULL);
 	rig_settle(&b);
+	if (row->drains)
+		start_drains(&b, row);
 	for (size_t i = 0; i < ROUNDS; i++) {
 		put_slice(&b, 0, 0, 1);
 		ms[REMOVAL][i] = cost_ms(&b, step_removal);
 		put_slice(&b, 0, 0, 0);
 		ms[ADDITION][i] = cost_ms(&b, step_addition);
+		ms[EJECTION][i] = cost_ms(&b, step_ejection);
 		if (row->checked)
 			ms[VERDICT][i] = cost_ms(&b, step_verdict);
 	}
@@ -151,7 +192,7 @@ static void show(struct row *row, const struct row *small)
 	}
 	if (pid < 0 || waitpid(pid, &status, 0) < 0 || status)
 		errx(1, "the measured process has failed");
-	printf("%9zu %7s %14zu", row->endpoints, row->checked ? "yes" : "no", row->others);
+	printf("%9zu %7s %14zu %6zu", row->endpoints, row->checked ? "yes" : "no", row->others, row->others / SLICE * row->drains);
 	for (int step = 0; step < (row->checked ? STEPS : VERDICT); step++)
 		printf(" %9.3f ms %5.1f", row->ms[step], row->ms[step] / small->ms[step]);
 	printf("\n");
@@ -166,6 +207,7 @@ int main(int argc, char **argv)
 		{ .endpoints = SLICE, .checked = true },
 		{ .endpoints = large, .checked = true },
 		{ .endpoints = SLICE, .checked = true, .others = others },
+		{ .endpoints = SLICE, .checked = true, .others = others, .drains = 10 },
 	};
 	struct row *rows = mmap(NULL, sizeof(cases), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 
@@ -175,7 +217,7 @@ int main(int argc, char **argv)
 	(void)setvbuf(stdout, NULL, _IOLBF, 0);
 	memcpy(rows, cases, sizeof(cases));
 	printf("One endpoint in a slice of %d: processor time, and its ratio to a Service of one slice\n", SLICE);
-	printf("endpoints checked others checked    removed, drained              added      fails, passes\n");
+	printf("endpoints checked others checked drains    removed, drained              added  ejected, restored      fails, passes\n");
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
 		show(&rows[i], &rows[rows[i].checked ? 2 : 0]);
 	return 0;

@@ -80,7 +80,7 @@ static int list_rs(struct kernel *k, const struct vs_key *key, struct kernel_rss
 		struct rs_row *row = vec_push(&ret->rows);
 
 		*row = vs->rss.rows.v[i];
-		row->active = self(k)->active;
+		row->active = ip_equal(&row->key.ip, &self(k)->idle_ip) ? 0 : self(k)->active;
 	}
 	self(k)->reads++;
 	self(k)->own_ns += now_ns() - began;

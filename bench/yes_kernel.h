@@ -9,5 +9,6 @@ struct yes_kernel {
 	size_t ops, reads; /* reads: of real servers */
 	unsigned price_us; /* so long each operation takes */
 	uint32_t active;   /* so many connections are open on each real server */
+	struct ip idle_ip; /* except on those with this address */
 };
 void yes_kernel_init(struct yes_kernel *k); /* lives as long as the process */

@@ -34,6 +34,7 @@ void observed_fini(struct observed *o)
 		free(addr);
 	map_fini(&o->vss);
 	map_fini(&o->addrs);
+	pod_index_fini(&o->draining_at);
 	free(o->flushes.v);
 	free(o->elements.list.v);
 	*o = (struct observed){ 0 };
@@ -177,7 +178,10 @@ struct seen_rs *seen_rs_insert(struct seen_vs *vs, const struct rs_key *key)
 void seen_drain_begin(struct observed *o, struct seen_vs *vs, struct seen_rs *rs, struct mono since, struct mono now)
 {
 	free(TAKE(vs->drains));
-	o->n_drains += !rs->drain->on;
+	if (!rs->drain->on) {
+		o->n_drains++;
+		pod_index_add(&o->draining_at, vs->key.proto, &rs->key, 0);
+	}
 	if (!rs->drain->on && vs->n_draining++ == 0) {
 		DL_APPEND2(o->draining, vs, prev_draining, next_draining);
 		o->n_draining++;
@@ -196,6 +200,7 @@ void seen_drain_end(struct observed *o, struct seen_vs *vs, struct seen_rs *rs)
 	free(TAKE(vs->drains));
 	rs->drain->on = false;
 	o->n_drains--;
+	pod_index_remove(&o->draining_at, vs->key.proto, &rs->key, 0);
 	if (--vs->n_draining == 0) {
 		DL_DELETE2(o->draining, vs, prev_draining, next_draining);
 		o->n_draining--;

@@ -39,6 +39,7 @@
 #include "core/health/passive_check.h"
 #include "core/wanted/compile.h"
 #include "core/drain/drain.h"
+#include "core/wanted/pod_index.h"
 
 #include <utlist.h>
 
@@ -146,6 +147,7 @@ struct observed {
 	struct map vss, addrs;             /* struct seen_vs by vs_key, struct seen_addr by ip */
 	struct seen_vs *draining;          /* list of those that have drains */
 	size_t n_draining, n_drains;       /* virtual servers in that list, and their drains */
+	struct pod_index draining_at;      /* the addresses of those drains, without uids */
 	struct seen_vs *dirty_vss;
 	struct seen_addr *dirty_addrs;
 	struct seen_elements elements;     /* what the filter has for the node as a whole */

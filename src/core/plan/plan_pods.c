@@ -60,8 +60,8 @@ void plan_pods(struct planner *p)
 	for (vs = p->observed->dirty_vss; vs; vs = vs->next_dirty)
 		if (vs->present && vs->ours)
 			supersede_rss(p, vs);
-	if (!wanted_pods_changed(p->wanted))
-		return; /* then the virtual servers that are not dirty have not changed either */
+	if (!wanted_pods_changed(p->wanted, &p->observed->draining_at))
+		return; /* the usual case: no new pod has the address of a drain */
 	for (vs = p->observed->draining; vs; vs = vs->next_draining)
 		if (!vs->dirty)
 			supersede_drains(p, vs);

@@ -84,7 +84,6 @@ void pod_index_add(struct pod_index *pods, uint8_t proto, const struct rs_key *a
 	uint32_t place = pods->rows.n ? *find(pods, number) : 0;
 	struct pod *pod = place ? &pods->list.v[place - 1] : add(pods, number);
 
-	pods->changed = true;
 	if (!place) {
 		pod->uid = uid;
 		pod->generation = pods->generation;
@@ -103,7 +102,6 @@ void pod_index_remove(struct pod_index *pods, uint8_t proto, const struct rs_key
 	uint32_t *place = pods->rows.n ? find(pods, hash_of(proto, at)) : NULL, here;
 	struct pod *pod;
 
-	pods->changed = true;
 	if (!place || !*place)
 		return;
 	here = *place;
@@ -115,6 +113,11 @@ void pod_index_remove(struct pod_index *pods, uint8_t proto, const struct rs_key
 	*place = pod->next;
 	pod->next = pods->free;
 	pods->free = here;
+}
+
+bool pod_index_has(const struct pod_index *pods, uint8_t proto, const struct rs_key *at)
+{
+	return pods->rows.n && *find(pods, hash_of(proto, at));
 }
 
 bool pod_index_other(const struct pod_index *pods, uint8_t proto, const struct rs_key *at, uint32_t uid)

@@ -20,12 +20,12 @@ struct pod_index {
 	size_t mask;          /* the lowest 2^n - 1 that covers the index of each row */
 	uint32_t free;        /* index + 1 of the first free entry */
 	uint32_t generation;  /* raised by the caller between passes. The order within one generation is unknown */
-	bool changed;         /* set by each change; the caller resets it */
 };
 
 void pod_index_fini(struct pod_index *pods);
 /* One more or one fewer virtual server lists the pod uid there. 0: unknown. */
 void pod_index_add(struct pod_index *pods, uint8_t proto, const struct rs_key *at, uint32_t uid);
 void pod_index_remove(struct pod_index *pods, uint8_t proto, const struct rs_key *at, uint32_t uid);
+bool pod_index_has(const struct pod_index *pods, uint8_t proto, const struct rs_key *at);
 /* Has the pod uid certainly left the address? True if a newer pod is listed there, and no other one. */
 bool pod_index_other(const struct pod_index *pods, uint8_t proto, const struct rs_key *at, uint32_t uid);

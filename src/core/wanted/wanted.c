@@ -22,11 +22,17 @@ struct reservation {
 	char service[];
 };
 
+struct pod_change {
+	struct rs_key at;
+	uint8_t proto;
+};
+
 struct wanted {
 	struct map claims;    /* struct wanted_vs by key: the first claim; the others follow by next */
 	struct map claimants; /* struct claimant by service */
 	struct map reserved;  /* struct reservation by key */
 	struct pod_index pods;
+	VEC(struct pod_change) changed; /* in this generation */
 	struct local_pods local_pods;
 	size_t n_unread;      /* claimants that are partly unread */
 	size_t n_too_large; /* of those */
@@ -102,6 +108,7 @@ void wanted_free(struct wanted *wanted)
 	local_pods_fini(&wanted->local_pods);
 	map_fini(&wanted->claims);
 	pod_index_fini(&wanted->pods);
+	free(wanted->changed.v);
 	free(wanted);
 }
 
@@ -167,14 +174,20 @@ static void claim(struct wanted *wanted, const struct claimant *c, struct wanted
 	replace_first(wanted, first, now);
 }
 
-static void rs_add(void *pods, const struct wanted_vs *vs, const struct wanted_rs *rs)
+static void rs_add(void *ctx, const struct wanted_vs *vs, const struct wanted_rs *rs)
 {
-	pod_index_add(pods, vs->key.proto, &rs->key, rs->uid);
+	struct wanted *wanted = ctx;
+
+	pod_index_add(&wanted->pods, vs->key.proto, &rs->key, rs->uid);
+	*vec_push(&wanted->changed) = (struct pod_change){ rs->key, vs->key.proto };
 }
 
-static void rs_remove(void *pods, const struct wanted_vs *vs, const struct wanted_rs *rs)
+static void rs_remove(void *ctx, const struct wanted_vs *vs, const struct wanted_rs *rs)
 {
-	pod_index_remove(pods, vs->key.proto, &rs->key, rs->uid);
+	struct wanted *wanted = ctx;
+
+	pod_index_remove(&wanted->pods, vs->key.proto, &rs->key, rs->uid);
+	*vec_push(&wanted->changed) = (struct pod_change){ rs->key, vs->key.proto };
 }
 
 struct local_pods *wanted_local_pods(struct wanted *wanted)
@@ -185,12 +198,19 @@ struct local_pods *wanted_local_pods(struct wanted *wanted)
 void wanted_next_generation(struct wanted *wanted)
 {
 	wanted->pods.generation++;
-	wanted->pods.changed = false;
+	free(wanted->changed.v);
+	memset(&wanted->changed, 0, sizeof(wanted->changed));
 }
 
-bool wanted_pods_changed(const struct wanted *wanted)
+bool wanted_pods_changed(const struct wanted *wanted, const struct pod_index *among)
 {
-	return wanted->pods.changed;
+	for (size_t i = 0; i < wanted->changed.n; i++) {
+		const struct pod_change *c = &wanted->changed.v[i];
+
+		if (pod_index_has(among, c->proto, &c->at) && pod_index_has(&wanted->pods, c->proto, &c->at))
+			return true;
+	}
+	return false;
 }
 
 bool wanted_other_pod(const struct wanted *wanted, uint8_t proto, const struct rs_key *at, uint32_t uid)
@@ -224,8 +244,8 @@ void wanted_set(struct wanted *wanted, const char *service, int64_t created, str
 		claim(wanted, c, &compiled->vss[i]);
 		listener->touched(listener->ctx, &compiled->vss[i].key);
 	}
-	backends_each_beyond(compiled, old, rs_add, &wanted->pods);
-	backends_each_beyond(old, compiled, rs_remove, &wanted->pods);
+	backends_each_beyond(compiled, old, rs_add, wanted);
+	backends_each_beyond(old, compiled, rs_remove, wanted);
 	local_pods_update(&wanted->local_pods, service, old, compiled);
 	compiled_free(old);
 	if (!compiled->unread_keys)

@@ -28,7 +28,9 @@ bool wanted_reserve(struct wanted *wanted, const struct vs_key *key, const char 
 /* Starts a new generation. Which of two pods got an address later is only known if they came in
  * different generations. */
 void wanted_next_generation(struct wanted *wanted);
-bool wanted_pods_changed(const struct wanted *wanted); /* in this generation */
+struct pod_index;
+/* May this generation have put another pod at one of these addresses? */
+bool wanted_pods_changed(const struct wanted *wanted, const struct pod_index *among);
 /* Has the pod uid (0: unknown) certainly left the address? True if a newer pod is listed there, and
  * no other one. All Services count, even those that do not get the virtual server they claim. */
 bool wanted_other_pod(const struct wanted *wanted, uint8_t proto, const struct rs_key *at, uint32_t uid);
