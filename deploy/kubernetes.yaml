@@ -117,6 +117,8 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: sluice
+      annotations:
+        kubectl.kubernetes.io/default-container: sluice
     spec:
       serviceAccountName: sluice
       hostNetwork: true
@@ -133,6 +135,23 @@ spec:
               - {key: type, operator: NotIn, values: [virtual-kubelet]}
       tolerations:
       - operator: Exists
+      initContainers:
+      - name: prepare # writes one file, which gives ip_vs a large connection table when it is loaded
+        image: registry.example/sluice:0.4.0
+        imagePullPolicy: IfNotPresent
+        args: [prepare]
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities: {drop: [ALL]}
+          readOnlyRootFilesystem: true
+          seccompProfile: {type: RuntimeDefault}
+        resources:
+          requests:
+            cpu: 50m
+            memory: 32Mi
+        volumeMounts:
+        - name: modprobe
+          mountPath: /run/modprobe.d
       containers:
       - name: sluice
         image: registry.example/sluice:0.4.0
@@ -191,4 +210,8 @@ spec:
       - name: modules # only to report missing modules; the kernel loads them itself
         hostPath:
           path: /lib/modules
-# Checksum of the chart and the lines above: defd08977e2ea304504f076f87d66dc41a382ac620e37572479a7ebbee75c4ff
+      - name: modprobe
+        hostPath:
+          path: /run/modprobe.d
+          type: DirectoryOrCreate
+# Checksum of the chart and the lines above: b1654d0e5c3f6d44facdb1d4320021b6a0e960ddb4625aa8fe1573f633d4f43f

@@ -50,6 +50,9 @@ priorityClassName: system-node-critical
 # auto: at take-over if Helm finds kube-proxy. `helm template` cannot look, so with it, or with Argo CD, set take-over yourself.
 priorityFrom: auto
 
+# true: leaves out the init container that sizes IPVS's connection table, and its mount of /run/modprobe.d; see sluice-prepare(8).
+keepKernelTableSize: false
+
 # For files that `options` or the configuration name, such as a kubeconfig. As in a pod, and in its container.
 extraVolumes: []
 extraVolumeMounts: []

@@ -165,7 +165,8 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--conntrack-max-per-core* _N_
 	Number of connections that conntrack can hold per CPU (default *32768*); its hash table gets a matching size. A higher
-	limit is never lowered. *0*: change neither, whatever *--conntrack-min* is.
+	limit is never lowered. The total stops at 1048576, unless you raise this option or *--conntrack-min*.
+	*0*: change neither, whatever *--conntrack-min* is.
 
 *--conntrack-min* _N_
 	Lower bound for that limit, whatever the number of CPUs (default *131072*).

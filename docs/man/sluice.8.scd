@@ -53,6 +53,9 @@ no connection on it.
 *sluice-export*(8)
 	print the kernel's IPVS table as manifests
 
+*sluice-prepare*(8)
+	size the IPVS connection table at boot
+
 *sluice-probe*(8)
 	tell by the exit code whether sluice serves, for the probes of a pod
 

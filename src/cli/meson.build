@@ -3,6 +3,6 @@ cli = static_library('cli',
   'draft.c', 'export_text.c', 'status_head.c', 'table.c', 'traffic_text.c', 'waiting.c', 'waiting_cluster.c',
   'cmd/cleanup.c', 'cmd/completion.c', 'cmd/config.c', 'cmd/doctor.c', 'cmd/drain.c', 'cmd/drains.c', 'cmd/example.c',
   'cmd/history.c', 'cmd/plan.c', 'cmd/run.c', 'cmd/status.c', 'cmd/traffic.c', 'cmd/undrain.c', 'cmd/version.c',
-  'cmd/export.c', 'cmd/probe.c', 'cmd/reload.c', 'cmd/wait.c', 'cmd/why.c',
+  'cmd/export.c', 'cmd/prepare.c', 'cmd/probe.c', 'cmd/reload.c', 'cmd/wait.c', 'cmd/why.c',
   'cmd/commands.c',
   include_directories: src, dependencies: [libcurl, jansson, libuv])

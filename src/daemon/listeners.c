@@ -8,6 +8,7 @@
 #include "daemon/rollouts.h"
 #include "http/probe_thread.h"
 #include "kernel/linux/linux.h"
+#include "kernel/ipvs/table_size.h"
 #include "kernel/ipvs/totals.h"
 #include "options/configz.h"
 #include "reconcile/reconcile.h"
@@ -84,6 +85,8 @@ static void on_metrics(void *ctx, struct metrics *ret)
 	checker_count(o->checker, ret->checked);
 	ret->waits = rollouts_counts(o->rollouts);
 	ret->second_tries = kernel_linux_second_tries(o->kernel);
+	ret->buckets = table_size_buckets();
+	ret->failed_inserts = o->problem_sources->inserts.total;
 	ret->netlink_retries = kernel_linux_retries(o->kernel);
 	o->source->v->state(o->source, &ret->source);
 }

@@ -7,6 +7,8 @@
 #include "kernel/inspect/host_info.h"
 #include "kernel/inspect/kube_proxy.h"
 #include "kernel/inspect/ways.h"
+#include "kernel/ipvs/table_size.h"
+#include "kernel/linux/linux.h"
 #include "reconcile/reconcile.h"
 #include "serve/routes.h"
 #include "serve/service_health.h"
@@ -77,6 +79,17 @@ void problem_sources_poll(struct problem_sources *s)
 		check_parts(s);
 }
 
+static void check_tables(struct problem_sources *s)
+{
+	const struct problem_check check = check_of(s, "kernel tables");
+	uint32_t counter;
+
+	long_chains_check(&check, reconcile_connections(s->reconcile), table_size_buckets());
+	if (s->kernel && kernel_linux_failed_inserts(s->kernel, &counter))
+		failed_inserts_check(&check, &s->inserts, counter);
+	problems_commit(&check);
+}
+
 /* The usual look leaves out packet filters with thousands of rules. */
 static void check_node(struct problem_sources *s, bool all_rules)
 {
@@ -110,6 +123,7 @@ static void check_node(struct problem_sources *s, bool all_rules)
 	problems_commit(&check);
 	findings_fini(&found);
 	host_info_fini(&host);
+	check_tables(s);
 	took_ms = (mono_cpu_us() - began_us) / 1000;
 	s->node_looked = check.now;
 	s->all_rules = all_rules && problems_in(check.problems, check.area);

@@ -1,9 +1,11 @@
 /* Raises the problems that the reconciler does not know: those of the source, of health checks, and of the node. */
 #pragma once
+#include "core/problem/busy_node.h"
 #include "core/status/view.h"
 #include "kernel/inspect/nft.h"
 
 struct checker;
+struct kernel;
 struct reconcile;
 struct service_health;
 struct source;
@@ -16,7 +18,9 @@ struct problem_sources { /* borrows its parts */
 	const struct service_health *service_health; /* NULL: not there */
 	const struct web *web;                       /* the same */
 	const char *device;                          /* for service addresses */
+	struct kernel *kernel;                       /* of Linux; NULL: there is none */
 	bool masquerade_all;
+	struct failed_inserts inserts;
 	uint64_t scans;    /* of the source, when its mistakes were raised */
 	bool all_rules;    /* a problem was found that the usual look at the node might miss */
 	struct mono polled, node_looked, next_thorough;

@@ -411,7 +411,7 @@ static int open_listeners(struct run *run, struct err *err)
 	second_try_start(run->second_try, &run->loop, &run->checks);
 	run->problem_sources = (struct problem_sources){ run->reconcile, run->source, run->checks.checker,
 							 .masquerade_all = run->config->masquerade_all,
-							 .device = run->config->device };
+							 .device = run->config->device, .kernel = run->kernel };
 	run->rollouts = rollouts_open(&run->loop, run->config, run->node, run->reconcile, run->source);
 	return listeners_open(&run->loop, &(struct listeners_options){ run->config, run->node, run->reconcile, run->kernel, run->source, run->checks.checker,
 			      run->rollouts, &run->problem_sources, turn_at_once, run, on_reload }, &run->listeners, err);

@@ -14,6 +14,8 @@
 #define VALUE_MAX 32
 #define KERNEL(major, minor) ((major) * 1000u + (minor))
 #define ALWAYS 0, 0
+#define CONNTRACK_CAP 1048576 /* as kube-proxy's; it does not apply if the operator has asked for more than the default */
+#define CONNTRACK_DEFAULT_PER_CORE 32768
 
 enum when { WHEN_ALWAYS, WHEN_TRACKED, WHEN_UNTRACKED, WHEN_STRICT_ARP, WHEN_MANY_SERVERS, WHEN_SYNCED };
 enum rule { EXACT, NONZERO /* any value but 0 is right */, AT_LEAST };
@@ -168,6 +170,8 @@ static int64_t conntrack_max(const struct conntrack_options *options, int cores)
 
 	if (!options->max_per_core)
 		return 0;
+	if (options->max_per_core <= CONNTRACK_DEFAULT_PER_CORE && most > CONNTRACK_CAP)
+		most = CONNTRACK_CAP;
 	if (most < options->min)
 		most = options->min;
 	return most < INT32_MAX ? most : INT32_MAX;

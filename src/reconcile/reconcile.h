@@ -107,6 +107,7 @@ void reconcile_node_ports(const struct reconcile *r, struct host_info *ret); /* 
 void reconcile_set_plugin(struct reconcile *r, enum policy_plugin plugin); /* it enforces NetworkPolicy on this node */
 const struct catch_alls *reconcile_catch_alls(const struct reconcile *r); /* borrowed until the next turn */
 size_t reconcile_servers(const struct reconcile *r); /* number of virtual and real servers in the kernel */
+uint64_t reconcile_connections(const struct reconcile *r); /* of all real servers, active and inactive, as last read */
 struct history *reconcile_history(struct reconcile *r); /* the last changes of each Service. Borrowed */
 /* The uid of a Service ("namespace/name"); "": unknown. Borrowed until the next change. */
 const char *reconcile_uid(const struct reconcile *r, const char *service);

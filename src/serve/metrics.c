@@ -221,6 +221,8 @@ WRITE(drain_duration)
 WRITE_VALUE(cut, m->counters->cut)
 WRITE_VALUE(notified, m->counters->notified)
 WRITE_VALUE(vanished, m->counters->vanished)
+WRITE_VALUE(buckets, m->buckets)
+WRITE_VALUE(failed_inserts, m->failed_inserts)
 
 /* If the kernel does not update its totals, they are left out: their rate would be 0, which looks
  * like no traffic. */
@@ -350,6 +352,10 @@ static const struct {
 	{ "sluice_drain_clients_notified_total", COUNTER, notified, "Clients that were notified that their connection is gone." },
 	{ "sluice_vanished_connections_total", COUNTER, vanished,
 	  "Connections removed from IPVS because the client or backend vanished." },
+	{ "sluice_ipvs_connection_buckets", GAUGE, buckets,
+	  "Size of the kernel's hash table of connections, or its limit where it grows; 0 if unknown." },
+	{ "sluice_conntrack_failed_inserts_total", COUNTER, failed_inserts,
+	  "Packets of the node that conntrack dropped because their new entry clashed with another." },
 	{ "sluice_ipvs_totals_frozen", GAUGE, totals_frozen,
 	  "1 if the kernel does not update its totals (sysctl net.ipv4.vs.run_estimation is 0); "
 	  "the sluice_ipvs_*_total metrics are then missing." },

@@ -40,6 +40,8 @@ struct metrics {
 	uint64_t checked[3];          /* backends whose health checks pass, fail, and have no answer yet */
 	const struct wait_counts *waits; /* NULL: unknown */
 	uint64_t netlink_retries;
+	uint64_t buckets;             /* of IPVS's table of connections; 0: unknown */
+	uint64_t failed_inserts;      /* of conntrack */
 	struct ipvs_totals totals;
 	struct process_use process;
 	struct health_counts health;

@@ -2,7 +2,7 @@
 unit_tests = {
   'base': ['cidr', 'descriptors', 'ip', 'ip_sort', 'log', 'map', 'near_ip', 'text', 'timer'],
   'core/model': ['lone_change', 'model', 'types'],
-  'core/problem': ['problems'],
+  'core/problem': ['busy_node', 'problems'],
   'core/wanted': ['compile', 'listing', 'local_pods', 'no_endpoints', 'pod_index', 'service_size', 'wanted'],
   'core/drain': ['check_queue', 'drain', 'liveness', 'notices', 'operator_drain'],
   'core/health': ['passive_check', 'verdicts'],

@@ -1,5 +1,6 @@
 {{- $key := include "sluice.configKey" . }}
 {{- $later := include "sluice.laterPriority" . }}
+{{- $prepare := not (or .Values.keepKernelTableSize (regexMatch "^v?0\\.3\\." .Values.image.tag)) }}
 {{- if and (regexMatch "^v?0\\.[012]\\.[0-9]+$" .Values.image.tag) (ne .Values.image.tag .Chart.AppVersion) }}
 {{- fail (printf "image.tag %s is too old for this chart, which needs the option --serve: set image.tag=\"\"" .Values.image.tag) }}
 {{- end -}}
@@ -27,10 +28,10 @@ spec:
     metadata:
       labels:
         {{- merge (dict "app.kubernetes.io/name" "sluice") .Values.podLabels | toYaml | nindent 8 }}
-      {{- with merge (ternary (dict) (dict "sluice/priority-class" $later) (empty $later)) (.Values.podAnnotations | default dict) }}
       annotations:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- $own := dict "kubectl.kubernetes.io/default-container" "sluice" }}
+        {{- if $later }}{{ $_ := set $own "sluice/priority-class" $later }}{{ end }}
+        {{- merge $own (.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
     spec:
       serviceAccountName: sluice
       hostNetwork: true
@@ -60,6 +61,25 @@ spec:
       {{- with .Values.tolerations }}
       tolerations:
       {{- toYaml . | nindent 6 }}
+      {{- end }}
+      {{- if $prepare }}
+      initContainers:
+      - name: prepare # writes one file, which gives ip_vs a large connection table when it is loaded
+        image: {{ include "sluice.image" . }}
+        imagePullPolicy: {{ .Values.image.pullPolicy }}
+        args: [prepare]
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities: {drop: [ALL]}
+          readOnlyRootFilesystem: true
+          seccompProfile: {type: RuntimeDefault}
+        {{- with .Values.resources }}
+        resources:
+          {{- toYaml . | nindent 10 }}
+        {{- end }}
+        volumeMounts:
+        - name: modprobe
+          mountPath: /run/modprobe.d
       {{- end }}
       containers:
       - name: sluice
@@ -146,6 +166,12 @@ spec:
       - name: modules # only to report missing modules; the kernel loads them itself
         hostPath:
           path: /lib/modules
+      {{- if $prepare }}
+      - name: modprobe
+        hostPath:
+          path: /run/modprobe.d
+          type: DirectoryOrCreate
+      {{- end }}
       {{- with .Values.extraVolumes }}
       {{- toYaml . | nindent 6 }}
       {{- end }}

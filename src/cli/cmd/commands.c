@@ -8,7 +8,7 @@
 const struct command *const commands[] = {
 	&command_run, &command_plan, &command_status, &command_drains, &command_drain, &command_undrain, &command_wait,
 	&command_why, &command_history, &command_traffic, &command_doctor, &command_config, &command_example,
-	&command_export, &command_probe, &command_reload, &command_cleanup, &command_completion, &command_version, NULL,
+	&command_export, &command_prepare, &command_probe, &command_reload, &command_cleanup, &command_completion, &command_version, NULL,
 };
 
 static void help_line(struct text *ret, const char *name, const char *brief, size_t width)

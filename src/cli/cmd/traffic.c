@@ -133,8 +133,11 @@ static int read_rates(const struct traffic_options *o, const struct names *names
 	struct ipvs_rates_list rates = { 0 };
 	struct rows servers = { 0 };
 	struct ipvs ipvs = { 0 };
-	int rc = ipvs_open(&ipvs, err);
+	int rc;
 
+	if (access(CONNECTIONS_FILE, F_OK) < 0) /* a request would load the module, even for a user who cannot size its table */
+		return err_set(err, -ENOENT, "IPVS is not loaded, so it has no traffic: start `sluice run` first");
+	rc = ipvs_open(&ipvs, err);
 	if (rc < 0)
 		return rc;
 	rc = read_vs_rates(&ipvs, names, service, &rates, err);

@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "core/doctor/network_policy.h"
 #include "core/model/policy.h"
+#include "core/problem/busy_node.h"
 
 #include <string.h>
 #include <sys/socket.h>
@@ -11,8 +12,6 @@
 #define TESTED_FROM 5010u /* Linux 5.10 */
 #define REUSE_FROM 5009u  /* Linux 5.9: see conn_reuse_mode in kernel/sysctl.c */
 #define NEEDED_FROM 5003u /* Linux 5.3: the first in which one nf_tables table can have nat chains for IPv4 and IPv6 */
-#define CHAIN_LONG 8u      /* average number of connections in one row of the hash table */
-#define CONN_TAB_BITS_MAX 20u
 #define TABLE_HIGH 80u     /* per cent */
 #define TABLE_FULL 95u
 
@@ -228,19 +227,14 @@ void doctor_judge_hairpin(const struct host_info *host_info, struct findings *re
 static void judge_ipvs_table(const struct host_info *host_info, struct findings *ret)
 {
 	uint64_t rows = host_info->ipvs_rows, n = host_info->ipvs_connections;
-	unsigned bits = 0;
-	char *found;
+	char *advice;
 
 	if (!rows)
 		return;
-	while (bits < CONN_TAB_BITS_MAX && (uint64_t)1 << bits < n)
-		bits++;
-	found = xfmt("%llu connections in %llu rows", (unsigned long long)n, (unsigned long long)rows);
-	if (n / rows < CHAIN_LONG)
-		findings_add(ret, DOCTOR_OK, xstrdup("IPVS connection table"), found, NULL);
-	else
-		findings_add(ret, DOCTOR_WARNING, xstrdup("IPVS connection table"), found,
-			     xfmt("lookups are slow: put \"options ip_vs conn_tab_bits=%u\" into /etc/modprobe.d/ip_vs.conf and reboot", bits));
+	advice = long_chains_advice(n, rows);
+	findings_add(ret, advice ? DOCTOR_WARNING : DOCTOR_OK, xstrdup("IPVS connection table"),
+		     xfmt("%llu connections in %llu buckets%s", (unsigned long long)n, (unsigned long long)rows,
+			  advice ? ", which slows each packet" : ""), advice);
 }
 
 /* How full is a table that new connections need? always: report it even if there is enough room. */

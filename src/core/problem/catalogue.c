@@ -169,6 +169,13 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 	[PROBLEM_POLICY_GAP] = { "PolicyGap", SEVERITY_WARNING, 0,
 		"In `sluice plan`, beside kube-proxy's iptables or nftables mode: NetworkPolicy will not hold for a Service.",
 		"SECURITY.md has the cases" },
+	[PROBLEM_LONG_CHAINS] = { "SmallConnectionTable", SEVERITY_WARNING, 0,
+		"IPVS has 8 or more connections for each bucket of its hash table, which slows each packet.",
+		"load ip_vs with a higher conn_tab_bits" },
+	[PROBLEM_INSERTS_FAIL] = { "ConntrackInsertsFail", ERROR, 0,
+		"conntrack has dropped 100 or more packets of new connections in the last minute or two. Any traffic of the node counts.",
+		"`conntrack -L -n` shows the busy destination: give it more backends, let clients reuse connections, or avoid "
+		"masquerading (externalTrafficPolicy: Local)" },
 	[PROBLEM_NODE] = { "NodeProblem", ERROR, 0,
 		"A setting, a full table or another program stops connections to Services. See `sluice doctor`.",
 		"`sluice doctor` on the node lists all that it finds" },

@@ -86,7 +86,7 @@ static void add_warning(struct view *view, const struct problem *p)
 {
 	CLEANUP(free_p) char *line = xfmt("%s: %s%s%s", p->object, p->text, p->advice ? "; to fix it: " : "", p->advice ? p->advice : "");
 
-	if (p->kind == PROBLEM_NODE_WARNING ? !view->n_warnings++ : !view->n_slips++ && !view->n_warnings)
+	if (p->kind == PROBLEM_NODE_WARNING || p->kind == PROBLEM_LONG_CHAINS ? !view->n_warnings++ : !view->n_slips++ && !view->n_warnings)
 		view->warning = arena_strdup(view->arena, line);
 }
 

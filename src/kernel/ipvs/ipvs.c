@@ -6,6 +6,7 @@
 #include "kernel/ipvs/large.h"
 #include "kernel/ipvs/load.h"
 #include "kernel/ipvs/sockopt.h"
+#include "kernel/ipvs/table_size.h"
 #include "kernel/module.h"
 
 #include <arpa/inet.h>
@@ -562,6 +563,17 @@ static int family_resolve(struct nl_sock *nl, uint16_t *ret, struct err *err)
 				  "/etc/modules-load.d/sluice.conf to have it after a reboot");
 }
 
+/* If this loads the module, it gets a table that fits the machine. The chart and the package have seen to that with `sluice prepare`. */
+static int family_find(struct ipvs *ipvs, struct err *err)
+{
+	const bool proposed = !table_size_buckets() && access(TABLE_SIZE_FILE, F_OK) < 0 && table_size_propose(NULL) > 0;
+	const int code = family_resolve(&ipvs->nl, &ipvs->family, err);
+
+	if (proposed)
+		(void)unlink(TABLE_SIZE_FILE);
+	return code;
+}
+
 int ipvs_open(struct ipvs *ipvs, struct err *err)
 {
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
@@ -570,7 +582,7 @@ int ipvs_open(struct ipvs *ipvs, struct err *err)
 	if (code)
 		return code;
 	ipvs->sockopt_fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	code = family_resolve(&ipvs->nl, &ipvs->family, err);
+	code = family_find(ipvs, err);
 	if (!code) {
 		nl_batch_end(&ask, ipvs_put(&ask, ipvs->family, NLM_F_ACK, IPVS_CMD_GET_INFO, IPVS_GENL_VERSION));
 		code = nl_read(&ipvs->nl, &ask, &ignore, err);

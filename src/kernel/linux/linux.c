@@ -7,6 +7,7 @@
 #include "kernel/filter/filter.h"
 #include "kernel/filter/sets.h"
 #include "kernel/conntrack/flows.h"
+#include "kernel/conntrack/stats.h"
 #include "kernel/ipvs/ipvs.h"
 #include "kernel/module.h"
 #include "kernel/address/node_addresses.h"
@@ -495,6 +496,19 @@ int kernel_linux_try_second_try(struct kernel *k, struct err *err)
 uint64_t kernel_linux_second_tries(struct kernel *k)
 {
 	return self(k)->forgotten + filter_count_held(&self(k)->filter);
+}
+
+bool kernel_linux_failed_inserts(struct kernel *k, uint32_t *ret)
+{
+	struct flows *flows = &self(k)->flows;
+	struct err err;
+	int code;
+
+	if (self(k)->traffic.untracked || flows->absent)
+		return false;
+	code = conntrack_failed_inserts(&flows->nl, ret, &err);
+	flows->absent = code == -EINVAL; /* nfnetlink does not have this subsystem */
+	return code == 0;
 }
 
 uint64_t kernel_linux_retries(struct kernel *k)

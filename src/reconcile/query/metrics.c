@@ -109,3 +109,15 @@ void reconcile_measure(const struct reconcile *r, size_t per_service, struct met
 	memcpy(ret->problems, r->problems.counts, sizeof(ret->problems));
 	sum_services(ret, per_service);
 }
+
+uint64_t reconcile_connections(const struct reconcile *r)
+{
+	const struct seen_vs *vs;
+	uint64_t n = 0;
+
+	MAP_EACH(&r->observed.vss, vs) {
+		for (size_t i = 0; i < vs->n_rs; i++)
+			n += (uint64_t)vs->rs[i].active + vs->rs[i].inactive;
+	}
+	return n;
+}

@@ -1,0 +1,57 @@
+/* Decides when long hash chains and conntrack's failed insertions are problems. */
+#include "core/problem/busy_node.h"
+
+#include "base/text.h"
+
+#include <inttypes.h>
+
+#define LONG_CHAIN 8u /* connections in an average bucket */
+#define LARGE_TABLE_BITS 20u
+#define MARK_MS 50000     /* less than two default sync periods */
+#define MANY_FAILURES 100 /* and at least one a second. A few come from races between CPUs, and their clients just send again */
+
+char *long_chains_advice(uint64_t connections, uint64_t buckets)
+{
+	if (!buckets || connections / buckets < LONG_CHAIN || buckets >> LARGE_TABLE_BITS)
+		return NULL;
+	return xfmt(
+		"put \"options ip_vs conn_tab_bits=%u\" into /etc/modprobe.d/ip_vs.conf, or ip_vs.conn_tab_bits=%u on the kernel's "
+		"command line, and reboot",
+		LARGE_TABLE_BITS, LARGE_TABLE_BITS);
+}
+
+void long_chains_check(const struct problem_check *check, uint64_t connections, uint64_t buckets)
+{
+	CLEANUP(free_p) char *advice = long_chains_advice(connections, buckets);
+	struct problem *problem;
+
+	if (!advice)
+		return;
+	problem = problem_raise(check, PROBLEM_LONG_CHAINS, "node", NULL,
+				"IPVS has %" PRIu64 " connections in %" PRIu64 " buckets, which slows each packet", connections,
+				buckets);
+	problem_advise(problem, advice);
+}
+
+void failed_inserts_check(const struct problem_check *check, struct failed_inserts *inserts, uint32_t counter)
+{
+	uint64_t recent, seconds;
+
+	if (!inserts->known)
+		*inserts = (struct failed_inserts){
+			.known = true, .counter = counter, .older.at = check->now, .newer.at = check->now
+		};
+	inserts->total += (uint32_t)(counter - inserts->counter);
+	inserts->counter = counter;
+	if (mono_reached(mono_after(inserts->newer.at, MARK_MS), check->now)) {
+		inserts->older = inserts->newer;
+		inserts->newer = (struct insert_mark){ check->now, inserts->total };
+	}
+	recent = inserts->total - inserts->older.total;
+	seconds = (uint64_t)(check->now.ms - inserts->older.at.ms + 999) / 1000;
+	if (recent >= MANY_FAILURES && recent >= seconds)
+		(void)problem_raise(check, PROBLEM_INSERTS_FAIL, "node", NULL,
+				    "conntrack has dropped %" PRIu64 " packets of new connections in %" PRIu64
+				    " s, probably because masquerading found no free port",
+				    recent, seconds);
+}

@@ -1,0 +1,49 @@
+/* The kernel runs the node's modprobe when it needs ip_vs. A file for that program needs neither CAP_SYS_MODULE nor a library, and also
+ * counts if another program is the first to use IPVS. */
+#include "kernel/ipvs/table_size.h"
+
+#include "base/file.h"
+#include "base/text.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define BITS_MIN 12u             /* the kernel's default */
+#define BITS_MAX 20u             /* older kernels take no more */
+#define MEMORY_PER_BUCKET 16384u /* a bucket is a pointer, so the table takes at most a thousandth of the memory */
+
+static unsigned bits_for(uint64_t memory_bytes)
+{
+	unsigned bits = BITS_MIN;
+
+	while (bits < BITS_MAX && (uint64_t)MEMORY_PER_BUCKET << bits < memory_bytes)
+		bits++;
+	return bits;
+}
+
+int table_size_propose(struct err *err)
+{
+	const unsigned bits = bits_for((uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE));
+	CLEANUP(free_p) char *text =
+		xfmt("# Written by sluice. A setting in /etc/modprobe.d wins.\noptions ip_vs conn_tab_bits=%u\n", bits);
+	CLEANUP(close_p) int fd = -1;
+
+	if (mkdir(TABLE_SIZE_DIR, 0755) == 0)
+		(void)chmod(TABLE_SIZE_DIR, 0755); /* whatever the umask: all users' modprobe reads it */
+	fd = open(TABLE_SIZE_FILE, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0644);
+	if (fd < 0 || file_write(fd, text, strlen(text)) < 0)
+		return err_set(err, -errno, "write " TABLE_SIZE_FILE ": %s", strerror(errno));
+	return (int)bits;
+}
+
+uint64_t table_size_buckets(void)
+{
+	char text[16];
+	unsigned long bits;
+
+	(void)file_read(text, sizeof(text), "/sys/module/ip_vs/parameters/conn_tab_bits");
+	bits = strtoul(text, NULL, 10);
+	return bits && bits < 64 ? (uint64_t)1 << bits : 0;
+}

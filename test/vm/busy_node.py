@@ -1,0 +1,158 @@
+#!/usr/bin/env python3
+"""busy_node.py [CASE...]: the size of IPVS's table, and what sluice says when the kernel's tables are under strain.
+
+Only for a virtual machine: it unloads ip_vs, and writes to /etc/modprobe.d. $SLUICE is the program."""
+import contextlib
+import json
+import os
+import socket
+import subprocess
+import sys
+import tempfile
+import traceback
+import urllib.request
+from pathlib import Path
+
+sys.dont_write_bytecode = True  # the tree stays clean
+from rig import Namespace, run, until  # noqa: E402
+
+SLUICE = os.environ.get("SLUICE", "sluice")
+MODULE = Path("/sys/module/ip_vs")
+PROPOSAL, OWN_SETTING = Path("/run/modprobe.d/0-sluice.conf"), Path("/etc/modprobe.d/00-ipvs.conf")
+SERVICE, BACKEND = "10.96.0.10", "10.244.0.2"
+
+
+def unload():
+    def gone():
+        subprocess.run(["rmmod", *(user.name for user in MODULE.glob("holders/*")), "ip_vs"], capture_output=True)
+        return not MODULE.exists()
+
+    PROPOSAL.unlink(missing_ok=True)
+    OWN_SETTING.unlink(missing_ok=True)
+    until(gone, "ip_vs is still in use", 300, 1)
+
+
+def set_own_size(bits):
+    OWN_SETTING.parent.mkdir(exist_ok=True)
+    OWN_SETTING.write_text(f"options ip_vs conn_tab_bits={bits}\n")
+
+
+def need_fitting_table():
+    buckets = 1 << int((MODULE / "parameters/conn_tab_bits").read_text())
+    memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
+    assert 8192 < memory / buckets <= 16384, f"{buckets} buckets for {memory} bytes"
+
+
+def sluice(words, **options):
+    return subprocess.run([SLUICE, *words.split()], capture_output=True, text=True, **options)
+
+
+@contextlib.contextmanager
+def serving():
+    """The backend is behind a device that swallows all packets."""
+    Namespace().ip(["link add pods up type dummy", "address add 10.244.0.1/24 dev pods"])
+    with subprocess.Popen([SLUICE, "run", "--manifests=web.yaml", "--run-dir=run", "--ipvs-sync-period=2s", "--second-try=off"],
+                          stderr=subprocess.DEVNULL) as daemon:
+        try:
+            until(lambda: sluice("probe ready --run-dir=run").returncode == 0, "sluice does not serve", pause_s=1)
+            yield
+        finally:
+            daemon.terminate()
+
+
+def problems():
+    return [problem["reason"] for problem in json.loads(sluice("status -o json --run-dir=run").stdout)["problems"]]
+
+
+def headline():
+    return sluice("status --brief --run-dir=run").stdout
+
+
+def metric(name):
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open("http://127.0.0.1:10249/metrics") as answer:
+        return next(float(line.split()[1]) for line in answer if line.startswith(name.encode() + b" "))
+
+
+def connect_to(address, count):
+    """Each connection sends one SYN."""
+    for port in range(1024, 1024 + count):
+        with socket.socket(type=socket.SOCK_STREAM | socket.SOCK_NONBLOCK) as client:
+            client.bind(("10.244.0.1", port))
+            client.connect_ex((address, 80))
+
+
+def only_the_daemon_loads_ipvs():
+    for user in 0, 65534:
+        for words in "doctor", "plan --manifests=web.yaml", "traffic", "export", "status", "cleanup --run-dir=run":
+            sluice(words, user=user, executable=Path("program").absolute())
+            assert not MODULE.exists(), f"`sluice {words}` of user {user} has loaded ip_vs"
+    with serving():
+        need_fitting_table()
+    assert not PROPOSAL.exists()
+
+
+def prepare_sizes_the_table_for_others():
+    run(f"setpriv --bounding-set=-all {SLUICE} prepare")
+    assert not MODULE.exists()
+    run("modprobe ip_vs_rr")
+    need_fitting_table()
+
+
+def an_own_size_wins_and_long_chains_are_reported():
+    set_own_size(8)
+    with serving():
+        assert metric("sluice_ipvs_connection_buckets") == 256
+        assert "buckets" not in headline()
+        connect_to(SERVICE, 2100)
+        until(lambda: "connections in 256 buckets" in headline(), headline, 20, 2)
+        assert "conn_tab_bits=20" in headline() and metric('sluice_problems{reason="SmallConnectionTable"}') == 1
+        assert "(size=256)" in Path("/proc/net/ip_vs").read_text(), "the table has grown beyond conn_tab_bits"
+
+
+def failed_insertions_are_reported():
+    with serving():
+        run("nft -f -", "table ip few { chain out { type nat hook postrouting priority 0; tcp dport 80 masquerade to :500-509; }; }")
+        connect_to(BACKEND, 210)
+        assert "ConntrackInsertsFail" in problems()
+        assert sluice("status --brief --run-dir=run").returncode == 1
+        assert metric("sluice_conntrack_failed_inserts_total") == 200
+        until(lambda: "ConntrackInsertsFail" not in problems(), "the problem stays", 150, 55)
+
+
+CASES = {case.__name__.replace("_", "-"): case for case in (
+    only_the_daemon_loads_ipvs, prepare_sizes_the_table_for_others, an_own_size_wins_and_long_chains_are_reported,
+    failed_insertions_are_reported)}
+
+
+def passes(name):
+    with tempfile.TemporaryDirectory() as folder:
+        try:
+            os.chmod(folder, 0o755)
+            os.chdir(folder)
+            run(f"cp {SLUICE} program")  # for another user
+            Path("web.yaml").write_text(run(f"{SLUICE} example {SERVICE}:80 {BACKEND}:8080"))
+            Namespace.new().ip(["link set lo up"])
+            CASES[name]()
+            print("ok   " + name, flush=True)
+            return True
+        except (AssertionError, OSError):
+            print(f"FAIL {name}\n{traceback.format_exc()}", flush=True)
+            return False
+
+
+def main(names):
+    if not set(names) <= set(CASES):
+        sys.exit(__doc__ + "".join("\n    " + name for name in CASES))
+    failed = 0
+    for name in names:
+        unload()
+        if os.fork() == 0:  # the namespace of a case ends with its process
+            os._exit(not passes(name))
+        failed += os.wait()[1] != 0
+    unload()
+    run("modprobe ip_vs")  # for later programs
+    print(f"{len(names) - failed} passed, {failed} failed")
+    return failed != 0
+
+
+sys.exit(main(sys.argv[1:] or list(CASES)))
