@@ -20,9 +20,9 @@ WRITERS, BATCH = 4, 50
 Object = dict[str, Any]
 
 
-def service_object(name: str, address: str, protocol: str = "TCP") -> Object:
+def service_object(name: str, address: str, protocol: str = "TCP", port: int = layout.PORT) -> Object:
     return {"metadata": {"name": name},
-            "spec": {"clusterIP": address, "ports": [{"name": "main", "port": layout.PORT, "protocol": protocol}]}}
+            "spec": {"clusterIP": address, "ports": [{"name": "main", "port": port, "protocol": protocol}]}}
 
 
 def slice_object(name: str, service: str, addresses: list[str], node: str = "node2", protocol: str = "TCP",
@@ -39,9 +39,9 @@ def protocol_of(service: int) -> str:
     return "UDP" if service == layout.FLOWS else "TCP"
 
 
-def small_slice(service: int, gone: int = 0) -> Object:
-    """After `gone` endpoints have left. The only endpoint of SWITCH is replaced instead."""
-    end = gone + 1 if service == layout.SWITCH else layout.ENDPOINTS
+def small_slice(service: int, gone: int = 0, replaced: bool = False) -> Object:
+    """After `gone` endpoints have left. The only endpoint of SWITCH is always replaced."""
+    end = gone + 1 if service == layout.SWITCH else layout.ENDPOINTS + gone * replaced
     name = f"service-{service}"
     return slice_object(name, name, [layout.endpoint_address(service, i) for i in range(gone, end)],
                         node=layout.NODE if service < layout.FIRST_PLAIN else "node2", protocol=protocol_of(service),
@@ -61,7 +61,7 @@ class Api:
         self.gone: dict[int, int] = {}  # by Service
         self.has_large = False
 
-    def start(self, services: int, folder: Path, progress: Callable[[str], None]) -> None:
+    def start(self, services: int, folder: Path, progress: Callable[[str], None], *options: str) -> None:
         """Filling a cluster takes minutes, so `folder` keeps etcd's data for the next run."""
         kept, data = folder / f"etcd-{self.cluster.version.split()[-1]}-{services}", self.cluster.path("data")
         shutil.rmtree(data, ignore_errors=True)
@@ -71,7 +71,7 @@ class Api:
         self.cluster.start_etcd()
         # An emulated client may need more than the usual minute to take a list.
         self.cluster.start_api("--service-cluster-ip-range=" + layout.SERVICE_RANGE, "--endpoint-reconciler-type=none",
-                               "--request-timeout=1h")
+                               "--request-timeout=1h", *options)
         self.cluster.ready()
         if not kept.exists():
             self.fill(services, progress)
@@ -80,6 +80,7 @@ class Api:
             shutil.copytree(data, f"{kept}.new")
             self.cluster.etcd.send_signal(signal.SIGCONT)
             os.rename(f"{kept}.new", kept)
+        self.ask("PATCH", "/api/v1/nodes/" + layout.NODE, {"metadata": {"labels": {"sluice/serve": "yes"}}})
 
     def stop(self) -> None:
         self.cluster.end("api")
@@ -113,10 +114,14 @@ class Api:
         finally:
             pool.shutdown(cancel_futures=True)
 
+    def add_dns(self) -> None:
+        self.ask("POST", SLICES, slice_object("dns", "dns", layout.DNS_ENDPOINTS, protocol="UDP", port=layout.DNS_PORT))
+        self.ask("POST", SERVICES, service_object("dns", layout.DNS_ADDRESS, "UDP", layout.DNS_PORT))
+
     def obey(self, order: str, number: int) -> None:
-        if order == "remove":
+        if order in ("remove", "replace"):
             self.gone[number] = self.gone.get(number, 0) + 1
-            self.put(small_slice(number, self.gone[number]))
+            self.put(small_slice(number, self.gone[number], order == "replace"))
         elif order == "remove-large":
             self.put(large_slice(number, 1))
         elif order == "add-large":

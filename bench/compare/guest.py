@@ -11,7 +11,7 @@ from typing import Any, Callable
 
 import layout
 import node
-from proxy import KubeProxy, Proxy, Sluice
+import proxy
 
 REPEATS, ENOUGH = 5, 2_000_000_000  # a measurement is repeated, unless it has cost this much
 IDLE_MINUTES = 2  # Go collects garbage once in that time
@@ -37,7 +37,8 @@ class Steps:
     def __init__(self, job: dict[str, Any]) -> None:
         self.job = job
         self.node = node.Node(job["packet"])
-        self.proxy: Proxy = Sluice(job["program"]) if job["proxy"] == "sluice" else KubeProxy(job["program"], job["proxy"])
+        self.proxy = proxy.named(job["proxy"], job["program"])
+        self.proxy.preload()
         self.plain = itertools.cycle(range(layout.FIRST_PLAIN, job["services"]))
         self.step_began = 0
         self.has_large = False

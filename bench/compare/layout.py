@@ -27,6 +27,8 @@ def endpoint_address(service: int, endpoint: int) -> str:
 
 
 LARGE_ADDRESS = dotted(111, 1)
+DNS_ADDRESS, DNS_PORT, DNS_ENDPOINTS = dotted(111, 2), 53, [dotted(161, 1), dotted(161, 2)]
+DNS_CLIENTS = "10.245.0.0/16"  # as in queries.c
 
 
 def large_endpoint_address(part: int, endpoint: int) -> str:

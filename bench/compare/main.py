@@ -58,6 +58,10 @@ def of_kubernetes(name: str) -> str:
     return program(Path(os.environ["KUBERNETES"], name).absolute(), f"set KUBERNETES to a folder that has {name}")
 
 
+def etcd() -> str:
+    return program(os.environ.get("ETCD") or shutil.which("etcd", path=os.environ["KUBERNETES"]) or "etcd", "set ETCD")
+
+
 class Run:
     """One boot of the guest. Each figure is saved as it comes."""
 
@@ -149,7 +153,8 @@ def prepare(names: set[str]) -> dict[str, str]:
     subprocess.run([TREE / "tools/install-deps", "bench"], check=True, stdout=sys.stderr)
     os.environ["PATH"] = subprocess.check_output([TREE / "tools/unpacked"], text=True).strip() + ":" + os.environ["PATH"]
     own = "sluice" in names and "SLUICE" not in os.environ
-    subprocess.run([TREE / "tools/build", "bench/packet", *["src/sluice"] * own], check=True, stdout=sys.stderr)
+    subprocess.run([TREE / "tools/build", "bench/packet", "bench/queries", *["src/sluice"] * own], check=True,
+                   stdout=sys.stderr)
     if "sluice" in names:
         programs["sluice"] = program(os.environ.get("SLUICE", BUILD / "src/sluice"), "correct SLUICE, or unset it")
     return programs
@@ -165,7 +170,6 @@ def version(name: str, path: str) -> str:
 def measure_all(args: argparse.Namespace) -> bool:
     apiserver = of_kubernetes("kube-apiserver")
     programs = prepare({proxy.partition(":")[0] for proxy in args.proxies})
-    etcd = program(os.environ.get("ETCD") or shutil.which("etcd", path=os.environ["KUBERNETES"]) or "etcd", "set ETCD")
     kernel = output(TREE / "tools/kernel-of", os.environ.get("SUITE", "bookworm"))
     args.results.mkdir(parents=True, exist_ok=True)
     complete = True
@@ -173,7 +177,7 @@ def measure_all(args: argparse.Namespace) -> bool:
         # Copies, so that a build during the run changes nothing
         packet = shutil.copy(BUILD / "bench/packet", scratch)
         programs = {name: shutil.copy(path, scratch) for name, path in programs.items()}
-        api = Api(scratch, etcd, apiserver)
+        api = Api(scratch, etcd(), apiserver)
         for services in args.services:
             try:
                 say(f"the API server starts, for {services:,} Services")

@@ -28,17 +28,19 @@ class Proxy:
     """It runs in a control group of its own, which counts its system calls and its children too."""
 
     def __init__(self, command: list[str], helpers: list[str]) -> None:
-        """Modules and programs are read from the host's disk now, before anything is measured."""
-        self.command = command
+        self.command, self.helpers = command, helpers
         self.changes = 0  # of EndpointSlices, that it has been sent
         self.restless = False
+        GROUP.mkdir()
+
+    def preload(self) -> None:
+        """Reads modules and programs from the host's disk, so that the start does not include that."""
         node.run("modprobe", "-a", *MODULES)
-        with open(command[0], "rb") as program:
+        with open(self.command[0], "rb") as program:
             while program.read(1 << 20):
                 pass
-        for helper in helpers:
+        for helper in self.helpers:
             subprocess.run([helper, "--version"], capture_output=True)
-        GROUP.mkdir()
 
     def start(self, kubeconfig: str, options: list[str]) -> None:
         with LOG.open("w") as log:
@@ -50,6 +52,7 @@ class Proxy:
         return SystemExit("\n".join([f"{why}; the end of its log:", *lines]))
 
     def instructions(self) -> int:
+        """Or nanoseconds of CPU time, where the clock is real."""
         return 1000 * node.field(f"{GROUP}/cpu.stat", "usage_usec")
 
     def memory(self) -> int:
@@ -80,7 +83,8 @@ class Sluice(Proxy):
     """It never pauses while it has work, so nobody has to read its metrics."""
 
     def __init__(self, program: str) -> None:
-        super().__init__([program, "run"], [program, "curl"])  # curl: for the libraries
+        node.run(program, "prepare")  # this and --serve are as in the chart
+        super().__init__([program, "run", "--serve=if-given"], [program, "curl"])  # curl: for the libraries
 
 
 class KubeProxy(Proxy):
@@ -115,3 +119,7 @@ class KubeProxy(Proxy):
         self.restless |= not calm
         self.syncs_at_last_change = None
         return True
+
+
+def named(name: str, program: str) -> Proxy:
+    return Sluice(program) if name == "sluice" else KubeProxy(program, name)

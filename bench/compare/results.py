@@ -69,7 +69,7 @@ def load(path: Path) -> Boot:
 def number(value: float) -> str:
     """Three digits, which is more than a repeat confirms."""
     rounded = float(f"{value:.3g}")
-    return f"{rounded:,.{0 if abs(rounded) >= 100 else 1 if abs(rounded) >= 10 else 2}f}"
+    return f"{rounded:,.{0 if abs(rounded) >= 100 or not rounded else 1 if abs(rounded) >= 10 else 2}f}"
 
 
 def line(title: str, values: dict[str, float | None]) -> str:

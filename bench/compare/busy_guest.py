@@ -1,0 +1,165 @@
+"""busy_guest.py JOB: the load and the measurements of a busy node, in user-mode Linux. JOB is JSON, from busy.py.
+
+It sends lines of JSON to busy.py: progress, orders to change the cluster, and at last the figures."""
+import collections
+import contextlib
+import http.client
+import itertools
+import json
+import os
+import shutil
+import socket
+import subprocess
+import sys
+import time
+import traceback
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any, Iterator
+
+import layout
+import node
+import proxy
+import rig
+
+QUERIES, CONNECTIONS, CHANGES = 670, 50, 2  # a second
+USED_SERVICES = 100  # these have clients, and change
+LIFETIME, PATIENCE = 10, 3  # seconds: of a connection, and of its client for each step
+WARM_UP, MEASURED, WATCHED = 135, 60, 30  # seconds: the first drains end; CPU time counts; the proxy is asked, which costs it time
+IP_PKTINFO = 8
+
+
+def ticks(rate: int, seconds: int) -> Iterator[int]:
+    began = time.monotonic()
+    for tick in range(rate * seconds):
+        time.sleep(max(0, began + tick / rate - time.monotonic()))
+        yield tick
+
+
+def slowest_answer() -> float:
+    """sluice answers this from its main loop, so the time includes each stall."""
+    os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(2))
+    slowest = 0.0
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", 10249, timeout=600)) as server:
+        for _ in ticks(50, WATCHED):
+            began = time.monotonic()
+            server.request("GET", "/proxyMode")
+            server.getresponse().read()
+            slowest = max(slowest, time.monotonic() - began)
+    return slowest
+
+
+def exchange(client: socket.socket, server: socket.socket) -> None:
+    for sender, receiver in (client, server), (server, client):
+        sender.send(b"x")
+        if not receiver.recv(1):
+            raise ConnectionResetError
+
+
+class BusyNode:
+    def __init__(self, job: dict[str, Any], host: socket.socket) -> None:
+        self.job, self.host = job, host
+        self.node = node.Node(job["bench"] + "/packet")
+        self.proxy = proxy.named(job["proxy"], job["program"])
+        rig.run(f"ip route add {layout.DNS_CLIENTS} via {node.CLIENT}")
+        with self.node.client.entered():
+            rig.sysctl("ipv4/ip_forward", 0)  # the answers end there
+        self.asking = self.node.client.socket(kind=socket.SOCK_RAW, protocol=socket.IPPROTO_RAW)
+        self.answering = self.node.pods.socket(kind=socket.SOCK_DGRAM)
+        self.answering.setsockopt(socket.IPPROTO_IP, IP_PKTINFO, 1)
+        self.answering.bind(("", layout.DNS_PORT))
+        self.sent = self.lost = 0
+
+    def tell(self, **message: Any) -> None:
+        self.host.sendall(json.dumps(message).encode() + b"\n")
+
+    def query(self, first: int, flows: int, rate: int = 0, address: str = layout.DNS_ADDRESS) -> int:
+        """Nanoseconds for a datagram. Like an interrupt, the sender goes before all processes."""
+        sockets = self.asking.fileno(), self.answering.fileno()
+        words = ["chrt", "--fifo", 1, self.job["bench"] + "/queries", *sockets, address, first, flows, rate]
+        took, lost = map(int, subprocess.check_output(list(map(str, words)), pass_fds=sockets).split())
+        self.sent += flows
+        self.lost += lost
+        return took
+
+    def start(self) -> None:
+        self.tell(progress=f"Linux {os.uname().release}; the proxy starts")
+        self.proxy.changes = self.job["services"]
+        # So that all proxies hold all flows until the end
+        self.proxy.start(self.job["kubeconfig"], [f"--conntrack-min={max(1 << 20, 2 * self.job['flows'])}", "--conntrack-udp-timeout=1h",
+                                                  "--conntrack-udp-timeout-stream=1h", "--ipvs-udp-timeout=1h", *self.job["options"]])
+        last = layout.service_address(self.job["services"] - 1)
+        rig.until(lambda: self.proxy.settle(lambda: None) and self.node.reached(last), "Services do not answer", 600)
+
+    def change(self, seconds: int) -> None:
+        for tick in ticks(CHANGES, seconds):
+            self.tell(order="replace", number=layout.FIRST_PLAIN + tick % USED_SERVICES)
+
+    def connect(self, seconds: int) -> int:
+        """Returns how many connections failed. Each one carries data at its start and at its end. Departed pods still answer."""
+        self.node.client.enter()
+        socket.setdefaulttimeout(PATIENCE)
+        self.node.listener.settimeout(PATIENCE)
+        pairs: collections.deque[tuple[socket.socket, socket.socket]] = collections.deque()
+        services, good = itertools.cycle(range(layout.FIRST_PLAIN, layout.FIRST_PLAIN + USED_SERVICES)), 0
+        for tick in ticks(CONNECTIONS, seconds + LIFETIME):
+            with contextlib.suppress(OSError):
+                if tick < CONNECTIONS * seconds:
+                    client = socket.socket()
+                    client.connect((layout.service_address(next(services)), layout.PORT))
+                    server = self.node.listener.accept()[0]
+                    exchange(client, server)
+                    pairs.append((client, server))
+            if pairs and tick >= CONNECTIONS * LIFETIME:
+                client, server = pairs.popleft()
+                with contextlib.suppress(OSError), server, client:
+                    exchange(client, server)
+                    good += 1
+        return CONNECTIONS * seconds - good
+
+    def cpu_shares(self) -> dict[str, float]:
+        began, own, machine = time.monotonic_ns(), self.proxy.instructions(), node.instructions()
+        time.sleep(MEASURED)
+        took = time.monotonic_ns() - began
+        return {"cpu": (self.proxy.instructions() - own) / took, "machine_cpu": (node.instructions() - machine) / took}
+
+    def under_load(self) -> dict[str, float]:
+        seconds = WARM_UP + MEASURED + WATCHED
+        self.tell(progress=f"{seconds} s of queries, connections and changes")
+        with ThreadPoolExecutor(4) as pool:
+            queries = pool.submit(self.query, self.job["flows"], QUERIES * seconds, QUERIES)
+            changes, failed = pool.submit(self.change, seconds), pool.submit(self.connect, seconds)
+            time.sleep(WARM_UP)
+            figures = {**self.cpu_shares(), "stall": pool.submit(slowest_answer).result(), "memory": self.proxy.memory()}
+            changes.result()
+            return {**figures, "first_packet": queries.result(), "failed": failed.result(), "connections": CONNECTIONS * seconds}
+
+    def measure(self) -> dict[str, float]:
+        flows = self.job["flows"]
+        bare = self.query(0, flows, address=layout.DNS_ENDPOINTS[0])
+        self.sent = self.lost = 0
+        self.start()
+        self.tell(progress=f"{flows:,} flows begin")
+        self.query(0, flows, 20_000)  # leaves the kernel time to enlarge a table
+        if node.tracked_flows() < flows:
+            raise self.proxy.failure(f"the kernel has kept only {node.tracked_flows()} of {flows} flows")
+        rounds = sorted(self.query(0, flows) for _ in range(3))
+        self.tell(progress=f"a packet takes {rounds} ns, and without a proxy {bare}")
+        return {"packet": rounds[1], **self.under_load(), "queries": self.sent, "lost": self.lost}
+
+
+def main() -> None:
+    job = json.loads(sys.argv[1])
+    rig.Namespace().ip(["address add 10.0.2.15/24 dev eth0", "link set eth0 up"])
+    node.run("prlimit", f"--pid={os.getpid()}", "--nofile=65536")
+    with socket.create_connection((layout.HOST, job["port"])) as host:
+        try:
+            busy = BusyNode(job, host)
+            figures = busy.measure()
+            shutil.copy(proxy.LOG, job["log"])
+            busy.tell(figures=figures)
+        except (Exception, SystemExit):
+            traceback.print_exc()  # before the connection closes: the host then switches this machine off
+
+
+if __name__ == "__main__":
+    main()
