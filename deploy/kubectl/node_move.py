@@ -11,6 +11,7 @@ import threading
 from typing import Callable, Iterator, Sequence
 
 import objections
+import portmap
 import priority
 from errand import INTERRUPTED, Errand, NotYet, Refused, brief, dismiss, state_of, template, wait
 from kubectl import Failure, Json
@@ -31,6 +32,7 @@ class NodeMove:
         self.proxies, self.kubectl, self.options, self.node = proxies, proxies.kubectl, options, node
         self.timeout: float = options.timeout
         self.pod = SluicePod(proxies, node, self.timeout)
+        self.portmap = portmap.Need()
 
     def tell(self, text: str) -> None:
         with PRINTING:
@@ -65,7 +67,7 @@ class NodeMove:
             raise OSError(result.err)
         return list(result.json()["removed"])
 
-    def leftovers(self, tools: Errand, remove: bool, plugin: str) -> Leftovers:
+    def leftovers(self, tools: Errand, remove: bool) -> Leftovers:
         def run(words: Sequence[str], text: str) -> tuple[int, str, str] | None:
             if INTERRUPTED.is_set():
                 raise KeyboardInterrupt
@@ -75,7 +77,7 @@ class NodeMove:
 
         if wait(lambda: tools.phase("Running", "Succeeded", "Failed"), self.timeout) != "Running":
             raise Failure("kube-proxy's image cannot run iptables-nft-restore: use kube-proxy-leftovers on the node")
-        return Leftovers(run, self.remove_tables, remove, plugin)
+        return Leftovers(run, self.remove_tables, remove, self.portmap.user)
 
     def object_to(self, found: Sequence[str]) -> None:
         if found and not self.options.force:
@@ -85,7 +87,7 @@ class NodeMove:
 
     def check_rules(self, tools: Errand, verdict: objections.Verdict) -> None:
         try:
-            left = self.leftovers(tools, False, verdict.plugin)
+            left = self.leftovers(tools, False)
             verdict.objections += left.failed
             verdict.forward_drops |= left.forward_drops
         except Refused:
@@ -97,6 +99,8 @@ class NodeMove:
         self.tell("asking doctor and plan")
         verdict = objections.Verdict(self.pod)
         verdict.hear_doctor()
+        if self.portmap.warning:
+            verdict.warnings.append(self.portmap.warning)
         verdict.try_targets(targets)
         if state["state"] == "watching":
             verdict.hear_plan()
@@ -142,18 +146,18 @@ class NodeMove:
         if any(self.proxies.pods(binding.daemonset, "spec.nodeName=" + self.node) for binding in self.proxies.bindings):
             raise NotYet("kube-proxy's pod has not ended")
 
-    def remove_leftovers(self, tools: Errand, plugin: str) -> Leftovers:
+    def remove_leftovers(self, tools: Errand) -> Leftovers:
         """A full node has room for the tools once kube-proxy's pod is gone."""
         with contextlib.suppress(Refused):
-            return self.leftovers(tools, True, plugin)
+            return self.leftovers(tools, True)
         wait(self.proxy_has_ended, self.timeout)
         with self.tools() as second, contextlib.suppress(Refused):
-            return self.leftovers(self.start_of(second), True, plugin)
+            return self.leftovers(self.start_of(second), True)
         self.tell("warning: another pod has taken kube-proxy's place, so the node evicts one for the clean-up")
         with self.tools(urgent=True) as third:
-            return self.leftovers(self.start_of(third), True, plugin)
+            return self.leftovers(self.start_of(third), True)
 
-    def remove_rules(self, tools: Errand | None, plugin: str) -> list[str]:
+    def remove_rules(self, tools: Errand | None) -> list[str]:
         """Returns what has failed."""
         if not tools:
             self.warn(["without kube-proxy's DaemonSet, its rules cannot be removed from here: if `kubectl sluice status` "
@@ -161,7 +165,7 @@ class NodeMove:
             return []
         self.tell("sluice serves; removing kube-proxy's rules")
         try:
-            left = self.remove_leftovers(tools, plugin)
+            left = self.remove_leftovers(tools)
         except Failure as failure:
             return [str(failure)]
         kinds = collections.Counter(re.sub(r"^ip6?tables\S* (chain).*|^(ipset).*|^nft (table).*", r"\1\2\3", line)
@@ -179,6 +183,7 @@ class NodeMove:
                 wait(lambda: priority.arrived(self.proxies, self.node), self.timeout)
         elif self.node in priority.crowded(self.proxies):
             raise Failure("cannot be checked, because there is no room for sluice's pod")
+        self.portmap = portmap.find(self.proxies, self.node, self.timeout)
         with self.tools() as tools:
             with self.falling_back(resumes):
                 wait(lambda: self.pod.find(current=True), self.timeout)
@@ -202,7 +207,7 @@ class NodeMove:
             with self.falling_back(switches or unfinished):
                 wait(self.serves, self.timeout)
                 self.object_to(objections.after(self.pod, verdict.reached))
-                failed = self.remove_rules(tools, verdict.plugin)
+                failed = self.remove_rules(tools)
                 self.object_to(objections.unreachable(self.pod, verdict.reached))
         if failed and not self.options.force:
             raise Failure(listing("sluice serves, but rules of kube-proxy are left (--force goes on):", failed))

@@ -45,7 +45,6 @@ class Verdict:
         self.objections: list[str] = []
         self.warnings: list[str] = []
         self.policy_gaps: list[str] = []  # that come with the move, and need consent
-        self.plugin = ""  # what needs KUBE-MARK-MASQ
         self.answers_arp = False
         self.forward_drops = False  # and only kube-proxy accepts replies there
         self.reached: list[str] = []  # targets that have accepted a connection
@@ -58,8 +57,6 @@ class Verdict:
         for check in result.json()["checks"]:
             advice = re.sub(RUN_OPTION, lambda found: settings.cure(self.pod, [found[1]]), check.get("advice") or "")
             line = f"{check['subject']}: {check['found']}" + (f"\n  -> {advice}" if advice else "")
-            if check.get("id") == "PortmapNeedsChain":
-                self.plugin = "the CNI plugin portmap"
             if check.get("id") == "StrictArp":
                 self.answers_arp = check["level"] != "ok"
             if check.get("id") in SETTLED_BY_THE_MOVE or PROXYS_CHAINS & set(check["subject"].split()[1:-1]):

@@ -59,6 +59,7 @@ class Node:
                      "status": copy.deepcopy(RUNS)}
         self.labels = self.item["metadata"]["labels"]
         self.checks = [{"level": "warning", "subject": "kube-proxy", "found": "runs", "id": "ProxyRuns"}]
+        self.cni_checks = []  # that need the mount of /etc/cni/net.d
         self.later_checks, self.problems = [], []  # once sluice serves
         self.plan = plan(0, ("shop/empty", "NoEndpoint"))
         self.waiting = {}  # by job or DaemonSet: why its container does not run
@@ -151,7 +152,7 @@ class Cluster:
             self.guard = item
             return ""
         name, job = item["spec"]["nodeName"], item["metadata"]["labels"]["sluice/errand"]
-        status = RUNS if job == "tools" else {"phase": self.nodes[name].cleanup[0]}
+        status = {"tools": RUNS, "doctor": {"phase": "Succeeded"}, "hand-over": {"phase": self.nodes[name].cleanup[0]}}[job]
         return "pod/" + self.add(name, job, item["metadata"]["labels"], item["spec"], status)
 
     def sluice_says(self, name, words):
@@ -189,6 +190,10 @@ class Cluster:
             return ""
         if verb == "create":
             return self.create(json.loads(stdin))
+        if verb == "logs" and words[0].startswith("doctor"):
+            spec = self.pod(words[0])["spec"]
+            assert {"path": "/etc/cni/net.d"} in [volume["hostPath"] for volume in spec["volumes"]]
+            return json.dumps({"checks": self.nodes[spec["nodeName"]].cni_checks})
         if verb == "logs":
             state = self.nodes[self.pod(words[0])["spec"]["nodeName"]].cleanup[1]
             return json.dumps({"state": state, "text": "its words"})

@@ -145,7 +145,7 @@ class Moves(unittest.TestCase):
     def test_a_full_node_evicts_a_pod_only_if_the_place_of_kube_proxy_is_taken(self):
         self.n1.is_full = lambda: self.cluster.on("n1", "kube-proxy")
         self.n2.is_full = lambda: True
-        self.expect("take-over", 0, "s s s", "n1: removed 2 chains", "n2: removed 2 chains")
+        self.expect("take-over", 0, "s s s", "n1: removed 1 chain", "n2: removed 1 chain", "KUBE-MARK-MASQ stays")
         self.assertEqual([pod["spec"]["nodeName"] for pod in self.made("tools") if "priorityClassName" in pod["spec"]], ["n2"])
 
     def test_a_linux_node_without_a_pod_of_sluice_leaves_the_move_incomplete(self):
@@ -242,7 +242,7 @@ class Moves(unittest.TestCase):
             self.assertEqual(self.n2.restored, "")
 
     def test_the_chain_that_portmap_needs_stays(self):
-        self.n1.checks.append({"level": "warning", "subject": "KUBE-MARK-MASQ", "found": "", "id": "PortmapNeedsChain"})
+        self.n1.cni_checks.append(dict(PROBLEM, level="warning", id="PortmapNeedsChain"))
         self.expect("take-over", 0, "s s s", "KUBE-MARK-MASQ stays, used by: the CNI plugin portmap")
         self.assertEqual(["MARK-MASQ" in node.restored for node in (self.n1, self.n2)], [False, True])
 

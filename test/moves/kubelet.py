@@ -114,11 +114,13 @@ class Node:
     def start(self, pod):
         """Returns its phase, and the state of its container."""
         name, job = pod["spec"]["containers"][0]["name"], pod["metadata"].get("labels", {}).get("sluice/errand")
-        kind = "sluice" if name in ("sluice", "hand-over") else "kube-proxy"
+        kind = "sluice" if name in ("sluice", "hand-over", "doctor") else "kube-proxy"
         if self.full and pod["spec"].get("priority", 0) < 2000000000:  # a kubelet makes room only for critical pods
             return "Failed", None
         if kind in self.no_image:
             return "Pending", {"waiting": {"reason": "ImagePullBackOff"}}
+        if job == "doctor":
+            return "Succeeded", {"terminated": {"exitCode": 0}}
         if job == "hand-over":
             if not self.proxy:
                 return "Running", {"running": {}}

@@ -137,7 +137,7 @@ class Plane(Cluster):
     def answer(self, words, text):
         verb, name = [word for word in words if not word.startswith("-")][:2]
         if verb == "logs":
-            return 0, "", ""
+            return 0, '{"checks": []}' if name.startswith("sluice-doctor-") else "", ""
         for node in list(self.nodes.values()):
             if name in node.pods and not node.down:
                 return node.execute(words[words.index("--") + 1:], text)
