@@ -179,6 +179,8 @@ class NodeMove:
         unfinished = self.proxies.moving(self.node) == "take-over"
         resumes = unfinished and self.proxies.is_sluices(self.node) and not self.options.dry_run
         if not self.options.dry_run:
+            if name := priority.awaited(self.proxies, self.node):
+                self.tell(f"sluice's pod restarts with the priority {name}")
             with self.falling_back(resumes):
                 wait(lambda: priority.arrived(self.proxies, self.node), self.timeout)
         elif self.node in priority.crowded(self.proxies):

@@ -8,11 +8,16 @@ from errand import NotYet
 from kubectl import Failure, Json
 from pods import lacks_room, missing_priority, node_of
 from proxies import Proxies
-from terminal import names, say
+from terminal import names
 
 
 def missing(proxies: Proxies) -> str:
     return missing_priority(proxies.sluice["spec"]["template"])
+
+
+def awaited(proxies: Proxies, node: str) -> str:
+    """The class that the node's pod lacked when the command began."""
+    return next((missing_priority(pod) for pod in proxies.own_pods if node_of(pod) == node), "")
 
 
 def crowded(proxies: Proxies) -> dict[str, Json]:
@@ -37,7 +42,6 @@ def grant(proxies: Proxies, options: argparse.Namespace) -> None:
     if name := missing(proxies):
         change = {"spec": {"template": {"spec": {"priorityClassName": name}}}}
         proxies.sluice = proxies.kubectl.patch("daemonset", proxies.sluice["metadata"]["name"], change)
-        say(f"sluice's pods restart with the priority {name}.")
     for pod in crowded(proxies).values():
         renew(proxies, pod)
 
