@@ -346,14 +346,29 @@ static void open_wire(const struct run *run, struct reconcile_options *options)
 	}
 }
 
+/* why: empty if the feature works. */
+static void warn_of_feature(struct run *run, const char *feature, const struct err *why)
+{
+	const struct problem_check check = problems_check(reconcile_problems(run->reconcile), feature, mono_now());
+
+	if (*why->text)
+		(void)problem_raise(&check, PROBLEM_NODE_WARNING, "node", NULL, "%s", why->text);
+	problems_commit(&check);
+}
+
+/* Optional rules are tried first: one that the kernel refuses would fail the whole packet filter. */
 static void open_reconcile(struct run *run)
 {
 	struct reconcile_options options = config_reconcile(run->config, run->node);
-	struct err err = { "" };
+	struct err no_second_try = { "" }, no_hooks = { "" };
 
-	if (options.second_try && second_try_open(run->kernel, &run->second_try, &err) < 0) {
+	if (options.second_try && second_try_open(run->kernel, &run->second_try, &no_second_try) < 0) {
 		options.second_try = false;
-		err_wrap(&err, "connections get no second try (--second-try=off accepts that)");
+		err_wrap(&no_second_try, "connections get no second try (--second-try=off accepts that)");
+	}
+	if (options.facts.traffic.hook_port && kernel_linux_try_hooks(run->kernel, &no_hooks) < 0) {
+		options.facts.traffic.hook_port = 0;
+		err_wrap(&no_hooks, "preStop hooks cannot reach sluice (--hook-port=0 accepts that)");
 	}
 	options.facts.traffic.yields = !options.facts.traffic.untracked && proxy_translates(&run->calico);
 	if (!options.facts.traffic.untracked)
@@ -363,12 +378,8 @@ static void open_reconcile(struct run *run)
 	options.list_nodes = list_nodes;
 	options.list_nodes_ctx = run;
 	run->reconcile = reconcile_new(&options, run->kernel, run->journal);
-	if (*err.text) {
-		const struct problem_check check = problems_check(reconcile_problems(run->reconcile), "second try", mono_now());
-
-		(void)problem_raise(&check, PROBLEM_NODE_WARNING, "node", NULL, "%s", err.text);
-		problems_commit(&check);
-	}
+	warn_of_feature(run, "second try", &no_second_try);
+	warn_of_feature(run, "hook port", &no_hooks);
 }
 
 /* Opens everything that the daemon needs. Changes sysctls, and nothing else in the kernel. If a start is impossible, the reason is the

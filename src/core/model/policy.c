@@ -52,6 +52,15 @@ const char *sched_weighted(const char *sched)
 	return strcmp(sched, "rr") == 0 ? "wrr" : strcmp(sched, "lc") == 0 ? "wlc" : sched;
 }
 
+const char *sched_fallback(const char *sched)
+{
+	if (strcmp(sched, "wlc") == 0)
+		return "lc";
+	if (strcmp(sched, "mh") == 0)
+		return "sh";
+	return strcmp(sched, "rr") == 0 ? NULL : "rr";
+}
+
 /* Not sh: each change of a weight moves most clients. Not nq: it prefers any idle server. For fo and ovf a weight is no share. */
 bool sched_shares_by_weight(const char *sched)
 {

@@ -42,6 +42,8 @@ bool sched_ignores_weights(const char *sched); /* except 0 */
 /* "30s", "1m30s", "none". -EINVAL. */
 MUST_CHECK int limit_parse(const char *text, int64_t *ret_ms);
 
+/* The scheduler to try next if the kernel lacks this one; static. NULL: none is left. */
+const char *sched_fallback(const char *sched);
 /* The scheduler for a Service with a slow start: rr and lc give way to their forms with weights. */
 const char *sched_weighted(const char *sched);
 bool sched_shares_by_weight(const char *sched); /* a lower weight gives a smaller share, and nothing else */

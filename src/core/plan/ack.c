@@ -34,10 +34,18 @@ static void sched_missing(struct seen_vs *vs, const char *name, struct mono now)
 {
 	if (!vs->no_sched)
 		vs->no_sched = xzalloc(sizeof(*vs->no_sched));
-	if (strcmp(vs->no_sched->name, name) != 0)
-		vs->no_sched->retry.tries = 0;
 	memcpy(vs->no_sched->name, name, SCHED_MAX);
 	retry_later(&vs->no_sched->retry, now);
+}
+
+/* The kernel has refused to add it with this scheduler. */
+static void fall_back(struct seen_vs *vs, const char *sched, struct mono now)
+{
+	if (!vs->no_sched || !vs->no_sched->fallback)
+		sched_missing(vs, sched, now);
+	vs->no_sched->fallback = sched_fallback(sched);
+	if (!vs->no_sched->fallback)
+		vs->lacks_sched = true;
 }
 
 static void settle_vs(struct observed *o, struct seen_vs *vs, const struct op *op, int code, struct mono now, struct ack *ret)
@@ -56,13 +64,18 @@ static void settle_vs(struct observed *o, struct seen_vs *vs, const struct op *o
 		return;
 	}
 	ret->done = code == 0;
-	vs->lacks_sched = add && code == -ENOENT;
+	if (add && code == -ENOENT)
+		fall_back(vs, op->attrs.sched, now);
+	else
+		vs->lacks_sched = false;
 	if (code == 0) {
 		vs->attrs = op->attrs; /* keep no_sched: this may not be the scheduler that is missing */
 		if (add) {
 			vs->present = vs->ours = vs->known = true;
 			vs->unsure = false;
 		}
+		if (vs->no_sched)
+			observed_dirty(o, vs); /* to try the wanted scheduler again, or to forget that it was missing */
 		return;
 	}
 	if (!add && code == -ESRCH) {

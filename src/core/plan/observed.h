@@ -71,6 +71,7 @@ struct seen_elements {
 /* A scheduler that a virtual server should have and the kernel lacks. */
 struct no_sched {
 	char name[SCHED_MAX];
+	const char *fallback; /* for the next OP_VS_ADD; NULL: try the wanted one */
 	struct retry retry;
 };
 struct seen_vs {
@@ -87,7 +88,7 @@ struct seen_vs {
 	bool in_list : 1;     /* scratch while a list is taken */
 	bool unserving : 1;   /* scratch of one plan: served before it, not after it */
 	bool unanswered : 1;  /* at its last reading, one of its real servers accepted no connections (core/health/passive_check.h) */
-	bool lacks_sched : 1; /* its last OP_VS_ADD failed, because the kernel has no such scheduler */
+	bool lacks_sched : 1; /* its last OP_VS_ADD failed, because the kernel has neither its scheduler nor a fallback */
 	bool gone_journaled : 1; /* the journal has gone_since */
 	enum exposure exposure : 8; /* how it is served now */
 	enum exposure meant : 8; /* how it was wanted last … */

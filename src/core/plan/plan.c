@@ -303,20 +303,31 @@ static struct vs_attrs attrs_without_sched(const struct seen_vs *vs, const struc
 	return attrs;
 }
 
-static void plan_attrs(struct planner *p, struct seen_vs *vs, const struct wanted_vs *w)
+static struct vs_attrs attrs_with_fallback(const struct wanted_vs *w, const char *sched)
 {
 	struct vs_attrs attrs = w->attrs;
 
+	memset(attrs.sched, 0, sizeof(attrs.sched));
+	memcpy(attrs.sched, sched, strlen(sched) + 1);
+	if (!sched_hashes(sched))
+		attrs.flags &= VS_FLAG_PERSISTENT;
+	return attrs;
+}
+
+static void plan_attrs(struct planner *p, struct seen_vs *vs, const struct wanted_vs *w)
+{
+	const bool right = vs->present && vs_attrs_equal(&vs->attrs, &w->attrs);
+	struct vs_attrs attrs = w->attrs;
+
+	if (vs->no_sched && (right || strcmp(vs->no_sched->name, attrs.sched) != 0))
+		free(TAKE(vs->no_sched));
 	if (!vs->present) {
+		if (vs->no_sched && vs->no_sched->fallback)
+			attrs = attrs_with_fallback(w, vs->no_sched->fallback);
 		emit(p, OP_VS_ADD, vs, CAUSE_NONE)->attrs = attrs;
 		return;
 	}
-	if (vs_attrs_equal(&vs->attrs, &w->attrs)) {
-		free(vs->no_sched);
-		vs->no_sched = NULL;
-		return;
-	}
-	if (vs->no_sched && retry_waits(&vs->no_sched->retry, p->now) && strcmp(vs->no_sched->name, attrs.sched) == 0) {
+	if (vs->no_sched && retry_waits(&vs->no_sched->retry, p->now)) {
 		attrs = attrs_without_sched(vs, w);
 		wake_at(p, vs->no_sched->retry.at);
 		observed_dirty(p->observed, vs);

@@ -50,9 +50,12 @@ char *refusal_sentence(const struct weights *ask, enum problem_kind kind)
 void refusal_scheduler(const struct vs_key *vs, const char *sched, const char *old, struct arena *arena, struct view_problem *ret)
 {
 	char name[VS_TEXT];
-	CLEANUP(free_p) char *text = xfmt("%s: this kernel has no scheduler %s%s%s", vs_format(vs, name), sched,
-					  old ? "; it goes on with " : ": connections are refused", old ? old : "");
-	CLEANUP(free_p) char *advice = xfmt("correct the annotation sluice/scheduler, or load the module: modprobe ip_vs_%s", sched);
+	const bool loses_weights = old && !sched_ignores_weights(sched) && sched_ignores_weights(old);
+	CLEANUP(free_p) char *text = xfmt("%s: this kernel has no scheduler %s%s%s%s", vs_format(vs, name), sched,
+					  old ? "; it is served with " : ": connections are refused", old ? old : "",
+					  loses_weights ? ", without weights or slow start" : "");
+	CLEANUP(free_p) char *advice = xfmt("choose another with the annotation sluice/scheduler, or load the module: "
+					    "modprobe ip_vs_%s", sched);
 
 	ret->kind = old ? PROBLEM_OLD_SCHEDULER : PROBLEM_NO_SCHEDULER;
 	ret->text = arena_strdup(arena, text);

@@ -117,6 +117,13 @@ int filter_try_second_try(struct filter *f, struct err *err)
 	return 0;
 }
 
+int filter_try_hooks(struct filter *f, struct err *err)
+{
+	const int code = try_out(f, filter_put_hooks_trial);
+
+	return code ? err_set(err, -EOPNOTSUPP, "this kernel lacks the module nft_redir (%s)", strerror(-code)) : 0;
+}
+
 uint64_t filter_count_held(struct filter *f)
 {
 	uint64_t now;

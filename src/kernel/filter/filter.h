@@ -46,4 +46,5 @@ bool filter_foreign(const struct filter *f, const struct nlmsghdr *nlh);
 
 
 MUST_CHECK int filter_try_second_try(struct filter *f, struct err *err); /* like filter_try(), for the rules of the second try */
+MUST_CHECK int filter_try_hooks(struct filter *f, struct err *err);      /* the same for those of hooks */
 uint64_t filter_count_held(struct filter *f); /* refusals that were held back; it never falls */

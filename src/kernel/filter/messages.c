@@ -165,6 +165,15 @@ void filter_put_second_try_trial(struct nl_batch *batch)
 	put_rule(batch, FILTER_TABLE "-trial", &report, &kernel_traffic_standard, 0);
 }
 
+void filter_put_hooks_trial(struct nl_batch *batch)
+{
+	static const struct filter_rule redirect = { CHAIN_HOOKS, "", { STEP(STEP_REDIRECT) }, 0 };
+
+	put_table(batch, FILTER_TABLE "-trial", 0);
+	put_chain(batch, FILTER_TABLE "-trial", chain_of(&redirect));
+	put_rule(batch, FILTER_TABLE "-trial", &redirect, &kernel_traffic_standard, 0);
+}
+
 static bool knows_pods(const struct kernel_traffic *traffic, uint32_t nfproto)
 {
 	for (size_t i = 0; i < traffic->n_pod_cidrs; i++)

@@ -29,3 +29,4 @@ void filter_put_yield(struct nl_batch *batch); /* deletes the chains that kernel
 void filter_put_delete_unused(struct nl_batch *batch, const bool sets[SET_COUNT]);
 
 void filter_put_second_try_trial(struct nl_batch *batch); /* like filter_put_trial() */
+void filter_put_hooks_trial(struct nl_batch *batch);

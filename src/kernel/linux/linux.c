@@ -487,6 +487,12 @@ int kernel_linux_yield(struct kernel *k, struct err *err)
 	return filter_yield(&self(k)->filter, err);
 }
 
+int kernel_linux_try_hooks(struct kernel *k, struct err *err)
+{
+	assert(!self(k)->read_only);
+	return filter_try_hooks(&self(k)->filter, err);
+}
+
 int kernel_linux_try_second_try(struct kernel *k, struct err *err)
 {
 	assert(!self(k)->read_only);
