@@ -164,6 +164,7 @@ static void events_are_posted_in_order(void **state)
 	struct api *w = *state;
 
 	follow_three(w);
+	say(w, "next events post 403 1 1"); /* as while the server starts */
 	note(w, "a", "One");
 	note(w, "b", "Two");
 	await_posted(w, "Service/a:One:Warning Service/b:Two:Warning");
@@ -172,7 +173,7 @@ static void events_are_posted_in_order(void **state)
 	note(w, "d", "Four");
 	await_posted(w, "Service/a:One:Warning Service/b:Two:Warning Service/c:Three:Warning Service/d:Four:Warning");
 	no_warning(w);
-	say(w, "next events post 403 2");
+	say(w, "next events post 403 5 1");
 	note(w, "e", "Five");
 	note(w, "f", "Six");
 	note(w, "g", "\xff"); /* not valid UTF-8 */

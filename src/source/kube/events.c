@@ -15,6 +15,7 @@
 #define WAITING_MAX 64
 #define SILENCE_MS 30000
 #define RETRY_MS 10000
+#define DENIED_RETRIES 3  /* a starting API server denies requests until it has read the roles */
 #define NOTE_MAX 1024     /* bytes */
 #define INSTANCE_MAX 128
 #define NAME_STEM 230     /* of a name of 253 */
@@ -34,6 +35,7 @@ struct event_queue {
 	struct event *waiting;   /* the oldest first */
 	size_t n_waiting;
 	struct kube_call *call;  /* posts the first of them */
+	unsigned denials;        /* answers 401 and 403 in a row */
 	bool refused;            /* the log has said that the server refuses Events */
 	bool stopped;
 };
@@ -81,6 +83,11 @@ static void on_ended(void *ctx, const struct kube_answer *answer)
 	int status = answer->status;
 
 	e->call = NULL;
+	e->denials = status == 401 || status == 403 ? e->denials + 1 : 0;
+	if (e->denials && e->denials <= DENIED_RETRIES) {
+		timer_once(&e->retry, on_retry, answer->retry_after_ms > 0 ? answer->retry_after_ms : RETRY_MS);
+		return;
+	}
 	if (is_temporary(status)) {
 		timer_once(&e->retry, on_retry, answer->retry_after_ms > RETRY_MS ? answer->retry_after_ms : RETRY_MS);
 		return;
