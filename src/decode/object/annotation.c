@@ -158,14 +158,43 @@ static bool has_key(const struct reading *r, const char *name)
 	return json_object_get(r->annotations->json, name);
 }
 
+/* What to write for a term of keepalived or ldirectord; NULL: name is none. */
+static const char *translate(const char *name)
+{
+	static const char *const terms[][2] = {
+		{ "sorry", PREFIX "backup on an EndpointSlice" },
+		{ "sorry-server", PREFIX "backup on an EndpointSlice" },
+		{ "fallback", PREFIX "backup on an EndpointSlice" },
+		{ "lb-algo", PREFIX "scheduler" },
+		{ "lvs-sched", PREFIX "scheduler" },
+		{ "lb-kind", PREFIX "forwarding" },
+		{ "lvs-method", PREFIX "forwarding" },
+		{ "persistence", "spec.sessionAffinity" },
+		{ "persistence-timeout", "spec.sessionAffinity" },
+		{ "tcp-check", PREFIX "health-check" },
+		{ "http-get", PREFIX "health-check" },
+		{ "delay-loop", PREFIX "health-check-interval" },
+		{ "connect-timeout", PREFIX "health-check-timeout" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(terms); i++)
+		if (word_is_near(name + strlen(PREFIX), terms[i][0]))
+			return terms[i][1];
+	return NULL;
+}
+
 static void take(const struct reading *r, const struct field *f)
 {
 	const struct annotation *a = find(f->key);
 	const bool of_slice = a && a->on == ON_SLICE && !r->objects[ON_SLICE];
 	const char *unknown = r->objects[ON_SLICE] ? "is not an annotation of EndpointSlices" :
 						     "is not an annotation that sluice knows";
+	const char *meant = a ? NULL : translate(f->key);
+	CLEANUP(free_p) char *hint = meant ? xfmt("%s (did you mean %s?)", unknown, meant) : NULL;
 
-	if (!a || !r->objects[a->on] || (strcmp(a->name, f->key) != 0 && has_key(r, a->name)))
+	if (hint)
+		object_warn(f, r->warning, hint, "ignored");
+	else if (!a || !r->objects[a->on] || (strcmp(a->name, f->key) != 0 && has_key(r, a->name)))
 		object_warn(f, r->warning, of_slice ? "belongs to an EndpointSlice" : unknown, "ignored");
 	else if (strcmp(a->name, f->key) != 0)
 		take_wrong(r, a, f->key, xfmt("%s (did you mean %s?)", unknown, a->name));

@@ -56,6 +56,13 @@ size_t document_json_length(const char *text, size_t n)
 	return tree ? (size_t)error.position : 0;
 }
 
+static const char *json_reason(const json_error_t *error)
+{
+	if (strstr(error->text, "near '/'") || strstr(error->text, "near '#'"))
+		return "JSON allows no comments: delete this one";
+	return error->text;
+}
+
 /* One object after the other. */
 static int json_parse(const char *text, size_t n, struct yaml_docs *docs, struct document_error *ret_error)
 {
@@ -68,7 +75,7 @@ static int json_parse(const char *text, size_t n, struct yaml_docs *docs, struct
 		unsigned line = error.line > 0 ? (unsigned)error.line : 1, column = error.column > 0 ? (unsigned)error.column : 1;
 
 		if (!tree) {
-			(void)document_fail_at(ret_error, -EINVAL, text, at, error.text);
+			(void)document_fail_at(ret_error, -EINVAL, text, at, json_reason(&error));
 			ret_error->column = line > 1 ? column : ret_error->column + column - 1;
 			ret_error->line += line - 1;
 			return -EINVAL;
@@ -86,7 +93,7 @@ static bool looks_like_json(const char *text, size_t n)
 
 	while (i < n && strchr(" \t\r\n", text[i]))
 		i++;
-	return i == n || text[i] == '{' || text[i] == '[';
+	return i == n || text[i] == '{' || text[i] == '[' || text[i] == '/';
 }
 
 static int check_bytes(const char *text, size_t n, struct document_error *ret_error)

@@ -122,6 +122,22 @@ static bool is_plain_to_see(const struct failure *f)
 	return hint && FAIL(f, mark->line - 1, (size_t)0, "%s", hint);
 }
 
+/* Such a comment begins a value of several lines, so the parser gives up only at the next colon. */
+static bool follows_slash_comment(const struct failure *f)
+{
+	size_t number = f->parser->problem_mark.line;
+
+	for (int i = 0; i < LINES_BACK && number--; i++) {
+		const struct line line = line_at(f, number);
+
+		if (begins(&line, "//") || begins(&line, "/*"))
+			return FAIL(f, number, line.indent, "a comment begins with #");
+		if (has(&line, ":") || begins(&line, "---"))
+			break;
+	}
+	return false;
+}
+
 /* A line that should begin with a field's name and a colon, and does not. */
 static const char *why_no_field(const struct line *line)
 {
@@ -242,7 +258,7 @@ int yaml_reason(const yaml_parser_t *parser, const char *text, size_t n, struct 
 
 	if (parser->error == YAML_READER_ERROR) /* the text is not UTF-8, and there is no mark */
 		return document_fail_at(error, -EINVAL, text, parser->problem_offset, problem);
-	if (is_plain_to_see(&f))
+	if (is_plain_to_see(&f) || follows_slash_comment(&f))
 		return -EINVAL;
 	for (size_t i = 0; i < ARRAY_SIZE(problems); i++)
 		if (strncmp(problem, problems[i].problem, strlen(problems[i].problem)) == 0)

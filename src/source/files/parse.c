@@ -2,7 +2,9 @@
  * definition stays in use. */
 #include "source/files/parse.h"
 
+#include "base/near_word.h"
 #include "base/text.h"
+#include "decode/object/parts.h"
 #include "decode/yaml/document.h"
 #include "decode/object/object.h"
 #include "source/files/name.h"
@@ -307,23 +309,45 @@ static const char *text_of(const json_t *json, const char *key)
 	return text ? text : "";
 }
 
-/* The kind of a list's items, or "" if each item has its own; NULL if json is not a list of objects
- * that we need. */
+static const struct list_kind {
+	const char *kind, *version;
+	const char *item; /* the kind of its items; "": each has its own */
+} list_kinds[] = {
+	{ "List", "v1", "" },
+	{ "ServiceList", "v1", "Service" },
+	{ "EndpointSliceList", "discovery.k8s.io/v1", "EndpointSlice" },
+	{ "EndpointSliceList", "discovery.k8s.io/v1beta1", "EndpointSlice" },
+	{ "EndpointsList", "v1", "Endpoints" },
+	{ "NodeList", "v1", "Node" },
+};
+
+/* list_kind.item; NULL if json is not a list of objects that we need. */
 static const char *list_of(const json_t *json)
 {
-	static const char *const lists[][3] = {
-		{ "List", "v1", "" },
-		{ "ServiceList", "v1", "Service" },
-		{ "EndpointSliceList", "discovery.k8s.io/v1", "EndpointSlice" },
-		{ "EndpointSliceList", "discovery.k8s.io/v1beta1", "EndpointSlice" },
-		{ "EndpointsList", "v1", "Endpoints" },
-		{ "NodeList", "v1", "Node" },
-	};
-
-	for (size_t i = 0; i < ARRAY_SIZE(lists); i++)
-		if (strcmp(text_of(json, "kind"), lists[i][0]) == 0 && strcmp(text_of(json, "apiVersion"), lists[i][1]) == 0)
-			return lists[i][2];
+	for (const struct list_kind *list = list_kinds; list < list_kinds + ARRAY_SIZE(list_kinds); list++)
+		if (strcmp(text_of(json, "kind"), list->kind) == 0 && strcmp(text_of(json, "apiVersion"), list->version) == 0)
+			return list->item;
 	return NULL;
+}
+
+/* For what list_of() does not know. One wrong letter at most: PodList is only two away from NodeList. */
+static bool is_misspelt_list(const json_t *json, struct object_error *ret)
+{
+	if (!json_object_get(json, "items") || kube_is_foreign(text_of(json, "apiVersion")))
+		return false;
+	for (const struct list_kind *list = list_kinds; list < list_kinds + ARRAY_SIZE(list_kinds); list++) {
+		const bool kind_right = strcmp(text_of(json, "kind"), list->kind) == 0;
+		const char *field = kind_right ? "apiVersion" : "kind";
+
+		if (word_distance(text_of(json, "kind"), list->kind) > 1)
+			continue;
+		*ret = (struct object_error){ .kind = "List" };
+		(void)snprintf(ret->path, sizeof(ret->path), "%s", field);
+		(void)snprintf(ret->reason, sizeof(ret->reason), "must be %s, is \"%.60s\"",
+			       kind_right ? list->version : list->kind, text_of(json, field));
+		return true;
+	}
+	return false;
 }
 
 /* A list item with kind and apiVersion added if it has none. owned: json_decref(). */
@@ -353,6 +377,7 @@ static void take(struct loader *l, json_t *json, const struct spot *spot, unsign
 {
 	const char *kind = list_of(json);
 	json_t *items = json_object_get(json, "items"), *slices = kube_endpoints_slices(json);
+	struct object_error error;
 
 	if (slices) {
 		take_endpoints(l, json, slices, spot);
@@ -360,7 +385,10 @@ static void take(struct loader *l, json_t *json, const struct spot *spot, unsign
 		return;
 	}
 	if (!kind) {
-		take_object(l, json, spot);
+		if (is_misspelt_list(json, &error))
+			define_unread(l, NULL, spot, &error);
+		else
+			take_object(l, json, spot);
 		return;
 	}
 	if (items && !json_is_null(items) && !json_is_array(items)) {

@@ -60,7 +60,7 @@ static size_t key_at(const char *at, const char *end)
 static bool has_ours(const char *kind)
 {
 	size_t n = strlen(kind);
-	CLEANUP(free_p) char *item = n >= 4 && strcmp(kind + n - 4, "List") == 0 ? xfmt("%.*s", (int)n - 4, kind) : NULL;
+	CLEANUP(free_p) char *item = n >= 4 && strcasecmp(kind + n - 4, "List") == 0 ? xfmt("%.*s", (int)n - 4, kind) : NULL;
 
 	return strncasecmp(kind, "Endpoints", 9) == 0 || (item && (!*item || kube_object_version(item)));
 }

@@ -114,6 +114,8 @@ static void wrong_annotations_are_warnings(void **state)
 							  "\"never\": using empty" },
 		{ ANNOTATED("sluice/drain-limits: 1m"), "metadata.annotations.sluice/drain-limits is not an annotation that sluice "
 							"knows (did you mean sluice/drain-limit?): using none" },
+		{ ANNOTATED("sluice/sorry: x"), "metadata.annotations.sluice/sorry is not an annotation that sluice knows "
+						"(did you mean sluice/backup on an EndpointSlice?), is \"x\": ignored" },
 		{ ANNOTATED("sluice/colour: red"), "metadata.annotations.sluice/colour is not an annotation that sluice knows, is "
 						   "\"red\": ignored" },
 		{ ANNOTATED("sluice/weight: '3'"), "metadata.annotations.sluice/weight belongs to an EndpointSlice, is \"3\": ignored" },

@@ -173,10 +173,22 @@ static void usual_mistakes_are_named(void **state)
 		{ "a: \"\\w\"\n", -EINVAL, 1, 5, "\\ has a special meaning" },
 		{ "a: {{ name }}\n", -EINVAL, 1, 5, "of a template" },
 		{ "a: 1\n// b\nc: 2\n", -EINVAL, 2, 1, "a comment begins with #" },
+		{ "// b\n{\n\"c\": 2\n}\n", -EINVAL, 1, 1, "a comment begins with #" },
 		{ "a: 1\n<<<<<<< HEAD\nb: 1\n=======\nb: 2\n>>>>>>> x\n", -EINVAL, 2, 1, "conflict mark of git" },
 	};
 
 	check_bad(bad, ARRAY_SIZE(bad), false);
+}
+
+static void a_comment_in_json_is_named(void **state)
+{
+	static const struct bad bad[] = {
+		{ "// b\n{\n\"c\": 2\n}\n", -EINVAL, 1, 1, "no comments" },
+		{ "{\n\"c\": 2 /* b */\n}\n", -EINVAL, 2, 8, "no comments" },
+		{ "{\n# b\n\"c\": 2\n}\n", -EINVAL, 2, 1, "no comments" },
+	};
+
+	check_bad(bad, ARRAY_SIZE(bad), true);
 }
 
 static void bad_yaml_is_refused_with_its_place(void **state)
@@ -431,6 +443,7 @@ int main(void)
 		cmocka_unit_test(plain_scalars_have_the_types_of_the_core_schema),
 		cmocka_unit_test(scalars_for_programs_of_kubernetes_are_those_of_go_yaml),
 		cmocka_unit_test(aliases_share_what_they_name),
+		cmocka_unit_test(a_comment_in_json_is_named),
 		cmocka_unit_test(bad_yaml_is_refused_with_its_place),
 		cmocka_unit_test(usual_mistakes_are_named),
 		cmocka_unit_test(json_is_strict),

@@ -117,6 +117,9 @@ static void bad_lists_are_reported(void **state)
 
 	put(w, "a.yaml", "apiVersion: v1\nkind: List\nitems:\n- {metadata: {name: a}}\n- " BAD_SVC("b") "- " SVC("c", "10.0.0.3"));
 	put(w, "d.yaml", "apiVersion: v1\nkind: List\nitems: 5\n");
+	put(w, "kind.yaml", "apiVersion: v1\nkind: LIST\nitems: []\n");
+	put(w, "version.yaml", "apiVersion: v2\nkind: ServiceList\nitems: []\n");
+	put(w, "pods.yaml", "apiVersion: v1\nkind: PodList\nitems: []\n");
 	put(w, "e.yaml", LIST LIST LIST LIST LIST LIST LIST LIST LIST ENDS ENDS ENDS);
 	once(w);
 	assert_true(shows(w, "b? c=10.0.0.3 "));
@@ -124,6 +127,9 @@ static void bad_lists_are_reported(void **state)
 	assert_true(said(w, "List: items are nested in too many lists\n"));
 	assert_true(said(w, "a.yaml:4:3: object: kind is missing\n"));
 	assert_true(said(w, "a.yaml:5:99: Service default/b: spec.ports[0].port must be a whole number from 1 to 65535, is 70000\n"));
+	assert_true(said(w, "kind.yaml:2:7: List: kind must be List, is \"LIST\"\n"));
+	assert_true(said(w, "version.yaml:1:13: List: apiVersion must be v1, is \"v2\"\n"));
+	assert_false(said(w, "must be NodeList"));
 	assert_true(said(w, "d.yaml:3:8: List: items must be a list\n"));
 	assert_int_equal(w->partial, true);
 }
