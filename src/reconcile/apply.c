@@ -209,6 +209,7 @@ static void record(struct reconcile *r, const char *service, const struct op *op
 
 static void take_result(struct reconcile *r, const struct op *op, struct op_result result)
 {
+	const uint32_t closed = observer_count_closed(&r->observer, op);
 	const uint32_t notified = result.code == 0 ? observer_notify(&r->observer, op, pass_now(r)) : 0;
 	const bool many = are_many(r);
 	struct mono now = pass_now(r);
@@ -221,6 +222,7 @@ static void take_result(struct reconcile *r, const struct op *op, struct op_resu
 	if (!many || result.code < 0 || op->kind == OP_RS_DEL)
 		describe(r, op, &text); /* before ack_record(), which may free the entry */
 	s = ack_record(&r->observed, op, result, now);
+	s.inactive -= closed < s.inactive ? closed : s.inactive;
 	vs = op->vs.proto ? observed_vs(&r->observed, &op->vs) : NULL;
 	if (result.code == -ENOENT && (op->kind == OP_RS_RAISE || op->kind == OP_RS_ZERO)) {
 		r->counters.drift_repairs++;

@@ -31,6 +31,13 @@ bool observer_may_send(struct observer *o, const struct op *op, struct mono now)
 	return false;
 }
 
+uint32_t observer_count_closed(const struct observer *o, const struct op *op)
+{
+	const struct watch *w = cuts_clients(o, op) ? watch_find(o, &op->vs, &op->rs) : NULL;
+
+	return w ? w->tally.closed : 0;
+}
+
 uint32_t observer_notify(struct observer *o, const struct op *op, struct mono now)
 {
 	const bool lives = op->why != CAUSE_DRAIN_ENDED || op->outcome == OUTCOME_LIMIT || op->outcome == OUTCOME_SERVICE_GONE;

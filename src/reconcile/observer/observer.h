@@ -43,6 +43,8 @@ void observer_check(struct observer *o, struct seen_vs *vs, struct mono now);
 
 /* False: op would cut connections whose clients are not listed yet. Its virtual server becomes dirty when they are. */
 bool observer_may_send(struct observer *o, const struct op *op, struct mono now);
+/* How many of the inactive connections that op deletes were closed already, if their clients were listed. */
+uint32_t observer_count_closed(const struct observer *o, const struct op *op);
 /* op has succeeded. Returns how many clients are going to be notified. */
 uint32_t observer_notify(struct observer *o, const struct op *op, struct mono now);
 
