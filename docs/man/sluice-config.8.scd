@@ -11,7 +11,7 @@ sluice-config - show the options that sluice run would use, and where each value
 # DESCRIPTION
 
 Takes the options of *sluice-run*(8), checks them and the file given with *--config*, and prints each option with its value and its
-origin: _flag_, a line of the file, or _default_. If kube-proxy's file has a key for the option, it is shown too. Warnings name
+origin: _flag_, a line of the file, or _default_. If kube-proxy's file has a key for the option, it is shown too, if it fits the terminal. Warnings name
 everything that has no effect.
 
 Changes nothing, and needs neither a running sluice nor root. Given the command line of a running sluice, it shows the options that

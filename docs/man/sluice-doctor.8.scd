@@ -39,6 +39,9 @@ Each line begins with its level:
 *--connection-tracking* *on*|*off*
 	As for *sluice run* (default *on*). *off*: also name the tables of other programs that switch connection tracking on.
 
+*--bind-mode* *address*|*route*|*vrrp*
+	As for *sluice run*; not needed while sluice runs. With *vrrp*, ARP is not checked.
+
 *--run-dir* _DIR_
 	Run directory of the daemon (default _/run/sluice_).
 
@@ -55,13 +58,16 @@ Each line begins with its level:
 
 *other nodes*
 	Whether the running sluice can ask all other nodes, as the hooks of pods need it (*docs/rollouts.md*). This takes up to 3 seconds.
+	A firewall or Calico host policy that blocks a node's port 10256 therefore shows on the other nodes, not on that one.
 
 *kernel, privileges, modules*
-	The version; CAP_NET_ADMIN; whether each module that sluice needs is loaded, built in, or can be loaded. If the module
+	The version; CAP_NET_ADMIN, outside any user namespace; whether each module that sluice needs is loaded, built in, or can be
+	loaded; ip_vs_ftp, if a Service has port 21. If the module
 	nft_chain_nat is loaded, the kernel is judged by a trial of its nat chains, so that backports count.
 
 *second try*
-	Whether the kernel has nft_limit, nft_log and nfnetlink_log, and, if they are loaded, accepts rules that use them.
+	Whether the kernel has nft_limit, nft_log and nfnetlink_log, and, if they are loaded, accepts rules that use them
+	and has CONFIG_NETFILTER_NETLINK_GLUE_CT.
 
 *sysctls*
 	Those that *sluice run* sets. If one is different while sluice runs, another program keeps changing it.
@@ -180,7 +186,7 @@ no handles.
 *checks*: list of {level, subject, found, advice}; advice is null if there is nothing to do. The sentences may change.
 Checks that a move from kube-proxy depends on also have a stable _id_: *ProxyRuns*, *ProxyRules*, *PortmapNeedsChain*, *CalicoDevice*,
 *CalicoRules*, *CalicoFollowsProxy*, *PolicyGap*, *PolicyGapsAhead*, *LocalhostNodePorts*, *ForwardNeedsProxy*,
-*StrictArp*, *SysctlSetByRun*, *SysctlReadOnly* and *OtherNodes*.
+*NatRuleIgnored*, *StrictArp*, *SysctlSetByRun*, *SysctlReadOnly* and *OtherNodes*.
 
 # SEE ALSO
 

@@ -25,24 +25,25 @@ A terminal that is too narrow gets fewer columns, first without CHECK and VIRTUA
 	Time between two counts of its connections: 10, 50 and 250 ms at first, then a second, or more if counting would use more than 1 %
 	of a CPU.
 
-*VERDICT*
-	*keep*: it has connections. *settle*: counted zero, but not twice yet. *drained*: empty, and it stays, because an operator drained
-	it.
+*STATE*
+	*draining*; *drained*: empty, and it stays, because an operator drained it; *failing*: it fails its health checks.
 
 Below the table are the operator drains (see *sluice-drain*(8)) and the last drains that ended. CUT is the number of connections that
-were cut, NOTIFIED that of the clients that are told so. OUTCOME is one of these:
+were cut, NOTIFIED that of the clients that are told so. With direct routing, tunnels, *--connection-tracking=off* or
+*--notify-clients=off*, CUT includes those closed in the last two minutes. OUTCOME is one of these, with the word of JSON and the log
+in brackets if it differs:
 
-*empty*
+*finished* (empty)
 	It had no connections left.
 
 *idle-expired*
 	Its last connections were idle for so long that the kernel forgot them. Or, in a cluster, its Service no longer lists it, and
 	they were idle for 15 minutes.
 
-*undrained*
-	It is wanted again, and its weight went up.
+*back in service* (undrained)
+	It is wanted again, or passes its health checks again.
 
-*limit*
+*limit reached* (limit)
 	Its drain limit was reached.
 
 *superseded*
@@ -105,7 +106,8 @@ go to another backend.
 # JSON
 
 *drains*: list of {virtualServer, realServer, service, ageSeconds, start: {active, inactive}, now: {active, inactive},
-limitSecondsLeft, checkEverySeconds, verdict, byHand, silentSeconds}. limitSecondsLeft is null without a limit. byHand: it is an
+limitSecondsLeft, checkEverySeconds, verdict, byHand, silentSeconds}. limitSecondsLeft is null without a limit. verdict is keep (it
+has connections), settle (counted zero, but not twice yet) or drained (empty, and it stays at weight 0). byHand: it is an
 operator drain. silentSeconds: for this long, the server has ignored packets and sent none; null if the server answers, as far as
 is known. livenessUnknown is present if sluice cannot tell whether the server is alive, and says why. standing is as in *sluice-status*(8).++
 With *--holders*, drains that were checked also have states: {"established": 3, ...} and holders: list of {client, port, state,

@@ -11,10 +11,10 @@ sluice-plan - show what sluice run would change in the kernel, and change nothin
 
 # DESCRIPTION
 
-Compares the Services with the journal and this node's kernel, and shows the operations that *sluice run* would do now: first a
-summary by kind, then each operation in order with the open connections that it affects, the health checks, and last the
-number of connections that would
-be cut. Connections are cut only if a real server is deleted that still has some. If nothing has changed, there are no operations.
+Compares the Services with the journal and this node's kernel, and shows the operations that *sluice run* would do now: first the
+sysctls, then each operation in order with the connections that it affects, the health checks, totals if the list is long, and last
+the number of connections that would be cut. That happens only if a real server is deleted that still has some. Closed connections,
+which IPVS counts for two minutes, are left out for the first 32 such servers if conntrack shows them.
 
 Changes nothing, loads no module, and does not need a running sluice. Needs root to read IPVS. If IPVS is not loaded, the command says
 so and compares with an empty table.
@@ -24,7 +24,7 @@ an EndpointSlice, EndpointSlices without a Service, and ports that no EndpointSl
 The plan is for a new start: a sluice that runs
 already keeps the earlier version of what cannot be read, until the file is mended.
 
-A backend that leaves its Service is shown as *rs-zero* only. It is deleted later, when the kernel counts no connection on it.
+A backend that leaves its Service is shown as *drain backend* only. It is deleted later, when the kernel counts no connection on it.
 
 # OPTIONS
 
@@ -174,7 +174,7 @@ and mean the same as for the daemon, whose man page describes them in full:
 
 # OPERATIONS
 
-In this order:
+JSON and the log name them as follows. They are done in this order:
 
 *guard*
 	The packet filter refuses connections to a service address, except to Services.
@@ -205,6 +205,7 @@ In this order:
 *operations*: list of {operation, address, virtualServer, realServer, service, connections}, in order. virtualServer and realServer are
 null if the operation has none. rs-add, rs-raise and rs-zero also have weight, and forwarding as in *sluice-status*(8); vs-add and vs-set have scheduler and
 persistenceTimeoutSeconds.++
+*sysctls*: list of {key, found, wanted}. found is "" if the module is not loaded yet; its default may then be right already.++
 *connections*: open connections of the real servers in these operations.++
 *connectionsCut*: how many of them would be cut.++
 *problems*: list of {object, reason, text, advice}, as in *sluice-status*(8).++
@@ -217,7 +218,8 @@ first, made}; made is false if *--health-checks* turns it off.++
 # EXIT STATUS
 
 *0*: the plan is complete. *1*: it is not, because some objects could not be read or the command failed; or there is no Service, and
-the directory has files that end in neither .yaml, .yml nor .json; or *--strict* is given, and there is a warning. *2*: wrong usage.
+the directory has files that end in neither .yaml, .yml nor .json; or a file names an unknown scheduler, or the kernel lacks that of
+*--ipvs-scheduler*; or *--strict* is given, and there is a warning. *2*: wrong usage.
 
 # SEE ALSO
 

@@ -30,6 +30,9 @@ reason of a failure, which the kubelet copies into an Event of the pod.
 	watches adds its _reason_, kube-proxy's process as _proxy_, and in _handOver_ the state of *sluice-cleanup*(8), or null if it
 	has left nothing.
 
+*--timeout* _TIME_
+	Keep asking until the answer is yes, for at most this long, as after a start. Only the last failure is printed.
+
 *-h*, *--help*
 	Show a summary.
 

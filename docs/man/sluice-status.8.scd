@@ -19,6 +19,8 @@ each group the newest is first. A mistake in a file of *--manifests* is always n
 backends that refuse or ignore TCP connections, even without health checks, once clients have tried. A line that begins with *->*
 says what to do. If sluice does not run, the command says what prevents its start.
 
+Problems that the same backends cause are shown as one, which names the other Services; *-o wide* lists each.
+
 The line may end with a warning, for example about a running kube-proxy. In a container or as a systemd unit, sluice notices
 kube-proxy only if that holds port 10256; *sluice doctor* on the node also finds it by its name.
 
@@ -29,6 +31,10 @@ STATE of a virtual server is one of these:
 
 *serving*
 	It accepts connections.
+
+*failing*
+	It forwards connections, but no backend in service accepts them, or all fail their health checks. Metrics count it as
+	serving.
 
 *standby*
 	It is ready, but another director has its address (*--bind-mode=vrrp*).
@@ -69,7 +75,8 @@ page use the same words.
 	It takes no connections but keeps its weight: clients are sticky, no backend works, or only the kernel's counters say so.
 
 *standby*, *backup*
-	Its EndpointSlice has *sluice/backup*. With *standby* another backend serves, with *backup* none does.
+	Its EndpointSlice has *sluice/backup*. With *standby* another backend serves, with *backup* none does. This has
+	nothing to do with a standby director.
 
 *slow-start*
 	Its weight still rises. *sluice/slow-start* multiplies all weights of the Service by 10, as a line below the table says.
@@ -95,7 +102,7 @@ page use the same words.
 	Services in all namespaces, which is the default.
 
 *-o*, *--output* _FORMAT_
-	*table*; *wide*, which adds for each drain the connections at its start, the time to its limit, and the verdict; or *json* for
+	*table*; *wide*, which adds for each drain the connections at its start and the time to its limit; or *json* for
 	scripts.
 
 *--brief*
@@ -128,12 +135,14 @@ do, and may be missing. *reading* is there, and true, until changed files are re
 *summary*: {ok, text, refusingServices}: whether nothing is wrong, the sentence of the first line, and how many Services refuse
 connections because of a problem.++
 *problems*: list of {object, reason, text, advice, ageSeconds}; reason is one word for each kind of problem. *advice* says what to do.
-*ageSeconds* is the time since sluice found it, which may be up to a sync period after it began. Both may be missing.++
+*ageSeconds* is the time since sluice found it, which may be up to a sync period after it began. Both may be missing.
+*repeats* is there, and true, if an earlier problem has the same cause.++
 *unclaimed*: list of {virtualServer, remove}: virtual servers that sluice did not create and no Service needs, 20 at most, and the
 command that removes each. *unclaimedCount*: their number.++
 *addresses*: list of {address, bound, guarded, lingerSecondsLeft}.++
 *counters*: {passes, operations, operationFailures, driftRepairs, secondTries, ejections}.++
 *connectionSync*: {device, id, sends, receives}: the kernel's sync daemons; only with *--connection-sync*.++
+*vrrp*: true with *--bind-mode=vrrp*, otherwise missing.++
 *synced*: all sources have been read once. Before that, the kernel is not changed.++
 *partial*: part of the sources cannot be read. Virtual servers from before this start are kept until it can.++
 *totalsFrozen*: the kernel does not update its totals of connections and bytes (the sysctl run_estimation is 0). sluice turns them off

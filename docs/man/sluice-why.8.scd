@@ -79,7 +79,7 @@ New versions may add fields, but do not remove any.
 # EXIT STATUS
 
 *0*
-	Connections reach a backend, and no problem of the node is known; there may be warnings.
+	Connections reach a backend, and no problem of the node is known; there may be warnings, as for a nat rule without effect.
 
 *1*
 	A connection ends before that, the node has a problem, or sluice does not answer.

@@ -8,6 +8,7 @@
 #include "daemon/instance.h"
 #include "daemon/standby_file.h"
 #include "serve/control.h"
+#include "store/journal.h"
 
 #include <errno.h>
 #include <jansson.h>
@@ -45,7 +46,7 @@ static int on_progress(void *ctx, curl_off_t a, curl_off_t received, curl_off_t 
 	return p->interrupted && p->interrupted();
 }
 
-static int explain(CURL *curl, CURLcode result, const char *socket_path, struct err *err)
+static int explain(CURL *curl, CURLcode result, const char *run_dir, const char *socket_path, struct err *err)
 {
 	long number = 0;
 
@@ -56,8 +57,10 @@ static int explain(CURL *curl, CURLcode result, const char *socket_path, struct 
 		return err_set(err, -EACCES, "only root may talk to sluice (connect %s: %s)", socket_path, strerror((int)number));
 	if (result == CURLE_COULDNT_CONNECT && (number == 0 || number == EAGAIN))
 		return err_set(err, -EAGAIN, "sluice on %s is busy: too many requests at once", socket_path);
+	if (result == CURLE_COULDNT_CONNECT && journal_is_locked(run_dir))
+		return err_set(err, -ENOENT, "sluice is starting or stopping: try again, and see its log if this lasts");
 	if (result == CURLE_COULDNT_CONNECT && instance_held())
-		return err_set(err, -ENOENT, "sluice is running here, but does not answer at %s yet (%s): if it has not just started, "
+		return err_set(err, -ENOENT, "sluice is running here, but does not answer at %s (%s): "
 			       "give its --run-dir, or see in its log why it cannot restore that directory",
 			       socket_path, strerror((int)number));
 	if (result == CURLE_COULDNT_CONNECT)
@@ -135,7 +138,7 @@ static int client_ask(const char *run_dir, const char *path, bool post, const ch
 	(void)libcurl.easy_setopt(curl, CURLOPT_XFERINFODATA, &progress);
 	(void)libcurl.easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
 	result = libcurl.easy_perform(curl);
-	r = result == CURLE_OK ? parse(curl, &body, deferred, socket_path, ret, err) : explain(curl, result, socket_path, err);
+	r = result == CURLE_OK ? parse(curl, &body, deferred, socket_path, ret, err) : explain(curl, result, run_dir, socket_path, err);
 	if (r == -ENOENT)
 		r = explain_standby(run_dir, err);
 	libcurl.easy_cleanup(curl);

@@ -1,5 +1,6 @@
 /* Messages and output of all commands. */
 #include "cli/command.h"
+#include "cli/wrap.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -10,17 +11,31 @@
 #define SENTENCE_COLUMNS 100
 #define SENTENCE_COLUMNS_MIN 50
 
+#define SAY_PREFIX "sluice: "
+
+static size_t columns_of(int fd)
+{
+	struct winsize size;
+
+	return ioctl(fd, TIOCGWINSZ, &size) == 0 ? size.ws_col : 0;
+}
+
 static void vsay(const char *fmt, va_list ap, const char *tail) __attribute__((format(printf, 1, 0)));
 static void vsay(const char *fmt, va_list ap, const char *tail)
 {
+	const size_t width = columns_of(STDERR_FILENO);
+	CLEANUP(text_fini) struct text wrapped = { 0 };
+	CLEANUP(free_p) char *whole = NULL;
 	char line[ERR_TEXT_MAX + 256];
 
 	(void)vsnprintf(line, sizeof(line), fmt, ap);
 	for (char *c = line; *c; c++)
 		if ((unsigned char)*c < 0x20 || *c == 0x7f)
 			*c = '?';
+	whole = xfmt("%s%s", line, tail);
+	wrap_sentence(&wrapped, whole, strlen(SAY_PREFIX), width);
 	(void)fflush(stdout);
-	(void)fprintf(stderr, "sluice: %s%s\n", line, tail);
+	(void)fprintf(stderr, SAY_PREFIX "%s\n", width ? text_str(&wrapped) : whole);
 }
 
 void say(const char *fmt, ...)
@@ -66,11 +81,18 @@ int put_text(struct text *text)
 	return code;
 }
 
+int put_sentence(const char *sentence)
+{
+	struct text text = { 0 };
+
+	wrap_sentence(&text, sentence, 0, terminal_columns());
+	text_add(&text, "\n");
+	return put_text(&text);
+}
+
 size_t terminal_columns(void)
 {
-	struct winsize size;
-
-	return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 ? size.ws_col : 0;
+	return columns_of(STDOUT_FILENO);
 }
 
 size_t terminal_rows(void)

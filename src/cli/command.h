@@ -19,7 +19,7 @@ struct command {
 	int (*run)(void *target, const char *const *args, size_t n);
 };
 
-/* "sluice: SENTENCE" on standard error; control characters are replaced. */
+/* "sluice: SENTENCE" on standard error, wrapped on a terminal; control characters are replaced. */
 void say(const char *fmt, ...) PRINTF(1, 2);
 int say_failed(const struct err *err); /* returns EXIT_FAILED */
 /* The same, and where to find help. Returns EXIT_USAGE. */
@@ -32,3 +32,4 @@ size_t sentence_columns(void);
 /* Writes to standard output and reports a failure. Returns an enum exit_code. */
 int put(const char *text);
 int put_text(struct text *text); /* frees it */
+int put_sentence(const char *sentence); /* as a line, which is wrapped on a terminal */

@@ -10,9 +10,9 @@
 #include <string.h>
 #include <sys/socket.h>
 
-static const struct table_column columns[] = {
-	{ "OPERATION", false }, { "VIRTUAL SERVER", false }, { "REAL SERVER", false }, { "SERVICE", false }, { "", false },
-};
+#define SUMMARY_FROM 25 /* operations: fewer fit on a screen */
+
+static const struct table_column columns[] = { { "SERVICE", false }, { "ADDRESS", false }, { "CHANGE", false } };
 
 static bool has_rs(const struct op *op)
 {
@@ -51,8 +51,8 @@ static char *staying(uint32_t n, const char *what)
 static char *attributes(const struct vs_attrs *attrs)
 {
 	if (attrs->flags & VS_FLAG_PERSISTENT)
-		return xfmt("%s, persistent %" PRIu32 "s", attrs->sched, attrs->timeout_s);
-	return xstrdup(attrs->sched);
+		return xfmt("scheduler %s, persistent %" PRIu32 "s", attrs->sched, attrs->timeout_s);
+	return xfmt("scheduler %s", attrs->sched);
 }
 
 /* "weight 3", "weight 3, route" */
@@ -80,68 +80,86 @@ static char *raise_text(const struct dry_run_op *planned)
 	return staying(planned->connections, text ? text : weight);
 }
 
-/* The nft(8) command for this change. whole: with protocol and port. */
-static char *nft(const char *verb, const char *set, const struct vs_key *key, bool whole, const char *meaning)
+static char *element_text(const struct op *op)
 {
+	static const char *const effects[ELEMENT_COUNT] = {
+		[ELEMENT_NODE_PORT] = "reserving this port of the node",
+		[ELEMENT_NO_LOCAL] = "dropping clients that need a backend on this node",
+		[ELEMENT_FIREWALL] = "dropping clients outside the source ranges",
+		[ELEMENT_SOURCE] = "admitting clients from",
+		[ELEMENT_SOURCE_NODE] = "admitting this node as a client",
+		[ELEMENT_SECOND_TRY] = "giving failed connections a second try",
+		[ELEMENT_FTP] = "admitting FTP data connections",
+		[ELEMENT_LOOP_BACK] = "masquerading connections to itself of pod",
+		[ELEMENT_HOOK] = "answering the preStop hook of pod",
+	};
+	const struct element *element = &op->element;
+	struct text text = { 0 };
 	char ip[IP_TEXT];
-	CLEANUP(free_p) char *rest = whole ? xfmt(" . %s . %u", proto_name(key->proto), key->port) : xstrdup("");
 
-	(void)ip_format(&key->ip, ip);
-	return xfmt("nft %s element inet sluice %s%s { %s%s }: %s", verb, set, key->ip.family == AF_INET6 ? "-v6" : "", ip, rest, meaning);
+	text_add(&text, "%s %s", op->gone || op->kind == OP_UNFILTER ? "stop" : "start", effects[element->kind]);
+	if (element->range.ip.family)
+		text_add(&text, " %s", ip_format(&element->range.ip, ip));
+	if (element->kind == ELEMENT_SOURCE)
+		text_add(&text, "/%u", element->range.bits);
+	return text.s;
 }
 
-/* What the operation means for clients of the Service. */
-static char *remark(const struct dry_run_op *planned)
+/* Takes detail. */
+static char *action(const char *verb, const struct op *op, char *detail)
+{
+	CLEANUP(free_p) char *owned = detail;
+	char rs[RS_TEXT];
+
+	return has_rs(op) ? xfmt("%s backend %s: %s", verb, rs_format(&op->rs, rs), owned) : xfmt("%s: %s", verb, owned);
+}
+
+/* The operation, and what it means for clients of the Service. */
+static char *change_text(const struct dry_run_op *planned)
 {
 	const struct op *op = &planned->op;
+	const uint32_t n = planned->connections;
 	char method[FORWARDING_TEXT];
 
 	switch (op->kind) {
 	case OP_GUARD:
-		return nft("add", "ipvs-ips", &op->vs, false, "connections to ports without a Service are refused");
+		return xstrdup("refuse connections to ports without a Service");
 	case OP_ADDR_ADD:
-		return xstrdup("becomes an address of this node");
+		return xstrdup("add this address to the node");
 	case OP_VS_ADD:
-		return attributes(&op->attrs);
+		return action("add virtual server", op, attributes(&op->attrs));
 	case OP_VS_SET: {
 		CLEANUP(free_p) char *attrs = attributes(&op->attrs);
-		CLEANUP(free_p) char *now = xfmt("now %s", attrs);
 
-		return staying(planned->connections, now);
+		return action("change virtual server", op, staying(n, attrs));
 	}
 	case OP_RS_ADD:
-		return is_new_way(op) ? xfmt("a second entry, for new connections: %s",
-					     forwarding_format(&op->rs_attrs.forwarding, method)) : weight_text(op);
+		if (is_new_way(op))
+			return action("add", op, xfmt("a second entry, for new connections: %s",
+						      forwarding_format(&op->rs_attrs.forwarding, method)));
+		return action("add", op, weight_text(op));
 	case OP_RS_RAISE:
-		return raise_text(planned);
+		return action("change", op, raise_text(planned));
 	case OP_SERVE:
-		return nft("add", exposure_word(op->exposure), &op->vs, true, "new connections are accepted");
-	case OP_UNSERVE: {
-		CLEANUP(free_p) char *meaning = staying(planned->connections, is_new_way(op) ? "new ones wait up to a second" : "new ones are refused");
-
-		return nft("delete", exposure_word(op->exposure), &op->vs, true, meaning);
-	}
+		return xstrdup("accept new connections");
+	case OP_UNSERVE:
+		return action(is_new_way(op) ? "delay new connections for up to a second" : "refuse new connections", op,
+			      connections(n, n == 1 ? " stays" : " stay"));
 	case OP_RS_ZERO:
 		if (is_replaced(op))
-			return connections(planned->connections, " cut: it is deleted and added again for another pod");
-		return planned->connections ? connections(planned->connections, " (drains; deleted when the kernel counts none)")
-					    : xstrdup("0 connections (deleted when the kernel has counted none twice)");
+			return action("replace", op, connections(n, " cut, because another pod has its address"));
+		return action("drain", op, connections(n, " left"));
 	case OP_RS_DEL:
-		return connections(planned->connections, planned->connections ? " cut" : "");
+		return action("delete", op, connections(n, " cut"));
 	case OP_VS_DEL:
-		return connections(planned->connections, "");
+		return xstrdup("delete virtual server");
 	case OP_ADDR_DEL:
-		return xstrdup("is removed from this node");
+		return xstrdup("remove this address from the node");
 	case OP_UNGUARD:
-		return nft("delete", "ipvs-ips", &op->vs, false, "connections are no longer refused");
+		return xstrdup("stop refusing connections");
 	case OP_FILTER:
-	case OP_UNFILTER: {
-		char element[ELEMENT_TEXT];
-
-		return xfmt("nft %s element inet sluice %s%s { %s }", op->gone || op->kind == OP_UNFILTER ? "delete" : "add",
-			    element_word(op->element.kind), op->element.key.ip.family == AF_INET6 || op->element.range.ip.family == AF_INET6 ? "-v6" : "",
-			    element_format(&op->element, element));
-	}
+	case OP_UNFILTER:
+		return element_text(op);
 	}
 	return xstrdup("");
 }
@@ -158,7 +176,7 @@ static uint64_t count_connections(const struct dry_run_result *plan, bool cut)
 	uint64_t sum = 0;
 
 	for (size_t i = 0; i < plan->n_ops; i++)
-		if (cut ? plan->ops[i].op.kind == OP_RS_DEL || is_replaced(&plan->ops[i].op) : has_rs(&plan->ops[i].op))
+		if (cut ? dry_run_cuts(&plan->ops[i].op) : has_rs(&plan->ops[i].op))
 			sum += plan->ops[i].connections;
 	return sum;
 }
@@ -202,7 +220,7 @@ static const char *kind_text(enum op_kind kind)
 /* The operations are sorted by kind. */
 static void add_summary(const struct dry_run_result *plan, size_t room, struct text *ret)
 {
-	static const struct table_column kinds[] = { { "KIND", false }, { "N", true }, { "", false } };
+	static const struct table_column kinds[] = { { "TOTAL", true }, { "CHANGE", false } };
 	struct table table = { .columns = kinds, .n_columns = ARRAY_SIZE(kinds), .room = room };
 
 	for (size_t i = 0, next; i < plan->n_ops; i = next) {
@@ -212,11 +230,11 @@ static void add_summary(const struct dry_run_result *plan, size_t room, struct t
 
 		for (next = i; next < plan->n_ops && plan->ops[next].op.kind == kind; next++)
 			if (is_replaced(&plan->ops[next].op) && plan->ops[next].connections)
-				text = "real servers get no new connections; some lose the open ones, see below";
+				text = "real servers get no new connections; some lose the open ones, see above";
 		n = xfmt("%zu", next - i);
-		table_row(&table, (const char *[]){ op_word(kind), n, text });
+		table_row(&table, (const char *[]){ n, text });
 	}
-	table_format(&table, false, ret);
+	table_format(&table, true, ret);
 	table_fini(&table);
 	text_add(ret, "\n");
 }
@@ -260,6 +278,20 @@ static void add_checks(const struct dry_run_result *plan, size_t room, struct te
 	text_add(ret, "\n");
 }
 
+static void add_sysctls(const struct dry_run_result *plan, size_t room, struct text *ret)
+{
+	static const struct table_column heads[] = { { "SYSCTL", false }, { "NOW", true }, { "NEW", true } };
+	struct table table = { .columns = heads, .n_columns = ARRAY_SIZE(heads), .room = room };
+
+	if (!plan->sysctls.n)
+		return;
+	for (const struct dry_run_sysctl *s = plan->sysctls.v; s < plan->sysctls.v + plan->sysctls.n; s++)
+		table_row(&table, (const char *[]){ s->key, *s->found ? s->found : "-", s->wanted });
+	table_format(&table, true, ret);
+	table_fini(&table);
+	text_add(ret, "\n");
+}
+
 #define INCOMPLETE "some objects cannot be read (see above)"
 
 void plan_text(const struct dry_run_result *plan, size_t room, struct text *ret)
@@ -267,24 +299,29 @@ void plan_text(const struct dry_run_result *plan, size_t room, struct text *ret)
 	struct table table = { .columns = columns, .n_columns = ARRAY_SIZE(columns), .room = room };
 	uint64_t cut = count_connections(plan, true);
 
+	add_sysctls(plan, room, ret);
 	if (!plan->n_ops) {
 		add_checks(plan, room, ret);
-		text_add(ret, plan->incomplete ? "nothing to do for what could be read; " INCOMPLETE "\n" : "nothing to do: the kernel matches the Services\n");
+		if (plan->incomplete)
+			text_add(ret, "nothing to do for what could be read; " INCOMPLETE "\n");
+		else
+			text_add(ret, "nothing to do%s: the kernel matches the Services\n", plan->sysctls.n ? " but sysctls" : "");
 		return;
 	}
-	add_summary(plan, room, ret);
 	for (size_t i = 0; i < plan->n_ops; i++) {
 		const struct op *op = &plan->ops[i].op;
-		CLEANUP(free_p) char *words = remark(&plan->ops[i]);
-		char target[VS_TEXT], rs[RS_TEXT];
+		CLEANUP(free_p) char *words = change_text(&plan->ops[i]);
+		char target[VS_TEXT];
 
-		table_row(&table, (const char *[]){ op_word(op->kind), target_format(op, target),
-						    has_rs(op) ? rs_format(&op->rs, rs) : NULL, plan->ops[i].service, words });
+		table_row(&table, (const char *[]){ *plan->ops[i].service ? plan->ops[i].service : "-",
+						    target_format(op, target), words });
 	}
-	table_format(&table, false, ret);
+	table_format(&table, true, ret);
 	table_fini(&table);
 	text_add(ret, "\n");
 	add_checks(plan, room, ret);
+	if (plan->n_ops >= SUMMARY_FROM)
+		add_summary(plan, room, ret);
 	text_add(ret, "%zu operation%s, %" PRIu64 " live connection%s cut%s\n", plan->n_ops, plan->n_ops == 1 ? "" : "s", cut, cut == 1 ? "" : "s",
 		 plan->incomplete ? "; " INCOMPLETE : "");
 }
@@ -385,13 +422,24 @@ static void add_check(const void *of, size_t i, struct text *ret)
 		"host", status_word(c->host_header), "first", plan->checks[i].first, "made", !plan->checks_off));
 }
 
+static size_t n_sysctls(const void *of) { return ((const struct dry_run_result *)of)->sysctls.n; }
+
+static void add_sysctl(const void *of, size_t i, struct text *ret)
+{
+	const struct dry_run_sysctl *s = &((const struct dry_run_result *)of)->sysctls.v[i];
+
+	status_add_json(ret, JSON_COMPACT, json_pack("{s:s, s:o, s:s}", "key", s->key, "found", status_word(s->found),
+						     "wanted", s->wanted));
+}
+
 static const struct json_section wanted_sections[] = {
 	{ "virtualServers", n_vss, add_vs }, { "boundAddresses", n_addrs, add_addr }, { "servedKeys", n_served, add_served },
 	{ "healthChecks", n_checks, add_check }, { NULL, NULL, NULL },
 };
 
 static const struct json_section head_sections[] = {
-	{ NULL, NULL, add_version }, { "operations", n_ops, add_op }, { NULL, NULL, add_connections }, { "problems", n_problems, add_problem }, { NULL, NULL, NULL },
+	{ NULL, NULL, add_version }, { "operations", n_ops, add_op }, { "sysctls", n_sysctls, add_sysctl },
+	{ NULL, NULL, add_connections }, { "problems", n_problems, add_problem }, { NULL, NULL, NULL },
 };
 
 struct output {

@@ -5,6 +5,7 @@
 #include "cli/deferred.h"
 #include "cli/names.h"
 #include "cli/table.h"
+#include "cli/wrap.h"
 #include "core/status/standing.h"
 #include "core/status/trace.h"
 #include "decode/object/dns_name.h"
@@ -260,6 +261,15 @@ static void fold(const char *from, bool cut, struct text *ret)
 		size_t n = strcspn(from, "\n"), indent = strspn(from, " "), end = n;
 		const char *gap = strstr(from + indent, "  ");
 
+		if (!cut && strncmp(from, "-> ", 3) == 0) {
+			CLEANUP(free_p) char *advice = xfmt("%.*s", (int)n - 3, from + 3);
+
+			text_add(ret, "-> ");
+			wrap_sentence(ret, advice, 3, width);
+			text_add(ret, "\n");
+			from += n + (from[n] != '\0');
+			continue;
+		}
 		if (room && n > room && !(gap && gap < from + n)) {
 			for (end = room; end > indent && from[end] != ' '; end--)
 				;

@@ -42,19 +42,30 @@ static void add_advice(const json_t *answer, struct text *ret)
 	}
 }
 
+/* Those that repeat a cause come last. */
+static size_t count_causes(const json_t *problems)
+{
+	size_t n = json_array_size(problems);
+
+	while (n && json_is_true(json_object_get(json_array_get(problems, n - 1), "repeats")))
+		n--;
+	return n;
+}
+
 /* The first line has the first problem, so a single one is not repeated. */
 static void add_problems(const json_t *answer, const char *service, bool all, struct text *ret)
 {
 	const json_t *problems = json_object_get(answer, "problems"), *problem;
+	const size_t listed = all ? json_array_size(problems) : count_causes(problems);
 	size_t i, n = 0;
 
-	if (json_object_get(answer, "summary") && json_array_size(problems) < 2)
+	if (json_object_get(answer, "summary") && listed < 2)
 		return;
 	json_array_foreach(problems, i, problem) {
 		const char *object = member_text(problem, "object");
 		CLEANUP(free_p) char *line = xfmt("  %s: %s", object, member_text(problem, "text"));
 
-		if (service && strcmp(object, service) != 0)
+		if (i >= listed || (service && strcmp(object, service) != 0))
 			continue;
 		if (n++ == PROBLEMS_SHOWN && !all) {
 			text_add(ret, "... and %zu more: -o wide\n", json_array_size(problems) - i + (size_t)member_number(answer, "problemsLeftOut"));

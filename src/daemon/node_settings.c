@@ -91,13 +91,24 @@ void node_settings_keep_timeouts(struct node_settings *s)
 	}
 }
 
+static struct sysctl_options sysctl_options_of(const struct config *config)
+{
+	return (struct sysctl_options){
+		.root = "/proc/sys", .strict_arp = config->strict_arp, .untracked = config->cluster.traffic.untracked,
+		.synced = *config->cluster.sync.device,
+	};
+}
+
+void node_settings_preview(const struct config *config, void (*note)(void *ctx, const struct sysctl_note *note), void *ctx)
+{
+	sysctl_preview(sysctl_options_of(config), &config->conntrack, (int)sysconf(_SC_NPROCESSORS_ONLN), note, ctx);
+}
+
 static int apply_sysctls(struct node_settings *s, struct err *err)
 {
-	struct sysctl_options options = {
-		.root = "/proc/sys", .strict_arp = s->config->strict_arp, .untracked = s->config->cluster.traffic.untracked,
-		.many_servers = reconcile_servers(s->reconcile) > MANY_SERVERS, .synced = *s->config->cluster.sync.device,
-	};
+	struct sysctl_options options = sysctl_options_of(s->config);
 
+	options.many_servers = reconcile_servers(s->reconcile) > MANY_SERVERS;
 	return sysctl_apply(&options, on_sysctl, s, err);
 }
 

@@ -6,6 +6,7 @@ struct config;
 struct journal;
 struct kernel;
 struct reconcile;
+struct sysctl_note;
 
 struct node_settings { /* borrows its parts */
 	const struct config *config;
@@ -16,6 +17,8 @@ struct node_settings { /* borrows its parts */
 
 /* Sets all of them. Fails only for a sysctl that drains rely on. */
 MUST_CHECK int node_settings_start(struct node_settings *s, struct err *err);
+/* Calls note for each sysctl that a start would set. */
+void node_settings_preview(const struct config *config, void (*note)(void *ctx, const struct sysctl_note *note), void *ctx);
 /* Restores the sysctls that drains rely on, and raises a problem if it cannot. ctx: a struct node_settings. */
 void node_settings_keep_sysctls(void *ctx);
 /* The same for the timeouts, which other programs may change (ipvsadm --set). */

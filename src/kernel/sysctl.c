@@ -177,8 +177,8 @@ static int64_t conntrack_max(const struct conntrack_options *options, int cores)
 	return most < INT32_MAX ? most : INT32_MAX;
 }
 
-void conntrack_apply(const struct conntrack_options *options, const char *root, int cores,
-		     void (*note)(void *ctx, const struct sysctl_note *note), void *ctx)
+static void check_conntrack(const struct conntrack_options *options, const char *root, int cores, bool read_only,
+			    void (*note)(void *ctx, const struct sysctl_note *note), void *ctx)
 {
 	const int64_t max = conntrack_max(options, cores);
 	const struct {
@@ -202,23 +202,45 @@ void conntrack_apply(const struct conntrack_options *options, const char *root, 
 		if (!wanted[i].value)
 			continue;
 		(void)snprintf(n.wanted, sizeof(n.wanted), "%lld", (long long)wanted[i].value);
-		n.code = check(root, wanted[i].rule, false, &n);
+		n.code = check(root, wanted[i].rule, read_only, &n);
 		if (n.code)
 			note(ctx, &n);
 	}
 }
 
-void early_demux_stop(const char *root, void (*note)(void *ctx, const struct sysctl_note *note), void *ctx)
+static void check_early_demux(const char *root, bool read_only, void (*note)(void *ctx, const struct sysctl_note *note), void *ctx)
 {
 	static const char *const keys[] = { "net/ipv4/tcp_early_demux", "net/ipv4/udp_early_demux" }; /* for IPv6 too */
 
 	for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
 		struct sysctl_note n = { .key = keys[i], .wanted = "0" };
 
-		n.code = check(root, EXACT, false, &n);
+		n.code = check(root, EXACT, read_only, &n);
 		if (n.code)
 			note(ctx, &n);
 	}
+}
+
+void conntrack_apply(const struct conntrack_options *options, const char *root, int cores,
+		     void (*note)(void *ctx, const struct sysctl_note *note), void *ctx)
+{
+	check_conntrack(options, root, cores, false, note, ctx);
+}
+
+void early_demux_stop(const char *root, void (*note)(void *ctx, const struct sysctl_note *note), void *ctx)
+{
+	check_early_demux(root, false, note, ctx);
+}
+
+void sysctl_preview(struct sysctl_options options, const struct conntrack_options *conntrack, int cores,
+		    void (*note)(void *ctx, const struct sysctl_note *note), void *ctx)
+{
+	options.read_only = true;
+	(void)!sysctl_apply(&options, note, ctx, NULL); /* note() has seen each failure */
+	if (options.untracked)
+		return;
+	check_conntrack(conntrack, options.root, cores, true, note, ctx);
+	check_early_demux(options.root, true, note, ctx);
 }
 
 uint32_t conntrack_established_s(const char *root)

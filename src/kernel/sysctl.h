@@ -37,6 +37,9 @@ void conntrack_apply(const struct conntrack_options *options, const char *root, 
 /* Makes the kernel look for a packet's socket only after IPVS has translated it. Otherwise, if the node itself has connections
  * from one port to a Service and to its pod, the second socket gets the replies of both. As conntrack_apply(). */
 void early_demux_stop(const char *root, void (*note)(void *ctx, const struct sysctl_note *note), void *ctx);
+/* Calls note for each sysctl that these three would write, or whose module is not loaded yet. Writes nothing. */
+void sysctl_preview(struct sysctl_options options, const struct conntrack_options *conntrack, int cores,
+		    void (*note)(void *ctx, const struct sysctl_note *note), void *ctx);
 /* How long conntrack keeps an idle TCP connection; 0: unknown. */
 uint32_t conntrack_established_s(const char *root);
 /* Restores the old value, if the present one is still ours. 1: restored; 0: another process has changed it

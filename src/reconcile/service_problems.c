@@ -2,6 +2,7 @@
  * changed, so the cost follows the change. */
 #include "reconcile/pass.h"
 
+#include "base/hash.h"
 #include "base/text.h"
 #include "core/model/model.h"
 #include "core/status/refusal.h"
@@ -157,12 +158,11 @@ static struct tally tally_ejections(const struct weights *weights, bool counting
 static void find_ejections(struct inquiry *q)
 {
 	const struct tally out = tally_ejections(&q->weights, true), kept = tally_ejections(&q->weights, false);
-	const char *repair = problem_info(PROBLEM_EJECTED)->advice;
+	const char *repair = "repair a backend; connections work again as soon as one accepts them";
 
 	if (out.n && q->weights.all_ejected)
 		add(q, PROBLEM_NONE_ANSWERS,
-		    xfmt("%s: no backend works, so none is ejected; %s %s", q->name, out.first, out.cause),
-		    repair);
+		    xfmt("%s: no backend in service works; %s %s", q->name, out.first, out.cause), repair);
 	else if (out.n)
 		add(q, PROBLEM_EJECTED, xfmt("%s: %zu of %u backends %s ejected; %s %s%s", q->name, out.n, q->w->n_rs,
 					     out.n == 1 ? "is" : "are", out.first, out.cause, outside_text(q->w)), NULL);
@@ -215,14 +215,32 @@ static const char *gap_subject(const struct compiled *compiled, const struct gap
 	return ret;
 }
 
-static bool is_raised_elsewhere(const struct reconcile *r, enum problem_kind kind, const char *service, const struct wanted_vs *w)
+static bool is_raised_elsewhere(const struct reconcile *r, enum problem_kind kind, const struct weights *weights)
 {
-	if (kind == PROBLEM_EJECTED) { /* a dead node is one problem, though it may have backends of hundreds of Services */
-		const struct weights weights = weights_of(&r->overrides, service, w);
+	if (kind == PROBLEM_EJECTED) /* a dead node is one problem, though it may have backends of hundreds of Services */
+		return tally_ejections(weights, true).only_nodes;
+	return (kind == PROBLEM_KERNEL_BLOCKS || kind == PROBLEM_KERNEL_REFUSES) && failure_find(r, FAILURE_VS, &weights->vs->key);
+}
 
-		return tally_ejections(&weights, true).only_nodes;
+/* A hash of the addresses of the backends behind a problem; 0: none. Ports do not count: a stopped program fails on all. */
+static uint64_t cause_of(enum problem_kind kind, const struct weights *weights, const struct seen_vs *vs)
+{
+	const bool by_checks = kind == PROBLEM_FAILING || kind == PROBLEM_ALL_FAIL || kind == PROBLEM_SOME_FAIL;
+	const bool by_counters = kind == PROBLEM_NONE_ANSWERS || kind == PROBLEM_SOME_DO_NOT_ANSWER;
+	uint64_t cause = 0;
+
+	if (!by_checks && !by_counters && kind != PROBLEM_EJECTED)
+		return 0;
+	for (size_t i = 0; i < weights->vs->n_rs; i++) {
+		const struct rs_key *key = &weights->vs->rs[i].key;
+		const struct seen_rs *seen = by_counters ? seen_rs_find(vs, key) : NULL;
+		const bool fails = by_checks ? verdict_find(weights->verdicts, key)->check == VERDICT_FAILS :
+					       weight_verdict(weights, key)->cause != EJECTED_NOT;
+
+		if (fails || (seen && seen->attrs.weight && seen->passive_check.fails))
+			cause = hash_bytes(cause ^ HASH_START, key->ip.bytes, ip_size(&key->ip));
 	}
-	return (kind == PROBLEM_KERNEL_BLOCKS || kind == PROBLEM_KERNEL_REFUSES) && failure_find(r, FAILURE_VS, &w->key);
+	return cause;
 }
 
 static void check_vs(struct reconcile *r, const struct problem_check *check, const struct compiled *compiled,
@@ -231,6 +249,8 @@ static void check_vs(struct reconcile *r, const struct problem_check *check, con
 	const struct seen_vs *vs = observed_vs(&r->observed, &w->key);
 	const char *service = check->area;
 	struct vs_problems all;
+	struct problem *raised;
+	struct weights weights;
 	char subject[VS_TEXT];
 
 	if (wanted_find(r->wanted, &w->key, NULL) != w) {
@@ -245,14 +265,17 @@ static void check_vs(struct reconcile *r, const struct problem_check *check, con
 	    !w->inside_only && !w->any_backup && !verdicts_of(&r->overrides.verdicts, service))
 		return; /* fast path */
 	problems_of_vs(r, vs, w, service, arena, &all);
+	weights = weights_of(&r->overrides, service, w);
 	for (const struct view_problem *p = all.v; p < all.v + all.n; p++) {
-		if (problem_info(p->kind)->severity == SEVERITY_NORMAL || is_raised_elsewhere(r, p->kind, service, w))
+		if (problem_info(p->kind)->severity == SEVERITY_NORMAL || is_raised_elsewhere(r, p->kind, &weights))
 			continue;
 		if (w->gap && w->gap->kind == p->kind)
 			(void)gap_subject(compiled, w->gap, subject);
 		else
 			(void)vs_format(&w->key, subject);
-		problem_advise(problem_raise(check, p->kind, service, subject, "%s", p->text), p->advice);
+		raised = problem_raise(check, p->kind, service, subject, "%s", p->text);
+		raised->cause = cause_of(p->kind, &weights, vs);
+		problem_advise(raised, p->advice);
 	}
 }
 

@@ -94,7 +94,7 @@ static json_t *problems_json(const struct view *view, int64_t now_ms)
 {
 	json_t *list = json_array();
 
-	for (size_t i = 0; i < view->n_problems && i < PROBLEMS_MAX; i++)
+	for (size_t i = 0; i < view->n_problems - view->n_repeats && i < PROBLEMS_MAX; i++)
 		(void)json_array_append_new(list, json_pack("{s:o, s:o, s:o, s:b, s:o}", "object", status_word(view->problems[i].object), "text",
 							    status_word(view->problems[i].text), "advice", status_word(view->problems[i].advice), "refuses",
 							    (int)problem_is(view->problems[i].kind, TRAIT_REFUSES), "since", view->problems[i].age_ms >= PROBLEM_OLD_MS ?
@@ -113,13 +113,27 @@ static json_t *waits_json(const struct view *view, int64_t now_ms)
 	return list;
 }
 
-static json_t *totals_json(const struct metrics *m)
+/* Without those that are drained already, or that only fail their checks. */
+static size_t count_draining(const struct view *view)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < view->n_drains; i++) {
+		const enum standing_kind kind = standing_of_drain(&view->drains[i]).standing.kind;
+
+		n += kind == STANDING_DRAINS || kind == STANDING_OPERATOR_DRAINS;
+	}
+	return n;
+}
+
+static json_t *totals_json(const struct view *view, const struct metrics *m)
 {
 	uint64_t n = 0;
 
 	for (int state = 0; state < VS_STATE_N; state++)
 		n += m->vss[state];
-	return json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "draining", number(m->draining), "virtualServers", number(n),
+	return json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "draining", number(count_draining(view)),
+			 "virtualServers", number(n),
 			 "realServers", number(m->servers + m->draining + m->ejected), "active", number(m->active),
 			 "inactive", number(m->inactive), "ejected", number(m->ejected), "ejections", number(m->ejections),
 			 "secondTries", number(m->second_tries));
@@ -135,14 +149,14 @@ void page_now_json(const char *node, const struct view *view, const struct metri
 	struct text source = { 0 };
 	size_t others = 0;
 
-	for (size_t i = 0; i < view->n_problems; i++)
+	for (size_t i = 0; i < view->n_problems - view->n_repeats; i++)
 		others += !problem_is(view->problems[i].kind, TRAIT_REFUSES);
 	summary_source_text(view, &source);
 	status_add_json(ret, JSON_COMPACT, json_pack("{s:o, s:s, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "node", status_word(node),
-		"version", SLUICE_VERSION, "synced", (int)view->synced, "partial", (int)view->partial, "totals", totals_json(metrics),
+		"version", SLUICE_VERSION, "synced", (int)view->synced, "partial", (int)view->partial, "totals", totals_json(view, metrics),
 		"drains", drains_json(view, metrics->wall_ms), "drainsLeftOut", beyond(view->n_drains, DRAINS_MAX),
 		"waits", waits_json(view, metrics->wall_ms), "ended", ended_json(view, metrics->wall_ms), "problems", problems_json(view, metrics->wall_ms),
-		"problemsLeftOut", beyond(view->n_problems, PROBLEMS_MAX),
+		"problemsLeftOut", beyond(view->n_problems - view->n_repeats, PROBLEMS_MAX),
 		"refusing", number(view->n_refusing), "otherProblems", number(others), "source", status_word(text_str(&source)),
 		"sourceAdvice", status_word(view->source.trouble_ms < 0 ? NULL : view->source.advice), "warning", status_word(view->warning)));
 	text_fini(&source);

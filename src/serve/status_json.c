@@ -205,6 +205,8 @@ json_t *status_problem(const struct view_problem *problem)
 
 	if (problem->advice)
 		(void)json_object_set_new(json, "advice", status_word(problem->advice));
+	if (problem->repeats)
+		(void)json_object_set_new(json, "repeats", json_true());
 	if (problem->age_ms)
 		(void)json_object_set_new(json, "ageSeconds", status_seconds(problem->age_ms));
 	return json;
@@ -282,6 +284,8 @@ static void add_head(const void *of, size_t i, struct text *ret)
 					   "id", (int)view->sync.id, "sends", (int)view->sync.sends,
 					   "receives", (int)view->sync.receives));
 	}
+	if (view->vrrp)
+		text_add(ret, ",\"vrrp\":true");
 	if (view->large)
 		text_add(ret, ",\"large\":true");
 	if (view->n_problems_left_out)

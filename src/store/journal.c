@@ -531,3 +531,8 @@ bool journal_locked(const struct journal *j)
 {
 	return journal_file_locked(&j->file);
 }
+
+bool journal_is_locked(const char *run_dir)
+{
+	return journal_file_has_owner(run_dir);
+}

@@ -65,6 +65,7 @@ void journal_begin_verdicts(struct journal *journal);     /* from now on, it has
 
 /* The device with our addresses; NULL: unknown. Borrowed until journal_set_device(). */
 const char *journal_device(const struct journal *journal);
+bool journal_is_locked(const char *run_dir);    /* a sluice has this run directory */
 char *journal_peek_device(const char *run_dir); /* the same, much faster than by journal_peek(). owned: free() */
 void journal_set_device(struct journal *journal, const char *device);
 

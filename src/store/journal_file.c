@@ -87,6 +87,25 @@ int journal_file_lock(struct journal_file *file, struct err *err)
 	return 0;
 }
 
+/* Trying the lock could make a daemon's start fail. A line is "1: FLOCK  ADVISORY  WRITE 412 00:19:1234 0 EOF"; its device is
+ * not that of stat() on all file systems. */
+bool journal_file_has_owner(const char *run_dir)
+{
+	CLEANUP(free_p) char *path = xfmt("%s/lock", run_dir), *inode = NULL;
+	struct stat st;
+	FILE *locks = stat(path, &st) == 0 ? fopen("/proc/locks", "re") : NULL;
+	char line[256];
+	bool found = false;
+
+	if (!locks)
+		return false;
+	inode = xfmt(":%llu ", (unsigned long long)st.st_ino);
+	while (!found && fgets(line, sizeof(line), locks))
+		found = strstr(line, "FLOCK") && strstr(line, inode);
+	(void)fclose(locks);
+	return found;
+}
+
 /* Could these bytes be the start of a line? Nothing follows a checksum but the newline. */
 static bool is_torn(const char *bytes, size_t n)
 {

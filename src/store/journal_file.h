@@ -14,6 +14,7 @@ void journal_file_fini(struct journal_file *file);
 /* Creates the run directory and takes its lock, unless the lock is held and in its place. -EBUSY: another process has it. */
 MUST_CHECK int journal_file_lock(struct journal_file *file, struct err *err);
 bool journal_file_locked(const struct journal_file *file);
+bool journal_file_has_owner(const char *run_dir); /* any process holds that lock */
 bool journal_file_intact(const struct journal_file *file); /* it is open, in its place, and as long as we left it */
 
 /* Calls each() for every line, without its newline, until it returns false. line NULL: bytes that cannot be a line. A last

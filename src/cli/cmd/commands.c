@@ -6,9 +6,24 @@
 #include <string.h>
 
 const struct command *const commands[] = {
-	&command_run, &command_plan, &command_status, &command_drains, &command_drain, &command_undrain, &command_wait,
-	&command_why, &command_history, &command_traffic, &command_doctor, &command_config, &command_example,
-	&command_export, &command_prepare, &command_probe, &command_reload, &command_cleanup, &command_completion, &command_version, NULL,
+	&command_run, &command_plan, &command_reload, &command_cleanup,
+	&command_status, &command_drains, &command_traffic, &command_history,
+	&command_drain, &command_undrain, &command_wait,
+	&command_why, &command_doctor, &command_probe,
+	&command_example, &command_export, &command_config, &command_prepare,
+	&command_completion, &command_version, NULL,
+};
+
+static const struct {
+	const struct command *first;
+	const char *title;
+} groups[] = {
+	{ &command_run, "Serve" },
+	{ &command_status, "Watch" },
+	{ &command_drain, "Take a backend out" },
+	{ &command_why, "Find a fault" },
+	{ &command_example, "Configure" },
+	{ &command_completion, "Other" },
 };
 
 static void help_line(struct text *ret, const char *name, const char *brief, size_t width)
@@ -25,10 +40,14 @@ static int help_all(void)
 
 	text_add_wrapped(&text, "sluice is a service proxy based on IPVS, for a Kubernetes node or with plain files. "
 				"It removes a backend only when the kernel counts no connection on it.", 0, width);
-	text_add(&text, "\n\nusage: sluice COMMAND [OPTIONS]\n\n");
-	for (const struct command *const *command = commands; *command; command++)
+	text_add(&text, "\n\nusage: sluice COMMAND [OPTIONS]\n");
+	for (const struct command *const *command = commands; *command; command++) {
+		for (size_t i = 0; i < ARRAY_SIZE(groups); i++)
+			if (groups[i].first == *command)
+				text_add(&text, "\n%s:\n", groups[i].title);
 		help_line(&text, (*command)->name, (*command)->brief, width);
-	help_line(&text, "help", "show more about a command: sluice help COMMAND, or sluice COMMAND --help", width);
+	}
+	help_line(&text, "help", "show more about a command: sluice help COMMAND", width);
 	text_add(&text, "\n");
 	text_add(&text, "exit codes: 0 done, 1 failed, 2 wrong usage, 3 timed out\n");
 	return put_text(&text);
@@ -71,7 +90,7 @@ static const char *near_command(const char *word)
 	static const char *const habits[][2] = {
 		{ "check", "plan --strict" }, { "validate", "plan --strict" }, { "test", "plan --strict" }, { "diff", "plan" },
 		{ "list", "status" }, { "get", "status" }, { "show", "status" }, { "start", "run" }, { "apply", "reload" },
-		{ "save", "export" }, { "import", "export" }, { "stats", "traffic" },
+		{ "save", "export" }, { "import", "export" }, { "stats", "traffic" }, { "top", "traffic" },
 	};
 	const char *near = NULL;
 	size_t least = SIZE_MAX;

@@ -37,7 +37,7 @@ static void add_row(const struct config *config, const struct option_row *row, s
 
 	option_value(row, config, &value);
 	if (table)
-		table_row(table, (const char *const[]){ row->name, value.n ? text_str(&value) : "-", from, key });
+		table_row(table, (const char *const[]){ row->name, from, key, value.n ? text_str(&value) : "-" });
 	if (list)
 		(void)json_array_append_new(list, json_pack("{s:s, s:o, s:s, s:s?}", "option", row->name, "value",
 							    value.n ? config_value(config, row) : json_null(), "from", from, "key", key));
@@ -46,7 +46,9 @@ static void add_row(const struct config *config, const struct option_row *row, s
 
 static int print(const struct config *config)
 {
-	static const struct table_column columns[] = { { "OPTION", false }, { "VALUE", false }, { "FROM", false }, { "KEY IN A FILE", false } };
+	static const struct table_column columns[] = {
+		{ "OPTION", false }, { "FROM", false }, { "KEY IN A FILE", false }, { "VALUE", false },
+	};
 	struct table table = { .columns = columns, .n_columns = ARRAY_SIZE(columns), .room = terminal_columns() };
 	json_t *list = json_array();
 	struct text text = { 0 };
@@ -61,6 +63,7 @@ static int print(const struct config *config)
 		status_add_json(&text, JSON_INDENT(2), list);
 		text_add(&text, "\n");
 	} else {
+		table_fit(&table, table.room, (const char *const[]){ "KEY IN A FILE", NULL });
 		table_format(&table, true, &text);
 		json_decref(list);
 	}
@@ -82,7 +85,7 @@ static int run(void *target, const char *const *args, size_t n)
 
 const struct command command_config = {
 	.name = "config",
-	.brief = "show the options that `run` would use, and where each value comes from",
+	.brief = "show the options that `run` would use, and their origin",
 	.text = "Takes the options of `sluice run`, checks them and the file given with --config, and shows each value with its origin: a\n"
 		"flag, a line of the file, or the default. Changes nothing, and does not need a running sluice.",
 	.options = { .rows = config_rows, .groups = config_groups, .only = CONFIG_RUN | CONFIG_SHOW },

@@ -15,7 +15,7 @@
 #include <string.h>
 
 struct doctor_options {
-	const char *sched, *device, *run_dir, *tracking, *output;
+	const char *sched, *device, *run_dir, *tracking, *output, *bind_mode;
 };
 
 /* --ipvs-device, or else the device of the last run. owned: free(). */
@@ -147,6 +147,14 @@ void doctor_problems(const char *run_dir, const struct host_info *host_info, str
 	findings_take(&all, DOCTOR_PROBLEM, ret);
 }
 
+/* status: the daemon's answer; NULL: none. */
+static bool is_in_cluster(const json_t *status)
+{
+	if (status)
+		return strncmp(member_text(json_object_get(status, "source"), "name"), "API server", strlen("API server")) == 0;
+	return getenv("KUBERNETES_SERVICE_HOST") || access("/var/lib/kubelet", F_OK) == 0;
+}
+
 static int run(void *target, const char *const *args, size_t n)
 {
 	const struct doctor_options *options = target;
@@ -161,6 +169,8 @@ static int run(void *target, const char *const *args, size_t n)
 		return say_usage("doctor", "option --ipvs-scheduler: \"%s\" cannot be the name of a scheduler", options->sched);
 	host_info_all(options, device, &host_info);
 	host_info.sluice_runs = judge_sluice(options->run_dir, &findings, &status);
+	host_info.no_cluster = !is_in_cluster(status);
+	host_info.vrrp = strcmp(options->bind_mode, "vrrp") == 0 || json_is_true(json_object_get(status, "vrrp"));
 	doctor_judge(&host_info, device, &findings);
 	judge_reported(status, &findings);
 	if (status)
@@ -184,6 +194,8 @@ static const struct option_row rows[] = {
 	  "dummy device for the service addresses (default: the one of the last run, or kube-ipvs0)" },
 	{ "connection-tracking", 0, OPTION_TEXT, 0, offsetof(struct doctor_options, tracking), "on|off", "on", "on|off",
 	  "as for `run`; off: name the programs that switch it on" },
+	{ "bind-mode", 0, OPTION_TEXT, 0, offsetof(struct doctor_options, bind_mode), "address|route|vrrp", "address",
+	  "address|route|vrrp", "as for `run`; not needed while sluice runs" },
 	{ "run-dir", 0, OPTION_TEXT, 0, offsetof(struct doctor_options, run_dir), "DIR", "/run/sluice", NULL,
 	  "run directory of the daemon" },
 	{ "output", 'o', OPTION_TEXT, 0, offsetof(struct doctor_options, output), "FORMAT", "table", "table|json", "table, or json for scripts" },
@@ -192,7 +204,7 @@ static const struct option_row rows[] = {
 
 const struct command command_doctor = {
 	.name = "doctor",
-	.brief = "find what prevents connections to Services on this node, and how to fix it",
+	.brief = "find what on this node blocks Services, and how to fix it",
 	.text = "Checks this node's kernel, its settings, the packet filters of other programs and everything else that can prevent or cut\n"
 		"connections to Services, and says how to fix it. Changes nothing, loads no module, and does not need a running sluice.\n"
 		"Needs root to read packet filters. Exit code 1 if there is a problem.",

@@ -17,10 +17,10 @@ static int print_result(const struct backend *backend, const json_t *answer)
 	json_int_t n = json_integer_value(json_object_get(answer, "done"));
 	char at[BACKEND_TEXT];
 	CLEANUP(free_p) char *of = *backend->service ? xfmt(" --service %s", backend->service) : xstrdup("");
-	CLEANUP(free_p) char *line = xfmt("%s gets no new connections from %lld virtual server%s, until `sluice undrain %s%s`\n",
+	CLEANUP(free_p) char *line = xfmt("%s gets no new connections from %lld virtual server%s, until `sluice undrain %s%s`",
 					  backend_format(&backend->at, at), (long long)n, n == 1 ? "" : "s", at, of);
 
-	return put(line);
+	return put_sentence(line);
 }
 
 static int run(void *target, const char *const *args, size_t n)

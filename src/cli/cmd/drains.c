@@ -10,11 +10,11 @@
 
 static const struct table_column now_columns[] = {
 	{ "SERVICE", false }, { "VIRTUAL SERVER", false }, { "REAL SERVER", false }, { "AGE", true },	 { "ACTIVE", true },
-	{ "INACTIVE", true }, { "LIMIT", true },	   { "CHECK", true },	     { "VERDICT", false },
-	{ "STATES", false }, /* wide */
+	{ "INACTIVE", true }, { "LIMIT", true },	   { "CHECK", true },	     { "STATE", false },
+	{ "CONNECTIONS", false }, /* wide */
 };
 #define NARROW 9 /* columns */
-static const struct table_column operator_columns[] = { { "BACKEND", false }, { "SERVICE", false }, { "SINCE", false }, { "LIMIT", true } };
+static const struct table_column operator_columns[] = { { "BACKEND", false }, { "SERVICE", false }, { "SINCE", false } };
 static const struct table_column failing_columns[] = { { "SERVICE", false }, { "VIRTUAL SERVER", false }, { "REAL SERVER", false }, { "STATE", false } };
 static const struct table_column ended_columns[] = {
 	{ "SERVICE", false }, { "VIRTUAL SERVER", false }, { "REAL SERVER", false }, { "ENDED", false },
@@ -26,9 +26,9 @@ static const struct table_column holder_columns[] = {
 };
 
 /* Columns to drop if the terminal is too narrow, first one first. */
-static const char *const now_spare[] = { "CHECK", "STATES", "VIRTUAL SERVER", "VERDICT", "LIMIT", "AGE", NULL };
+static const char *const now_spare[] = { "CHECK", "CONNECTIONS", "VIRTUAL SERVER", "STATE", "LIMIT", "AGE", NULL };
 static const char *const ended_spare[] = { "NOTIFIED", "TOOK", "VIRTUAL SERVER", "CUT", NULL };
-static const char *const operator_spare[] = { "LIMIT", "SINCE", NULL };
+static const char *const operator_spare[] = { "SINCE", NULL };
 static const char *const failing_spare[] = { "VIRTUAL SERVER", NULL };
 static const char *const holder_spare[] = { "FORGOTTEN IN", "VIRTUAL SERVER", "SERVICE", NULL };
 
@@ -63,6 +63,33 @@ static void list_states(const json_t *drain, struct text *ret)
 	}
 }
 
+static bool is_empty(const json_t *drain)
+{
+	return strcmp(member_text(drain, "verdict"), "drained") == 0;
+}
+
+/* No operator has drained it: it has weight 0 because of its health checks. */
+static bool only_fails(const json_t *drain)
+{
+	return !json_is_true(json_object_get(drain, "byHand")) &&
+	       strcmp(member_text(json_object_get(drain, "check"), "state"), "failing") == 0;
+}
+
+static const char *state_of(const json_t *drain)
+{
+	if (only_fails(drain))
+		return "failing";
+	return is_empty(drain) ? "drained" : "draining";
+}
+
+static bool has_only_inactive(const json_t *drain)
+{
+	const json_t *now = json_object_get(drain, "now");
+
+	return strstr(member_text(drain, "virtualServer"), "/tcp") && !is_empty(drain) && member_number(now, "active") < 1 &&
+	       member_number(now, "inactive") > 0;
+}
+
 static void add_drain(struct table *table, const json_t *drain)
 {
 	struct text states = { 0 };
@@ -76,7 +103,7 @@ static void add_drain(struct table *table, const json_t *drain)
 					   seconds_format(json_object_get(drain, "ageSeconds"), age), active, inactive,
 					   json_is_number(left) ? seconds_format(left, limit) : "none",
 					   seconds_format(json_object_get(drain, "checkEverySeconds"), check),
-					   member_text(drain, "verdict"), text_str(&states) });
+					   state_of(drain), text_str(&states) });
 	text_fini(&states);
 }
 
@@ -84,14 +111,16 @@ static void add_drain(struct table *table, const json_t *drain)
 static void add_operator_drain(struct table *table, const json_t *by_operator)
 {
 	const char *service = member_text(by_operator, "service");
-	char span[SPAN_TEXT], limit[SPAN_TEXT];
-	CLEANUP(free_p) char *since = xfmt("%s ago", seconds_format(json_object_get(by_operator, "ageSeconds"), span));
 	const json_t *left = json_object_get(by_operator, "limitSecondsLeft");
+	CLEANUP(text_fini) struct text since = { 0 };
+	char span[SPAN_TEXT];
 
-	table_row(table, (const char *[]){ member_text(by_operator, "backend"), *service ? service : "all", since,
-					   json_is_number(left) && json_number_value(left) <= 0 ? "reached" :
-					   json_is_number(left) ? seconds_format(left, limit) :
-					   json_is_true(json_object_get(by_operator, "limited")) ? "none" : "default" });
+	text_add(&since, "%s ago", seconds_format(json_object_get(by_operator, "ageSeconds"), span));
+	if (json_number_value(left) > 0)
+		text_add(&since, "; --limit ends in %s", seconds_format(left, span));
+	else if (json_is_number(left))
+		text_add(&since, "; --limit is reached");
+	table_row(table, (const char *[]){ member_text(by_operator, "backend"), *service ? service : "all", since.s });
 }
 
 /* Returns how many of its connections the answer does not list. */
@@ -140,6 +169,24 @@ static bool kept_long(const json_t *drain)
 	       member_number(json_object_get(drain, "now"), "active") > 0;
 }
 
+/* An operator usually drains a backend that is alive, so that needs no proof until the drain takes long. */
+static bool doubt_matters(const json_t *drain)
+{
+	return *member_text(drain, "livenessUnknown") && (!json_is_true(json_object_get(drain, "byHand")) || kept_long(drain));
+}
+
+static const char *outcome_text(const char *word)
+{
+	static const char *const texts[][2] = {
+		{ "empty", "finished" }, { "undrained", "back in service" }, { "limit", "limit reached" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
+		if (strcmp(word, texts[i][0]) == 0)
+			return texts[i][1];
+	return word;
+}
+
 static void add_ended(struct table *table, const json_t *outcome)
 {
 	char ago[SPAN_TEXT], took[SPAN_TEXT];
@@ -150,7 +197,7 @@ static void add_ended(struct table *table, const json_t *outcome)
 	table_row(table, (const char *[]){ name_of(outcome), member_text(outcome, "virtualServer"),
 					   member_text(outcome, "realServer"), ended,
 					   seconds_format(json_object_get(outcome, "tookSeconds"), took),
-					   cut, member_text(outcome, "outcome"), notified });
+					   cut, outcome_text(member_text(outcome, "outcome")), notified });
 }
 
 /* Adds the table under a title, unless it is empty, and frees it. */
@@ -170,22 +217,26 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 {
 	struct table now = { .columns = now_columns, .n_columns = screen_wide(options) ? ARRAY_SIZE(now_columns) : NARROW };
 	const json_t *item;
-	size_t i, n_long = 0, n_silent = 0, n_unknown = 0;
+	size_t i, n_long = 0, n_silent = 0, n_unknown = 0, n_inactive = 0;
 	struct text unknown = { 0 };
 
 	json_array_foreach(json_object_get(answer, "drains"), i, item) {
-		if (!is_of_service(item, service))
+		if (!is_of_service(item, service) || (only_fails(item) && is_empty(item)))
 			continue;
 		add_drain(&now, item);
+		n_inactive += has_only_inactive(item);
 		n_long += kept_long(item);
 		n_silent += json_is_number(json_object_get(item, "silentSeconds"));
-		if (*member_text(item, "livenessUnknown") && n_unknown++ < UNKNOWN_SHOWN)
+		if (doubt_matters(item) && n_unknown++ < UNKNOWN_SHOWN)
 			text_add(&unknown, "%s %s: %s\n", member_text(item, "virtualServer"), member_text(item, "realServer"),
 				 member_text(item, "livenessUnknown"));
 	}
 	if (!now.cells.n && !options->no_headers)
 		text_add(ret, "no backend%s%s is draining\n", service ? " of " : "", service ? service : "");
 	put_table(&now, "", now_spare, options, ret);
+	if (n_inactive && !options->no_headers)
+		text_add(ret, "\n%zu with only inactive connections: the kernel counts a closed one for up to two more minutes\n",
+			 n_inactive);
 	if (n_silent && !options->no_headers)
 		text_add(ret, "\n%zu not answering any client: after --dead-drain-limit without an answer, a backend "
 			      "is deleted and its connections are reset\n", n_silent);
@@ -350,7 +401,7 @@ const struct command command_drains = {
 	.name = "drains",
 	.args = SCREEN_SERVICE_ARGS,
 	.max_args = 1,
-	.brief = "show draining backends, their connections, and how the last drains ended",
+	.brief = "show draining backends, and how the last drains ended",
 	.text = "Shows the real servers that drain. Such a server has weight 0 and gets no new connections. It is deleted as soon as the\n"
 		"kernel counts no connection on it. ACTIVE and INACTIVE show the connections when the drain began and now. LIMIT is the\n"
 		"time until it is deleted anyway. CHECK is the time between two counts. Below: how the last drains ended.\n"

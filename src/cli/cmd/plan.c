@@ -5,6 +5,8 @@
 #include "cli/plan_text.h"
 #include "core/doctor/doctor.h"
 #include "core/status/refusal.h"
+#include "daemon/node_settings.h"
+#include "kernel/sysctl.h"
 #include "options/config.h"
 #include "store/journal.h"
 #include "daemon/sources.h"
@@ -30,6 +32,7 @@ struct gathered {
 	bool partial;
 	bool wrong;     /* an annotation cannot be understood */
 	bool no_kernel; /* it cannot be read, so only the Services are checked */
+	bool no_scheduler;
 	size_t n_warnings;
 };
 
@@ -126,40 +129,74 @@ static bool is_read_already(const struct config *config)
 	return same;
 }
 
-static bool lacks_scheduler(const char *sched)
+/* cache: by name, because a look at the modules takes milliseconds. */
+static enum module_state find_scheduler(json_t *cache, const char *sched)
 {
-	CLEANUP(free_p) char *module = xfmt("ip_vs_%s", sched), *symbol = xfmt("ip_vs_%s_schedule", sched);
-	struct utsname host;
+	if (!json_object_get(cache, sched)) {
+		CLEANUP(free_p) char *module = xfmt("ip_vs_%s", sched), *symbol = xfmt("ip_vs_%s_schedule", sched);
+		struct utsname host = { .release = "" };
 
-	return uname(&host) == 0 && module_find("", host.release, module, symbol) == MODULE_MISSING;
+		(void)uname(&host);
+		(void)json_object_set_new(cache, sched, json_integer(module_find("", host.release, module, symbol)));
+	}
+	return (enum module_state)json_integer_value(json_object_get(cache, sched));
 }
 
-/* `run` finds that out by trying. */
-static void check_schedulers(struct dry_run_result *plan)
+/* A machine without IPVS is only used to check files, so it lacks none. */
+static bool lacks_scheduler(json_t *cache, const char *sched)
+{
+	return find_scheduler(cache, sched) == MODULE_MISSING && find_scheduler(cache, "rr") != MODULE_MISSING;
+}
+
+static bool is_no_scheduler(json_t *cache, const char *name)
+{
+	CLEANUP(free_p) char *unknown = sched_unknown(name);
+
+	return unknown && (find_scheduler(cache, name) == MODULE_MISSING || find_scheduler(cache, name) == MODULE_UNKNOWN);
+}
+
+/* `run` finds that out by trying. Returns false if it would not start, or if a file names a scheduler that does not exist. */
+static bool check_schedulers(const struct config *config, struct dry_run_result *plan)
 {
 	VEC(struct view_problem) all = { 0 };
-	json_t *lacks = json_object(); /* by name: a look at the modules takes milliseconds */
+	json_t *cache = json_object();
+	const bool starts = !is_no_scheduler(cache, config->sched) && !lacks_scheduler(cache, config->sched);
+	bool misspelt = false;
 
+	if (!starts)
+		say("`sluice run` would not start: this kernel has no scheduler %s (--ipvs-scheduler)", config->sched);
 	for (size_t i = 0; i < plan->n_problems; i++)
 		*vec_push(&all) = plan->problems[i];
-	for (size_t i = 0; i < plan->n_ops; i++) {
+	for (size_t i = 0; starts && i < plan->n_ops; i++) {
 		const struct op *op = &plan->ops[i].op;
 		struct view_problem problem = { .object = plan->ops[i].service };
+		const char *used = op->attrs.sched;
 
 		if (op->kind != OP_VS_ADD && op->kind != OP_VS_SET)
 			continue;
-		if (!json_object_get(lacks, op->attrs.sched))
-			(void)json_object_set_new(lacks, op->attrs.sched, json_boolean(lacks_scheduler(op->attrs.sched)));
-		if (!json_is_true(json_object_get(lacks, op->attrs.sched)))
+		misspelt = misspelt || (config->manifests && is_no_scheduler(cache, used));
+		while (used && lacks_scheduler(cache, used))
+			used = sched_fallback(used);
+		if (used == op->attrs.sched)
 			continue;
-		refusal_scheduler(&op->vs, op->attrs.sched, op->kind == OP_VS_SET ? "its present one" : NULL,
+		refusal_scheduler(&op->vs, op->attrs.sched, op->kind == OP_VS_SET ? "its present one" : used,
 				  plan->arena, &problem);
 		*vec_push(&all) = problem;
 	}
 	plan->problems = arena_dup(plan->arena, all.v, all.n * sizeof(*all.v));
 	plan->n_problems = all.n;
 	free(all.v);
-	json_decref(lacks);
+	json_decref(cache);
+	return starts && !misspelt;
+}
+
+static void on_sysctl(void *ctx, const struct sysctl_note *note)
+{
+	struct dry_run_result *plan = ctx;
+
+	*vec_push(&plan->sysctls) = (struct dry_run_sysctl){
+		note->key, arena_strdup(plan->arena, note->found), arena_strdup(plan->arena, note->wanted),
+	};
 }
 
 /* Takes found. warning: the kind of those that are no problem. */
@@ -215,7 +252,7 @@ static int print(const struct config *config, const struct gathered *gathered, c
 {
 	bool empty = config->manifests && !gathered->n_services && !plan->incomplete;
 	const bool unread = plan->incomplete || (config->manifests && gathered->wrong);
-	int code = unread ? EXIT_FAILED : EXIT_DONE, put_code, json_code = EXIT_DONE;
+	int code = unread || gathered->no_scheduler ? EXIT_FAILED : EXIT_DONE, put_code, json_code = EXIT_DONE;
 	const size_t n_warnings = gathered->n_warnings + plan->n_problems + empty;
 	struct text text = { 0 };
 
@@ -229,8 +266,8 @@ static int print(const struct config *config, const struct gathered *gathered, c
 	if (unread && config->manifests && is_read_already(config))
 		say("this plan is for a new start. The running sluice keeps the earlier version of what cannot be read, "
 		    "until the file is mended; it withdraws only a Service that is too large");
-	if (empty)
-		code = say_empty(config->manifests);
+	if (empty && say_empty(config->manifests) != EXIT_DONE)
+		code = EXIT_FAILED;
 	put_code = put_text(&text);
 	put_code = put_code ? put_code : json_code;
 	if (config->strict && n_warnings && code == EXIT_DONE) {
@@ -277,10 +314,11 @@ static int run(void *target, const char *const *args, size_t n)
 		r = dry_run_check_master(gathered.model, &err);
 	if (r == 0)
 		r = make(config, &gathered, &plan, &err);
-	if (r == 0 && !gathered.no_kernel && !lacks_scheduler("rr")) /* a machine without IPVS is only used to check files */
-		check_schedulers(&plan);
-	if (r == 0 && !gathered.no_kernel)
+	if (r == 0 && !gathered.no_kernel) {
+		gathered.no_scheduler = !check_schedulers(config, &plan);
 		check_node(&plan);
+		node_settings_preview(config, on_sysctl, &plan);
+	}
 	code = r < 0 ? say_failed(&err) : print(config, &gathered, &plan);
 	dry_run_result_fini(&plan);
 	model_free(gathered.model);
@@ -291,8 +329,8 @@ static int run(void *target, const char *const *args, size_t n)
 const struct command command_plan = {
 	.name = "plan",
 	.brief = "show what `run` would change in the kernel, and change nothing",
-	.text = "Compares the Services with this node's kernel, and shows the operations that `sluice run` would do now: first a summary by\n"
-		"kind, then each operation in order, and last the number of connections that would be cut. Changes nothing, and does not\n"
+	.text = "Compares the Services with this node's kernel, and shows the operations that `sluice run` would do now: first the\n"
+		"sysctls, then each operation in order, and last the number of connections that would be cut. Changes nothing, and does not\n"
 		"need a running sluice. Needs root to read IPVS. It takes all options of `sluice run`; these matter here:",
 	.options = { .rows = config_rows, .groups = config_groups, .only = CONFIG_PLAN },
 	.parse = config_parse,

@@ -1,8 +1,10 @@
 /* `sluice probe`: the daemon's health as an exit code, for the probes of a pod. */
 #include "cli/cmd/commands.h"
 
+#include "base/mono.h"
 #include "cli/client.h"
 #include "cli/screen.h"
+#include "cli/waiting.h"
 #include "core/model/types.h"
 #include "daemon/standby_file.h"
 #include "daemon/standby_verdict.h"
@@ -14,10 +16,11 @@
 #include <string.h>
 #include <sys/time.h>
 
+#define AGAIN_MS 200
 #define CONNECT_S 4 /* enough for a second try */
 
 struct probe_options {
-	const char *run_dir, *output;
+	const char *run_dir, *output, *timeout;
 };
 
 static int probe_connection(const char *target, struct err *err)
@@ -64,22 +67,39 @@ static int probe_sluice(const char *run_dir, const char *what, json_t **ret_stat
 	return r;
 }
 
+/* ret_state: as for probe_sluice(). -EINVAL: there is no such probe. */
+static int probe_once(const char *run_dir, const char *what, json_t **ret_state, struct err *err)
+{
+	int r;
+
+	if (strcmp(what, "ready") == 0 || strcmp(what, "live") == 0 || strcmp(what, "up") == 0)
+		return probe_sluice(run_dir, what, ret_state, err);
+	r = probe_connection(what, err);
+	*ret_state = json_pack("{s:s}", "state", r == 0 ? "connected" : "failed");
+	return r;
+}
+
 static int run(void *target, const char *const *args, size_t n)
 {
 	const struct probe_options *o = target;
 	const char *what = n ? args[0] : "";
 	struct text text = { 0 };
 	struct err err = { "" };
+	int64_t timeout_ms;
+	struct mono end;
 	json_t *state;
 	int r;
 
-	if (strcmp(what, "ready") == 0 || strcmp(what, "live") == 0 || strcmp(what, "up") == 0) {
-		r = probe_sluice(o->run_dir, what, &state, &err);
-	} else {
-		r = probe_connection(what, &err);
-		if (r == -EINVAL)
-			return say_usage("probe", "give what to ask: sluice probe ready|live|up|ADDR:PORT");
-		state = json_pack("{s:s}", "state", r == 0 ? "connected" : "failed");
+	if (!timeout_take("probe", o->timeout, &timeout_ms))
+		return EXIT_USAGE;
+	end = mono_after(mono_now(), timeout_ms);
+	while ((r = probe_once(o->run_dir, what, &state, &err)) < 0 && r != -EINVAL && !mono_reached(end, mono_now())) {
+		json_decref(state);
+		(void)usleep(AGAIN_MS * 1000);
+	}
+	if (r == -EINVAL) {
+		json_decref(state);
+		return say_usage("probe", "give what to ask: sluice probe ready|live|up|ADDR:PORT");
 	}
 	if (strcmp(o->output, "json") == 0) {
 		status_add_json(&text, JSON_COMPACT, json_incref(state));
@@ -94,6 +114,8 @@ static const struct option_row rows[] = {
 	  "run directory of the daemon to talk to" },
 	{ "output", 'o', OPTION_TEXT, 0, offsetof(struct probe_options, output), "FORMAT", "text", "text|json",
 	  "json: also print the state, for scripts" },
+	{ "timeout", 0, OPTION_TEXT, 0, offsetof(struct probe_options, timeout), "TIME", "0s", NULL,
+	  "keep asking for this long, silently, as after a start" },
 	{ 0 },
 };
 
@@ -101,7 +123,7 @@ const struct command command_probe = {
 	.name = "probe",
 	.args = "ready|live|up|ADDR:PORT",
 	.max_args = 1,
-	.brief = "tell by the exit code whether sluice serves, for the probes of a pod",
+	.brief = "tell by the exit code whether sluice serves",
 	.text = "live: sluice keeps up with changes, as for /livez. ready: and the kernel has had all Services since its start.\n"
 		"up: it is ready, or watches while kube-proxy serves. ADDR:PORT: a TCP connection from this node is accepted.\n"
 		"Exit code 0: yes; 1: no, with the reason. It asks at sluice's own socket, so it needs no health address.",

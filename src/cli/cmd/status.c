@@ -18,20 +18,24 @@
 static const struct table_column columns[] = {
 	{ "PROT", false }, { "ADDRESS:PORT", false }, { "SCHED", false },	       { "WEIGHT", true },
 	{ "ACTIVE", true }, { "INACTIVE", true },		{ "STATE", false },	       { "SERVICE:PORT", false },
-	{ "AT START", true }, { "LIMIT", true }, { "VERDICT", false }, /* of a drain; wide */
+	{ "AT START", true }, { "LIMIT", true }, /* of a drain; wide */
 };
 #define SERVERS_KEY "realServers"
 #define NARROW 8 /* columns */
 #define STATE_COLUMN 6
 
 /* Columns to drop if the terminal is too narrow, first one first. */
-static const char *const spare[] = { "VERDICT", "LIMIT", "SCHED", "AT START", "WEIGHT", "INACTIVE", NULL };
+static const char *const spare[] = { "LIMIT", "SCHED", "AT START", "WEIGHT", "INACTIVE", NULL };
+
+/* The last line counts a real server under the first of these words that its STATE has. */
+static const char *const counted_states[] = { "draining", "drained", "failing", "ejected", "suspect" };
 
 /* What is being drawn, and the numbers for the last line. */
 struct picture {
 	const json_t *answer;
 	json_t *drains; /* by drain_key(); owned */
-	size_t vs, refusing, rs, draining, ejected;
+	size_t vs, refusing, failing, rs;
+	size_t rs_states[ARRAY_SIZE(counted_states)];
 	const json_t *multiplied; /* the first virtual server with a weightFactor; NULL: none */
 	bool more_multiplied;     /* of other Services */
 };
@@ -94,6 +98,16 @@ static bool repeats_note(const json_t *rs, const json_t *before)
 	       json_equal(standing, json_object_get(before, "standing"));
 }
 
+static void count_rs(struct picture *p, const char *state)
+{
+	p->rs++;
+	for (size_t i = 0; i < ARRAY_SIZE(counted_states); i++)
+		if (memmem(state, strcspn(state, ":"), counted_states[i], strlen(counted_states[i]))) {
+			p->rs_states[i]++;
+			return;
+		}
+}
+
 /* before: the real server in the row above; NULL: none. */
 static void add_rs(struct table *table, struct picture *p, const json_t *vs, const json_t *rs, const json_t *before)
 {
@@ -102,19 +116,17 @@ static void add_rs(struct table *table, struct picture *p, const json_t *vs, con
 	char where[80], weight[24], active[24], inactive[24], then[24] = "", limit[SPAN_TEXT];
 	CLEANUP(text_fini) struct text state = { 0 };
 
-	p->rs++;
-	p->draining += drains;
-	p->ejected += json_object_get(rs, "ejected") != NULL;
 	if (repeats_note(rs, before))
 		text_add(&state, "%s", member_text(json_object_get(rs, "standing"), "state"));
 	else
 		add_standing(rs, &state);
+	count_rs(p, text_str(&state));
 	if (start)
 		(void)number(then, member_number(start, "active") + member_number(start, "inactive"));
 	table_row(table, (const char *[]){ "  ->", endpoint(rs, where), member_text(rs, "forwarding"), number(weight, member_number(rs, "weight")),
 					   number(active, member_number(rs, "activeConnections")),
 					   number(inactive, member_number(rs, "inactiveConnections")), text_str(&state), NULL, then,
-					   seconds_format(json_object_get(drain, "limitSecondsLeft"), limit), member_text(drain, "verdict") });
+					   seconds_format(json_object_get(drain, "limitSecondsLeft"), limit) });
 }
 
 static void add_vs(struct table *table, struct picture *p, const json_t *vs)
@@ -138,8 +150,9 @@ static void add_vs(struct table *table, struct picture *p, const json_t *vs)
 		p->more_multiplied = p->more_multiplied || strcmp(service, member_text(p->multiplied, "service")) != 0;
 	}
 	p->refusing += strcmp(member_text(vs, "state"), "refusing") == 0;
+	p->failing += strcmp(member_text(vs, "state"), "failing") == 0;
 	table_row(table, (const char *[]){ member_text(vs, "protocol"), endpoint(vs, where), member_text(vs, "scheduler"), NULL,
-					   number(active_text, active), number(inactive_text, inactive), member_text(vs, "state"), name, NULL, NULL, NULL });
+					   number(active_text, active), number(inactive_text, inactive), member_text(vs, "state"), name, NULL, NULL });
 	json_array_foreach(servers, i, rs)
 		add_rs(table, p, vs, rs, i ? json_array_get(servers, i - 1) : NULL);
 	json_decref(servers);
@@ -156,7 +169,8 @@ static bool is_failing(const json_t *vs)
 {
 	const char *state = member_text(vs, "state");
 
-	return strcmp(state, "foreign") == 0 || (strcmp(state, "refusing") == 0 && strcmp(member_text(vs, "reason"), "NoLocalEndpoint") != 0);
+	return strcmp(state, "foreign") == 0 || strcmp(state, "failing") == 0 ||
+	       (strcmp(state, "refusing") == 0 && strcmp(member_text(vs, "reason"), "NoLocalEndpoint") != 0);
 }
 
 static int by_service(const void *a, const void *b)
@@ -254,11 +268,15 @@ static void add_summary(const struct picture *p, struct text *ret)
 
 	text_add(ret, "\n");
 	count(ret, p->vs, "virtual server", "virtual servers");
-	text_add(ret, p->refusing ? " (%zu refusing), " : ", ", p->refusing);
-	count(ret, p->rs, "real server, ", "real servers, ");
-	text_add(ret, "%zu draining", p->draining);
-	if (p->ejected)
-		text_add(ret, ", %zu ejected", p->ejected);
+	if (p->refusing && p->failing)
+		text_add(ret, " (%zu refusing, %zu failing)", p->refusing, p->failing);
+	else if (p->refusing || p->failing)
+		text_add(ret, " (%zu %s)", p->refusing + p->failing, p->refusing ? "refusing" : "failing");
+	text_add(ret, ", ");
+	count(ret, p->rs, "real server", "real servers");
+	for (size_t i = 0; i < ARRAY_SIZE(counted_states); i++)
+		if (p->rs_states[i])
+			text_add(ret, ", %zu %s", p->rs_states[i], counted_states[i]);
 	if (*seconds_format(json_object_get(p->answer, "auditAgeSeconds"), age))
 		text_add(ret, "; compared with the kernel %s ago", age);
 	text_add(ret, "\n");
@@ -362,8 +380,8 @@ static int run_brief(const struct screen_options *options, const char *service)
 	if (!summary)
 		say("the running sluice has an older version: restart it, or use `sluice status` without --brief");
 	json_decref(answer);
-	screen_paint(&text);
-	code = put_text(&text);
+	code = strcmp(options->output, "json") == 0 ? put(text_str(&text)) : screen_put(&text);
+	text_fini(&text);
 	return code ? code : ok ? EXIT_DONE : EXIT_FAILED;
 }
 
@@ -419,7 +437,7 @@ const struct command command_status = {
 	.name = "status",
 	.args = SCREEN_SERVICE_ARGS,
 	.max_args = 1,
-	.brief = "show virtual servers, real servers, weights, connections and drains",
+	.brief = "show Services, their backends and connections, and any problem",
 	.text = "Shows the virtual servers that sluice has in this node's kernel, and their real servers, like ipvsadm: weight, active and\n"
 		"inactive connections. With a name or an address: only those of that Service. The first line says whether something\n"
 		"is wrong, and what.",

@@ -274,7 +274,7 @@ const struct command command_traffic = {
 	.name = "traffic",
 	.args = SCREEN_SERVICE_ARGS,
 	.max_args = 1,
-	.brief = "show connections and bytes a second and in total, the busiest first",
+	.brief = "show connections and bytes, the busiest Service first",
 	.text = "Shows new connections and bytes of each virtual server, a second and in total, as `ipvsadm --rate` and `--stats` do: IN is to\n"
 		"the backends, OUT is back to the clients. With a name or an address: of that Service and each of its backends. The kernel updates\n"
 		"the numbers every two seconds.",

@@ -4,6 +4,7 @@
 #include "cli/doctor_text.h"
 #include "cli/screen.h"
 #include "cli/table.h"
+#include "cli/wrap.h"
 #include "core/status/trace.h"
 #include "kernel/inspect/host_info.h"
 #include "serve/status_json.h"
@@ -36,7 +37,7 @@ static void draw_way(const json_t *trace, size_t width, struct text *ret)
 	text_add_wrapped(ret, member_text(trace, "why"), strlen(end), width ? width : SIZE_MAX);
 	text_add(ret, "\n%s", *advice ? "-> " : "");
 	if (*advice) {
-		text_add_wrapped(ret, advice, 3, width ? width : SIZE_MAX);
+		wrap_sentence(ret, advice, 3, width);
 		text_add(ret, "\n");
 	}
 }
@@ -67,7 +68,7 @@ static void draw_item(const json_t *answer, const char **title, const char *obje
 	if (!advice || !*advice)
 		return;
 	text_add(ret, "  -> ");
-	text_add_wrapped(ret, advice, 5, width);
+	wrap_sentence(ret, advice, 5, width);
 	text_add(ret, "\n");
 }
 
@@ -86,12 +87,16 @@ static bool draw(const json_t *answer, const struct findings *found, struct text
 		dropped = dropped || strcmp(member_text(item, "end"), trace_end_word(TRACE_DROPPED)) == 0;
 	}
 	json_array_foreach(json_object_get(answer, "problems"), i, item)
-		draw_item(answer, &title, member_text(item, "object"), member_text(item, "text"), member_text(item, "advice"), ret);
+		if (!json_is_true(json_object_get(item, "repeats")))
+			draw_item(answer, &title, member_text(item, "object"), member_text(item, "text"),
+				  member_text(item, "advice"), ret);
 	title = "\nProblems of this node that may prevent it (sluice doctor):\n";
 	for (i = 0; i < found->rows.n; i++)
 		draw_item(answer, &title, found->rows.v[i].entry, found->rows.v[i].found, found->rows.v[i].advice, ret);
 	if (!found->rows.n && !dropped)
 		text_add(ret, "\nNo other program on this node is known to prevent it (sluice doctor).\n");
+	if (served && doctor_count(found, DOCTOR_PROBLEM))
+		text_add(ret, "\nsluice serves it, but these problems may keep connections from its backends.\n");
 	return served;
 }
 
@@ -129,6 +134,9 @@ static void find_node_problems(const char *run_dir, const struct ip *client, con
 	json_array_foreach(traces, i, trace)
 		add_service(trace, &host_info);
 	doctor_problems(run_dir, &host_info, ret);
+	for (size_t k = 0; k < ret->rows.n; k++)
+		if (ret->rows.v[k].id && strcmp(ret->rows.v[k].id, FINDING_NAT_IGNORED) == 0)
+			ret->rows.v[k].level = DOCTOR_WARNING; /* the rule suffers, not the Service */
 	if (host_info.services.n)
 		judge_services(&host_info, ret);
 	host_info_fini(&host_info);
@@ -187,7 +195,7 @@ const struct command command_why = {
 	.name = "why",
 	.args = "ADDR[:PORT]|[NAMESPACE/]NAME",
 	.max_args = 1,
-	.brief = "follow a client's connection to a Service, and say where it ends and what to do",
+	.brief = "follow a connection to a Service, and say where it ends",
 	.text = "Says what happens on this node to a new connection to an address or a Service: address, source ranges, packet filter, virtual\n"
 		"server, backends and source address, and what other programs may do to it. Only reads, and sends no packet. Exit code 1\n"
 		"if a connection does not reach a backend, or if the node has a problem that may prevent it.",

@@ -48,7 +48,10 @@ static void judge_release(const struct host_info *host_info, struct findings *re
 /* A trial that works outweighs the search for modules, which can miss those that are built in. */
 static void judge_second_try(const struct host_info_features *features, struct findings *ret)
 {
-	if (features->second_try == TRIAL_WORKS)
+	if (features->no_reports)
+		add(ret, DOCTOR_WARNING, "second try", "this kernel lacks CONFIG_NETFILTER_NETLINK_GLUE_CT or nf_conntrack_netlink",
+		    "boot a kernel that has both, or do without it: sluice run --second-try=off");
+	else if (features->second_try == TRIAL_WORKS)
 		add(ret, DOCTOR_OK, "second try", "the kernel accepts its rules", NULL);
 	else if (*features->missing || features->second_try == TRIAL_FAILS)
 		findings_add(ret, DOCTOR_WARNING, xstrdup("second try"),
@@ -59,7 +62,12 @@ static void judge_second_try(const struct host_info_features *features, struct f
 
 static void judge_privileges(const struct host_info *host_info, struct findings *ret)
 {
-	if (host_info->net_admin)
+	const char *uid_map = host_info->texts[TEXT_UID_MAP];
+
+	if (uid_map && !strstr(uid_map, " 4294967295")) /* the initial user namespace has all ids */
+		add(ret, DOCTOR_PROBLEM, "privileges", "this is a user namespace, where the kernel does not allow IPVS",
+		    "run sluice as the machine's root, not in a rootless container");
+	else if (host_info->net_admin)
 		add(ret, DOCTOR_OK, "privileges", "CAP_NET_ADMIN", NULL);
 	else
 		add(ret, DOCTOR_PROBLEM, "privileges", "CAP_NET_ADMIN is missing", "run sluice as root, or add this capability to the container");
@@ -128,6 +136,9 @@ static void judge_modules(const struct host_info *host_info, struct findings *re
 	add_modules_there(host_info, ret);
 	for (size_t i = 0; i < MODULE_COUNT; i++)
 		judge_module(host_info, &host_info->modules[i], ret);
+	if (host_info->lacks_ftp_helper)
+		add(ret, DOCTOR_NOTE, "FTP", "a Service has port 21, but ip_vs_ftp is not loaded: passive transfers may fail",
+		    "give the Service sessionAffinity: ClientIP, or: modprobe ip_vs_ftp");
 }
 
 static void judge_scheduler(const struct host_info *host_info, struct findings *ret)
@@ -354,7 +365,7 @@ static void judge_arp(const struct host_info *host_info, struct findings *ret)
 	const char *ignore = host_info->texts[TEXT_ARP_IGNORE], *announce = host_info->texts[TEXT_ARP_ANNOUNCE];
 	bool strict = host_info_number(host_info, TEXT_ARP_IGNORE) == 1 && host_info_number(host_info, TEXT_ARP_ANNOUNCE) == 2;
 
-	if (!ignore || !announce)
+	if (!ignore || !announce || host_info->vrrp) /* a director has to answer for the addresses that it holds */
 		return;
 	findings_add(ret, strict ? DOCTOR_OK : DOCTOR_NOTE, xstrdup("ARP"),
 		     strict ? xstrdup("the node does not answer ARP requests for service addresses")
@@ -403,6 +414,8 @@ static void judge_managers(const struct host_info *host_info, const char *device
 
 static void judge_clock(const struct host_info *host_info, struct findings *ret)
 {
+	if (host_info->no_cluster)
+		return;
 	if (host_info->clock_unsynced)
 		add(ret, DOCTOR_NOTE, "clock", "not synchronized: if it is wrong, certificates of the API server seem expired or not yet valid",
 		    "run chrony or systemd-timesyncd; timedatectl shows the state");

@@ -67,6 +67,7 @@ void doctor_judge_neighbours(const struct host_info *host_info, struct findings 
 /* Only rules of other programs that redirect, drop or do not track connections to survey->services. */
 void doctor_judge_services(const struct host_info *host_info, struct findings *ret);
 /* Only nat rules of other programs that sluice's own chain keeps from connections to Services. */
+#define FINDING_NAT_IGNORED "NatRuleIgnored"
 void doctor_judge_lost_nat(const struct host_info *host_info, struct findings *ret);
 bool doctor_may_lose_nat(const struct foreign *foreign); /* false: there is none, whatever the Services are */
 /* Only rules of policy routing that IPVS would need to reach a backend. */

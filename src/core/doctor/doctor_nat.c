@@ -119,6 +119,7 @@ static void add_lost(const struct host_info *host_info, const struct foreign_rul
 		     xfmt("%smove it to a chain before sluice's: nft 'add table inet early; "
 			  "add chain inet early %s-early { type nat hook %s priority -110; }'",
 			  lost->path.names ? "" : "if it is meant for Services too, ", hook, hook));
+	findings_name(ret, FINDING_NAT_IGNORED);
 }
 
 void doctor_judge_lost_nat(const struct host_info *host_info, struct findings *ret)

@@ -7,6 +7,7 @@
 #define HOST_INFO_TEXTS(X)                                                     \
 	X(TEXT_RELEASE, "proc/sys/kernel/osrelease")                        \
 	X(TEXT_MODULES_DISABLED, "proc/sys/kernel/modules_disabled")        \
+	X(TEXT_UID_MAP, "proc/self/uid_map")                                \
 	X(TEXT_DROP_ENTRY, "proc/sys/net/ipv4/vs/drop_entry")               \
 	X(TEXT_DROP_PACKET, "proc/sys/net/ipv4/vs/drop_packet")             \
 	X(TEXT_SECURE_TCP, "proc/sys/net/ipv4/vs/secure_tcp")               \
@@ -56,6 +57,7 @@ struct host_info_module {
 enum trial { TRIAL_NOT_MADE, TRIAL_WORKS, TRIAL_FAILS };
 struct host_info_features {
 	enum trial nat, second_try;
+	bool no_reports;  /* the packet filter cannot report a packet with its connection */
 	char missing[64]; /* modules of the second try: "nft_limit, nft_log" */
 };
 
@@ -180,6 +182,8 @@ struct host_info {
 	bool untracked;          /* sluice runs with --connection-tracking=off */
 	bool net_admin;          /* this process has CAP_NET_ADMIN */
 	bool clock_unsynced;        /* the node's clock is not synchronized */
+	bool no_cluster, vrrp;   /* sluice needs no API server; it has --bind-mode=vrrp. Set by the caller */
+	bool lacks_ftp_helper;   /* a Service has FTP's port, and ip_vs_ftp is not loaded */
 	struct host_info_module modules[MODULE_COUNT];
 	struct host_info_features features;
 	VEC(struct host_info_sysctl) sysctls;

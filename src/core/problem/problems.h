@@ -20,6 +20,7 @@ struct problem {
 	char *subject; /* tells problems of one kind and object apart, such as a port; may be "" */
 	char *text;    /* one sentence. It may change while the problem lasts */
 	char *advice;  /* NULL: the text has it */
+	uint64_t cause; /* the same for problems that the same backends cause; 0: unknown. The producer sets it */
 	struct mono since;
 	/* Private */
 	bool raised, announced;

@@ -30,7 +30,7 @@ static void add_problems(const struct view *view, struct text *ret)
 	text_add(ret, "%s%s: %s", ret->n ? "; " : "", first->object, first->text);
 	if (first->age_ms >= PROBLEM_OLD_MS)
 		text_add(ret, " (for %s)", span_format(first->age_ms, span));
-	for (size_t i = 1; i < view->n_problems; i++) {
+	for (size_t i = 1; i < view->n_problems - view->n_repeats; i++) {
 		const struct view_problem *p = &view->problems[i];
 
 		if (p->file && !first->file && !mistake)

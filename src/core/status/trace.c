@@ -415,4 +415,5 @@ void trace_keep_problems(struct view *view)
 				break;
 			}
 	view->n_problems = n;
+	view_fold_problems(view);
 }

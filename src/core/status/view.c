@@ -50,6 +50,8 @@ static int by_rank(const void *pa, const void *pb)
 {
 	const struct view_problem *a = pa, *b = pb;
 
+	if (a->repeats != b->repeats)
+		return a->repeats - b->repeats;
 	if (rank_of(a) != rank_of(b))
 		return rank_of(a) - rank_of(b);
 	return a->age_ms != b->age_ms ? (a->age_ms < b->age_ms ? -1 : 1) : sentence_cmp(a, b);
@@ -103,7 +105,7 @@ void view_set_problems(struct view *view, const struct problems *problems, const
 		}
 		*vec_push(&all) = (struct view_problem){
 			p->kind, arena_strdup(view->arena, p->object), arena_strdup(view->arena, p->text),
-			arena_strdup(view->arena, p->advice), now.ms - p->since.ms, p->kind == PROBLEM_FILE,
+			arena_strdup(view->arena, p->advice), now.ms - p->since.ms, p->kind == PROBLEM_FILE, p->cause, false,
 		};
 	}
 	if (!all.n)
@@ -117,4 +119,56 @@ void view_set_problems(struct view *view, const struct problems *problems, const
 	}
 	qsort(view->problems, view->n_problems, sizeof(*all.v), by_rank);
 	free(all.v);
+}
+
+static int by_cause(const void *pa, const void *pb)
+{
+	const struct view_problem *a = pa, *b = pb;
+	const int by_object = strcmp(a->object, b->object);
+
+	if (a->cause != b->cause)
+		return a->cause < b->cause ? -1 : 1;
+	return by_object ? by_object : by_rank(a, b);
+}
+
+/* list: the n problems of one cause, sorted by_cause(). */
+static void fold_cause(struct view *view, struct view_problem *list, size_t n)
+{
+	CLEANUP(text_fini) struct text text = { 0 };
+	struct view_problem *worst = list;
+	size_t n_others = 0;
+
+	for (struct view_problem *p = list; p < list + n; p++)
+		if (by_rank(p, worst) < 0)
+			worst = p;
+	for (struct view_problem *p = list; p < list + n; p++) {
+		const bool first_of_service = p == list || strcmp(p[-1].object, p->object) != 0;
+
+		if (p == worst || (first_of_service && problem_is(p->kind, TRAIT_REFUSES)))
+			continue;
+		p->repeats = true;
+		view->n_repeats++;
+		if (first_of_service && !n_others++)
+			text_add(&text, "%s; this also affects %s", worst->text, p->object);
+	}
+	if (n_others > 1)
+		text_add(&text, " and %zu more", n_others - 1);
+	if (n_others)
+		worst->text = arena_strdup(view->arena, text.s);
+}
+
+void view_fold_problems(struct view *view)
+{
+	struct view_problem *all = view->problems;
+
+	if (view->n_problems < 2)
+		return;
+	qsort(all, view->n_problems, sizeof(*all), by_cause);
+	for (size_t i = 0, n; i < view->n_problems; i += n) {
+		for (n = 1; i + n < view->n_problems && all[i + n].cause == all[i].cause;)
+			n++;
+		if (all[i].cause)
+			fold_cause(view, &all[i], n);
+	}
+	qsort(all, view->n_problems, sizeof(*all), by_rank);
 }

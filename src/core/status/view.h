@@ -73,7 +73,7 @@ struct view_vs {
 	struct vs_attrs attrs;
 	const char *service;  /* "namespace/name" of the Service that wants it, or wanted it last; "": unknown */
 	const char *port_name;
-	const char *state;    /* vs_state_word() */
+	const char *state;    /* vs_state_word(); instead of "serving" also "standby" or "failing" */
 	const char *reason, *text; /* why it does not serve, as in struct view_problem; NULL: nothing is known to be wrong */
 	struct view_rs *rs;   /* those of the kernel, and the wanted ones that it lacks */
 	size_t n_rs;
@@ -140,6 +140,8 @@ struct view_problem {
 	const char *advice; /* what to do; NULL: text says it */
 	int64_t age_ms;     /* since sluice found it */
 	bool file;          /* it is, or is caused by, a mistake in a file */
+	uint64_t cause;     /* as in struct problem */
+	bool repeats;       /* an earlier one has the same cause, so only scripts get this one */
 };
 struct view_record {
 	int64_t age_ms;
@@ -183,6 +185,7 @@ struct view {
 	struct view_sync sync;
 	bool synced, partial;
 	bool totals_frozen;  /* as in struct ipvs_totals */
+	bool vrrp;           /* --bind-mode=vrrp */
 	bool large;          /* the whole table takes a while to send and to show */
 	uint64_t passes, ops, op_failures, drift_repairs;
 	uint64_t second_tries, ejections;
@@ -201,6 +204,7 @@ struct view {
 	size_t n_waits;
 	struct view_problem *problems;
 	size_t n_problems;             /* those of the node come first, then those that refuse connections */
+	size_t n_repeats;              /* the last ones: view_problem.repeats */
 	size_t n_problems_left_out;    /* the last ones, which the client has not asked for */
 	size_t n_refusing;             /* Services that refuse connections because of a problem */
 	const char *warning;           /* something may fail; NULL: none */
@@ -236,3 +240,6 @@ void view_free(struct view *view); /* NULL is fine */
 /* Sets the view's problems and warnings. In order: those of nodes, those that refuse connections, mistakes in files, others;
  * in each group the newest first. service: leave out those of other Services; may be NULL. */
 void view_set_problems(struct view *view, const struct problems *problems, const char *service, struct mono now);
+/* Leaves one problem for each cause in its place, with the other Services in its text, and moves the repeats to the end.
+ * A Service that refuses connections keeps a problem of its own. */
+void view_fold_problems(struct view *view);

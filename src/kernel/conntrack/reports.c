@@ -42,6 +42,20 @@ int reports_open(struct reports *reports, struct err *err)
 	return 0;
 }
 
+/* nfulnl_recv_config() checks the flags before it finds that the group is not bound. */
+bool reports_are_unsupported(struct nl_sock *nl)
+{
+	const struct nfgenmsg head = { .version = NFNETLINK_V0, .res_id = htons(REPORT_GROUP) };
+	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
+	struct nlmsghdr *nlh = nl_batch_put(&ask, NFNL_SUBSYS_ULOG << 8 | NFULNL_MSG_CONFIG, NLM_F_ACK, &head, sizeof(head), 64);
+	int code = 0;
+
+	mnl_attr_put_u16(nlh, NFULA_CFG_FLAGS, htons(NFULNL_CFG_F_CONNTRACK));
+	nl_batch_end(&ask, nlh);
+	nl_apply(nl, &ask, 1, &code);
+	return code == -EOPNOTSUPP;
+}
+
 void reports_close(struct reports *reports)
 {
 	nl_close(&reports->nl);

@@ -9,6 +9,8 @@ struct reports {
 
 /* Fails if the kernel cannot do it, or another program listens to REPORT_GROUP. owned: reports_close(), also after a failure. */
 MUST_CHECK int reports_open(struct reports *reports, struct err *err);
+/* Would reports_open() fail for lack of a kernel feature? Binds nothing, but may load modules. nl: NETLINK_NETFILTER. */
+bool reports_are_unsupported(struct nl_sock *nl);
 void reports_close(struct reports *reports);
 /* Does not block. Reports that were lost come again, with the next connection that fails. */
 void reports_read(struct reports *reports, void (*each)(void *ctx, const struct report *report), void *ctx);

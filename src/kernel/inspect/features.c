@@ -1,6 +1,7 @@
 /* Makes the trials of kernel/filter for `sluice doctor`. */
 #include "kernel/inspect/features.h"
 
+#include "kernel/conntrack/reports.h"
 #include "kernel/filter/filter.h"
 #include "kernel/linux/linux.h"
 #include "kernel/module.h"
@@ -38,6 +39,9 @@ static void try_second_try(struct filter *filter, const char *release, struct ho
 	}
 	if (filter && !loads)
 		ret->second_try = filter_try_second_try(filter, &err) < 0 ? TRIAL_FAILS : TRIAL_WORKS;
+	if (filter && ret->second_try == TRIAL_WORKS &&
+	    !would_load(module_find("", release, "nf_conntrack_netlink", "ctnetlink_dump_table")))
+		ret->no_reports = reports_are_unsupported(&filter->nl);
 }
 
 void features_try(const char *release, struct host_info_features *ret)

@@ -319,6 +319,14 @@ static bool is_clock_unsynced(void)
 	return adjtimex(&clock) >= 0 && (clock.status & STA_UNSYNC);
 }
 
+static bool lacks_ftp_helper(const struct host_info *host_info)
+{
+	for (size_t i = 0; i < host_info->services.n; i++)
+		if (host_info->services.v[i].proto == PROTO_TCP && host_info->services.v[i].port == IPPORT_FTP)
+			return !module_present("ip_vs_ftp", "ip_vs_ftp_out");
+	return false;
+}
+
 void host_info_read(const struct host_info_options *options, struct host_info *ret)
 {
 	bool catch_alls;
@@ -337,6 +345,7 @@ void host_info_read(const struct host_info_options *options, struct host_info *r
 	read_foreign(ret);
 	read_legacy(SIZE_MAX, ret);
 	read_proxy_services(ret);
+	ret->lacks_ftp_helper = lacks_ftp_helper(ret);
 	ways_read(options->device, ret);
 	ways_find_node_ports(options->device, ret);
 	read_bridge(ret);

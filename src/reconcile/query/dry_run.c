@@ -17,15 +17,35 @@ static uint32_t connections(const struct op *op, const struct seen_vs *vs)
 	return sum;
 }
 
+#define WALKS_MAX 32 /* of conntrack, one for each real server that would be cut */
+
+/* IPVS counts closed connections as inactive, like half-closed ones. Only conntrack tells them apart. */
+static uint32_t count_closed(const struct reconcile *r, const struct op *op, const struct seen_vs *vs, size_t *walks)
+{
+	const struct seen_rs *rs = vs && dry_run_cuts(op) && op->vs.proto == PROTO_TCP ? seen_rs_find(vs, &op->rs) : NULL;
+	CLEANUP(kernel_flows_fini) struct kernel_flows flows = { 0 };
+	uint32_t closed;
+
+	if (!rs || !rs->inactive || ++*walks > WALKS_MAX)
+		return 0;
+	if (r->kernel->v->list_flows(r->kernel, &op->vs, &op->rs, 0, &flows, NULL) < 0)
+		return 0;
+	closed = flows.n[FLOW_TIME_WAIT] + flows.n[FLOW_CLOSE];
+	return closed < rs->inactive ? closed : rs->inactive;
+}
+
 static void take_ops(struct reconcile *r, struct dry_run_result *ret)
 {
+	size_t walks = 0;
+
 	ret->ops = arena_alloc(ret->arena, r->pass.plan.ops.n * sizeof(*ret->ops));
 	for (size_t i = 0; i < r->pass.plan.ops.n; i++) {
 		const struct op *op = &r->pass.plan.ops.v[i];
 		struct seen_vs *vs = op->vs.proto ? observed_vs(&r->observed, &op->vs) : NULL;
 
 		ret->ops[ret->n_ops++] = (struct dry_run_op){
-			*op, connections(op, vs), arena_strdup(ret->arena, vs && vs->service ? vs->service : ""),
+			*op, connections(op, vs) - count_closed(r, op, vs, &walks),
+			arena_strdup(ret->arena, vs && vs->service ? vs->service : ""),
 		};
 	}
 }
@@ -189,6 +209,7 @@ void dry_run_result_fini(struct dry_run_result *result)
 {
 	arena_free(result->arena);
 	free(result->catch_alls.list.v);
+	free(result->sysctls.v);
 	*result = (struct dry_run_result){ 0 };
 }
 

@@ -11,6 +11,12 @@ struct dry_run_op {
 	uint32_t connections; /* active and inactive ones of its real server, or of all real servers of its virtual server; 0 for addresses */
 	const char *service;  /* "namespace/name" of its Service; "": unknown */
 };
+/* Does it delete a real server, or lead to that at once? Then dry_run_op.connections leaves out those known to be closed. */
+static inline bool dry_run_cuts(const struct op *op)
+{
+	return op->kind == OP_RS_DEL || (op->kind == OP_RS_ZERO && op->why == CAUSE_SUPERSEDED);
+}
+
 struct dry_run_rs {
 	struct rs_key key;
 	struct rs_attrs attrs;
@@ -30,6 +36,10 @@ struct dry_run_check {
 	struct check check;
 	bool first; /* a new backend has to pass it first */
 };
+struct dry_run_sysctl {
+	const char *key, *found, *wanted; /* found "": its module is not loaded yet */
+};
+
 struct dry_run_result {
 	struct arena *arena; /* owns everything */
 	struct dry_run_op *ops;
@@ -47,6 +57,7 @@ struct dry_run_result {
 	bool checks_off;              /* the daemon would not make them (--health-checks) */
 	struct catch_alls catch_alls; /* in the kernel */
 	struct policy_gaps policy_gaps;
+	VEC(struct dry_run_sysctl) sysctls; /* added by the caller */
 	bool incomplete; /* some objects could not be read */
 };
 

@@ -86,11 +86,16 @@ static void count_now(const struct reconcile *r, struct view_vs *vs)
 	}
 }
 
-static const char *state_word(const struct reconcile *r, const struct seen_vs *vs, const struct wanted_vs *w)
+static const char *state_word(const struct reconcile *r, const struct seen_vs *vs, const struct wanted_vs *w,
+			      const struct vs_problems *problems)
 {
 	const enum vs_state state = pass_vs_state(r, vs, w);
 
-	return state == VS_SERVING && w && w->role >= ROLE_STANDBY ? "standby" : vs_state_word(state);
+	if (state == VS_SERVING && w && w->role >= ROLE_STANDBY)
+		return "standby";
+	if (state == VS_SERVING && (vs_problems_find(problems, PROBLEM_NONE_ANSWERS) || vs_problems_find(problems, PROBLEM_ALL_FAIL)))
+		return "failing";
+	return vs_state_word(state);
 }
 
 static void add_vss(const struct reconcile *r, struct view *view, const struct view_query *ask)
@@ -116,12 +121,12 @@ static void add_vss(const struct reconcile *r, struct view *view, const struct v
 			.attrs = vs->present || !w ? vs->attrs : w->attrs,
 			.service = keep(view, service),
 			.port_name = keep(view, w ? w->port_name : ""),
-			.state = state_word(r, vs, w),
 			.weight_factor = weight_factor(r, w, service),
 		};
 		problems.n = 0;
 		if (w && (!vs->served || w->inside_only || causes))
 			problems_of_vs(r, vs, w, service, view->arena, &problems);
+		out->state = state_word(r, vs, w, &problems);
 		if (problems.n) {
 			out->reason = problem_info(problems.v[0].kind)->reason;
 			out->text = problems.v[0].text;
@@ -265,6 +270,7 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_query *
 	view->source.trouble_ms = -1; /* the caller knows the state of the source */
 	view->synced = r->lists.complete;
 	view->partial = pass_in_doubt(r);
+	view->vrrp = r->options.facts.vrrp;
 	view->large = r->observed.vss.n >= LARGE_VSS;
 	view->passes = r->counters.passes;
 	view->ops = counters_ops(&r->counters, OP_DONE) + counters_ops(&r->counters, OP_FAILED);
@@ -299,6 +305,7 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_query *
 	operator_view(r, view);
 	if (!ask || !ask->no_problems)
 		view_set_problems(view, &r->problems, ask ? ask->service : NULL, now);
+	view_fold_problems(view);
 	if (!view->warning && !view->n_problems && !wanted_n_keys(r->wanted) && reconcile_ready(r) && !pass_in_doubt(r))
 		view->warning = "no Service with an address is defined, so nothing is served";
 	view->unclaimed = arena_alloc(arena, UNCLAIMED_SHOWN * sizeof(*view->unclaimed));

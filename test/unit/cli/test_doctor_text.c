@@ -29,17 +29,22 @@ static void long_lines_are_cut_at_blanks(void **state)
 	findings_fini(&findings);
 }
 
-static void a_word_without_end_is_cut_anywhere(void **state)
+#define COMMAND "nft 'add table inet early; add chain inet early in { type nat hook prerouting priority -110; }'"
+
+static void a_long_command_can_be_pasted(void **state)
 {
 	struct findings findings = { 0 };
 	struct text text = { 0 };
-	char *word = xzalloc(301);
 
-	memset(word, 'x', 300);
-	findings_add(&findings, DOCTOR_WARNING, xstrdup("w"), word, NULL);
-	doctor_text(&findings, 100, &text);
-	for (const char *line = text_str(&text); *line; line += strcspn(line, "\n") + 1)
-		assert_true(strcspn(line, "\n") <= 100);
+	findings_add(&findings, DOCTOR_WARNING, xstrdup("rule"), xstrdup("is late"),
+		     xstrdup("move it: " COMMAND "; then ask once more, as root and on this node, with the command `sluice doctor`"));
+	doctor_text(&findings, 80, &text);
+	assert_string_equal(text_str(&text), "warning  rule: is late\n"
+					     "         -> move it:\n"
+					     "            " COMMAND ";\n"
+					     "            then ask once more, as root and on this node, with the command\n"
+					     "            `sluice doctor`\n"
+					     "\n0 problems, 1 warning\n");
 	text_fini(&text);
 	findings_fini(&findings);
 }
@@ -61,7 +66,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(long_lines_are_cut_at_blanks),
-		cmocka_unit_test(a_word_without_end_is_cut_anywhere),
+		cmocka_unit_test(a_long_command_can_be_pasted),
 		cmocka_unit_test(json_has_it_all),
 	};
 

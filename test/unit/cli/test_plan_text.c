@@ -7,6 +7,9 @@
 
 #define VS "10.96.0.10:80/tcp"
 #define RS "10.1.0.5:8080"
+#define HEAD    "SERVICE      ADDRESS            CHANGE\n"
+#define OF_NODE "-            10.96.0.10         "
+#define OF_WEB  "default/web  10.96.0.10:80/tcp  "
 
 static struct dry_run_op planned(enum op_kind kind, const char *vs, const char *rs, uint32_t connections)
 {
@@ -67,36 +70,35 @@ static void each_operation_is_a_line(void **state)
 	};
 
 	expect_text(ops, ARRAY_SIZE(ops),
-		"guard     1  packet filter: refuse connections to service addresses, except to Services\n"
-		"addr-add  1  addresses become local\n"
-		"vs-add    1  new virtual servers\n"
-		"vs-set    1  virtual servers get another scheduler or affinity; their connections stay\n"
-		"rs-add    1  new real servers\n"
-		"rs-raise  1  real servers are changed in place: weight, or way of forwarding\n"
-		"serve     1  packet filter: accept new connections to Services\n"
-		"unserve   1  packet filter: refuse new connections to Services; open ones stay\n"
-		"rs-zero   1  real servers drain: no new connections; open ones stay\n"
-		"rs-del    2  real servers are deleted with their connections\n"
-		"vs-del    1  virtual servers are deleted\n"
-		"addr-del  1  addresses are removed from this node\n"
-		"unguard   1  packet filter: stop refusing connections to former service addresses\n"
-		"\n"
-		"guard     10.96.0.10                                     nft add element inet sluice ipvs-ips { 10.96.0.10 }: connections to ports without a Service are refused\n"
-		"addr-add  10.96.0.10                                     becomes an address of this node\n"
-		"vs-add    10.96.0.10:80/tcp                 default/web  rr\n"
-		"vs-set    10.96.0.10:80/tcp                 default/web  4 connections stay; now rr, persistent 10800s\n"
-		"rs-add    10.96.0.10:80/tcp  10.1.0.5:8080  default/web  weight 1\n"
-		"rs-raise  10.96.0.10:80/tcp  10.1.0.5:8080  default/web  1 connection stays; weight 1\n"
-		"serve     10.96.0.10:80/tcp                 default/web  nft add element inet sluice cluster-ip { 10.96.0.10 . tcp . 80 }: new connections are accepted\n"
-		"unserve   10.96.0.10:80/tcp                 default/web  nft delete element inet sluice cluster-ip { 10.96.0.10 . tcp . 80 }: 4 connections stay; new ones are refused\n"
-		"rs-zero   10.96.0.10:80/tcp  10.1.0.5:8080  default/web  3 connections (drains; deleted when the kernel counts none)\n"
-		"rs-del    10.96.0.10:80/tcp  10.1.0.5:8080  default/web  0 connections\n"
-		"rs-del    10.96.0.10:80/tcp  10.1.0.5:8080  default/web  2 connections cut\n"
-		"vs-del    10.96.0.10:80/tcp                 default/web  0 connections\n"
-		"addr-del  10.96.0.10                                     is removed from this node\n"
-		"unguard   10.96.0.10                                     nft delete element inet sluice ipvs-ips { 10.96.0.10 }: connections are no longer refused\n"
+		HEAD
+		OF_NODE "refuse connections to ports without a Service\n"
+		OF_NODE "add this address to the node\n"
+		OF_WEB "add virtual server: scheduler rr\n"
+		OF_WEB "change virtual server: 4 connections stay; scheduler rr, persistent 10800s\n"
+		OF_WEB "add backend 10.1.0.5:8080: weight 1\n"
+		OF_WEB "change backend 10.1.0.5:8080: 1 connection stays; weight 1\n"
+		OF_WEB "accept new connections\n"
+		OF_WEB "refuse new connections: 4 connections stay\n"
+		OF_WEB "drain backend 10.1.0.5:8080: 3 connections left\n"
+		OF_WEB "delete backend 10.1.0.5:8080: 0 connections cut\n"
+		OF_WEB "delete backend 10.1.0.5:8080: 2 connections cut\n"
+		OF_WEB "delete virtual server\n"
+		OF_NODE "remove this address from the node\n"
+		OF_NODE "stop refusing connections\n"
 		"\n"
 		"14 operations, 2 live connections cut\n");
+}
+
+static void a_long_plan_ends_with_totals(void **state)
+{
+	struct dry_run_op ops[30];
+	struct text text = { 0 };
+
+	for (size_t i = 0; i < ARRAY_SIZE(ops); i++)
+		ops[i] = planned(OP_RS_ADD, VS, RS, 0);
+	plan_text(&(struct dry_run_result){ .ops = ops, .n_ops = ARRAY_SIZE(ops) }, 0, &text);
+	assert_non_null(strstr(text_str(&text), "TOTAL  CHANGE\n   30  new real servers\n\n30 operations"));
+	text_fini(&text);
 }
 
 /* A drain keeps them. */
@@ -105,11 +107,9 @@ static void what_drains_is_not_cut(void **state)
 	struct dry_run_op ops[] = { planned(OP_UNSERVE, VS, NULL, 1), planned(OP_RS_ZERO, VS, RS, 1) };
 
 	expect_text(ops, ARRAY_SIZE(ops),
-		"unserve  1  packet filter: refuse new connections to Services; open ones stay\n"
-		"rs-zero  1  real servers drain: no new connections; open ones stay\n"
-		"\n"
-		"unserve  10.96.0.10:80/tcp                 default/web  nft delete element inet sluice cluster-ip { 10.96.0.10 . tcp . 80 }: 1 connection stays; new ones are refused\n"
-		"rs-zero  10.96.0.10:80/tcp  10.1.0.5:8080  default/web  1 connection (drains; deleted when the kernel counts none)\n"
+		HEAD
+		OF_WEB "refuse new connections: 1 connection stays\n"
+		OF_WEB "drain backend 10.1.0.5:8080: 1 connection left\n"
 		"\n"
 		"2 operations, 0 live connections cut\n");
 }
@@ -121,9 +121,8 @@ static void what_is_replaced_is_cut(void **state)
 
 	ops[0].op.why = CAUSE_SUPERSEDED;
 	expect_text(ops, ARRAY_SIZE(ops),
-		"rs-zero  1  real servers get no new connections; some lose the open ones, see below\n"
-		"\n"
-		"rs-zero  10.96.0.10:80/tcp  10.1.0.5:8080  default/web  3 connections cut: it is deleted and added again for another pod\n"
+		HEAD
+		OF_WEB "replace backend 10.1.0.5:8080: 3 connections cut, because another pod has its address\n"
 		"\n"
 		"1 operation, 3 live connections cut\n");
 }
@@ -137,10 +136,9 @@ static void a_new_way_keeps_connections(void **state)
 	ops[1].op.why = CAUSE_TUNNEL;
 	ops[1].op.rs_attrs.forwarding = (struct forwarding){ FORWARD_GUE, 0, 6080 };
 	expect_text(ops, ARRAY_SIZE(ops),
-		"rs-raise  2  real servers are changed in place: weight, or way of forwarding\n"
-		"\n"
-		"rs-raise  10.96.0.10:80/tcp  10.1.0.5:8080  default/web  3 connections stay; new ones: ipip\n"
-		"rs-raise  10.96.0.10:80/tcp  10.1.0.5:8080  default/web  1 connection moves to the new tunnel at once; weight 1, gue:6080\n"
+		HEAD
+		OF_WEB "change backend 10.1.0.5:8080: 3 connections stay; new ones: ipip\n"
+		OF_WEB "change backend 10.1.0.5:8080: 1 connection moves to the new tunnel at once; weight 1, gue:6080\n"
 		"\n"
 		"2 operations, 0 live connections cut\n");
 }
@@ -153,13 +151,10 @@ static void direct_routing_begins(void **state)
 	ops[0].op.why = ops[1].op.why = CAUSE_FORWARDING;
 	ops[0].op.rs_attrs.forwarding.method = FORWARD_ROUTE;
 	expect_text(ops, ARRAY_SIZE(ops),
-		"rs-add   1  new real servers\n"
-		"unserve  1  packet filter: refuse new connections to Services; open ones stay\n"
-		"rs-zero  1  real servers drain: no new connections; open ones stay\n"
-		"\n"
-		"rs-add   10.96.0.10:80/tcp  10.1.0.5:8080  default/web  a second entry, for new connections: route\n"
-		"unserve  10.96.0.10:80/tcp                 default/web  nft delete element inet sluice cluster-ip { 10.96.0.10 . tcp . 80 }: 3 connections stay; new ones wait up to a second\n"
-		"rs-zero  10.96.0.10:80/tcp  10.1.0.5:8080  default/web  3 connections (drains; deleted when the kernel counts none)\n"
+		HEAD
+		OF_WEB "add backend 10.1.0.5:8080: a second entry, for new connections: route\n"
+		OF_WEB "delay new connections for up to a second: 3 connections stay\n"
+		OF_WEB "drain backend 10.1.0.5:8080: 3 connections left\n"
 		"\n"
 		"3 operations, 0 live connections cut\n");
 }
@@ -201,6 +196,7 @@ static void json_has_its_promised_form(void **state)
 		"\"realServer\":\"10.1.0.5:8080\",\"service\":\"default/web\",\"connections\":3,\"weight\":0},"
 		"{\"operation\":\"rs-del\",\"address\":\"10.96.0.10\",\"virtualServer\":\"10.96.0.10:80/tcp\","
 		"\"realServer\":\"10.1.0.5:8080\",\"service\":\"default/web\",\"connections\":0}],"
+		"\"sysctls\":[],"
 		"\"connections\":3,\"connectionsCut\":0,\"problems\":[{\"object\":\"default/copy\",\"reason\":\"AddressConflict\",\"text\":\"is younger\"}],"
 		"\"wanted\":{\"virtualServers\":[{\"address\":\"10.96.0.10\",\"port\":80,\"firewallMark\":0,\"protocol\":\"TCP\",\"scheduler\":\"rr\","
 		"\"persistenceTimeoutSeconds\":10800,\"service\":\"default/web\",\"portName\":\"http\",\"realServers\":["
@@ -218,6 +214,7 @@ int main(void)
 		cmocka_unit_test(an_unchanged_world_needs_nothing),
 		cmocka_unit_test(the_last_line_is_true),
 		cmocka_unit_test(each_operation_is_a_line),
+		cmocka_unit_test(a_long_plan_ends_with_totals),
 		cmocka_unit_test(what_drains_is_not_cut), cmocka_unit_test(what_is_replaced_is_cut), cmocka_unit_test(a_new_way_keeps_connections), cmocka_unit_test(direct_routing_begins),
 		cmocka_unit_test(json_has_its_promised_form),
 	};

@@ -247,6 +247,66 @@ static void it_loads_no_module(void)
 	need(strstr(text, "\"subject\": \"modules\"") && !strstr(text, "\"subject\": \"module "), "a module is reported as missing: %s", text);
 }
 
+#define HIDING_FILE "/etc/modprobe.d/sluice-optional.conf"
+
+/* It cannot be loaded while this test's process exists, however that ends. */
+static void hide_module(const struct world *w, const char *module)
+{
+	CLEANUP(free_p) char *line = xfmt("install %s [ ! -e /proc/%d ] && modprobe --ignore-install %s\n", module, getpid(), module);
+
+	write_text(HIDING_FILE, line);
+	await(START_MS, world_run(w, NODE, "[ ! -e /sys/module/%s ] || rmmod %s 2>/dev/null", module, module) == 0,
+	      "%s is in use", module);
+}
+
+/* A Service with a slow start, a second try and pods on this node must work without the module. */
+static struct scene *serve_without(const char *module, const char *words)
+{
+	CLEANUP(free_p) char *slices = NULL;
+	CLEANUP(text_fini) struct text text = { 0 };
+	struct scene *s = scene_quiet();
+
+	hide_module(s->w, module);
+	manifest_annotated(s->w, "slow", "{sluice/scheduler: lc, sluice/slow-start: 10s}", "203.0.113.20", "{name: http, port: 80}");
+	manifest_add_slices(&text, "slow", 7);
+	slices = xfmt("%s/slow-slices.yaml", s->w->manifests);
+	write_text(slices, text.s);
+	s->daemon = daemon_start(s->w, "--hook-port 10261");
+	await(START_MS, log_count(s->w, " serve vs=203.0.113.20:80"), "without %s, the Service is not served", module);
+	s->web[0] = target_vip(AF_INET, 20, 80);
+	scene_others(s, AF_INET, 6, 0);
+	need(strstr(sluice_says(s->w, "status"), words), "status says: %s", sluice_says(s->w, "status"));
+	return s;
+}
+
+static void serves_without_wlc(void)
+{
+	struct scene *s = serve_without("ip_vs_wlc", "no scheduler wlc; it is served with lc");
+
+	pause_ms(70000); /* over two sync periods */
+	free(sluice_says(s->w, "probe ready"));
+	(void)unlink(HIDING_FILE);
+	await(START_MS, log_count(s->w, "vs-set vs=203.0.113.20:80/tcp scheduler=wlc"), "wlc is not used when it is there");
+}
+
+static void serves_without_nft_redir(void)
+{
+	(void)serve_without("nft_redir", "lacks the module nft_redir");
+}
+
+static void serves_without_nft_limit(void)
+{
+	(void)serve_without("nft_limit", "no second try");
+}
+
+static void serves_without_conntrack_netlink(void)
+{
+	const struct world *w = serve_without("nf_conntrack_netlink", "no second try")->w;
+
+	need(world_run(w, NODE, "unshare -m sh -c 'mount --bind /dev/null /lib/modules/$(uname -r)/modules.dep && %s doctor' | "
+		       "grep -q GLUE_CT", sluice_path()) == 0, "doctor does not find that reports are impossible");
+}
+
 static const struct check_test tests[] = {
 	{ "it-loads-no-module", it_loads_no_module, 0, false }, /* must be the first test, because the others load the modules */
 	{ "what-it-names-stops-services-and-its-advice-helps", what_it_names_stops_services_and_its_advice_helps, 0, false },
@@ -257,6 +317,10 @@ static const struct check_test tests[] = {
 	{ "kube-proxy-is-found", kube_proxy_is_found, 0, false },
 	{ "the-daemon-notices-kube-proxy", the_daemon_notices_a_kube_proxy_that_it_cannot_see, 0, true },
 	{ "features-are-tried", features_are_tried, 0, true },
+	{ "serves-without-wlc", serves_without_wlc, 300, true },
+	{ "serves-without-nft-redir", serves_without_nft_redir, 300, true },
+	{ "serves-without-nft-limit", serves_without_nft_limit, 300, true },
+	{ "serves-without-conntrack-netlink", serves_without_conntrack_netlink, 300, true },
 };
 
 /* One at a time, unless -j is given. */

@@ -42,7 +42,7 @@ static void drain_of(int family)
 	     "the draining server changed: weight %d active %u present %d", watch_now(watch).weight, watch_now(watch).active,
 	     watch_now(watch).present);
 	drains = sluice_says(s->w, "drains");
-	need(strstr(drains, "keep"), "sluice drains does not show the drain: %s", drains);
+	need(strstr(drains, "  draining\n"), "sluice drains does not show the drain: %s", drains);
 	need(log_count(s->w, "verdict=keep") > 1, "the log has no check of the draining server");
 	stream_check(stream, "at the end of the drain");
 	stream_stop(stream);

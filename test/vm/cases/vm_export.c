@@ -65,7 +65,8 @@ static int export_and_plan(const struct world *w, const char *options)
 	int code = world_run(w, NODE, "%s export >%s/lvs.yaml 2>%s/notes", sluice_path(), w->manifests, w->dir);
 	CLEANUP(free_p) char *command = xfmt("plan --manifests %s %s", w->manifests, options), *plan = sluice_says(w, command);
 
-	need(strstr(plan, "\nserve ") && !strstr(plan, "\nvs-") && !strstr(plan, "\nrs-"), "the plan is:\n%s", plan);
+	need(strstr(plan, "accept new connections") && !strstr(plan, " virtual server") && !strstr(plan, " backend "),
+	     "the plan is:\n%s", plan);
 	return code;
 }
 

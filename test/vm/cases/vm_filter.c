@@ -92,6 +92,7 @@ static void a_saved_ruleset_loads(void)
 		errors = world_output(w, NODE, "unshare -n nft -f %s/saved 2>&1 || echo failed", w->dir);
 		need(!*errors, "%s: the saved ruleset does not load:\n%s", options[i], errors);
 		daemon_end(d, SIGTERM);
+		world_must(w, NODE, "nft list ruleset | grep -vx '\\s*flags\\s*' >%s/saved && unshare -n nft -f %s/saved", w->dir, w->dir);
 		world_must(w, NODE, "%s cleanup --run-dir %s >/dev/null", sluice_path(), w->run_dir);
 	}
 }

@@ -91,12 +91,52 @@ static void a_name_needs_no_namespace(void)
 	need(!strstr(sluice_says(s->w, "status"), "pod"), "status speaks of pods:\n%s", sluice_says(s->w, "status"));
 }
 
+static void a_nat_rule_without_effect_does_not_fail_why(void)
+{
+	struct scene *s = scene_new("");
+
+	world_must(s->w, NODE, "nft 'add table ip own; add chain ip own pre { type nat hook prerouting priority -100; }; "
+			       "add rule ip own pre ip daddr 203.0.113.10 tcp dport 80 dnat to 192.0.2.99'");
+	scene_others(s, AF_INET, 3, 0);
+	need(says(s->w, "why 203.0.113.10:80", "this nat rule has no effect") == 0, "why fails for a Service that works");
+}
+
+static void plan_counts_no_closed_connection_as_cut(void)
+{
+	struct scene *s = scene_new("");
+	CLEANUP(free_p) char *plan = xfmt("plan --manifests %s --drain-protocols udp", s->w->manifests);
+	struct conn open = conn_to(s->w, CLIENT, &s->web[0], '1');
+
+	scene_others(s, AF_INET, 6, 0);
+	daemon_end(s->daemon, SIGTERM);
+	scene_backends(s, 6);
+	need(says(s->w, plan, ", 1 live connection cut") == 0, "plan fails");
+	conn_reset(&open);
+}
+
+static void doctor_knows_a_director_with_ftp(void)
+{
+	struct scene *s = scene_quiet();
+	const bool has_helper = access("/sys/module/ip_vs_ftp", F_OK) == 0;
+	CLEANUP(free_p) char *said = NULL;
+
+	manifest_service(s->w, "web", "203.0.113.10", "{name: http, port: 21}");
+	s->daemon = daemon_start(s->w, "--bind-mode vrrp");
+	free(sluice_says(s->w, "probe ready --timeout 1m"));
+	said = sluice_says(s->w, "doctor");
+	need(!strstr(said, "strict-arp") && !strstr(said, "API server") && has_helper == !strstr(said, "modprobe ip_vs_ftp"),
+	     "doctor says:\n%s", said);
+}
+
 int main(int argc, char **argv)
 {
 	static const struct check_test tests[] = {
 		{ "reload-fails-for-a-broken-file", reload_fails_for_a_broken_file, 0, false },
 		{ "reload-waits-for-a-long-pass", reload_waits_for_a_long_pass, 0, false },
 		{ "a-name-needs-no-namespace", a_name_needs_no_namespace, 0, false },
+		{ "a-nat-rule-without-effect-does-not-fail-why", a_nat_rule_without_effect_does_not_fail_why, 0, false },
+		{ "plan-counts-no-closed-connection-as-cut", plan_counts_no_closed_connection_as_cut, 0, false },
+		{ "doctor-knows-a-director-with-ftp", doctor_knows_a_director_with_ftp, 0, false },
 	};
 
 	return check_main(argc, argv, tests, ARRAY_SIZE(tests));

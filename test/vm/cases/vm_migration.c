@@ -257,7 +257,7 @@ static void what_is_handed_over_to_kube_proxy_keeps_its_connections(void)
 
 	/* Take over again, as from kube-proxy. */
 	plan = world_output(w, NODE, "%s plan --manifests %s --run-dir %s " PODS, sluice_path(), w->manifests, w->run_dir);
-	need(!strstr(plan, " new virtual servers\n") && strstr(plan, " operations, 0 live connections cut\n"), "the plan is:\n%s", plan);
+	need(!strstr(plan, "add virtual server") && strstr(plan, " operations, 0 live connections cut\n"), "the plan is:\n%s", plan);
 	daemon_restart(d);
 	await(START_MS, world_run(w, NODE, "nft list table inet sluice 2>&1 | grep -q 203.0.113.30") == 0, "not all is served again");
 	stream_check(held, "IPv4, taken over");

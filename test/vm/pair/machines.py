@@ -105,7 +105,7 @@ class Director(Machine):
         self.write("/etc/sluice/all.yaml", manifests)
         self.write("/etc/default/sluice", 'SLUICE_OPTIONS="--manifests /etc/sluice %s"' % options)
         self.sh("systemctl start sluice")
-        until(lambda: self.states() and self.states() <= {"serving", "standby"}, "sluice does not serve")
+        until(lambda: self.states() and self.states() <= {"serving", "failing", "standby"}, "sluice does not serve")
 
     def status(self):
         return json.loads(self.attempt("sluice status -o json").stdout)

@@ -82,7 +82,8 @@ class Cluster(Node):
     def restore(self):
         def served():
             servers = self.ask("status")["virtualServers"]
-            return all(server["state"] == "serving" for server in servers) and not self.ask("drains")["drains"]
+            return all(server["state"] in ("serving", "failing") for server in servers) and \
+                not self.ask("drains")["drains"]
 
         self.publish("EndpointSlice")
         until(served, "the backends do not return", polite=True)

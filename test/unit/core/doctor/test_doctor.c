@@ -69,6 +69,16 @@ static void a_good_node_is_called_good(void **state)
 	free(only(&s, NULL, DOCTOR_OK));
 }
 
+static void a_director_gets_no_advice_for_clusters(void **state)
+{
+	struct host_info s;
+
+	fill(&s);
+	set(&s, TEXT_ARP_IGNORE, "0");
+	s.vrrp = s.no_cluster = s.clock_unsynced = true;
+	free(only(&s, NULL, DOCTOR_OK));
+}
+
 /* One faulty value, or one that is almost faulty. */
 static void each_text_has_its_line(void **state)
 {
@@ -94,6 +104,8 @@ static void each_text_has_its_line(void **state)
 		{ TEXT_CONN_MAX, "0", "IPVS connections", DOCTOR_PROBLEM, "conn_max=201" },
 		{ TEXT_ROUTE_LOCALNET, "1", "sysctl net/ipv4/conf/all/route_localnet", DOCTOR_WARNING, "route_localnet=0" },
 		{ TEXT_CONNTRACK_COUNT, "950", "connection tracking", DOCTOR_PROBLEM, "nf_conntrack_max=2000" },
+		{ TEXT_UID_MAP, "         0       1000          1", "privileges", DOCTOR_PROBLEM, "user namespace" },
+		{ TEXT_UID_MAP, "         0          0 4294967295", "privileges", DOCTOR_OK, "CAP_NET_ADMIN" },
 		{ TEXT_ARP_IGNORE, "0", "ARP", DOCTOR_NOTE, "--ipvs-strict-arp" },
 		{ TEXT_FORWARDING6, "0", "IPv6", DOCTOR_NOTE, "accept_ra=2" },
 		{ TEXT_LOCAL_PORTS, "32767 60999", "local ports", DOCTOR_WARNING, "32767 60999: " },
@@ -579,6 +591,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_good_node_is_called_good),
+		cmocka_unit_test(a_director_gets_no_advice_for_clusters),
 		cmocka_unit_test(each_text_has_its_line),
 		cmocka_unit_test(the_daemon_names_what_breaks_connections),
 		cmocka_unit_test(tables_of_iptables_legacy_that_were_read_need_no_line),
