@@ -6,7 +6,7 @@
 #include "base/text.h"
 #include "cli/deferred.h"
 #include "daemon/instance.h"
-#include "daemon/standby_file.h"
+#include "ownership/watch_file.h"
 #include "serve/control.h"
 #include "store/journal.h"
 
@@ -74,7 +74,7 @@ static int explain(CURL *curl, CURLcode result, const char *run_dir, const char 
 /* Leaves err as it is unless a sluice watches here. */
 static int explain_standby(const char *run_dir, struct err *err)
 {
-	json_t *state = standby_file_read(run_dir);
+	json_t *state = watch_file_read(run_dir);
 	const char *why = json_string_value(json_object_get(state, "text"));
 
 	if (why)

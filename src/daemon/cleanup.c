@@ -207,7 +207,7 @@ static int restore(struct cleaning *c, const struct journal_change *change, stru
 	if (strcmp(change->key, CONNECTION_SYNC_KEY) == 0 && sync_daemon_parse(change->is, &daemon) == 0)
 		return ipvs_sync_stop(kernel_linux_ipvs(c->kernel), &daemon, err);
 	if (strcmp(change->key, TIMEOUTS_KEY) != 0)
-		return sysctl_restore("/proc/sys", change->key, change->was, change->is, err);
+		return sysctl_restore(sysctl_root(), change->key, change->was, change->is, err);
 	if (sscanf(change->was, TIMEOUTS_TEXT, &times.tcp_s, &times.tcp_fin_s, &times.udp_s) != 3)
 		return 0;
 	return kernel_linux_timeouts(c->kernel, &times, &was, err);
@@ -241,7 +241,9 @@ static void clean_settings(struct cleaning *c)
 /* The journal stays while something in it does: the next try needs it. */
 static void clean_run_dir(struct cleaning *c)
 {
-	static const char *const files[] = { "journal.new", HISTORY_FILE_NEW, HISTORY_FILE, CONTROL_SOCKET, "lock", "journal" };
+	static const char *const files[] = {
+		"journal.new", HISTORY_FILE_NEW, HISTORY_FILE, CONTROL_SOCKET, OWNERSHIP_FILE, "lock", "journal",
+	};
 	size_t n = 0;
 
 	if (c->stays || c->running) {

@@ -64,7 +64,7 @@ static uint32_t tcp_timeout_s(const struct config *config)
 
 	if (!config_keeps_idle(config))
 		return (uint32_t)(config->ipvs_tcp_ms / 1000);
-	tracked = conntrack_established_s("/proc/sys");
+	tracked = conntrack_established_s(sysctl_root());
 	return tracked < IPVS_DEFAULT_IDLE_S ? IPVS_DEFAULT_IDLE_S : tracked < most ? tracked : most;
 }
 
@@ -94,7 +94,7 @@ void node_settings_keep_timeouts(struct node_settings *s)
 static struct sysctl_options sysctl_options_of(const struct config *config)
 {
 	return (struct sysctl_options){
-		.root = "/proc/sys", .strict_arp = config->strict_arp, .untracked = config->cluster.traffic.untracked,
+		.root = sysctl_root(), .strict_arp = config->strict_arp, .untracked = config->cluster.traffic.untracked,
 		.synced = *config->cluster.sync.device,
 	};
 }
@@ -124,8 +124,8 @@ void node_settings_keep_sysctls(void *ctx)
 int node_settings_start(struct node_settings *s, struct err *err)
 {
 	if (!s->config->cluster.traffic.untracked) {
-		conntrack_apply(&s->config->conntrack, "/proc/sys", (int)sysconf(_SC_NPROCESSORS_ONLN), on_conntrack, s);
-		early_demux_stop("/proc/sys", on_conntrack, s);
+		conntrack_apply(&s->config->conntrack, sysctl_root(), (int)sysconf(_SC_NPROCESSORS_ONLN), on_conntrack, s);
+		early_demux_stop(sysctl_root(), on_conntrack, s);
 	}
 	node_settings_keep_timeouts(s);
 	return apply_sysctls(s, err);

@@ -17,6 +17,7 @@
 #include <sys/socket.h>
 
 #define POLL_MS 1000
+#define PROXY_WRITES_MS 90000 /* kube-proxy counts as running for three of its sync periods after a write */
 #define NODE_AGAIN_MS 2000 /* for the page */
 #define SLOW_LOOK_MS 250   /* 50,000 rules of other programs take longer; … */
 #define SLOW_LOOK_SHARE 20 /* … then such looks get only a twentieth of the time */
@@ -71,6 +72,7 @@ static void check_parts(struct problem_sources *s)
 void problem_sources_fini(struct problem_sources *s)
 {
 	foreign_cache_fini(&s->rules);
+	proxy_rules_reader_fini(&s->proxy_rules);
 }
 
 void problem_sources_poll(struct problem_sources *s)
@@ -102,8 +104,10 @@ static void check_node(struct problem_sources *s, bool all_rules)
 	host_info_read_running(all_rules, &s->rules, &host);
 	ways_read(s->device, &host);
 	host.health_port_not_ours = s->web && !web_listens_at(s->web, KUBE_PROXY_PORT);
-	if (host.health_port_not_ours)
-		kube_proxy_find_port(&host); /* a container, or a unit without CAP_SYS_PTRACE, does not see its process */
+	host.health_port_taken = host.health_port_not_ours && kube_proxy_port_taken();
+	if (proxy_rules_poll(&s->proxy_rules))
+		s->proxy_writes_until = mono_after(check.now, PROXY_WRITES_MS);
+	host.proxy_writes = proxy_rules_exist(&s->proxy_rules.rules) && !mono_reached(s->proxy_writes_until, check.now);
 	host.masquerade_all = s->masquerade_all;
 	catch_alls_copy(reconcile_catch_alls(s->reconcile), &host.catch_alls);
 	if (doctor_needs_services(&host.foreign) || doctor_needs_addresses(&host) || host.catch_alls.list.n)

@@ -3,6 +3,7 @@
 #include "core/problem/busy_node.h"
 #include "core/status/view.h"
 #include "kernel/inspect/nft.h"
+#include "kernel/inspect/proxy_rules.h"
 
 struct checker;
 struct kernel;
@@ -24,6 +25,8 @@ struct problem_sources { /* borrows its parts */
 	uint64_t scans;    /* of the source, when its mistakes were raised */
 	bool all_rules;    /* a problem was found that the usual look at the node might miss */
 	struct mono polled, node_looked, next_thorough;
+	struct proxy_rules_reader proxy_rules;
+	struct mono proxy_writes_until;
 	struct foreign_cache rules; /* owned: problem_sources_fini() */
 };
 void problem_sources_fini(struct problem_sources *s);

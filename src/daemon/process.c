@@ -9,6 +9,8 @@
 #include <string.h>
 #include <sys/resource.h>
 
+#define OOM_CRITICAL_POD (-997) /* what a kubelet gives one; close enough to any lower score */
+
 /* base/descriptors.h divides them. The usual limit of 1024 exists for programs that use select(). */
 void process_allow_descriptors(void)
 {
@@ -28,7 +30,7 @@ int process_oom_score(const char *proc, int score, struct err *err)
 
 	if (fd >= 0 && read(fd, now, sizeof(now) - 1) > 0 && atoi(now) == score)
 		return 0;
-	if (fd < 0 || pwrite(fd, text, strlen(text), 0) < 0)
+	if (fd < 0 || (pwrite(fd, text, strlen(text), 0) < 0 && atoi(now) > OOM_CRITICAL_POD))
 		return err_set(err, -errno, "%s cannot be set to %d: %m", path, score);
 	return 0;
 }

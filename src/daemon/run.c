@@ -24,7 +24,6 @@
 #include "reconcile/reconcile.h"
 #include "daemon/sources.h"
 #include "daemon/status_line.h"
-#include "daemon/tenure.h"
 #include "kernel/inspect/host_info.h"
 #include "kernel/linux/linux.h"
 #include "kernel/linux/wire.h"
@@ -39,6 +38,7 @@
 #include <uv.h>
 
 #define CONFIG_LOOK_MS 10000
+#define SUPERVISOR_MS 2000
 #define ENDING_MS 20000      /* as long as a hook waits by default */
 #define ENDING_LOOK_MS 100
 #define LONG_WORK 50 /* turns */
@@ -80,7 +80,9 @@ struct run {
 	struct history_saver records;
 	struct run_dir dir;
 	struct status_line status_line;
-	struct tenure tenure;
+	const struct daemon_supervisor *supervisor; /* NULL: none */
+	uv_timer_t supervision;
+	bool dismissed;
 };
 
 static void on_turn_now(uv_idle_t *idle);
@@ -120,12 +122,28 @@ static void turn(struct run *run)
 	timer_once(&run->turn_at, on_turn_at, due.ms - now.ms);
 }
 
+static void ask_supervisor(struct run *run)
+{
+	const struct daemon_supervisor *s = run->supervisor;
+
+	run->dismissed = s && s->must_stop(s->ctx, model_node(reconcile_model(run->reconcile), run->node));
+	if (run->dismissed)
+		stop(run);
+}
+
+static void on_supervision(uv_timer_t *timer)
+{
+	ask_supervisor(timer->data);
+}
+
 static void on_turn_now(uv_idle_t *idle)
 {
 	struct run *run = idle->data;
 
 	(void)uv_idle_stop(idle);
-	(tenure_ends(&run->tenure, model_node(reconcile_model(run->reconcile), run->node)) ? stop : turn)(run);
+	ask_supervisor(run);
+	if (!run->dismissed)
+		turn(run);
 }
 
 static void on_turn_at(uv_timer_t *timer)
@@ -207,7 +225,7 @@ static void stop(struct run *run)
 		(uv_handle_t *)&run->turn_at,	(uv_handle_t *)&run->turn_now, (uv_handle_t *)&run->sysctls,
 		(uv_handle_t *)&run->watchdog,	(uv_handle_t *)&run->config_look, (uv_handle_t *)&run->clock,
 		(uv_handle_t *)&run->ready,	(uv_handle_t *)&run->ending_look, (uv_handle_t *)&run->records.timer,
-		(uv_handle_t *)&run->status_line.timer,
+		(uv_handle_t *)&run->status_line.timer, (uv_handle_t *)&run->supervision,
 	};
 
 	if (run->stopping)
@@ -216,7 +234,6 @@ static void stop(struct run *run)
 	if (run->source_started)
 		run->source->v->stop(run->source);
 	run_dir_stop(&run->dir);
-	tenure_stop(&run->tenure);
 	rollouts_close(TAKE(run->rollouts));
 	listeners_close(TAKE(run->listeners));
 	checker_stop(run->checks.checker);
@@ -286,11 +303,12 @@ static void init_handles(struct run *run)
 	(void)uv_timer_init(&run->loop, &run->ready);
 	(void)uv_timer_init(&run->loop, &run->config_look);
 	(void)uv_timer_init(&run->loop, &run->ending_look);
+	(void)uv_timer_init(&run->loop, &run->supervision);
 	(void)uv_idle_init(&run->loop, &run->turn_now);
 	timers_keep_time(&run->loop, &run->clock);
 	history_saver_init(&run->records, &run->loop);
 	status_line_init(&run->status_line, &run->loop);
-	run->stop_term.data = run->stop_int.data = run->rescan.data = run;
+	run->stop_term.data = run->stop_int.data = run->rescan.data = run->supervision.data = run;
 	run->turn_at.data = run->sysctls.data = run->turn_now.data = run->config_look.data = run->ending_look.data = run;
 }
 
@@ -469,8 +487,8 @@ static void start_handles(struct run *run)
 	(void)uv_timer_start(&run->sysctls, on_period, period, period);
 	if (run->config->file)
 		(void)uv_timer_start(&run->config_look, on_config_look, CONFIG_LOOK_MS, CONFIG_LOOK_MS);
-	if (strcmp(run->config->serve, "always") != 0)
-		tenure_start(&run->tenure, &run->loop, turn_at_once, run);
+	if (run->supervisor)
+		(void)uv_timer_start(&run->supervision, on_supervision, SUPERVISOR_MS, SUPERVISOR_MS);
 	notify_watchdog(&run->watchdog);
 	notify_ready(&run->ready);
 	status_line_start(&run->status_line, &run->problem_sources);
@@ -506,9 +524,9 @@ static int start(struct run *run, struct err *err)
 	return r;
 }
 
-int daemon_run(const struct config *config, struct err *err)
+int daemon_run(const struct config *config, const struct daemon_supervisor *supervisor, struct err *err)
 {
-	struct run run = { .config = config, .instance = -1 };
+	struct run run = { .config = config, .supervisor = supervisor, .instance = -1 };
 	int r;
 
 	if (!kernel_linux_net_admin()) /* first, because other things would fail too, without naming the cause */
@@ -541,5 +559,5 @@ int daemon_run(const struct config *config, struct err *err)
 	journal_close(run.journal);
 	close_p(&run.instance);
 	free(run.node);
-	return r < 0 || run.ending ? r : run.tenure.end;
+	return run.dismissed && !run.ending ? DAEMON_DISMISSED : r;
 }

@@ -56,6 +56,13 @@ static const struct row {
 	{ "net/ipv4/conf/all/arp_announce", ALWAYS, "2", WHEN_STRICT_ARP, EXACT },
 };
 
+const char *sysctl_root(void)
+{
+	const char *root = secure_getenv("SLUICE_SYSCTL_ROOT");
+
+	return root && *root ? root : "/proc/sys";
+}
+
 /* The kernel separates several numbers by tabs. We write commas, because the journal takes one word. */
 static int read_value(const char *path, char ret[VALUE_MAX])
 {

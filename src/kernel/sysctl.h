@@ -2,8 +2,11 @@
 #pragma once
 #include "base/err.h"
 
+/* "/proc/sys", or $SLUICE_SYSCTL_ROOT. In a container the former is read-only, and runc mounts nothing below /proc. */
+const char *sysctl_root(void);
+
 struct sysctl_options {
-	const char *root; /* "/proc/sys"; tests have another tree */
+	const char *root; /* sysctl_root(); tests have another tree */
 	bool untracked;   /* IPVS does without conntrack */
 	bool strict_arp;  /* arp_ignore=1, arp_announce=2 */
 	bool many_servers; /* before Linux 6.2: do not count the traffic of each server */

@@ -204,7 +204,7 @@ static bool on_line(void *ctx, char *line)
 	return !r->outdated;
 }
 
-static char *identity(void)
+char *journal_identity(void)
 {
 	char boot[64];
 	struct stat st = { 0 };
@@ -221,7 +221,7 @@ static struct journal *make(const char *run_dir)
 	struct journal *j = xzalloc(sizeof(*j));
 
 	journal_file_init(&j->file, run_dir);
-	j->identity = identity();
+	j->identity = journal_identity();
 	j->adopting = true;
 	return j;
 }

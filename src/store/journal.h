@@ -63,6 +63,8 @@ MUST_CHECK int journal_missed(struct journal *journal, struct err *err); /* note
 bool journal_has_verdicts(const struct journal *journal); /* false: new, or last written by a version without JOURNAL_FAILING */
 void journal_begin_verdicts(struct journal *journal);     /* from now on, it has all failing backends */
 
+char *journal_identity(void); /* names this boot and this network namespace. owned: free() */
+
 /* The device with our addresses; NULL: unknown. Borrowed until journal_set_device(). */
 const char *journal_device(const struct journal *journal);
 bool journal_is_locked(const char *run_dir);    /* a sluice has this run directory */

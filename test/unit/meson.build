@@ -30,7 +30,8 @@ unit_tests = {
   'reconcile': ['addresses', 'audit', 'ejections', 'healthz', 'large_table', 'observer', 'rebind', 'sums', 'too_large'],
   'reconcile/query': ['traffic'],
   'options': ['config', 'config_file', 'option'],
-  'daemon': ['history_saver', 'kube_events', 'process', 'sd_notify', 'standby_verdict'],
+  'daemon': ['history_saver', 'kube_events', 'process', 'sd_notify'],
+  'ownership': ['machine'],
   'cli': ['deferred', 'doctor_text', 'names', 'plan_text', 'saved_history', 'table', 'traffic_text'],
 }
 # A test links the library of its folder, and these.
@@ -48,6 +49,7 @@ unit_libraries = {
   'reconcile': [fake, reconcile, kernel, store, core, base],
   'options': [options, reconcile, kernel, decode, store, core, base],
   'daemon': [daemon, reconcile, store, core, base],
+  'ownership': [ownership, base],
   'cli': [cli, reconcile, serve, kernel, store, http, core, base],
 }
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """standby.py [CASE...]: `sluice run --serve=if-given` on a real kernel, with packets. $SLUICE is the program.
 
-kube-proxy is a stand-in: a process of that name, and rules as in its iptables mode. They lead to another backend than sluice's
+kube-proxy is a stand-in: its two ports, and rules as in its iptables mode. They lead to another backend than sluice's
 Service does, so each connection tells which proxy it has passed. The API server is a stand-in too."""
 import http.server
 import json
@@ -18,6 +18,7 @@ import time
 import traceback
 
 sys.dont_write_bytecode = True  # the tree stays clean
+from proxy_ports import ProxyPorts  # noqa: E402
 from rig import Namespace, run, sysctl, until  # noqa: E402
 
 SLUICE = os.environ.get("SLUICE", "sluice")
@@ -27,12 +28,29 @@ PORTS = {"s": 8080, "k": 8081}
 RULES = f"""*nat
 :KUBE-SERVICES -
 :KUBE-SVC-A -
+:KUBE-POSTROUTING -
 -A PREROUTING -j KUBE-SERVICES
+-A POSTROUTING -j KUBE-POSTROUTING
+-A KUBE-POSTROUTING -j RETURN
 -A KUBE-SERVICES -d {SERVICE[0]} -p tcp --dport 80 -j KUBE-SVC-A
 -A KUBE-SVC-A -p tcp -j DNAT --to-destination {BACKEND}:{PORTS['k']}
 COMMIT
 """
-KINDS = {"services": "Service", "endpointslices": "EndpointSlice", "nodes": "Node", "daemonsets": "DaemonSet", "pods": "Pod"}
+NFT_RULES = f"""add table ip kube-proxy
+add chain ip kube-proxy services {{ type nat hook prerouting priority dstnat; }}
+flush chain ip kube-proxy services
+add rule ip kube-proxy services ip daddr {SERVICE[0]} tcp dport 80 dnat to {BACKEND}:{PORTS['k']}
+"""
+WRITERS = {"iptables": ("iptables-restore --noflush", RULES), "legacy": ("iptables-legacy-restore --noflush", RULES),
+           "nftables": ("nft -f -", NFT_RULES)}
+# As in the chart's container: two capabilities, no other process in sight, and only two folders of sysctls to write.
+POD = """mount -t tmpfs none /mnt
+for part in ipv4 netfilter; do mount --mkdir --bind /proc/sys/net/$part /mnt/net/$part; done
+mount --bind -o ro /proc/sys /proc/sys
+SLUICE_SYSCTL_ROOT=/mnt exec setpriv --bounding-set=-all,+net_admin,+net_raw --no-new-privs "$@"
+"""
+IN_POD = ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-ec", POD, "sh")
+KINDS = {"services": "Service", "endpointslices": "EndpointSlice", "nodes": "Node", "daemonsets": "DaemonSet"}
 OBJECTS = {
     "services": [{"metadata": {"name": "web", "namespace": "default"},
                   "spec": {"clusterIP": SERVICE[0], "ports": [{"port": 80}]}}],
@@ -59,6 +77,8 @@ class Api(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         world, kind = self.server.world, self.path.partition("?")[0].rpartition("/")[2]
         world.requests += 1
+        if kind not in KINDS:
+            return self.answer(404)
         self.answer(200)
         if "watch=" in self.path:
             if kind == "nodes":
@@ -66,7 +86,7 @@ class Api(http.server.BaseHTTPRequestHandler):
             while kind == "nodes":
                 self.wfile.write(json.dumps({"type": "MODIFIED", "object": changes.get()}).encode() + b"\n")
             time.sleep(3600)
-        items = {**OBJECTS, "daemonsets": world.daemonsets, "pods": [],
+        items = {**OBJECTS, "daemonsets": world.daemonsets,
                  "nodes": [] if "!" in self.path or "%21" in self.path else [world.node()]}[kind]
         self.wfile.write(json.dumps({"kind": KINDS[kind] + "List",
                                      "apiVersion": "discovery.k8s.io/v1" if "slices" in kind else "v1",
@@ -122,15 +142,14 @@ class World:
         self.processes.append(subprocess.Popen(words, **more))
         return self.processes[-1]
 
-    def start_proxy(self, **more):
-        process = self.start(shutil.copy("/bin/sleep", self.folder + "/kube-proxy"), "3600", **more)
-        if not more and "KUBE-SVC-A" not in run("iptables-save"):
-            run("iptables-restore --noflush", RULES)
-        return process
+    def start_proxy(self, writer="iptables", **more):
+        ports = ProxyPorts(**more)
+        run(*WRITERS[writer])
+        return ports
 
-    def start_sluice(self, serve="if-given"):
+    def start_sluice(self, serve="if-given", before=()):
         with open(self.folder + "/log", "a") as log:
-            return self.start(SLUICE, "run", "--serve=" + serve, "--kubeconfig=" + self.folder + "/kubeconfig",
+            return self.start(*before, SLUICE, "run", "--serve=" + serve, "--kubeconfig=" + self.folder + "/kubeconfig",
                               "--hostname-override=n1",
                               "--run-dir=" + self.folder + "/run", "--cluster-cidr=10.244.0.0/16", stderr=log)
 
@@ -141,7 +160,14 @@ class World:
         return json.loads(self.sluice("probe", "up", "--output=json").stdout)
 
     def becomes(self, **wanted):
-        until(lambda: wanted.items() <= self.state().items(), lambda: f"not {wanted}, but {self.state()}", pause_s=1)
+        until(lambda: wanted.items() <= self.state().items(), lambda: f"not {wanted}, but {self.state()}", 120, 2)
+
+    def leads_to(self, proxy):
+        until(lambda: self.passes() == proxy, lambda: f"connections do not pass {proxy}: {self.state()}", 120, 1)
+
+    def log(self):
+        with open(self.folder + "/log") as f:
+            return f.read()
 
     def connect(self):
         link = self.client.socket()
@@ -172,11 +198,11 @@ def kernel():
 
 def take_over(w):
     proxy = w.start_proxy()
-    sluice = w.start_sluice()
+    sluice = w.start_sluice(before=IN_POD)
     w.becomes(reason="ProxyAtWork")
     w.daemonsets = []
     w.label("serve")
-    end(proxy)
+    proxy.close()
     w.becomes(state="serving")
     until(lambda: w.passes() == "s", "sluice gets no connection")
     assert "kube-proxy's rules" in w.sluice("status", "--brief").stdout
@@ -188,13 +214,14 @@ def take_over(w):
 
 def changes_nothing(w):
     """Neither beside kube-proxy nor after it has stopped, with or without a DaemonSet."""
-    proxy = w.start_proxy()
+    run(*WRITERS["iptables"])
     before = kernel()
+    proxy = ProxyPorts()
     sluice = w.start_sluice()
     w.becomes(reason="ProxyAtWork")
     assert [w.sluice("probe", what).returncode for what in ("up", "live", "ready")] == [0, 0, 1]
     assert "only watches" in w.sluice("status").stderr and not w.requests
-    end(proxy)
+    proxy.close()
     w.becomes(reason="ProxyExpected")
     w.daemonsets = []
     w.becomes(reason="NotGiven")
@@ -218,19 +245,93 @@ def hands_back(w):
     assert "sluice" not in run("nft list tables") and not run("ipvsadm -Sn") and w.passes() == "k"
 
 
-def yields_to_a_proxy_that_returns(w):
-    """And not to a user's program of that name. It takes the node again when that proxy has gone."""
-    take_over(w)
-    os.chmod(w.folder, 0o755)
-    impostor = w.start_proxy(user="nobody")
-    time.sleep(11)
-    assert w.state()["state"] == "serving"
-    end(impostor)
-    proxy = w.start_proxy()
-    until(lambda: w.passes() == "k", "sluice's rules keep the connections", pause_s=0.5)
-    assert "KubeProxyReturned" in w.events
-    end(proxy)
-    until(lambda: w.passes() == "s", "sluice does not serve again", pause_s=0.5)
+def serve_alone(w):
+    w.daemonsets = []
+    sluice = w.start_sluice()
+    w.becomes(state="serving")
+    w.daemonsets = [DAEMONSET]
+    return sluice
+
+
+def serves_again_after_kube_proxy_left(w, writer="iptables"):
+    """On a node without a label. The second time, kube-proxy writes the rules that are there, and sluice restarts meanwhile."""
+    sluice = serve_alone(w)
+    for n in (1, 2):
+        proxy = w.start_proxy(writer)
+        w.leads_to("k")
+        until(lambda: w.events.count("KubeProxyReturned") == n, "there is no Event", pause_s=1)
+        w.becomes(handOver=None)
+        proxy.close()
+        if n == 2:
+            end(sluice)
+            w.start_sluice()
+        w.leads_to("s")
+    assert "NoServiceProxy" not in w.events
+
+
+def the_same_with_iptables_legacy(w):
+    serves_again_after_kube_proxy_left(w, "legacy")
+
+
+def the_same_with_nftables(w):
+    serves_again_after_kube_proxy_left(w, "nftables")
+
+
+def yields_only_to_a_proxy_that_works(w):
+    serve_alone(w)
+    w.start(shutil.copy("/bin/sleep", w.folder + "/kube-proxy"), "3600")
+    proxy = ProxyPorts(synced=False)
+    time.sleep(15)
+    assert w.state()["state"] == "serving" and "yielding" not in w.log()
+    held = w.connect()
+    run(*WRITERS["iptables"])  # but the sync fails
+    w.becomes(ownership="yielding")
+    w.becomes(state="serving")
+    assert (w.passes(), ask(held)) == ("s", "s") and "it has not synced" in w.log() and "KubeProxyReturned" not in w.events
+    run(*WRITERS["iptables"])
+    proxy.synced = True
+    w.leads_to("k")
+    proxy.healthy = False
+    w.leads_to("s")
+    assert ask(held) == "s"
+
+
+def stands_in_if_the_way_back_fails(w):
+    """Old rules and another user's ports are no proxy."""
+    run(*WRITERS["iptables"])
+    serve_alone(w)
+    until(lambda: w.watch, "sluice does not watch its Node")
+    w.label("back")
+    w.becomes(reason="HandedBack")
+    os.seteuid(65534)
+    impostor = ProxyPorts()
+    os.seteuid(0)
+    w.becomes(state="serving")
+    impostor.close()
+    w.start_proxy()
+    w.becomes(ownership="watching", handOver=None)
+    assert w.passes() == "k" and "KubeProxyReturned" not in w.events
+
+
+def leaves_a_node_that_kube_proxy_avoids(w):
+    DAEMONSET["spec"]["template"]["spec"]["nodeSelector"] = {"pool": "other"}
+    before = kernel()
+    w.start_sluice()
+    time.sleep(70)
+    assert w.state()["reason"] == "Avoided" and not w.sluice("probe", "up").returncode and not w.events and kernel() == before
+    w.label("serve")
+    w.becomes(state="serving")
+
+
+def drops_capabilities(w):
+    """In each thread. Another user's kubeconfig and the score for the OOM killer still work."""
+    shutil.chown(w.folder, "nobody")
+    sluice = w.start_sluice("always")
+    w.becomes(state="serving")
+    for thread in os.listdir(f"/proc/{sluice.pid}/task"):
+        status = run(f"cat /proc/{sluice.pid}/task/{thread}/status")
+        assert "CapPrm:\t0000000000003402" in status and "NoNewPrivs:\t1" in status, status
+    assert run(f"cat /proc/{sluice.pid}/oom_score_adj") == "-999\n" and w.passes() == "s"
 
 
 def goes_on_after_an_upgrade(w):
@@ -245,13 +346,16 @@ def goes_on_after_an_upgrade(w):
 
 
 def sees_a_proxy_inside_another_program(w):
-    """As in K3s: by its port and its rules."""
-    run("iptables-restore --noflush", RULES)
+    """As in K3s, where the API server knows of none. Either port is enough."""
     w.daemonsets = []
-    with socket.create_server(("127.0.0.1", 10256)):
-        w.start_sluice()
-        w.becomes(reason="ProxyAtWork")
-        assert w.state()["proxy"]["pid"] == os.getpid() and w.passes() == "k"
+    proxy = w.start_proxy(ports=[10256])
+    w.start_sluice()
+    w.becomes(reason="ProxyAtWork")
+    proxy.close()
+    w.becomes(reason="NotGiven")
+    w.start_proxy(ports=[10249])
+    w.becomes(reason="ProxyAtWork")
+    assert w.passes() == "k" and "stop it first" in w.sluice("cleanup", "--kube-proxy-tables").stderr
 
 
 def removes_tables_beside_a_newer_set(w):
@@ -275,8 +379,9 @@ def removes_tables_beside_a_newer_set(w):
 
 
 CASES = {case.__name__.replace("_", "-"): case for case in (
-    changes_nothing, hands_back, yields_to_a_proxy_that_returns, goes_on_after_an_upgrade, sees_a_proxy_inside_another_program,
-    removes_tables_beside_a_newer_set)}
+    changes_nothing, hands_back, serves_again_after_kube_proxy_left, the_same_with_iptables_legacy, the_same_with_nftables,
+    yields_only_to_a_proxy_that_works, stands_in_if_the_way_back_fails, leaves_a_node_that_kube_proxy_avoids,
+    drops_capabilities, goes_on_after_an_upgrade, sees_a_proxy_inside_another_program, removes_tables_beside_a_newer_set)}
 
 
 def passes(name):

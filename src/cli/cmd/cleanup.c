@@ -3,7 +3,7 @@
 
 #include "daemon/cleanup.h"
 #include "kernel/filter/proxy_tables.h"
-#include "kernel/inspect/kube_proxy.h"
+#include "ownership/proxy_probe.h"
 #include "serve/status_json.h"
 
 #include <errno.h>
@@ -41,14 +41,13 @@ static int put_json(json_t *value)
 static int remove_proxy_tables(const struct command_options *o)
 {
 	CLEANUP(text_fini) struct text text = { 0 };
-	struct host_info host = { 0 };
+	struct proxy_probe probe = { 0 };
 	struct err err = { "" };
 	json_t *removed;
 	int rc = 0;
 
-	kube_proxy_find_program(&host);
-	if (host.kube_proxy.pid) {
-		say("kube-proxy runs (process %d), and needs its tables: stop it first", host.kube_proxy.pid);
+	if (proxy_probe_ask(&probe) == PROXY_WORKS) {
+		say("kube-proxy runs (port %u), and needs its tables: stop it first", probe.found.port);
 		return EXIT_FAILED;
 	}
 	removed = json_array();

@@ -6,8 +6,8 @@
 #include "cli/screen.h"
 #include "cli/waiting.h"
 #include "core/model/types.h"
-#include "daemon/standby_file.h"
-#include "daemon/standby_verdict.h"
+#include "ownership/machine.h"
+#include "ownership/watch_file.h"
 #include "serve/status_json.h"
 
 #include <errno.h>
@@ -47,15 +47,22 @@ static int probe_connection(const char *target, struct err *err)
 	return r;
 }
 
+/* Does a sluice that watches leave the node as it is meant to be? */
+static bool is_as_meant(const char *reason)
+{
+	return strcmp(reason, ownership_reason_word(REASON_PROXY_WORKS)) == 0 ||
+	       strcmp(reason, ownership_reason_word(REASON_AVOIDED)) == 0;
+}
+
 /* ret_state: always set. owned: json_decref() */
 static int probe_sluice(const char *run_dir, const char *what, json_t **ret_state, struct err *err)
 {
-	json_t *answer, *state = standby_file_read(run_dir);
+	json_t *answer, *state = watch_file_read(run_dir);
 	const bool live = strcmp(what, "live") == 0;
 	int r;
 
 	*ret_state = state;
-	if (state && (live || (strcmp(what, "up") == 0 && !strcmp(member_text(state, "reason"), standby_word(STANDBY_PROXY)))))
+	if (state && (live || (strcmp(what, "up") == 0 && is_as_meant(member_text(state, "reason")))))
 		return 0;
 	if (state)
 		return err_set(err, -EAGAIN, "does not serve yet: %s", member_text(state, "text"));

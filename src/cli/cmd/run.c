@@ -2,11 +2,25 @@
 #include "cli/cmd/commands.h"
 
 #include "base/log.h"
+#include "daemon/capabilities.h"
+#include "daemon/process.h"
 #include "daemon/run.h"
 #include "daemon/sources.h"
-#include "daemon/standby.h"
+#include "ownership/supervisor.h"
 
 #include <string.h>
+
+static int start(const struct config *config, struct err *err)
+{
+	struct err warning;
+
+	if (config->init_only)
+		return daemon_run(config, NULL, err);
+	(void)!process_oom_score("/proc", config->oom_score_adj, &warning); /* while it still can; the daemon reports a failure */
+	if (capabilities_drop(config, &warning) < 0)
+		log_warn("%s: sluice keeps those that it was started with", warning.text);
+	return strcmp(config->serve, "always") == 0 ? daemon_run(config, NULL, err) : supervisor_run(config, err);
+}
 
 static int run(void *target, const char *const *args, size_t n)
 {
@@ -17,7 +31,7 @@ static int run(void *target, const char *const *args, size_t n)
 		return say_usage("run", "%s", err.text);
 	if (!config->init_only && sources_check(config, &err) < 0)
 		return say_usage("run", "%s", err.text);
-	if ((config->init_only || strcmp(config->serve, "always") == 0 ? daemon_run : standby_run)(config, &err) < 0) {
+	if (start(config, &err) < 0) {
 		log_error("%s", err.text); /* logged, not said: log collectors need it in the format of the other lines */
 		return EXIT_FAILED;
 	}

@@ -199,6 +199,7 @@ struct host_info {
 	bool health_port_taken;  /* some process listens there, even if it cannot be identified */
 	bool health_port_not_ours; /* the daemon asks, and does not listen there itself */
 	struct host_info_process kube_proxy; /* a process of this name */
+	bool proxy_writes;       /* the daemon has just seen kube-proxy's rules being written */
 	bool sluice_runs;        /* on this node; set by the caller */
 	char bridge[16];         /* a Linux bridge that connects pods; "": none */
 	struct host_info_hairpins hairpins; /* with a client, only the bridge that it is behind */

@@ -101,7 +101,7 @@ static void on_sysctl(void *ctx, const struct sysctl_note *note)
 
 static void compare_sysctls(const char *root, struct host_info *ret)
 {
-	CLEANUP(free_p) char *sys = xfmt("%s/proc/sys", root);
+	CLEANUP(free_p) char *sys = xfmt("%s%s", root, sysctl_root());
 	const struct sysctl_options options = { .root = sys, .untracked = ret->untracked, .read_only = true, .release = ret->texts[TEXT_RELEASE] };
 	struct sysctl_reading reading = { sys, ret };
 	int first = sysctl_apply(&options, on_sysctl, &reading, NULL);
@@ -229,10 +229,9 @@ static void find_managers(const struct host_info_options *options, struct host_i
 	}
 }
 
-/* The chart's pod sees the node's files through its first process. */
 static void find_mark_chain_user(const char *root, struct host_info *ret)
 {
-	CLEANUP(free_p) char *pattern = xfmt("%s{,/proc/1/root}/etc/cni/net.d/*.{conf,conflist,json}", root);
+	CLEANUP(free_p) char *pattern = xfmt("%s/etc/cni/net.d/*.{conf,conflist,json}", root);
 	CLEANUP(free_p) char *text = xmalloc(CNI_FILE_MAX);
 	glob_t files = { 0 };
 
@@ -381,7 +380,6 @@ void host_info_read_running(bool all_rules, struct foreign_cache *cache, struct 
 	else
 		read_foreign(ret);
 	read_legacy(all_rules ? SIZE_MAX : RULES_MAX, ret);
-	kube_proxy_find_program(ret);
 }
 
 static bool is_address(const struct sockaddr *address, const struct ip *ip)

@@ -301,7 +301,8 @@ int foreign_legacy_parse(const struct legacy_table *table, struct foreign *ret)
 }
 
 /* The numbers and structs of the socket options are the same for both families. */
-static int read_table(int fd, uint8_t family, const char *name, size_t max_rules, struct foreign *ret)
+static int read_table(int fd, uint8_t family, const char *name, size_t max_rules,
+		      int (*parse)(const struct legacy_table *table, void *ret), void *ret)
 {
 	const int level = family == AF_INET ? IPPROTO_IP : IPPROTO_IPV6;
 	int code = -EAGAIN;
@@ -322,10 +323,15 @@ static int read_table(int fd, uint8_t family, const char *name, size_t max_rules
 		ask->size = info.size;
 		code = getsockopt(fd, level, IPT_SO_GET_ENTRIES, ask, &n) < 0 ? -errno : 0;
 		if (!code)
-			return foreign_legacy_parse(&(struct legacy_table){ family, name, info.valid_hooks, info.hook_entry, info.underflow,
-									    (const char *)ask->entrytable, info.size }, ret);
+			return parse(&(struct legacy_table){ family, name, info.valid_hooks, info.hook_entry, info.underflow,
+							     (const char *)ask->entrytable, info.size }, ret);
 	}
 	return code;
+}
+
+static int parse_rules(const struct legacy_table *table, void *ret)
+{
+	return foreign_legacy_parse(table, ret);
 }
 
 int foreign_legacy_read(uint8_t family, const char *tables, size_t max_rules, struct foreign *ret, struct err *err)
@@ -337,8 +343,48 @@ int foreign_legacy_read(uint8_t family, const char *tables, size_t max_rules, st
 	int code = fd < 0 ? -errno : 0;
 
 	for (char *name = strtok_r(names, " ", &save); name && !code; name = strtok_r(NULL, " ", &save))
-		code = read_table(fd, family, name, max_rules, ret);
+		code = read_table(fd, family, name, max_rules, parse_rules, ret);
 	if (code)
 		foreign_cut(ret, chains, rules);
 	return code ? err_set(err, code, "read the tables of iptables-legacy: %s", strerror(-code)) : 0;
+}
+
+struct counting {
+	struct legacy_count *counts;
+	size_t n;
+};
+
+static int parse_counters(const struct legacy_table *table, void *ctx)
+{
+	const size_t offset = table->family == AF_INET ? offsetof(struct ipt_entry, counters) : offsetof(struct ip6t_entry, counters);
+	const struct counting *c = ctx;
+	struct legacy_count *count = NULL;
+	struct entry e;
+
+	for (size_t at = 0; at < table->size; at += e.next) {
+		struct xt_counters counters;
+		struct xt_part target;
+
+		if (!get_entry(table, at, &e))
+			return -EBADMSG;
+		get_part(table->p + at + e.target, e.next - e.target, &target);
+		if (strcmp(target.name, XT_ERROR_TARGET) == 0) {
+			count = NULL;
+			for (size_t i = 0; i < c->n; i++)
+				if (strncmp(target.info, c->counts[i].chain, target.size) == 0)
+					count = &c->counts[i];
+		} else if (count && !ends_chain(table, at + e.next)) {
+			memcpy(&counters, table->p + at + offset, sizeof(counters));
+			count->rules++;
+			count->packets += counters.pcnt;
+		}
+	}
+	return 0;
+}
+
+int foreign_legacy_count(uint8_t family, const char *table, struct legacy_count *counts, size_t n)
+{
+	CLEANUP(close_p) int fd = socket(family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+
+	return fd < 0 ? -errno : read_table(fd, family, table, SIZE_MAX, parse_counters, &(struct counting){ counts, n });
 }

@@ -16,3 +16,10 @@ struct legacy_table {
 	size_t size;
 };
 MUST_CHECK int foreign_legacy_parse(const struct legacy_table *table, struct foreign *ret);
+
+struct legacy_count {
+	const char *chain; /* not a built-in one */
+	uint64_t rules, packets;
+};
+/* Adds the rules of these chains and their packet counters. The kernel creates the table if it is missing. */
+MUST_CHECK int foreign_legacy_count(uint8_t family, const char *table, struct legacy_count *counts, size_t n);

@@ -3,6 +3,7 @@
 #include "kernel/inspect/kube_proxy.h"
 
 #include "base/text.h"
+#include "kernel/inspect/listeners.h"
 
 #include <dirent.h>
 #include <inttypes.h>
@@ -11,32 +12,22 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define LISTENS 0x0a /* TCP_LISTEN */
 #define LINK_MAX 256
-#define COMMAND_LINE_MAX 65536
 
 struct search {
 	char net[LINK_MAX];     /* our network namespace, as its link in /proc names it */
 	VEC(uint64_t) listeners; /* inodes of sockets that listen on the port */
 };
 
-/* "   0: 00000000:2810 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 1234 …".
- * Listening sockets come first. */
-static void find_listeners(const char *path, struct search *search)
+static void find_listeners(struct search *search)
 {
-	CLEANUP(free_p) char *line = NULL;
-	size_t cap = 0;
-	FILE *f = fopen(path, "re");
-	unsigned port, state = LISTENS;
-	uint64_t inode;
+	struct tcp_listeners all = { 0 };
 
-	if (!f)
-		return;
-	while (state == LISTENS && getline(&line, &cap, f) > 0)
-		if (sscanf(line, " %*u: %*[0-9A-F]:%x %*s %x %*s %*s %*s %*s %*s %" SCNu64, &port, &state, &inode) == 3 && state == LISTENS &&
-		    port == KUBE_PROXY_PORT)
-			*vec_push(&search->listeners) = inode;
-	(void)fclose(f);
+	tcp_listeners_read(&all);
+	for (size_t i = 0; i < all.rows.n; i++)
+		if (all.rows.v[i].port == KUBE_PROXY_PORT)
+			*vec_push(&search->listeners) = all.rows.v[i].inode;
+	free(all.rows.v);
 }
 
 /* The target of a link; "" if it can't be read. */
@@ -111,7 +102,7 @@ static void check_process(int pid, const struct search *search, struct host_info
 		ret->health_port = process;
 }
 
-static void check_processes(struct search *search, int but, struct host_info *ret)
+static void check_processes(struct search *search, struct host_info *ret)
 {
 	const struct dirent *entry;
 	DIR *dir = opendir("/proc");
@@ -120,59 +111,28 @@ static void check_processes(struct search *search, int but, struct host_info *re
 	while (dir && (entry = readdir(dir))) {
 		int pid = atoi(entry->d_name);
 
-		if (pid > 0 && pid != but)
+		if (pid > 0)
 			check_process(pid, search, ret);
 	}
 	if (dir)
 		(void)closedir(dir);
 }
 
-static void find(bool only_if_taken, int but, struct host_info *ret)
+void kube_proxy_find(struct host_info *ret)
 {
 	struct search search = { .net = "" };
 
-	find_listeners("/proc/self/net/tcp", &search);
-	find_listeners("/proc/self/net/tcp6", &search);
+	find_listeners(&search);
 	ret->health_port_taken = search.listeners.n > 0;
-	if (ret->health_port_taken || !only_if_taken)
-		check_processes(&search, but, ret);
+	check_processes(&search, ret);
 	free(search.listeners.v);
 }
 
-void kube_proxy_find(struct host_info *ret)
-{
-	find(false, 0, ret);
-}
-
-void kube_proxy_find_port(struct host_info *ret)
-{
-	find(true, getpid(), ret);
-}
-
-void kube_proxy_find_program(struct host_info *ret)
+bool kube_proxy_port_taken(void)
 {
 	struct search search = { .net = "" };
 
-	check_processes(&search, getpid(), ret);
-}
-
-bool kube_proxy_lives(const struct host_info_process *process)
-{
-	const struct host_info_process now = identify(process->pid);
-
-	return strcmp(now.name, "?") != 0 && strcmp(now.name, process->name) == 0;
-}
-
-void kube_proxy_command_line(const struct host_info_process *process, struct text *ret)
-{
-	CLEANUP(free_p) char *path = xfmt("/proc/%d/cmdline", process->pid);
-	FILE *f = fopen(path, "re");
-	char part[4096];
-	size_t n;
-
-	if (!f)
-		return;
-	while (ret->n < COMMAND_LINE_MAX && (n = fread(part, 1, sizeof(part), f)) > 0)
-		text_add_bytes(ret, part, n);
-	(void)fclose(f);
+	find_listeners(&search);
+	free(search.listeners.v);
+	return search.listeners.n > 0;
 }

@@ -18,7 +18,7 @@
 /* resourceVersion=0: the server answers from its cache. The Node is read afresh, because its labels have just changed. */
 #define NODE "/api/v1/nodes?fieldSelector=metadata.name%%3D%s"
 #define DAEMONSETS "/apis/apps/v1/namespaces/kube-system/daemonsets?resourceVersion=0"
-#define PODS "/api/v1/namespaces/kube-system/pods?resourceVersion=0&fieldSelector=spec.nodeName%%3D%s"
+#define STATIC_POD "/api/v1/namespaces/kube-system/pods/kube-proxy-%s?resourceVersion=0"
 
 struct session {
 	uv_loop_t loop;
@@ -75,8 +75,8 @@ static void on_ended(void *ctx, const struct kube_answer *answer)
 	uv_stop(&s->loop);
 }
 
-/* ret: NULL if that is forbidden. owned: json_decref() */
-static int list(struct session *s, const char *target, json_t **ret, struct err *err)
+/* ret: NULL if that is forbidden or missing. owned: json_decref() */
+static int fetch(struct session *s, const char *target, json_t **ret, struct err *err)
 {
 	const struct kube_request request = { .target = target, .accept = "application/json", .gzip = true,
 					      .silence_ms = SILENCE_MS, .ctx = s, .begun = on_begun, .body = on_body,
@@ -88,17 +88,17 @@ static int list(struct session *s, const char *target, json_t **ret, struct err 
 	(void)uv_run(&s->loop, UV_RUN_DEFAULT);
 	*ret = s->status == 200 && !*s->error.text ? json_loadb(text_str(&s->body), s->body.n, 0, NULL) : NULL;
 	text_fini(&s->body);
-	if (*ret || s->status == 403)
+	if (*ret || s->status == 403 || s->status == 404)
 		return 0;
 	if (*s->error.text)
 		return err_set(err, -EAGAIN, "API server %s: %s", server, s->error.text);
-	return err_set(err, -EAGAIN, "API server %s: no list in its answer, with HTTP status %d", server, s->status);
+	return err_set(err, -EAGAIN, "API server %s: no object in its answer, with HTTP status %d", server, s->status);
 }
 
 int kube_claims_ask(const struct kube_asker *asker, bool labels_only, struct kube_claims *ret, struct err *err)
 {
-	CLEANUP(free_p) char *of_node = xfmt(NODE, asker->node), *of_pods = xfmt(PODS, asker->node);
-	json_t *nodes = NULL, *daemonsets = NULL, *pods = NULL;
+	CLEANUP(free_p) char *of_node = xfmt(NODE, asker->node), *of_pod = xfmt(STATIC_POD, asker->node);
+	json_t *nodes = NULL, *daemonsets = NULL, *pod = NULL;
 	struct session s = { .http = NULL };
 	int r;
 
@@ -107,16 +107,16 @@ int kube_claims_ask(const struct kube_asker *asker, bool labels_only, struct kub
 	r = session_open(&s, asker, err);
 	if (r < 0)
 		return r;
-	r = list(&s, of_node, &nodes, err);
+	r = fetch(&s, of_node, &nodes, err);
 	if (r == 0 && !labels_only)
-		r = list(&s, DAEMONSETS, &daemonsets, err);
+		r = fetch(&s, DAEMONSETS, &daemonsets, err);
 	if (r == 0 && !labels_only)
-		r = list(&s, of_pods, &pods, err);
+		r = fetch(&s, of_pod, &pod, err);
 	if (r == 0)
-		kube_claims_read(nodes, daemonsets, pods, ret);
+		kube_claims_read(nodes, daemonsets, pod, ret);
 	json_decref(nodes);
 	json_decref(daemonsets);
-	json_decref(pods);
+	json_decref(pod);
 	session_close(&s);
 	return r;
 }

@@ -101,7 +101,33 @@ static void claim(const char *kind, const json_t *item, struct kube_claims *ret)
 	(void)snprintf(ret->claimant, sizeof(ret->claimant), "the %s %.253s", kind, text_of(at(item, "metadata.name")));
 }
 
-void kube_claims_read(const json_t *nodes, const json_t *daemonsets, const json_t *pods, struct kube_claims *ret)
+static bool selects_if_handed_back(const json_t *spec, const json_t *node)
+{
+	json_t *copy = json_pack("{s:{s:s, s:{}}}", "metadata", "name", text_of(at(node, "metadata.name")), "labels");
+	json_t *labels = json_object_get(at(copy, "metadata"), "labels");
+	bool selected;
+
+	(void)json_object_update(labels, json_object_get(at(node, "metadata"), "labels"));
+	(void)json_object_set_new(labels, NODE_LABEL_BACK, json_string("yes"));
+	selected = selects(spec, copy);
+	json_decref(copy);
+	return selected;
+}
+
+/* One for Windows says nothing about Linux nodes. Nor does one that an operator has switched off by a selector that no node
+ * meets. A move leaves it without pods too, but its other conditions still count. */
+static bool is_in_use(const json_t *daemonset, const json_t *spec)
+{
+	CLEANUP(free_p) char *text = json_dumps(spec, JSON_COMPACT);
+	const bool has_no_pods =
+		at(daemonset, "status.observedGeneration") && !json_integer_value(at(daemonset, "status.desiredNumberScheduled"));
+
+	if (strcmp(text_of(json_object_get(at(spec, "nodeSelector"), "kubernetes.io/os")), "windows") == 0)
+		return false;
+	return !has_no_pods || (text && strstr(text, "\"" NODE_LABEL_BACK "\""));
+}
+
+void kube_claims_read(const json_t *nodes, const json_t *daemonsets, const json_t *pod, struct kube_claims *ret)
 {
 	const json_t *node = json_array_get(at(nodes, "items"), 0), *labels = at(node, "metadata.labels"), *item;
 	size_t i;
@@ -109,7 +135,7 @@ void kube_claims_read(const json_t *nodes, const json_t *daemonsets, const json_
 	*ret = (struct kube_claims){
 		.given = strcmp(text_of(json_object_get(labels, NODE_LABEL_SERVE)), "yes") == 0,
 		.back = json_object_get(labels, NODE_LABEL_BACK) != NULL,
-		.unsure = !node || !json_is_array(at(daemonsets, "items")) || !json_is_array(at(pods, "items")),
+		.unsure = !node || !json_is_array(at(daemonsets, "items")),
 	};
 	json_array_foreach(at(daemonsets, "items"), i, item) {
 		const json_t *spec = at(item, "spec.template.spec");
@@ -118,11 +144,12 @@ void kube_claims_read(const json_t *nodes, const json_t *daemonsets, const json_
 			continue;
 		if (selects(spec, node))
 			claim("DaemonSet", item, ret);
-		else if (json_object_get(at(spec, "nodeSelector"), NODE_LABEL_BACK))
+		else if (selects_if_handed_back(spec, node))
 			ret->left_out = true;
+		else if (is_in_use(item, spec))
+			ret->avoided = true;
 	}
-	json_array_foreach(at(pods, "items"), i, item)
-		if (json_object_get(at(item, "metadata.annotations"), "kubernetes.io/config.mirror") &&
-		    runs_proxy(at(item, "spec")))
-			claim("static pod", item, ret);
+	if (json_object_get(at(pod, "metadata.annotations"), "kubernetes.io/config.mirror") && runs_proxy(at(pod, "spec")))
+		claim("static pod", pod, ret);
+	ret->left_out = ret->left_out && !*ret->claimant;
 }

@@ -65,10 +65,10 @@ static void the_node_itself(void)
 	await(CHANGE_MS + START_MS, page_says(w, "ip fw stop"), "the page does not name the packet filter");
 	world_must(w, NODE, "nft delete table ip fw");
 	await_line(w, "OK: no problem is known");
-	world_must(w, NODE, "cp /bin/sleep %s/kube-proxy; %s/kube-proxy 600 >/dev/null 2>&1 & echo $! >%s/pid", w->dir, w->dir, w->dir);
-	await_line(w, "OK: no problem is known; warning: kube-proxy: runs (process ");
+	world_must(w, NODE, "nft 'add table ip kube-proxy; add chain ip kube-proxy services; add rule ip kube-proxy services return'");
+	await_line(w, "OK: no problem is known; warning: kube-proxy: runs");
 	need(page_says(w, "stop it: it changes the same virtual servers as sluice"), "the page does not name kube-proxy");
-	world_must(w, NODE, "kill $(cat %s/pid)", w->dir);
+	world_must(w, NODE, "nft delete table ip kube-proxy");
 	await(CHANGE_MS + START_MS, !says(w, "warning"), "the first line is: %s", first_line(w));
 }
 

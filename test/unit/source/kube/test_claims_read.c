@@ -40,7 +40,7 @@ static struct kube_claims claims_of(json_t *nodes, json_t *daemonsets, json_t *p
 {
 	struct kube_claims claims;
 
-	kube_claims_read(nodes, daemonsets, pods, &claims);
+	kube_claims_read(nodes, daemonsets, json_array_get(json_object_get(pods, "items"), 0), &claims);
 	json_decref(nodes);
 	json_decref(daemonsets);
 	json_decref(pods);
@@ -74,7 +74,8 @@ static void a_daemonset_counts_by_what_it_runs_and_where(void **state)
 
 		if (strcmp(claims.claimant, cases[i].claims ? "the DaemonSet d" : "") != 0)
 			fail_msg("case %zu: %s", i, cases[i].spec);
-		assert_true(claims.given && !claims.back && !claims.unsure && !claims.left_out);
+		assert_true(claims.given && !claims.back && !claims.unsure);
+		assert_int_equal(claims.left_out, strstr(cases[i].spec, "sluice/back") != NULL);
 	}
 }
 
@@ -91,6 +92,30 @@ static void labels_static_pods_and_missing_lists(void **state)
 	assert_true(claims_of(list_of(NODE), NULL, list_of("")).unsure);
 	claims = claims_of(list_of(""), daemonset_of(bound), list_of(""));
 	assert_true(claims.unsure && !claims.left_out);
+}
+
+static void a_node_that_kube_proxy_avoids_is_not_given(void **state)
+{
+	static const struct {
+		bool avoided;
+		int pods;
+		const char *selector;
+	} cases[] = {
+		{ true, 3, "'pool': 'b'" },
+		{ true, 0, "'pool': 'b', 'sluice/back': 'yes'" },
+		{ false, 0, "'switched': 'off'" },
+		{ false, 3, "'kubernetes.io/os': 'windows'" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		CLEANUP(free_p) char *item = xfmt("{'status': {'observedGeneration': 1, 'desiredNumberScheduled': %d}, "
+						  "'spec': {'template': {'spec': {" PROXY ", 'nodeSelector': {%s}}}}}",
+						  cases[i].pods, cases[i].selector);
+		const struct kube_claims claims = claims_of(list_of(NODE), list_of(item), NULL);
+
+		assert_int_equal(claims.avoided, cases[i].avoided);
+		assert_true(!claims.left_out && !claims.unsure && !*claims.claimant);
+	}
 }
 
 /* Puts a value of another type in one place of the tree. */
@@ -136,6 +161,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_daemonset_counts_by_what_it_runs_and_where),
 		cmocka_unit_test(labels_static_pods_and_missing_lists),
+		cmocka_unit_test(a_node_that_kube_proxy_avoids_is_not_given),
 		cmocka_unit_test(no_damaged_list_gives_the_node_to_sluice),
 	};
 

@@ -5,13 +5,13 @@
 
 struct json_t;
 
-struct standby_file {
+struct watch_file {
 	const char *run_dir;
 	int fd;     /* -1: not written yet */
 	char *text; /* owned */
 };
-MUST_CHECK int standby_file_write(struct standby_file *file, struct json_t *state, struct err *err); /* takes state */
-void standby_file_close(struct standby_file *file); /* removes it; it may be written again */
+MUST_CHECK int watch_file_write(struct watch_file *file, struct json_t *state, struct err *err); /* takes state */
+void watch_file_close(struct watch_file *file); /* removes it; it may be written again */
 
 /* NULL: no sluice watches here. owned: json_decref() */
-struct json_t *standby_file_read(const char *run_dir);
+struct json_t *watch_file_read(const char *run_dir);

@@ -1,5 +1,5 @@
-/* Writes and reads the file of standby_file.h. The control socket would not do: another sluice of the node may have it. */
-#include "daemon/standby_file.h"
+/* Writes and reads the file of watch_file.h. The control socket would not do: another sluice of the node may have it. */
+#include "ownership/watch_file.h"
 
 #include "base/text.h"
 
@@ -13,7 +13,7 @@
 
 #define NAME "standby"
 
-int standby_file_write(struct standby_file *file, json_t *state, struct err *err)
+int watch_file_write(struct watch_file *file, json_t *state, struct err *err)
 {
 	CLEANUP(free_p) char *text = json_dumps(state, JSON_COMPACT), *path = xfmt("%s/" NAME, file->run_dir);
 	CLEANUP(free_p) char *fresh = xfmt("%s.new", path);
@@ -33,7 +33,7 @@ int standby_file_write(struct standby_file *file, json_t *state, struct err *err
 	return 0;
 }
 
-void standby_file_close(struct standby_file *file)
+void watch_file_close(struct watch_file *file)
 {
 	CLEANUP(free_p) char *path = xfmt("%s/" NAME, file->run_dir);
 
@@ -44,7 +44,7 @@ void standby_file_close(struct standby_file *file)
 	free(TAKE(file->text));
 }
 
-json_t *standby_file_read(const char *run_dir)
+json_t *watch_file_read(const char *run_dir)
 {
 	CLEANUP(free_p) char *path = xfmt("%s/" NAME, run_dir);
 
