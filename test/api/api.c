@@ -181,6 +181,25 @@ static void a_watch_that_falls_silent(void **state)
 	no_warning(w);
 }
 
+/* The list of other Nodes leaves an idle connection. A check that got it would have to be repeated. */
+static void a_server_that_dies_behind_a_proxy(void **state)
+{
+	struct api *w = *state;
+	size_t checks = 0;
+
+	w->options.silence_ms = 2500;
+	w->options.node = "n";
+	follow_three(w);
+	say(w, "die");
+	say(w, "put services b 10.0.0.2");
+	say(w, "put endpointslices s 3");
+	say(w, "put nodes n 10.9.0.2");
+	await_known(w, "a=10.0.0.1 b=10.0.0.2 n@10.9.0.2 s/3 ");
+	for (const char *asked = say(w, "asked"); (asked = strstr(asked, ":check")); asked++)
+		checks++;
+	assert_int_equal(checks, 3);
+}
+
 /* The server has answered in time, but sluice did not look. */
 static void a_source_that_stands_still(void **state)
 {
@@ -554,6 +573,7 @@ int main(int argc, char **argv)
 		CLEAR(a_version_that_is_too_old),
 		CLEAR(connections_that_break),
 		CLEAR(a_watch_that_falls_silent),
+		CLEAR(a_server_that_dies_behind_a_proxy),
 		CLEAR(a_source_that_stands_still),
 		CLEAR(a_server_that_is_busy),
 		CLEAR(the_first_change_after_an_outage_is_soon_here),

@@ -25,6 +25,7 @@ been reached), stream or watch. Events are "events post".
   cut                     breaks all connections
   end [KIND]              ends watches normally
   freeze                  the present watches stay open but get nothing any more
+  die                     the same for all present connections, as behind a TCP proxy whose server has died
   down, up                closes the port, opens it again
   set page N | gzip on | slow on | stream on | fields off | html on | protobuf on
   set old on              Events for objects without a namespace must be in kube-system, as before 1.23
@@ -215,7 +216,9 @@ class Handler(BaseHTTPRequestHandler):
             World.asked.append(kind + ":" + what)
             self.generation = World.generation
             planned, retry_after = self.planned(kind, what)
-        if not self.allowed():
+        if self.request in Server.dead:
+            self.rfile.read()
+        elif not self.allowed():
             self.answer(401, status(401, "Unauthorized"))
         elif World.settings["html"] == "on":
             self.answer(200, b"<html>please log in</html>", content="text/html")
@@ -322,7 +325,7 @@ class Handler(BaseHTTPRequestHandler):
 class Server(ThreadingHTTPServer):
     daemon_threads = True
     request_queue_size = 64
-    sockets = []
+    sockets, dead = [], []
 
     def get_request(self):
         connection, address = super().get_request()
@@ -410,6 +413,8 @@ def command(server, words, line):
             World.ended.update(dict.fromkeys(words[1:] or KINDS, World.watches))
         elif words[0] == "freeze":
             World.frozen = World.watches
+        elif words[0] == "die":
+            World.frozen, Server.dead = World.watches, list(Server.sockets)
         elif words[0] == "set":
             World.settings[words[1]] = words[2]
         elif words[0] == "watching":

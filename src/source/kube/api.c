@@ -28,7 +28,7 @@ static const struct kube_kind kinds[SOURCE_KINDS] = {
 	{ "Node", "nodes", "/api/v1/nodes", NULL, NULL, false, 0 },
 };
 
-const struct kube_api_options kube_api_defaults = { .format = KUBE_PROTOBUF, .brake_ms = 60000, .silence_ms = 90000, .nodes_ms = 30000,
+const struct kube_api_options kube_api_defaults = { .format = KUBE_PROTOBUF, .brake_ms = 60000, .silence_ms = 40000, .nodes_ms = 30000,
 						 .others_ms = 3600000 };
 
 /* Takes line. */
@@ -307,6 +307,9 @@ static void on_ended(void *ctx, const struct kube_answer *http_answer)
 	}
 	if (answer.status != 200 && !answer.error)
 		answer.error = status = xfmt("HTTP status %d", answer.status);
+	if (answer.silent && w->watch && w->follow.renewals) /* other servers may be silent while all is well */
+		report(w->api, LOG_WARN, xfmt("%s: watch of %s: %s; connecting again", w->api->name, w->follow.kind->plural,
+					      answer.error));
 	kube_follow_end(&w->follow, &answer, whole && !w->watch && answer.status == 200 ? &list : NULL, mono_now());
 	if (!w->watch && answer.status == 200 && !answer.error)
 		w->heard = mono_now();

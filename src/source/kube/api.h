@@ -15,7 +15,7 @@ struct kube_api_options {
 	int64_t others_ms;               /* the longest time between two lists of the other Nodes */
 	bool once;                       /* the caller stops after the first lists or an error */
 };
-/* Protobuf, no streams, brake_ms a minute, silence_ms 90 s, nodes_ms 30 s, others_ms an hour. */
+/* Protobuf, no streams, brake_ms a minute, silence_ms 40 s, nodes_ms 30 s, others_ms an hour. */
 extern const struct kube_api_options kube_api_defaults;
 
 /* Copies the options. start() reads the kubeconfig and fails if it cannot. If the server does not

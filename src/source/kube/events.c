@@ -2,6 +2,7 @@
  * events.k8s.io/v1. */
 #include "source/kube/events.h"
 
+#include "base/jitter.h"
 #include "base/text.h"
 #include "base/timer.h"
 #include "source/kube/http.h"
@@ -89,7 +90,7 @@ static void on_ended(void *ctx, const struct kube_answer *answer)
 		return;
 	}
 	if (is_temporary(status)) {
-		timer_once(&e->retry, on_retry, answer->retry_after_ms > RETRY_MS ? answer->retry_after_ms : RETRY_MS);
+		timer_once(&e->retry, on_retry, jitter_add(answer->retry_after_ms > RETRY_MS ? answer->retry_after_ms : RETRY_MS));
 		return;
 	}
 	if (status == 422 && e->waiting->other_ns) {

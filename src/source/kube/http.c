@@ -22,6 +22,7 @@ struct kube_http {
 	struct curl_loop *curl;
 	struct kube_call *calls;
 	const char *direct; /* the entry of access.direct for new requests */
+	uint64_t silent_ms; /* when the last request ended in silence, on the loop's clock; 0: none has */
 	struct requests requests;
 };
 
@@ -201,6 +202,7 @@ static void on_silence(uv_timer_t *timer)
 		return;
 	}
 	call->silent = true;
+	call->http->silent_ms = now;
 	end_call(call, CURLE_OPERATION_TIMEDOUT);
 }
 
@@ -343,6 +345,16 @@ static void set_callbacks(struct kube_call *call)
 	(void)libcurl.easy_setopt(call->easy, CURLOPT_SOCKOPTFUNCTION, on_connecting);
 }
 
+/* Idle connections from before a silence may lead to the same dead server, and each would cost another timeout. */
+static void avoid_old_connections(struct kube_call *call)
+{
+	const struct kube_http *http = call->http;
+	const long age_s = (long)((uv_now(http->loop) - http->silent_ms) / 1000);
+
+	if (http->silent_ms)
+		(void)libcurl.easy_setopt(call->easy, CURLOPT_MAXLIFETIME_CONN, age_s + 1);
+}
+
 static void set_options(struct kube_call *call, const struct kube_access *access)
 {
 	CURL *easy = call->easy;
@@ -356,6 +368,7 @@ static void set_options(struct kube_call *call, const struct kube_access *access
 	(void)libcurl.easy_setopt(easy, CURLOPT_TCP_KEEPINTVL, 5L);
 	(void)libcurl.easy_setopt(easy, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
 	(void)libcurl.easy_setopt(easy, CURLOPT_USERAGENT, "sluice/" SLUICE_VERSION);
+	avoid_old_connections(call);
 	set_proxy(easy, access);
 	if (call->request.gzip)
 		(void)libcurl.easy_setopt(easy, CURLOPT_ACCEPT_ENCODING, "gzip");

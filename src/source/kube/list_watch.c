@@ -15,7 +15,12 @@
 #define RETRY_AFTER_MAX_MS 60000
 #define LIST_SILENCE_MS 30000
 #define SILENCE_MAX_MS 300000
-#define WATCH_S 300           /* up to twice this time, at random, so that not all nodes reconnect at once */
+/* A TCP proxy acknowledges keepalives for a server that has died, and bookmarks come only once a minute. So the server is asked to
+ * end each watch sooner, as a sign of life. The next one uses the same connection. */
+#define WATCH_S 30
+#define WATCH_JITTER_S 6
+#define STREAM_S 600          /* a watch that begins with the whole list */
+#define CHECK_EVERY 15        /* watches that end on time: behind an HTTP proxy, the next one may reach another server */
 #define WATCH_FAILS 5         /* then list again, because this version may be the reason */
 #define STREAM_FAILS 3
 #define RELIST_MIN_MS 60000
@@ -93,15 +98,16 @@ static int64_t silence_of(const struct kube_follow *f)
 
 	if (f->stage == KUBE_LISTS || f->stage == KUBE_CHECKS)
 		return ms < LIST_SILENCE_MS ? ms : LIST_SILENCE_MS;
-	/* Some servers send no bookmarks. If a silent watch was working all the same, wait longer
-	 * the next time. */
-	for (unsigned i = 0; i < f->silences && ms < SILENCE_MAX_MS; i++)
+	/* Some servers send no bookmarks. If they also ignore the timeout, each watch is silent, so wait longer. */
+	for (unsigned i = 1; i < f->silences && ms < SILENCE_MAX_MS; i++)
 		ms *= 2;
 	return ms;
 }
 
 void kube_follow_ask(struct kube_follow *f, struct mono now, struct kube_ask *ret_ask)
 {
+	unsigned timeout_s;
+
 	if (f->stage == KUBE_WATCHES && mono_reached(f->list.brake_until, now))
 		f->relist = f->latest = true;
 	if (f->relist)
@@ -113,7 +119,8 @@ void kube_follow_ask(struct kube_follow *f, struct mono now, struct kube_ask *re
 	f->code = 0;
 	f->message[0] = 0;
 	f->began = now;
-	*ret_ask = (struct kube_ask){ f->stage == KUBE_STREAMS || f->stage == KUBE_WATCHES, silence_of(f), kube_query(f, WATCH_S + (unsigned)jitter(f, WATCH_S)) };
+	timeout_s = f->stage == KUBE_STREAMS ? STREAM_S : WATCH_S + (unsigned)jitter(f, WATCH_JITTER_S);
+	*ret_ask = (struct kube_ask){ f->stage == KUBE_STREAMS || f->stage == KUBE_WATCHES, silence_of(f), kube_query(f, timeout_s) };
 }
 
 static void relist_at(struct kube_follow *f, struct mono now)
@@ -323,7 +330,12 @@ void kube_follow_end(struct kube_follow *f, const struct kube_answer *answer, co
 	bool good = code == 200 && !answer->error;
 
 	f->running = false;
-	f->check_first = f->check_first || f->stage == KUBE_WATCHES;
+	if (f->stage == KUBE_WATCHES && good && now.ms - f->began.ms >= WATCH_S * 1000L) {
+		f->silences = 0;
+		f->check_first = ++f->renewals % CHECK_EVERY == 0;
+	} else if (f->stage == KUBE_WATCHES) {
+		f->check_first = true;
+	}
 	if (f->stage == KUBE_WATCHES && (f->had_event || now.ms - f->began.ms >= CALM_MS))
 		f->fails = 0;
 	if (good && f->stage == KUBE_LISTS && list) {

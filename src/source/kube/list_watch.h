@@ -55,13 +55,14 @@ struct kube_follow {
 	bool latest;                 /* list the server's latest state; false: one that is at least as new as version will do */
 	bool resend;                 /* report all objects of the list as changes, not only those with a new version */
 	bool no_pages;               /* list without pages, because they expired */
-	bool check_first;            /* a watch has ended: check before the next one */
+	bool check_first;            /* check before the next watch */
 	bool no_stream, no_fields, no_check; /* the server does not support it */
 	bool running;                /* a request is running */
 	bool had_event;              /* the running watch has sent an event */
 	bool relist;                 /* list again, even if a request is running */
 	unsigned fails;              /* since the last success that lasted a while */
 	unsigned silences;           /* watches in a row that sent nothing */
+	unsigned renewals;           /* watches that the server has ended on time */
 	struct mono began;           /* the running request */
 	struct mono list_began;      /* the last list, which may be running */
 	struct mono listed;          /* when the last complete list began; MONO_NEVER: there is none */

@@ -3,6 +3,7 @@
  * Any client can greet, so reads are limited: AT_ONCE of them at any time, then one in each EACH_MS. */
 #include "source/kube/lookup.h"
 
+#include "base/jitter.h"
 #include "base/mono.h"
 #include "base/text.h"
 #include "base/timer.h"
@@ -111,7 +112,7 @@ static void on_ended(void *ctx, const struct kube_answer *answer)
 	lookups->call = NULL;
 	kube_stream_free(TAKE(lookups->stream));
 	if (!answer->status || answer->status == 429 || answer->status >= 500) {
-		const int64_t pause_ms = answer->retry_after_ms > RETRY_MS ? answer->retry_after_ms : RETRY_MS;
+		const int64_t pause_ms = jitter_add(answer->retry_after_ms > RETRY_MS ? answer->retry_after_ms : RETRY_MS);
 
 		timer_once(&lookups->pause, on_pause, pause_ms);
 		return;

@@ -97,7 +97,9 @@ static const struct { const char *name, *script; } cases[] = {
 	  " http 403\n ask\n http 403\n ask\n http 403\n ask\n http 403\n wait 7000 13000\n ask\n page 7\n fine" },
 	{ "a silent watch is asked for again, more patiently",
 	  LISTED "silence 90000\n clock 90000\n silent\n wait 1 150\n fine\n ask watch resourceVersion=100\n"
-	  " silence 180000\n item c@101\n end\n ask\n silence 90000" },
+	  " silence 90000\n clock 90000\n silent\n ask watch\n silence 180000\n item c@101\n end\n ask\n silence 90000" },
+	{ "a watch ends as a sign of life, and the next one needs no check",
+	  LISTED "clock 35000\n end\n wait 0 0\n check watch=true timeoutSeconds=3\n clock 35000\n drop\n check limit=1 !watch" },
 	{ "a silent list is a trouble", "ask\n silence 30000\n silent\n trouble 200\n ask !watch" },
 	{ "a field selector that is not known",
 	  "ask fieldSelector\n http 400\n wait 0 0\n fine\n ask !fieldSelector labelSelector\n page 7\n"
