@@ -20,7 +20,10 @@ spec:
     image: registry.example/sluice:0.4.0
     args: [cleanup, --hand-over]
     securityContext:
-      privileged: true # with SELinux, other pods cannot remove what sluice's pods wrote to the node's /run
+      allowPrivilegeEscalation: false
+      capabilities: {drop: [ALL], add: [NET_ADMIN]}
+      seccompProfile: {type: RuntimeDefault}
+      seLinuxOptions: {type: spc_t} # other types cannot remove what sluice's pods wrote to the node's /run
       readOnlyRootFilesystem: true
     volumeMounts:
     - name: run

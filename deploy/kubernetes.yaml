@@ -69,9 +69,6 @@ rules: # to find out whether a node is meant to have kube-proxy, before that has
 - apiGroups: [apps]
   resources: [daemonsets]
   verbs: [list]
-- apiGroups: [""]
-  resources: [pods]
-  verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -122,7 +119,6 @@ spec:
     spec:
       serviceAccountName: sluice
       hostNetwork: true
-      hostPID: true # to see whether kube-proxy runs
       priorityClassName: system-node-critical
       nodeSelector:
         kubernetes.io/os: linux
@@ -171,6 +167,8 @@ spec:
           valueFrom:
             fieldRef:
               fieldPath: status.hostIP
+        - name: SLUICE_SYSCTL_ROOT # /proc/sys is read-only, and AppArmor denies writes at that path
+          value: /host/sysctl
         # The probes ask at sluice's own socket, so they work with any health address.
         startupProbe: # the pod is Ready once it passes; a readiness probe would start a process again and again
           exec:
@@ -185,8 +183,18 @@ spec:
           timeoutSeconds: 10
           failureThreshold: 10
         securityContext:
-          privileged: true # CAP_NET_ADMIN would be enough, but /proc/sys/net is read-only in other containers
+          allowPrivilegeEscalation: false
+          capabilities:
+            add:
+            - NET_ADMIN
+            - NET_RAW
+            drop:
+            - ALL
           readOnlyRootFilesystem: true
+          seLinuxOptions:
+            type: spc_t
+          seccompProfile:
+            type: RuntimeDefault
         resources:
           requests:
             cpu: 50m
@@ -196,6 +204,10 @@ spec:
           mountPath: /var/lib/kube-proxy
         - name: run
           mountPath: /run/sluice
+        - name: sysctl-ipv4
+          mountPath: /host/sysctl/net/ipv4
+        - name: sysctl-netfilter
+          mountPath: /host/sysctl/net/netfilter
         - name: modules
           mountPath: /lib/modules
           readOnly: true
@@ -207,6 +219,12 @@ spec:
         hostPath:
           path: /run/sluice
           type: DirectoryOrCreate
+      - name: sysctl-ipv4 # whole folders: the sysctls of IPVS and conntrack appear only with their modules
+        hostPath:
+          path: /proc/sys/net/ipv4
+      - name: sysctl-netfilter
+        hostPath:
+          path: /proc/sys/net/netfilter
       - name: modules # only to report missing modules; the kernel loads them itself
         hostPath:
           path: /lib/modules
@@ -214,4 +232,4 @@ spec:
         hostPath:
           path: /run/modprobe.d
           type: DirectoryOrCreate
-# Checksum of the chart and the lines above: b1654d0e5c3f6d44facdb1d4320021b6a0e960ddb4625aa8fe1573f633d4f43f
+# Checksum of the chart and the lines above: 7fe305eedb5ea959a0301e8bfff4b3e6d103e4b39b1f0a239bd1d1a40a70e141

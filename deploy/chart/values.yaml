@@ -57,6 +57,9 @@ keepKernelTableSize: false
 extraVolumes: []
 extraVolumeMounts: []
 
+# Overrides keys of the container's own, which SECURITY.md describes; for example {seLinuxOptions: {type: my_t}}.
+securityContext: {}
+
 podLabels: {}
 podAnnotations: {}
 

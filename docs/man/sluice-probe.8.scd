@@ -14,7 +14,7 @@ sluice-probe - tell by the exit code whether sluice serves, for the probes of a 
 this sluice started. Neither fails because a Service has a problem, or because the API server goes away later:
 *sluice status --brief* tells that.
 
-*up* is like *ready*, but also succeeds while sluice watches and kube-proxy serves (*--serve*). _ADDR:PORT_ succeeds if a TCP
+*up* is like *ready*, but also succeeds while sluice watches and kube-proxy serves or avoids the node (*--serve*). _ADDR:PORT_ succeeds if a TCP
 connection from this node is accepted within 4 seconds.
 
 The command asks at sluice's own socket, so it works with any *--healthz-bind-address*, and without one. It prints nothing but the
@@ -27,7 +27,8 @@ reason of a failure, which the kubelet copies into an Event of the pod.
 
 *-o*, *--output* *text*|*json*
 	*json* also prints the _state_: *serving*, *not-serving* or *watching*; for an address, *connected* or *failed*. A sluice that
-	watches adds its _reason_, kube-proxy's process as _proxy_, and in _handOver_ the state of *sluice-cleanup*(8), or null if it
+	watches adds its _reason_, the state of its _ownership_, kube-proxy's _port_ in _proxy_ (whose _pid_ and _command_ are empty),
+	and in _handOver_ the state of *sluice-cleanup*(8), or null if it
 	has left nothing.
 
 *--timeout* _TIME_

@@ -282,9 +282,9 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--serve* *always*|*if-given*|*if-alone*
 	With *if-given*, as the chart sets it, sluice only watches while the node is kube-proxy's: it opens no port and changes nothing.
-	If kube-proxy starts, or the Node gets the label *sluice/back*, sluice stops serving and hands the node over.
-	*if-alone* also takes a node whose kube-proxy has stopped, without the label *sluice/serve=yes*. Both need to see the node's
-	processes; *docs/kubernetes.md* has the rules. The default is *always*.
+	If kube-proxy writes rules, or the Node gets the label *sluice/back*, sluice hands the node over, provided that kube-proxy works.
+	*if-alone* also takes a node whose kube-proxy has stopped, without the label *sluice/serve=yes*.
+	*docs/kubernetes.md* has the rules. The default is *always*.
 
 *--init-only*
 	Load the modules, set sysctls and IPVS timeouts, and exit: for an init container that has more rights than the main one. Needs no
@@ -317,7 +317,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--oom-score-adj* _N_
 	When memory runs out, the kernel kills processes with a higher number first: from -1000 (never) to 1000 (default *-999*). A lower
-	number than the process had needs CAP_SYS_RESOURCE; without it, sluice logs a warning.
+	number than the process had needs CAP_SYS_RESOURCE; without it, sluice logs a warning, unless it has -997 or less.
 
 *--metrics-per-service* _N_
 	Add metrics of connections and traffic for the _N_ busiest Services. The default is none.
@@ -419,6 +419,11 @@ it also sets run_estimation=0 if there are more than 50,000 servers.
 The sysctls of conntrack (net.netfilter.nf_conntrack_\*, set by the options above), and net.ipv4.tcp_early_demux=0 and
 udp_early_demux=0, are written at the start only, and only with connection tracking. If one cannot be
 written, sluice reports it and goes on: some of them cannot be changed from inside a network namespace, for example.
+
+# ENVIRONMENT
+
+*SLUICE_SYSCTL_ROOT*
+	Where *run* and *cleanup* write sysctls, instead of _/proc/sys_. The chart mounts _net/ipv4_ and _net/netfilter_ there.
 
 # SEE ALSO
 

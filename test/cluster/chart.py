@@ -38,12 +38,12 @@ def install_released():
     output("helm", "install", "sluice", RELEASED + "/deploy/chart", WHERE, *values(), "--set=image.repository=" + OLD_IMAGE)
 
 
-def serves():
-    """On any node: a pod is Ready while it watches too."""
+def serves(on=any):
+    """On any node, or on all: a pod is Ready while it watches too."""
     pods = output("kubectl", "get", "pods", WHERE, "--selector=app.kubernetes.io/name=sluice", "--output=name").split()
-    return any(subprocess.run(["kubectl", "exec", pod, WHERE, "--", "sluice", "probe", "ready"],
-                              capture_output=True).returncode == 0
-               for pod in pods)
+    return on(subprocess.run(["kubectl", "exec", pod, WHERE, "--", "sluice", "probe", "ready"],
+                             capture_output=True).returncode == 0
+              for pod in pods)
 
 
 def change(*words):

@@ -7,6 +7,7 @@ import time
 
 import chart
 import rig
+from clients import answers
 
 LOGS = os.path.join(os.path.abspath(os.environ.get("OUT", os.path.join(chart.TREE, "out/cluster"))), "logs")
 BEFORE = os.path.join(LOGS, "kube-proxy.json")  # the spec of its DaemonSet, from `replace` for `back`
@@ -111,16 +112,51 @@ def replace():
     else:
         chart.install()
         assert "none can test the move" not in plugin("take-over")
+        check_unprivileged()
 
 
-def returns():
+def check_unprivileged():
+    """As the node's kernel sees the daemon: NET_ADMIN and NET_RAW, a seccomp filter, and process 1 of its own namespace."""
+    for node in NODES:
+        status = ask_node(node, "cat /proc/$(pgrep --oldest --exact sluice)/status")
+        for line in (r"CapPrm:\t0+3000", r"CapBnd:\t0+3000", r"NoNewPrivs:\t1", r"Seccomp:\t2", r"NSpid:\t\d+\t1"):
+            assert re.search(f"(?m)^{line}$", status), (node, line, status)
+        assert ask_node(node, "cat /proc/sys/net/ipv4/tcp_early_demux") == "0\n", "sluice cannot write sysctls"
+
+
+def returns_told():
+    return len(kubectl("get", "events", "--all-namespaces", "--field-selector=reason=KubeProxyReturned", "--output=name").split())
+
+
+def let_kube_proxy_return():
     """kube-proxy's DaemonSet is written again, as by `kubeadm upgrade`."""
+    told = returns_told()
     with open(BEFORE) as f:
         kubectl("patch", "daemonset/kube-proxy", chart.WHERE, "--type=json",
                 "--patch=" + json.dumps([{"op": "replace", "path": "/spec", "value": json.load(f)}]))
-    until(lambda: not chart.serves(), "sluice serves beside kube-proxy")
-    until(lambda: "KubeProxyReturned" in kubectl("get", "events", "--all-namespaces"), "there is no Event")
+    until(lambda: returns_told() >= told + len(NODES), "not each node has an Event")
+    assert not chart.serves(), "sluice serves beside kube-proxy"
+
+
+def returns():
+    let_kube_proxy_return()
     plugin("take-over")
+
+
+def leaves():
+    """In the end, the DaemonSet is put back as take-over had left it, so that its image can remove the rules."""
+    bound = json.loads(kubectl("get", "daemonset/kube-proxy", chart.WHERE, "--output=json"))
+    kubectl("label", "nodes", "--all", "sluice/serve-")
+    let_kube_proxy_return()
+    kubectl("delete", "daemonset/kube-proxy", chart.WHERE, "--cascade=foreground")
+    address = kubectl("expose", "deployment/web", "--name=after", "--port=80", "--target-port=8080",
+                      "--output=jsonpath={.spec.clusterIP}")
+    until(lambda: chart.serves(all), "sluice does not serve again")
+    until(lambda: answers((address, 80, "")), "a new Service does not answer")
+    bound["metadata"] = {key: bound["metadata"][key] for key in ("name", "namespace", "labels", "annotations")}
+    chart.output("kubectl", "create", "--filename=-", input=json.dumps(bound))
+    plugin("take-over")
+    kubectl("delete", "service/after")
 
 
 def leftovers(node):

@@ -35,7 +35,9 @@ spec:
     spec:
       serviceAccountName: sluice
       hostNetwork: true
-      hostPID: true # to see whether kube-proxy runs
+      {{- if include "sluice.needsPrivileges" . }}
+      hostPID: true
+      {{- end }}
       {{- if and .Values.priorityClassName (not $later) }}
       priorityClassName: {{ .Values.priorityClassName }}
       {{- end }}
@@ -115,6 +117,8 @@ spec:
           valueFrom:
             fieldRef:
               fieldPath: status.hostIP
+        - name: SLUICE_SYSCTL_ROOT # /proc/sys is read-only, and AppArmor denies writes at that path
+          value: /host/sysctl
         {{- if .Values.podMonitor.enabled }}
         ports:
         - name: metrics
@@ -134,8 +138,7 @@ spec:
           timeoutSeconds: 10
           failureThreshold: 10
         securityContext:
-          privileged: true # CAP_NET_ADMIN would be enough, but /proc/sys/net is read-only in other containers
-          readOnlyRootFilesystem: true
+          {{- mergeOverwrite (include "sluice.securityContext" . | fromYaml) (.Values.securityContext | default dict) | toYaml | nindent 10 }}
         {{- with .Values.resources }}
         resources:
           {{- toYaml . | nindent 10 }}
@@ -147,6 +150,10 @@ spec:
         {{- end }}
         - name: run
           mountPath: /run/sluice
+        - name: sysctl-ipv4
+          mountPath: /host/sysctl/net/ipv4
+        - name: sysctl-netfilter
+          mountPath: /host/sysctl/net/netfilter
         - name: modules
           mountPath: /lib/modules
           readOnly: true
@@ -163,6 +170,12 @@ spec:
         hostPath:
           path: /run/sluice
           type: DirectoryOrCreate
+      - name: sysctl-ipv4 # whole folders: the sysctls of IPVS and conntrack appear only with their modules
+        hostPath:
+          path: /proc/sys/net/ipv4
+      - name: sysctl-netfilter
+        hostPath:
+          path: /proc/sys/net/netfilter
       - name: modules # only to report missing modules; the kernel loads them itself
         hostPath:
           path: /lib/modules

@@ -57,9 +57,15 @@ rules: # to find out whether a node is meant to have kube-proxy, before that has
 - apiGroups: [apps]
   resources: [daemonsets]
   verbs: [list]
+{{- if include "sluice.needsPrivileges" . }}
 - apiGroups: [""]
   resources: [pods]
   verbs: [list]
+{{- else if .Values.apiServer }}
+- apiGroups: [""] # without kubeadm's ConfigMap, it may be the static pod kube-proxy-NODE
+  resources: [pods]
+  verbs: [get]
+{{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
