@@ -236,7 +236,7 @@ def not_movable():
     def embedded():
         plane.call("PATCH", "/api/v1/nodes/n1/status", {"status": {"nodeInfo": {"kubeletVersion": "v1.34.3+k3s1"}}})
         with plane.lock:
-            plane.nodes["n1"].start_proxy([])
+            plane.nodes["n1"].start_proxy()
 
     for proxy, why in (
             (lambda: daemonset("kube-proxy", {"component": "kube-proxy"}, [], {"addonmanager.kubernetes.io/mode": "Reconcile"}),

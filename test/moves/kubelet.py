@@ -1,17 +1,23 @@
-"""One imitated node: processes and files of its own, and no kernel.
+"""One imitated node: processes, files and a network of its own, and no IPVS.
 
 sluice's pod runs the real program, with the chart's arguments and rights. So whether it watches or serves is its own decision.
-Its daemon then cannot start, because the plane holds the instance lock; from there on, serving is imitated. kube-proxy is a
-process of that name and command line that does nothing."""
+Its daemon then cannot start, because this file holds the instance lock; from there on, serving is imitated. Of kube-proxy,
+there are only its ports and one rule."""
+import itertools
 import json
 import os
 import re
 import signal
+import socket
 import subprocess
 import time
 
+from proxy_ports import ProxyPorts
+from rig import Namespace
+
 RULES = "*nat\n:PREROUTING ACCEPT\n:KUBE-SERVICES -\n-A PREROUTING -j KUBE-SERVICES\nCOMMIT\n"
 ADDRESS = "192.0.2.99"
+LINKS = itertools.count()
 
 
 def child_of(process):
@@ -40,11 +46,16 @@ class Node:
     def __init__(self, plane, name):
         self.plane, self.name = plane, name
         self.first = subprocess.Popen(
-            ["unshare", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c",
+            ["unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c",
              "mount -t tmpfs none /var/lib && mount -t tmpfs none /run && echo && exec sleep inf"], stdout=subprocess.PIPE)
         self.first.stdout.readline()
         self.pid = child_of(self.first)
-        self.enter = ["nsenter", f"--target={self.pid}", "--pid", "--mount"]
+        self.enter = ["nsenter", f"--target={self.pid}", "--net", "--pid", "--mount"]
+        self.network = Namespace(f"/proc/{self.pid}/ns/net")
+        self.connect()
+        self.instance = self.network.socket(socket.AF_UNIX)
+        self.instance.bind("\0sluice/instance")
+        self.instance.listen(1000)
         self.log = plane.path(name + ".log")
         self.pods = {}  # that run, by name
         self.proxy = self.proxy_pod = self.watcher = self.sluice_pod = None
@@ -53,9 +64,18 @@ class Node:
         # What a case may set
         self.no_image, self.full, self.down, self.cut_off = set(), False, False, False
 
+    def connect(self):
+        n = next(LINKS)
+        prefix = f"10.{200 + n // 256}.{n % 256}"
+        Namespace().ip([f"link add node{n} up type veth peer name eth0 netns {self.pid}",
+                        f"address add {prefix}.1/24 dev node{n}"])
+        self.network.ip(["link set lo up", "link set eth0 up", f"address add {prefix}.2/24 dev eth0",
+                         f"route add default via {prefix}.1"])
+
     def stop(self):
+        self.stop_proxy()
         self.first.kill()
-        for process in (self.first, self.proxy, self.watcher):
+        for process in (self.first, self.watcher):
             process and process.wait()
 
     def state(self):
@@ -79,17 +99,18 @@ class Node:
         words = container.get("command", [""])[1:] + container.get("args", [])
         return [word.replace("$(NODE_NAME)", self.name).replace("$(NODE_IP)", ADDRESS) for word in words]
 
-    def start_proxy(self, words):
+    def start_proxy(self):
         if self.serves:
             self.plane.faults.append(f"{self.name}: kube-proxy starts while sluice serves")
             self.serves = False
         self.proxy_rules = True
-        self.proxy = subprocess.Popen([*self.enter, self.plane.path("kube-proxy"), *words], stdout=self.plane.full_pipe)
-        while os.readlink(f"/proc/{child_of(self.proxy)}/exe") != self.plane.path("kube-proxy"):
-            time.sleep(0.01)
+        with self.network.entered():
+            subprocess.run(["nft", "table ip nat { chain KUBE-SERVICES { return; }; }"], check=True)
+            self.proxy = ProxyPorts()
 
     def stop_proxy(self):
-        end(self.proxy)
+        if self.proxy:
+            self.proxy.close()
         self.proxy = self.proxy_pod = None
 
     def start_watcher(self):
@@ -133,7 +154,7 @@ class Node:
             self.start_watcher()
         elif not job and name.startswith("kube-proxy"):
             self.stop_proxy()
-            self.start_proxy(self.words(pod))
+            self.start_proxy()
             self.proxy_pod = pod
         return "Running", {"running": {}}
 

@@ -1,10 +1,8 @@
 """etcd, the API server, the controller of DaemonSets and the scheduler, and a thread that plays the kubelets."""
 import copy
-import fcntl
 import json
 import os
 import shutil
-import socket
 import socketserver
 import subprocess
 import sys
@@ -30,12 +28,6 @@ class Plane(Cluster):
         self.sluice = shutil.copy(os.path.join(TREE, os.environ.get("BUILD", "build"), "src/sluice"), folder)
         self.nodes, self.faults, self.longest_alone = {}, [], 0
         self.lock, self.local = threading.RLock(), threading.local()
-        self.instance = socket.socket(socket.AF_UNIX)
-        self.instance.bind("\0sluice/instance")
-        self.instance.listen(1000)
-        shutil.copy("/bin/echo", self.path("kube-proxy"))  # it takes any arguments, and stays if its output is full
-        self.unread, self.full_pipe = os.pipe()
-        os.write(self.full_pipe, bytes(fcntl.fcntl(self.full_pipe, fcntl.F_GETPIPE_SZ)))
         user = f"client-certificate: {folder}/admin.crt, client-key: {folder}/admin.key"
         self.write("admin.conf", (KUBECONFIG % (HOST, self.port, user)).replace("ca.crt", self.path("ca.crt")))
         os.chmod(self.path("admin.conf"), 0o600)

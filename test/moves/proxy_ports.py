@@ -1,0 +1,1 @@
+../vm/proxy_ports.py
