@@ -141,6 +141,7 @@ spec:
           capabilities: {drop: [ALL]}
           readOnlyRootFilesystem: true
           seccompProfile: {type: RuntimeDefault}
+          seLinuxOptions: {"type":"spc_t"}
         resources:
           requests:
             cpu: 50m
@@ -232,4 +233,4 @@ spec:
         hostPath:
           path: /run/modprobe.d
           type: DirectoryOrCreate
-# Checksum of the chart and the lines above: 7fe305eedb5ea959a0301e8bfff4b3e6d103e4b39b1f0a239bd1d1a40a70e141
+# Checksum of the chart and the lines above: 28bfac9ab52f883865414f581cf91e2c842744a544cbe5c680682e9cdaba8994

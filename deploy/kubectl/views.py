@@ -29,6 +29,7 @@ class Answer(NamedTuple):
     code: int = 0
     json: Json = None
     watches: bool = False  # while kube-proxy serves, as it is meant to
+    avoided: bool = False  # neither proxy is meant to serve
 
 
 @dataclass
@@ -77,6 +78,8 @@ def complaint(result: Result) -> str:
 
 
 def watcher(place: pods.Place, state: Json) -> Answer:
+    if state.get("reason") == "Avoided":
+        return Answer(place, avoided=True)
     if state.get("reason") != "ProxyAtWork":
         return Answer(place, f"no proxy serves: {state.get('text')}\n"
                              "-> repair kube-proxy, or give the node to sluice: kubectl sluice take-over NODE")
@@ -222,6 +225,7 @@ def run(kubectl: Kubectl, options: argparse.Namespace) -> int:
         everywhere = owners(everywhere, options.more)
     places = [place for place in everywhere if place.pod or place.trouble]
     back = [place.node for place in everywhere if not place.pod and not place.trouble]
+    avoided: list[str] = []
     is_status = options.command == "status"
     too_many = is_status and len(places) > TABLES and not options.more and not options.brief and options.output != "json"
     words = [options.command, *options.more] + ["--brief"] * (options.brief or too_many)
@@ -230,6 +234,8 @@ def run(kubectl: Kubectl, options: argparse.Namespace) -> int:
         for answer in ask_all(kubectl, places, words, options.timeout):
             if answer.watches:
                 back.append(answer.place.node)
+            elif answer.avoided:
+                avoided.append(answer.place.node)
             else:
                 yield answer
 
@@ -239,11 +245,16 @@ def run(kubectl: Kubectl, options: argparse.Namespace) -> int:
     local = local_services(kubectl) if is_status and "--brief" not in words and len(places) > 1 else set()
     groups, silent = sort_out(options.command, answers, local)
     moving = [place for place in everywhere if place.moving]
+    left_alone = f"kube-proxy avoids {names(avoided)}, and so does sluice until `kubectl sluice take-over NODE`"
     if not groups and not silent and not moving:
+        if avoided and not back:
+            raise Failure(left_alone)
         if not is_status or not places:
             raise Failure(f"kube-proxy runs on {names(back)}, not sluice: `kubectl sluice take-over` replaces it")
         say(f"OK: kube-proxy serves {names(back)}, and sluice only watches\n\n"
             "`kubectl sluice take-over --dry-run` checks whether sluice can replace it.")
+        if avoided:
+            say("\n" + left_alone)
         return 0
     node, whole = whole_answer(kubectl, groups, words, options) if groups else ("", Result(0, "", ""))
     if groups and not silent:
@@ -260,6 +271,8 @@ def run(kubectl: Kubectl, options: argparse.Namespace) -> int:
         show_differences(groups, options.output == "wide")
     if back:
         say(f"\nkube-proxy runs on {names(sorted(back))}")
+    if avoided:
+        say("\n" + left_alone)
     if too_many:
         say(f"\nBackends were not compared, because there are more than {TABLES} nodes: name a Service, or some nodes.")
     if groups:

@@ -75,6 +75,7 @@ spec:
           capabilities: {drop: [ALL]}
           readOnlyRootFilesystem: true
           seccompProfile: {type: RuntimeDefault}
+          seLinuxOptions: {{ dig "seLinuxOptions" (dict "type" "spc_t") (.Values.securityContext | default dict) | toJson }}
         {{- with .Values.resources }}
         resources:
           {{- toYaml . | nindent 10 }}
