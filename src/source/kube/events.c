@@ -86,7 +86,7 @@ static void on_ended(void *ctx, const struct kube_answer *answer)
 	e->call = NULL;
 	e->denials = status == 401 || status == 403 ? e->denials + 1 : 0;
 	if (e->denials && e->denials <= DENIED_RETRIES) {
-		timer_once(&e->retry, on_retry, answer->retry_after_ms > 0 ? answer->retry_after_ms : RETRY_MS);
+		timer_once(&e->retry, on_retry, jitter_add(answer->retry_after_ms > 0 ? answer->retry_after_ms : RETRY_MS));
 		return;
 	}
 	if (is_temporary(status)) {
