@@ -38,12 +38,16 @@ def install_released():
     output("helm", "install", "sluice", RELEASED + "/deploy/chart", WHERE, *values(), "--set=image.repository=" + OLD_IMAGE)
 
 
-def serves(on=any):
-    """On any node, or on all: a pod is Ready while it watches too."""
+def states():
+    """What sluice says on each node: a pod is Ready while it watches too."""
     pods = output("kubectl", "get", "pods", WHERE, "--selector=app.kubernetes.io/name=sluice", "--output=name").split()
-    return on(subprocess.run(["kubectl", "exec", pod, WHERE, "--", "sluice", "probe", "ready"],
-                             capture_output=True).returncode == 0
-              for pod in pods)
+    return [subprocess.run(["kubectl", "exec", pod, WHERE, "--", "sluice", "probe", "ready"], capture_output=True, text=True)
+            for pod in pods]
+
+
+def serves(on=any):
+    """On any node, or on all."""
+    return on(state.returncode == 0 for state in states())
 
 
 def change(*words):

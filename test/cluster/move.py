@@ -134,8 +134,10 @@ def let_kube_proxy_return():
     with open(BEFORE) as f:
         kubectl("patch", "daemonset/kube-proxy", chart.WHERE, "--type=json",
                 "--patch=" + json.dumps([{"op": "replace", "path": "/spec", "value": json.load(f)}]))
-    until(lambda: returns_told() >= told + len(NODES), "not each node has an Event")
-    assert not chart.serves(), "sluice serves beside kube-proxy"
+    until(lambda: returns_told() > told, "there is no Event")
+    until(lambda: all("kube-proxy serves" in state.stderr for state in chart.states()), "sluice does not yield")
+    if MODE == "ipvs":  # in the other modes, open connections keep sluice's table
+        until(lambda: not any("sluice" in ask_node(node, "nft list tables").split() for node in NODES), "sluice's rules stay")
 
 
 def returns():

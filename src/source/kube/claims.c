@@ -13,7 +13,7 @@
 #include <uv.h>
 
 #define SILENCE_MS 5000
-#define WARN_MS 1000
+#define WARN_MS 3000
 #define ANSWER_BYTES_MAX (32u << 20)
 /* resourceVersion=0: the server answers from its cache. The Node is read afresh, because its labels have just changed. */
 #define NODE "/api/v1/nodes?fieldSelector=metadata.name%%3D%s"

@@ -19,7 +19,7 @@ struct kube_asker {
 
 /* labels_only: leaves out DaemonSets and the pod. -EAGAIN: the server does not answer now; other errors: no credentials. */
 MUST_CHECK int kube_claims_ask(const struct kube_asker *asker, bool labels_only, struct kube_claims *ret, struct err *err);
-/* Tries for a second to post a warning about the Node. */
+/* Tries for three seconds to post a warning about the Node. */
 void kube_claims_warn(const struct kube_asker *asker, const char *reason, const char *text);
 
 /* claims_read.c: from the lists of this Node and of DaemonSets, and the pod kube-proxy-NODE. Each may be NULL or malformed. */
