@@ -244,10 +244,27 @@ static void each_situation_has_its_reason(void **state)
 		}
 }
 
+/* Its rules come a moment before its metrics tell of the sync. */
+static void a_proxy_that_was_just_too_late_gets_another_chance(void **state)
+{
+	const struct ownership_facts late = { .proxy = PROXY_FAILS, .rules_written = true }, nothing = { 0 };
+	struct ownership o = { .state = STATE_HANDING_BACK }, restarted;
+
+	ownership_step(&o, &late, (struct mono){ OWNERSHIP_GRACE_MS });
+	assert_int_equal(o.state, STATE_STANDING_IN);
+	restarted = o;
+	ownership_restart(&restarted);
+	ownership_step(&restarted, &nothing, o.since);
+	assert_int_equal(restarted.state, STATE_YIELDING);
+	ownership_step(&o, &nothing, mono_after(o.since, OWNERSHIP_HOLD_MS));
+	assert_int_equal(o.state, STATE_YIELDING);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_situation_has_its_reason),
+		cmocka_unit_test(a_proxy_that_was_just_too_late_gets_another_chance),
 		cmocka_unit_test(every_order_of_events_leaves_one_proxy),
 	};
 
