@@ -169,7 +169,8 @@ class Views(unittest.TestCase):
 
         fine = watches("ProxyAtWork")
         self.expect(plugin("status", fine, fine), 0, "OK: kube-proxy serves n1, n2, and sluice only watches")
-        self.expect(plugin("status", fine, watches("Avoided")), 0, "OK: kube-proxy serves n1, and", "kube-proxy avoids n2")
+        self.expect(plugin("status", fine, watches("Avoided")), 0, "OK: kube-proxy serves n1, and sluice only watches",
+                    "kube-proxy avoids n2")
         self.expect(plugin("status", scene("empty"), fine), 0, "OK: 1 node was asked", "kube-proxy runs on n2")
         nodes = [{"metadata": {"name": "n1", "labels": {"sluice/serve": "yes"}}},
                  {"metadata": {"name": "n9", "labels": {"eks.amazonaws.com/compute-type": "fargate"}}}]
