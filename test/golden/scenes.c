@@ -96,8 +96,7 @@ static struct view *busy(void)
 	server->reason = "NoReadyEndpoint";
 	server->text = "it has 2 endpoints, and none is ready: connections to port 53/udp are refused";
 	view->problems[view->n_problems++] = (struct view_problem){
-		.object = "kube-system/kube-dns", .kind = PROBLEM_UNREADY, .text = server->text,
-		.advice = "why are the pods not ready? `sluice why kube-dns` shows more",
+		.object = "kube-system/kube-dns", .kind = PROBLEM_UNREADY, .text = server->text, .advice = "why are the pods not ready?",
 	};
 	view->n_refusing = 1;
 	server = add_vs(view, "10.96.0.77:443/tcp", "default/old", "", "draining");
