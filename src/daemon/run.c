@@ -374,7 +374,7 @@ static void warn_of_feature(struct run *run, const char *feature, const struct e
 	problems_commit(&check);
 }
 
-/* Optional rules are tried first: one that the kernel refuses would fail the whole packet filter. */
+/* Optional rules are tried first: one that the kernel refuses would fail each transaction that it is part of. */
 static void open_reconcile(struct run *run)
 {
 	struct reconcile_options options = config_reconcile(run->config, run->node);

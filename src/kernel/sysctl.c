@@ -215,7 +215,8 @@ static void check_conntrack(const struct conntrack_options *options, const char 
 	}
 }
 
-static void check_early_demux(const char *root, bool read_only, void (*note)(void *ctx, const struct sysctl_note *note), void *ctx)
+static void check_early_demux(const char *root, bool read_only,
+			      void (*note)(void *ctx, const struct sysctl_note *note), void *ctx)
 {
 	static const char *const keys[] = { "net/ipv4/tcp_early_demux", "net/ipv4/udp_early_demux" }; /* for IPv6 too */
 

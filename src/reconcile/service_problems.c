@@ -219,7 +219,8 @@ static bool is_raised_elsewhere(const struct reconcile *r, enum problem_kind kin
 {
 	if (kind == PROBLEM_EJECTED) /* a dead node is one problem, though it may have backends of hundreds of Services */
 		return tally_ejections(weights, true).only_nodes;
-	return (kind == PROBLEM_KERNEL_BLOCKS || kind == PROBLEM_KERNEL_REFUSES) && failure_find(r, FAILURE_VS, &weights->vs->key);
+	return (kind == PROBLEM_KERNEL_BLOCKS || kind == PROBLEM_KERNEL_REFUSES) &&
+	       failure_find(r, FAILURE_VS, &weights->vs->key);
 }
 
 /* A hash of the addresses of the backends behind a problem; 0: none. Ports do not count: a stopped program fails on all. */
@@ -234,8 +235,8 @@ static uint64_t cause_of(enum problem_kind kind, const struct weights *weights, 
 	for (size_t i = 0; i < weights->vs->n_rs; i++) {
 		const struct rs_key *key = &weights->vs->rs[i].key;
 		const struct seen_rs *seen = by_counters ? seen_rs_find(vs, key) : NULL;
-		const bool fails = by_checks ? verdict_find(weights->verdicts, key)->check == VERDICT_FAILS :
-					       weight_verdict(weights, key)->cause != EJECTED_NOT;
+		const bool fails = verdict_find(weights->verdicts, key)->check == VERDICT_FAILS ||
+				   (!by_checks && weight_verdict(weights, key)->cause != EJECTED_NOT);
 
 		if (fails || (seen && seen->attrs.weight && seen->passive_check.fails))
 			cause = hash_bytes(cause ^ HASH_START, key->ip.bytes, ip_size(&key->ip));

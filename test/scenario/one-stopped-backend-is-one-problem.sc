@@ -27,6 +27,7 @@ remove service lost
 check 10.1.0.6:8080 of web fails
 run 1s
 expect state 10.96.0.10:80/tcp failing; state 10.96.0.11:80/tcp serving
+expect first-line all backends of 10.96.0.10:80/tcp fail
 check 10.1.0.5:8080 of web passes
 check 10.1.0.5:8443 of web passes
 check 10.1.0.6:8080 of web passes

@@ -152,7 +152,8 @@ static void add_vs(struct table *table, struct picture *p, const json_t *vs)
 	p->refusing += strcmp(member_text(vs, "state"), "refusing") == 0;
 	p->failing += strcmp(member_text(vs, "state"), "failing") == 0;
 	table_row(table, (const char *[]){ member_text(vs, "protocol"), endpoint(vs, where), member_text(vs, "scheduler"), NULL,
-					   number(active_text, active), number(inactive_text, inactive), member_text(vs, "state"), name, NULL, NULL });
+					   number(active_text, active), number(inactive_text, inactive), member_text(vs, "state"),
+					   name, NULL, NULL });
 	json_array_foreach(servers, i, rs)
 		add_rs(table, p, vs, rs, i ? json_array_get(servers, i - 1) : NULL);
 	json_decref(servers);

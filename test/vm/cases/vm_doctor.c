@@ -249,24 +249,30 @@ static void it_loads_no_module(void)
 
 #define HIDING_FILE "/etc/modprobe.d/sluice-optional.conf"
 
-/* It cannot be loaded while this test's process exists, however that ends. */
-static void hide_module(const struct world *w, const char *module)
+/* It cannot be loaded while this test's process exists, however that ends. False: another namespace uses it. */
+static bool hide_module(const struct world *w, const char *module)
 {
 	CLEANUP(free_p) char *line = xfmt("install %s [ ! -e /proc/%d ] && modprobe --ignore-install %s\n", module, getpid(), module);
 
 	write_text(HIDING_FILE, line);
-	await(START_MS, world_run(w, NODE, "[ ! -e /sys/module/%s ] || rmmod %s 2>/dev/null", module, module) == 0,
-	      "%s is in use", module);
+	for (int i = 0; i < 20; i++) {
+		if (world_run(w, NODE, "[ ! -e /sys/module/%s ] || rmmod %s 2>/dev/null", module, module) == 0)
+			return true;
+		pause_ms(1000);
+	}
+	check_note("%s is in use: not tested", module);
+	return false;
 }
 
-/* A Service with a slow start, a second try and pods on this node must work without the module. */
+/* A Service with a slow start, a second try and pods on this node must work without the module. NULL: not tested. */
 static struct scene *serve_without(const char *module, const char *words)
 {
 	CLEANUP(free_p) char *slices = NULL;
 	CLEANUP(text_fini) struct text text = { 0 };
 	struct scene *s = scene_quiet();
 
-	hide_module(s->w, module);
+	if (!hide_module(s->w, module))
+		return NULL;
 	manifest_annotated(s->w, "slow", "{sluice/scheduler: lc, sluice/slow-start: 10s}", "203.0.113.20", "{name: http, port: 80}");
 	manifest_add_slices(&text, "slow", 7);
 	slices = xfmt("%s/slow-slices.yaml", s->w->manifests);
@@ -283,6 +289,8 @@ static void serves_without_wlc(void)
 {
 	struct scene *s = serve_without("ip_vs_wlc", "no scheduler wlc; it is served with lc");
 
+	if (!s)
+		return;
 	pause_ms(70000); /* over two sync periods */
 	free(sluice_says(s->w, "probe ready"));
 	(void)unlink(HIDING_FILE);
@@ -301,9 +309,11 @@ static void serves_without_nft_limit(void)
 
 static void serves_without_conntrack_netlink(void)
 {
-	const struct world *w = serve_without("nf_conntrack_netlink", "no second try")->w;
+	const struct scene *s = serve_without("nf_conntrack_netlink", "no second try");
 
-	need(world_run(w, NODE, "unshare -m sh -c 'mount --bind /dev/null /lib/modules/$(uname -r)/modules.dep && %s doctor' | "
+	if (!s)
+		return;
+	need(world_run(s->w, NODE, "unshare -m sh -c 'mount --bind /dev/null /lib/modules/$(uname -r)/modules.dep && %s doctor' | "
 		       "grep -q GLUE_CT", sluice_path()) == 0, "doctor does not find that reports are impossible");
 }
 

@@ -104,12 +104,13 @@ static void a_nat_rule_without_effect_does_not_fail_why(void)
 static void plan_counts_no_closed_connection_as_cut(void)
 {
 	struct scene *s = scene_new("");
-	CLEANUP(free_p) char *plan = xfmt("plan --manifests %s --drain-protocols udp", s->w->manifests);
+	CLEANUP(free_p) char *plan = xfmt("plan --manifests %s --drain-limit 0s", s->w->manifests);
 	struct conn open = conn_to(s->w, CLIENT, &s->web[0], '1');
 
 	scene_others(s, AF_INET, 6, 0);
 	daemon_end(s->daemon, SIGTERM);
 	scene_backends(s, 6);
+	world_must(s->w, NODE, "ipvsadm -e -t 203.0.113.10:80 -r 192.0.2.11:8080 -m -w 0");
 	need(says(s->w, plan, ", 1 live connection cut") == 0, "plan fails");
 	conn_reset(&open);
 }
