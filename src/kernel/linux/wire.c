@@ -164,7 +164,13 @@ static bool send_keepalive(struct wire *w, const struct connection *c, struct se
 	ack.dst = c->vs.ip;
 	ack.dst_port = c->vs.port;
 	ack.seq--;
-	return raw_send(&self(w)->raw, &ack);
+	if (!raw_send(&self(w)->raw, &ack))
+		return false;
+	/* If the server has dropped data, it does not have that byte, and may stay silent. But it has to answer a segment with an
+	 * old timestamp (RFC 7323, 5.3). */
+	if (now.flow.unanswered && segment_age(&ack))
+		(void)raw_send(&self(w)->raw, &ack);
+	return true;
 }
 
 /* If the node itself is the client, its ACK appears only on the way to the server. */

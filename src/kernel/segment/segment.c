@@ -113,3 +113,13 @@ bool segment_read(const uint8_t *packet, size_t n, struct segment *ret)
 	*ret = s;
 	return true;
 }
+
+bool segment_age(struct segment *segment)
+{
+	static const uint8_t timestamp[] = { 1, 1, 8, 10 }; /* the layout of RFC 7323, appendix A */
+
+	if (segment->n_options < sizeof(timestamp) + 8 || memcmp(segment->options, timestamp, sizeof(timestamp)) != 0)
+		return false;
+	segment->options[sizeof(timestamp)] -= 0x40; /* a quarter of its range */
+	return true;
+}

@@ -38,12 +38,14 @@ def in_both(*backends):
 
 
 IDLE = ("pod", "idle")
-BUSY = in_both(("stalled", IDLE, ("pod", "trickling")), ("stalled", IDLE, ("outside", "uploading")),
-               ("stalled", ("pod", "trickling")), ("dead", IDLE, ("pod", "chatting")))
+BUSY = in_both(("stalled", IDLE, ("outside", "uploading")), ("dead", IDLE, ("pod", "chatting")))
+# These ignore a client's data, so only keepalives tell them from dead ones.
+DROPPING = in_both(("stalled", IDLE, ("pod", "trickling")), ("stalled", ("pod", "trickling")), ("stalled", ("outside", "trickling")),
+                   ("overloaded", IDLE), ("none", IDLE, ("pod", "too-big")), ("none", ("pod", "too-big")), ("paused", IDLE))
 FORGOTTEN = in_both(("none", ("router", "idle")), ("none", ("rejecting", "idle")), ("dead", IDLE, ("router", "idle")))
 # In these, exactly the dead backends have to be cut.
 NAMED = {
-    "busy": World("", 60, BUSY + in_both(("overloaded", IDLE), ("none", IDLE, ("pod", "too-big")), ("paused", IDLE))),
+    "busy": World("", 60, BUSY + DROPPING),
     "busy-without-keepalives": World("--notify-clients off", 60, BUSY),
     "forgotten": World("", 25, FORGOTTEN),
     "forgotten-liberal": World("--conntrack-tcp-be-liberal", 25, FORGOTTEN),
@@ -96,7 +98,8 @@ class Connection:
         self.unproven = [(server, client)] if habit == "half-closed" else [(client, server), (server, client)]
         self.broken = self.asked = False
         server.setblocking(False)
-        server.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 2048)  # less than its window: it drops data when it is full
+        if habit == "trickling":
+            server.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 2048)  # less than its window: it drops data when it is full
         if habit == "half-closed":
             client.shutdown(socket.SHUT_WR)
 
