@@ -14,7 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define BATCH 100
+#define BATCH 500
 #define FIRST_CLIENT 0x0af50001 /* 10.245.0.1 */
 #define FIRST_PORT 32768
 #define PORTS_PER_CLIENT 4000
@@ -55,7 +55,7 @@ static long ask(int client, struct sockaddr_in *to, const long flows[BATCH])
 		struct exchange *e = &exchanges[i];
 
 		e->query.ip = (struct iphdr){
-			.version = 4, .ihl = 5, .ttl = 64, .protocol = IPPROTO_UDP, .daddr = to->sin_addr.s_addr
+			.version = 4, .ihl = 5, .id = 1, .ttl = 64, .protocol = IPPROTO_UDP, .daddr = to->sin_addr.s_addr
 		};
 		e->query.ip.saddr = htonl((uint32_t)(FIRST_CLIENT + flows[i] / PORTS_PER_CLIENT));
 		e->query.udp = (struct udphdr){ .dest = htons(53), .len = htons(sizeof(e->query) - sizeof(e->query.ip)) };

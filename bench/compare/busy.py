@@ -97,8 +97,8 @@ def main() -> None:
     args = parser.parse_args()
     if not {proxy.partition(":")[0] for proxy in args.proxies} <= set(results.TITLES):
         parser.error("a proxy is sluice, nftables or ipvs")
-    if not 200 <= args.services <= layout.MOST or args.flows < 100:
-        parser.error(f"it needs 200 to {layout.MOST} Services, and 100 flows or more")
+    if not 200 <= args.services <= layout.MOST or args.flows < 500 or args.flows % 500:
+        parser.error(f"it needs 200 to {layout.MOST} Services, and a multiple of 500 flows")
     figures = measure_all(args)
     titles = [results.Boot(proxy, args.services, 1).title() for proxy in figures]
     print(f"| {args.services:,} Services, {args.flows:,} flows | {' | '.join(titles)} |")

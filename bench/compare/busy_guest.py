@@ -14,6 +14,7 @@ import sys
 import time
 import traceback
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any, Iterator
 
 import layout
@@ -25,7 +26,7 @@ QUERIES, CONNECTIONS, CHANGES = 670, 50, 2  # a second
 USED_SERVICES = 100  # these have clients, and change
 LIFETIME, PATIENCE = 10, 3  # seconds: of a connection, and of its client for each step
 WARM_UP, MEASURED, WATCHED = 135, 60, 30  # seconds: the first drains end; CPU time counts; the proxy is asked, which costs it time
-IP_PKTINFO = 8
+IP_PKTINFO, SO_RCVBUFFORCE = 8, 33
 
 
 def ticks(rate: int, seconds: int) -> Iterator[int]:
@@ -33,6 +34,10 @@ def ticks(rate: int, seconds: int) -> Iterator[int]:
     for tick in range(rate * seconds):
         time.sleep(max(0, began + tick / rate - time.monotonic()))
         yield tick
+
+
+def idle_seconds() -> float:
+    return float(Path("/proc/uptime").read_text().split()[1])
 
 
 def slowest_answer() -> float:
@@ -66,6 +71,7 @@ class BusyNode:
         self.asking = self.node.client.socket(kind=socket.SOCK_RAW, protocol=socket.IPPROTO_RAW)
         self.answering = self.node.pods.socket(kind=socket.SOCK_DGRAM)
         self.answering.setsockopt(socket.IPPROTO_IP, IP_PKTINFO, 1)
+        self.answering.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 1 << 22)
         self.answering.bind(("", layout.DNS_PORT))
         self.sent = self.lost = 0
 
@@ -117,10 +123,10 @@ class BusyNode:
         return CONNECTIONS * seconds - good
 
     def cpu_shares(self) -> dict[str, float]:
-        began, own, machine = time.monotonic_ns(), self.proxy.instructions(), node.instructions()
+        began, own, idle = time.monotonic(), self.proxy.instructions(), idle_seconds()
         time.sleep(MEASURED)
-        took = time.monotonic_ns() - began
-        return {"cpu": (self.proxy.instructions() - own) / took, "machine_cpu": (node.instructions() - machine) / took}
+        took = time.monotonic() - began
+        return {"cpu": (self.proxy.instructions() - own) / 1e9 / took, "machine_cpu": 1 - (idle_seconds() - idle) / took}
 
     def under_load(self) -> dict[str, float]:
         seconds = WARM_UP + MEASURED + WATCHED
