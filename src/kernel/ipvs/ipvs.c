@@ -6,7 +6,6 @@
 #include "kernel/ipvs/large.h"
 #include "kernel/ipvs/load.h"
 #include "kernel/ipvs/sockopt.h"
-#include "kernel/ipvs/table_size.h"
 #include "kernel/module.h"
 
 #include <arpa/inet.h>
@@ -15,11 +14,9 @@
 #include <linux/genetlink.h>
 #include <linux/ip_vs.h>
 #include <string.h>
-#include <time.h>
 
 #define ROOM 512       /* bytes of attributes in one request */
 #define PER_SEND 200   /* messages in one datagram; more are no faster */
-#define FAMILY_TRIES 6 /* the first message after the module is loaded can fail */
 
 struct nlmsghdr *ipvs_put(struct nl_batch *batch, uint16_t type, uint16_t flags, uint8_t cmd, uint8_t version)
 {
@@ -337,24 +334,6 @@ int ipvs_take_vs(void *ctx, const struct nlmsghdr *nlh)
 
 static const struct nl_reader ignore;
 
-/* Loads the module if it is missing. */
-static int family_ask(struct nl_sock *nl, uint16_t *ret, struct err *err)
-{
-	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
-	const struct nl_reader reader = { ipvs_get_family, NULL, ret };
-	struct nlmsghdr *nlh = ipvs_put(&ask, GENL_ID_CTRL, NLM_F_ACK, CTRL_CMD_GETFAMILY, 1);
-	int code;
-
-	mnl_attr_put_strz(nlh, CTRL_ATTR_FAMILY_NAME, IPVS_GENL_NAME);
-	nl_batch_end(&ask, nlh);
-	code = nl_read(nl, &ask, &reader, err);
-	if (code == -ENOENT) {
-		ipvs_load();
-		code = nl_read(nl, &ask, &reader, err);
-	}
-	return code;
-}
-
 /* Each virtual server has a reference to the module, also those of other network namespaces. */
 int64_t ipvs_count_vss(struct ipvs *ipvs)
 {
@@ -377,7 +356,7 @@ int ipvs_list_vs(struct ipvs *ipvs, const struct vs_keys *expected, struct kerne
 
 	if (!ipvs->family)
 		return 0;
-	code = family_ask(&ipvs->nl, &ipvs->family, err); /* it gets another number whenever the module is loaded */
+	code = ipvs_ask_family(&ipvs->nl, &ipvs->family, err); /* it gets another number whenever the module is loaded */
 	if (!code && ipvs->sockopt_fd >= 0 && list_without_dump(ipvs, expected, ret))
 		return 0;
 	if (!code) {
@@ -545,35 +524,6 @@ int ipvs_get_family(void *ret, const struct nlmsghdr *nlh)
 	return 0;
 }
 
-/* Tries several times: right after the module is loaded, the family may still be missing. */
-static int family_resolve(struct nl_sock *nl, uint16_t *ret, struct err *err)
-{
-	int code = 0;
-
-	for (int try = 0; try < FAMILY_TRIES; try++) {
-		const struct timespec moment = { 0, 10000000L << try };
-
-		code = family_ask(nl, ret, err);
-		if (code != -ENOENT)
-			return code;
-		if (try + 1 < FAMILY_TRIES)
-			(void)nanosleep(&moment, NULL);
-	}
-	return err_set(err, code, "the kernel has no module ip_vs, or cannot load it: run `modprobe ip_vs` on the node, and write ip_vs to "
-				  "/etc/modules-load.d/sluice.conf to have it after a reboot");
-}
-
-/* If this loads the module, it gets a table that fits the machine. The chart and the package have seen to that with `sluice prepare`. */
-static int family_find(struct ipvs *ipvs, struct err *err)
-{
-	const bool proposed = !table_size_buckets() && access(TABLE_SIZE_FILE, F_OK) < 0 && table_size_propose(NULL) > 0;
-	const int code = family_resolve(&ipvs->nl, &ipvs->family, err);
-
-	if (proposed)
-		(void)unlink(TABLE_SIZE_FILE);
-	return code;
-}
-
 int ipvs_open(struct ipvs *ipvs, struct err *err)
 {
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
@@ -582,7 +532,7 @@ int ipvs_open(struct ipvs *ipvs, struct err *err)
 	if (code)
 		return code;
 	ipvs->sockopt_fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	code = family_find(ipvs, err);
+	code = ipvs_load(ipvs, err);
 	if (!code) {
 		nl_batch_end(&ask, ipvs_put(&ask, ipvs->family, NLM_F_ACK, IPVS_CMD_GET_INFO, IPVS_GENL_VERSION));
 		code = nl_read(&ipvs->nl, &ask, &ignore, err);

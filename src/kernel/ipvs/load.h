@@ -1,6 +1,8 @@
 /* Loading the module ip_vs. */
 #pragma once
+#include "kernel/ipvs/ipvs.h"
 
-/* Makes the kernel load ip_vs, if it can. Needs CAP_NET_ADMIN only. The next request to IPVS shows whether it
- * worked. */
-void ipvs_load(void);
+/* Sets ipvs->family. If that loads the module, it gets a table that fits the machine. Needs CAP_NET_ADMIN only. */
+MUST_CHECK int ipvs_load(struct ipvs *ipvs, struct err *err);
+/* One request for the family, without choosing a size. Loads the module if it is missing. */
+MUST_CHECK int ipvs_ask_family(struct nl_sock *nl, uint16_t *ret, struct err *err);

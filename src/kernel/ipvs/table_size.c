@@ -1,5 +1,5 @@
-/* The kernel runs the node's modprobe when it needs ip_vs. A file for that program needs neither CAP_SYS_MODULE nor a library, and also
- * counts if another program is the first to use IPVS. */
+/* The kernel runs the node's modprobe when it needs ip_vs. A file for that program needs neither CAP_SYS_MODULE nor a
+ * library, and also counts if another program is the first to use IPVS. */
 #include "kernel/ipvs/table_size.h"
 
 #include "base/file.h"
