@@ -1,5 +1,6 @@
-/* What one change costs in a large Service, and beside many checked backends or drains, compared with a Service of one slice. Changes come
- * from an API server in protobuf, the cheapest way, which gives the largest ratios. Needs no root, and sends no health check. */
+/* What one change costs in a large Service, and beside many checked backends or drains, compared with a Service of one slice.
+ * Changes come from an API server in protobuf, the cheapest way, which gives the largest ratios. Needs no root, and sends no
+ * health check. */
 #include "api_rig.h"
 
 #include "base/text.h"
@@ -96,7 +97,8 @@ static __attribute__((noinline)) size_t step_ejection(struct rig *b)
 {
 	struct detectors *d = reconcile_detectors(b->reconcile);
 	struct report report = { .sign = SIGN_RESET, .client = backend(2).ip, .rs = backend(1),
-				 .vs = { .ip = { .family = AF_INET, .bytes = { 10, 96, 0, 1 } }, .port = 80, .proto = PROTO_TCP } };
+				 .vs = { .ip = { .family = AF_INET, .bytes = { 10, 96, 0, 1 } },
+					 .port = 80, .proto = PROTO_TCP } };
 	const struct prober prober = { .probe = no_route, .ctx = &report.rs };
 	bool changed;
 
@@ -192,7 +194,8 @@ static void show(struct row *row, const struct row *small)
 	}
 	if (pid < 0 || waitpid(pid, &status, 0) < 0 || status)
 		errx(1, "the measured process has failed");
-	printf("%9zu %7s %14zu %6zu", row->endpoints, row->checked ? "yes" : "no", row->others, row->others / SLICE * row->drains);
+	printf("%9zu %7s %14zu %6zu", row->endpoints, row->checked ? "yes" : "no", row->others,
+	       row->others / SLICE * row->drains);
 	for (int step = 0; step < (row->checked ? STEPS : VERDICT); step++)
 		printf(" %9.3f ms %5.1f", row->ms[step], row->ms[step] / small->ms[step]);
 	printf("\n");
@@ -217,7 +220,8 @@ int main(int argc, char **argv)
 	(void)setvbuf(stdout, NULL, _IOLBF, 0);
 	memcpy(rows, cases, sizeof(cases));
 	printf("One endpoint in a slice of %d: processor time, and its ratio to a Service of one slice\n", SLICE);
-	printf("endpoints checked others checked drains    removed, drained              added  ejected, restored      fails, passes\n");
+	printf("endpoints checked others checked drains"
+	       "    removed, drained              added  ejected, restored      fails, passes\n");
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
 		show(&rows[i], &rows[rows[i].checked ? 2 : 0]);
 	return 0;

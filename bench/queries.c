@@ -1,6 +1,6 @@
-/* queries CLIENT SERVER ADDRESS FIRST FLOWS RATE: sends one UDP query in each of many flows to port 53, and answers it. Prints the median
- * nanoseconds that a datagram takes, and how many queries were lost. One system call sends a whole batch, and over veth the kernel
- * has delivered that when the call returns, so the time is that of the packet path.
+/* queries CLIENT SERVER ADDRESS FIRST FLOWS RATE: sends one UDP query in each of many flows to port 53, and answers it.
+ * Prints the median nanoseconds that a datagram takes, and how many queries were lost. One system call sends a whole batch, and
+ * over veth the kernel has delivered that when the call returns, so the time is that of the packet path.
  *
  *   CLIENT, SERVER   descriptors: a socket of IPPROTO_RAW, and a bound one with IP_PKTINFO
  *   FIRST, FLOWS     the numbers of the flows, which give their source addresses and ports

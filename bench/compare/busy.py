@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Measures a busy node with sluice and with kube-proxy, in real time on user-mode Linux, and prints a table in Markdown.
 
-It needs root and an idle machine. bench/README.md describes the load. The environment is as for bench/proxies, but SUITE is sid."""
+It needs root and an idle machine. bench/README.md describes the load.
+The environment is as for bench/proxies, but SUITE is sid."""
 import argparse
 import json
 import os

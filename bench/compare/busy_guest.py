@@ -25,7 +25,7 @@ import rig
 QUERIES, CONNECTIONS, CHANGES = 670, 50, 2  # a second
 USED_SERVICES = 100  # these have clients, and change
 LIFETIME, PATIENCE = 10, 3  # seconds: of a connection, and of its client for each step
-WARM_UP, MEASURED, WATCHED = 135, 60, 30  # seconds: the first drains end; CPU time counts; the proxy is asked, which costs it time
+WARM_UP, MEASURED, WATCHED = 135, 60, 30  # seconds: the first drains end; CPU time counts; the proxy is asked for stalls
 IP_PKTINFO, SO_RCVBUFFORCE = 8, 33
 
 
@@ -91,8 +91,9 @@ class BusyNode:
         self.tell(progress=f"Linux {os.uname().release}; the proxy starts")
         self.proxy.changes = self.job["services"]
         # So that all proxies hold all flows until the end
-        self.proxy.start(self.job["kubeconfig"], [f"--conntrack-min={max(1 << 20, 2 * self.job['flows'])}", "--conntrack-udp-timeout=1h",
-                                                  "--conntrack-udp-timeout-stream=1h", "--ipvs-udp-timeout=1h", *self.job["options"]])
+        keep = [f"--conntrack-min={max(1 << 20, 2 * self.job['flows'])}", "--conntrack-udp-timeout=1h",
+                "--conntrack-udp-timeout-stream=1h", "--ipvs-udp-timeout=1h"]
+        self.proxy.start(self.job["kubeconfig"], keep + self.job["options"])
         last = layout.service_address(self.job["services"] - 1)
         rig.until(lambda: self.proxy.settle(lambda: None) and self.node.reached(last), "Services do not answer", 600)
 

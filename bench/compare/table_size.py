@@ -40,7 +40,8 @@ def measure(bits: int) -> None:
     walk = sorted(deletion(True) - deletion(False) for _ in range(3))[1]
     before = node.instructions()
     listed = Path("/proc/net/ip_vs_conn").read_bytes().count(b"UDP 0")
-    print(f"{1 << bits:9,} buckets: {memory:5,} KiB with the module; the walk after a deletion {walk / 1e6:5.1f} million instructions; "
+    print(f"{1 << bits:9,} buckets: {memory:5,} KiB with the module; "
+          f"the walk after a deletion {walk / 1e6:5.1f} million instructions; "
           f"a list of {listed:,} connections {(node.instructions() - before) / 1e6:,.0f} million", flush=True)
     run("ipvsadm -C")
     run("rmmod ip_vs_rr ip_vs")

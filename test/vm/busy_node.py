@@ -111,7 +111,8 @@ def an_own_size_wins_and_long_chains_are_reported():
 
 def failed_insertions_are_reported():
     with serving():
-        run("nft -f -", "table ip few { chain out { type nat hook postrouting priority 0; tcp dport 80 masquerade to :500-509; }; }")
+        run("nft -f -",
+            "table ip few { chain out { type nat hook postrouting priority 0; tcp dport 80 masquerade to :500-509; }; }")
         connect_to(BACKEND, 210)
         assert "ConntrackInsertsFail" in problems()
         assert sluice("status --brief --run-dir=run").returncode == 1

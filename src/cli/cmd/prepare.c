@@ -13,7 +13,8 @@ static int run(void *target, const char *const *args, size_t n)
 	const int bits = buckets ? 0 : table_size_propose(&err);
 
 	if (bits < 0) {
-		say("%s: IPVS may get a small table. As root, put \"options ip_vs conn_tab_bits=20\" into /etc/modprobe.d/ip_vs.conf",
+		say("%s: IPVS may get a small table. "
+		    "As root, put \"options ip_vs conn_tab_bits=20\" into /etc/modprobe.d/ip_vs.conf",
 		    err.text);
 		return EXIT_DONE; /* a failed init container would leave the node without a proxy */
 	}

@@ -173,7 +173,8 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 		"IPVS has 8 or more connections for each bucket of its hash table, which slows each packet.",
 		"load ip_vs with a higher conn_tab_bits" },
 	[PROBLEM_INSERTS_FAIL] = { "ConntrackInsertsFail", ERROR, 0,
-		"conntrack has dropped 100 or more packets of new connections in the last minute or two. Any traffic of the node counts.",
+		"conntrack has dropped 100 or more packets of new connections in the last minute or two. "
+		"Any traffic of the node counts.",
 		"`conntrack -L -n` shows the busy destination: give it more backends, let clients reuse connections, or avoid "
 		"masquerading (externalTrafficPolicy: Local)" },
 	[PROBLEM_NODE] = { "NodeProblem", ERROR, 0,

@@ -40,7 +40,8 @@ def in_both(*backends):
 IDLE = ("pod", "idle")
 BUSY = in_both(("stalled", IDLE, ("outside", "uploading")), ("dead", IDLE, ("pod", "chatting")))
 # These ignore a client's data, so only keepalives tell them from dead ones.
-DROPPING = in_both(("stalled", IDLE, ("pod", "trickling")), ("stalled", ("pod", "trickling")), ("stalled", ("outside", "trickling")),
+DROPPING = in_both(("stalled", IDLE, ("pod", "trickling")), ("stalled", ("pod", "trickling")),
+                   ("stalled", ("outside", "trickling")),
                    ("overloaded", IDLE), ("none", IDLE, ("pod", "too-big")), ("none", ("pod", "too-big")), ("paused", IDLE))
 FORGOTTEN = in_both(("none", ("router", "idle")), ("none", ("rejecting", "idle")), ("dead", IDLE, ("router", "idle")))
 # In these, exactly the dead backends have to be cut.
