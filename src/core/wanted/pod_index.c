@@ -38,7 +38,7 @@ static void add_row(struct pod_index *pods)
 	place = *split;
 	*split = 0;
 	while (place) {
-		struct pod *pod = &pods->list.v[place - 1];
+		struct pod_entry *pod = &pods->list.v[place - 1];
 		uint32_t *row = row_of(pods, pod->at), next = pod->next;
 
 		pod->next = *row;
@@ -58,10 +58,10 @@ static uint32_t *find(const struct pod_index *pods, uint64_t at)
 	return place;
 }
 
-static struct pod *add(struct pod_index *pods, uint64_t at)
+static struct pod_entry *add(struct pod_index *pods, uint64_t at)
 {
 	uint32_t place = pods->free, *row;
-	struct pod *pod;
+	struct pod_entry *pod;
 
 	if (!place) {
 		add_row(pods);
@@ -71,7 +71,7 @@ static struct pod *add(struct pod_index *pods, uint64_t at)
 	pod = &pods->list.v[place - 1];
 	if (place == pods->free)
 		pods->free = pod->next;
-	*pod = (struct pod){ .at = at };
+	*pod = (struct pod_entry){ .at = at };
 	row = row_of(pods, at);
 	pod->next = *row;
 	*row = place;
@@ -82,7 +82,7 @@ void pod_index_add(struct pod_index *pods, uint8_t proto, const struct rs_key *a
 {
 	const uint64_t number = hash_of(proto, at);
 	uint32_t place = pods->rows.n ? *find(pods, number) : 0;
-	struct pod *pod = place ? &pods->list.v[place - 1] : add(pods, number);
+	struct pod_entry *pod = place ? &pods->list.v[place - 1] : add(pods, number);
 
 	if (!place) {
 		pod->uid = uid;
@@ -100,7 +100,7 @@ void pod_index_add(struct pod_index *pods, uint8_t proto, const struct rs_key *a
 void pod_index_remove(struct pod_index *pods, uint8_t proto, const struct rs_key *at, uint32_t uid)
 {
 	uint32_t *place = pods->rows.n ? find(pods, hash_of(proto, at)) : NULL, here;
-	struct pod *pod;
+	struct pod_entry *pod;
 
 	if (!place || !*place)
 		return;
@@ -123,7 +123,7 @@ bool pod_index_has(const struct pod_index *pods, uint8_t proto, const struct rs_
 bool pod_index_other(const struct pod_index *pods, uint8_t proto, const struct rs_key *at, uint32_t uid)
 {
 	uint32_t place = uid && pods->rows.n ? *find(pods, hash_of(proto, at)) : 0;
-	const struct pod *pod = place ? &pods->list.v[place - 1] : NULL;
+	const struct pod_entry *pod = place ? &pods->list.v[place - 1] : NULL;
 
 	return pod && pod->uid && pod->uid != uid && pod->as_uid == pod->listed;
 }

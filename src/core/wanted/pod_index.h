@@ -3,7 +3,7 @@
 #include "core/model/types.h"
 
 /* There is one for each endpoint of the cluster, so it is small, and all are in one array. */
-struct pod {
+struct pod_entry {
 	uint64_t at;          /* hash of protocol, address and port. With a million endpoints, two collide with a chance of 1 in 30 million.
 			       * Forcing a collision gains nothing: whoever can do it could list the other address directly */
 	uint32_t uid;         /* the newest pod there; 0: unknown */
@@ -12,10 +12,10 @@ struct pod {
 	uint32_t generation;  /* when the newest pod came */
 	uint32_t next;        /* index + 1 of the next entry in the same row, or of the next free entry; 0: none */
 };
-_Static_assert(sizeof(struct pod) <= 32, "struct pod has grown");
+_Static_assert(sizeof(struct pod_entry) <= 32, "struct pod_entry has grown");
 
 struct pod_index {
-	VEC(struct pod) list;
+	VEC(struct pod_entry) list;
 	VEC(uint32_t) rows;   /* hash table: index + 1 of the first entry of each row */
 	size_t mask;          /* the lowest 2^n - 1 that covers the index of each row */
 	uint32_t free;        /* index + 1 of the first free entry */
