@@ -145,7 +145,7 @@ static void plan_of_an_unchanged_world_is_empty(void)
 	scene_backends(s, 5);
 	free(plan);
 	plan = sluice_says(s->w, command);
-	need(strstr(plan, "rs-zero") && strstr(plan, "192.0.2.12:8080") && !strstr(plan, "rs-add"), "the plan is:\n%s", plan);
+	need(strstr(plan, "drain backend 192.0.2.12:8080") && !strstr(plan, "add backend"), "the plan is:\n%s", plan);
 	CLEANUP(free_p) char *after = table_text(s->w);
 
 	need(strcmp(before, after) == 0, "sluice plan changed the table");
