@@ -5,6 +5,7 @@ Only for a virtual machine: it unloads ip_vs, and writes to /etc/modprobe.d. $SL
 import contextlib
 import json
 import os
+import signal
 import socket
 import subprocess
 import sys
@@ -55,7 +56,7 @@ def serving():
                           stderr=subprocess.DEVNULL) as daemon:
         try:
             until(lambda: sluice("probe ready --run-dir=run").returncode == 0, "sluice does not serve", pause_s=1)
-            yield
+            yield daemon
         finally:
             daemon.terminate()
 
@@ -91,6 +92,18 @@ def only_the_daemon_loads_ipvs():
     assert not PROPOSAL.exists()
 
 
+def a_reloaded_module_is_sized_too():
+    with serving() as daemon:
+        daemon.send_signal(signal.SIGSTOP)
+        try:
+            run("ipvsadm -C")
+            unload()
+        finally:
+            daemon.send_signal(signal.SIGCONT)
+        until((MODULE / "holders/ip_vs_rr").exists, "sluice does not load ip_vs again", pause_s=1)
+        need_fitting_table()
+
+
 def prepare_sizes_the_table_for_others():
     run(f"setpriv --bounding-set=-all {SLUICE} prepare")
     assert not MODULE.exists()
@@ -122,7 +135,7 @@ def failed_insertions_are_reported():
 
 CASES = {case.__name__.replace("_", "-"): case for case in (
     only_the_daemon_loads_ipvs, prepare_sizes_the_table_for_others, an_own_size_wins_and_long_chains_are_reported,
-    failed_insertions_are_reported)}
+    a_reloaded_module_is_sized_too, failed_insertions_are_reported)}
 
 
 def passes(name):

@@ -356,7 +356,7 @@ int ipvs_list_vs(struct ipvs *ipvs, const struct vs_keys *expected, struct kerne
 
 	if (!ipvs->family)
 		return 0;
-	code = ipvs_ask_family(&ipvs->nl, &ipvs->family, err); /* it gets another number whenever the module is loaded */
+	code = ipvs_load(ipvs, err); /* the family gets another number whenever the module is loaded */
 	if (!code && ipvs->sockopt_fd >= 0 && list_without_dump(ipvs, expected, ret))
 		return 0;
 	if (!code) {

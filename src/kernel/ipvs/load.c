@@ -39,7 +39,7 @@ static void load_by_match(void)
 	nl_close(&nl);
 }
 
-int ipvs_ask_family(struct nl_sock *nl, uint16_t *ret, struct err *err)
+static int family_ask(struct nl_sock *nl, uint16_t *ret, struct err *err)
 {
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
 	const struct nl_reader reader = { ipvs_get_family, NULL, ret };
@@ -64,7 +64,7 @@ static int family_resolve(struct nl_sock *nl, uint16_t *ret, struct err *err)
 	for (int try = 0; try < FAMILY_TRIES; try++) {
 		const struct timespec moment = { 0, 10000000L << try };
 
-		code = ipvs_ask_family(nl, ret, err);
+		code = family_ask(nl, ret, err);
 		if (code != -ENOENT)
 			return code;
 		if (try + 1 < FAMILY_TRIES)
