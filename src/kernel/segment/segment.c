@@ -114,7 +114,7 @@ bool segment_read(const uint8_t *packet, size_t n, struct segment *ret)
 	return true;
 }
 
-bool segment_age(struct segment *segment)
+bool segment_backdate(struct segment *segment)
 {
 	static const uint8_t timestamp[] = { 1, 1, 8, 10 }; /* the layout of RFC 7323, appendix A */
 

@@ -21,7 +21,7 @@ struct segment {
 /* Returns the length. */
 size_t segment_write(const struct segment *segment, uint8_t ret[SEGMENT_MAX]);
 /* Makes its timestamp far older. False: it has none. */
-bool segment_age(struct segment *segment);
+bool segment_backdate(struct segment *segment);
 /* False: the packet is something else, such as a fragment or a segment with data. Checksums are ignored: a
  * device may fill them in. */
 MUST_CHECK bool segment_read(const uint8_t *packet, size_t n, struct segment *ret);
