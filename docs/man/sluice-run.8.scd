@@ -231,7 +231,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--shared-filter*
 	Let other programs change the nf_tables table *inet sluice*. Since Linux 6.9 the kernel prevents that by default, so a
-	firewall's "flush ruleset" does not affect it. On older kernels sluice restores the table at once.
+	firewall's "flush ruleset" does not affect it. On older kernels, or beside an nft before 1.1, sluice restores the table at once.
 
 *--drain-protocols* _LIST_
 	Drain backends of these protocols: *tcp* (always), *sctp* and *udp* (default *tcp*). A UDP backend keeps its flows only

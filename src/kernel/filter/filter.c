@@ -2,6 +2,7 @@
  * rules are in rules.c; read.c compares them with those in the kernel. */
 #include "kernel/filter/filter.h"
 
+#include "kernel/filter/nft_tool.h"
 #include "kernel/filter/read.h"
 #include "kernel/module.h"
 
@@ -301,7 +302,8 @@ static void take_ownership(struct filter *f, const struct filter_reading *readin
 }
 
 /* "Create, delete, create" works whether or not the table exists. */
-static int replace_table(struct filter *f, const struct filter_sets *sets, uint32_t flags, enum filter_content content, struct err *err)
+static int replace_with_flags(struct filter *f, const struct filter_sets *sets, uint32_t flags, enum filter_content content,
+			      struct err *err)
 {
 	CLEANUP(nl_batch_fini) struct nl_batch batch = { 0 };
 	struct filter_reading reading = { 0 };
@@ -315,6 +317,13 @@ static int replace_table(struct filter *f, const struct filter_sets *sets, uint3
 	filter_put_keys(&batch, true, sets);
 	filter_put_end(&batch);
 	return write_table(f, &batch, &reading, err);
+}
+
+static int replace_table(struct filter *f, const struct filter_sets *sets, enum filter_content content, struct err *err)
+{
+	if (f->own && !nft_tool_misprints_persist() && replace_with_flags(f, sets, OWN, content, NULL) == 0)
+		return 0;
+	return replace_with_flags(f, sets, 0, content, err);
 }
 
 static void wanted_sets(const struct filter_rows *want, struct filter_sets *ret)
@@ -344,8 +353,7 @@ static int start_tracking(struct filter *f, const struct filter_rows *want, stru
 		return code;
 	if (want)
 		wanted_sets(want, &sets);
-	if (!f->own || replace_table(f, &sets, OWN, CONTENT_WITHOUT_NAT, NULL) < 0)
-		code = replace_table(f, &sets, 0, CONTENT_WITHOUT_NAT, err);
+	code = replace_table(f, &sets, CONTENT_WITHOUT_NAT, err);
 	(void)syscall(SYS_membarrier, MEMBARRIER_CMD_GLOBAL, 0, 0); /* waits for the packets that are on their way now */
 	return code;
 }
@@ -385,9 +393,7 @@ static int prepare_table(struct filter *f, const struct filter_rows *want, struc
 	}
 	if (reading.table && rewrite_in_place(f, &reading, &sets, &deleted))
 		return 0;
-	if (f->own && replace_table(f, &sets, OWN, CONTENT_NEW, NULL) == 0)
-		return 0;
-	return replace_table(f, &sets, 0, CONTENT_NEW, err);
+	return replace_table(f, &sets, CONTENT_NEW, err);
 }
 
 int filter_prepare(struct filter *f, const struct filter_rows *want, struct err *err)

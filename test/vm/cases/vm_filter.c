@@ -4,9 +4,11 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mount.h>
 #include <sys/socket.h>
 #include <sys/utsname.h>
 
@@ -92,7 +94,7 @@ static void a_saved_ruleset_loads(void)
 		errors = world_output(w, NODE, "unshare -n nft -f %s/saved 2>&1 || echo failed", w->dir);
 		need(!*errors, "%s: the saved ruleset does not load:\n%s", options[i], errors);
 		daemon_end(d, SIGTERM);
-		world_must(w, NODE, "nft list ruleset | grep -vx '\\s*flags\\s*' >%s/saved && unshare -n nft -f %s/saved", w->dir, w->dir);
+		world_must(w, NODE, "nft list ruleset >%s/saved && unshare -n nft -f %s/saved", w->dir, w->dir);
 		world_must(w, NODE, "%s cleanup --run-dir %s >/dev/null", sluice_path(), w->run_dir);
 	}
 }
@@ -217,10 +219,20 @@ static bool kernel_is_at_least(int major, int minor)
 	return is_major > major || (is_major == major && is_minor >= minor);
 }
 
+/* For this case's processes, nft's library has the name of the flag, as from version 1.1 on. */
+static struct scene *scene_with_new_nft(void)
+{
+	need(unshare(CLONE_NEWNS) == 0 && mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) == 0, "no mount namespace");
+	/* NOLINTNEXTLINE(cert-env33-c) */
+	need(system("library=$(echo /usr/lib/*/libnftables.so.1) copy=$(mktemp) && cat $library >$copy && "
+		    "printf 'persist\\0' >>$copy && mount --bind $copy $library") == 0, "nft's library cannot be replaced");
+	return scene_new("");
+}
+
 /* Newer kernels let a program own its table: "flush ruleset" skips it, also after a restart. */
 static void a_flush_of_others_passes_by(void)
 {
-	struct scene *s = scene_new("");
+	struct scene *s = scene_with_new_nft();
 	const bool own = kernel_is_at_least(6, 9);
 
 	for (int i = 0; i < 2; i++) {
