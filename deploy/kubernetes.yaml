@@ -233,4 +233,4 @@ spec:
         hostPath:
           path: /run/modprobe.d
           type: DirectoryOrCreate
-# Checksum of the chart and the lines above: 28bfac9ab52f883865414f581cf91e2c842744a544cbe5c680682e9cdaba8994
+# Checksum of the chart and the lines above: f607348a5931058a4124a091293050d7af376b680dd0fa41e7921ad52c62829a

@@ -391,6 +391,15 @@ def moved_by_hand():
     plane.call("PATCH", DAEMONSETS + "/kube-proxy", {"spec": {"template": {"spec": {"nodeSelector": {"sluice/back": "yes"}}}}})
 
 
+def capabilities():
+    """Values that worked with the privileged pod get what they need, and no more."""
+    for values, more in (("options={--healthz-bind-address=[::]:1024,--hook-port=0,--metrics-bind-address=fd00::80}", ""),
+                         ("options={--healthz-bind-address=0.0.0.0:1023}", "NET_BIND_SERVICE"),
+                         ("podMonitor.enabled=true,podMonitor.port=80", "NET_BIND_SERVICE"),
+                         ("extraVolumes[0].name=a,extraVolumes[0].hostPath.path=/etc/a", "DAC_OVERRIDE")):
+        sh(f"helm template sluice deploy/chart -n kube-system --set '{values}' | tr -d '\\n -'", f"add:NET_ADMINNET_RAW{more}drop:")
+
+
 def upgrade_chart():
     """From the chart of 0.2.0. Its nodes stay sluice's without any journal, as after a reboot."""
     moved_by_hand()
@@ -493,7 +502,7 @@ def disturbed():
 CASES = {case.__name__: case for case in (
     inert, there_and_back, way_back, kubeadm_upgrade, flags, other_configmap, not_movable, alone,
     packed, gitops, odd_nodes, pod_security, monitoring,
-    upgrade_chart, upgrade_manifest, upgrade_after_kubeadm, disturbed)}
+    capabilities, upgrade_chart, upgrade_manifest, upgrade_after_kubeadm, disturbed)}
 
 
 def passes(name):
