@@ -20,6 +20,7 @@ from rig import Namespace, run, until  # noqa: E402
 SLUICE = os.environ.get("SLUICE", "sluice")
 MODULE = Path("/sys/module/ip_vs")
 PROPOSAL, OWN_SETTING = Path("/run/modprobe.d/0-sluice.conf"), Path("/etc/modprobe.d/00-ipvs.conf")
+BOOT = Path(__file__).resolve().parent / "pair/boot"
 SERVICE, BACKEND = "10.96.0.10", "10.244.0.2"
 
 
@@ -111,6 +112,23 @@ def prepare_sizes_the_table_for_others():
     need_fitting_table()
 
 
+def systemd_sizes_the_table_at_boot():
+    """The machine loads ip_vs long before sluice starts, as many guides advise."""
+    script = f"""mountpoint -q /sys/fs/cgroup || mount -t cgroup2 none /sys/fs/cgroup
+        mkdir /sys/fs/cgroup/boot{os.getpid()}; echo 0 >/sys/fs/cgroup/boot{os.getpid()}/cgroup.procs
+        mount -t tmpfs -o mode=755 none /run
+        mkdir -p /run/modules-load.d /run/systemd/system/sysinit.target.wants
+        echo ip_vs >/run/modules-load.d/ipvs.conf
+        ln -s /lib/systemd/system/systemd-modules-load.service /run/systemd/system/sysinit.target.wants
+        exec unshare --cgroup {BOOT} --unit=sluice.service"""
+    with subprocess.Popen(["unshare", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-ec", script]) as machine:
+        try:
+            until(Path("/proc/net/ip_vs").exists, "systemd does not load ip_vs", pause_s=1)
+            need_fitting_table()
+        finally:
+            machine.kill()
+
+
 def an_own_size_wins_and_long_chains_are_reported():
     set_own_size(8)
     with serving():
@@ -135,7 +153,7 @@ def failed_insertions_are_reported():
 
 CASES = {case.__name__.replace("_", "-"): case for case in (
     only_the_daemon_loads_ipvs, prepare_sizes_the_table_for_others, an_own_size_wins_and_long_chains_are_reported,
-    a_reloaded_module_is_sized_too, failed_insertions_are_reported)}
+    systemd_sizes_the_table_at_boot, a_reloaded_module_is_sized_too, failed_insertions_are_reported)}
 
 
 def passes(name):
