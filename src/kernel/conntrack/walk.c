@@ -1,11 +1,14 @@
 /* A dump with a socket of its own. The kernel makes each datagram only when the one before is read. */
 #include "kernel/conntrack/walk.h"
 
+#include "base/mono.h"
 #include "kernel/conntrack/flows.h"
 
 #include <errno.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
+
+#define STEP_MS 5 /* a turn of the caller's loop can cost more than a datagram */
 
 static bool begin(struct walk *walk, struct ipvs *ipvs)
 {
@@ -23,13 +26,11 @@ static bool begin(struct walk *walk, struct ipvs *ipvs)
 }
 
 /* A datagram has about 150 rows. The dump has no filter: the kernel blocks softirqs until it has filled a datagram. */
-int walk_step(struct walk *walk, struct ipvs *ipvs, connection_fn *each, void *ctx)
+static int read_datagram(struct walk *walk, connection_fn *each, void *ctx)
 {
 	struct nl_from from;
-	int left;
+	int left = (int)walk->nl.io.recv(walk->nl.io.ctx, walk->nl.buf, NL_BUF_SIZE, true, &from);
 
-	walk->running = walk->running || begin(walk, ipvs);
-	left = walk->running ? (int)walk->nl.io.recv(walk->nl.io.ctx, walk->nl.buf, NL_BUF_SIZE, true, &from) : -EIO;
 	if (left < 0 || from.port)
 		return left < 0 && left != -EINTR ? left : 1;
 	for (const struct nlmsghdr *nlh = (const void *)walk->nl.buf; mnl_nlmsg_ok(nlh, left); nlh = mnl_nlmsg_next(nlh, &left)) {
@@ -44,6 +45,20 @@ int walk_step(struct walk *walk, struct ipvs *ipvs, connection_fn *each, void *c
 		each(ctx, &c);
 	}
 	return 1;
+}
+
+int walk_step(struct walk *walk, struct ipvs *ipvs, connection_fn *each, void *ctx)
+{
+	const struct mono until = mono_after(mono_now(), STEP_MS);
+	int more;
+
+	walk->running = walk->running || begin(walk, ipvs);
+	if (!walk->running)
+		return -EIO;
+	do
+		more = read_datagram(walk, each, ctx);
+	while (more > 0 && !mono_reached(until, mono_now()));
+	return more;
 }
 
 void walk_end(struct walk *walk)

@@ -3,10 +3,9 @@
 
 #include <sys/param.h>
 
-#define CPU_SHARE 20                             /* walks take a twentieth of a CPU, ... */
-#define BURST_MS 60000                           /* ... and may use the share of this much time in advance */
+#define CPU_SHARE 50                             /* walks take a fiftieth of a CPU, ... */
+#define BURST_MS 150000                          /* ... and may use the share of this much time in advance */
 #define URGENT (JOB_MARK | JOB_LIST | JOB_FLUSH) /* clients wait for these, so they are exempt */
-#define SCAN_CPU_SHARE 50
 #define IPVS_COST_MAX_US 1000000 /* up to Linux 6.12, reading its table takes quadratic time */
 
 static void begin(struct observer *o)
@@ -159,7 +158,7 @@ static void end(struct observer *o, bool complete)
 	if (!(o->walk.gets & URGENT))
 		o->walk.paid_at.ms = MAX(o->walk.paid_at.ms, o->walk.began.ms) + cost_ms * CPU_SHARE;
 	if (o->walk.gets & JOB_SCAN)
-		o->walk.scan_due.ms = MAX(o->walk.scan_due.ms, o->now.ms + cost_ms * SCAN_CPU_SHARE);
+		o->walk.scan_due.ms = MAX(o->walk.scan_due.ms, o->now.ms + cost_ms * CPU_SHARE);
 	o->walk.table = WIRE_NONE;
 	o->due = o->now;
 }
