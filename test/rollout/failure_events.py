@@ -196,7 +196,9 @@ def outage(cluster):
     w.must("ip link set lan%d up" % LAST)
     cluster.sluices[LAST].send_signal(signal.SIGCONT)
     cluster.set_ready(LAST, True)
-    return {"outage": figures(web, began), "names": figures(names, began)}
+    course = {"withdrawn": GRACE, "end": OUTAGE,
+              "failed_at": sorted(round(a.began - began, 1) for a in web.attempts if a.result != "answered")}
+    return {"outage": {**figures(web, began), **course}, "names": figures(names, began)}
 
 
 def blocked(cluster):
