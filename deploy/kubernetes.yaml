@@ -233,4 +233,4 @@ spec:
         hostPath:
           path: /run/modprobe.d
           type: DirectoryOrCreate
-# Checksum of the chart and the lines above: f607348a5931058a4124a091293050d7af376b680dd0fa41e7921ad52c62829a
+# Checksum of the chart and the lines above: 46c1bed880c0e79c68a65a59bf6a736f47c3703e5868a599f668ef55734476ee

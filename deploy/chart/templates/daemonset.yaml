@@ -76,6 +76,9 @@ spec:
           readOnlyRootFilesystem: true
           seccompProfile: {type: RuntimeDefault}
           seLinuxOptions: {{ dig "seLinuxOptions" (dict "type" "spc_t") (.Values.securityContext | default dict) | toJson }}
+          {{- with (.Values.securityContext | default dict).appArmorProfile }}
+          appArmorProfile: {{ toJson . }}
+          {{- end }}
         {{- with .Values.resources }}
         resources:
           {{- toYaml . | nindent 10 }}
