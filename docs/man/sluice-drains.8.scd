@@ -13,20 +13,21 @@ sluice-drains - show draining backends, their connections, and how the last drai
 Shows the real servers that drain. Such a server has weight 0 and gets no new connections. It is deleted when two
 counts in a row, both after its weight became 0, find no connection.
 
-A terminal that is too narrow gets fewer columns, first without CHECK and VIRTUAL SERVER; *-o wide* shows all. The columns:
+A terminal that is too narrow gets fewer columns, first without POLL and VIRTUAL SERVER; *-o wide* shows all. The columns:
 
 *ACTIVE*, *INACTIVE*
-	Connections when the drain began, and now.
+	Connections now, and in brackets when the drain began.
 
 *LIMIT*
 	Time until the server is deleted anyway.
 
-*CHECK*
+*POLL*
 	Time between two counts of its connections: 10, 50 and 250 ms at first, then a second, or more if counting would use more than 1 %
 	of a CPU.
 
 *STATE*
-	*draining*; *drained*: empty, and it stays, because an operator drained it; *failing*: it fails its health checks.
+	*draining*; *silent*: it answers no client;
+	*drained*: empty, and it stays, because an operator drained it; *failing*: it fails its health checks.
 
 Below the table are the operator drains (see *sluice-drain*(8)) and the last drains that ended. CUT is the number of connections that
 were cut, NOTIFIED that of the clients that are told so. With direct routing, tunnels, *--connection-tracking=off* or

@@ -59,7 +59,7 @@ Each backend that this node has chosen for a virtual server has a row, even if t
 simply serves. Otherwise it has one of these, then for how long, and the cause. *sluice-why*(8), *sluice-drains*(8) and the status
 page use the same words.
 
-*tcp passing*, *tcp failing*, *tcp unknown*
+*tcp passing*, *tcp failing*, *tcp check pending* (in JSON: tcp unknown)
 	The kind and state of its health check. The cause is the last answer.
 
 *draining*
@@ -69,7 +69,7 @@ page use the same words.
 	It is out of service until *sluice undrain*.
 
 *ejected*
-	It takes no connections, so it gets none. While it is _on trial_, it gets some, until one shows whether it works.
+	It takes no connections, so it gets none. While it is _on trial_, it gets some, until they show whether it works.
 
 *suspect*
 	It takes no connections but keeps its weight: clients are sticky, no backend works, or only the kernel's counters say so.

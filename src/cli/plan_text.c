@@ -43,9 +43,7 @@ static char *connections(uint32_t n, const char *what)
 
 static char *staying(uint32_t n, const char *what)
 {
-	CLEANUP(free_p) char *tail = xfmt(" stay%s; %s", n == 1 ? "s" : "", what);
-
-	return connections(n, tail);
+	return xfmt("%s%s", what, n ? "; open connections stay" : "");
 }
 
 static char *attributes(const struct vs_attrs *attrs)
@@ -196,17 +194,17 @@ static const char *kind_text(enum op_kind kind)
 	case OP_VS_SET:
 		return "virtual servers get another scheduler or affinity; their connections stay";
 	case OP_RS_ADD:
-		return "new real servers";
+		return "new backends";
 	case OP_RS_RAISE:
-		return "real servers are changed in place: weight, or way of forwarding";
+		return "backends are changed in place: weight, or way of forwarding";
 	case OP_SERVE:
 		return "packet filter: accept new connections to Services";
 	case OP_UNSERVE:
 		return "packet filter: refuse new connections to Services; open ones stay";
 	case OP_RS_ZERO:
-		return "real servers drain: no new connections; open ones stay";
+		return "backends drain: no new connections; open ones stay";
 	case OP_RS_DEL:
-		return "real servers are deleted with their connections";
+		return "backends are deleted with their connections";
 	case OP_VS_DEL:
 		return "virtual servers are deleted";
 	case OP_ADDR_DEL:
@@ -230,7 +228,7 @@ static void add_summary(const struct dry_run_result *plan, size_t room, struct t
 
 		for (next = i; next < plan->n_ops && plan->ops[next].op.kind == kind; next++)
 			if (is_replaced(&plan->ops[next].op) && plan->ops[next].connections)
-				text = "real servers get no new connections; some lose the open ones, see above";
+				text = "backends get no new connections; some lose the open ones, see above";
 		n = xfmt("%zu", next - i);
 		table_row(&table, (const char *[]){ n, text });
 	}
@@ -248,7 +246,7 @@ static void add_check_settings(const struct check *check, struct text *ret)
 	text_add_span(ret, check->interval_ms);
 	text_add(ret, ", timeout ");
 	text_add_span(ret, check->timeout_ms);
-	text_add(ret, ", fall %" PRIu32 ", rise %" PRIu32, check->fall, check->rise);
+	text_add(ret, ", out after %" PRIu32 " failed, back after %" PRIu32 " passed", check->fall, check->rise);
 	for (size_t i = 0; i < ARRAY_SIZE(more); i++)
 		if (more[i][1])
 			text_add(ret, ", %s \"%s\"", more[i][0], more[i][1]);

@@ -99,8 +99,8 @@ void traffic_table(const struct traffic_row *rows, size_t n, bool heads, size_t 
 
 void connections_table(const struct ipvs_connection *rows, size_t n, bool heads, size_t width, struct text *ret)
 {
-	static const struct table_column columns[] = { { "CLIENT", false }, { "ADDRESS:PORT", false }, { "REAL SERVER", false }, { "STATE", false }, { "FORGOTTEN IN", true } };
-	static const char *const spare[] = { "FORGOTTEN IN", NULL };
+	static const struct table_column columns[] = { { "CLIENT", false }, { "ADDRESS:PORT", false }, { "BACKEND", false }, { "STATE", false }, { "EXPIRES IN", true } };
+	static const char *const spare[] = { "EXPIRES IN", NULL };
 	struct table table = { .columns = columns, .n_columns = ARRAY_SIZE(columns), .room = width };
 
 	for (size_t i = 0; i < n; i++) {

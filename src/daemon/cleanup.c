@@ -400,7 +400,8 @@ static void hand_over(struct cleaning *c)
 static void clean(struct cleaning *c)
 {
 	if (!journal_existed(c->journal))
-		text_add(c->said, "no journal of this boot is in %s: nothing tells which virtual servers and addresses are sluice's\n", c->options->run_dir);
+		text_add(c->said, "no journal of this boot is in %s:\nall virtual servers and addresses are left alone\n",
+			 c->options->run_dir);
 	clean_objects(c);
 	clean_device(c);
 	clean_calico_device(c);

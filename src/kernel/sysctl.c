@@ -210,6 +210,8 @@ static void check_conntrack(const struct conntrack_options *options, const char 
 			continue;
 		(void)snprintf(n.wanted, sizeof(n.wanted), "%lld", (long long)wanted[i].value);
 		n.code = check(root, wanted[i].rule, read_only, &n);
+		if (read_only && !*n.found && wanted[i].rule == AT_LEAST) /* the module's default may be enough */
+			(void)snprintf(n.wanted, sizeof(n.wanted), ">=%d", (int)wanted[i].value);
 		if (n.code)
 			note(ctx, &n);
 	}

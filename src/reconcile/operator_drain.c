@@ -155,11 +155,14 @@ static int check(const struct reconcile *r, const struct drain_order *order, str
 	if (!r->lists.complete || r->phase != PHASE_RUN)
 		return err_set(err, -EAGAIN, "sluice has just started and does not know all backends yet: try again in a moment");
 	backend_format(&order->backend.at, at);
-	if (!known(r, &order->backend))
-		return err_set(err, -ENOENT, "no virtual server%s has a server %s%s%s With --force, it is drained as soon as it appears",
-			       of_service(&order->backend, of), at, near_backend(r, &order->backend.at.ip, meant), *meant ? "" : ".");
+	if (!known(r, &order->backend)) {
+		const char *hint = near_backend(r, &order->backend.at.ip, meant);
+
+		return err_set(err, -ENOENT, "no virtual server%s has a backend %s%s With --force, it is drained when it appears",
+			       of_service(&order->backend, of), at, *hint ? hint : ".");
+	}
 	if (effect.emptied)
-		return err_set(err, -EBUSY, "%s is the last server in service of %s (%s)%s: new connections would be refused; --force drains it all the same", at,
+		return err_set(err, -EBUSY, "%s is the last backend in service of %s (%s)%s: new connections would be refused; --force drains it all the same", at,
 			       vs_format(&effect.first, vs), effect.service, effect.emptied > 1 ? " and of others" : "");
 	return 0;
 }

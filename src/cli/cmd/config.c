@@ -2,6 +2,7 @@
 #include "cli/cmd/commands.h"
 
 #include "cli/table.h"
+#include "daemon/instance.h"
 #include "options/configz.h"
 #include "serve/status_json.h"
 
@@ -75,12 +76,16 @@ static int run(void *target, const char *const *args, size_t n)
 {
 	CLEANUP(config_fini_p) struct config *config = target;
 	struct err err = { "" };
+	int code;
 
 	if (config_check(config, CONFIG_RUN, &err) < 0)
 		return say_usage("config", "%s", err.text);
 	for (size_t i = 0; i < config->notes.n; i++)
 		say("%s", config->notes.v[i]);
-	return print(config);
+	code = print(config);
+	if (strcmp(config->output, "json") != 0 && instance_held())
+		say("this is what a new `sluice run` would use with these options. The running one may have others");
+	return code;
 }
 
 const struct command command_config = {

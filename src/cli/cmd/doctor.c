@@ -68,6 +68,20 @@ static void judge_reported(const json_t *answer, struct findings *ret)
 				     xstrdup(json_string_value(json_object_get(problem, "advice"))));
 }
 
+static void mention_other_problems(const json_t *answer, struct findings *ret)
+{
+	const json_t *problem;
+	size_t i;
+
+	json_array_foreach(json_object_get(answer, "problems"), i, problem)
+		if (strcmp(member_text(problem, "reason"), problem_info(PROBLEM_NODE)->reason) != 0) {
+			findings_add(ret, DOCTOR_NOTE, xstrdup(member_text(problem, "object")),
+				     xstrdup(member_text(problem, "text")),
+				     xstrdup("doctor checks only the node; `sluice status` lists such problems"));
+			return;
+		}
+}
+
 static void judge_policy_gaps(const char *run_dir, enum policy_plugin plugin, struct findings *ret)
 {
 	struct policy_gaps gaps;
@@ -175,6 +189,7 @@ static int run(void *target, const char *const *args, size_t n)
 	judge_reported(status, &findings);
 	if (status)
 		judge_policy_gaps(options->run_dir, policy_plugin_find(&host_info.foreign), &findings);
+	mention_other_problems(status, &findings);
 	json_decref(status);
 	if (strcmp(options->output, "json") == 0)
 		doctor_json(&findings, &text);

@@ -9,28 +9,28 @@
 #include <string.h>
 
 static const struct table_column now_columns[] = {
-	{ "SERVICE", false }, { "VIRTUAL SERVER", false }, { "REAL SERVER", false }, { "AGE", true },	 { "ACTIVE", true },
-	{ "INACTIVE", true }, { "LIMIT", true },	   { "CHECK", true },	     { "STATE", false },
+	{ "SERVICE", false }, { "VIRTUAL SERVER", false }, { "BACKEND", false }, { "AGE", true },	 { "ACTIVE", true },
+	{ "INACTIVE", true }, { "LIMIT", true },	   { "POLL", true },	     { "STATE", false },
 	{ "CONNECTIONS", false }, /* wide */
 };
 #define NARROW 9 /* columns */
 static const struct table_column operator_columns[] = { { "BACKEND", false }, { "SERVICE", false }, { "SINCE", false } };
-static const struct table_column failing_columns[] = { { "SERVICE", false }, { "VIRTUAL SERVER", false }, { "REAL SERVER", false }, { "STATE", false } };
+static const struct table_column failing_columns[] = { { "SERVICE", false }, { "VIRTUAL SERVER", false }, { "BACKEND", false }, { "STATE", false } };
 static const struct table_column ended_columns[] = {
-	{ "SERVICE", false }, { "VIRTUAL SERVER", false }, { "REAL SERVER", false }, { "ENDED", false },
+	{ "SERVICE", false }, { "VIRTUAL SERVER", false }, { "BACKEND", false }, { "ENDED", false },
 	{ "TOOK", true },     { "CUT", true },		   { "OUTCOME", false },     { "NOTIFIED", true },
 };
 
 static const struct table_column holder_columns[] = {
-	{ "SERVICE", false }, { "VIRTUAL SERVER", false }, { "REAL SERVER", false }, { "CLIENT", false }, { "STATE", false }, { "FORGOTTEN IN", true },
+	{ "SERVICE", false }, { "VIRTUAL SERVER", false }, { "BACKEND", false }, { "CLIENT", false }, { "STATE", false }, { "EXPIRES IN", true },
 };
 
 /* Columns to drop if the terminal is too narrow, first one first. */
-static const char *const now_spare[] = { "CHECK", "CONNECTIONS", "VIRTUAL SERVER", "STATE", "LIMIT", "AGE", NULL };
+static const char *const now_spare[] = { "POLL", "CONNECTIONS", "VIRTUAL SERVER", "STATE", "LIMIT", "AGE", NULL };
 static const char *const ended_spare[] = { "NOTIFIED", "TOOK", "VIRTUAL SERVER", "CUT", NULL };
 static const char *const operator_spare[] = { "SINCE", NULL };
 static const char *const failing_spare[] = { "VIRTUAL SERVER", NULL };
-static const char *const holder_spare[] = { "FORGOTTEN IN", "VIRTUAL SERVER", "SERVICE", NULL };
+static const char *const holder_spare[] = { "EXPIRES IN", "VIRTUAL SERVER", "SERVICE", NULL };
 
 #define HOLDERS_TEXT "20" /* clients shown for one drain, at most */
 #define HELD_LONG_S 900   /* by then, the connections of a pod that is gone have expired */
@@ -44,11 +44,13 @@ static const char *name_of(const json_t *object)
 	return *service ? service : "-";
 }
 
-/* "3->1": at the start of the drain, and now. */
+/* "1 (was 3)": now, and at the start of the drain. */
 static char *then_now(const json_t *drain, const char *key)
 {
-	return xfmt("%.0f->%.0f", member_number(json_object_get(drain, "start"), key),
-		    member_number(json_object_get(drain, "now"), key));
+	const long then = (long)member_number(json_object_get(drain, "start"), key);
+	const long now = (long)member_number(json_object_get(drain, "now"), key);
+
+	return now == then ? xfmt("%ld", now) : xfmt("%ld (was %ld)", now, then);
 }
 
 /* "established 3, time-wait 20"; "" if the answer has no states or no connection is left. */
@@ -75,8 +77,15 @@ static bool only_fails(const json_t *drain)
 	       strcmp(member_text(json_object_get(drain, "check"), "state"), "failing") == 0;
 }
 
+static bool is_silent(const json_t *drain)
+{
+	return json_is_number(json_object_get(drain, "silentSeconds"));
+}
+
 static const char *state_of(const json_t *drain)
 {
+	if (is_silent(drain))
+		return "silent";
 	if (only_fails(drain))
 		return "failing";
 	return is_empty(drain) ? "drained" : "draining";
@@ -226,7 +235,7 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 		add_drain(&now, item);
 		n_inactive += has_only_inactive(item);
 		n_long += kept_long(item);
-		n_silent += json_is_number(json_object_get(item, "silentSeconds"));
+		n_silent += is_silent(item);
 		if (doubt_matters(item) && n_unknown++ < UNKNOWN_SHOWN)
 			text_add(&unknown, "%s %s: %s\n", member_text(item, "virtualServer"), member_text(item, "realServer"),
 				 member_text(item, "livenessUnknown"));
@@ -238,8 +247,8 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 		text_add(ret, "\n%zu with only inactive connections: the kernel counts a closed one for up to two more minutes\n",
 			 n_inactive);
 	if (n_silent && !options->no_headers)
-		text_add(ret, "\n%zu not answering any client: after --dead-drain-limit without an answer, a backend "
-			      "is deleted and its connections are reset\n", n_silent);
+		text_add(ret, "\n%zu silent: such a backend answers no client. Unless it does before its LIMIT runs out, "
+			      "it is deleted and its connections are reset\n", n_silent);
 	if (n_long && !options->no_headers)
 		text_add(ret, "\n%zu kept for more than 15 minutes by open connections: --holders lists their clients; "
 			      "--drain-limit or the Service's annotation sluice/drain-limit sets a limit\n", n_long);
@@ -265,7 +274,7 @@ static void draw_holders(const json_t *answer, const char *service, const struct
 		n_unread += !json_object_get(item, "states");
 	}
 	if (states.n && !bare)
-		text_add(ret, "\nopen connections:\n%s", text_str(&states));
+		text_add(ret, "\nconnections by state (time-wait and close are closed ones):\n%s", text_str(&states));
 	if (states.n && n_unread && !bare)
 		text_add(ret, "... and %zu more drains: name a Service to see theirs\n", n_unread);
 	put_table(&holders, "\n", holder_spare, options, ret);

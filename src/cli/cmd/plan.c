@@ -129,6 +129,22 @@ static bool is_read_already(const struct config *config)
 	return same;
 }
 
+/* Ejections are not in the journal, so a plan undoes them. */
+static bool may_undo_ejection(const struct config *config, const struct dry_run_result *plan)
+{
+	bool raises = false, ejects;
+	struct err err;
+	json_t *answer;
+
+	for (size_t i = 0; i < plan->n_ops; i++)
+		raises = raises || plan->ops[i].op.kind == OP_RS_RAISE;
+	if (!raises || client_get(config->run_dir, BRIEF_PATH, NULL, &answer, &err) < 0)
+		return false;
+	ejects = json_number_value(json_object_get(json_object_get(answer, "counters"), "ejections")) > 0;
+	json_decref(answer);
+	return ejects;
+}
+
 /* cache: by name, because a look at the modules takes milliseconds. */
 static enum module_state find_scheduler(json_t *cache, const char *sched)
 {
@@ -266,6 +282,8 @@ static int print(const struct config *config, const struct gathered *gathered, c
 	if (unread && config->manifests && is_read_already(config))
 		say("this plan is for a new start. The running sluice keeps the earlier version of what cannot be read, "
 		    "until the file is mended; it withdraws only a Service that is too large");
+	if (may_undo_ejection(config, plan))
+		say("this plan is for a new start, which tries any ejected backend again. The running sluice keeps those out");
 	if (empty && say_empty(config->manifests) != EXIT_DONE)
 		code = EXIT_FAILED;
 	put_code = put_text(&text);

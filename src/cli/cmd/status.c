@@ -274,7 +274,7 @@ static void add_summary(const struct picture *p, struct text *ret)
 	else if (p->refusing || p->failing)
 		text_add(ret, " (%zu %s)", p->refusing + p->failing, p->refusing ? "refusing" : "failing");
 	text_add(ret, ", ");
-	count(ret, p->rs, "real server", "real servers");
+	count(ret, p->rs, "backend", "backends");
 	for (size_t i = 0; i < ARRAY_SIZE(counted_states); i++)
 		if (p->rs_states[i])
 			text_add(ret, ", %zu %s", p->rs_states[i], counted_states[i]);

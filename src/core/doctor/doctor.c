@@ -153,9 +153,12 @@ static void judge_sysctls(const struct host_info *host_info, struct findings *re
 {
 	for (size_t i = 0; i < host_info->sysctls.n; i++) {
 		const struct host_info_sysctl *s = &host_info->sysctls.v[i];
+		const char *cause = host_info->sluice_runs ? "sluice has set it, and another program has changed it back"
+							   : "nothing to do: `sluice run` sets it";
 
-		findings_add(ret, s->writable ? DOCTOR_WARNING : DOCTOR_PROBLEM, xfmt("sysctl %s", s->key), xfmt("is %s, should be %s", s->found, s->wanted),
-			     s->writable ? xstrdup("`sluice run` sets it; if sluice is running, another program has changed it back")
+		findings_add(ret, s->writable ? DOCTOR_WARNING : DOCTOR_PROBLEM, xfmt("sysctl %s", s->key),
+			     xfmt("is %s, should be %s", s->found, s->wanted),
+			     s->writable ? xstrdup(cause)
 					 : xfmt("not writable from here; on the node: sysctl -w %s=%s", s->key, s->wanted));
 		findings_name(ret, s->writable ? "SysctlSetByRun" : "SysctlReadOnly");
 	}

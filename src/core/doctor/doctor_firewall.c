@@ -287,7 +287,7 @@ void doctor_judge_foreign(const struct host_info *host_info, struct findings *re
 	n += judge_flowtables(host_info, ret);
 	n += judge_invalid(host_info, forwarded, ret);
 	if (!n)
-		findings_add(ret, DOCTOR_OK, xstrdup("packet filters"), xfmt("none of %zu chains blocks all Services", foreign->chains.n), NULL);
+		findings_add(ret, DOCTOR_OK, xstrdup("packet filters"), xstrdup("no firewall blocks all Services"), NULL);
 	judge_policy(foreign, forwarded, ret);
 }
 

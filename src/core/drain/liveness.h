@@ -31,7 +31,7 @@ enum liveness_state {
 
 /* Why the state is UNKNOWN. */
 #define DOUBTS(X)                                                                                       \
-	X(DOUBT_UNTESTED, "no client waits for it, and sluice sends it no keepalives")                  \
+	X(DOUBT_UNTESTED, "no client sends it data, and sluice sends it no keepalives")                 \
 	X(DOUBT_NO_KEEPALIVE, "no keepalive could be sent: clients are asleep, or a firewall drops it") \
 	X(DOUBT_UNTRACKED, "conntrack does not show all its connections")                               \
 	X(DOUBT_UNCOUNTED, "IPVS counts no packets (sysctl net.ipv4.vs.run_estimation)")                \

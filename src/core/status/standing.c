@@ -71,6 +71,8 @@ struct view_rs standing_row(const struct weights *weights, const struct seen_rs 
 		    seen->drain->since, now);
 	if (want)
 		judge(weights, seen, want, now, &row);
+	if (row.draining && !row.standing.fault && seen->drain->liveness.state >= LIVENESS_SILENT)
+		row.standing.fault = EJECTED_SILENT;
 	return row;
 }
 
@@ -101,7 +103,7 @@ static const struct {
 	[STANDING_FAILS] = { NULL, NULL, true },
 	[STANDING_ALL_FAIL] = { NULL, "stays in service, because no backend passes", true },
 	[STANDING_EJECTED] = { "ejected", NULL, true },
-	[STANDING_ON_TRIAL] = { "ejected", "on trial: gets connections until one shows whether it works", true },
+	[STANDING_ON_TRIAL] = { "ejected", "on trial: gets connections until they show whether it works", true },
 	[STANDING_STICKY] = { "suspect", "keeps its weight for now, because clients are sticky", true },
 	[STANDING_LAST_RESORT] = { "suspect", "stays in service, because no backend works", true },
 	[STANDING_UNANSWERED] = { "suspect", "stays in service", true },
@@ -160,10 +162,14 @@ bool standing_words(const struct view_rs *rs, struct standing_words *ret)
 
 void standing_add_line(struct text *ret, const char *state, int64_t since_ms, const char *cause)
 {
+	const char *unknown = strstr(state, " unknown");
 	char span[SPAN_TEXT];
 
-	text_add(ret, "%s", state);
-	if (since_ms >= 0)
+	if (unknown)
+		text_add(ret, "%.*s check pending", (int)(unknown - state), state);
+	else
+		text_add(ret, "%s", state);
+	if (!unknown && since_ms >= 1000) /* milliseconds would read as a latency */
 		text_add(ret, " %s", span_format(since_ms, span));
 	if (*cause)
 		text_add(ret, ": %s", cause);

@@ -18,5 +18,5 @@ struct standing_words {
 };
 /* False: it serves, and there is no more to say. Otherwise owned: text_fini(&ret->cause). */
 bool standing_words(const struct view_rs *rs, struct standing_words *ret);
-/* "tcp failing 12s: connection refused". since_ms < 0 and cause "" are left out. */
+/* "tcp failing 12s: connection refused". A time under a second and cause "" are left out. */
 void standing_add_line(struct text *ret, const char *state, int64_t since_ms, const char *cause);

@@ -171,7 +171,7 @@ static void add_causes(const struct trace_query *ask, struct arena *arena, struc
 			roll_add(row.ejected ? &ejected : &others, &row);
 	}
 	roll_end(&ejected, trace, arena, "ejected");
-	roll_end(&others, trace, arena, "weights");
+	roll_end(&others, trace, arena, "other states");
 }
 
 static size_t count_backends(const struct trace_query *ask)

@@ -74,9 +74,9 @@ static void each_operation_is_a_line(void **state)
 		OF_NODE "refuse connections to ports without a Service\n"
 		OF_NODE "add this address to the node\n"
 		OF_WEB "add virtual server: scheduler rr\n"
-		OF_WEB "change virtual server: 4 connections stay; scheduler rr, persistent 10800s\n"
+		OF_WEB "change virtual server: scheduler rr, persistent 10800s; open connections stay\n"
 		OF_WEB "add backend 10.1.0.5:8080: weight 1\n"
-		OF_WEB "change backend 10.1.0.5:8080: 1 connection stays; weight 1\n"
+		OF_WEB "change backend 10.1.0.5:8080: weight 1; open connections stay\n"
 		OF_WEB "accept new connections\n"
 		OF_WEB "refuse new connections: 4 connections stay\n"
 		OF_WEB "drain backend 10.1.0.5:8080: 3 connections left\n"
@@ -97,7 +97,7 @@ static void a_long_plan_ends_with_totals(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(ops); i++)
 		ops[i] = planned(OP_RS_ADD, VS, RS, 0);
 	plan_text(&(struct dry_run_result){ .ops = ops, .n_ops = ARRAY_SIZE(ops) }, 0, &text);
-	assert_non_null(strstr(text_str(&text), "TOTAL  CHANGE\n   30  new real servers\n\n30 operations"));
+	assert_non_null(strstr(text_str(&text), "TOTAL  CHANGE\n   30  new backends\n\n30 operations"));
 	text_fini(&text);
 }
 
@@ -137,7 +137,7 @@ static void a_new_way_keeps_connections(void **state)
 	ops[1].op.rs_attrs.forwarding = (struct forwarding){ FORWARD_GUE, 0, 6080 };
 	expect_text(ops, ARRAY_SIZE(ops),
 		HEAD
-		OF_WEB "change backend 10.1.0.5:8080: 3 connections stay; new ones: ipip\n"
+		OF_WEB "change backend 10.1.0.5:8080: new ones: ipip; open connections stay\n"
 		OF_WEB "change backend 10.1.0.5:8080: 1 connection moves to the new tunnel at once; weight 1, gue:6080\n"
 		"\n"
 		"2 operations, 0 live connections cut\n");
