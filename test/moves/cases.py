@@ -397,7 +397,8 @@ def capabilities():
                          ("options={--healthz-bind-address=0.0.0.0:1023}", "NET_BIND_SERVICE"),
                          ("podMonitor.enabled=true,podMonitor.port=80", "NET_BIND_SERVICE"),
                          ("extraVolumes[0].name=a,extraVolumes[0].hostPath.path=/etc/a", "DAC_OVERRIDE")):
-        sh(f"helm template sluice deploy/chart -n kube-system --set '{values}' | tr -d '\\n -'", f"add:NET_ADMINNET_RAW{more}drop:")
+        sh(f"helm template sluice deploy/chart -n kube-system --set '{values}' | tr -d '\\n -'",
+           f"add:NET_ADMINNET_RAW{more}drop:")
 
 
 def upgrade_chart():
