@@ -18,7 +18,7 @@ mutant() { # NAME FILES SED INVARIANT WORLD; FILES: names below src/core
 		sed -i "$expression" "$w/$file"
 		if cmp -s "$tree/$file" "$w/$file"; then no "$name: nothing was changed in $file"; return; fi
 		case $file in
-		*.h) explorer=$(find "$w/src/core" "$tree/test/exhaustive" -name '*.c' ! -name two_nodes.c) ;;
+		*.h) explorer=$(find "$w/src/core" "$tree/test/exhaustive" -name '*.c' ! -name two_nodes.c ! -name node_address.c) ;;
 		*) sources="$sources $w/$file" ;; # its definitions come before those of the library
 		esac
 	done
@@ -68,7 +68,7 @@ mutant "holds servers that were unwanted before" plan.c '/^static void plan_unwa
 mutant "serves a key whose last held server an operator drains" plan.c '/^static bool is_held_in_service/,/^}/s/ && weight_unwanted(.*).value;$/;/' I6 unread-operator
 mutant "takes an ejection for a drain" plan.c 's/if (weight.why == WEIGHT_EJECTED) {/if (0) {/' I9 eject-limit
 mutant "lets a drain go on in an ejection" plan.c '/^static void plan_ejection/,/^}/s/ || rs->drain->on)/)/' I9 eject-limit
-mutant "ejects the last backend" weight.c 's/(weights->all_ejected && is_last_resort/(0 \&\& is_last_resort/' I4 eject
+mutant "ejects the last backend" weight.c 's/(weights->all_ejected && is_last_resort/(0 \&\& is_last_resort/;s/ || weights->none_works//' I4 eject
 mutant "keeps an empty backup" plan.c 's/ && weight.why != WEIGHT_STANDBY;/;/' I7 backup
 mutant "takes a drained server for settled" unsettled.c 's/why == WEIGHT_WANTED/why <= WEIGHT_LEAVING/' I3 operator
 echo "$passed passed, $failed failed"

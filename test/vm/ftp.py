@@ -138,7 +138,7 @@ os.mkdir(folder.name + "/empty")
 write("small", "hello")
 write("large", "x" * LARGE)
 write("conf", f"listen_ipv6=YES\nlisten=NO\nanonymous_enable=YES\nanon_root={folder.name}\nconnect_from_port_20=YES\n"
-      f"secure_chroot_dir={folder.name}/empty\nseccomp_sandbox=NO\nisolate_network=NO\nftp_username=nobody\n")
+      f"secure_chroot_dir={folder.name}/empty\nseccomp_sandbox=NO\nisolate_network=NO\nftp_username=daemon\n")
 with server.entered():
     rig.sysctl("ipv4/tcp_wmem", "4096 16384 16384")  # so that a transfer waits for its reader
     rig.sysctl("ipv4/conf/all/arp_announce", 2)
