@@ -244,8 +244,8 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 		text_add(ret, "no backend%s%s is draining\n", service ? " of " : "", service ? service : "");
 	put_table(&now, "", now_spare, options, ret);
 	if (n_inactive && !options->no_headers)
-		text_add(ret, "\n%zu with only inactive connections: the kernel counts a closed one for up to two more minutes\n",
-			 n_inactive);
+		text_add(ret, "\nonly inactive connections hold %zu of these: the kernel counts a closed one "
+			      "for up to two more minutes\n", n_inactive);
 	if (n_silent && !options->no_headers)
 		text_add(ret, "\n%zu silent: such a backend answers no client. Unless it does before its LIMIT runs out, "
 			      "it is deleted and its connections are reset\n", n_silent);
@@ -331,7 +331,7 @@ static void draw_ended(const json_t *answer, const char *service, const struct s
 	json_array_foreach(json_object_get(answer, "outcomes"), i, item)
 		if (is_of_service(item, service) && n++ < ENDED_SHOWN)
 			add_ended(&ended, item);
-	put_table(&ended, "\nended recently:\n", ended_spare, options, ret);
+	put_table(&ended, "\ndrains that ended recently:\n", ended_spare, options, ret);
 	if (n > ENDED_SHOWN)
 		text_add(ret, "... and %zu more: -o json shows them\n", n - ENDED_SHOWN);
 }

@@ -279,7 +279,7 @@ static void add_summary(const struct picture *p, struct text *ret)
 		if (p->rs_states[i])
 			text_add(ret, ", %zu %s", p->rs_states[i], counted_states[i]);
 	if (*seconds_format(json_object_get(p->answer, "auditAgeSeconds"), age))
-		text_add(ret, "; compared with the kernel %s ago", age);
+		text_add(ret, "; last read from the kernel %s ago", age);
 	text_add(ret, "\n");
 	add_second_tries(json_object_get(p->answer, "counters"), ret);
 }

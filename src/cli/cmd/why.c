@@ -94,7 +94,7 @@ static bool draw(const json_t *answer, const struct findings *found, struct text
 	for (i = 0; i < found->rows.n; i++)
 		draw_item(answer, &title, found->rows.v[i].entry, found->rows.v[i].found, found->rows.v[i].advice, ret);
 	if (!found->rows.n && !dropped)
-		text_add(ret, "\nNo other program on this node is known to prevent it (sluice doctor).\n");
+		text_add(ret, "\nNo other program on this node is known to interfere (sluice doctor).\n");
 	if (served && doctor_count(found, DOCTOR_PROBLEM))
 		text_add(ret, "\nsluice serves it, but these problems may keep connections from its backends.\n");
 	return served;

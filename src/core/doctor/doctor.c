@@ -189,7 +189,7 @@ static void judge_modes(const struct host_info *host_info, struct findings *ret)
 			     xfmt("sysctl -w net/ipv4/vs/%s=0, and find out what set it", modes[i].name));
 	}
 	if (!n && host_info->texts[TEXT_DROP_ENTRY])
-		add(ret, DOCTOR_OK, "IPVS modes", "none that drops connections or packets", NULL);
+		add(ret, DOCTOR_OK, "IPVS modes", "no sysctl makes IPVS drop connections or packets", NULL);
 }
 
 /* Drains do not need it. Before Linux 6.2, sluice itself disables it if there are many real servers. */

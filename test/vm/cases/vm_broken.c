@@ -197,7 +197,7 @@ static void a_firewall_for_some_clients(void)
 			    " iif lo accept; ip saddr 10.0.0.7 drop; ip saddr 10.0.0.0/12 accept; }; }'");
 	need_why(w, "198.51.100.90", "dropped: ip fw in: no rule of this firewall accepts");
 	need_why(w, "10.0.0.7", "dropped: ip fw in handle 3: this firewall rule blocks");
-	need_why(w, "10.0.0.8", "No other program on this node is known to prevent it");
+	need_why(w, "10.0.0.8", "No other program on this node is known to interfere");
 	need_why(w, "198.51.100.1", "\nserved: ");
 }
 
