@@ -5,6 +5,7 @@ import math
 from world import ALWAYS, CALM_S, RETURN_S, SHORT_S, describe
 
 PROBE_PAUSE_S = 10  # between two probes of a pod or node, on average, while all is well
+ONE_WAY_PAUSE_S = 4  # between two probes of its node, for each UDP backend that never replies
 PRECAUTION_S = 7  # a client notices the silence, and makes its next two tries
 RESET_S, ICMP_S = 0.1, 2.2  # by which the second try may delay a failure
 
@@ -118,7 +119,8 @@ def probes_are_unseen(world, on, off):
 
 
 def probes_are_rare(world, on, off):
-    most = (len(world.pods()) + world.nodes) * CALM_S / PROBE_PAUSE_S
+    one_way = {pod for s in world.services if any(c.one_way for c in s.clients) for pod in s.backends()}
+    most = (len(set(world.pods()) - one_way) + world.nodes) * CALM_S / PROBE_PAUSE_S + len(one_way) * CALM_S / ONE_WAY_PAUSE_S
     if on.probes - off.probes > most:
         yield "%d probes in the last %d s, while all is well; %d would do" % (on.probes - off.probes, CALM_S, most)
 
