@@ -5,45 +5,62 @@
 #include "vm/harness/server.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 
+#define COLUMNS 80
+#define INDENT 7 /* the width of a step's time */
 #define NEW_CONNECTIONS 20
 #define READ_MS 4000 /* pauses for the reader */
 
 static int64_t began_us;
 
+/* One paragraph, indented. */
 static void say(const char *fmt, ...) PRINTF(1, 2);
 static void say(const char *fmt, ...)
 {
+	CLEANUP(text_fini) struct text wrapped = { 0 };
+	CLEANUP(free_p) char *words = NULL;
 	va_list ap;
 
 	va_start(ap, fmt);
-	(void)vprintf(fmt, ap);
+	words = xvfmt(fmt, ap);
 	va_end(ap);
-	(void)printf("\n");
-	(void)fflush(stdout);
+	text_add_wrapped(&wrapped, words, INDENT, COLUMNS);
+	(void)printf("%*s%s\n", INDENT, "", text_str(&wrapped));
 }
 
 static void step(const char *text)
 {
+	CLEANUP(text_fini) struct text wrapped = { 0 };
+	const bool bold = isatty(STDOUT_FILENO);
+
 	if (now_us() - began_us > 1000000)
 		pause_ms(READ_MS);
-	say("\n%s[%2d s] %s%s", isatty(STDOUT_FILENO) ? "\033[1m" : "", (int)((now_us() - began_us) / 1000000), text,
-	    isatty(STDOUT_FILENO) ? "\033[0m" : "");
+	text_add_wrapped(&wrapped, text, INDENT, COLUMNS);
+	(void)printf("\n%s[%2d s] %s%s\n", bold ? "\033[1m" : "", (int)((now_us() - began_us) / 1000000), wrapped.s,
+		     bold ? "\033[0m" : "");
 }
 
+/* The command gets a terminal, so that it fits its tables. The terminal's buffer holds all its output. */
 static void show(const struct world *w, const char *command)
 {
-	CLEANUP(free_p) char *text = sluice_says(w, command);
-	char *save = NULL;
+	const struct winsize size = { .ws_col = COLUMNS };
+	CLEANUP(close_p) int terminal = posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC);
+	char c;
 
-	say("\n    $ sluice %s", command);
-	for (char *line = strtok_r(text, "\n", &save); line; line = strtok_r(NULL, "\n", &save))
-		say("    %s", line);
+	need(terminal >= 0 && unlockpt(terminal) == 0 && ioctl(terminal, TIOCSWINSZ, &size) == 0,
+	     "terminal: %s", strerror(errno));
+	(void)printf("\n$ sluice %s\n", command);
+	world_must(w, NODE, "NO_COLOR=1 %s %s --run-dir %s >%s", sluice_path(), command, w->run_dir, ptsname(terminal));
+	while (read(terminal, &c, 1) == 1)
+		if (c != '\r')
+			(void)putchar(c);
 }
 
 static void copy_examples(const struct world *w)
@@ -94,8 +111,8 @@ static void count_new(const struct world *w, const struct target *to, const char
 		served[c.who >= '1' && c.who <= '3' ? c.who - '0' : 0]++;
 		conn_reset(&c);
 	}
-	say("    %d new connections over %s: backend 1 has %u, backend 2 has %u, backend 3 has %u.", NEW_CONNECTIONS, what, served[1], served[2],
-	    served[3]);
+	say("Of %d new %s connections, backends 1, 2 and 3 get %u, %u and %u.", NEW_CONNECTIONS, what,
+	    served[1], served[2], served[3]);
 	need(!served[0] && (served[2] > 0) == second_too, "backend 2 was %s to serve new connections over %s", second_too ? "expected" : "not expected", what);
 }
 
@@ -115,8 +132,9 @@ static void stay(const struct world *w)
 	int status;
 	pid_t pid;
 
-	say("\nThis is a shell on the node. Try: sluice status --watch   sluice drains   ipvsadm -Ln   nft list ruleset\n"
-	    "The manifests are in %s (edit them), the control socket in %s. `exit` ends the demo.\n", w->manifests, w->run_dir);
+	step("This is a shell on the node. `exit` ends the demo.");
+	say("Try `sluice status --watch`, `sluice drains`, `ipvsadm -Ln` or `nft list ruleset`. "
+	    "The manifests are in %s: edit them.", w->manifests);
 	pid = fork();
 	need(pid >= 0, "fork: %s", strerror(errno));
 	if (pid == 0) {
@@ -141,29 +159,30 @@ static void watch_it_drain(const struct world *w)
 	count_new(w, &web6, "IPv6", true);
 	held = conn_to(w, CLIENT, &web, '2');
 	held6 = conn_to(w, CLIENT, &web6, '2');
-	say("    It keeps one connection over each family open, both to backend 2, and keeps sending.");
+	say("It keeps one connection over each family open, both to backend 2, and keeps sending.");
 	need(conn_echo(&held, 5000) == 0 && conn_echo(&held6, 5000) == 0, "the open connections do not echo");
 
 	step("Backend 2 is removed from the manifest (its two addresses in web.yaml).");
 	remove_second_backend(w);
 	await_weight(w, AF_INET, true);
 	await_weight(w, AF_INET6, true);
-	say("    It still exists, with weight 0: it gets no new connections, and stays until its open ones have ended.");
+	say("It still exists, with weight 0: it gets no new connections, and stays until its open ones have ended.");
 	pause_ms(1200);
 	show(w, "status default/web");
 	show(w, "drains --holders");
+	(void)putchar('\n');
 	count_new(w, &web, "IPv4", false);
 	count_new(w, &web6, "IPv6", false);
 	need(conn_echo(&held, 5000) == 0 && conn_echo(&held6, 5000) == 0, "an open connection was cut by the drain");
-	say("    The two open connections still work: backend 2 echoes.");
+	say("The two open connections still work: backend 2 echoes.");
 
 	step("The drain lasts as long as the connections.");
 	show(w, "drains");
 	need(conn_echo(&held, 5000) == 0 && conn_echo(&held6, 5000) == 0, "an open connection was cut by the drain");
 
 	step("The client resets both connections.");
-	say("    The kernel forgets a connection 10 s after a reset (120 s after a normal close: TIME_WAIT).\n"
-	    "    sluice waits until the kernel's own counters are zero in two readings.");
+	say("The kernel forgets a connection 10 s after a reset (120 s after a normal close: TIME_WAIT). "
+	    "sluice waits until the kernel's own counters are zero in two readings.");
 	conn_reset(&held);
 	conn_reset(&held6);
 	await_weight(w, AF_INET, false);
@@ -197,10 +216,10 @@ static void watch_it_crash(const struct world *w, struct server *first)
 		conn_reset(&c);
 	}
 	await(5000, first_weight(w) == 0, "backend 1 was not ejected within 5 s"); /* so a connection has met it */
-	say("    %d new connections, and none failed; the slowest took %.0f ms.\n"
-	    "    The node held the refusal back, so the client's kernel sent its SYN again, and another backend got it.",
+	say("%d new connections, and none failed; the slowest took %.0f ms. "
+	    "The node held the refusal back, so the client's kernel sent its SYN again, and another backend got it.",
 	    NEW_CONNECTIONS, (double)slowest_us / 1e3);
-	say("    sluice has confirmed the failure with a probe of its own, and has ejected backend 1.");
+	say("sluice has confirmed the failure with a probe of its own, and has taken backend 1 out of service.");
 	show(w, "status default/web");
 
 	step("Backend 1 listens again. sluice probes it each second, and puts it back.");
@@ -215,22 +234,22 @@ int main(void)
 	struct server *servers[BACKENDS];
 	struct daemon *daemon;
 	struct world *w;
-	CLEANUP(free_p) char *log = NULL;
 
 	(void)setvbuf(stdout, NULL, _IOLBF, 0);
 	need(mkdtemp(dir), "mkdtemp: %s", strerror(errno));
 	check_dir = dir;
 	began_us = now_us();
-	say("A small world in network namespaces of its own:\n\n"
-	    "    client 198.51.100.90 ───── node 198.51.100.1 ───── backend 1  192.0.2.11  2001:db8:1::11\n"
-	    "           2001:db8:3::90           2001:db8:3::1  ├── backend 2  192.0.2.12  2001:db8:1::12\n"
-	    "                                                   └── backend 3  192.0.2.13  2001:db8:1::13");
+	(void)puts("A small network, in namespaces of its own:\n\n"
+		   "client ─────────── node ───────────┬── backend 1  192.0.2.11  2001:db8:1::11\n"
+		   "198.51.100.90      198.51.100.1    ├── backend 2  192.0.2.12  2001:db8:1::12\n"
+		   "2001:db8:3::90     2001:db8:3::1   └── backend 3  192.0.2.13  2001:db8:1::13");
 	w = world_new();
 	servers_start(w, servers);
 	copy_examples(w);
 	began_us = now_us();
 
-	step("sluice starts on the node with a copy of examples/: the Service default/web at 203.0.113.10 and 2001:db8:2::10, and a DNS server.");
+	step("sluice starts on the node with a copy of examples/: the Service default/web at 203.0.113.10 and "
+	     "2001:db8:2::10, and a DNS server.");
 	daemon = daemon_start(w, "");
 	await(20000, log_count(w, "serve vs=") >= 4, "sluice did not serve all four virtual servers within 20 s");
 	show(w, "status");
@@ -243,11 +262,7 @@ int main(void)
 	step("sluice is stopped. The kernel's state stays, and traffic goes on:");
 	daemon_end(daemon, SIGTERM);
 	count_new(w, &(struct target){ world_vip(AF_INET, 10), 80, VIA_TCP }, "IPv4", false);
-	say("\nOne backend crashed and another left, and no connection failed or was cut. sluice logged:\n");
-	log = daemon_log(w);
-	for (char *save = NULL, *line = strtok_r(log, "\n", &save); line; line = strtok_r(NULL, "\n", &save))
-		if (strstr(line, " rs-zero ") || strstr(line, " rs-del "))
-			say("    %s", line);
+	(void)puts("\nOne backend crashed and another left, and no connection failed or was cut.");
 	(void)world_run(w, NODE, "rm -rf %s", dir);
 	return 0;
 }
