@@ -44,7 +44,7 @@ def backends(answer: Json, local: AbstractSet[str]) -> Found:
         for rs in vs["realServers"]:
             backend = join(rs["address"], rs["port"])
             if "ejected" in rs:
-                yield plain(f"{vs['service']}: {backend} is ejected: it {rs['ejected']['text']}")
+                yield plain(f"{vs['service']}: {backend} is failing: it {rs['ejected']['text']}")
             elif rs["weight"] and vs["service"] not in local:
                 yield plain(f"{name}{SENDS}{backend}")
 

@@ -29,15 +29,15 @@ A terminal that is too narrow gets fewer columns, first without POLL and VIRTUAL
 	*draining*; *silent*: it answers no client;
 	*drained*: empty, and it stays, because an operator drained it; *failing*: it fails its health checks.
 
-Below the table are the operator drains (see *sluice-drain*(8)) and the last drains that ended. CUT is the number of connections that
+Below the table are the operator drains (see *sluice-drain*(8)), the failing backends, and the last drains that ended. CUT is the number of connections that
 were cut, NOTIFIED that of the clients that are told so. With direct routing, tunnels, *--connection-tracking=off* or
 *--notify-clients=off*, CUT includes those closed in the last two minutes. OUTCOME is one of these, with the word of JSON and the log
-in brackets if it differs:
+in brackets:
 
-*finished* (empty)
-	It had no connections left.
+*no connection left* (empty)
+	The usual end.
 
-*idle-expired*
+*idle connections expired* (idle-expired)
 	Its last connections were idle for so long that the kernel forgot them. Or, in a cluster, its Service no longer lists it, and
 	they were idle for 15 minutes.
 
@@ -47,20 +47,20 @@ in brackets if it differs:
 *limit reached* (limit)
 	Its drain limit was reached.
 
-*superseded*
-	Another pod has its address, so the pod with the connections is gone.
+*another pod has its address* (superseded)
+	The pod with the connections is gone.
 
-*dead*
-	It did not answer any client for *--dead-drain-limit*.
+*it answered no client* (dead)
+	It was silent for *--dead-drain-limit*.
 
-*service-gone*
-	Its Service was deleted, and *--service-drain-limit* was reached.
+*its Service was deleted* (service-gone)
+	*--service-drain-limit* was reached.
 
-*not-serving*
+*it no longer serves* (not-serving)
 	It is a UDP server whose endpoint is gone, no longer serves, or fails.
 
-*lost*
-	Another program deleted it.
+*deleted by another program* (lost)
+	It vanished from the kernel.
 
 # WHAT THE KERNEL COUNTS
 
@@ -116,6 +116,7 @@ forgottenInSeconds}; the last is null if it is unknown. States are syn, establis
 and other.++
 *byHand*: the operator drains: list of {backend, service, ageSeconds, limited, limitSecondsLeft}. service is "" for all Services.
 limited is false if the limit of the Service or the node applies. limitSecondsLeft is null then, and if there is no limit.++
+*failing*: failing backends that do not drain, such as ejected ones: list of {virtualServer, realServer, service, standing}.++
 *outcomeCounts*: number of drains that ended since the start, by outcome.++
 *outcomes*: list of {virtualServer, realServer, service, outcome, endedSecondsAgo, tookSeconds, connectionsCut,
 clientsNotified}, newest first.

@@ -59,20 +59,17 @@ Each backend that this node has chosen for a virtual server has a row, even if t
 simply serves. Otherwise it has one of these, then for how long, and the cause. *sluice-why*(8), *sluice-drains*(8) and the status
 page use the same words.
 
-*tcp passing*, *tcp failing*, *tcp check pending* (in JSON: tcp unknown)
-	The kind and state of its health check. The cause is the last answer.
+*healthy*, *check pending*, *in service*
+	It passes its health check; has not had one yet; or has failed the last one, but not enough in a row.
+
+*failing*
+	Health checks, probes or the kernel's counters show that it does not work. The cause says whether it still gets connections.
 
 *draining*
 	It gets no new connections, and is deleted when the open ones have ended.
 
 *draining by operator*, *drained by operator*
 	It is out of service until *sluice undrain*.
-
-*ejected*
-	It takes no connections, so it gets none. While it is _on trial_, it gets some, until they show whether it works.
-
-*suspect*
-	It takes no connections but keeps its weight: clients are sticky, no backend works, or only the kernel's counters say so.
 
 *standby*, *backup*
 	Its EndpointSlice has *sluice/backup*. With *standby* another backend serves, with *backup* none does. This has
@@ -127,7 +124,9 @@ start multiplies the weights.++
 *realServers*: list of {address, port, weight, activeConnections, inactiveConnections, draining}, and forwarding ("route", "ipip",
 "gue:6080", "gre") unless it masquerades. An ejected one also has *ejected*: {cause, text}; the cause is "refuses", "unreachable",
 "silent" or "node-silent". *weightReason*: {cause, text} has a state that gives the reason for its weight. With a health check it has
-*check*: {kind, state, answer, sinceSeconds}. *standing*: {state, sinceSeconds, cause} has the words of STATE, unless that is empty.++
+*check*: {kind, state, answer, sinceSeconds}. *standing*: {state, label, sinceSeconds, cause}, unless STATE is empty. label and cause are
+the text of STATE. state is for scripts, and differs from label in these cases: the check's kind and state (_tcp passing_, _tcp failing_,
+_tcp unknown_); _ejected_, also on trial; and _suspect_, if it fails but keeps its weight.++
 *drains*: as in *sluice-drains*(8).++
 *source*: {name, troubleSeconds, heardSecondsAgo, trouble, advice}: where the Services come from; how long the source has been failing (null: it is
 not); and for each kind of object, how long ago the API server last proved that it sends changes. *trouble* and *advice* say why it fails and what to
@@ -142,7 +141,8 @@ command that removes each. *unclaimedCount*: their number.++
 *addresses*: list of {address, bound, guarded, lingerSecondsLeft}.++
 *counters*: {passes, operations, operationFailures, driftRepairs, secondTries, ejections}.++
 *connectionSync*: {device, id, sends, receives}: the kernel's sync daemons; only with *--connection-sync*.++
-*vrrp*: true with *--bind-mode=vrrp*, otherwise missing.++
+*vrrp*, *masqueradeAll*: true with *--bind-mode=vrrp* and *--masquerade-all*, otherwise missing.++
+*countedNow*: true if the connections were counted for this request, otherwise missing.++
 *synced*: all sources have been read once. Before that, the kernel is not changed.++
 *partial*: part of the sources cannot be read. Virtual servers from before this start are kept until it can.++
 *totalsFrozen*: the kernel does not update its totals of connections and bytes (the sysctl run_estimation is 0). sluice turns them off

@@ -469,7 +469,7 @@ static const struct view_check *view_of(const struct checker *checker, struct vi
 	check = arena_alloc(view->arena, sizeof(*check));
 	*check = (struct view_check){
 		.kind = check_word(t->check.kind), .state = checked_state_word(state_of(t)), .answer = arena_strdup(view->arena, t->answer),
-		.since_ms = mono_now().ms - t->verdict.since.ms,
+		.since_ms = mono_now().ms - t->verdict.since.ms, .contradicted = t->verdict.against > 0,
 	};
 	return check;
 }
@@ -483,9 +483,10 @@ void checker_view(const struct checker *checker, struct view *view)
 		view->drains[i].check = view_of(checker, view, view->drains[i].service, &view->drains[i].rs);
 	for (size_t i = 0; i < view->n_traces; i++) {
 		struct trace *trace = &view->traces[i];
+		const char *service = trace->backend_of ? trace->backend_of : trace->service;
 
 		for (size_t j = 0; j < trace->n_failing; j++)
-			trace->failing[j].check = view_of(checker, view, trace->service, &trace->failing[j].key);
+			trace->failing[j].check = view_of(checker, view, service, &trace->failing[j].key);
 		trace_add_checks(trace, view->arena);
 	}
 }

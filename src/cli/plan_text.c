@@ -2,6 +2,7 @@
 #include "cli/plan_text.h"
 
 #include "cli/table.h"
+#include "core/plan/op_text.h"
 #include "serve/status_json.h"
 
 #include <inttypes.h>
@@ -78,31 +79,6 @@ static char *raise_text(const struct dry_run_op *planned)
 	return staying(planned->connections, text ? text : weight);
 }
 
-static char *element_text(const struct op *op)
-{
-	static const char *const effects[ELEMENT_COUNT] = {
-		[ELEMENT_NODE_PORT] = "reserving this port of the node",
-		[ELEMENT_NO_LOCAL] = "dropping clients that need a backend on this node",
-		[ELEMENT_FIREWALL] = "dropping clients outside the source ranges",
-		[ELEMENT_SOURCE] = "admitting clients from",
-		[ELEMENT_SOURCE_NODE] = "admitting this node as a client",
-		[ELEMENT_SECOND_TRY] = "giving failed connections a second try",
-		[ELEMENT_FTP] = "admitting FTP data connections",
-		[ELEMENT_LOOP_BACK] = "masquerading connections to itself of pod",
-		[ELEMENT_HOOK] = "answering the preStop hook of pod",
-	};
-	const struct element *element = &op->element;
-	struct text text = { 0 };
-	char ip[IP_TEXT];
-
-	text_add(&text, "%s %s", op->gone || op->kind == OP_UNFILTER ? "stop" : "start", effects[element->kind]);
-	if (element->range.ip.family)
-		text_add(&text, " %s", ip_format(&element->range.ip, ip));
-	if (element->kind == ELEMENT_SOURCE)
-		text_add(&text, "/%u", element->range.bits);
-	return text.s;
-}
-
 /* Takes detail. */
 static char *action(const char *verb, const struct op *op, char *detail)
 {
@@ -118,12 +94,9 @@ static char *change_text(const struct dry_run_op *planned)
 	const struct op *op = &planned->op;
 	const uint32_t n = planned->connections;
 	char method[FORWARDING_TEXT];
+	struct text effect = { 0 };
 
 	switch (op->kind) {
-	case OP_GUARD:
-		return xstrdup("refuse connections to ports without a Service");
-	case OP_ADDR_ADD:
-		return xstrdup("add this address to the node");
 	case OP_VS_ADD:
 		return action("add virtual server", op, attributes(&op->attrs));
 	case OP_VS_SET: {
@@ -138,8 +111,6 @@ static char *change_text(const struct dry_run_op *planned)
 		return action("add", op, weight_text(op));
 	case OP_RS_RAISE:
 		return action("change", op, raise_text(planned));
-	case OP_SERVE:
-		return xstrdup("accept new connections");
 	case OP_UNSERVE:
 		return action(is_new_way(op) ? "delay new connections for up to a second" : "refuse new connections", op,
 			      connections(n, n == 1 ? " stays" : " stay"));
@@ -150,16 +121,17 @@ static char *change_text(const struct dry_run_op *planned)
 	case OP_RS_DEL:
 		return action("delete", op, connections(n, " cut"));
 	case OP_VS_DEL:
-		return xstrdup("delete virtual server");
+	case OP_GUARD:
+	case OP_ADDR_ADD:
+	case OP_SERVE:
 	case OP_ADDR_DEL:
-		return xstrdup("remove this address from the node");
 	case OP_UNGUARD:
-		return xstrdup("stop refusing connections");
 	case OP_FILTER:
 	case OP_UNFILTER:
-		return element_text(op);
+		break;
 	}
-	return xstrdup("");
+	op_add_effect(&effect, op);
+	return effect.s;
 }
 
 static const char *target_format(const struct op *op, char ret[VS_TEXT])

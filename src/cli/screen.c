@@ -60,7 +60,7 @@ void add_standing(const json_t *object, struct text *ret)
 	const json_t *ejected = json_object_get(object, "ejected"), *since = json_object_get(standing, "sinceSeconds");
 
 	if (standing)
-		standing_add_line(ret, member_text(standing, "state"),
+		standing_add_line(ret, member_text(standing, json_object_get(standing, "label") ? "label" : "state"),
 				  json_is_number(since) ? (int64_t)(json_number_value(since) * 1000 + 0.5) : -1,
 				  member_text(standing, "cause"));
 	else if (ejected) /* from here on: an older daemon */

@@ -232,7 +232,7 @@ static void clean_settings(struct cleaning *c)
 		text_add(c->said, "kernel settings: none are known to be changed by sluice\n");
 		return;
 	}
-	text_add(c->said, "kernel settings: %zu as they were before sluice", done);
+	text_add(c->said, "kernel settings: %zu restored", done);
 	if (left)
 		text_add(c->said, ", %zu were changed by others since and stay", left);
 	text_add(c->said, "\n");

@@ -3,6 +3,7 @@
 
 #include "base/log.h"
 #include "base/text.h"
+#include "core/plan/op_text.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -124,18 +125,22 @@ static void describe(const struct reconcile *r, const struct op *op, struct text
 		text_add(to, " service=%s", vs->service);
 }
 
-static void tell_done(const struct op *op, const struct ack *s, uint32_t notified, const char *text, struct mono now)
+/* line: from describe(). The fields are for programs, the sentence in brackets for people. */
+static void log_done(const struct op *op, const struct ack *s, uint32_t notified, struct text *line, struct mono now)
 {
+	const char *why = s->drain_ended ? drain_outcome_text(s->outcome) : op_why_text(op);
 	char took[SPAN_TEXT];
 
-	if (op->kind == OP_RS_DEL && s->drain_ended)
-		log_info("%s outcome=%s after=%s cut=%u notified=%u", text, drain_outcome_word(s->outcome),
-			 span_format(now.ms - s->since.ms, took), s->active + s->inactive, notified);
-	else if (s->drain_ended)
-		log_info("%s outcome=%s after=%s", text, drain_outcome_word(s->outcome), span_format(now.ms - s->since.ms, took));
+	if (s->drain_ended)
+		text_add(line, " outcome=%s after=%s", drain_outcome_word(s->outcome), span_format(now.ms - s->since.ms, took));
 	else
-		log_info("%s%s%s%s", text, op->why ? " why=" : "", op->why ? op_why_word(op) : "",
+		text_add(line, "%s%s%s", op->why ? " why=" : "", op->why ? op_why_word(op) : "",
 			 op_drains(op) ? ": draining" : "");
+	if (s->drain_ended && op->kind == OP_RS_DEL)
+		text_add(line, " cut=%u notified=%u", s->active + s->inactive, notified);
+	text_add(line, " (");
+	op_add_effect(line, op);
+	log_info("%s%s%s)", line->s, why ? ": " : "", why ? why : "");
 }
 
 static bool lacks_sched(const struct op *op, int code)
@@ -190,6 +195,7 @@ static void tell_sums(const struct reconcile *r)
 static void record(struct reconcile *r, const char *service, const struct op *op, const struct ack *s, uint32_t notified)
 {
 	const uint32_t cut = op->kind == OP_RS_DEL && s->drain_ended ? s->active + s->inactive : 0;
+	CLEANUP(text_fini) struct text text = { 0 };
 	struct op with_outcome = *op;
 
 	if (op->kind == OP_RS_DEL && s->drain_ended) {
@@ -201,10 +207,10 @@ static void record(struct reconcile *r, const char *service, const struct op *op
 		history_op(&r->history, service, &with_outcome, pass_now(r));
 	if (!cut || !service)
 		return;
-	CLEANUP(free_p) char *text = notified ? xfmt("%" PRIu32 " connections cut, %" PRIu32 " clients notified", cut, notified) :
-						xfmt("%" PRIu32 " connections cut", cut);
-
-	history_note(&r->history, service, text, pass_now(r));
+	text_add(&text, "%" PRIu32 " connection%s cut", cut, cut == 1 ? "" : "s");
+	if (notified)
+		text_add(&text, ", %" PRIu32 " client%s notified", notified, notified == 1 ? "" : "s");
+	history_note(&r->history, service, text.s, pass_now(r));
 }
 
 static void take_result(struct reconcile *r, const struct op *op, struct op_result result)
@@ -231,7 +237,7 @@ static void take_result(struct reconcile *r, const struct op *op, struct op_resu
 		log_info("%s: already done", text_str(&text));
 	} else if (s.done) {
 		if (!many || (op->kind == OP_RS_DEL && s.active + s.inactive))
-			tell_done(op, &s, notified, text_str(&text), now);
+			log_done(op, &s, notified, &text, now);
 	} else {
 		end = OP_FAILED;
 		if (!s.foreign)

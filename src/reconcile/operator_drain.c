@@ -162,7 +162,8 @@ static int check(const struct reconcile *r, const struct drain_order *order, str
 			       of_service(&order->backend, of), at, *hint ? hint : ".");
 	}
 	if (effect.emptied)
-		return err_set(err, -EBUSY, "%s is the last backend in service of %s (%s)%s: new connections would be refused; --force drains it all the same", at,
+		return err_set(err, -EBUSY, "%s is the last backend in service of %s (%s)%s, so new connections would fail. "
+			       "Bring another one back first (`sluice status`), or use --force", at,
 			       vs_format(&effect.first, vs), effect.service, effect.emptied > 1 ? " and of others" : "");
 	return 0;
 }
@@ -213,8 +214,11 @@ static int drain(struct reconcile *r, const struct drain_order *order, size_t *r
 		return rc;
 	(void)operator_drains_put(&r->overrides.drains, &by_operator);
 	*ret_n = touch(r, &by_operator.backend, "drain");
-	log_info("drain-by-hand backend=%s%s limit=%s", backend_format(&by_operator.backend.at, at), of_service(&by_operator.backend, of),
-		 !order->limited ? "as-usual" : mono_set(by_operator.until) ? span_format(order->limit_ms, limit) : limit);
+	if (mono_set(by_operator.until))
+		(void)span_format(order->limit_ms, limit);
+	log_info("drain-by-hand backend=%s%s limit=%s (an operator ran `sluice drain`%s)",
+		 backend_format(&by_operator.backend.at, at), of_service(&by_operator.backend, of),
+		 order->limited ? limit : "as-usual", order->limited ? "" : " without --limit");
 	return 0;
 }
 
@@ -246,7 +250,7 @@ static int undrain(struct reconcile *r, const struct drain_order *order, size_t 
 	if (!taken)
 		return err_set(err, -ENOENT, "%s%s has no operator drain", at, of);
 	*ret_n = touch(r, backend, "undrain");
-	log_info("undrain-by-hand backend=%s%s", at, of);
+	log_info("undrain-by-hand backend=%s%s (an operator ran `sluice undrain`)", at, of);
 	return 0;
 }
 

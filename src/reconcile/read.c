@@ -374,10 +374,11 @@ static void tell_check(const struct reconcile *r, const struct seen_vs *vs, cons
 
 	if (verdict == DRAIN_DRAINED ? rs->drain->verdict == DRAIN_DRAINED : !r->options.verbose)
 		return;
-	log_line(level, "drain verdict=%s vs=%s rs=%s active=%u inactive=%u for=%s", drain_verdict_word(verdict), vs_format(&vs->key, vs_text),
-		 rs_format(&rs->key, rs_text), rs->active, rs->inactive, span_format(now.ms - rs->drain->since.ms, age));
+	log_line(level, "drain verdict=%s vs=%s rs=%s active=%u inactive=%u for=%s%s", drain_verdict_word(verdict),
+		 vs_format(&vs->key, vs_text), rs_format(&rs->key, rs_text), rs->active, rs->inactive,
+		 span_format(now.ms - rs->drain->since.ms, age),
+		 verdict == DRAIN_DRAINED ? " (backend has no connection left)" : "");
 }
-
 
 static void tell_growth(const struct seen_vs *vs, const struct seen_rs *rs)
 {

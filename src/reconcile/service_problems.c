@@ -30,11 +30,21 @@ const struct view_problem *vs_problems_find(const struct vs_problems *problems, 
 	return NULL;
 }
 
+static bool is_outage(enum problem_kind kind)
+{
+	return kind == PROBLEM_DRAINED || kind == PROBLEM_FAILING || kind == PROBLEM_ALL_FAIL || kind == PROBLEM_NONE_ANSWERS;
+}
+
 static void keep(struct inquiry *q, struct view_problem problem)
 {
 	if (vs_problems_find(q->found, problem.kind))
 		return;
 	assert(q->found->n < VS_PROBLEMS_MAX);
+	if (is_outage(problem.kind)) {
+		CLEANUP(free_p) char *advice = refusal_advice(&q->weights, xstrdup(problem.advice));
+
+		problem.advice = arena_strdup(q->arena, advice);
+	}
 	problem.object = q->weights.service;
 	q->found->v[q->found->n++] = problem;
 }
@@ -91,7 +101,7 @@ static void find_outage(struct inquiry *q)
 	if (q->weights.on_backups && !q->weights.all_ejected && backup_serves(q->vs, q->w))
 		add(q, PROBLEM_ON_BACKUPS, xfmt("%s: only backups serve", q->name), NULL);
 	else if (q->weights.all_fail)
-		add(q, refuse ? PROBLEM_FAILING : PROBLEM_ALL_FAIL, refusal_checks_sentence(&q->vs->key, refuse), NULL);
+		add(q, refuse ? PROBLEM_FAILING : PROBLEM_ALL_FAIL, refusal_checks_sentence(&q->weights, refuse), NULL);
 }
 
 /* Operations on it fail, or are not tried because the journal comes first. */
@@ -124,8 +134,9 @@ static void find_failing(struct inquiry *q)
 		if (weight_wanted(&q->weights, &q->w->rs[i]).why == WEIGHT_FAILING && !n++)
 			(void)rs_format(&q->w->rs[i].key, first);
 	if (n)
-		add(q, PROBLEM_SOME_FAIL, xfmt("%s: %zu of %u backends fail their health checks: %s%s%s", q->name, n, q->w->n_rs,
-					       first, n > 1 ? " and more" : "", outside_text(q->w)), NULL);
+		add(q, PROBLEM_SOME_FAIL, xfmt("%s: %zu of %u backends %s health checks: %s%s%s", q->name, n, q->w->n_rs,
+					       n > 1 ? "fail their" : "fails its", first, n > 1 ? " and more" : "",
+					       outside_text(q->w)), NULL);
 }
 
 /* The backends with an ejection that counts, or those with one that does not, because clients are sticky. */
@@ -164,8 +175,8 @@ static void find_ejections(struct inquiry *q)
 		add(q, PROBLEM_NONE_ANSWERS,
 		    xfmt("%s: no backend in service works; %s %s", q->name, out.first, out.cause), repair);
 	else if (out.n)
-		add(q, PROBLEM_EJECTED, xfmt("%s: %zu of %u backends %s ejected; %s %s%s", q->name, out.n, q->w->n_rs,
-					     out.n == 1 ? "is" : "are", out.first, out.cause, outside_text(q->w)), NULL);
+		add(q, PROBLEM_EJECTED, xfmt("%s: %zu of %u backends %s; %s %s%s", q->name, out.n, q->w->n_rs,
+					     out.n == 1 ? "fails" : "fail", out.first, out.cause, outside_text(q->w)), NULL);
 	if (kept.n && !kept.only_nodes)
 		add(q, PROBLEM_SOME_DO_NOT_ANSWER,
 		    xfmt("%s: %zu of %u backends %s, but %s for now, because clients are sticky; %s %s",

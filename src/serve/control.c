@@ -159,6 +159,7 @@ static enum MHD_Result show(struct control *control, struct MHD_Connection *conn
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, err.text);
 	if (route->history && !(ask.service && service_valid(ask.service)))
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, SERVICE_KEY " is not NAMESPACE/NAME");
+	ask.failing = route->sections == drains_sections;
 	ask.no_drains = ask.brief && route->sections == status_sections;
 	ask.no_problems = route->sections != status_sections && !route->trace;
 	ask.thorough = true;

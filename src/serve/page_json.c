@@ -33,7 +33,7 @@ static json_t *standing_json(const struct view_rs *rs, int64_t now_ms)
 
 	if (!standing_words(rs, &words))
 		return json_null();
-	json = json_pack("{s:s, s:o, s:o, s:b}", "state", words.state, "since",
+	json = json_pack("{s:s, s:s, s:o, s:o, s:b}", "state", words.state, "label", words.label, "since",
 			 words.since_ms < 0 ? json_null() : moment(now_ms - words.since_ms), "cause",
 			 status_word(text_str(&words.cause)), "notable", (int)words.notable);
 	text_fini(&words.cause);

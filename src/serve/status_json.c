@@ -83,8 +83,8 @@ static json_t *standing_json(const struct view_rs *rs)
 
 	if (!standing_words(rs, &words))
 		return NULL;
-	json = json_pack("{s:s, s:o, s:o}", "state", words.state, "sinceSeconds", status_seconds(words.since_ms), "cause",
-			 status_word(text_str(&words.cause)));
+	json = json_pack("{s:s, s:s, s:o, s:o}", "state", words.state, "label", words.label,
+			 "sinceSeconds", status_seconds(words.since_ms), "cause", status_word(text_str(&words.cause)));
 	text_fini(&words.cause);
 	return json;
 }
@@ -286,6 +286,10 @@ static void add_head(const void *of, size_t i, struct text *ret)
 	}
 	if (view->vrrp)
 		text_add(ret, ",\"vrrp\":true");
+	if (view->masquerade_all)
+		text_add(ret, ",\"masqueradeAll\":true");
+	if (view->counted_now)
+		text_add(ret, ",\"countedNow\":true");
 	if (view->large)
 		text_add(ret, ",\"large\":true");
 	if (view->n_problems_left_out)
@@ -330,6 +334,23 @@ static void add_outcome_counts(const void *of, size_t i, struct text *ret)
 	for (int k = 0; k < OUTCOMES; k++)
 		(void)json_object_set_new(object, drain_outcome_word((enum drain_outcome)k), json_integer((json_int_t)view->outcome_counts[k]));
 	add_members(ret, json_pack("{s:o}", "outcomeCounts", object));
+}
+
+/* Failing backends that have no drain. */
+static void add_failing(const void *of, size_t i, struct text *ret)
+{
+	const struct view *view = of;
+	json_t *list = json_array();
+	char vs_text[VS_TEXT], rs_text[RS_TEXT];
+
+	for (const struct view_vs *vs = view->vss; vs && vs < view->vss + view->n_vss; vs++)
+		for (const struct view_rs *rs = vs->rs; rs && rs < vs->rs + vs->n_rs; rs++)
+			if (!rs->draining && (rs->standing.fault || rs->standing.fails_check))
+				(void)json_array_append_new(list, json_pack(
+					"{s:s, s:s, s:o, s:o*}", "virtualServer", vs_format(&vs->key, vs_text),
+					"realServer", rs_format(&rs->key, rs_text), "service", status_word(vs->service),
+					"standing", standing_json(rs)));
+	add_members(ret, json_pack("{s:o}", "failing", list));
 }
 
 static json_t *status_wait(const struct view_wait *wait)
@@ -380,7 +401,7 @@ const struct json_section status_sections[] = {
 };
 const struct json_section drains_sections[] = {
 	{ NULL, NULL, add_version }, { "drains", n_drains, add_drains }, { "byHand", n_operator_drains, add_operator_drains },
-	{ "waits", n_waits, add_waits },
+	{ NULL, NULL, add_failing }, { "waits", n_waits, add_waits },
 	{ "outcomes", n_outcomes, add_outcomes }, { NULL, NULL, add_outcome_counts }, { NULL, NULL, NULL },
 };
 const struct json_section backend_sections[] = {

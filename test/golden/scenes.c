@@ -148,8 +148,9 @@ static struct view *busy(void)
 /* Backends whose health checks pass, fail, and have no answer yet. */
 static struct view *checked(void)
 {
-	static const struct view_check passing = { "tcp", "passing", "connected", 7290000 }, failing = { "tcp", "failing", "connection refused", 12000 };
-	static const struct view_check unknown = { "tcp", "unknown", "", 400 };
+	static const struct view_check passing = { "tcp", "passing", "connected", 7290000, false };
+	static const struct view_check failing = { "tcp", "failing", "connection refused", 12000, false };
+	static const struct view_check unknown = { "tcp", "unknown", "", 400, false };
 	struct view *view = empty();
 	struct view_vs *server = add_vs(view, "203.0.113.10:80/tcp", "default/web", "http", "serving");
 
@@ -199,7 +200,7 @@ static struct view *ejected(void)
 	add_rs(web, "10.1.3.5:8080", 1, 7, 12);
 	(void)add_vs(view, "203.0.113.11:80/tcp", "default/idle", "http", "pending");
 	web->reason = "BackendEjected";
-	web->text = "203.0.113.10:80/tcp: 1 of 2 backends is ejected; 10.1.1.5:8080 refuses connections";
+	web->text = "203.0.113.10:80/tcp: 1 of 2 backends fails; 10.1.1.5:8080 refuses connections";
 	view->problems[view->n_problems++] = (struct view_problem){
 		.kind = PROBLEM_DEAD_NODE, .object = "cluster", .text = "node n2 does not answer: its backends are ejected" };
 	view->problems[view->n_problems++] =

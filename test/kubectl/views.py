@@ -79,7 +79,7 @@ class Views(unittest.TestCase):
     def test_the_node_that_differs_comes_first(self):
         self.expect(plugin("status", scene("empty"), scene("ejected"), scene("empty")), 1,
                     "PROBLEM: 1 node with a problem; 1 of 3 nodes differs", "n2, unlike n1, n3:",
-                    "has    problem: cluster: node n2 does not answer", "10.1.1.5:8080 is ejected", "== n2")
+                    "has    problem: cluster: node n2 does not answer", "10.1.1.5:8080 is failing", "== n2")
 
     def test_a_problem_of_all_nodes_is_no_ok(self):
         for words in ("status", "status --brief"):

@@ -14,6 +14,6 @@ run 9s
 expect segments 0
 run 1100ms
 expect outcome 10.1.0.5:8080 limit; cut watch; notified watch client; log cut=1 notified=1
-expect history web 4 1 clients notified
+expect history web 4 1 client notified
 run 1m
 expect notified watch both; notified other nobody; segments 4

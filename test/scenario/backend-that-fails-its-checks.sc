@@ -9,7 +9,7 @@ pass
 connect held 10.96.0.10:80/tcp to 10.1.0.5:8080
 check 10.1.0.5:8080 of web fails
 pass
-expect ops rs-zero 10.1.0.5:8080; first-line 1 of 2 backends fail their health checks: 10.1.0.5:8080
+expect ops rs-zero 10.1.0.5:8080; first-line 1 of 2 backends fails its health checks: 10.1.0.5:8080
 expect backend 10.1.0.5:8080 served # by the other Service, which does not ask for checks
 connect next 10.96.0.10:80/tcp to 10.1.0.6:8080
 # After a restart it is still out of service, until its checks pass.

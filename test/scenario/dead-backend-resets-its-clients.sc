@@ -11,7 +11,7 @@ clock +40s
 send waits
 endpoint web/http 10.1.0.5:8080 notready
 run 29s
-expect drain 10.1.0.5:8080 keep; conn waits open
+expect drain 10.1.0.5:8080 keep; conn waits open; first-line warning: 10.1.0.5:8080 drains, but answers no client
 run 15s
 expect outcome 10.1.0.5:8080 dead cut 2; cut waits; cut quiet
 expect conn idle open; log outcome=dead

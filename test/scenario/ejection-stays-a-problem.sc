@@ -8,11 +8,11 @@ pass
 probes refused 10.1.0.5:8080
 report 10.96.0.10:80/tcp 10.1.0.5:8080 reset
 run 500ms
-expect ejected 10.1.0.5:8080 refuses; problem ejected
+expect ejected 10.1.0.5:8080 refuses; problem backends fails
 check 10.1.0.7:8080 of web fails
 run 3s
 expect ejected 10.1.0.5:8080 refuses
-expect problem ejected; problem health; log 0 times over after
+expect problem backends fails; problem health; log 0 times over after
 check 10.1.0.7:8080 of web passes
 run 3s
-expect rs 10.1.0.7:8080 weight 1; problem ejected
+expect rs 10.1.0.7:8080 weight 1; problem backends fails

@@ -21,8 +21,8 @@ probes lost 192.168.0.2 10.1.0.5 10.1.2.5
 report 10.96.0.53:53/udp 10.1.2.5:53
 run 2s
 expect ejected 10.1.2.5:53 node-silent; ejected 10.1.0.5:8080 node-silent; ejected 10.1.2.6:53 none
-expect step default/dns backends 1 of 2 get; step default/dns ejected 10.1.2.5:53 ejected; step default/dns is on a node that does not answer
-expect history dns 2 backend 10.1.2.5:53 ejected: it is on a node that does not answer
+expect step default/dns backends 1 of 2 get; step default/dns ejected 10.1.2.5:53 failing; step default/dns is on a node that does not answer
+expect history dns 2 backend 10.1.2.5:53 is failing: it is on a node that does not answer
 expect first-line node n2 does not answer; log 0 times service=default/web: 10.96.0.10:80/tcp
 # Another cause is a problem of its own.
 probes refused 10.1.0.6

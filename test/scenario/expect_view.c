@@ -167,8 +167,8 @@ bool ex_row(struct play *p, char **a, size_t n)
 			if (!word_is(a[0], rs_format(&vs->rs[i].key, text)))
 				continue;
 			if (!standing_words(&vs->rs[i], &words))
-				words = (struct standing_words){ .state = "serves", .since_ms = -1 };
-			standing_add_line(&is, words.state, words.since_ms, text_str(&words.cause));
+				words = (struct standing_words){ .label = "serves", .since_ms = -1 };
+			standing_add_line(&is, words.label, words.since_ms, text_str(&words.cause));
 			text_fini(&words.cause);
 		}
 	view_free(view);

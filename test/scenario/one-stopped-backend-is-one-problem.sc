@@ -17,7 +17,7 @@ run 2s
 check 10.1.0.5:8080 of web fails
 check 10.1.0.5:8443 of web fails
 run 1s
-expect first-line fail their health checks; first-line this also affects default/api; state 10.96.0.10:80/tcp serving
+expect first-line fails its health checks; first-line this also affects default/api; state 10.96.0.10:80/tcp serving
 # Another cause counts, once.
 service lost/http 10.96.0.12:80/tcp
 run 1s

@@ -8,12 +8,12 @@ pass
 probes lost 10.1.1.5
 report 10.96.0.11:80/tcp 10.1.1.5:8080
 run 5s
-expect rs 10.1.1.5:8080 weight 1; first-line because clients are sticky; row 10.1.1.5:8080 suspect; ejected 10.1.1.5:8080 none
+expect rs 10.1.1.5:8080 weight 1; first-line because clients are sticky; row 10.1.1.5:8080 failing; ejected 10.1.1.5:8080 none
 expect step default/shop keeps its weight for now
 run 6s
 report 10.96.0.11:80/tcp 10.1.1.5:8080 from 10.9.0.7
 run 2s
-expect rs 10.1.1.5:8080 weight 0; first-line 1 of 2 backends is ejected; row 10.1.1.5:8080 ejected
+expect rs 10.1.1.5:8080 weight 0; first-line 1 of 2 backends fails; row 10.1.1.5:8080 ejected
 probes accepted all
 run 5s
 expect problem none; row 10.1.1.5:8080 serves

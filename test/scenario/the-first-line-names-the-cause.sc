@@ -25,7 +25,7 @@ expect first-line no problem is known
 # 5. an operator drained the last backend
 operator drain 10.1.0.5 force
 pass
-expect first-line default/web: all backends of 10.96.0.10:80/tcp are drained by an operator; advice `sluice undrain` ends one
+expect first-line default/web: all backends of 10.96.0.10:80/tcp are drained by an operator; advice `sluice undrain 10.1.0.5`
 operator undrain 10.1.0.5
 
 # 6. all health checks fail
@@ -33,7 +33,7 @@ service web/http 10.96.0.10:80/tcp health-check tcp
 pass
 check 10.1.0.5:8080 of web fails
 pass
-expect first-line default/web: all backends of 10.96.0.10:80/tcp fail their health checks; advice `sluice status default/web` shows the last answer of each backend
+expect first-line default/web: all backends of 10.96.0.10:80/tcp fail their health checks; advice repair the backends
 check 10.1.0.5:8080 of web passes
 pass
 expect first-line no problem is known

@@ -15,7 +15,7 @@ expect ops rs-zero 10.1.0.5:8080; ejected 10.1.0.5:8080 silent
 run 2s
 expect ops none
 run 1s
-expect ops rs-raise 10.1.0.5:8080; ejected 10.1.0.5:8080 silent; note 10.1.0.5:8080 on-trial; row 10.1.0.5:8080 on trial; problem ejected
+expect ops rs-raise 10.1.0.5:8080; ejected 10.1.0.5:8080 silent; note 10.1.0.5:8080 on-trial; row 10.1.0.5:8080 to test whether it is back; problem backends fails
 # Each failed trial doubles the time until the next one.
 report 10.96.0.10:80/tcp 10.1.0.5:8080
 run 5900ms

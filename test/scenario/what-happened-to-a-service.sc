@@ -9,7 +9,7 @@ endpoint web/http 10.1.0.6:8080 notready
 pass
 expect history web 2 backend 10.1.0.6:8080 gets no new connections
 run 2s
-expect history web 3 deleted (empty)
+expect history web 3 deleted (no connection left)
 operator drain 10.1.0.5 force
 expect history web 4 an operator ran
 service api/http 10.96.0.11:80/tcp

@@ -124,6 +124,14 @@ static void judge_other_nodes(const char *run_dir, struct findings *ret)
 	json_decref(answer);
 }
 
+/* status: the daemon's answer; NULL: none. */
+static bool is_in_cluster(const json_t *status)
+{
+	if (status)
+		return strncmp(member_text(json_object_get(status, "source"), "name"), "API server", strlen("API server")) == 0;
+	return getenv("KUBERNETES_SERVICE_HOST") || access("/var/lib/kubelet", F_OK) == 0;
+}
+
 /* Returns whether sluice runs on this node. ret_status: its answer; NULL: none. owned: json_decref() */
 static bool judge_sluice(const char *run_dir, struct findings *ret, json_t **ret_status)
 {
@@ -138,7 +146,7 @@ static bool judge_sluice(const char *run_dir, struct findings *ret, json_t **ret
 	else
 		findings_add(ret, DOCTOR_NOTE, xstrdup("sluice"), xstrdup("does not serve this node"), NULL);
 	judge_unclaimed(answer, ret);
-	if (answer)
+	if (answer && (is_in_cluster(answer) || !json_is_true(json_object_get(answer, "partial"))))
 		judge_other_nodes(run_dir, ret);
 	*ret_status = answer;
 	return runs;
@@ -161,14 +169,6 @@ void doctor_problems(const char *run_dir, const struct host_info *host_info, str
 	findings_take(&all, DOCTOR_PROBLEM, ret);
 }
 
-/* status: the daemon's answer; NULL: none. */
-static bool is_in_cluster(const json_t *status)
-{
-	if (status)
-		return strncmp(member_text(json_object_get(status, "source"), "name"), "API server", strlen("API server")) == 0;
-	return getenv("KUBERNETES_SERVICE_HOST") || access("/var/lib/kubelet", F_OK) == 0;
-}
-
 static int run(void *target, const char *const *args, size_t n)
 {
 	const struct doctor_options *options = target;
@@ -184,6 +184,7 @@ static int run(void *target, const char *const *args, size_t n)
 	host_info_all(options, device, &host_info);
 	host_info.sluice_runs = judge_sluice(options->run_dir, &findings, &status);
 	host_info.no_cluster = !is_in_cluster(status);
+	host_info.masquerade_all = json_is_true(json_object_get(status, "masqueradeAll"));
 	host_info.vrrp = strcmp(options->bind_mode, "vrrp") == 0 || json_is_true(json_object_get(status, "vrrp"));
 	doctor_judge(&host_info, device, &findings);
 	judge_reported(status, &findings);

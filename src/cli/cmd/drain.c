@@ -14,11 +14,12 @@ struct drain_options {
 
 static int print_result(const struct backend *backend, const json_t *answer)
 {
-	json_int_t n = json_integer_value(json_object_get(answer, "done"));
+	const bool known = json_integer_value(json_object_get(answer, "done")) > 0;
 	char at[BACKEND_TEXT];
 	CLEANUP(free_p) char *of = *backend->service ? xfmt(" --service %s", backend->service) : xstrdup("");
-	CLEANUP(free_p) char *line = xfmt("%s gets no new connections from %lld virtual server%s, until `sluice undrain %s%s`",
-					  backend_format(&backend->at, at), (long long)n, n == 1 ? "" : "s", at, of);
+	CLEANUP(free_p) char *line = xfmt("%s gets no new connections until `sluice undrain %s%s`. %s",
+					  backend_format(&backend->at, at), at, of,
+					  known ? "Open ones continue: `sluice drains` shows them." : "No Service has it now.");
 
 	return put_sentence(line);
 }

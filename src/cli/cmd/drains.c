@@ -99,6 +99,12 @@ static bool has_only_inactive(const json_t *drain)
 	       member_number(now, "inactive") > 0;
 }
 
+/* A failing backend without open connections is listed only as failing. */
+static bool is_listed(const json_t *drain, const char *service)
+{
+	return is_of_service(drain, service) && !(only_fails(drain) && (is_empty(drain) || has_only_inactive(drain)));
+}
+
 static void add_drain(struct table *table, const json_t *drain)
 {
 	struct text states = { 0 };
@@ -141,9 +147,11 @@ static size_t add_holders(struct table *table, const json_t *drain)
 	size_t i, all = 0;
 
 	json_array_foreach(json_object_get(drain, "holders"), i, holder) {
-		bool v6 = strchr(member_text(holder, "client"), ':');
-		CLEANUP(free_p) char *client = xfmt("%s%s%s:%.0f", v6 ? "[" : "", member_text(holder, "client"), v6 ? "]" : "",
-						    member_number(holder, "port"));
+		const char *ip = member_text(holder, "client");
+		CLEANUP(free_p) char *host = xfmt(strchr(ip, ':') ? "[%s]:" : "%s:", ip);
+		/* The node's own connections come from the service address. */
+		const bool own = strncmp(member_text(drain, "virtualServer"), host, strlen(host)) == 0;
+		CLEANUP(free_p) char *client = xfmt("%s%.0f%s", host, member_number(holder, "port"), own ? " (this node)" : "");
 		char left[SPAN_TEXT];
 
 		table_row(table, (const char *[]){ name_of(drain), member_text(drain, "virtualServer"), member_text(drain, "realServer"), client,
@@ -155,7 +163,7 @@ static size_t add_holders(struct table *table, const json_t *drain)
 	return all > listed ? all - listed : 0;
 }
 
-/* "default/web 10.96.0.10:80/tcp 10.1.0.5:8080: established 3, time-wait 20"; nothing if the answer
+/* "default/web 10.96.0.10:80/tcp 10.1.0.5:8080:", then "established 3, time-wait 20"; nothing if the answer
  * has no states of this drain. */
 static void add_states(const json_t *drain, struct text *ret)
 {
@@ -164,7 +172,7 @@ static void add_states(const json_t *drain, struct text *ret)
 	if (!json_object_get(drain, "states"))
 		return;
 	list_states(drain, &states);
-	text_add(ret, "%s %s %s: %s\n", name_of(drain), member_text(drain, "virtualServer"), member_text(drain, "realServer"),
+	text_add(ret, "%s %s %s:\n  %s\n", name_of(drain), member_text(drain, "virtualServer"), member_text(drain, "realServer"),
 		 states.n ? text_str(&states) : "no connection in conntrack");
 	text_fini(&states);
 }
@@ -186,13 +194,9 @@ static bool doubt_matters(const json_t *drain)
 
 static const char *outcome_text(const char *word)
 {
-	static const char *const texts[][2] = {
-		{ "empty", "finished" }, { "undrained", "back in service" }, { "limit", "limit reached" },
-	};
-
-	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
-		if (strcmp(word, texts[i][0]) == 0)
-			return texts[i][1];
+	for (enum drain_outcome outcome = 0; outcome < OUTCOMES; outcome++)
+		if (strcmp(word, drain_outcome_word(outcome)) == 0)
+			return drain_outcome_text(outcome);
 	return word;
 }
 
@@ -226,13 +230,14 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 {
 	struct table now = { .columns = now_columns, .n_columns = screen_wide(options) ? ARRAY_SIZE(now_columns) : NARROW };
 	const json_t *item;
-	size_t i, n_long = 0, n_silent = 0, n_unknown = 0, n_inactive = 0;
+	size_t i, n_busy = 0, n_long = 0, n_silent = 0, n_unknown = 0, n_inactive = 0;
 	struct text unknown = { 0 };
 
 	json_array_foreach(json_object_get(answer, "drains"), i, item) {
-		if (!is_of_service(item, service) || (only_fails(item) && is_empty(item)))
+		if (!is_listed(item, service))
 			continue;
 		add_drain(&now, item);
+		n_busy += !is_empty(item);
 		n_inactive += has_only_inactive(item);
 		n_long += kept_long(item);
 		n_silent += is_silent(item);
@@ -243,9 +248,12 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 	if (!now.cells.n && !options->no_headers)
 		text_add(ret, "no backend%s%s is draining\n", service ? " of " : "", service ? service : "");
 	put_table(&now, "", now_spare, options, ret);
+	if (n_busy && !options->no_headers)
+		text_add(ret, "\nACTIVE connections are open%s. INACTIVE ones have closed, or are UDP. A drain waits for both, "
+			      "and cuts them only at its LIMIT.\n", options->holders ? "" : " (--holders lists their clients)");
 	if (n_inactive && !options->no_headers)
-		text_add(ret, "\nonly inactive connections hold %zu of these: the kernel counts a closed one "
-			      "for up to two more minutes\n", n_inactive);
+		text_add(ret, "\n%zu %s only for closed connections, which the kernel counts for up to two minutes.\n",
+			 n_inactive, n_inactive == 1 ? "drain waits" : "drains wait");
 	if (n_silent && !options->no_headers)
 		text_add(ret, "\n%zu silent: such a backend answers no client. Unless it does before its LIMIT runs out, "
 			      "it is deleted and its connections are reset\n", n_silent);
@@ -267,7 +275,7 @@ static void draw_holders(const json_t *answer, const char *service, const struct
 	size_t i, n_unread = 0, n_unlisted = 0;
 
 	json_array_foreach(json_object_get(answer, "drains"), i, item) {
-		if (!is_of_service(item, service))
+		if (!is_listed(item, service))
 			continue;
 		n_unlisted += add_holders(&holders, item);
 		add_states(item, &states);
@@ -302,24 +310,28 @@ static void draw_operator_drains(const json_t *answer, const char *service, cons
 	put_table(&operator_drains, "\noperator drains, until `sluice undrain`:\n", operator_spare, options, ret);
 }
 
-/* Draining backends whose health checks fail. */
+static void add_failing(struct table *table, const json_t *backend)
+{
+	CLEANUP(text_fini) struct text state = { 0 };
+
+	add_standing(backend, &state);
+	table_row(table, (const char *[]){ name_of(backend), member_text(backend, "virtualServer"),
+					   member_text(backend, "realServer"), text_str(&state) });
+}
+
 static void draw_failing(const json_t *answer, const char *service, const struct screen_options *options, struct text *ret)
 {
 	struct table failing = { .columns = failing_columns, .n_columns = ARRAY_SIZE(failing_columns) };
 	const json_t *item;
 	size_t i;
 
-	json_array_foreach(json_object_get(answer, "drains"), i, item) {
-		const json_t *check = json_object_get(item, "check");
-		CLEANUP(text_fini) struct text state = { 0 };
-
-		if (!is_of_service(item, service) || strcmp(member_text(check, "state"), "failing") != 0)
-			continue;
-		add_standing(item, &state);
-		table_row(&failing, (const char *[]){ name_of(item), member_text(item, "virtualServer"), member_text(item, "realServer"),
-						      text_str(&state) });
-	}
-	put_table(&failing, "\nout of service until their health checks pass:\n", failing_spare, options, ret);
+	json_array_foreach(json_object_get(answer, "drains"), i, item)
+		if (is_of_service(item, service) && strcmp(member_text(json_object_get(item, "check"), "state"), "failing") == 0)
+			add_failing(&failing, item);
+	json_array_foreach(json_object_get(answer, "failing"), i, item)
+		if (is_of_service(item, service))
+			add_failing(&failing, item);
+	put_table(&failing, "\nfailing backends:\n", failing_spare, options, ret);
 }
 
 static void draw_ended(const json_t *answer, const char *service, const struct screen_options *options, struct text *ret)
@@ -331,7 +343,7 @@ static void draw_ended(const json_t *answer, const char *service, const struct s
 	json_array_foreach(json_object_get(answer, "outcomes"), i, item)
 		if (is_of_service(item, service) && n++ < ENDED_SHOWN)
 			add_ended(&ended, item);
-	put_table(&ended, "\ndrains that ended recently:\n", ended_spare, options, ret);
+	put_table(&ended, "\ndrains that ended recently (a failed health check also starts one):\n", ended_spare, options, ret);
 	if (n > ENDED_SHOWN)
 		text_add(ret, "... and %zu more: -o json shows them\n", n - ENDED_SHOWN);
 }
@@ -379,6 +391,7 @@ static void filter(json_t *answer, const char *service)
 	json_t *operator_drains = json_object_get(answer, "byHand");
 
 	keep_service(json_object_get(answer, "drains"), service);
+	keep_service(json_object_get(answer, "failing"), service);
 	keep_service(json_object_get(answer, "outcomes"), service);
 	for (size_t i = json_array_size(operator_drains); i-- > 0;)
 		if (!applies_to(json_array_get(operator_drains, i), service))
@@ -411,9 +424,9 @@ const struct command command_drains = {
 	.args = SCREEN_SERVICE_ARGS,
 	.max_args = 1,
 	.brief = "show draining backends, and how the last drains ended",
-	.text = "Shows the real servers that drain. Such a server has weight 0 and gets no new connections. It is deleted as soon as the\n"
+	.text = "Shows the backends that drain. Each has weight 0 and gets no new connections. It is deleted as soon as the\n"
 		"kernel counts no connection on it. ACTIVE and INACTIVE show the connections when the drain began and now. LIMIT is the\n"
-		"time until it is deleted anyway. CHECK is the time between two counts. Below: how the last drains ended.\n"
+		"time until it is deleted anyway. POLL is the time between two counts. Below: how the last drains ended.\n"
 		"A narrow terminal gets fewer columns; -o wide shows all.",
 	.options.rows = rows,
 	.size = sizeof(struct screen_options),

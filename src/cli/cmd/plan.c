@@ -322,7 +322,7 @@ static int run(void *target, const char *const *args, size_t n)
 	if (gathered.no_kernel)
 		say("without root, the kernel is not read: only the Services are checked");
 	else if (access(IPVS_FILE, F_OK) < 0)
-		say("IPVS is not loaded (" IPVS_FILE " is missing): planning against an empty table");
+		say("IPVS is not loaded yet; `sluice run` loads it");
 	sink.model = gathered.model = model_new();
 	model_listen(gathered.model, on_object, &gathered);
 	r = sources_read_once(config, &sink, &err);

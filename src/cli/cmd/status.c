@@ -27,7 +27,7 @@ static const struct table_column columns[] = {
 /* Columns to drop if the terminal is too narrow, first one first. */
 static const char *const spare[] = { "LIMIT", "SCHED", "AT START", "WEIGHT", "INACTIVE", NULL };
 
-/* The last line counts a real server under the first of these words that its STATE has. */
+/* The last line counts a real server under the first of these words that its STATE has. Older daemons send the last two. */
 static const char *const counted_states[] = { "draining", "drained", "failing", "ejected", "suspect" };
 
 /* What is being drawn, and the numbers for the last line. */
@@ -38,6 +38,7 @@ struct picture {
 	size_t rs_states[ARRAY_SIZE(counted_states)];
 	const json_t *multiplied; /* the first virtual server with a weightFactor; NULL: none */
 	bool more_multiplied;     /* of other Services */
+	bool any_inactive;
 };
 
 static const char *number(char ret[24], double value)
@@ -145,6 +146,7 @@ static void add_vs(struct table *table, struct picture *p, const json_t *vs)
 		inactive += member_number(rs, "inactiveConnections");
 	}
 	p->vs++;
+	p->any_inactive = p->any_inactive || inactive > 0;
 	if (json_object_get(vs, "weightFactor")) {
 		p->multiplied = p->multiplied ? p->multiplied : vs;
 		p->more_multiplied = p->more_multiplied || strcmp(service, member_text(p->multiplied, "service")) != 0;
@@ -258,9 +260,10 @@ static void add_second_tries(const json_t *counters, struct text *ret)
 
 	if (!tries && !ejections)
 		return;
-	count(ret, tries, "second try and ", "second tries and ");
-	count(ret, ejections, "ejection", "ejections");
-	text_add(ret, " on this node so far\n");
+	text_add(ret, "so far on this node: ");
+	count(ret, tries, "connection retried, ", "connections retried, ");
+	count(ret, ejections, "backend failure", "backend failures");
+	text_add(ret, " seen in traffic\n");
 }
 
 static void add_summary(const struct picture *p, struct text *ret)
@@ -278,7 +281,7 @@ static void add_summary(const struct picture *p, struct text *ret)
 	for (size_t i = 0; i < ARRAY_SIZE(counted_states); i++)
 		if (p->rs_states[i])
 			text_add(ret, ", %zu %s", p->rs_states[i], counted_states[i]);
-	if (*seconds_format(json_object_get(p->answer, "auditAgeSeconds"), age))
+	if (!json_object_get(p->answer, "countedNow") && *seconds_format(json_object_get(p->answer, "auditAgeSeconds"), age))
 		text_add(ret, "; last read from the kernel %s ago", age);
 	text_add(ret, "\n");
 	add_second_tries(json_object_get(p->answer, "counters"), ret);
@@ -312,6 +315,8 @@ static bool draw(const json_t *answer, const char *service, const struct screen_
 		text_add(ret, "no virtual servers%s\n", json_is_false(json_object_get(answer, "synced")) ? " are known yet" :
 							screen_namespace(options) && !service ? " in this namespace" : "");
 	table_fini(&table);
+	if (!bare && p.any_inactive)
+		text_add(ret, "\nACTIVE connections are open. INACTIVE ones have closed recently, or are UDP.\n");
 	if (!bare && p.multiplied)
 		text_add(ret, "\nsluice/slow-start multiplies the weights of %s%s by %.0f.\n", member_text(p.multiplied, "service"),
 			 p.more_multiplied ? " and others" : "", member_number(p.multiplied, "weightFactor"));
@@ -439,7 +444,7 @@ const struct command command_status = {
 	.args = SCREEN_SERVICE_ARGS,
 	.max_args = 1,
 	.brief = "show Services, their backends and connections, and any problem",
-	.text = "Shows the virtual servers that sluice has in this node's kernel, and their real servers, like ipvsadm: weight, active and\n"
+	.text = "Shows sluice's virtual servers on this node, and their backends, like ipvsadm: weight, active and\n"
 		"inactive connections. With a name or an address: only those of that Service. The first line says whether something\n"
 		"is wrong, and what.",
 	.options.rows = rows,

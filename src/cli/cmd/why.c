@@ -16,12 +16,25 @@ struct why_options {
 	const char *from, *run_dir, *output, *ns;
 };
 
+static bool ends_as(const json_t *trace, enum trace_end end)
+{
+	return strcmp(member_text(trace, "end"), trace_end_word(end)) == 0;
+}
+
+/* "unanswered" includes backends that refuse, and "unserved" would misdescribe a backend's address. owned: free() */
+static char *end_label(const json_t *trace)
+{
+	if (ends_as(trace, TRACE_UNKNOWN) && !*member_text(trace, "service"))
+		return xstrdup("");
+	return xfmt("%s: ", ends_as(trace, TRACE_UNANSWERED) ? "fails" : member_text(trace, "end"));
+}
+
 static void draw_way(const json_t *trace, size_t width, struct text *ret)
 {
 	static const struct table_column columns[] = { { "", false }, { "", false } };
 	struct table table = { .columns = columns, .n_columns = ARRAY_SIZE(columns), .room = width };
 	const char *service = member_text(trace, "service"), *port = member_text(trace, "portName"), *advice = member_text(trace, "advice");
-	CLEANUP(free_p) char *end = xfmt("%s: ", member_text(trace, "end"));
+	CLEANUP(free_p) char *end = end_label(trace);
 	const json_t *step;
 	size_t i;
 
@@ -76,15 +89,14 @@ static void draw_item(const json_t *answer, const char **title, const char *obje
 static bool draw(const json_t *answer, const struct findings *found, struct text *ret)
 {
 	const char *title = "\nProblems that may concern it (sluice status):\n";
-	bool served = true, dropped = false;
+	bool served = true;
 	const json_t *item;
 	size_t i;
 
 	json_array_foreach(json_object_get(answer, "ways"), i, item) {
 		text_add(ret, "%s", i ? "\n" : "");
 		draw_way(item, terminal_columns(), ret);
-		served = served && strcmp(member_text(item, "end"), trace_end_word(TRACE_SERVED)) == 0;
-		dropped = dropped || strcmp(member_text(item, "end"), trace_end_word(TRACE_DROPPED)) == 0;
+		served = served && ends_as(item, TRACE_SERVED);
 	}
 	json_array_foreach(json_object_get(answer, "problems"), i, item)
 		if (!json_is_true(json_object_get(item, "repeats")))
@@ -93,7 +105,7 @@ static bool draw(const json_t *answer, const struct findings *found, struct text
 	title = "\nProblems of this node that may prevent it (sluice doctor):\n";
 	for (i = 0; i < found->rows.n; i++)
 		draw_item(answer, &title, found->rows.v[i].entry, found->rows.v[i].found, found->rows.v[i].advice, ret);
-	if (!found->rows.n && !dropped)
+	if (!found->rows.n && served)
 		text_add(ret, "\nNo other program on this node is known to interfere (sluice doctor).\n");
 	if (served && doctor_count(found, DOCTOR_PROBLEM))
 		text_add(ret, "\nsluice serves it, but these problems may keep connections from its backends.\n");

@@ -155,8 +155,9 @@ static void judge_sysctls(const struct host_info *host_info, struct findings *re
 		const struct host_info_sysctl *s = &host_info->sysctls.v[i];
 		const char *cause = host_info->sluice_runs ? "sluice has set it, and another program has changed it back"
 							   : "nothing to do: `sluice run` sets it";
+		const enum doctor_level level = host_info->sluice_runs ? DOCTOR_WARNING : DOCTOR_NOTE;
 
-		findings_add(ret, s->writable ? DOCTOR_WARNING : DOCTOR_PROBLEM, xfmt("sysctl %s", s->key),
+		findings_add(ret, s->writable ? level : DOCTOR_PROBLEM, xfmt("sysctl %s", s->key),
 			     xfmt("is %s, should be %s", s->found, s->wanted),
 			     s->writable ? xstrdup(cause)
 					 : xfmt("not writable from here; on the node: sysctl -w %s=%s", s->key, s->wanted));
@@ -213,9 +214,11 @@ static void judge_bridge(const struct host_info *host_info, struct findings *ret
 		findings_add(ret, DOCTOR_OK, xfmt("bridge %s", host_info->bridge), xstrdup("replies between its ports pass IPVS"), NULL);
 	else
 		findings_add(ret, DOCTOR_WARNING, xfmt("bridge %s", host_info->bridge),
-			     xfmt("%s is %s: a connection to a Service hangs if client and backend are both on this bridge", key,
+			     xfmt("%s is %s: a connection to a Service hangs if client and backend are both on this bridge, "
+				  "unless sluice has --masquerade-all", key,
 				  host_info->texts[TEXT_BRIDGE_CALL] ? "0" : "missing, because module br_netfilter is not loaded"),
-			     xstrdup("modprobe br_netfilter; sysctl -w net.bridge.bridge-nf-call-iptables=1 net.bridge.bridge-nf-call-ip6tables=1"));
+			     xstrdup("modprobe br_netfilter; sysctl -w net.bridge.bridge-nf-call-iptables=1; "
+				     "sysctl -w net.bridge.bridge-nf-call-ip6tables=1"));
 }
 
 /* br_netfilter gives the reply the pod's own address, and the bridge then has to send it back through the port where it came

@@ -8,6 +8,23 @@ const char *drain_verdict_word(enum drain_verdict verdict)
 	return WORD_OF(DRAIN_VERDICTS, verdict);
 }
 
+const char *drain_outcome_text(enum drain_outcome outcome)
+{
+	static const char *const texts[OUTCOMES] = {
+		[OUTCOME_EMPTY] = "no connection left",
+		[OUTCOME_IDLE_EXPIRED] = "idle connections expired",
+		[OUTCOME_LIMIT] = "limit reached",
+		[OUTCOME_UNDRAINED] = "back in service",
+		[OUTCOME_SUPERSEDED] = "another pod has its address",
+		[OUTCOME_SERVICE_GONE] = "its Service was deleted",
+		[OUTCOME_LOST] = "deleted by another program",
+		[OUTCOME_DEAD] = "it answered no client",
+		[OUTCOME_NOT_SERVING] = "it no longer serves",
+	};
+
+	return texts[outcome];
+}
+
 const char *drain_outcome_word(enum drain_outcome outcome)
 {
 	return WORD_OF(DRAIN_OUTCOMES, outcome);

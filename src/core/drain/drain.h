@@ -34,6 +34,7 @@ const char *drain_verdict_word(enum drain_verdict verdict);
 	X(OUTCOME_NOT_SERVING, "not-serving")
 enum drain_outcome { DRAIN_OUTCOMES(AS_ID) OUTCOMES };
 const char *drain_outcome_word(enum drain_outcome outcome);
+const char *drain_outcome_text(enum drain_outcome outcome); /* for people */
 
 /* The state of one drain. Part of struct seen_rs (core/plan/observed.h). */
 struct drain {

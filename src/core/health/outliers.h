@@ -38,6 +38,7 @@ struct outlier {
 	struct ejected verdict;
 	struct mono entered_at; /* its state */
 	bool idle;              /* it may be dropped to make room */
+	bool expired;           /* its last verdict has ended without a success */
 };
 void *outlier_find(const struct map *table, const struct rs_key *at); /* NULL: unknown */
 /* The same, but adds a copy of blank if need be. NULL: the table is full. */

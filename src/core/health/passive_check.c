@@ -40,7 +40,9 @@ void passive_check_note(struct passive_check *a, const struct rs_row *row, struc
 		a->packets[i] = row->packets[i];
 		a->bytes[i] = row->bytes[i];
 	}
-	if (judged && connections && (!out || (is_one_each(in, connections) && is_one_each(out, connections)))) {
+	if (a->settles) {
+		a->settles = age_s <= PASSIVE_CHECK_WAIT_S;
+	} else if (judged && connections && (!out || (is_one_each(in, connections) && is_one_each(out, connections)))) {
 		a->failed = (uint8_t)(a->failed + connections < PASSIVE_CHECK_SURE ? a->failed + connections : PASSIVE_CHECK_SURE);
 		a->failed_at_s = now_s;
 		a->refuses = out > 0;
@@ -51,4 +53,12 @@ void passive_check_note(struct passive_check *a, const struct rs_row *row, struc
 	} else if (a->failed && age_s >= PASSIVE_CHECK_WAIT_S) {
 		a->fails = true;
 	}
+}
+
+void passive_check_forgive(struct passive_check *a, struct mono now)
+{
+	a->failed = 0;
+	a->fails = false;
+	a->settles = true;
+	a->failed_at_s = (uint16_t)(now.ms / 1000);
 }

@@ -14,9 +14,12 @@ struct passive_check { /* {0}: no connection so far */
 	uint8_t failed;                   /* connections since the last good one, up to PASSIVE_CHECK_SURE */
 	bool refuses : 1;                 /* it answered them with a reset; false: not at all */
 	bool fails : 1;                   /* the verdict */
+	bool settles : 1;                 /* since failed_at_s: the counters may still bring failures that are over */
 };
 
 /* For a real server that sluice has not made: its counters may be of any age, so they are not judged. */
 void passive_check_begin(struct passive_check *passive_check, const struct rs_row *row);
 /* Takes one reading of a real server. */
 void passive_check_note(struct passive_check *passive_check, const struct rs_row *row, struct mono now);
+/* Another detector has seen the backend work again: failures up to now no longer count. */
+void passive_check_forgive(struct passive_check *passive_check, struct mono now);

@@ -117,6 +117,7 @@ static void handle(struct outliers *o, struct tcp_backend *b, enum tcp_event eve
 		b->outage.proof = PROOF_PROBE;
 	if (next == EJECTED && ++b->outage.ejections == 1)
 		o->ejections++;
+	b->base.expired = b->state == HALF_OPEN && event == TIMEOUT;
 	b->state = next;
 	b->base.entered_at = o->due = o->now;
 }

@@ -10,9 +10,7 @@
 #define SELECTOR_ADVICE \
 	"does a pod match the Service's selector? kubectl -n NAMESPACE describe service NAME"
 #define SLICE_ADVICE "list its backends in an EndpointSlice in its namespace; `sluice example` prints one"
-#define CHECKS_ADVICE \
-	"repair the backends, or correct the annotation sluice/health-check: " \
-	"`sluice status NAMESPACE/NAME` shows the last answer of each backend"
+#define CHECKS_ADVICE "repair the backends, or correct the annotation sluice/health-check"
 #define SCHEDULER_ADVICE "correct the annotation sluice/scheduler, or load the scheduler's module"
 #define BACKEND_ADVICE "try the backend from this node; its route to the clients must lead through this node"
 #define KERNEL_ADVICE "`sluice doctor` finds missing modules, full tables and other reasons"
@@ -98,7 +96,7 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 		"All backends fail their health checks, and stay in service.", CHECKS_ADVICE },
 	[PROBLEM_SOME_FAIL] = { "ChecksFail", ERROR, TRAIT_LOGGED | TRAIT_NOTED,
 		"Some backends fail their health checks, and get no new connections.",
-		"repair the backend; it returns by itself when it passes. `sluice status NAMESPACE/NAME` shows its last answer" },
+		"repair the backend; it returns by itself when it passes" },
 	[PROBLEM_CHECKS_CANNOT_RUN] = { "ChecksCannotRun", ERROR, 0,
 		"This node cannot run health checks, for example for lack of file descriptors. Backends keep their state.",
 		"give this node a route to the backends, or raise sluice's limit of open files" },

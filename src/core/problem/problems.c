@@ -132,6 +132,15 @@ static void end(struct problems *problems, struct problem *problem, struct mono 
 	free(problem);
 }
 
+static bool is_replaced(const struct problem *old, struct mono now)
+{
+	for (const struct problem *p = old->area->first; old->cause && p; p = p->next_in_area)
+		if (p->raised && p->cause && (p->cause == old->cause || p->since.ms == now.ms) &&
+		    strcmp(p->subject, old->subject) == 0)
+			return true;
+	return false;
+}
+
 void problems_commit(const struct problem_check *check)
 {
 	struct problem_area *area = find_area(check->problems, check->area);
@@ -140,13 +149,15 @@ void problems_commit(const struct problem_check *check)
 		return;
 	for (struct problem **at = &area->first, *problem; (problem = *at);) {
 		if (problem->raised) {
-			problem->raised = false;
 			at = &problem->next_in_area;
 		} else {
 			*at = problem->next_in_area;
+			problem->replaced = problem->announced && is_replaced(problem, check->now);
 			end(check->problems, problem, check->now);
 		}
 	}
+	for (struct problem *problem = area->first; problem; problem = problem->next_in_area)
+		problem->raised = false;
 	if (!area->first) {
 		map_remove(&check->problems->areas, area->name, strlen(area->name), area);
 		free(area);

@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "core/model/change.h"
+#include "core/plan/op_text.h"
 #include "core/status/view.h"
 
 #include <inttypes.h>
@@ -116,7 +117,7 @@ void history_op(struct history *history, const char *service, const struct op *o
 	record->kind = (uint16_t)op->kind;
 	record->vs = op->vs;
 	record->rs = op->rs;
-	record->why = op_why_word(op);
+	record->why = op_why_text(op);
 	record->n = 1;
 }
 

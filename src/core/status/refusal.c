@@ -24,11 +24,38 @@ bool refusal_is(const struct weights *ask, enum problem_kind *ret_kind)
 	return true;
 }
 
-char *refusal_checks_sentence(const struct vs_key *vs, bool refuse)
+/* The operator drain of a backend that is not known to fail; NULL: there is none. */
+static const struct operator_drain *find_spare(const struct weights *ask)
+{
+	for (size_t i = 0; i < ask->vs->n_rs; i++) {
+		const struct wanted_rs *rs = &ask->vs->rs[i];
+		const struct operator_drain *by_operator = weight_wanted(ask, rs).by_operator;
+
+		if (by_operator && verdict_find(ask->verdicts, &rs->key)->check != VERDICT_FAILS &&
+		    !weight_ejection(ask, &rs->key))
+			return by_operator;
+	}
+	return NULL;
+}
+
+char *refusal_advice(const struct weights *ask, char *usual)
+{
+	const struct operator_drain *spare = find_spare(ask);
+	char at[BACKEND_TEXT];
+
+	if (!spare)
+		return usual;
+	free(usual);
+	return xfmt("%sput a drained backend back: `sluice undrain %s%s%s`", ask->verdicts ? "repair a backend, or " : "",
+		    backend_format(&spare->backend.at, at), *spare->backend.service ? " --service " : "", spare->backend.service);
+}
+
+char *refusal_checks_sentence(const struct weights *ask, bool refuse)
 {
 	char text[VS_TEXT];
 
-	return xfmt("all backends of %s fail their health checks: %s (--if-all-fail)", vs_format(vs, text),
+	return xfmt("all backends of %s%s fail their health checks: %s (--if-all-fail)", vs_format(&ask->vs->key, text),
+		    find_spare(ask) ? " that are not drained" : "",
 		    refuse ? "new connections are refused" : "they stay in service");
 }
 
@@ -37,7 +64,7 @@ char *refusal_sentence(const struct weights *ask, enum problem_kind kind)
 	char text[VS_TEXT];
 
 	if (kind == PROBLEM_FAILING)
-		return refusal_checks_sentence(&ask->vs->key, true);
+		return refusal_checks_sentence(ask, true);
 	if (kind == PROBLEM_UNCHECKED)
 		return xfmt("the backends of %s wait for their first health check: new connections are refused",
 			    vs_format(&ask->vs->key, text));

@@ -48,7 +48,7 @@ static void describe(const struct view_vs *vs, bool with_servers, struct text *t
 
 		if (vs->rs[i].standing.kind == STANDING_SERVES || !standing_words(&vs->rs[i], &words))
 			continue;
-		text_add(to, " %s", words.state);
+		text_add(to, " %s %s", words.state, words.label);
 		text_fini(&words.cause);
 	}
 	lower(to->s);

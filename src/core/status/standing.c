@@ -89,24 +89,26 @@ struct view_rs standing_of_drain(const struct view_drain *drain)
 	return row;
 }
 
+#define FAILING "failing"
+
 static const struct {
 	const char *state; /* NULL: that of its check or note */
+	const char *label; /* NULL: the same */
 	const char *then;  /* follows the cause */
-	bool notable;
 } kinds[] = {
-	[STANDING_SERVES] = { NULL, NULL, false },
-	[STANDING_NOTED] = { NULL, NULL, false },
-	[STANDING_PENDING] = { "pending", "is not in the kernel yet", true },
-	[STANDING_DRAINS] = { "draining", NULL, true },
-	[STANDING_OPERATOR_DRAINS] = { "draining by operator", NULL, true },
-	[STANDING_OPERATOR_DRAINED] = { "drained by operator", NULL, true },
-	[STANDING_FAILS] = { NULL, NULL, true },
-	[STANDING_ALL_FAIL] = { NULL, "stays in service, because no backend passes", true },
-	[STANDING_EJECTED] = { "ejected", NULL, true },
-	[STANDING_ON_TRIAL] = { "ejected", "on trial: gets connections until they show whether it works", true },
-	[STANDING_STICKY] = { "suspect", "keeps its weight for now, because clients are sticky", true },
-	[STANDING_LAST_RESORT] = { "suspect", "stays in service, because no backend works", true },
-	[STANDING_UNANSWERED] = { "suspect", "stays in service", true },
+	[STANDING_SERVES] = { NULL, NULL, NULL },
+	[STANDING_NOTED] = { NULL, NULL, NULL },
+	[STANDING_PENDING] = { "pending", NULL, "is not in the kernel yet" },
+	[STANDING_DRAINS] = { "draining", NULL, NULL },
+	[STANDING_OPERATOR_DRAINS] = { "draining by operator", NULL, NULL },
+	[STANDING_OPERATOR_DRAINED] = { "drained by operator", NULL, NULL },
+	[STANDING_FAILS] = { NULL, FAILING, "gets no new connections" },
+	[STANDING_ALL_FAIL] = { NULL, FAILING, "stays in service, because no working backend is left" },
+	[STANDING_EJECTED] = { "ejected", FAILING, "ejected, so it gets no new connections" },
+	[STANDING_ON_TRIAL] = { "ejected", FAILING, "gets connections again, to test whether it is back" },
+	[STANDING_STICKY] = { "suspect", FAILING, "keeps its weight for now, because clients are sticky" },
+	[STANDING_LAST_RESORT] = { "suspect", FAILING, "stays in service, because no working backend is left" },
+	[STANDING_UNANSWERED] = { "suspect", FAILING, "stays in service" },
 };
 
 static const char *next(const struct text *cause)
@@ -114,28 +116,55 @@ static const char *next(const struct text *cause)
 	return cause->n ? "; " : "";
 }
 
-static const char *answer_of(const struct view_check *check)
+static bool passes(const struct view_check *check)
 {
-	return check && *check->answer ? check->answer : "no answer since the start of sluice";
+	return strcmp(check->state, "passing") == 0;
+}
+
+static void add_failed_check(const struct view_check *check, struct text *ret)
+{
+	if (!check || !*check->answer)
+		text_add(ret, "has passed no health check since sluice started");
+	else if (check->contradicted)
+		text_add(ret, "passed its last %s check, but needs more", check->kind);
+	else
+		text_add(ret, "%s check: %s", check->kind, check->answer);
 }
 
 /* What is wrong with it comes first, then what follows from that. */
-static void add_cause(const struct view_rs *rs, bool check_is_state, struct text *ret)
+static void add_cause(const struct view_rs *rs, struct text *ret)
 {
 	const struct standing *s = &rs->standing;
 
-	if (s->fails_check && check_is_state)
-		text_add(ret, "%s", answer_of(rs->check));
-	if (s->fault && !check_is_state)
+	if (s->fails_check)
+		add_failed_check(rs->check, ret);
+	else if (s->kind == STANDING_UNANSWERED)
+		text_add(ret, "%s recent connections", s->fault == EJECTED_REFUSES ? "refused" : "did not answer");
+	else if (s->fault)
 		text_add(ret, "%s", ejection_text(s->fault));
-	if (s->fails_check && !check_is_state)
-		text_add(ret, "%sfails its health check: %s", next(ret), answer_of(rs->check));
+	else if (s->kind == STANDING_SERVES && rs->check->contradicted)
+		text_add(ret, "failed its last %s check: %s", rs->check->kind, rs->check->answer);
+	else if (s->kind == STANDING_SERVES && !passes(rs->check))
+		text_add(ret, "%s", rs->check->answer);
 	if (s->step)
 		text_add(ret, "%shas %d %% of its weight, which still rises", next(ret), s->step * 100 / RAMP_STEPS);
 	else if (rs->note && s->kind != STANDING_ON_TRIAL)
 		text_add(ret, "%s%s", next(ret), rs->note->text);
 	if (kinds[s->kind].then)
 		text_add(ret, "%s%s", next(ret), kinds[s->kind].then);
+}
+
+static const char *label_of(const struct view_rs *rs)
+{
+	const enum standing_kind kind = rs->standing.kind;
+
+	if (kind == STANDING_NOTED)
+		return rs->note->word;
+	if (kind != STANDING_SERVES)
+		return kinds[kind].label ? kinds[kind].label : kinds[kind].state;
+	if (rs->check->contradicted)
+		return STANDING_PLAIN;
+	return passes(rs->check) ? "healthy" : "check pending";
 }
 
 bool standing_words(const struct view_rs *rs, struct standing_words *ret)
@@ -145,7 +174,7 @@ bool standing_words(const struct view_rs *rs, struct standing_words *ret)
 
 	if (s->kind == STANDING_SERVES && !rs->check)
 		return false;
-	*ret = (struct standing_words){ .since_ms = s->since_ms, .notable = kinds[s->kind].notable };
+	*ret = (struct standing_words){ .label = label_of(rs), .since_ms = s->since_ms, .notable = s->kind > STANDING_NOTED };
 	if (check_is_state) {
 		(void)snprintf(ret->state, sizeof(ret->state), "%s %s", rs->check ? rs->check->kind : "check",
 			       rs->check && s->kind == STANDING_SERVES ? rs->check->state : "failing");
@@ -154,22 +183,16 @@ bool standing_words(const struct view_rs *rs, struct standing_words *ret)
 		(void)snprintf(ret->state, sizeof(ret->state), "%s",
 			       s->kind == STANDING_NOTED ? rs->note->word : kinds[s->kind].state);
 	}
-	if (s->kind == STANDING_SERVES && strcmp(rs->check->state, "passing") != 0)
-		text_add(&ret->cause, "%s", rs->check->answer);
-	add_cause(rs, check_is_state, &ret->cause);
+	add_cause(rs, &ret->cause);
 	return true;
 }
 
-void standing_add_line(struct text *ret, const char *state, int64_t since_ms, const char *cause)
+void standing_add_line(struct text *ret, const char *label, int64_t since_ms, const char *cause)
 {
-	const char *unknown = strstr(state, " unknown");
 	char span[SPAN_TEXT];
 
-	if (unknown)
-		text_add(ret, "%.*s check pending", (int)(unknown - state), state);
-	else
-		text_add(ret, "%s", state);
-	if (!unknown && since_ms >= 1000) /* milliseconds would read as a latency */
+	text_add(ret, "%s", label);
+	if (since_ms >= 1000) /* milliseconds would read as a latency */
 		text_add(ret, " %s", span_format(since_ms, span));
 	if (*cause)
 		text_add(ret, ": %s", cause);

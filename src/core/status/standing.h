@@ -10,13 +10,16 @@ struct view_rs standing_row(const struct weights *weights, const struct seen_rs 
 			    struct mono now);
 struct view_rs standing_of_drain(const struct view_drain *drain);
 
+#define STANDING_PLAIN "in service" /* the label of a backend that has no other */
+
 struct standing_words {
-	char state[24];    /* "tcp failing" */
+	char state[24];    /* for scripts: "tcp failing", "ejected" */
+	const char *label; /* for people; static. "failing", whichever detector has found the fault */
 	int64_t since_ms;  /* for how long; < 0: unknown */
-	struct text cause; /* "connection refused"; may be empty */
+	struct text cause; /* "tcp check: connection refused"; may be empty */
 	bool notable;      /* it does not work, or is on its way out */
 };
 /* False: it serves, and there is no more to say. Otherwise owned: text_fini(&ret->cause). */
 bool standing_words(const struct view_rs *rs, struct standing_words *ret);
-/* "tcp failing 12s: connection refused". A time under a second and cause "" are left out. */
-void standing_add_line(struct text *ret, const char *state, int64_t since_ms, const char *cause);
+/* "failing 12s: refuses connections". A time under a second and cause "" are left out. */
+void standing_add_line(struct text *ret, const char *label, int64_t since_ms, const char *cause);

@@ -122,7 +122,7 @@ static bool pass_guard(const struct trace_query *ask, struct arena *arena, struc
 		end(trace, arena, TRACE_DROPPED, xstrdup(ask->wanted->gap->text), problem_advice(ask->wanted->gap->kind, ask->service));
 	else if (refusal_is(&refusal, &kind))
 		end(trace, arena, TRACE_REFUSED, refusal_sentence(&refusal, kind),
-		    problem_advice_for(kind, ask->service, ask->from_files));
+		    refusal_advice(&refusal, problem_advice_for(kind, ask->service, ask->from_files)));
 	else
 		end(trace, arena, TRACE_REFUSED, xstrdup(problem ? problem->text : "it is about to be served"),
 		    xstrdup(problem ? problem->advice : "try again in some seconds"));
@@ -140,10 +140,12 @@ static void roll_add(struct roll *roll, const struct view_rs *rs)
 	struct standing_words words;
 	char at[RS_TEXT];
 
-	if (roll->n++ >= SHOWN || !standing_words(rs, &words))
+	if (roll->n++ >= SHOWN)
 		return;
+	if (!standing_words(rs, &words))
+		words = (struct standing_words){ .label = STANDING_PLAIN };
 	text_add(&roll->text, "%s%s ", roll->text.n ? ". " : "", rs_format(&rs->key, at));
-	standing_add_line(&roll->text, words.state, words.since_ms, text_str(&words.cause));
+	standing_add_line(&roll->text, words.label, words.since_ms, text_str(&words.cause));
 	text_fini(&words.cause);
 }
 
@@ -168,7 +170,7 @@ static void add_causes(const struct trace_query *ask, struct arena *arena, struc
 		const struct view_rs row = standing_row(&weights, seen_rs_find(ask->vs, &w->rs[i].key), &w->rs[i], ask->now);
 
 		if (row.standing.kind != STANDING_SERVES && !row.standing.fails_check)
-			roll_add(row.ejected ? &ejected : &others, &row);
+			roll_add(row.standing.kind == STANDING_EJECTED ? &ejected : &others, &row);
 	}
 	roll_end(&ejected, trace, arena, "ejected");
 	roll_end(&others, trace, arena, "other states");
@@ -253,6 +255,20 @@ void trace_add_checks(struct trace *trace, struct arena *arena)
 	roll_end(&failing, trace, arena, "health checks");
 }
 
+void trace_add_backend(struct trace *trace, const char *service, const struct view_rs *row, struct arena *arena)
+{
+	struct roll roll = { 0 };
+
+	trace->backend_of = arena_strdup(arena, service);
+	if (row->standing.fails_check) {
+		trace->failing = arena_dup(arena, row, sizeof(*row));
+		trace->n_failing = 1;
+		return;
+	}
+	roll_add(&roll, row);
+	roll_end(&roll, trace, arena, "state");
+}
+
 /* sluice does not evaluate NetworkPolicy, and --masquerade-all would hide all clients from it. owned: free() */
 static char *served_advice(const struct trace_query *ask, const struct seen_rs *backend, bool needs_route)
 {
@@ -302,7 +318,8 @@ void trace_find(const struct trace_query *ask, struct arena *arena, struct trace
 		return;
 	}
 	if (weights.all_fail && !weights.on_backups) {
-		end(ret, arena, TRACE_UNANSWERED, refusal_checks_sentence(&vs->key, false), problem_advice(PROBLEM_FAILING, ask->service));
+		end(ret, arena, TRACE_UNANSWERED, refusal_checks_sentence(&weights, false),
+		    refusal_advice(&weights, problem_advice(PROBLEM_FAILING, ask->service)));
 		return;
 	}
 	if (ask->problem && (ask->problem->kind == PROBLEM_NONE_ANSWERS || ask->problem->kind == PROBLEM_MAY_BE_DENIED)) {

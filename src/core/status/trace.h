@@ -30,6 +30,7 @@ struct trace_step {
 struct trace {
 	const char *to;        /* "10.96.0.10:80/tcp", or what was asked for */
 	const char *service, *port_name; /* "": none */
+	const char *backend_of; /* the address is no Service's, but a backend's of this one; NULL: it is not */
 	struct trace_step steps[TRACE_STEPS];
 	size_t n_steps;
 	enum trace_end end;
@@ -60,6 +61,8 @@ struct trace_query {
 void trace_find(const struct trace_query *ask, struct arena *arena, struct trace *ret);
 /* Adds a step for trace->failing, once the caller has set their checks. */
 void trace_add_checks(struct trace *trace, struct arena *arena);
+/* For the address of a backend of this Service: adds its state as a step. */
+void trace_add_backend(struct trace *trace, const char *service, const struct view_rs *row, struct arena *arena);
 
 struct host_info;
 /* Ends it at a firewall or a setting of the node that stops host->client. Overwrites host->services and host->backends. */

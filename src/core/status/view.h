@@ -33,12 +33,13 @@ struct view_check {
 	const char *state;    /* "passing", "failing", "unknown": no answer yet */
 	const char *answer;   /* the last one: "connection refused"; "": none yet */
 	int64_t since_ms;     /* for how long it has had this state */
+	bool contradicted;    /* by the last answer, which is not enough to change the state */
 };
 /* What core/status/standing words. */
 enum standing_kind {
 	STANDING_SERVES,
 	STANDING_NOTED, /* view_rs.note */
-	STANDING_PENDING,
+	STANDING_PENDING, /* from here on, it does not work or is on its way out */
 	STANDING_DRAINS,
 	STANDING_OPERATOR_DRAINS,
 	STANDING_OPERATOR_DRAINED,
@@ -186,6 +187,8 @@ struct view {
 	bool synced, partial;
 	bool totals_frozen;  /* as in struct ipvs_totals */
 	bool vrrp;           /* --bind-mode=vrrp */
+	bool masquerade_all;
+	bool counted_now;    /* the connections in .vss; otherwise at the last audit */
 	bool large;          /* the whole table takes a while to send and to show */
 	uint64_t passes, ops, op_failures, drift_repairs;
 	uint64_t second_tries, ejections;
@@ -232,6 +235,7 @@ struct view_query {
 	const char *history; /* only .records, of this Service */
 	bool policy_gaps;    /* only .policy_gaps */
 	bool brief;          /* leave out virtual servers and addresses */
+	bool failing;        /* with brief: keep the virtual servers that may have a failing backend */
 	bool no_drains, no_problems;
 	bool thorough;       /* an operator has asked: first look at the node again, however large its packet filters are */
 };

@@ -77,6 +77,15 @@ static struct host_info_process identify(int pid)
 	return process;
 }
 
+/* Its file may have any name. */
+static bool is_this_program(int pid)
+{
+	CLEANUP(free_p) char *exe = xfmt("/proc/%d/exe", pid);
+	struct stat its, own;
+
+	return stat(exe, &its) == 0 && stat("/proc/self/exe", &own) == 0 && its.st_dev == own.st_dev && its.st_ino == own.st_ino;
+}
+
 /* Any user can start a program of that name, but only root's can change the kernel. */
 static bool is_privileged(int pid)
 {
@@ -95,7 +104,7 @@ static void check_process(int pid, const struct search *search, struct host_info
 	read_link(net, target);
 	if (!*target || strcmp(target, search->net) != 0)
 		return;
-	process = identify(pid);
+	process = is_this_program(pid) ? (struct host_info_process){ .pid = pid, .name = "sluice" } : identify(pid);
 	if (strcmp(process.name, "kube-proxy") == 0 && is_privileged(pid))
 		ret->kube_proxy = process;
 	if (has_listener(pid, search))

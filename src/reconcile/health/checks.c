@@ -94,6 +94,7 @@ void checks_forget_news(struct detectors *d)
 
 void checks_result(struct detectors *d, const char *service, const struct rs_key *rs, bool failing)
 {
+	const bool failed = verdicts_check(d->verdicts, service, rs) == VERDICT_FAILS;
 	CLEANUP(free_p) char *line = NULL;
 	char text[RS_TEXT];
 
@@ -103,7 +104,7 @@ void checks_result(struct detectors *d, const char *service, const struct rs_key
 	line = xfmt("backend %s %s its health checks", rs_format(rs, text), failing ? "fails" : "passes");
 	if (failing || is_checked(wanted_compiled(d->wanted, service), rs))
 		history_note(d->history, service, line, detectors_now(d));
-	detectors_changed(d, service, rs);
+	detectors_changed(d, service, rs, failed && !failing);
 }
 
 /* Do all entries of the i-th real server have weight 0? A second one exists after a change of sluice/forwarding. */

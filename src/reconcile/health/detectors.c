@@ -72,14 +72,17 @@ void detectors_reconsider(struct detectors *d, const char *service)
 		model_touch_one(d->model, service);
 }
 
-void detectors_changed(struct detectors *d, const char *service, const struct rs_key *rs)
+void detectors_changed(struct detectors *d, const char *service, const struct rs_key *rs, bool recovered)
 {
 	const struct compiled *compiled = wanted_compiled(d->wanted, service);
 	const struct wanted_vs *w;
 
 	for (size_t at = 0; (w = backends_next_vs(compiled, rs, &at));) {
 		struct seen_vs *vs = observed_vs(d->observed, &w->key);
+		struct seen_rs *seen = vs && recovered ? seen_rs_find(vs, rs) : NULL;
 
+		if (seen)
+			passive_check_forgive(&seen->passive_check, detectors_now(d));
 		if (vs)
 			observed_dirty(d->observed, vs);
 	}

@@ -47,7 +47,8 @@ void detectors_compare(struct detectors *d, const char *service, const struct co
 		       bool dry);
 /* Its backends' verdicts or operator drains have changed: has it compiled again if it needs other endpoints now. */
 void detectors_reconsider(struct detectors *d, const char *service);
-void detectors_changed(struct detectors *d, const char *service, const struct rs_key *rs); /* that, and has its weights planned */
+/* That, and has its weights planned. recovered: a verdict against the backend has ended. */
+void detectors_changed(struct detectors *d, const char *service, const struct rs_key *rs, bool recovered);
 struct mono detectors_now(const struct detectors *d);
 
 /* checks.c */

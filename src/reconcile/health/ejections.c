@@ -2,6 +2,7 @@
  * that has the backend. daemon/second_try.c reads the reports and makes the probes. */
 #include "reconcile/health/detectors.h"
 
+#include "base/log.h"
 #include "base/text.h"
 #include "core/health/tcp_health.h"
 #include "core/health/udp_health.h"
@@ -121,6 +122,21 @@ static void collect(const struct outliers *o, const struct service_entry *entry,
 	}
 }
 
+/* The end of its problem would otherwise read as a recovery. */
+static void note_expiry(struct detectors *d, const char *service, const struct rs_key *rs)
+{
+	const struct outlier *outlier = outlier_find(&d->outliers.tcp, rs);
+	CLEANUP(free_p) char *line = NULL;
+	char text[RS_TEXT];
+
+	if (!outlier || !outlier->expired || verdicts_check(d->verdicts, service, rs) == VERDICT_FAILS)
+		return;
+	line = xfmt("backend %s is no longer counted as failing, without proof that it works: "
+		    "no client has tried it for two minutes", rs_format(rs, text));
+	log_info("service=%s: %s", service, line);
+	history_note(d->history, service, line, detectors_now(d));
+}
+
 static void write_one(struct detectors *d, const char *service, uint8_t proto, const struct rs_key *rs, const struct ejected *to)
 {
 	const struct ejected was = *verdict_ejected(verdict_find(verdicts_of(d->verdicts, service), rs), proto, true);
@@ -128,9 +144,11 @@ static void write_one(struct detectors *d, const char *service, uint8_t proto, c
 
 	if (!verdicts_set_ejected(d->verdicts, service, proto, rs, to, detectors_now(d)))
 		return;
-	detectors_changed(d, service, rs);
+	detectors_changed(d, service, rs, was.cause && !to->cause);
+	if (was.cause && !to->cause && proto == PROTO_TCP)
+		note_expiry(d, service, rs);
 	if (to->cause && to->cause != was.cause && backends_find(wanted_compiled(d->wanted, service), rs)) {
-		CLEANUP(free_p) char *line = xfmt("backend %s ejected: it %s", rs_format(rs, text), ejection_text(to->cause));
+		CLEANUP(free_p) char *line = xfmt("backend %s is failing: it %s", rs_format(rs, text), ejection_text(to->cause));
 
 		history_note(d->history, service, line, detectors_now(d));
 	}

@@ -4,6 +4,7 @@
 #include "base/near_ip.h"
 #include "base/text.h"
 #include "core/model/model.h"
+#include "core/status/standing.h"
 #include "core/status/trace.h"
 #include "base/near_word.h"
 
@@ -181,15 +182,27 @@ static struct nothing no_service(const struct reconcile *r, const char *name)
 }
 
 /* A virtual server with a backend at this address; NULL: none. */
-static const struct seen_vs *find_by_backend(const struct reconcile *r, const struct vs_key *at)
+static const struct seen_vs *find_by_backend(const struct reconcile *r, const struct vs_key *at, const struct seen_rs **ret)
 {
 	const struct seen_vs *vs;
 
 	MAP_EACH(&r->observed.vss, vs)
-		for (size_t i = 0; vs->service && i < vs->n_rs; i++)
+		for (size_t i = 0; vs->service && i < vs->n_rs; i++) {
+			*ret = &vs->rs[i];
 			if (ip_equal(&vs->rs[i].key.ip, &at->ip) && (!at->port || at->port == vs->rs[i].key.port))
 				return vs;
+		}
 	return NULL;
+}
+
+static void add_backend_state(struct traces *traces, const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	const struct reconcile *r = traces->r;
+	const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, NULL);
+	const struct weights weights = weights_of(&r->overrides, vs->service, w);
+	const struct view_rs row = standing_row(&weights, rs, w ? wanted_vs_find(w, &rs->key) : NULL, pass_now(r));
+
+	trace_add_backend(&traces->list.v[traces->list.n - 1], vs->service, &row, traces->arena);
 }
 
 static struct nothing no_address(const struct reconcile *r, const struct vs_key *at)
@@ -198,6 +211,7 @@ static struct nothing no_address(const struct reconcile *r, const struct vs_key 
 	struct seen_addr *addr = observed_addr(&r->observed, &at->ip);
 	struct near_ip near = { .of = at->ip };
 	const struct seen_vs *of;
+	const struct seen_rs *rs;
 	char ip[IP_TEXT], meant[NEAR_IP_TEXT];
 
 	(void)ip_format(&at->ip, ip);
@@ -211,7 +225,7 @@ static struct nothing no_address(const struct reconcile *r, const struct vs_key 
 			return (struct nothing){ xfmt("no Service has %s any more; it refuses connections for --address-linger", ip), NULL, TRACE_REFUSED };
 		return (struct nothing){ xfmt("%s is the address of a Service, but has no such port; its ports: %s", ip, ports), NULL, TRACE_REFUSED };
 	}
-	if ((of = find_by_backend(r, at)))
+	if ((of = find_by_backend(r, at, &rs)))
 		return (struct nothing){ xfmt("%s is a backend of %s, not a service address", ip, of->service), xfmt("sluice why %s", of->service), TRACE_UNKNOWN };
 	MAP_EACH(&r->observed.addrs, addr)
 		if (addr->bound)
@@ -232,12 +246,16 @@ static void add_none(struct traces *traces)
 {
 	const struct trace_target *t = traces->target;
 	struct nothing nothing = find_nothing(traces->r, t);
+	const struct seen_vs *vs;
+	const struct seen_rs *rs;
 	char ip[IP_TEXT];
 
 	*vec_push(&traces->list) = (struct trace){
 		.to = arena_strdup(traces->arena, *t->service ? t->service : ip_format(&t->at.ip, ip)), .service = "", .port_name = "",
 		.end = nothing.end, .why = arena_strdup(traces->arena, nothing.why), .advice = arena_strdup(traces->arena, nothing.advice),
 	};
+	if (traces->r->lists.complete && (vs = find_by_backend(traces->r, &t->at, &rs)))
+		add_backend_state(traces, vs, rs);
 	free(nothing.why);
 	free(nothing.advice);
 }

@@ -98,22 +98,30 @@ static const char *state_word(const struct reconcile *r, const struct seen_vs *v
 	return vs_state_word(state);
 }
 
+static bool is_listed(const struct reconcile *r, const struct view_query *ask, const struct seen_vs *vs)
+{
+	if (ask && ask->brief && !vs->unanswered && !verdicts_of(&r->overrides.verdicts, vs->service))
+		return false;
+	return is_asked(ask, vs->service);
+}
+
 static void add_vss(const struct reconcile *r, struct view *view, const struct view_query *ask)
 {
 	struct seen_vs *vs;
 	size_t n = 0;
 
 	MAP_EACH(&r->observed.vss, vs)
-		n += is_asked(ask, vs->service);
+		n += is_listed(r, ask, vs);
 	view->vss = arena_alloc(view->arena, n * sizeof(*view->vss));
+	view->counted_now = n <= COUNTED_NOW && !r->dry && !(ask && ask->brief);
 	MAP_EACH(&r->observed.vss, vs) {
 		const char *service = vs->service;
-		const struct wanted_vs *w = is_asked(ask, vs->service) ? wanted_find(r->wanted, &vs->key, &service) : NULL;
+		const struct wanted_vs *w = is_listed(r, ask, vs) ? wanted_find(r->wanted, &vs->key, &service) : NULL;
 		const bool causes = w && (vs->ours || !vs->present) && has_causes(r, vs, w, service);
 		struct vs_problems problems;
 		struct view_vs *out;
 
-		if (!is_asked(ask, vs->service) || !report_vs_shown(vs, w))
+		if (!is_listed(r, ask, vs) || !report_vs_shown(vs, w))
 			continue;
 		out = &view->vss[view->n_vss++];
 		*out = (struct view_vs){
@@ -132,7 +140,7 @@ static void add_vss(const struct reconcile *r, struct view *view, const struct v
 			out->text = problems.v[0].text;
 		}
 		add_rows(r, vs, causes ? w : NULL, service, view, out);
-		if (n <= COUNTED_NOW && vs->present && !r->dry)
+		if (view->counted_now && vs->present)
 			count_now(r, out);
 	}
 	sort_rows(view->vss, view->n_vss, sizeof(*view->vss), view_vs_cmp);
@@ -182,6 +190,24 @@ static void add_drains(const struct reconcile *r, struct view *view, const struc
 			};
 			add_past(r, view, &view->drains[view->n_drains - 1]);
 		}
+}
+
+/* Clients hang there. It is no problem of the Service, which has already let the backend go. */
+static void warn_of_silent_drains(const struct reconcile *r, struct view *view, const struct view_query *ask)
+{
+	CLEANUP(text_fini) struct text text = { 0 };
+	struct seen_rs *rs;
+	char at[RS_TEXT];
+
+	for (struct seen_vs *vs = r->observed.draining; vs && !text.n; vs = vs->next_draining)
+		SEEN_EACH_DRAIN(vs, rs)
+			if (!text.n && mono_set(rs->drain->liveness.silent_since) && is_asked(ask, vs->service))
+				text_add(&text, "%s drains, but answers no client: `sluice drains` shows when they get a reset",
+					 rs_format(&rs->key, at));
+	if (text.n && view->warning)
+		text_add(&text, "; %s", view->warning);
+	if (text.n)
+		view->warning = keep(view, text.s);
 }
 
 static void add_outcomes(const struct reconcile *r, struct view *view, const struct view_query *ask, struct mono now)
@@ -271,6 +297,7 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_query *
 	view->synced = r->lists.complete;
 	view->partial = pass_in_doubt(r);
 	view->vrrp = r->options.facts.vrrp;
+	view->masquerade_all = r->facts.traffic.masquerade_all;
 	view->large = r->observed.vss.n >= LARGE_VSS;
 	view->passes = r->counters.passes;
 	view->ops = counters_ops(&r->counters, OP_DONE) + counters_ops(&r->counters, OP_FAILED);
@@ -300,12 +327,13 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_query *
 		return view;
 	}
 	memcpy(view->outcome_counts, r->ended.outcomes, sizeof(view->outcome_counts));
-	if (!ask || !ask->brief)
+	if (!ask || !ask->brief || ask->failing)
 		add_vss(r, view, ask);
 	operator_view(r, view);
 	if (!ask || !ask->no_problems)
 		view_set_problems(view, &r->problems, ask ? ask->service : NULL, now);
 	view_fold_problems(view);
+	warn_of_silent_drains(r, view, ask);
 	if (!view->warning && !view->n_problems && !wanted_n_keys(r->wanted) && reconcile_ready(r) && !pass_in_doubt(r))
 		view->warning = "no Service with an address is defined, so nothing is served";
 	view->unclaimed = arena_alloc(arena, UNCLAIMED_SHOWN * sizeof(*view->unclaimed));

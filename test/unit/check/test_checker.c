@@ -184,7 +184,7 @@ static void a_way_has_the_last_answers(void **state)
 	server_close(&server);
 	begin(&b);
 	list_one(&b, &check, &server.at, true);
-	assert_way_says(&b, &server.at, "no answer since the start of sluice");
+	assert_way_says(&b, &server.at, "has passed no health check since sluice started");
 	run_until(&b, &server, *seen(&b, &server.at)->answer);
 	assert_way_says(&b, &server.at, "connection refused");
 	end(&b);

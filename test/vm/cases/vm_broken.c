@@ -186,7 +186,24 @@ static void backends_without_health_checks(void)
 		world_must(w, backend, "ip route add blackhole 198.51.100.0/24");
 	fail_to_connect(s, AF_INET, -ETIMEDOUT);
 	await_line(w, "failed at all 3 backends; 192.0.2.11:8080 did not answer through this node");
-	need_why(w, "198.51.100.90", "unanswered: ");
+	need_why(w, "198.51.100.90", "\nfails: ");
+}
+
+/* The kernel's counters lag by up to 2 s, and nothing has read them since the outage began. */
+static void an_outage_that_is_over(void)
+{
+	struct scene *s = scene_new("--masquerade-all");
+
+	await_counted(s->w);
+	for (int i = 0; i < BACKENDS; i++)
+		server_close(s->servers[i]);
+	fail_to_connect(s, AF_INET, -ECONNREFUSED);
+	await(CHANGE_MS, log_count(s->w, "no backend in service works"), "the outage is not noticed");
+	need(strstr(sluice_says(s->w, "drains"), "failing backends:"), "drains says: %s", sluice_says(s->w, "drains"));
+	for (int i = 0; i < BACKENDS; i++)
+		server_listen(s->servers[i]);
+	pause_ms(3000);
+	hold(6000, says(s->w, "OK: "), "all backends are back, but: %s", first_line(s->w));
 }
 
 static void a_firewall_for_some_clients(void)
@@ -206,6 +223,7 @@ static const struct check_test tests[] = {
 	{ "a-firewall-that-accepts-only-ssh", a_firewall_that_accepts_only_ssh, 0, false },
 	{ "the-way-out-and-back", the_way_out_and_back, 0, true },
 	{ "backends-without-health-checks", backends_without_health_checks, 0, false },
+	{ "an-outage-that-is-over", an_outage_that_is_over, 0, false },
 	{ "a-firewall-for-some-clients", a_firewall_for_some_clients, 0, true },
 	{ "no-endpoint-on-this-node", no_endpoint_on_this_node, 0, false },
 	{ "a-mistake-in-a-file", a_mistake_in_a_file, 0, false },

@@ -194,6 +194,21 @@ static void kube_proxy_is_found(void)
 	await(5000, strstr(doctor(w), "may run inside busybox"), "doctor says: %s", doctor(w));
 }
 
+static void knows_its_own_daemon(void)
+{
+	struct world *w = world_new();
+	CLEANUP(free_p) char *renamed = xfmt("%s/sluice-new", w->dir), *said = NULL;
+
+	world_must(w, NODE, "cp %s %s", sluice_path(), renamed);
+	lay_bridge(w);
+	world_must(w, NODE, "%s run --manifests %s --run-dir %s --masquerade-all --healthz-bind-address 0.0.0.0:10256 "
+		   ">%s/log 2>&1 &", renamed, w->manifests, w->run_dir, w->dir);
+	await(START_MS, world_run(w, NODE, "%s status --run-dir %s >/dev/null 2>&1", renamed, w->run_dir) == 0,
+	      "it does not start");
+	said = world_output(w, NODE, "%s doctor --run-dir %s || true", renamed, w->run_dir);
+	need(!strstr(said, "kube-proxy") && !strstr(said, "bridge pods") && !strstr(said, "hooks"), "doctor says: %s", said);
+}
+
 /* The daemon is in a pid namespace of its own, as in a pod. */
 static void the_daemon_notices_a_kube_proxy_that_it_cannot_see(void)
 {
@@ -326,6 +341,7 @@ static const struct check_test tests[] = {
 	{ "all-virtual-servers-of-a-large-table-are-seen", all_virtual_servers_of_a_large_table_are_seen, 0, false },
 	{ "kube-proxy-is-found", kube_proxy_is_found, 0, false },
 	{ "the-daemon-notices-kube-proxy", the_daemon_notices_a_kube_proxy_that_it_cannot_see, 0, true },
+	{ "knows-its-own-daemon", knows_its_own_daemon, 0, false },
 	{ "features-are-tried", features_are_tried, 0, true },
 	{ "serves-without-wlc", serves_without_wlc, 300, true },
 	{ "serves-without-nft-redir", serves_without_nft_redir, 300, true },

@@ -66,7 +66,7 @@ static void a_refusing_backend_is_ejected_and_returns(void)
 	server_close(s->servers[0]);
 	ejects_the_first(s, CLIENT, 0);
 	ejects_the_first(s, NODE, 1);
-	status_says(s, "1 of 3 backends is ejected; 192.0.2.11:8080 refuses connections");
+	status_says(s, "1 of 3 backends fails; 192.0.2.11:8080 refuses connections");
 	stream_check(open, "while its backend is ejected");
 	server_listen(s->servers[0]);
 	await(CHANGE_MS, weight(s, 0, 1) == 1 && weight(s, 1, 1) == 1, "the backend does not return");

@@ -232,7 +232,7 @@ static void sysctls_that_nobody_can_write_are_a_problem(void **state)
 
 		fill(&s);
 		*vec_push(&s.sysctls) = (struct host_info_sysctl){ "net/ipv4/ip_forward", "1", "0", writable };
-		text = only(&s, "sysctl net/ipv4/ip_forward", writable ? DOCTOR_WARNING : DOCTOR_PROBLEM);
+		text = only(&s, "sysctl net/ipv4/ip_forward", writable ? DOCTOR_NOTE : DOCTOR_PROBLEM);
 		assert_non_null(strstr(text, "is 0, should be 1"));
 		free(text);
 	}

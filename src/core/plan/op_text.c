@@ -1,0 +1,74 @@
+/* The sentences behind the words of op.h. */
+#include "core/plan/op_text.h"
+
+static void add_element(struct text *ret, const struct op *op)
+{
+	static const char *const effects[ELEMENT_COUNT] = {
+		[ELEMENT_NODE_PORT] = "reserving this port of the node",
+		[ELEMENT_NO_LOCAL] = "dropping clients that need a backend on this node",
+		[ELEMENT_FIREWALL] = "dropping clients outside the source ranges",
+		[ELEMENT_SOURCE] = "admitting clients from",
+		[ELEMENT_SOURCE_NODE] = "admitting this node as a client",
+		[ELEMENT_SECOND_TRY] = "giving failed connections a second try",
+		[ELEMENT_FTP] = "admitting FTP data connections",
+		[ELEMENT_LOOP_BACK] = "masquerading connections to itself of pod",
+		[ELEMENT_HOOK] = "answering the preStop hook of pod",
+	};
+	const struct element *element = &op->element;
+	char ip[IP_TEXT];
+
+	text_add(ret, "%s %s", op->gone || op->kind == OP_UNFILTER ? "stop" : "start", effects[element->kind]);
+	if (element->range.ip.family)
+		text_add(ret, " %s", ip_format(&element->range.ip, ip));
+	if (element->kind == ELEMENT_SOURCE)
+		text_add(ret, "/%u", element->range.bits);
+}
+
+void op_add_effect(struct text *ret, const struct op *op)
+{
+	static const char *const effects[] = {
+		[OP_GUARD] = "refuse connections to ports without a Service",
+		[OP_ADDR_ADD] = "add this address to the node",
+		[OP_VS_ADD] = "add virtual server",
+		[OP_VS_SET] = "change virtual server",
+		[OP_RS_ADD] = "add backend",
+		[OP_RS_RAISE] = "backend gets new connections",
+		[OP_SERVE] = "accept new connections",
+		[OP_UNSERVE] = "refuse new connections",
+		[OP_RS_ZERO] = "backend gets no new connections",
+		[OP_RS_DEL] = "delete backend",
+		[OP_VS_DEL] = "delete virtual server",
+		[OP_ADDR_DEL] = "remove this address from the node",
+		[OP_UNGUARD] = "stop refusing connections",
+	};
+
+	if (op->kind == OP_FILTER || op->kind == OP_UNFILTER)
+		add_element(ret, op);
+	else
+		text_add(ret, "%s", effects[op->kind]);
+}
+
+const char *op_why_text(const struct op *op)
+{
+	static const char *const causes[CAUSE_DRAIN_ENDED] = {
+		[CAUSE_OPERATOR] = "an operator drained it",
+		[CAUSE_CHECK_FAILED] = "it fails its health checks",
+		[CAUSE_EJECTED] = "it fails",
+		[CAUSE_TRIAL] = "to test whether it is back",
+		[CAUSE_STANDBY] = "it is a backup, and another backend serves",
+		[CAUSE_PASSIVE] = "this node is the standby director",
+		[CAUSE_SLOW_START] = "its weight still rises",
+		[CAUSE_NOT_DRAINED] = "its protocol does not drain",
+		[CAUSE_NOT_SERVING] = "it no longer serves",
+		[CAUSE_SUPERSEDED] = "another pod has its address",
+		[CAUSE_MISSED] = "the kernel did not list it",
+		[CAUSE_FORWARDING] = "the forwarding method has changed",
+		[CAUSE_TUNNEL] = "the tunnel has changed",
+		[CAUSE_GONE] = "another program deleted the virtual server",
+		[CAUSE_FOREIGN] = "the virtual server is another program's",
+	};
+
+	if (op->kind == OP_UNFILTER && op->element.kind == ELEMENT_SECOND_TRY)
+		return "it needs two backends in service, or was turned off";
+	return op->why == CAUSE_DRAIN_ENDED ? drain_outcome_text(op->outcome) : causes[op->why];
+}

@@ -1,0 +1,29 @@
+# What an operator reads on the first day. The stopped backend is "failing" throughout, and nothing suggests that it is back.
+no-fault reports and the results of checks are not repeated after a death
+option second-try on
+service web/http 10.96.0.10:80/tcp health-check tcp
+endpoint web/http 10.1.0.5:8080
+endpoint web/http 10.1.0.6:8080
+pass
+probes accepted all
+probes refused 10.1.0.6:8080
+report 10.96.0.10:80/tcp 10.1.0.6:8080 reset
+run 2s
+expect first-line 1 of 2 backends fails; row 10.1.0.6:8080 failing; row 10.1.0.6:8080 gets no new connections
+expect step 10.1.0.6 failing; step 10.1.0.5 in service; log why=ejected (backend gets no new connections: it fails)
+run 15s
+expect row 10.1.0.6:8080 failing; row 10.1.0.6:8080 gets connections again; first-line 1 of 2 backends fails
+check 10.1.0.6:8080 of web fails
+run 3m
+expect row 10.1.0.6:8080 failing; log 0 times over after; log 0 times without proof
+operator drain 10.1.0.5 force
+pass
+expect first-line all backends of 10.96.0.10:80/tcp that are not drained fail; advice sluice undrain 10.1.0.5
+expect log 0 times over after
+operator undrain 10.1.0.5
+pass
+expect log 0 times over after
+probes accepted all
+check 10.1.0.6:8080 of web passes
+pass
+expect first-line no problem is known
