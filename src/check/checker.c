@@ -474,11 +474,28 @@ static const struct view_check *view_of(const struct checker *checker, struct vi
 	return check;
 }
 
+/* One failed check is no verdict yet, but the first line must not hide it. */
+static void warn_of_failed_check(struct view *view)
+{
+	char at[RS_TEXT];
+
+	for (size_t i = 0; i < view->n_vss; i++)
+		for (size_t j = 0; j < view->vss[i].n_rs; j++) {
+			const struct view_rs *rs = &view->vss[i].rs[j];
+
+			if (rs->standing.kind == STANDING_SERVES && rs->check && rs->check->contradicted) {
+				view_warn(view, "%s failed its last health check", rs_format(&rs->key, at));
+				return;
+			}
+		}
+}
+
 void checker_view(const struct checker *checker, struct view *view)
 {
 	for (size_t i = 0; i < view->n_vss; i++)
 		for (size_t j = 0; j < view->vss[i].n_rs; j++)
 			view->vss[i].rs[j].check = view_of(checker, view, view->vss[i].service, &view->vss[i].rs[j].key);
+	warn_of_failed_check(view);
 	for (size_t i = 0; i < view->n_drains; i++)
 		view->drains[i].check = view_of(checker, view, view->drains[i].service, &view->drains[i].rs);
 	for (size_t i = 0; i < view->n_traces; i++) {

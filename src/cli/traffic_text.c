@@ -99,7 +99,10 @@ void traffic_table(const struct traffic_row *rows, size_t n, bool heads, size_t 
 
 void connections_table(const struct ipvs_connection *rows, size_t n, bool heads, size_t width, struct text *ret)
 {
-	static const struct table_column columns[] = { { "CLIENT", false }, { "ADDRESS:PORT", false }, { "BACKEND", false }, { "STATE", false }, { "EXPIRES IN", true } };
+	static const struct table_column columns[] = {
+		{ "CLIENT", false }, { "ADDRESS:PORT", false }, { "BACKEND", false }, { "STATE", false },
+		{ "EXPIRES IN", true },
+	};
 	static const char *const spare[] = { "EXPIRES IN", NULL };
 	struct table table = { .columns = columns, .n_columns = ARRAY_SIZE(columns), .room = width };
 

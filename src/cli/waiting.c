@@ -118,9 +118,9 @@ static void update(const json_t *answer, struct progress *p)
 	add_states(drains, &p->states);
 }
 
-/* "3 of 12 connections left after 12s, cut in 48s (established 2, time-wait 1)". A narrow terminal
- * cuts off the end. */
-static void add_words(const struct progress *p, struct text *ret)
+/* "3 of 12 connections left after 12s, cut in 48s (established 2, time-wait 1)". The states are left out
+ * if ret would exceed room. */
+static void add_words(const struct progress *p, size_t room, struct text *ret)
 {
 	char span[SPAN_TEXT];
 
@@ -131,19 +131,20 @@ static void add_words(const struct progress *p, struct text *ret)
 	text_add(ret, "%.0f of %.0f connections left after %s", p->now, p->most, span_format((int64_t)p->age_s * 1000, span));
 	if (p->limit_s >= 0)
 		text_add(ret, ", cut in %s", span_format((int64_t)p->limit_s * 1000, span));
-	if (p->states.n)
+	if (p->states.n && ret->n + p->states.n + strlen(" ()") <= room)
 		text_add(ret, " (%s)", text_str(&p->states));
 }
 
 static void draw(const struct progress *p)
 {
 	size_t columns = terminal_columns(), done = p->most > 0 ? (size_t)(BAR * (p->most - p->now) / p->most) : 0;
+	const size_t room = columns > 1 ? columns - 1 : 79;
 	struct text line = { 0 };
 	CLEANUP(free_p) char *picture = NULL;
 
 	text_add(&line, "%s [%.*s%.*s] ", p->name, (int)done, "####################", (int)(BAR - done), "....................");
-	add_words(p, &line);
-	picture = xfmt("\r%.*s\033[K", (int)(columns > 1 ? columns - 1 : 79), text_str(&line));
+	add_words(p, room, &line);
+	picture = xfmt("\r%.*s\033[K", (int)room, text_str(&line));
 	(void)put(picture);
 	text_fini(&line);
 }
@@ -164,7 +165,7 @@ static void show(struct progress *p)
 	p->printed = p->now;
 	p->printed_at = now;
 	text_add(&line, "%s: ", p->name);
-	add_words(p, &line);
+	add_words(p, SIZE_MAX, &line);
 	text_add(&line, "\n");
 	(void)put_text(&line);
 }
@@ -178,12 +179,13 @@ static void clear(const struct progress *p)
 static int drained(const struct progress *p)
 {
 	char span[SPAN_TEXT];
-	CLEANUP(free_p) char *cut = p->cut > 0 ? xfmt("; its limit cut %.0f connections", p->cut) : xstrdup("");
-	CLEANUP(free_p) char *line = xfmt("%s is drained: no connection is left on this node (waited %s%s)\n", p->name,
+	CLEANUP(free_p) char *cut = p->cut > 0 ? xfmt("; its limit cut %.0f connection%s", p->cut, p->cut == 1 ? "" : "s") :
+				    xstrdup("");
+	CLEANUP(free_p) char *line = xfmt("%s is drained: no connection is left on this node (waited %s%s)", p->name,
 					  span_format(mono_now().ms - p->began.ms, span), cut);
 
 	clear(p);
-	return put(line);
+	return put_sentence(line);
 }
 
 static int reached(const struct progress *p)
@@ -240,7 +242,7 @@ static int give_up(const struct progress *p, const char *why)
 	else if (p->ejected)
 		say("%s: %s; it is ejected, and returns when it works: drain it, or remove the endpoint", p->name, why);
 	else
-		say("%s: %s with %.0f connections left; the drain continues", p->name, why, p->now);
+		say("%s: %s with %.0f connection%s left; the drain continues", p->name, why, p->now, p->now == 1 ? "" : "s");
 	return EXIT_NOT_REACHED;
 }
 

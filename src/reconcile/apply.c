@@ -128,7 +128,7 @@ static void describe(const struct reconcile *r, const struct op *op, struct text
 /* line: from describe(). The fields are for programs, the sentence in brackets for people. */
 static void log_done(const struct op *op, const struct ack *s, uint32_t notified, struct text *line, struct mono now)
 {
-	const char *why = s->drain_ended ? drain_outcome_text(s->outcome) : op_why_text(op);
+	const char *why = s->drain_ended && op->kind == OP_RS_DEL ? drain_outcome_text(s->outcome) : op_why_text(op);
 	char took[SPAN_TEXT];
 
 	if (s->drain_ended)

@@ -23,7 +23,7 @@ void passive_checks_note(struct reconcile *r, struct seen_vs *vs, const struct k
 		if (!rs)
 			continue;
 		passive_check_note(&rs->passive_check, row, pass_now(r));
-		any = any || fails(rs);
+		any = any || fails(rs) || rs->passive_check.settles;
 	}
 	if (any || vs->unanswered)
 		service_problems_recheck_vs(r, &vs->key);
@@ -88,8 +88,12 @@ bool passive_checks_problem(const struct reconcile *r, const struct seen_vs *vs,
 		return false;
 	(void)rs_format(&first->key, at);
 	(void)ip_format(&first->key.ip, ip);
-	who = n_all == 1 ? xstrdup("its only backend") : n == n_all ? xfmt("all %zu backends", n) : xfmt("%zu of %zu backends", n, n_all);
-	text = xfmt("%s: recent connections failed at %s; %s %s", vs_format(&vs->key, name), who, at,
+	if (n < n_all)
+		who = xfmt("%zu of %zu backends", n, n_all);
+	else
+		who = n == 1 ? xstrdup("its only backend") : xfmt("all %zu backends", n);
+	text = xfmt("%s: recent connections failed at %s%s; %s %s", vs_format(&vs->key, name), who,
+		    n_all < vs->n_rs ? " in service" : "", at,
 		    first->passive_check.refuses ? "refused them" : "did not answer through this node");
 	advice = first->passive_check.refuses ? xfmt("does a program listen at %s? Start it, or correct the port in the EndpointSlice", at) :
 		 silence_advice(r, at, ip);

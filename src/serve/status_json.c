@@ -481,7 +481,8 @@ void policy_gaps_text(const struct view *view, struct text *ret)
 
 	for (int gap = 0; gap < POLICY_GAP_COUNT; gap++)
 		if (view->policy_gaps.services[gap])
-			(void)json_object_set_new(gaps, policy_gap_word((enum policy_gap)gap), status_word(view->policy_gaps.services[gap]));
+			(void)json_object_set_new(gaps, policy_gap_word((enum policy_gap)gap),
+						  status_word(view->policy_gaps.services[gap]));
 	status_add_json(ret, JSON_COMPACT, gaps);
 }
 

@@ -152,7 +152,8 @@ void hand_send(struct contract *c, const char *client)
 
 static void filter_input(struct contract *c, enum place place, const char *rule)
 {
-	world_must(c->traffic->w, place, "nft 'flush ruleset; table inet t { chain in { type filter hook input priority 0; %s; }; }'", rule);
+	world_must(c->traffic->w, place,
+		   "nft 'flush ruleset; table inet t { chain in { type filter hook input priority 0; %s; }; }'", rule);
 }
 
 void hand_silence(struct contract *c, const char *rs, bool silent)

@@ -115,10 +115,12 @@ static struct view *busy(void)
 		vs("203.0.113.10:80/tcp"), rs("192.0.2.12:8080"), "default/web", 1240000, 3, 0, 1, 2, -1, 1000, -1,
 		"conntrack does not show all its connections", "keep", false, false, { 0 }, NULL, 0, NULL, 0, NULL };
 	view->drains[view->n_drains++] = (struct view_drain){
-		vs("10.96.0.77:443/tcp"), rs("10.1.0.9:8443"), "default/old", 350, 0, 2, 0, 2, 59650, 250, 12000, NULL, "keep", false, false,
+		vs("10.96.0.77:443/tcp"), rs("10.1.0.9:8443"), "default/old", 350, 0, 2, 0, 2, 59650, 250, 12000, NULL,
+		"keep", false, false,
 		{ 0 }, NULL, 0, NULL, 0, NULL };
 	view->drains[view->n_drains++] = (struct view_drain){
-		vs("203.0.113.10:80/tcp"), rs("192.0.2.14:8080"), "default/web", 90000, 5, 0, 0, 0, -1, 1000, -1, NULL, "drained", true, false, { 0 }, NULL, 0, NULL, 0, NULL };
+		vs("203.0.113.10:80/tcp"), rs("192.0.2.14:8080"), "default/web", 90000, 5, 0, 0, 0, -1, 1000, -1, NULL,
+		"drained", true, false, { 0 }, NULL, 0, NULL, 0, NULL };
 	view->operator_drains[view->n_operator_drains++] = (struct view_operator_drain){ { .ip = vs("192.0.2.14:80/tcp").ip }, "", 90000, false, -1 };
 	view->operator_drains[view->n_operator_drains++] = (struct view_operator_drain){ rs("10.1.0.77:8443"), "default/old", 30000, true, 12000 };
 	view->backend = (struct view_backend){ true, true, true, 0, 0, 0 };
@@ -174,7 +176,8 @@ static struct view *checked(void)
 	server->rs[1].note = weight_note(WEIGHT_RISING, true);
 	server->rs[1].standing = (struct standing){ .kind = STANDING_NOTED, .step = 3, .since_ms = -1 };
 	view->drains[view->n_drains++] = (struct view_drain){
-		vs("203.0.113.10:80/tcp"), rs("192.0.2.12:8080"), "default/web", 12000, 3, 0, 1, 2, -1, 1000, -1, NULL, "keep", false, false,
+		vs("203.0.113.10:80/tcp"), rs("192.0.2.12:8080"), "default/web", 12000, 3, 0, 1, 2, -1, 1000, -1, NULL,
+		"keep", false, false,
 		{ 0 }, NULL, 0, NULL, 0, &failing };
 	view->n_drains++;
 	follow_drains(view);

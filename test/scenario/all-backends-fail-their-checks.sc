@@ -9,7 +9,7 @@ pass
 expect ops rs-zero 10.1.0.5:8080
 check 10.1.0.6:8080 of web fails
 pass
-expect log all backends of 10.96.0.10:80/tcp fail their health checks: they stay in service (--if-all-fail)
+expect log all backends of 10.96.0.10:80/tcp fail their health checks: they stay in service
 expect ops rs-raise 10.1.0.5:8080; state 10.96.0.10:80/tcp failing; way 10.96.0.10:80 unanswered checks
 check 10.1.0.6:8080 of web passes
 pass

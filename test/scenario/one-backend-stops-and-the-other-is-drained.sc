@@ -15,14 +15,26 @@ run 15s
 expect row 10.1.0.6:8080 failing; row 10.1.0.6:8080 gets connections again; first-line 1 of 2 backends fails
 check 10.1.0.6:8080 of web fails
 run 3m
-expect row 10.1.0.6:8080 failing; log 0 times over after; log 0 times without proof
+expect row 10.1.0.6:8080 failing; log 1 times over after; log but only replaced by another; log 0 times without proof
+connect held 10.96.0.10:80/tcp
 operator drain 10.1.0.5 force
 pass
 expect first-line all backends of 10.96.0.10:80/tcp that are not drained fail; advice sluice undrain 10.1.0.5
-expect log 0 times over after
+mute 10.1.0.6:8080
+connect lost 10.96.0.10:80/tcp
+run 7s
+expect log recent connections failed at its only backend in service
+reset lost
+reset held
 operator undrain 10.1.0.5
 pass
-expect log 0 times over after
+expect log 2 times over after; log 2 times but only replaced by another
+# An operator drain has its own age.
+run 20s
+operator drain 10.1.0.6
+run 2s
+expect row 10.1.0.6:8080 by operator 2s
+operator undrain 10.1.0.6
 probes accepted all
 check 10.1.0.6:8080 of web passes
 pass

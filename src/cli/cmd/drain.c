@@ -50,6 +50,8 @@ static int run(void *target, const char *const *args, size_t n)
 		return say_failed(&err);
 	code = print_result(&backend, answer);
 	json_decref(answer);
+	if (code == EXIT_DONE && o->force)
+		code = put_sentence("--force may have left a Service without a working backend: see `sluice status`.");
 	if (code != EXIT_DONE || !o->wait)
 		return code;
 	return waiting_run(&(struct waiting){ o->run_dir, &backend, timeout_ms, true, CONDITION_DRAINED });

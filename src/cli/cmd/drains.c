@@ -14,21 +14,26 @@ static const struct table_column now_columns[] = {
 	{ "CONNECTIONS", false }, /* wide */
 };
 #define NARROW 9 /* columns */
-static const struct table_column operator_columns[] = { { "BACKEND", false }, { "SERVICE", false }, { "SINCE", false } };
-static const struct table_column failing_columns[] = { { "SERVICE", false }, { "VIRTUAL SERVER", false }, { "BACKEND", false }, { "STATE", false } };
+static const struct table_column operator_columns[] = {
+	{ "BACKEND", false }, { "SERVICE", false }, { "LAST REQUESTED", false },
+};
+static const struct table_column failing_columns[] = {
+	{ "SERVICE", false }, { "VIRTUAL SERVER", false }, { "BACKEND", false }, { "STATE", false },
+};
 static const struct table_column ended_columns[] = {
 	{ "SERVICE", false }, { "VIRTUAL SERVER", false }, { "BACKEND", false }, { "ENDED", false },
 	{ "TOOK", true },     { "CUT", true },		   { "OUTCOME", false },     { "NOTIFIED", true },
 };
 
 static const struct table_column holder_columns[] = {
-	{ "SERVICE", false }, { "VIRTUAL SERVER", false }, { "BACKEND", false }, { "CLIENT", false }, { "STATE", false }, { "EXPIRES IN", true },
+	{ "SERVICE", false }, { "VIRTUAL SERVER", false }, { "BACKEND", false }, { "CLIENT", false }, { "STATE", false },
+	{ "EXPIRES IN", true },
 };
 
 /* Columns to drop if the terminal is too narrow, first one first. */
 static const char *const now_spare[] = { "POLL", "CONNECTIONS", "VIRTUAL SERVER", "STATE", "LIMIT", "AGE", NULL };
 static const char *const ended_spare[] = { "NOTIFIED", "TOOK", "VIRTUAL SERVER", "CUT", NULL };
-static const char *const operator_spare[] = { "SINCE", NULL };
+static const char *const operator_spare[] = { "LAST REQUESTED", NULL };
 static const char *const failing_spare[] = { "VIRTUAL SERVER", NULL };
 static const char *const holder_spare[] = { "EXPIRES IN", "VIRTUAL SERVER", "SERVICE", NULL };
 

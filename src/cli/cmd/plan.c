@@ -348,7 +348,8 @@ const struct command command_plan = {
 	.name = "plan",
 	.brief = "show what `run` would change in the kernel, and change nothing",
 	.text = "Compares the Services with this node's kernel, and shows the operations that `sluice run` would do now: first the\n"
-		"sysctls, then each operation in order, and last the number of connections that would be cut. Changes nothing, and does not\n"
+		"sysctls, then each operation in order, and last the number of connections that would be cut. "
+		"Changes nothing, and does not\n"
 		"need a running sluice. Needs root to read IPVS. It takes all options of `sluice run`; these matter here:",
 	.options = { .rows = config_rows, .groups = config_groups, .only = CONFIG_PLAN },
 	.parse = config_parse,

@@ -265,7 +265,8 @@ bool observed_flushing(const struct observed *o, uint8_t proto, const struct rs_
 
 enum drain_outcome seen_rs_limit(const struct seen_vs *vs, const struct seen_rs *rs)
 {
-	const struct mono own = drain_limit(rs->drain), dead = drain_dead_at(rs->drain), first = mono_min(mono_min(own, vs->gone_until), dead);
+	const struct mono own = drain_limit(rs->drain), dead = drain_dead_at(rs->drain);
+	const struct mono first = mono_min(mono_min(own, vs->gone_until), dead);
 
 	if (mono_set(rs->drain->expired_at))
 		return OUTCOME_IDLE_EXPIRED;

@@ -87,7 +87,7 @@ struct seen_vs {
 	bool later : 1;       /* … but planned with a later part */
 	bool in_list : 1;     /* scratch while a list is taken */
 	bool unserving : 1;   /* scratch of one plan: served before it, not after it */
-	bool unanswered : 1;  /* at its last reading, one of its real servers accepted no connections (core/health/passive_check.h) */
+	bool unanswered : 1;  /* the passive check of a real server fails or settles (core/health/passive_check.h) */
 	bool lacks_sched : 1; /* its last OP_VS_ADD failed, because the kernel has neither its scheduler nor a fallback */
 	bool gone_journaled : 1; /* the journal has gone_since */
 	enum exposure exposure : 8; /* how it is served now */
@@ -184,7 +184,7 @@ void seen_rs_supersede(struct observed *o, struct seen_vs *vs, struct seen_rs *r
 void observed_flush_begins(struct observed *o, const struct seen_vs *vs, const struct rs_key *rs, struct mono now); /* it was deleted */
 bool observed_flushing(const struct observed *o, uint8_t proto, const struct rs_key *rs); /* I8: must an addition there wait? */
 enum drain_outcome seen_rs_limit(const struct seen_vs *vs, const struct seen_rs *rs); /* the outcome if its deadline ends the drain */
-bool seen_vs_by_key(const struct seen_vs *vs);                                     /* the filter guards just its port, or it is a firewall mark */
+bool seen_vs_by_key(const struct seen_vs *vs); /* the filter guards just its port, or it is a firewall mark */
 enum address_rule seen_vs_rule(const struct observed *o, const struct seen_vs *vs);
 bool seen_addr_may_bind(const struct observed *o, const struct seen_addr *addr);   /* and guard (I11) */
 bool seen_vs_drops(const struct seen_vs *vs);                                      /* the filter has its ELEMENT_NO_LOCAL */

@@ -54,8 +54,8 @@ char *refusal_checks_sentence(const struct weights *ask, bool refuse)
 {
 	char text[VS_TEXT];
 
-	return xfmt("all backends of %s%s fail their health checks: %s (--if-all-fail)", vs_format(&ask->vs->key, text),
-		    find_spare(ask) ? " that are not drained" : "",
+	return xfmt("all backends of %s%s fail their health checks: %s (`sluice run --if-all-fail` decides that)",
+		    vs_format(&ask->vs->key, text), find_spare(ask) ? " that are not drained" : "",
 		    refuse ? "new connections are refused" : "they stay in service");
 }
 

@@ -36,7 +36,7 @@ static void judge(const struct weights *weights, const struct seen_rs *seen, con
 		const bool over = !seen || seen->drain->verdict == DRAIN_DRAINED;
 
 		set(s, over ? STANDING_OPERATOR_DRAINED : STANDING_OPERATOR_DRAINS,
-		    seen && seen->drain->on ? seen->drain->since : weight.by_operator->since, now);
+		    seen && seen->drain->on && !s->fails_check ? seen->drain->since : weight.by_operator->since, now);
 	} else if (s->fails_check && (weight.why == WEIGHT_FAILING || (weight.value && !weight.ejected))) {
 		set(s, weight.value ? STANDING_ALL_FAIL : STANDING_FAILS, verdict->check_since, now);
 	} else if (ejected->cause && (weight.ejected || weight.value)) {

@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 
+#include <stdarg.h>
 #include <string.h>
 
 const char *vs_state_word(enum vs_state state)
@@ -23,6 +24,18 @@ void view_free(struct view *view)
 {
 	if (view)
 		arena_free(view->arena);
+}
+
+void view_warn(struct view *view, const char *fmt, ...)
+{
+	CLEANUP(free_p) char *first = NULL, *both = NULL;
+	va_list ap;
+
+	va_start(ap, fmt);
+	first = xvfmt(fmt, ap);
+	va_end(ap);
+	both = view->warning ? xfmt("%s; %s", first, view->warning) : TAKE(first);
+	view->warning = arena_strdup(view->arena, both);
 }
 
 static int rank_of(const struct view_problem *p)

@@ -241,6 +241,7 @@ struct view_query {
 };
 void view_free(struct view *view); /* NULL is fine */
 
+void view_warn(struct view *view, const char *fmt, ...) PRINTF(2, 3); /* before the warning that it has */
 /* Sets the view's problems and warnings. In order: those of nodes, those that refuse connections, mistakes in files, others;
  * in each group the newest first. service: leave out those of other Services; may be NULL. */
 void view_set_problems(struct view *view, const struct problems *problems, const char *service, struct mono now);

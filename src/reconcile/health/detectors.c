@@ -79,10 +79,12 @@ void detectors_changed(struct detectors *d, const char *service, const struct rs
 
 	for (size_t at = 0; (w = backends_next_vs(compiled, rs, &at));) {
 		struct seen_vs *vs = observed_vs(d->observed, &w->key);
-		struct seen_rs *seen = vs && recovered ? seen_rs_find(vs, rs) : NULL;
+		struct seen_rs *seen = vs && recovered && vs->key.proto == PROTO_TCP ? seen_rs_find(vs, rs) : NULL;
 
-		if (seen)
+		if (seen) {
 			passive_check_forgive(&seen->passive_check, detectors_now(d));
+			vs->unanswered = true; /* so that it gets readings until it has settled */
+		}
 		if (vs)
 			observed_dirty(d->observed, vs);
 	}

@@ -195,19 +195,16 @@ static void add_drains(const struct reconcile *r, struct view *view, const struc
 /* Clients hang there. It is no problem of the Service, which has already let the backend go. */
 static void warn_of_silent_drains(const struct reconcile *r, struct view *view, const struct view_query *ask)
 {
-	CLEANUP(text_fini) struct text text = { 0 };
-	struct seen_rs *rs;
+	const struct seen_rs *rs;
 	char at[RS_TEXT];
 
-	for (struct seen_vs *vs = r->observed.draining; vs && !text.n; vs = vs->next_draining)
+	for (struct seen_vs *vs = r->observed.draining; vs; vs = vs->next_draining)
 		SEEN_EACH_DRAIN(vs, rs)
-			if (!text.n && mono_set(rs->drain->liveness.silent_since) && is_asked(ask, vs->service))
-				text_add(&text, "%s drains, but answers no client: `sluice drains` shows when they get a reset",
-					 rs_format(&rs->key, at));
-	if (text.n && view->warning)
-		text_add(&text, "; %s", view->warning);
-	if (text.n)
-		view->warning = keep(view, text.s);
+			if (mono_set(rs->drain->liveness.silent_since) && is_asked(ask, vs->service)) {
+				view_warn(view, "%s drains, but answers no client: `sluice drains` shows when they get a reset",
+					  rs_format(&rs->key, at));
+				return;
+			}
 }
 
 static void add_outcomes(const struct reconcile *r, struct view *view, const struct view_query *ask, struct mono now)

@@ -190,6 +190,30 @@ static void a_way_has_the_last_answers(void **state)
 	end(&b);
 }
 
+static void one_failed_check_is_a_warning(void **state)
+{
+	struct server server = server_new(NULL);
+	struct check check = check_of("tcp");
+	struct view_rs row = { .key = server.at };
+	struct view_vs vs = { .service = "default/web", .rs = &row, .n_rs = 1 };
+	struct view view = { .arena = arena_new(), .vss = &vs, .n_vss = 1 };
+	struct bench b;
+
+	(void)state;
+	check.fall = 100;
+	server_close(&server);
+	begin(&b);
+	list_one(&b, &check, &server.at, false);
+	checker_view(b.checker, &view);
+	assert_null(view.warning);
+	run_until(&b, &server, *seen(&b, &server.at)->answer);
+	checker_view(b.checker, &view);
+	assert_non_null(view.warning);
+	assert_non_null(strstr(view.warning, "failed its last health check"));
+	arena_free(view.arena);
+	end(&b);
+}
+
 static void statuses_of_http(void **state)
 {
 	static const struct {
@@ -525,7 +549,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_first_answer_decides_if_asked_for),
-		cmocka_unit_test(a_listener_that_closes_and_opens), cmocka_unit_test(a_way_has_the_last_answers), cmocka_unit_test(statuses_of_http), cmocka_unit_test(silence_is_a_failure),
+		cmocka_unit_test(a_listener_that_closes_and_opens), cmocka_unit_test(a_way_has_the_last_answers), cmocka_unit_test(one_failed_check_is_a_warning),
+		cmocka_unit_test(statuses_of_http), cmocka_unit_test(silence_is_a_failure),
 		cmocka_unit_test(a_check_that_cannot_run_fails_nobody), cmocka_unit_test(an_answer_in_parts), cmocka_unit_test(a_backend_that_resets),
 		cmocka_unit_test(what_is_not_listed_is_not_checked),
 		cmocka_unit_test(more_backends_than_open_checks), cmocka_unit_test(a_closed_listener_that_old_connections_hide),

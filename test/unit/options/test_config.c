@@ -284,7 +284,8 @@ static void what_holds_is_shown_by_both_names(void **state)
 /* Otherwise sluice would cut the connection over which it reads Services. */
 static void the_api_server_is_not_behind_a_service_of_ours(void **state)
 {
-	struct change changes[] = { { .kind = CHANGE_API_SERVER, .api_server.peer = ip_of("10.96.0.1") }, service_change(a_service("web", "10.96.0.10")),
+	struct change changes[] = { { .kind = CHANGE_API_SERVER, .api_server.peer = ip_of("10.96.0.1") },
+				    service_change(a_service("web", "10.96.0.10")),
 				    service_change(a_service("kubernetes", "10.96.0.1")) };
 	struct model *model = model_new();
 	struct err err;

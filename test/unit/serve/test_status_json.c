@@ -24,7 +24,8 @@ static struct view full(void)
 					"NoEndpoint", "it has none", NULL, 0, 0 };
 	drains[0] = (struct view_drain){ vs_of("10.96.0.10:80/tcp"), rs_of("10.1.0.6:8080"), "default/web", 12345, 5, 0, 4, 1, -1, 1000, -1,
 					 NULL, "keep", true, false, { 0 }, NULL, 0, NULL, 0, NULL };
-	drains[1] = (struct view_drain){ vs_of("[fd00::10]:53/tcp"), rs_of("[fd00::5]:53"), "", 0, 0, 0, 0, 0, 59650, 250, -1, NULL, "settle",
+	drains[1] = (struct view_drain){ vs_of("[fd00::10]:53/tcp"), rs_of("[fd00::5]:53"), "", 0, 0, 0, 0, 0,
+					 59650, 250, -1, NULL, "settle",
 					 false, false, { 0 }, NULL, 0, NULL, 0, NULL };
 	outcomes[0] = (struct view_outcome){ vs_of("10.96.0.10:80/tcp"), rs_of("10.1.0.7:8080"), "default/web", "limit",
 					     4000, 131250, 7, 6 };

@@ -176,7 +176,8 @@ static void a_restart_writes_nothing(void)
 		daemon_end(s->daemon, i == 1 ? SIGKILL : SIGTERM);
 		daemon_restart(s->daemon);
 		await(30000, log_count(s->w, "start version") == (size_t)i + 2, "sluice does not start again");
-		await(30000, world_run(s->w, NODE, "%s status --run-dir %s 2>/dev/null | grep -q '6 backends'", sluice_path(), s->w->run_dir) == 0,
+		await(30000, world_run(s->w, NODE, "%s status --run-dir %s 2>/dev/null | grep -q '6 backends'",
+				       sluice_path(), s->w->run_dir) == 0,
 		      "after a restart status does not show the table");
 		hold(3000, operations(s->w) == n, "a restart changed the kernel although nothing had changed");
 		await_table(s->w, 100, before);
