@@ -7,7 +7,7 @@
 /* Without it, the end of a problem reads as a recovery. */
 static const char *sequel_of(const struct problem *p)
 {
-	return p->replaced ? ", but only replaced by another" : "";
+	return p->replaced ? ", but another remains" : "";
 }
 
 static void log_problem(const struct reconcile *r, const struct problem *p, bool begins, struct mono now)

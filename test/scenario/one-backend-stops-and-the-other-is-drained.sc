@@ -15,7 +15,7 @@ run 15s
 expect row 10.1.0.6:8080 failing; row 10.1.0.6:8080 gets connections again; first-line 1 of 2 backends fails
 check 10.1.0.6:8080 of web fails
 run 3m
-expect row 10.1.0.6:8080 failing; log 1 times over after; log but only replaced by another; log 0 times without proof
+expect row 10.1.0.6:8080 failing; log 1 times over after; log but another remains; log 0 times without proof
 connect held 10.96.0.10:80/tcp
 operator drain 10.1.0.5 force
 pass
@@ -28,7 +28,7 @@ reset lost
 reset held
 operator undrain 10.1.0.5
 pass
-expect log 2 times over after; log 2 times but only replaced by another
+expect log 2 times over after; log 2 times but another remains
 # An operator drain has its own age.
 run 20s
 operator drain 10.1.0.6
