@@ -42,7 +42,7 @@ in brackets:
 	they were idle for 15 minutes.
 
 *back in service* (undrained)
-	It is wanted again, or passes its health checks again.
+	It is wanted again, or passes its health checks again. Only *-o wide* shows these.
 
 *limit reached* (limit)
 	Its drain limit was reached.
@@ -116,7 +116,7 @@ forgottenInSeconds}; the last is null if it is unknown. States are syn, establis
 and other.++
 *byHand*: the operator drains: list of {backend, service, ageSeconds, limited, limitSecondsLeft}. service is "" for all Services.
 limited is false if the limit of the Service or the node applies. limitSecondsLeft is null then, and if there is no limit.++
-*failing*: failing backends that do not drain, such as ejected ones: list of {virtualServer, realServer, service, standing}.++
+*failing*: the backends that *sluice-status*(8) calls so: list of {virtualServer, realServer, service, standing}.++
 *outcomeCounts*: number of drains that ended since the start, by outcome.++
 *outcomes*: list of {virtualServer, realServer, service, outcome, endedSecondsAgo, tookSeconds, connectionsCut,
 clientsNotified}, newest first.

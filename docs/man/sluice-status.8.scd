@@ -59,8 +59,8 @@ Each backend that this node has chosen for a virtual server has a row, even if t
 simply serves. Otherwise it has one of these, then for how long, and the cause. *sluice-why*(8), *sluice-drains*(8) and the status
 page use the same words.
 
-*healthy*, *check pending*, *in service*
-	It passes its health check; has not had one yet; or has failed the last one, but not enough in a row.
+*check passing*, *in service*
+	It passes its health check; or has not had one yet, or has failed too few in a row to be taken out.
 
 *failing*
 	Health checks, probes or the kernel's counters show that it does not work. The cause says whether it still gets connections.

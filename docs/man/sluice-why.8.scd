@@ -29,7 +29,7 @@ The steps are those of a packet:
 *hash*
 	with the scheduler *sh*: that other nodes may choose differently
 
-*ejected*
+*out of service* (in JSON: ejected)
 	the ejected backends, each with its state and cause as in *sluice-status*(8)
 
 *other states*
@@ -40,6 +40,9 @@ The steps are those of a packet:
 
 *health checks*
 	the same for those that fail them
+
+*warning*
+	a backend on another machine has failed its last check, but is still in service
 
 Then come the end of the way, its reason, and what to do. *served*: the connection goes to a backend. *refused*: the client gets an
 error at once. *dropped*: this node ignores it, or a firewall or setting of the node stops it or its reply. *fails* (in JSON: unanswered): it gets through, but no backend

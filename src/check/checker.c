@@ -490,6 +490,20 @@ static void warn_of_failed_check(struct view *view)
 		}
 }
 
+static void warn_in_trace(const struct checker *checker, struct view *view, struct trace *trace)
+{
+	for (const struct rs_key *rs = trace->remote; rs && rs < trace->remote + trace->n_remote; rs++) {
+		const struct target *t = find(checker, trace->service, rs);
+
+		if (t && !t->verdict.failing && t->verdict.against) {
+			const struct view_rs row = { .key = *rs, .check = view_of(checker, view, trace->service, rs) };
+
+			trace_warn_of_check(trace, &row, view->arena);
+			return;
+		}
+	}
+}
+
 void checker_view(const struct checker *checker, struct view *view)
 {
 	for (size_t i = 0; i < view->n_vss; i++)
@@ -505,6 +519,7 @@ void checker_view(const struct checker *checker, struct view *view)
 		for (size_t j = 0; j < trace->n_failing; j++)
 			trace->failing[j].check = view_of(checker, view, service, &trace->failing[j].key);
 		trace_add_checks(trace, view->arena);
+		warn_in_trace(checker, view, trace);
 	}
 }
 

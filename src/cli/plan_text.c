@@ -216,7 +216,7 @@ static void add_check_settings(const struct check *check, struct text *ret)
 
 	text_add(ret, "every ");
 	text_add_span(ret, check->interval_ms);
-	text_add(ret, "%s, timeout ", check->interval_ms > 1000 ? " (sooner after a change)" : "");
+	text_add(ret, "%s, timeout ", check->interval_ms > 1000 ? " (1s to confirm a change)" : "");
 	text_add_span(ret, check->timeout_ms);
 	text_add(ret, ", out after %" PRIu32 " failed, back after %" PRIu32 " passed", check->fall, check->rise);
 	for (size_t i = 0; i < ARRAY_SIZE(more); i++)

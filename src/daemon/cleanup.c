@@ -264,7 +264,7 @@ static void clean_run_dir(struct cleaning *c)
 			stays(c, path, strerror(errno));
 	}
 	(void)rmdir(c->options->run_dir); /* if it is empty */
-	text_add(c->said, "journal: %s %s\n", c->options->run_dir, n ? "removed" : "has none");
+	text_add(c->said, "saved state: %s %s\n", c->options->run_dir, n ? "removed" : "has none");
 }
 
 /* kube-proxy's rules have to be there before ours go: without any rule that translates, the kernel stops translating open connections. It writes those for

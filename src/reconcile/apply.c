@@ -125,10 +125,25 @@ static void describe(const struct reconcile *r, const struct op *op, struct text
 		text_add(to, " service=%s", vs->service);
 }
 
-/* line: from describe(). The fields are for programs, the sentence in brackets for people. */
-static void log_done(const struct op *op, const struct ack *s, uint32_t notified, struct text *line, struct mono now)
+/* vs may be NULL. NULL: the operation needs no reason. */
+static const char *why_text(const struct seen_vs *vs, const struct op *op, const struct ack *s)
 {
-	const char *why = s->drain_ended && op->kind == OP_RS_DEL ? drain_outcome_text(s->outcome) : op_why_text(op);
+	size_t in_service = 0;
+
+	if (op->kind == OP_RS_DEL && s->drain_ended)
+		return drain_outcome_text(s->outcome);
+	if (!vs || op->kind != OP_UNFILTER || op->element.kind != ELEMENT_SECOND_TRY)
+		return op_why_text(op);
+	for (size_t i = 0; i < vs->n_rs; i++)
+		in_service += vs->rs[i].attrs.weight > 0;
+	return in_service < 2 ? "fewer than two backends are in service" : NULL;
+}
+
+/* line: from describe(). The fields are for programs, the sentence in brackets for people. */
+static void log_done(const struct seen_vs *vs, const struct op *op, const struct ack *s, uint32_t notified, struct text *line,
+		     struct mono now)
+{
+	const char *why = why_text(vs, op, s);
 	char took[SPAN_TEXT];
 
 	if (s->drain_ended)
@@ -237,7 +252,7 @@ static void take_result(struct reconcile *r, const struct op *op, struct op_resu
 		log_info("%s: already done", text_str(&text));
 	} else if (s.done) {
 		if (!many || (op->kind == OP_RS_DEL && s.active + s.inactive))
-			log_done(op, &s, notified, &text, now);
+			log_done(vs, op, &s, notified, &text, now);
 	} else {
 		end = OP_FAILED;
 		if (!s.foreign)

@@ -199,7 +199,7 @@ static int remember(struct reconcile *r, const struct operator_drain *by_operato
 static int drain(struct reconcile *r, const struct drain_order *order, size_t *ret_n, struct err *err)
 {
 	struct mono now = pass_now(r);
-	struct operator_drain by_operator = { order->backend, now, order->limited, MONO_NEVER };
+	struct operator_drain by_operator = { order->backend, now, order->limited, MONO_NEVER, now };
 	char at[BACKEND_TEXT], of[SERVICE_TEXT + 16], limit[SPAN_TEXT] = "none";
 	int rc = order->force ? 0 : check(r, order, err);
 
@@ -218,7 +218,8 @@ static int drain(struct reconcile *r, const struct drain_order *order, size_t *r
 		(void)span_format(order->limit_ms, limit);
 	log_info("drain-by-hand backend=%s%s limit=%s (an operator ran `sluice drain`%s)",
 		 backend_format(&by_operator.backend.at, at), of_service(&by_operator.backend, of),
-		 order->limited ? limit : "as-usual", order->limited ? "" : " without --limit");
+		 order->limited ? limit : "as-usual",
+		 order->limited ? "" : "; the Service's or node's time limit applies, by default none");
 	return 0;
 }
 
@@ -248,7 +249,7 @@ static int undrain(struct reconcile *r, const struct drain_order *order, size_t 
 	if (wider)
 		return err_set(err, -ENOENT, "%s%s is part of the drain of %s: undrain that", at, of, backend_format(&wider->backend.at, other));
 	if (!taken)
-		return err_set(err, -ENOENT, "%s%s has no operator drain", at, of);
+		return err_set(err, -ENOENT, "%s%s was not drained with `sluice drain`", at, of);
 	*ret_n = touch(r, backend, "undrain");
 	log_info("undrain-by-hand backend=%s%s (an operator ran `sluice undrain`)", at, of);
 	return 0;

@@ -7,7 +7,13 @@
 /* Without it, the end of a problem reads as a recovery. */
 static const char *sequel_of(const struct problem *p)
 {
-	return p->replaced ? ", but another remains" : "";
+	return p->replaced ? " (another problem remains)" : "";
+}
+
+/* The end of the last problem with some backends is always written, because earlier ends have referred to it. */
+static bool is_recovery(const struct problem *p, bool begins)
+{
+	return !begins && p->cause && !p->replaced;
 }
 
 static void log_problem(const struct reconcile *r, const struct problem *p, bool begins, struct mono now)
@@ -19,22 +25,22 @@ static void log_problem(const struct reconcile *r, const struct problem *p, bool
 		xfmt("%s%s: %s", of_service ? "service=" : "", p->object, p->text);
 	char span[SPAN_TEXT];
 
-	if (problem_is(p->kind, TRAIT_LOGGED))
+	if (problem_is(p->kind, TRAIT_LOGGED) && !is_recovery(p, begins))
 		return;
 	if (begins)
 		log_line(usual ? LOG_INFO : LOG_WARN, "%s%s%s", line, advises ? "; to fix it: " : "", advises ? p->advice : "");
 	else
-		log_info("problem over after %s%s: %s", span_format(now.ms - p->since.ms, span), sequel_of(p), line);
+		log_info("problem over after %s: %s%s", span_format(now.ms - p->since.ms, span), line, sequel_of(p));
 }
 
 static void record_problem(struct reconcile *r, const struct problem *p, bool begins, struct mono now)
 {
 	const bool of_service = service_valid(p->object), named = !of_service && !problem_is(p->kind, TRAIT_BARE);
-	CLEANUP(free_p) char *text = xfmt("%s%s: %s%s%s", begins ? "problem" : "problem over", sequel_of(p),
-					  named ? p->object : "", named ? ": " : "", p->text);
+	CLEANUP(free_p) char *text = xfmt("%s: %s%s%s%s", begins ? "problem" : "problem over",
+					  named ? p->object : "", named ? ": " : "", p->text, sequel_of(p));
 	const bool from_start = !mono_set(r->open.started_at) || p->since.ms <= r->open.started_at.ms;
 
-	if (problem_info(p->kind)->severity != SEVERITY_ERROR || problem_is(p->kind, TRAIT_NOTED))
+	if (problem_info(p->kind)->severity != SEVERITY_ERROR || (problem_is(p->kind, TRAIT_NOTED) && !is_recovery(p, begins)))
 		return;
 	if (begins && from_start && problem_is(p->kind, TRAIT_COMMON) && r->journal && journal_existed(r->journal))
 		return; /* each restart finds the same ones */

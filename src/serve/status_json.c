@@ -336,7 +336,6 @@ static void add_outcome_counts(const void *of, size_t i, struct text *ret)
 	add_members(ret, json_pack("{s:o}", "outcomeCounts", object));
 }
 
-/* Failing backends that have no drain. */
 static void add_failing(const void *of, size_t i, struct text *ret)
 {
 	const struct view *view = of;
@@ -345,7 +344,7 @@ static void add_failing(const void *of, size_t i, struct text *ret)
 
 	for (const struct view_vs *vs = view->vss; vs && vs < view->vss + view->n_vss; vs++)
 		for (const struct view_rs *rs = vs->rs; rs && rs < vs->rs + vs->n_rs; rs++)
-			if (!rs->draining && (rs->standing.fault || rs->standing.fails_check))
+			if (rs->standing.kind >= STANDING_FAILS)
 				(void)json_array_append_new(list, json_pack(
 					"{s:s, s:s, s:o, s:o*}", "virtualServer", vs_format(&vs->key, vs_text),
 					"realServer", rs_format(&rs->key, rs_text), "service", status_word(vs->service),

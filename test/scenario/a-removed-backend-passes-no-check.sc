@@ -10,4 +10,4 @@ remove endpoint web/http 10.1.0.5:8080
 run 5s
 check 10.1.0.5:8080 of web passes
 run 5s
-expect history web 4 backend 10.1.0.5:8080 deleted
+expect history web 5 problem over

@@ -12,4 +12,4 @@ expect rs 10.1.0.6:514 none; row 10.1.0.5:514 serves; row 10.1.0.6:514 failing 5
 expect step default/log 1 of 3 get; step default/log 10.1.0.7:514 drained by operator
 check 10.1.0.5:514 of log fails
 run 1s
-expect row 10.1.0.5:514 stays in service, because no working backend is left
+expect row 10.1.0.5:514 stays in service, because no other backend can take over

@@ -15,7 +15,8 @@ run 15s
 expect row 10.1.0.6:8080 failing; row 10.1.0.6:8080 gets connections again; first-line 1 of 2 backends fails
 check 10.1.0.6:8080 of web fails
 run 3m
-expect row 10.1.0.6:8080 failing; log 1 times over after; log but another remains; log 0 times without proof
+expect row 10.1.0.6:8080 failing 3m1; log 1 times over after; log another problem remains; log 0 times without proof
+expect log 0 times verdict=drained; log fewer than two backends are in service
 connect held 10.96.0.10:80/tcp
 operator drain 10.1.0.5 force
 pass
@@ -28,14 +29,16 @@ reset lost
 reset held
 operator undrain 10.1.0.5
 pass
-expect log 2 times over after; log 2 times but another remains
+expect log 2 times over after; log 2 times another problem remains
 # An operator drain has its own age.
 run 20s
 operator drain 10.1.0.6
 run 2s
+operator drain 10.1.0.6
 expect row 10.1.0.6:8080 by operator 2s
 operator undrain 10.1.0.6
+pass
 probes accepted all
 check 10.1.0.6:8080 of web passes
 pass
-expect first-line no problem is known
+expect first-line no problem is known; log 1 times over after; log 0 times remains

@@ -13,7 +13,7 @@ expect step default/shop keeps its weight for now
 run 6s
 report 10.96.0.11:80/tcp 10.1.1.5:8080 from 10.9.0.7
 run 2s
-expect rs 10.1.1.5:8080 weight 0; first-line 1 of 2 backends fails; row 10.1.1.5:8080 ejected
+expect rs 10.1.1.5:8080 weight 0; first-line 1 of 2 backends fails; row 10.1.1.5:8080 gets no new connections
 probes accepted all
 run 5s
 expect problem none; row 10.1.1.5:8080 serves

@@ -255,7 +255,8 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 	put_table(&now, "", now_spare, options, ret);
 	if (n_busy && !options->no_headers)
 		text_add(ret, "\nACTIVE connections are open%s. INACTIVE ones have closed, or are UDP. A drain waits for both, "
-			      "and cuts them only at its LIMIT.\n", options->holders ? "" : " (--holders lists their clients)");
+			      "and cuts them only at its LIMIT. Counts in brackets are from its start.\n",
+			 options->holders ? "" : " (--holders lists their clients)");
 	if (n_inactive && !options->no_headers)
 		text_add(ret, "\n%zu %s only for closed connections, which the kernel counts for up to two minutes.\n",
 			 n_inactive, n_inactive == 1 ? "drain waits" : "drains wait");
@@ -330,13 +331,16 @@ static void draw_failing(const json_t *answer, const char *service, const struct
 	const json_t *item;
 	size_t i;
 
-	json_array_foreach(json_object_get(answer, "drains"), i, item)
-		if (is_of_service(item, service) && strcmp(member_text(json_object_get(item, "check"), "state"), "failing") == 0)
-			add_failing(&failing, item);
 	json_array_foreach(json_object_get(answer, "failing"), i, item)
 		if (is_of_service(item, service))
 			add_failing(&failing, item);
 	put_table(&failing, "\nfailing backends:\n", failing_spare, options, ret);
+}
+
+/* Most of these are backends that have passed their health checks again, which were never listed as draining. */
+static bool is_undone(const json_t *outcome)
+{
+	return strcmp(member_text(outcome, "outcome"), drain_outcome_word(OUTCOME_UNDRAINED)) == 0;
 }
 
 static void draw_ended(const json_t *answer, const char *service, const struct screen_options *options, struct text *ret)
@@ -346,9 +350,9 @@ static void draw_ended(const json_t *answer, const char *service, const struct s
 	size_t i, n = 0;
 
 	json_array_foreach(json_object_get(answer, "outcomes"), i, item)
-		if (is_of_service(item, service) && n++ < ENDED_SHOWN)
+		if (is_of_service(item, service) && (screen_wide(options) || !is_undone(item)) && n++ < ENDED_SHOWN)
 			add_ended(&ended, item);
-	put_table(&ended, "\ndrains that ended recently (a failed health check also starts one):\n", ended_spare, options, ret);
+	put_table(&ended, "\ndrains that ended recently:\n", ended_spare, options, ret);
 	if (n > ENDED_SHOWN)
 		text_add(ret, "... and %zu more: -o json shows them\n", n - ENDED_SHOWN);
 }

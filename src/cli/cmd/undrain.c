@@ -27,7 +27,7 @@ static int run(void *target, const char *const *args, size_t n)
 	if (client_post(o->run_dir, path, &answer, &err) < 0)
 		return say_failed(&err);
 	json_decref(answer);
-	line = xfmt("%s is no longer drained: it gets new connections if it is ready and works", backend_format(&backend.at, at));
+	line = xfmt("%s is no longer drained: it gets new connections if it works", backend_format(&backend.at, at));
 	return put_sentence(line);
 }
 

@@ -40,7 +40,8 @@ static void draw_way(const json_t *trace, size_t width, struct text *ret)
 
 	text_add(ret, "%s%s%s%s%s\n", member_text(trace, "to"), *service ? "  " : "", service, *port ? ":" : "", port);
 	json_array_foreach(json_object_get(trace, "steps"), i, step) {
-		CLEANUP(free_p) char *at = xfmt("  %s", member_text(step, "at"));
+		const char *name = member_text(step, "at");
+		CLEANUP(free_p) char *at = xfmt("  %s", strcmp(name, "ejected") == 0 ? "out of service" : name);
 
 		table_row(&table, (const char *[]){ at, member_text(step, "text") });
 	}

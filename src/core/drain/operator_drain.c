@@ -75,12 +75,14 @@ bool operator_drains_fits(const struct operator_drains *drains, const struct bac
 bool operator_drains_put(struct operator_drains *drains, const struct operator_drain *drain)
 {
 	const size_t i = place_of(drains, &drain->backend);
+	struct operator_drain added = *drain;
 
+	added.first_at = i < drains->list.n ? drains->list.v[i].first_at : drain->since;
 	if (i < drains->list.n)
 		memmove(&drains->list.v[i], &drains->list.v[i + 1], (--drains->list.n - i) * sizeof(*drain));
 	if (drains->list.n >= OPERATOR_DRAINS_MAX)
 		return false;
-	*vec_push(&drains->list) = *drain;
+	*vec_push(&drains->list) = added;
 	return true;
 }
 

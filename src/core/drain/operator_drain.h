@@ -27,6 +27,7 @@ struct operator_drain {
 	struct mono since;
 	bool limited;      /* until replaces the limit of the Service or the node */
 	struct mono until; /* remaining connections are cut then; MONO_NEVER: no limit */
+	struct mono first_at; /* as since, but a repeated command keeps it. Set by operator_drains_put() */
 };
 struct operator_drains {
 	VEC(struct operator_drain) list; /* the newest last; free(list.v) */

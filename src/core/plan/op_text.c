@@ -58,6 +58,7 @@ const char *op_why_text(const struct op *op)
 		[CAUSE_STANDBY] = "it is a backup, and another backend serves",
 		[CAUSE_PASSIVE] = "this node is the standby director",
 		[CAUSE_SLOW_START] = "its weight still rises",
+		[CAUSE_UNDRAINED] = "it was out of service for failed health checks, or for a drain",
 		[CAUSE_NOT_DRAINED] = "its protocol does not drain",
 		[CAUSE_NOT_SERVING] = "it no longer serves",
 		[CAUSE_SUPERSEDED] = "another pod has its address",
@@ -68,7 +69,5 @@ const char *op_why_text(const struct op *op)
 		[CAUSE_FOREIGN] = "the virtual server is another program's",
 	};
 
-	if (op->kind == OP_UNFILTER && op->element.kind == ELEMENT_SECOND_TRY)
-		return "it needs two backends in service, or was turned off";
 	return op->why == CAUSE_DRAIN_ENDED ? drain_outcome_text(op->outcome) : causes[op->why];
 }

@@ -35,8 +35,7 @@ static void judge(const struct weights *weights, const struct seen_rs *seen, con
 	if (weight.by_operator) {
 		const bool over = !seen || seen->drain->verdict == DRAIN_DRAINED;
 
-		set(s, over ? STANDING_OPERATOR_DRAINED : STANDING_OPERATOR_DRAINS,
-		    seen && seen->drain->on && !s->fails_check ? seen->drain->since : weight.by_operator->since, now);
+		set(s, over ? STANDING_OPERATOR_DRAINED : STANDING_OPERATOR_DRAINS, weight.by_operator->first_at, now);
 	} else if (s->fails_check && (weight.why == WEIGHT_FAILING || (weight.value && !weight.ejected))) {
 		set(s, weight.value ? STANDING_ALL_FAIL : STANDING_FAILS, verdict->check_since, now);
 	} else if (ejected->cause && (weight.ejected || weight.value)) {
@@ -103,11 +102,11 @@ static const struct {
 	[STANDING_OPERATOR_DRAINS] = { "draining by operator", NULL, NULL },
 	[STANDING_OPERATOR_DRAINED] = { "drained by operator", NULL, NULL },
 	[STANDING_FAILS] = { NULL, FAILING, "gets no new connections" },
-	[STANDING_ALL_FAIL] = { NULL, FAILING, "stays in service, because no working backend is left" },
-	[STANDING_EJECTED] = { "ejected", FAILING, "ejected, so it gets no new connections" },
+	[STANDING_ALL_FAIL] = { NULL, FAILING, "stays in service, because no other backend can take over" },
+	[STANDING_EJECTED] = { "ejected", FAILING, "gets no new connections" },
 	[STANDING_ON_TRIAL] = { "ejected", FAILING, "gets connections again, to test whether it is back" },
 	[STANDING_STICKY] = { "suspect", FAILING, "keeps its weight for now, because clients are sticky" },
-	[STANDING_LAST_RESORT] = { "suspect", FAILING, "stays in service, because no working backend is left" },
+	[STANDING_LAST_RESORT] = { "suspect", FAILING, "stays in service, because no other backend can take over" },
 	[STANDING_UNANSWERED] = { "suspect", FAILING, "stays in service" },
 };
 
@@ -162,9 +161,7 @@ static const char *label_of(const struct view_rs *rs)
 		return rs->note->word;
 	if (kind != STANDING_SERVES)
 		return kinds[kind].label ? kinds[kind].label : kinds[kind].state;
-	if (rs->check->contradicted)
-		return STANDING_PLAIN;
-	return passes(rs->check) ? "healthy" : "check pending";
+	return passes(rs->check) && !rs->check->contradicted ? "check passing" : STANDING_PLAIN;
 }
 
 bool standing_words(const struct view_rs *rs, struct standing_words *ret)
@@ -178,7 +175,8 @@ bool standing_words(const struct view_rs *rs, struct standing_words *ret)
 	if (check_is_state) {
 		(void)snprintf(ret->state, sizeof(ret->state), "%s %s", rs->check ? rs->check->kind : "check",
 			       rs->check && s->kind == STANDING_SERVES ? rs->check->state : "failing");
-		ret->since_ms = rs->check ? rs->check->since_ms : s->since_ms;
+		if (rs->check && rs->check->since_ms > s->since_ms)
+			ret->since_ms = rs->check->since_ms;
 	} else {
 		(void)snprintf(ret->state, sizeof(ret->state), "%s",
 			       s->kind == STANDING_NOTED ? rs->note->word : kinds[s->kind].state);

@@ -255,6 +255,13 @@ void trace_add_checks(struct trace *trace, struct arena *arena)
 	roll_end(&failing, trace, arena, "health checks");
 }
 
+void trace_warn_of_check(struct trace *trace, const struct view_rs *row, struct arena *arena)
+{
+	char at[RS_TEXT];
+
+	add(trace, arena, "warning", xfmt("%s failed its last health check: %s", rs_format(&row->key, at), row->check->answer));
+}
+
 void trace_add_backend(struct trace *trace, const char *service, const struct view_rs *row, struct arena *arena)
 {
 	struct roll roll = { 0 };

@@ -26,7 +26,7 @@ const char *trace_end_word(enum trace_end end);
 struct trace_step {
 	const char *at, *text; /* "source ranges", and what happens there */
 };
-#define TRACE_STEPS 10
+#define TRACE_STEPS 11
 struct trace {
 	const char *to;        /* "10.96.0.10:80/tcp", or what was asked for */
 	const char *service, *port_name; /* "": none */
@@ -61,6 +61,7 @@ struct trace_query {
 void trace_find(const struct trace_query *ask, struct arena *arena, struct trace *ret);
 /* Adds a step for trace->failing, once the caller has set their checks. */
 void trace_add_checks(struct trace *trace, struct arena *arena);
+void trace_warn_of_check(struct trace *trace, const struct view_rs *row, struct arena *arena); /* at most once */
 /* For the address of a backend of this Service: adds its state as a step. */
 void trace_add_backend(struct trace *trace, const char *service, const struct view_rs *row, struct arena *arena);
 

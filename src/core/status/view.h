@@ -43,7 +43,7 @@ enum standing_kind {
 	STANDING_DRAINS,
 	STANDING_OPERATOR_DRAINS,
 	STANDING_OPERATOR_DRAINED,
-	STANDING_FAILS,
+	STANDING_FAILS, /* from here on, it reads "failing" */
 	STANDING_ALL_FAIL, /* so it stays in service */
 	STANDING_EJECTED,
 	STANDING_ON_TRIAL,

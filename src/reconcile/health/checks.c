@@ -94,11 +94,13 @@ void checks_forget_news(struct detectors *d)
 
 void checks_result(struct detectors *d, const char *service, const struct rs_key *rs, bool failing)
 {
-	const bool failed = verdicts_check(d->verdicts, service, rs) == VERDICT_FAILS;
+	const struct verdict *was = verdict_find(verdicts_of(d->verdicts, service), rs);
+	const bool failed = was->check == VERDICT_FAILS;
+	const struct mono since = was->tcp.cause ? was->tcp.since : detectors_now(d); /* it is the same outage */
 	CLEANUP(free_p) char *line = NULL;
 	char text[RS_TEXT];
 
-	if (!verdicts_set_check(d->verdicts, service, rs, failing ? VERDICT_FAILS : VERDICT_PASSES, detectors_now(d)))
+	if (!verdicts_set_check(d->verdicts, service, rs, failing ? VERDICT_FAILS : VERDICT_PASSES, since))
 		return;
 	write_down(d, service, rs, failing);
 	line = xfmt("backend %s %s its health checks", rs_format(rs, text), failing ? "fails" : "passes");

@@ -196,7 +196,8 @@ static void one_failed_check_is_a_warning(void **state)
 	struct check check = check_of("tcp");
 	struct view_rs row = { .key = server.at };
 	struct view_vs vs = { .service = "default/web", .rs = &row, .n_rs = 1 };
-	struct view view = { .arena = arena_new(), .vss = &vs, .n_vss = 1 };
+	struct trace trace = { .service = "default/web", .remote = &row.key, .n_remote = 1 };
+	struct view view = { .arena = arena_new(), .vss = &vs, .n_vss = 1, .traces = &trace, .n_traces = 1 };
 	struct bench b;
 
 	(void)state;
@@ -210,6 +211,8 @@ static void one_failed_check_is_a_warning(void **state)
 	checker_view(b.checker, &view);
 	assert_non_null(view.warning);
 	assert_non_null(strstr(view.warning, "failed its last health check"));
+	assert_int_equal(trace.n_steps, 1);
+	assert_string_equal(trace.steps[0].at, "warning");
 	arena_free(view.arena);
 	end(&b);
 }
