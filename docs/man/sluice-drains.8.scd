@@ -42,7 +42,7 @@ in brackets:
 	they were idle for 15 minutes.
 
 *back in service* (undrained)
-	It is wanted again, or passes its health checks again. Only *-o wide* shows these.
+	It is wanted again, or passes its health checks again. Only *-o wide* shows the latter; JSON marks it with _byChecks_.
 
 *limit reached* (limit)
 	Its drain limit was reached.

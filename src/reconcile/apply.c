@@ -126,12 +126,15 @@ static void describe(const struct reconcile *r, const struct op *op, struct text
 }
 
 /* vs may be NULL. NULL: the operation needs no reason. */
-static const char *why_text(const struct seen_vs *vs, const struct op *op, const struct ack *s)
+static const char *why_text(const struct reconcile *r, const struct seen_vs *vs, const struct op *op, const struct ack *s)
 {
 	size_t in_service = 0;
 
 	if (op->kind == OP_RS_DEL && s->drain_ended)
 		return drain_outcome_text(s->outcome);
+	if (vs && s->drain_ended && s->by_checks)
+		return verdicts_check(&r->overrides.verdicts, vs->service, &op->rs) == VERDICT_FAILS ?
+			"it still fails, but no other backend can take over" : "it no longer fails its health checks";
 	if (!vs || op->kind != OP_UNFILTER || op->element.kind != ELEMENT_SECOND_TRY)
 		return op_why_text(op);
 	for (size_t i = 0; i < vs->n_rs; i++)
@@ -140,10 +143,9 @@ static const char *why_text(const struct seen_vs *vs, const struct op *op, const
 }
 
 /* line: from describe(). The fields are for programs, the sentence in brackets for people. */
-static void log_done(const struct seen_vs *vs, const struct op *op, const struct ack *s, uint32_t notified, struct text *line,
+static void log_done(const struct op *op, const struct ack *s, const char *why, uint32_t notified, struct text *line,
 		     struct mono now)
 {
-	const char *why = why_text(vs, op, s);
 	char took[SPAN_TEXT];
 
 	if (s->drain_ended)
@@ -252,7 +254,7 @@ static void take_result(struct reconcile *r, const struct op *op, struct op_resu
 		log_info("%s: already done", text_str(&text));
 	} else if (s.done) {
 		if (!many || (op->kind == OP_RS_DEL && s.active + s.inactive))
-			log_done(vs, op, &s, notified, &text, now);
+			log_done(op, &s, why_text(r, vs, op, &s), notified, &text, now);
 	} else {
 		end = OP_FAILED;
 		if (!s.foreign)
@@ -265,7 +267,7 @@ static void take_result(struct reconcile *r, const struct op *op, struct op_resu
 	r->counters.ops[op->kind][end]++;
 	r->pass.done += end == OP_DONE;
 	if (s.drain_ended && vs)
-		pass_ended_drain(r, vs, &op->rs, s.outcome, s.since, op->kind == OP_RS_DEL ? s.active + s.inactive : 0, notified);
+		pass_ended_drain(r, vs, &op->rs, &s, op->kind == OP_RS_DEL ? s.active + s.inactive : 0, notified);
 	if (s.done && pass_is_change(r))
 		record(r, deleted_of ? deleted_of : vs ? vs->service : NULL, op, &s, notified);
 	forget_done(r, op, &s);

@@ -36,18 +36,19 @@ bool pass_is_change(const struct reconcile *r)
 	return mono_set(r->counters.done_at) || (r->journal && journal_existed(r->journal));
 }
 
-void pass_ended_drain(struct reconcile *r, const struct seen_vs *vs, const struct rs_key *rs, enum drain_outcome outcome,
-	       struct mono since, uint32_t cut, uint32_t notified)
+void pass_ended_drain(struct reconcile *r, const struct seen_vs *vs, const struct rs_key *rs, const struct ack *end,
+		      uint32_t cut, uint32_t notified)
 {
 	struct past_drain *p = &r->ended.list[r->ended.n++ % PAST_DRAINS];
 	struct mono now = pass_now(r);
+	const int64_t took_ms = now.ms - end->since.ms;
 
-	r->ended.outcomes[outcome]++;
+	r->ended.outcomes[end->outcome]++;
 	drain_samples_end(&r->ended.samples, &vs->key, rs);
 	r->counters.cut += cut;
-	histogram_add(&r->counters.drains[outcome], scale_drain(), (double)(now.ms - since.ms) / 1000);
+	histogram_add(&r->counters.drains[end->outcome], scale_drain(), (double)took_ms / 1000);
 	free(p->service);
-	*p = (struct past_drain){ vs->key, *rs, xstrdup(vs->service), outcome, now, now.ms - since.ms, cut, notified };
+	*p = (struct past_drain){ vs->key, *rs, xstrdup(vs->service), end->outcome, now, took_ms, cut, notified, end->by_checks };
 }
 
 void reconcile_drift(struct reconcile *r, unsigned areas)

@@ -34,6 +34,7 @@ struct past_drain {
 	struct mono ended;
 	int64_t took_ms;
 	uint32_t cut, notified;
+	bool by_checks;
 };
 
 /* What the sources listed first, after the start (reconcile.c). Until they have listed everything, nothing is written. */
@@ -161,8 +162,8 @@ bool pass_in_doubt(const struct reconcile *r); /* are removals held back, becaus
 bool pass_is_change(const struct reconcile *r); /* for the history: is an operation that is done now a change? */
 const char *pass_unread_text(const char *service, const struct compiled *compiled); /* says that part of this Service ("namespace/name") cannot be read */
 int64_t pass_drain_period(const struct reconcile *r); /* between two checks of one drain */
-void pass_ended_drain(struct reconcile *r, const struct seen_vs *vs, const struct rs_key *rs, enum drain_outcome outcome,
-	       struct mono since, uint32_t cut, uint32_t notified);
+void pass_ended_drain(struct reconcile *r, const struct seen_vs *vs, const struct rs_key *rs, const struct ack *end,
+		      uint32_t cut, uint32_t notified);
 
 /* query/view.c */
 enum vs_state pass_vs_state(const struct reconcile *r, const struct seen_vs *vs, const struct wanted_vs *w); /* w: NULL if it is not wanted */

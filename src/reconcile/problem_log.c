@@ -4,16 +4,10 @@
 #include "base/log.h"
 #include "base/text.h"
 
-/* Without it, the end of a problem reads as a recovery. */
-static const char *sequel_of(const struct problem *p)
-{
-	return p->replaced ? " (another problem remains)" : "";
-}
-
-/* The end of the last problem with some backends is always written, because earlier ends have referred to it. */
+/* The end of the last problem with some backends is always written, because it also stands for those that it has replaced. */
 static bool is_recovery(const struct problem *p, bool begins)
 {
-	return !begins && p->cause && !p->replaced;
+	return !begins && p->cause;
 }
 
 static void log_problem(const struct reconcile *r, const struct problem *p, bool begins, struct mono now)
@@ -30,14 +24,14 @@ static void log_problem(const struct reconcile *r, const struct problem *p, bool
 	if (begins)
 		log_line(usual ? LOG_INFO : LOG_WARN, "%s%s%s", line, advises ? "; to fix it: " : "", advises ? p->advice : "");
 	else
-		log_info("problem over after %s: %s%s", span_format(now.ms - p->since.ms, span), line, sequel_of(p));
+		log_info("problem over after %s: %s", span_format(now.ms - p->since.ms, span), line);
 }
 
 static void record_problem(struct reconcile *r, const struct problem *p, bool begins, struct mono now)
 {
 	const bool of_service = service_valid(p->object), named = !of_service && !problem_is(p->kind, TRAIT_BARE);
-	CLEANUP(free_p) char *text = xfmt("%s: %s%s%s%s", begins ? "problem" : "problem over",
-					  named ? p->object : "", named ? ": " : "", p->text, sequel_of(p));
+	CLEANUP(free_p) char *text = xfmt("%s: %s%s%s", begins ? "problem" : "problem over",
+					  named ? p->object : "", named ? ": " : "", p->text);
 	const bool from_start = !mono_set(r->open.started_at) || p->since.ms <= r->open.started_at.ms;
 
 	if (problem_info(p->kind)->severity != SEVERITY_ERROR || (problem_is(p->kind, TRAIT_NOTED) && !is_recovery(p, begins)))
@@ -52,6 +46,8 @@ void problem_log(void *ctx, const struct problem *problem, bool begins, struct m
 	/* `plan` lists its problems at the end, but only if it can read the kernel. */
 	if (((struct reconcile *)ctx)->dry && problem->kind != PROBLEM_KERNEL_UNREADABLE &&
 	    problem->kind != PROBLEM_KERNEL_BLOCKS && problem->kind != PROBLEM_KERNEL_REFUSES)
+		return;
+	if (problem->replaced) /* its end would read as a recovery */
 		return;
 	log_problem(ctx, problem, begins, now);
 	record_problem(ctx, problem, begins, now);

@@ -48,7 +48,8 @@ static void lost(void *ctx, const struct seen_vs *vs, const struct seen_rs *rs)
 	char vs_text[VS_TEXT], rs_text[RS_TEXT];
 
 	log_warn("drain outcome=lost vs=%s rs=%s: deleted by another process", vs_format(&vs->key, vs_text), rs_format(&rs->key, rs_text));
-	pass_ended_drain(r, vs, &rs->key, OUTCOME_LOST, rs->drain->since, rs->active + rs->inactive, 0);
+	pass_ended_drain(r, vs, &rs->key, &(struct ack){ .outcome = OUTCOME_LOST, .since = rs->drain->since },
+			 rs->active + rs->inactive, 0);
 	forget_drain(r, vs, rs);
 }
 

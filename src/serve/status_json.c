@@ -182,11 +182,12 @@ static json_t *view_outcome(const struct view_outcome *outcome)
 {
 	char vs[VS_TEXT], rs[RS_TEXT];
 
-	return json_pack("{s:s, s:s, s:o, s:o, s:o, s:o, s:I, s:I}", "virtualServer", vs_format(&outcome->vs, vs), "realServer",
+	return json_pack("{s:s, s:s, s:o, s:o, s:o, s:o, s:I, s:I, s:o*}",
+			 "virtualServer", vs_format(&outcome->vs, vs), "realServer",
 			 rs_format(&outcome->rs, rs), "service", status_word(outcome->service), "outcome",
 			 status_word(outcome->outcome), "endedSecondsAgo", status_seconds(outcome->ago_ms), "tookSeconds",
 			 status_seconds(outcome->took_ms), "connectionsCut", (json_int_t)outcome->cut,
-			 "clientsNotified", (json_int_t)outcome->notified);
+			 "clientsNotified", (json_int_t)outcome->notified, "byChecks", outcome->by_checks ? json_true() : NULL);
 }
 
 static json_t *view_operator_drain(const struct view_operator_drain *by_operator)

@@ -127,9 +127,9 @@ static struct view *busy(void)
 	view->waits = arena_alloc(view->arena, sizeof(*view->waits));
 	view->waits[view->n_waits++] = (struct view_wait){ { .ip = rs("192.0.2.12:1").ip }, "quiet", "192.0.2.12 is quiet on 2 of 3 nodes; not yet on n3", 1, 2500 };
 	view->outcomes[view->n_outcomes++] = (struct view_outcome){
-		vs("203.0.113.10:80/tcp"), rs("192.0.2.13:8080"), "default/web", "empty", 4000, 131250, 0, 0 };
+		vs("203.0.113.10:80/tcp"), rs("192.0.2.13:8080"), "default/web", "empty", 4000, 131250, 0, 0, false };
 	view->outcomes[view->n_outcomes++] = (struct view_outcome){
-		vs("10.96.0.78:443/tcp"), rs("10.1.0.9:8443"), "", "limit", 7200000, 60000, 4, 3 };
+		vs("10.96.0.78:443/tcp"), rs("10.1.0.9:8443"), "", "limit", 7200000, 60000, 4, 3, false };
 	view->problems[view->n_problems++] =
 		(struct view_problem){ .object = "default/copy", .kind = PROBLEM_CONFLICT, .text = "203.0.113.10:80/tcp belongs to default/web, which is older" };
 	view->records = arena_alloc(view->arena, 5 * sizeof(*view->records));

@@ -15,12 +15,13 @@ run 15s
 expect row 10.1.0.6:8080 failing; row 10.1.0.6:8080 gets connections again; first-line 1 of 2 backends fails
 check 10.1.0.6:8080 of web fails
 run 3m
-expect row 10.1.0.6:8080 failing 3m1; log 1 times over after; log another problem remains; log 0 times without proof
+expect row 10.1.0.6:8080 failing 3m1; log 0 times over after; log 0 times without proof
 expect log 0 times verdict=drained; log fewer than two backends are in service
 connect held 10.96.0.10:80/tcp
 operator drain 10.1.0.5 force
 pass
 expect first-line all backends of 10.96.0.10:80/tcp that are not drained fail; advice sluice undrain 10.1.0.5
+expect log it still fails
 mute 10.1.0.6:8080
 connect lost 10.96.0.10:80/tcp
 run 7s
@@ -29,7 +30,7 @@ reset lost
 reset held
 operator undrain 10.1.0.5
 pass
-expect log 2 times over after; log 2 times another problem remains
+expect log 0 times over after; log its drain has ended
 # An operator drain has its own age.
 run 20s
 operator drain 10.1.0.6
@@ -41,4 +42,4 @@ pass
 probes accepted all
 check 10.1.0.6:8080 of web passes
 pass
-expect first-line no problem is known; log 1 times over after; log 0 times remains
+expect first-line no problem is known; log 1 times over after; log it no longer fails its health checks

@@ -337,10 +337,11 @@ static void draw_failing(const json_t *answer, const char *service, const struct
 	put_table(&failing, "\nfailing backends:\n", failing_spare, options, ret);
 }
 
-/* Most of these are backends that have passed their health checks again, which were never listed as draining. */
-static bool is_undone(const json_t *outcome)
+/* Such a backend was listed as failing, not as draining. */
+static bool is_recovery(const json_t *outcome)
 {
-	return strcmp(member_text(outcome, "outcome"), drain_outcome_word(OUTCOME_UNDRAINED)) == 0;
+	return json_is_true(json_object_get(outcome, "byChecks")) &&
+	       strcmp(member_text(outcome, "outcome"), drain_outcome_word(OUTCOME_UNDRAINED)) == 0;
 }
 
 static void draw_ended(const json_t *answer, const char *service, const struct screen_options *options, struct text *ret)
@@ -350,7 +351,7 @@ static void draw_ended(const json_t *answer, const char *service, const struct s
 	size_t i, n = 0;
 
 	json_array_foreach(json_object_get(answer, "outcomes"), i, item)
-		if (is_of_service(item, service) && (screen_wide(options) || !is_undone(item)) && n++ < ENDED_SHOWN)
+		if (is_of_service(item, service) && (screen_wide(options) || !is_recovery(item)) && n++ < ENDED_SHOWN)
 			add_ended(&ended, item);
 	put_table(&ended, "\ndrains that ended recently:\n", ended_spare, options, ret);
 	if (n > ENDED_SHOWN)

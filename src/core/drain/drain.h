@@ -50,6 +50,7 @@ struct drain {
 	struct mono counted_at;  /* when the last count began; MONO_NEVER: not counted yet */
 	struct mono zero_since;  /* when the first of an unbroken row of zero counts began; MONO_NEVER: the last count was not zero */
 	bool wanted;             /* out of service but still wanted: once empty, it stays at weight 0 */
+	bool by_checks;          /* only failing health checks keep it out of service */
 	bool operator_limited;       /* the operator set a limit: operator_until counts, not limit_at */
 	struct mono operator_until;
 	struct mono limit_at;    /* its limit by flag or annotation, fixed when it began; MONO_NEVER: none */

@@ -26,6 +26,7 @@ static void end_drain(struct observed *o, struct seen_vs *vs, struct seen_rs *rs
 {
 	ret->drain_ended = rs->drain->on;
 	ret->outcome = outcome;
+	ret->by_checks = rs->drain->by_checks;
 	ret->since = rs->drain->since;
 	seen_drain_end(o, vs, rs);
 }

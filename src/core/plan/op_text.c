@@ -58,7 +58,7 @@ const char *op_why_text(const struct op *op)
 		[CAUSE_STANDBY] = "it is a backup, and another backend serves",
 		[CAUSE_PASSIVE] = "this node is the standby director",
 		[CAUSE_SLOW_START] = "its weight still rises",
-		[CAUSE_UNDRAINED] = "it was out of service for failed health checks, or for a drain",
+		[CAUSE_UNDRAINED] = "its drain has ended",
 		[CAUSE_NOT_DRAINED] = "its protocol does not drain",
 		[CAUSE_NOT_SERVING] = "it no longer serves",
 		[CAUSE_SUPERSEDED] = "another pod has its address",

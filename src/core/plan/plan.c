@@ -73,6 +73,7 @@ static void plan_drain(struct planner *p, struct seen_vs *vs, struct seen_rs *rs
 	if (!rs->drain->on)
 		seen_drain_begin(p->observed, vs, rs, p->now, p->now); /* it was found with weight 0 */
 	rs->drain->wanted = weight.why != WEIGHT_LEAVING && weight.why != WEIGHT_STANDBY;
+	rs->drain->by_checks = weight.why == WEIGHT_FAILING;
 	rs->drain->operator_limited = by_operator && by_operator->limited;
 	rs->drain->operator_until = by_operator ? by_operator->until : MONO_NEVER;
 	rs->drain->deadline = mono_min(mono_min(drain_limit(rs->drain), vs->gone_until), drain_dead_at(rs->drain)); /* I9 */

@@ -108,6 +108,7 @@ struct view_outcome {
 	int64_t ago_ms, took_ms;
 	uint32_t cut; /* connections that were cut */
 	uint32_t notified; /* clients that were told so */
+	bool by_checks;    /* as in struct drain */
 };
 struct view_operator_drain {
 	struct rs_key at;      /* port 0: all ports */

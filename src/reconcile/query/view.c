@@ -220,7 +220,7 @@ static void add_outcomes(const struct reconcile *r, struct view *view, const str
 			continue;
 		view->outcomes[view->n_outcomes++] = (struct view_outcome){
 			p->vs, p->rs, keep(view, p->service), drain_outcome_word(p->outcome), now.ms - p->ended.ms, p->took_ms, p->cut,
-			p->notified,
+			p->notified, p->by_checks,
 		};
 	}
 }

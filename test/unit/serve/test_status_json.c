@@ -28,7 +28,7 @@ static struct view full(void)
 					 59650, 250, -1, NULL, "settle",
 					 false, false, { 0 }, NULL, 0, NULL, 0, NULL };
 	outcomes[0] = (struct view_outcome){ vs_of("10.96.0.10:80/tcp"), rs_of("10.1.0.7:8080"), "default/web", "limit",
-					     4000, 131250, 7, 6 };
+					     4000, 131250, 7, 6, false };
 	problems[0] = (struct view_problem){ .object = "default/copy", .kind = PROBLEM_CONFLICT, .text = "10.96.0.10:80/tcp belongs to default/web" };
 	addresses[0] = (struct view_address){ ip_of("10.96.0.10"), true, true, -1 };
 	addresses[1] = (struct view_address){ ip_of("fd00::10"), true, false, 4500 };
