@@ -379,7 +379,7 @@ static bool only_fails(const struct reconcile *r, const struct seen_vs *vs, cons
 }
 
 /* If -v is 5 or more, logs each check. Otherwise, logs once when an operator-drained backend has become empty. */
-static void tell_check(const struct reconcile *r, const struct seen_vs *vs, const struct seen_rs *rs)
+static void tell_check(struct reconcile *r, const struct seen_vs *vs, const struct seen_rs *rs)
 {
 	char vs_text[VS_TEXT], rs_text[RS_TEXT], age[SPAN_TEXT];
 	struct mono now = pass_now(r);
@@ -392,6 +392,11 @@ static void tell_check(const struct reconcile *r, const struct seen_vs *vs, cons
 		 vs_format(&vs->key, vs_text), rs_format(&rs->key, rs_text), rs->active, rs->inactive,
 		 span_format(now.ms - rs->drain->since.ms, age),
 		 verdict == DRAIN_DRAINED ? " (backend has no connection left)" : "");
+	if (verdict == DRAIN_DRAINED && vs->service) {
+		CLEANUP(free_p) char *line = xfmt("%s: backend %s has no connection left", vs_text, rs_text);
+
+		history_note(&r->history, vs->service, line, now);
+	}
 }
 
 static void tell_growth(const struct seen_vs *vs, const struct seen_rs *rs)

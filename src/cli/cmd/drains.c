@@ -237,11 +237,13 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 	const json_t *item;
 	size_t i, n_busy = 0, n_long = 0, n_silent = 0, n_unknown = 0, n_inactive = 0;
 	struct text unknown = { 0 };
+	bool changed = false;
 
 	json_array_foreach(json_object_get(answer, "drains"), i, item) {
 		if (!is_listed(item, service))
 			continue;
 		add_drain(&now, item);
+		changed = changed || !json_equal(json_object_get(item, "start"), json_object_get(item, "now"));
 		n_busy += !is_empty(item);
 		n_inactive += has_only_inactive(item);
 		n_long += kept_long(item);
@@ -255,8 +257,10 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 	put_table(&now, "", now_spare, options, ret);
 	if (n_busy && !options->no_headers)
 		text_add(ret, "\nACTIVE connections are open%s. INACTIVE ones have closed, or are UDP. A drain waits for both, "
-			      "and cuts them only at its LIMIT. Counts in brackets are from its start.\n",
+			      "and cuts them only at its LIMIT.\n",
 			 options->holders ? "" : " (--holders lists their clients)");
+	if (changed && !options->no_headers)
+		text_add(ret, "%s\"was\" gives the count when the drain began.\n", n_busy ? "" : "\n");
 	if (n_inactive && !options->no_headers)
 		text_add(ret, "\n%zu %s only for closed connections, which the kernel counts for up to two minutes.\n",
 			 n_inactive, n_inactive == 1 ? "drain waits" : "drains wait");
