@@ -46,7 +46,7 @@ The steps are those of a packet:
 
 Then come the end of the way, its reason, and what to do. *served*: the connection goes to a backend. *refused*: the client gets an
 error at once. *dropped*: this node ignores it, or a firewall or setting of the node stops it or its reply. *fails* (in JSON: unanswered): it gets through, but no backend
-accepts it. *unserved*: the address belongs to no Service, so sluice does nothing. For the address of a backend,
+accepts it. *unserved*: sluice does nothing with it; if no Service has the address, only JSON has this word. For the address of a backend,
 the command names one of its Services, and shows its state there.
 
 Below are the problems of *sluice-status*(8) that may concern it, such as an API server that is away. Then come rules of other programs that redirect or drop connections to this address, and the problems that *sluice-doctor*(8) finds on

@@ -372,12 +372,6 @@ bool read_stale(struct reconcile *r)
 	return n > 0;
 }
 
-static bool only_fails(const struct reconcile *r, const struct seen_vs *vs, const struct seen_rs *rs)
-{
-	return verdicts_check(&r->overrides.verdicts, vs->service, &rs->key) == VERDICT_FAILS &&
-	       !operator_drains_find(&r->overrides.drains, vs->service, &rs->key);
-}
-
 /* If -v is 5 or more, logs each check. Otherwise, logs once when an operator-drained backend has become empty. */
 static void tell_check(struct reconcile *r, const struct seen_vs *vs, const struct seen_rs *rs)
 {
@@ -386,7 +380,7 @@ static void tell_check(struct reconcile *r, const struct seen_vs *vs, const stru
 	enum drain_verdict verdict = drain_judge(rs->drain, rs->active, rs->inactive, now);
 	enum log_level level = verdict == DRAIN_DRAINED ? LOG_INFO : LOG_DEBUG;
 
-	if (verdict == DRAIN_DRAINED ? rs->drain->verdict == DRAIN_DRAINED || only_fails(r, vs, rs) : !r->options.verbose)
+	if (verdict == DRAIN_DRAINED ? rs->drain->verdict == DRAIN_DRAINED || rs->drain->by_checks : !r->options.verbose)
 		return;
 	log_line(level, "drain verdict=%s vs=%s rs=%s active=%u inactive=%u for=%s%s", drain_verdict_word(verdict),
 		 vs_format(&vs->key, vs_text), rs_format(&rs->key, rs_text), rs->active, rs->inactive,

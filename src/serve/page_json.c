@@ -83,9 +83,11 @@ static json_t *ended_json(const struct view *view, int64_t now_ms)
 	for (size_t i = 0; i < view->n_outcomes && i < OUTCOMES_SHOWN; i++) {
 		const struct view_outcome *o = &view->outcomes[i];
 
-		(void)json_array_append_new(list, json_pack("{s:s, s:s, s:o, s:o, s:o, s:I, s:o}", "vs", vs_format(&o->vs, vs), "rs", rs_format(&o->rs, rs),
-							    "service", status_word(o->service), "outcome", status_word(o->outcome), "at",
-							    moment(now_ms - o->ago_ms), "took", (json_int_t)o->took_ms, "cut", number(o->cut)));
+		(void)json_array_append_new(list, json_pack(
+			"{s:s, s:s, s:o, s:o, s:o, s:o, s:I, s:o}", "vs", vs_format(&o->vs, vs), "rs", rs_format(&o->rs, rs),
+			"service", status_word(o->service), "outcome", status_word(o->outcome),
+			"text", status_word(drain_outcome_text_of(o->outcome)), "at", moment(now_ms - o->ago_ms),
+			"took", (json_int_t)o->took_ms, "cut", number(o->cut)));
 	}
 	return list;
 }

@@ -197,14 +197,6 @@ static bool doubt_matters(const json_t *drain)
 	return *member_text(drain, "livenessUnknown") && (!json_is_true(json_object_get(drain, "byHand")) || kept_long(drain));
 }
 
-static const char *outcome_text(const char *word)
-{
-	for (enum drain_outcome outcome = 0; outcome < OUTCOMES; outcome++)
-		if (strcmp(word, drain_outcome_word(outcome)) == 0)
-			return drain_outcome_text(outcome);
-	return word;
-}
-
 static void add_ended(struct table *table, const json_t *outcome)
 {
 	char ago[SPAN_TEXT], took[SPAN_TEXT];
@@ -215,7 +207,7 @@ static void add_ended(struct table *table, const json_t *outcome)
 	table_row(table, (const char *[]){ name_of(outcome), member_text(outcome, "virtualServer"),
 					   member_text(outcome, "realServer"), ended,
 					   seconds_format(json_object_get(outcome, "tookSeconds"), took),
-					   cut, outcome_text(member_text(outcome, "outcome")), notified });
+					   cut, drain_outcome_text_of(member_text(outcome, "outcome")), notified });
 }
 
 /* Adds the table under a title, unless it is empty, and frees it. */

@@ -1,6 +1,8 @@
 /* The heart of sluice: when may a server of weight 0 be deleted? */
 #include "core/drain/drain.h"
 
+#include <string.h>
+
 #include "core/model/policy.h"
 
 const char *drain_verdict_word(enum drain_verdict verdict)
@@ -23,6 +25,14 @@ const char *drain_outcome_text(enum drain_outcome outcome)
 	};
 
 	return texts[outcome];
+}
+
+const char *drain_outcome_text_of(const char *word)
+{
+	for (enum drain_outcome outcome = 0; outcome < OUTCOMES; outcome++)
+		if (strcmp(word, drain_outcome_word(outcome)) == 0)
+			return drain_outcome_text(outcome);
+	return word;
 }
 
 const char *drain_outcome_word(enum drain_outcome outcome)

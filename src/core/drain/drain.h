@@ -35,6 +35,7 @@ const char *drain_verdict_word(enum drain_verdict verdict);
 enum drain_outcome { DRAIN_OUTCOMES(AS_ID) OUTCOMES };
 const char *drain_outcome_word(enum drain_outcome outcome);
 const char *drain_outcome_text(enum drain_outcome outcome); /* for people */
+const char *drain_outcome_text_of(const char *word);        /* the same; an unknown word is returned as it is */
 
 /* The state of one drain. Part of struct seen_rs (core/plan/observed.h). */
 struct drain {

@@ -29,7 +29,7 @@ enum op_kind {
 #undef X
 };
 
-/* Why an operation is sent. The words are part of log lines and of the history. */
+/* Why an operation is sent. The words are part of log lines. */
 #define OP_CAUSES(X)                                                                              \
 	X(CAUSE_NONE, NULL)                                                                       \
 	X(CAUSE_OPERATOR, "by-hand")          /* an operator drained it */                        \

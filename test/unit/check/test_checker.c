@@ -552,7 +552,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_first_answer_decides_if_asked_for),
-		cmocka_unit_test(a_listener_that_closes_and_opens), cmocka_unit_test(a_way_has_the_last_answers), cmocka_unit_test(one_failed_check_is_a_warning),
+		cmocka_unit_test(a_listener_that_closes_and_opens), cmocka_unit_test(a_way_has_the_last_answers),
+		cmocka_unit_test(one_failed_check_is_a_warning),
 		cmocka_unit_test(statuses_of_http), cmocka_unit_test(silence_is_a_failure),
 		cmocka_unit_test(a_check_that_cannot_run_fails_nobody), cmocka_unit_test(an_answer_in_parts), cmocka_unit_test(a_backend_that_resets),
 		cmocka_unit_test(what_is_not_listed_is_not_checked),
