@@ -133,6 +133,7 @@ static void another_pod(int family)
 {
 	struct scene *s = scene_quiet();
 	bool v6 = family == AF_INET6;
+	const char *serve = v6 ? " serve vs=[2001:db8:2::10]:80/tcp" : " serve vs=203.0.113.10:80/tcp";
 	struct watch *watch;
 	struct conn old, neighbour, new;
 	struct target admin = target_vip(family, 10, 81);
@@ -161,6 +162,8 @@ static void another_pod(int family)
 	manifest_pods(s->w, "web", family, WEB_PORTS, 7, "z");
 	await(CHANGE_MS, watch_gone_at(watch, back_us) > 0, "the old pod was not deleted");
 	await(CHANGE_MS, watch_weight_at(watch, 1, back_us) > 0, "the new pod was not added");
+	/* All pods were replaced, so the port was closed. It opens only after the first one is added. */
+	await(CHANGE_MS, log_count(s->w, serve) == 2, "the Service is not served again");
 	packets = packets_at_backend(s->w, family, local_port(&old));
 	is_reset(&old, "the old pod's connection");
 	need(packets_at_backend(s->w, family, local_port(&old)) == packets, "the new pod got a packet of the old pod's connection");
