@@ -360,7 +360,9 @@ static void an_address_can_be_left_to_another_program(void)
 	world_must(w, NODE, "ipvsadm -D -t 203.0.113.10:80");
 	await(CHANGE_MS + 30000, world_run(w, NODE, "ip -o address | grep -q -F 203.0.113.10/") != 0, "kube-proxy's address is not removed");
 	need(!strstr(table_text(w), " 203.0.113.10:") && strstr(table_text(w), " [2001:db8:2::10]:"), "the table is:\n%s", table_text(w));
-	need(world_run(w, NODE, "ip -o address | grep -q -F 203.0.113.10/; test $? = 1 && ! nft list table inet sluice | grep -q -F 203.0.113.10") == 0, "sluice bound the address or wrote a rule for it");
+	await(CHANGE_MS, log_count(w, " unguard address=203.0.113.10 "), "the address is still guarded");
+	need(world_run(w, NODE, "{ ip -o address; nft list table inet sluice; } | grep -q -F 203.0.113.10") == 1,
+	     "sluice bound the address or wrote a rule for it");
 	(void)server_start(w, NODE, 80, 0);
 	world_must(w, NODE, "ip link add nodelocaldns type dummy && ip address add 203.0.113.10/32 dev nodelocaldns");
 	await(CHANGE_MS, conn_open(w, CLIENT, &web, 0, 1000, &c) == 0, "the program on the node does not get the connection");

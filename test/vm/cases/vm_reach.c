@@ -28,13 +28,21 @@ static const struct {
 	{ 13, { "refused", "refused", "refused", "refused", "refused" }, { "refused", "refused", "refused", "refused", "refused" } },
 };
 
+/* By a backend: a refusal and the node's own server do not count. */
+static bool is_served(const struct scene *s, const struct asked *a)
+{
+	const char who = reach_ask(s->w, a);
+
+	return who >= '1' && who <= '3';
+}
+
 static void everybody_of(struct scene *s, int v6, bool udp)
 {
 	struct asked first = reach_question(OUTSIDE, 10, CLUSTER_IP, v6, udp);
 	unsigned wrong = 0, right = 0;
 	char got[128];
 
-	await(START_MS, reach_ask(s->w, &first) >= '1', "nothing is served");
+	await(START_MS, is_served(s, &first), "nothing is served");
 	await(CHANGE_MS, log_count(s->w, " serve ") >= 20, "not all is served");
 	for (size_t i = 0; i < ARRAY_SIZE(wanted); i++)
 		for (int kind = 0; kind < KINDS; kind++)
@@ -392,17 +400,17 @@ static void an_address_moves_to_another_device(void)
 
 	(void)server;
 	host.port = HOST_PORT;
-	await(START_MS, reach_ask(s->w, &web) >= '1', "nothing is served");
+	await(START_MS, is_served(s, &web), "nothing is served");
 	need(on_device(s, "kube-ipvs0", "203.0.113.30"), "the address is not bound");
 	need(reach_ask(s->w, &host) == 'R', "a port of the node is open through a service address");
 	world_must(s->w, NODE, "ip addr add 203.0.113.30/32 dev c0");
 	await(CHANGE_MS, !on_device(s, "kube-ipvs0", "203.0.113.30"), "the address is still bound on sluice's device");
 	await(CHANGE_MS, reach_ask(s->w, &host) == 'N', "the node's own port is refused at the node's own address");
-	need(reach_ask(s->w, &web) >= '1', "the Service is not served there any more");
+	need(is_served(s, &web), "the Service is not served there any more");
 	world_must(s->w, NODE, "ip addr del 203.0.113.30/32 dev c0");
 	await(CHANGE_MS, on_device(s, "kube-ipvs0", "203.0.113.30"), "the address is not bound again");
 	await(CHANGE_MS, reach_ask(s->w, &host) == 'R', "a port of the node is open through a service address");
-	await(CHANGE_MS, reach_ask(s->w, &web) >= '1', "the Service is not served again");
+	await(CHANGE_MS, is_served(s, &web), "the Service is not served again");
 }
 
 /* A node port is served on an address that the node gets later, and not on one that it lost. */
@@ -411,14 +419,14 @@ static void node_ports_follow_the_node(void)
 	struct scene *s = reach_begin(PODS);
 	struct asked a = reach_question(OUTSIDE, 10, NODE_PORT, 0, false);
 
-	await(START_MS, reach_ask(s->w, &a) >= '1', "nothing is served");
+	await(START_MS, is_served(s, &a), "nothing is served");
 	a.to = world_ip("198.51.100.7");
 	world_must(s->w, NODE, "ip addr add 198.51.100.7/24 dev c0");
-	await(CHANGE_MS, reach_ask(s->w, &a) >= '1', "the new address has no node port");
+	await(CHANGE_MS, is_served(s, &a), "the new address has no node port");
 	world_must(s->w, NODE, "ip addr del 198.51.100.7/24 dev c0");
 	await(FORGET_MS + CHANGE_MS, world_run(s->w, NODE, "grep -q 'C6336407' /proc/net/ip_vs") != 0, "the removed address still has virtual servers");
 	a.to = world_ip("198.51.100.1");
-	need(reach_ask(s->w, &a) >= '1', "the old address has lost its node port");
+	need(is_served(s, &a), "the old address has lost its node port");
 }
 
 /* Only IPv4 pods are recognized, by their ranges. For IPv6 no client is known to be outside the
@@ -429,7 +437,7 @@ static void pods_without_a_range_keep_their_address(void)
 	struct asked pod = reach_question(POD, 10, CLUSTER_IP, 1, false), node = reach_question(THE_NODE, 10, CLUSTER_IP, 1, false);
 	char got[128];
 
-	await(START_MS, reach_ask(s->w, &pod) >= '1', "nothing is served");
+	await(START_MS, is_served(s, &pod), "nothing is served");
 	need(strcmp(reach_answers(s, &pod, got), "1 as itself, 3 as itself") == 0, "a pod: %s", got);
 	need(strcmp(reach_answers(s, &node, got), "1 as node, 3 as node") == 0, "the node: %s", got);
 	pod = reach_question(OUTSIDE, 10, CLUSTER_IP, 0, false);

@@ -33,12 +33,13 @@ extern void (*check_explain)(void);
 	} while (0)
 
 /* Fails with the message if the condition does not hold within the limit. It may notice 0.2 s late:
- * to measure a time, use a watch (table.h) or the log. */
+ * to measure a time, use a watch (table.h) or the log. Only a look that began after the limit fails: an
+ * earlier one may have spent the rest of the time waiting for a lost packet. */
 #define await(limit_ms, condition, ...)                                                               \
 	do {                                                                                          \
 		const int64_t began_ = now_us(), await_end_ = began_ + (int64_t)(limit_ms) * 1000;    \
 		for (int64_t asked_ = began_; !(condition); asked_ = now_us()) {                      \
-			if (now_us() > await_end_)                                                    \
+			if (asked_ > await_end_)                                                      \
 				check_fail(__VA_ARGS__);                                              \
 			pause_between(began_, asked_);                                                \
 		}                                                                                     \

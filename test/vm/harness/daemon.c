@@ -251,7 +251,7 @@ void await_table(const struct world *w, int limit_ms, const char *text)
 
 		if (strcmp(now, text) == 0)
 			return;
-		need(now_us() < end_us, "the table is wrong after %d ms; expected:\n%s", limit_ms, text);
+		need(asked_us < end_us, "the table is wrong after %d ms; expected:\n%s", limit_ms, text);
 		pause_between(began_us, asked_us);
 	}
 }
