@@ -14,6 +14,9 @@ Takes a backend out of service on this node until *sluice-undrain*(8), whatever 
 connections go to other backends, open ones continue. Unlike other drained backends, it is not deleted when it is empty. It stays at
 weight 0, so that one change puts it back into service.
 
+The command returns when the kernel gives the backend no new connections. If that takes more than 5 seconds, it says so; the drain
+stays, and the exit status is 0.
+
 _ADDR_ without a port means all ports of that address. Write an IPv6 address with a port as [fd00::5]:8080.
 
 An operator drain survives restarts of sluice, but not of the node. It applies to Services that are created later, and to another pod
@@ -53,7 +56,7 @@ datagrams go to another backend.
 
 # EXIT STATUS
 
-*0*  the drain has begun; with *--wait*: the backend is drained++
+*0*  the drain is stored; with *--wait*: the backend is drained++
 *1*  refused, or sluice does not run; with *--wait* also: *sluice undrain* ended the drain++
 *2*  wrong usage++
 *3*  not drained before the timeout, or interrupted

@@ -14,6 +14,17 @@
 static struct control *control;
 static struct web *web;
 
+#define LATE_PORT 9001  /* this backend stays in service for the first three requests */
+#define STUCK_PORT 9002 /* this one for ever */
+
+static struct view_backend drained_backend(uint16_t port)
+{
+	static unsigned asked;
+	const bool in_service = port == STUCK_PORT || (port == LATE_PORT && asked++ < 3);
+
+	return (struct view_backend){ .ready = true, .known = true, .by_operator = true, .in_service = in_service };
+}
+
 static struct view *on_view(void *ctx, const struct view_query *ask)
 {
 	struct view *view = scene_new(ctx);
@@ -24,6 +35,8 @@ static struct view *on_view(void *ctx, const struct view_query *ask)
 		scene_ways(view, ask->trace->service);
 	if (ask->holders)
 		scene_ask(view);
+	if (ask->backend)
+		view->backend = drained_backend(ask->backend->at.port);
 	return view;
 }
 

@@ -7,14 +7,46 @@
 
 #include <jansson.h>
 
+#define CONFIRM_MS 5000
+#define LOOK_US 50000
+
 struct drain_options {
 	const char *run_dir, *service, *limit, *timeout;
 	bool wait, force;
 };
 
-static int print_result(const struct backend *backend, const json_t *answer)
+/* The daemon answers once it has stored the drain. The kernel gets weight 0 with its next pass. */
+static bool leaves_service(const char *run_dir, const struct backend *backend)
 {
-	const bool known = json_integer_value(json_object_get(answer, "done")) > 0;
+	const struct mono end = mono_after(mono_now(), CONFIRM_MS);
+	CLEANUP(free_p) char *path = backend_path(BACKEND_PATH, backend);
+	struct err err;
+	json_t *answer;
+
+	while (client_get(run_dir, path, NULL, &answer, &err) >= 0) {
+		const bool out = json_is_true(json_object_get(answer, "ready")) &&
+				 !json_integer_value(json_object_get(answer, "inService"));
+
+		json_decref(answer);
+		if (out || mono_reached(end, mono_now()))
+			return out;
+		(void)usleep(LOOK_US);
+	}
+	return false;
+}
+
+static int print_unconfirmed(const struct backend *backend)
+{
+	char at[BACKEND_TEXT];
+	CLEANUP(free_p) char *line = xfmt("%s may still get new connections: the drain is stored, but the kernel has not "
+					  "confirmed it yet. See `sluice status`; `sluice wait quiet` waits for it.",
+					  backend_format(&backend->at, at));
+
+	return put_sentence(line);
+}
+
+static int print_result(const struct backend *backend, bool known)
+{
 	char at[BACKEND_TEXT];
 	CLEANUP(free_p) char *of = *backend->service ? xfmt(" --service %s", backend->service) : xstrdup("");
 	CLEANUP(free_p) char *line = xfmt("%s gets no new connections until `sluice undrain %s%s`. %s",
@@ -32,6 +64,7 @@ static int run(void *target, const char *const *args, size_t n)
 	struct backend backend;
 	json_t *answer;
 	int64_t limit, timeout_ms;
+	bool known;
 	int code;
 
 	if (!n)
@@ -48,8 +81,12 @@ static int run(void *target, const char *const *args, size_t n)
 	path = xfmt("%s%s%s%s", backend_at, o->limit ? "&" LIMIT_KEY "=" : "", o->limit ? o->limit : "", o->force ? "&" FORCE_KEY "=1" : "");
 	if (client_post(o->run_dir, path, &answer, &err) < 0)
 		return say_failed(&err);
-	code = print_result(&backend, answer);
+	known = json_integer_value(json_object_get(answer, "done")) > 0;
 	json_decref(answer);
+	if (known && !o->wait && !leaves_service(o->run_dir, &backend)) /* --wait shows that as part of its progress */
+		code = print_unconfirmed(&backend);
+	else
+		code = print_result(&backend, known);
 	if (code == EXIT_DONE && o->force)
 		code = put_sentence("--force may have left a Service without a working backend: see `sluice status`.");
 	if (code != EXIT_DONE || !o->wait)
