@@ -28,6 +28,9 @@ Without *--force*, the command refuses an unknown backend, and the last backend 
 that do not drain (UDP and SCTP, see *--drain-protocols* and *sluice/drain-udp* in *sluice-run*(8)) are deleted at once here too, and their clients' next
 datagrams go to another backend.
 
+A backend that has just stopped counts as in service until a check or a client shows the failure. *--wait* warns if a Service then has
+no healthy backend; the drain continues.
+
 # OPTIONS
 
 *--service* _NAMESPACE/NAME_

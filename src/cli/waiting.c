@@ -3,6 +3,7 @@
 
 #include "cli/client.h"
 #include "cli/screen.h"
+#include "core/drain/drain.h"
 #include "serve/status_json.h"
 
 #include <errno.h>
@@ -67,6 +68,10 @@ struct progress {
 	bool ejected;          /* some virtual server gives it none only because it fails */
 	enum condition until;
 	bool known;            /* the daemon has read its sources */
+	bool uncounted;        /* a drain has just begun, so its counts are older than it */
+	bool only_closed;      /* all its connections have closed */
+	bool explained;        /* that was said */
+	bool emptied;          /* one of its Services has no healthy backend in service, and that was said */
 	bool terminal;
 	bool failed;           /* the last request failed, and the message was printed */
 };
@@ -90,21 +95,41 @@ static void add_states(const json_t *drains, struct text *ret)
 	}
 }
 
+/* Those that both IPVS and conntrack count as closed. */
+static double count_closed(const json_t *drain)
+{
+	const json_t *states = json_object_get(drain, "states");
+	const double inactive = member_number(json_object_get(drain, "now"), "inactive");
+	const double closed = member_number(states, flow_state_word(FLOW_TIME_WAIT)) +
+			      member_number(states, flow_state_word(FLOW_CLOSE));
+
+	return closed < inactive ? closed : inactive;
+}
+
+static bool is_uncounted(const json_t *drain)
+{
+	return strcmp(member_text(drain, "verdict"), drain_verdict_word(DRAIN_SETTLE)) == 0 &&
+	       member_number(drain, "ageSeconds") < 1;
+}
+
 static void update(const json_t *answer, struct progress *p)
 {
 	const json_t *drains = json_object_get(answer, "drains"), *item;
-	double waited_s = (double)(mono_now().ms - p->began.ms) / 1000, start = 0;
+	double waited_s = (double)(mono_now().ms - p->began.ms) / 1000, start = 0, closed = 0;
 	size_t i;
 
 	p->served = member_number(answer, "inService") > 0;
 	p->ejected = member_number(answer, "ejected") > 0;
 	p->now = p->age_s = p->cut = 0;
 	p->limit_s = -1;
+	p->uncounted = false;
 	json_array_foreach(drains, i, item) {
 		const json_t *now = json_object_get(item, "now"), *then = json_object_get(item, "start"), *left = json_object_get(item, "limitSecondsLeft");
 
 		p->now += member_number(now, "active") + member_number(now, "inactive");
 		start += member_number(then, "active") + member_number(then, "inactive");
+		closed += count_closed(item);
+		p->uncounted = p->uncounted || is_uncounted(item);
 		if (member_number(item, "ageSeconds") > p->age_s)
 			p->age_s = member_number(item, "ageSeconds");
 		if (json_is_number(left) && (p->limit_s < 0 || json_number_value(left) < p->limit_s))
@@ -113,6 +138,9 @@ static void update(const json_t *answer, struct progress *p)
 	json_array_foreach(json_object_get(answer, "outcomes"), i, item)
 		if (member_number(item, "endedSecondsAgo") <= waited_s)
 			p->cut += member_number(item, "connectionsCut");
+	if (p->uncounted)
+		return;
+	p->only_closed = p->now > 0 && closed >= p->now;
 	p->most = start > p->most ? start : p->most;
 	p->most = p->now > p->most ? p->now : p->most;
 	add_states(drains, &p->states);
@@ -176,6 +204,22 @@ static void clear(const struct progress *p)
 		(void)put("\r\033[K");
 }
 
+static void print_remarks(const json_t *answer, struct progress *p)
+{
+	const bool emptied = member_number(answer, "emptied") > 0;
+
+	if (emptied && !p->emptied) {
+		clear(p);
+		say("warning: a Service of %s has no healthy backend in service: see `sluice status`", p->name);
+	}
+	p->emptied = emptied;
+	if (p->only_closed && !p->explained && !p->served && p->until == CONDITION_DRAINED) {
+		clear(p);
+		(void)put_sentence("Only closed connections remain. The kernel counts them for up to two minutes.");
+		p->explained = true;
+	}
+}
+
 static int drained(const struct progress *p)
 {
 	char span[SPAN_TEXT];
@@ -205,8 +249,10 @@ static int take(const struct waiting *w, json_t *answer, struct progress *p)
 	int code = -1;
 
 	p->known = json_is_true(json_object_get(answer, "ready")); /* otherwise the daemon has just started */
-	if (p->known)
+	if (p->known) {
 		update(answer, p);
+		print_remarks(answer, p);
+	}
 	if (p->known && !json_is_true(json_object_get(answer, "known"))) {
 		clear(p);
 		say("unknown backend %s: no virtual server has it or had it recently", p->name);
@@ -217,7 +263,7 @@ static int take(const struct waiting *w, json_t *answer, struct progress *p)
 		code = EXIT_FAILED;
 	} else if (p->known && !p->served && (p->until == CONDITION_QUIET || member_number(answer, "draining") <= 0)) {
 		code = reached(p);
-	} else if (p->known) {
+	} else if (p->known && !p->uncounted) {
 		show(p);
 	}
 	json_decref(answer);

@@ -4,6 +4,7 @@
 #include "base/log.h"
 #include "base/near_ip.h"
 #include "base/text.h"
+#include "core/status/refusal.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -292,6 +293,16 @@ static bool is_served(const struct reconcile *r, const struct seen_vs *vs, const
 	return false;
 }
 
+static bool is_emptied(const struct reconcile *r, const struct seen_vs *vs)
+{
+	const char *service = vs->service;
+	const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, &service);
+	const struct weights weights = weights_of(&r->overrides, service, w);
+	enum problem_kind why;
+
+	return w && (weights.all_fail || weights.all_ejected || refusal_is(&weights, &why));
+}
+
 static void add_vs(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend, struct view_backend *ret)
 {
 	bool ejected, served = is_served(r, vs, backend, &ejected), drains = false;
@@ -307,6 +318,7 @@ static void add_vs(const struct reconcile *r, const struct seen_vs *vs, const st
 	ret->in_service += served;
 	ret->draining += drains && !served;
 	ret->ejected += drains && !served && ejected;
+	ret->emptied += ret->by_operator && concerns(r, vs, backend) && is_emptied(r, vs);
 	if ((served || drains) && vs->stale)
 		ret->ready = false; /* what we know of it may be wrong */
 }

@@ -123,7 +123,7 @@ static struct view *busy(void)
 		"drained", true, false, { 0 }, NULL, 0, NULL, 0, NULL };
 	view->operator_drains[view->n_operator_drains++] = (struct view_operator_drain){ { .ip = vs("192.0.2.14:80/tcp").ip }, "", 90000, false, -1 };
 	view->operator_drains[view->n_operator_drains++] = (struct view_operator_drain){ rs("10.1.0.77:8443"), "default/old", 30000, true, 12000 };
-	view->backend = (struct view_backend){ true, true, true, 0, 0, 0 };
+	view->backend = (struct view_backend){ .ready = true, .known = true, .by_operator = true };
 	view->waits = arena_alloc(view->arena, sizeof(*view->waits));
 	view->waits[view->n_waits++] = (struct view_wait){ { .ip = rs("192.0.2.12:1").ip }, "quiet", "192.0.2.12 is quiet on 2 of 3 nodes; not yet on n3", 1, 2500 };
 	view->outcomes[view->n_outcomes++] = (struct view_outcome){

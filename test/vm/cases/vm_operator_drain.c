@@ -87,6 +87,32 @@ static void a_limit_by_hand_cuts_what_is_left(void)
 	await(CHANGE_MS, watch_weight_at(watch, 1, back_us) > 0, "the backend does not come back");
 }
 
+/* The connections come after sluice has last read the counters. The other backend stops during the wait. */
+static void a_wait_tells_what_happens(void)
+{
+	struct scene *s = scene_quiet();
+
+	manifest_annotated(s->w, "web", "{sluice/health-check: tcp, sluice/health-check-interval: 1s}", "203.0.113.10",
+			   "{name: http, port: 80}");
+	scene_backends(s, 3);
+	s->daemon = daemon_start(s->w, "");
+	await(START_MS, log_count(s->w, " rs-add ") == 2 && log_count(s->w, " serve "), "the Service is not served");
+	for (int i = 0; i < 4; i++) {
+		struct conn c = conn_to(s->w, CLIENT, &s->web[0], '1');
+
+		conn_close(&c);
+	}
+	sluice_begins(s->w, "drain", "drain 192.0.2.11 --wait --timeout 1m");
+	await(START_MS, strstr(output_of(s->w, "drain"), ": 4 of 4 "), "no count: %s", output_of(s->w, "drain"));
+	need(!strstr(output_of(s->w, "drain"), ": 0 of "), "a count from before the drain: %s", output_of(s->w, "drain"));
+	await(CHANGE_MS, strstr(output_of(s->w, "drain"), "Only closed"), "no reason: %s", output_of(s->w, "drain"));
+	need(!strstr(output_of(s->w, "drain"), "warning"), "a false warning: %s", output_of(s->w, "drain"));
+	server_close(s->servers[1]);
+	await(3 * CHANGE_MS, strstr(output_of(s->w, "drain"), "no healthy backend"), "no warning: %s", output_of(s->w, "drain"));
+	free(sluice_says(s->w, "undrain 192.0.2.11"));
+	await(CHANGE_MS, *output_of(s->w, "drain.code"), "the command waits although the drain has ended");
+}
+
 /* Everything that sluice could have changed, as other tools show it. */
 static char *node_state(const struct world *w)
 {
@@ -164,6 +190,7 @@ static const struct check_test tests[] = {
 	{ "timeouts-are-set-again", timeouts_are_set_again, 0, false },
 	{ "a-drain-by-hand-outlives-a-restart", a_drain_by_hand_outlives_a_restart, 0, false },
 	{ "a-limit-by-hand-cuts-what-is-left", a_limit_by_hand_cuts_what_is_left, 0, false },
+	{ "a-wait-tells-what-happens", a_wait_tells_what_happens, 0, false },
 	{ "cleanup-leaves-the-node-as-it-was", cleanup_leaves_the_node_as_it_was, 0, false },
 };
 
