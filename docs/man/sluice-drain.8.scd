@@ -14,8 +14,8 @@ Takes a backend out of service on this node until *sluice-undrain*(8), whatever 
 connections go to other backends, open ones continue. Unlike other drained backends, it is not deleted when it is empty. It stays at
 weight 0, so that one change puts it back into service.
 
-The command returns when the kernel gives the backend no new connections. If that takes more than 5 seconds, it says so; the drain
-stays, and the exit status is 0.
+Without *--wait*, the command returns once the kernel gives the backend no new connections. If that is not confirmed within 5 seconds,
+it says so and exits with 0; the drain stays in place.
 
 _ADDR_ without a port means all ports of that address. Write an IPv6 address with a port as [fd00::5]:8080.
 

@@ -68,10 +68,10 @@ struct progress {
 	bool ejected;          /* some virtual server gives it none only because it fails */
 	enum condition until;
 	bool known;            /* the daemon has read its sources */
-	bool uncounted;        /* a drain has just begun, so its counts are older than it */
+	bool uncounted;        /* a drain has just begun: its counts are from before weight 0 */
 	bool only_closed;      /* all its connections have closed */
-	bool explained;        /* that was said */
-	bool emptied;          /* one of its Services has no healthy backend in service, and that was said */
+	bool explained;        /* the remark about closed connections was printed */
+	bool none_healthy;     /* one of its Services has no healthy backend in service, and the warning was printed */
 	bool terminal;
 	bool failed;           /* the last request failed, and the message was printed */
 };
@@ -206,13 +206,13 @@ static void clear(const struct progress *p)
 
 static void print_remarks(const json_t *answer, struct progress *p)
 {
-	const bool emptied = member_number(answer, "emptied") > 0;
+	const bool none_healthy = member_number(answer, "noHealthyBackend") > 0;
 
-	if (emptied && !p->emptied) {
+	if (none_healthy && !p->none_healthy) {
 		clear(p);
 		say("warning: a Service of %s has no healthy backend in service: see `sluice status`", p->name);
 	}
-	p->emptied = emptied;
+	p->none_healthy = none_healthy;
 	if (p->only_closed && !p->explained && !p->served && p->until == CONDITION_DRAINED) {
 		clear(p);
 		(void)put_sentence("Only closed connections remain. The kernel counts them for up to two minutes.");

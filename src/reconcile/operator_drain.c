@@ -293,7 +293,7 @@ static bool is_served(const struct reconcile *r, const struct seen_vs *vs, const
 	return false;
 }
 
-static bool is_emptied(const struct reconcile *r, const struct seen_vs *vs)
+static bool none_is_healthy(const struct reconcile *r, const struct seen_vs *vs)
 {
 	const char *service = vs->service;
 	const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, &service);
@@ -318,7 +318,7 @@ static void add_vs(const struct reconcile *r, const struct seen_vs *vs, const st
 	ret->in_service += served;
 	ret->draining += drains && !served;
 	ret->ejected += drains && !served && ejected;
-	ret->emptied += ret->by_operator && concerns(r, vs, backend) && is_emptied(r, vs);
+	ret->none_healthy += ret->by_operator && concerns(r, vs, backend) && none_is_healthy(r, vs);
 	if ((served || drains) && vs->stale)
 		ret->ready = false; /* what we know of it may be wrong */
 }

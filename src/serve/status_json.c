@@ -325,8 +325,8 @@ static void add_backend(const void *of, size_t i, struct text *ret)
 		"byHand", (int)b->by_operator, "inService", (json_int_t)b->in_service, "draining", (json_int_t)b->draining));
 	if (b->ejected)
 		text_add(ret, ",\"ejected\":%zu", b->ejected);
-	if (b->emptied)
-		text_add(ret, ",\"emptied\":%zu", b->emptied);
+	if (b->none_healthy)
+		text_add(ret, ",\"noHealthyBackend\":%zu", b->none_healthy);
 }
 
 static void add_outcome_counts(const void *of, size_t i, struct text *ret)

@@ -1,9 +1,9 @@
 /* The heart of sluice: when may a server of weight 0 be deleted? */
 #include "core/drain/drain.h"
 
-#include <string.h>
-
 #include "core/model/policy.h"
+
+#include <string.h>
 
 const char *drain_verdict_word(enum drain_verdict verdict)
 {

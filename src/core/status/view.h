@@ -125,7 +125,7 @@ struct view_backend {
 	size_t in_service;     /* virtual servers that send it new connections, or are about to */
 	size_t draining;       /* virtual servers that do not, but in which it may still have connections */
 	size_t ejected;        /* those of the draining ones that have ejected it: no drain is under way, and it may return */
-	size_t emptied;        /* virtual servers in which an operator drained it, and no healthy backend is in service */
+	size_t none_healthy;   /* virtual servers in which an operator drained it, and no healthy backend is in service */
 };
 /* A pod that waits to end, until the whole cluster is done with it. */
 struct view_wait {
