@@ -1,4 +1,4 @@
-project('sluice', 'c', version: '0.4.0', license: 'Apache-2.0', meson_version: '>=1.0',
+project('sluice', 'c', version: '0.4.0', license: 'Apache-2.0', meson_version: '>=0.56',
   default_options: ['c_std=gnu11', 'warning_level=2', 'buildtype=debugoptimized', 'b_ndebug=false'])
 add_project_arguments('-D_GNU_SOURCE', '-DSLUICE_VERSION="' + meson.project_version() + '"', language: 'c')
 add_project_arguments(meson.get_compiler('c').get_supported_arguments(
@@ -8,7 +8,7 @@ test_inc = include_directories('src', 'test', '.')
 
 libmnl = dependency('libmnl')
 libuv = dependency('libuv')
-libcurl = dependency('libcurl', version: '>=7.85')
+libcurl = dependency('libcurl', version: '>=7.74')
 libcurl = libcurl.partial_dependency(compile_args: true, includes: true) # http/libcurl.c loads it
 libmicrohttpd = dependency('libmicrohttpd')
 jansson = dependency('jansson')

@@ -125,7 +125,6 @@ static int client_ask(const char *run_dir, const char *path, bool post, const ch
 	(void)libcurl.easy_setopt(curl, CURLOPT_URL, url);
 	(void)libcurl.easy_setopt(curl, CURLOPT_UNIX_SOCKET_PATH, socket_path);
 	(void)libcurl.easy_setopt(curl, CURLOPT_PROXY, ""); /* ignore http_proxy */
-	(void)libcurl.easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http");
 	(void)libcurl.easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, TIMEOUT_S);
 	(void)libcurl.easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
 	(void)libcurl.easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, TIMEOUT_S);

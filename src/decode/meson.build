@@ -1,6 +1,7 @@
 # protobuf-c writes kube.pb-c.c and .h; to include: "decode/kube.pb-c.h", in the build directory.
 kube_proto = custom_target('kube_proto', input: 'kube.proto', output: ['kube.pb-c.c', 'kube.pb-c.h'],
-  command: [find_program('protoc-c'), '--proto_path=@SOURCE_ROOT@/src', '--c_out=@BUILD_ROOT@/src', '@INPUT@'])
+  command: [find_program('protoc-c'), '--proto_path=' + meson.project_source_root() / 'src',
+    '--c_out=' + meson.project_build_root() / 'src', meson.current_source_dir() / 'kube.proto'])
 decode = static_library('decode', kube_proto,
   'object/annotation.c', 'object/dns_name.c', 'object/endpoints.c', 'object/external.c', 'object/field.c',
   'object/node.c', 'object/object.c', 'object/parts.c', 'object/rfc3339.c', 'object/service.c',

@@ -16,3 +16,7 @@ extern struct libcurl { LIBCURL_FUNCTIONS(LIBCURL_POINTER) } libcurl;
 
 /* May be called again. libcurl is never unloaded. */
 MUST_CHECK int libcurl_load(struct err *err);
+
+/* Makes the request trust these certificates, and not the system's. libcurl before 7.77 reads them only from a file:
+ * *file, at first -1, then becomes one in memory. Close it after the last request. */
+void libcurl_set_ca(CURL *easy, char *pem, size_t n, int *file);

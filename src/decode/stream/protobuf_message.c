@@ -3,6 +3,7 @@
 #include "decode/stream/protobuf_message.h"
 
 #include "base/arena.h"
+#include "base/mem.h"
 #include "decode/kube.pb-c.h"
 
 #include <errno.h>
@@ -88,11 +89,13 @@ static json_t *map_tree(Kube__Entry *const *entries, size_t n, size_t *left)
 	json_t *map = json_object();
 
 	for (size_t i = 0; i < n && *left; i++, --*left) {
-		const char *key = (const char *)entries[i]->key.data;
-		size_t length = entries[i]->key.len;
+		const ProtobufCBinaryData *name = &entries[i]->key, *value = &entries[i]->value;
+		CLEANUP(free_p) char *key = NULL;
 
-		if (length && !memchr(key, 0, length))
-			(void)json_object_setn_new(map, key, length, text_tree((const char *)entries[i]->value.data, entries[i]->value.len));
+		if (!name->len || memchr(name->data, 0, name->len))
+			continue;
+		key = memcpy(xzalloc(name->len + 1), name->data, name->len);
+		(void)json_object_set_new(map, key, text_tree((const char *)value->data, value->len));
 	}
 	return map;
 }

@@ -1,6 +1,7 @@
 /* Finds kube-proxy among DaemonSets and static pods by what they run, and whether they select this node. */
 #include "source/kube/claims.h"
 
+#include "base/text.h"
 #include "core/model/node.h"
 
 #include <jansson.h>
@@ -14,8 +15,9 @@ static const json_t *at(const json_t *value, const char *path)
 {
 	while (value && *path) {
 		const size_t n = strcspn(path, ".");
+		CLEANUP(free_p) char *key = xfmt("%.*s", (int)n, path);
 
-		value = json_object_getn(value, path, n);
+		value = json_object_get(value, key);
 		path += n + (path[n] == '.');
 	}
 	return value;

@@ -10,10 +10,12 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <string.h>
+#include <unistd.h>
 #include <utlist.h>
 #include <uv.h>
 
 #define CONNECT_S 10
+#define IDLE_S 118    /* by default, libcurl reuses no connection that was idle for longer */
 #define DEAD_MS 30000 /* the connection ends if the peer acknowledges nothing for this long */
 
 struct kube_http {
@@ -24,6 +26,7 @@ struct kube_http {
 	const char *direct; /* the entry of access.direct for new requests */
 	uint64_t silent_ms; /* when the last request ended in silence, on the loop's clock; 0: none has */
 	struct requests requests;
+	int ca_file; /* for libcurl_set_ca() */
 };
 
 struct kube_call {
@@ -130,6 +133,7 @@ int kube_http_new(struct uv_loop_s *loop, struct kube_access *access, struct kub
 	http = xzalloc(sizeof(*http));
 	http->loop = loop;
 	http->curl = curl;
+	http->ca_file = -1;
 	http->access = *access;
 	http->direct = access->direct;
 	for (uint64_t n = uv_hrtime() / 1000 % 60; http->direct && n; n--) /* nodes spread over the servers */
@@ -176,6 +180,8 @@ void kube_http_free(struct kube_http *http)
 		free(call);
 	}
 	curl_loop_free(http->curl);
+	if (http->ca_file >= 0)
+		(void)close(http->ca_file);
 	kube_access_fini(&http->access);
 	free(http);
 }
@@ -275,13 +281,12 @@ static void set_secret(CURL *easy, CURLoption option, const struct kube_secret *
 		(void)libcurl.easy_setopt(easy, option, &blob);
 }
 
-static void set_tls(CURL *easy, const struct kube_access *access)
+static void set_tls(CURL *easy, struct kube_http *http)
 {
-	if (access->ca.data) { /* do not accept the system's CAs too */
-		(void)libcurl.easy_setopt(easy, CURLOPT_CAINFO, NULL);
-		(void)libcurl.easy_setopt(easy, CURLOPT_CAPATH, NULL);
-	}
-	set_secret(easy, CURLOPT_CAINFO_BLOB, &access->ca);
+	const struct kube_access *access = &http->access;
+
+	if (access->ca.data)
+		libcurl_set_ca(easy, access->ca.data, access->ca.n, &http->ca_file);
 	set_secret(easy, CURLOPT_SSLCERT_BLOB, &access->cert);
 	set_secret(easy, CURLOPT_SSLKEY_BLOB, &access->key);
 	(void)libcurl.easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, access->insecure ? 0L : 1L);
@@ -351,15 +356,14 @@ static void avoid_old_connections(struct kube_call *call)
 	const struct kube_http *http = call->http;
 	const long age_s = (long)((uv_now(http->loop) - http->silent_ms) / 1000);
 
-	if (http->silent_ms)
-		(void)libcurl.easy_setopt(call->easy, CURLOPT_MAXLIFETIME_CONN, age_s + 1);
+	if (http->silent_ms && age_s < IDLE_S)
+		(void)libcurl.easy_setopt(call->easy, CURLOPT_MAXAGE_CONN, age_s + 1);
 }
 
 static void set_options(struct kube_call *call, const struct kube_access *access)
 {
 	CURL *easy = call->easy;
 
-	(void)libcurl.easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
 	(void)libcurl.easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
 	(void)libcurl.easy_setopt(easy, CURLOPT_NOSIGNAL, 1L); /* the daemon ignores SIGPIPE itself */
 	(void)libcurl.easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, (long)CONNECT_S);
@@ -395,7 +399,7 @@ struct kube_call *kube_http_send(struct kube_http *http, const struct kube_reque
 		abort();
 	set_callbacks(call);
 	set_url(call, &http->access);
-	set_tls(call->easy, &http->access);
+	set_tls(call->easy, http);
 	set_options(call, &http->access);
 	call->posts = request->post != NULL;
 	call->request.target = call->request.accept = call->request.post = NULL;
