@@ -372,7 +372,7 @@ bool read_stale(struct reconcile *r)
 	return n > 0;
 }
 
-/* If -v is 5 or more, logs each check. Otherwise, logs once when an operator-drained backend has become empty. */
+/* If -v is 5 or more, logs each check. Otherwise, logs once when a backend that stays has become empty. Scripts wait for that line. */
 static void tell_check(struct reconcile *r, const struct seen_vs *vs, const struct seen_rs *rs)
 {
 	char vs_text[VS_TEXT], rs_text[RS_TEXT], age[SPAN_TEXT];
@@ -380,13 +380,13 @@ static void tell_check(struct reconcile *r, const struct seen_vs *vs, const stru
 	enum drain_verdict verdict = drain_judge(rs->drain, rs->active, rs->inactive, now);
 	enum log_level level = verdict == DRAIN_DRAINED ? LOG_INFO : LOG_DEBUG;
 
-	if (verdict == DRAIN_DRAINED ? rs->drain->verdict == DRAIN_DRAINED || rs->drain->by_checks : !r->options.verbose)
+	if (verdict == DRAIN_DRAINED ? rs->drain->verdict == DRAIN_DRAINED : !r->options.verbose)
 		return;
 	log_line(level, "drain verdict=%s vs=%s rs=%s active=%u inactive=%u for=%s%s", drain_verdict_word(verdict),
 		 vs_format(&vs->key, vs_text), rs_format(&rs->key, rs_text), rs->active, rs->inactive,
 		 span_format(now.ms - rs->drain->since.ms, age),
 		 verdict == DRAIN_DRAINED ? " (backend has no connection left)" : "");
-	if (verdict == DRAIN_DRAINED && vs->service) {
+	if (verdict == DRAIN_DRAINED && vs->service && !rs->drain->by_checks) {
 		CLEANUP(free_p) char *line = xfmt("%s: backend %s has no connection left", vs_text, rs_text);
 
 		history_note(&r->history, vs->service, line, now);

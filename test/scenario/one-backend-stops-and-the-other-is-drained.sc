@@ -16,7 +16,7 @@ expect row 10.1.0.6:8080 failing; row 10.1.0.6:8080 gets connections again; firs
 check 10.1.0.6:8080 of web fails
 run 3m
 expect row 10.1.0.6:8080 failing 3m1; log 0 times over after; log 0 times without proof
-expect log 0 times verdict=drained; log fewer than two backends are in service
+expect log 1 times verdict=drained; log fewer than two backends are in service
 connect held 10.96.0.10:80/tcp
 operator drain 10.1.0.5 force
 pass
