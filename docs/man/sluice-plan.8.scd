@@ -79,7 +79,7 @@ and mean the same as for the daemon, whose man page describes them in full:
 	Ranges of the cluster IPs. With *--bind-mode=route* one route makes a whole range local.
 
 *--ipvs-exclude-cidrs* _CIDR,..._
-	At the first start, do not take over virtual servers and addresses in these ranges: another program owns them.
+	Virtual servers and addresses in these ranges are another program's, unless a Service needs them.
 
 *--cluster-cidr* _CIDR,..._
 	Address ranges of the pods. A pod that uses a Service keeps its address. Other clients of a cluster IP are masqueraded, so that the

@@ -136,7 +136,8 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	a node, a gateway or the API server gets a route for each service address instead. Without *--bind-mode=route* this has no effect.
 
 *--ipvs-exclude-cidrs* _CIDR,..._
-	At the first start, do not take over virtual servers and addresses in these ranges: another program owns them.
+	Virtual servers and addresses in these ranges are another program's, unless a Service needs them.
+	sluice neither takes them over nor reports them. To leave a Service's address unserved, use *--skip-addresses*.
 
 *--ipvs-sync-period* _TIME_
 	Check IPVS and the sysctls once in this time (default *30s*), and restore what another process changed. Changes to addresses and

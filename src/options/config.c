@@ -48,7 +48,7 @@ const struct option_row config_rows[] = {
 	{ "service-cidr", 0, OPTION_TEXT, 0, MEMBER(service_cidr), "CIDR,...", NULL, NULL,
 	  "ranges of the cluster IPs; with --bind-mode=route each range needs only one route, and unused addresses in it refuse connections" },
 	{ "ipvs-exclude-cidrs", 0, OPTION_TEXT, 0, MEMBER(exclude_text), "CIDR,...", NULL, NULL,
-	  "at the first start, do not take over virtual servers and addresses in these ranges: another program owns them" },
+	  "virtual servers and addresses in these ranges are another program's, unless a Service needs them" },
 	{ "ipvs-sync-period", 0, OPTION_SPAN, CONFIG_RUN, MEMBER(sync_period_ms), "TIME", "30s", NULL,
 	  "compare the whole kernel state and the sysctls once in this time, and restore what another process changed" },
 	{ "ipvs-strict-arp", 0, OPTION_BOOL, CONFIG_RUN, MEMBER(strict_arp), NULL, NULL, NULL,

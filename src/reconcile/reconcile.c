@@ -367,8 +367,7 @@ static void adopt_wanted(struct reconcile *r)
 	if (r->journal ? !journal_adopting(r->journal) : !pass_in_doubt(r))
 		return;
 	for (vs = r->observed.dirty_vss; vs; vs = vs->next_dirty)
-		if (vs->present && !vs->ours && wanted_find(r->wanted, &vs->key, NULL) &&
-		    !cidrs_have(r->options.exclude, &vs->key.ip))
+		if (vs->present && !vs->ours && wanted_find(r->wanted, &vs->key, NULL))
 			start_adopt(r, vs);
 }
 

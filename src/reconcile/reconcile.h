@@ -28,7 +28,7 @@ struct reconcile_options {
 	int64_t brake_ms;               /* how long to doubt first lists that would remove most backends; 0: never */
 	size_t plan_part;               /* plan_settings.max_work; 0: the default, some milliseconds of work */
 	uint64_t seed;                  /* of this node, for the order in which backends are added */
-	const struct cidrs *exclude;    /* do not take over what the first start finds in these ranges; borrowed for good; NULL: none */
+	const struct cidrs *exclude;    /* what no Service needs in these ranges is another program's; borrowed for good; NULL: none */
 	bool check_backends;            /* follow the Services' health checks */
 	bool refuse_if_all_fail;        /* if all backends of a virtual server fail their checks; false: they all stay in service */
 	bool second_try;                /* hold refusals back, and eject backends */

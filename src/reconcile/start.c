@@ -195,6 +195,17 @@ static void each_entry(struct reconcile *r, bool (*take)(struct reconcile *r, co
 	arena_free(entries.texts);
 }
 
+/* As in kube-proxy, the ranges protect only what no Service needs. */
+static bool is_excluded(const struct reconcile *r, const struct seen_addr *addr)
+{
+	const struct seen_vs *vs;
+
+	DL_FOREACH2(addr->vss, vs, next_on_ip)
+		if (wanted_find(r->wanted, &vs->key, NULL))
+			return false;
+	return cidrs_have(r->options.exclude, &addr->ip);
+}
+
 static void adopt_all(struct reconcile *r)
 {
 	struct journal_entry entry = { .kind = JOURNAL_ADDR };
@@ -206,13 +217,13 @@ static void adopt_all(struct reconcile *r)
 	if (!adopting(r))
 		return;
 	MAP_EACH(&r->observed.vss, vs) {
-		if (!vs->present || vs->ours || !wanted_find(r->wanted, &vs->key, NULL) || cidrs_have(r->options.exclude, &vs->key.ip))
+		if (!vs->present || vs->ours || !wanted_find(r->wanted, &vs->key, NULL))
 			continue;
 		start_adopt(r, vs);
 		n++;
 	}
 	MAP_EACH(&r->observed.addrs, addr) {
-		if (!addr->bound || addr->ours || cidrs_have(r->options.exclude, &addr->ip))
+		if (!addr->bound || addr->ours || is_excluded(r, addr))
 			continue;
 		addr->ours = true;
 		entry.vs.ip = addr->ip;

@@ -137,6 +137,7 @@ void world_fini(struct world *w)
 	free(w->journal_copy);
 	free(w->run_dir);
 	free(w->sched);
+	free(w->excluded.list.v);
 	fake_kernel_free(w->fake);
 }
 

@@ -59,6 +59,7 @@ struct world {
 	char *run_dir; /* deleted at the end */
 	struct reconcile_options options;
 	char *sched;
+	struct cidrs excluded;
 	VEC(struct world_service) services;
 	VEC(struct world_slice) slices;
 	bool manual_sync;     /* lists are complete only when the scenario says so */
