@@ -9,7 +9,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -20,7 +20,7 @@ metadata:
   name: sluice
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -41,7 +41,7 @@ metadata:
   name: sluice
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -61,7 +61,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -77,7 +77,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -97,7 +97,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -133,7 +133,7 @@ spec:
       - operator: Exists
       initContainers:
       - name: prepare # writes one file, which gives ip_vs a large connection table when it is loaded
-        image: registry.example/sluice:0.4.0
+        image: registry.example/sluice:0.5.0
         imagePullPolicy: IfNotPresent
         args: [prepare]
         securityContext:
@@ -151,7 +151,7 @@ spec:
           mountPath: /run/modprobe.d
       containers:
       - name: sluice
-        image: registry.example/sluice:0.4.0
+        image: registry.example/sluice:0.5.0
         imagePullPolicy: IfNotPresent
         args:
         - run
@@ -189,6 +189,7 @@ spec:
             add:
             - NET_ADMIN
             - NET_RAW
+            - NET_BIND_SERVICE
             drop:
             - ALL
           readOnlyRootFilesystem: true
@@ -233,4 +234,4 @@ spec:
         hostPath:
           path: /run/modprobe.d
           type: DirectoryOrCreate
-# Checksum of the chart and the lines above: 46c1bed880c0e79c68a65a59bf6a736f47c3703e5868a599f668ef55734476ee
+# Checksum of the chart and the lines above: 34e16e95486df98c2742a57360dad6014d3cce7497f46e9304871a8645e5eb0f

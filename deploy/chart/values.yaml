@@ -5,7 +5,8 @@ image:
   repository: registry.example/sluice
   # Empty: the chart's appVersion.
   tag: ""
-  # sha256:...; if it is set, it decides which image runs.
+  # sha256:...; if it is set, it decides which image runs. Set the tag to that image's version too. Otherwise `helm template`
+  # must assume 0.3, which needs a privileged pod.
   digest: ""
   pullPolicy: IfNotPresent
 
@@ -58,6 +59,7 @@ extraVolumes: []
 extraVolumeMounts: []
 
 # Overrides keys of the container's own, which SECURITY.md describes; for example {seLinuxOptions: {type: my_t}}.
+# capabilities.add adds to sluice's own.
 securityContext: {}
 
 podLabels: {}

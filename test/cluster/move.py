@@ -116,10 +116,10 @@ def replace():
 
 
 def check_unprivileged():
-    """As the node's kernel sees the daemon: NET_ADMIN and NET_RAW, a seccomp filter, and process 1 of its own namespace."""
+    """As the node's kernel sees the daemon: three capabilities, a seccomp filter, and process 1 of its own namespace."""
     for node in NODES:
         status = ask_node(node, "cat /proc/$(pgrep --oldest --exact sluice)/status")
-        for line in (r"CapPrm:\t0+3000", r"CapBnd:\t0+3000", r"NoNewPrivs:\t1", r"Seccomp:\t2", r"NSpid:\t\d+\t1"):
+        for line in (r"CapPrm:\t0+3400", r"CapBnd:\t0+3400", r"NoNewPrivs:\t1", r"Seccomp:\t2", r"NSpid:\t\d+\t1"):
             assert re.search(f"(?m)^{line}$", status), (node, line, status)
         assert ask_node(node, "cat /proc/sys/net/ipv4/tcp_early_demux") == "0\n", "sluice cannot write sysctls"
 

@@ -15,7 +15,7 @@ from plane import HOST, TREE, Plane
 
 SYSTEM = "/api/v1/namespaces/kube-system"
 DAEMONSETS = "/apis/apps/v1/namespaces/kube-system/daemonsets"
-RELEASED = "e7d7a104"  # 0.2.0
+V0_2, V0_3, V0_4 = "e7d7a104", "2ea25ab6", "ce761c50"
 QUICK = "--set minReadySeconds=0,updateStrategy.rollingUpdate.maxUnavailable=100%"
 RENDER = f"helm template sluice deploy/chart -n kube-system {QUICK},priorityFrom=take-over"
 SYNC = "kubectl apply --server-side --force-conflicts --field-manager=gitops -f"
@@ -377,9 +377,9 @@ def monitoring():
         sh("promtool test rules ~/rules.json", "SUCCESS")
 
 
-def released():
-    old = plane.path("released")
-    sh(f"mkdir -p {old} && git archive {RELEASED} deploy | tar -x -C {old}")
+def released(commit=V0_2):
+    old = plane.path("released-" + commit)
+    sh(f"mkdir -p {old} && git archive {commit} deploy | tar -x -C {old}")
     return old + "/deploy"
 
 
@@ -393,12 +393,36 @@ def moved_by_hand():
 
 def capabilities():
     """Values that worked with the privileged pod get what they need, and no more."""
-    for values, more in (("options={--healthz-bind-address=[::]:1024,--hook-port=0,--metrics-bind-address=fd00::80}", ""),
-                         ("options={--healthz-bind-address=0.0.0.0:1023}", "NET_BIND_SERVICE"),
-                         ("podMonitor.enabled=true,podMonitor.port=80", "NET_BIND_SERVICE"),
-                         ("extraVolumes[0].name=a,extraVolumes[0].hostPath.path=/etc/a", "DAC_OVERRIDE")):
+    for values, added in (("minReadySeconds=10", "NET_ADMIN NET_RAW NET_BIND_SERVICE"),
+                          ("securityContext.capabilities.add={NET_BIND_SERVICE}", "NET_ADMIN NET_RAW NET_BIND_SERVICE"),
+                          ("securityContext.capabilities.add={NET_ADMIN}", "NET_ADMIN NET_BIND_SERVICE"),
+                          ("extraVolumes[0].name=a,extraVolumes[0].hostPath.path=/etc/a",
+                           "NET_ADMIN NET_RAW DAC_OVERRIDE NET_BIND_SERVICE")):
         sh(f"helm template sluice deploy/chart -n kube-system --set '{values}' | tr -d '\\n -'",
-           f"add:NET_ADMINNET_RAW{more}drop:")
+           f"add:{added.replace(' ', '')}drop:")
+
+
+def pinned_image():
+    """An image that the values pin keeps the pod that it can run."""
+    def is_old():
+        spec = spec_of("sluice")["template"]["spec"]
+        privileged = spec["containers"][0]["securityContext"].get("privileged", False)
+        assert privileged == spec.get("hostPID", False) == ("initContainers" not in spec), spec
+        return privileged
+
+    old, new = (f"--set image.digest=sha256:{digit * 64}" for digit in "12")
+    upgrade = "helm upgrade sluice deploy/chart -n kube-system --reset-then-reuse-values "
+    for commit, pinned, was_old in ((V0_3, old, True), (V0_3, "--set image.tag=ours", True), (V0_4, old, False)):
+        plane.reset()
+        kubeadm()
+        install(pinned, chart=released(commit) + "/chart")
+        for _ in range(2):
+            sh(upgrade)
+            assert is_old() == was_old
+        sh(upgrade + new)
+        assert not is_old()
+    assert "initContainers" not in sh(f"{RENDER} {old}", "privileged: true")
+    assert "privileged: true" not in sh(f"{RENDER} {new},image.tag=0.4.0", "initContainers")
 
 
 def upgrade_chart():
@@ -503,7 +527,7 @@ def disturbed():
 CASES = {case.__name__: case for case in (
     inert, there_and_back, way_back, kubeadm_upgrade, flags, other_configmap, not_movable, alone,
     packed, gitops, odd_nodes, pod_security, monitoring,
-    capabilities, upgrade_chart, upgrade_manifest, upgrade_after_kubeadm, disturbed)}
+    capabilities, pinned_image, upgrade_chart, upgrade_manifest, upgrade_after_kubeadm, disturbed)}
 
 
 def passes(name):

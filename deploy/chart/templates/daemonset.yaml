@@ -1,6 +1,6 @@
 {{- $key := include "sluice.configKey" . }}
 {{- $later := include "sluice.laterPriority" . }}
-{{- $prepare := not (or .Values.keepKernelTableSize (regexMatch "^v?0\\.3\\." .Values.image.tag)) }}
+{{- $prepare := not (or .Values.keepKernelTableSize (include "sluice.needsPrivileges" .)) }}
 {{- if and (regexMatch "^v?0\\.[012]\\.[0-9]+$" .Values.image.tag) (ne .Values.image.tag .Chart.AppVersion) }}
 {{- fail (printf "image.tag %s is too old for this chart, which needs the option --serve: set image.tag=\"\"" .Values.image.tag) }}
 {{- end -}}
@@ -142,7 +142,7 @@ spec:
           timeoutSeconds: 10
           failureThreshold: 10
         securityContext:
-          {{- mergeOverwrite (include "sluice.securityContext" . | fromYaml) (.Values.securityContext | default dict) | toYaml | nindent 10 }}
+          {{- include "sluice.securityContext" . | nindent 10 }}
         {{- with .Values.resources }}
         resources:
           {{- toYaml . | nindent 10 }}
