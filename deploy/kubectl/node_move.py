@@ -95,7 +95,7 @@ class NodeMove:
         except Failure as failure:
             verdict.objections.append(f"kube-proxy's rules could not be removed: {failure}")
 
-    def check(self, tools: Errand | None, state: Json, announcer: str, targets: list[str]) -> objections.Verdict:
+    def check(self, tools: Errand | None, state: Json, targets: list[str]) -> objections.Verdict:
         self.tell("asking doctor and plan")
         verdict = objections.Verdict(self.pod)
         verdict.hear_doctor()
@@ -106,7 +106,7 @@ class NodeMove:
             verdict.hear_plan()
             verdict.ask_policy_consent(self.options.accept_policy_gaps)
             has_proxy = self.node in self.proxies.kube_proxies or state["reason"] in ("ProxyAtWork", "ProxyExpected")
-            verdict.hear_settings(has_proxy, announcer)
+            verdict.hear_settings(has_proxy)
             if tools:
                 self.check_rules(tools, verdict)
         verdict.ask_forward_consent(self.options.accept_forward_drop or state["state"] != "watching")
@@ -175,7 +175,7 @@ class NodeMove:
             self.tell("warning: " + line)
         return left.failed
 
-    def take_over(self, prepare: Callable[[], None], announcer: str, targets: list[str]) -> None:
+    def take_over(self, prepare: Callable[[], None], targets: list[str]) -> None:
         unfinished = self.proxies.moving(self.node) == "take-over"
         resumes = unfinished and self.proxies.is_sluices(self.node) and not self.options.dry_run
         if not self.options.dry_run:
@@ -198,7 +198,7 @@ class NodeMove:
             switches = state["state"] == "watching"
             if state.get("reason") == "ProxyAtWork" and not self.proxies.bindings:
                 raise Failure("its kube-proxy is part of the node, and no DaemonSet: docs/migration.md says how to replace it")
-            verdict = self.check(tools, state, announcer, targets)
+            verdict = self.check(tools, state, targets)
             if self.options.dry_run:
                 return
             prepare()

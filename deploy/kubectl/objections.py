@@ -45,7 +45,6 @@ class Verdict:
         self.objections: list[str] = []
         self.warnings: list[str] = []
         self.policy_gaps: list[str] = []  # that come with the move, and need consent
-        self.answers_arp = False
         self.forward_drops = False  # and only kube-proxy accepts replies there
         self.reached: list[str] = []  # targets that have accepted a connection
 
@@ -57,8 +56,6 @@ class Verdict:
         for check in result.json()["checks"]:
             advice = re.sub(RUN_OPTION, lambda found: settings.cure(self.pod, [found[1]]), check.get("advice") or "")
             line = f"{check['subject']}: {check['found']}" + (f"\n  -> {advice}" if advice else "")
-            if check.get("id") == "StrictArp":
-                self.answers_arp = check["level"] != "ok"
             if check.get("id") in SETTLED_BY_THE_MOVE or PROXYS_CHAINS & set(check["subject"].split()[1:-1]):
                 continue
             if check.get("id") == "PolicyGapsAhead":
@@ -95,7 +92,7 @@ class Verdict:
         elif text:
             self.objections.append(text + "\n  -> SECURITY.md has the cases; --accept-policy-gaps accepts them")
 
-    def hear_settings(self, has_proxy: bool, announcer: str) -> None:
+    def hear_settings(self, has_proxy: bool) -> None:
         result = self.pod.ask("config", *self.pod.options())
         if result.code:
             self.objections.append("config failed: " + result.err)
@@ -104,10 +101,6 @@ class Verdict:
             objections, warnings = settings.compare(self.pod, result.json())
             self.objections += objections
             self.warnings += warnings
-        strict = any(row["value"] for row in result.json() if row["option"] == "ipvs-strict-arp")
-        if announcer and self.answers_arp and not strict:
-            self.objections.append(f"{announcer} may announce addresses by ARP, and with IPVS each node would answer for them\n"
-                                   "  -> " + settings.cure(self.pod, ["--ipvs-strict-arp"]))
 
     def try_targets(self, candidates: list[str]) -> None:
         self.reached = [target for target in candidates if not self.pod.ask("probe", target).code]

@@ -56,8 +56,7 @@ class Proxies:
         args = main_container(spec_of(self.sluice)).get("args", [])
         self.old_chart = self.installed and not any(word.startswith("--serve=") for word in args)
         self.scheduled = {pod["spec"].get("nodeName"): pod for pod in self.own_pods}
-        self.system_pods = kubectl.get("pods", namespace=SYSTEM)["items"]
-        self.kube_proxies = {pod["spec"]["nodeName"]: pod for pod in self.system_pods
+        self.kube_proxies = {pod["spec"]["nodeName"]: pod for pod in kubectl.get("pods", namespace=SYSTEM)["items"]
                              if self.is_kube_proxy(pod) and pod["spec"].get("nodeName") in self.nodes}
         self.suited = {name for name, node in self.nodes.items() if suits_sluice(node)}
         self.with_pod = self.suited & {node_of(pod) for pod in self.own_pods}
@@ -122,13 +121,6 @@ class Proxies:
     def managers(self) -> list[str]:
         return sorted({who for binding in self.bindings for mark in marks(binding.daemonset)
                        for part, who in UNDONE_LATER.items() if part in mark})
-
-    def find_announcer(self) -> str:
-        """A DaemonSet or static pod of MetalLB or kube-vip, if the user may see it."""
-        specs = [(item, spec_of(item)) for item in self.kubectl.visible("daemonsets", "--all-namespaces")]
-        return next((f"{item['metadata']['namespace']}/{item['metadata']['name']}"
-                     for item, spec in specs + [(pod, pod["spec"]) for pod in self.system_pods]
-                     for container in spec["containers"] if re.search("metallb|kube-vip", container.get("image", ""))), "")
 
     def uses_nftables(self) -> bool:
         """As far as kube-proxy's command line and ConfigMaps tell."""

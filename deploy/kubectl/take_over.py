@@ -85,8 +85,8 @@ def move_over(proxies: Proxies, options: argparse.Namespace) -> move.Round:
     if not options.dry_run:
         priority.grant(proxies, options)
     if work.nodes:
-        announcer, targets = proxies.find_announcer(), objections.targets(proxies.kubectl)
-        work.run(lambda node: node.take_over(prepare, announcer, targets))
+        targets = objections.targets(proxies.kubectl)
+        work.run(lambda node: node.take_over(prepare, targets))
     elif not options.dry_run and any(map(proxies.is_sluices, proxies.nodes)):  # an earlier version may have moved them
         prepare()
     return work

@@ -2,6 +2,7 @@
 #include "daemon/cleanup.h"
 
 #include "core/doctor/doctor.h"
+#include "core/wanted/address_rule.h"
 #include "daemon/connection_sync.h"
 #include "daemon/instance.h"
 #include "store/journal.h"
@@ -385,6 +386,16 @@ static void hand_over_vss(struct cleaning *c)
 	kernel_vss_fini(&vss);
 }
 
+/* After the filter, which steers packets to them. */
+static void remove_anchors(struct cleaning *c)
+{
+	struct op both[] = { { .kind = OP_ADDR_DEL, .vs.ip = *anchor_of(AF_INET) }, { .kind = OP_ADDR_DEL, .vs.ip = *anchor_of(AF_INET6) } };
+	struct op_result results[ARRAY_SIZE(both)];
+
+	if (!c->stays)
+		c->kernel->v->apply(c->kernel, both, ARRAY_SIZE(both), results); /* most nodes have none */
+}
+
 /* kube-proxy takes over all the rest. */
 static void hand_over(struct cleaning *c)
 {
@@ -393,6 +404,7 @@ static void hand_over(struct cleaning *c)
 	if (device && !c->director && strcmp(device, PROXY_DEVICE) != 0) /* it binds all addresses to its own device */
 		text_add(c->said, "device: %s stays, which kube-proxy does not know. When " PROXY_DEVICE " has the addresses, too: ip link delete %s\n", device, device);
 	remove_filter(c);
+	remove_anchors(c);
 	clean_run_dir(c);
 	hand_over_vss(c);
 }
@@ -456,7 +468,7 @@ static size_t remove_idle(struct cleaning *c, bool first)
 	if (c->kernel->v->list_addrs(c->kernel, &bound, NULL) == 0 && !bound.rebind.n) /* a route may serve several addresses */
 		journal_each(c->journal, add_op, &addrs);
 	for (size_t i = 0; i < addrs.list.n; i++)
-		if (there_ip(&bound, &addrs.list.v[i]) && !there_ip(&busy, &addrs.list.v[i]))
+		if (there_ip(&bound, &addrs.list.v[i]) && !there_ip(&busy, &addrs.list.v[i]) && !is_anchor(&addrs.list.v[i].vs.ip))
 			addrs.list.v[n++] = addrs.list.v[i];
 	addrs.list.n = n;
 	n = busy.rows.n;

@@ -65,7 +65,7 @@ static bool same_binding(const struct kernel_binding *a, const struct kernel_bin
 bool kernel_traffic_equal(const struct kernel_traffic *a, const struct kernel_traffic *b)
 {
 	return a->mark == b->mark && a->masquerade_all == b->masquerade_all &&
-	       a->untracked == b->untracked && a->no_sctp_checksum == b->no_sctp_checksum && a->hook_port == b->hook_port &&
+	       a->untracked == b->untracked && a->before_5_10 == b->before_5_10 && a->hook_port == b->hook_port &&
 	       a->yields == b->yields &&
 	       a->pod_device_prefix == b->pod_device_prefix && strncmp(a->pod_device, b->pod_device, sizeof(a->pod_device)) == 0 &&
 	       arrays_equal(a->pod_cidrs, a->n_pod_cidrs, b->pod_cidrs, b->n_pod_cidrs, sizeof(*a->pod_cidrs)) && same_binding(&a->binding, &b->binding);

@@ -86,7 +86,7 @@ struct kernel_traffic {
 	bool masquerade_all;          /* masquerade pods' connections to cluster IPs too */
 	bool untracked;               /* no rule may need connection tracking, so nobody is masqueraded */
 	bool yields;                  /* no nat chain keeps destinations, so another proxy's rules get new connections */
-	bool no_sctp_checksum;        /* nf_tables cannot calculate one (before Linux 5.10), so no rule may change SCTP */
+	bool before_5_10;             /* such a Linux can neither correct an SCTP checksum, nor refuse before routing */
 	/* A client is a pod if its packets come in by this device; if that is "", if its address is in one of
 	 * the ranges. With neither, no client counts as a pod. */
 	bool pod_device_prefix;       /* pod_device is only the beginning of the device's name */
@@ -100,6 +100,7 @@ struct kernel_flows {
 	VEC(struct flow) rows;
 	uint32_t n[FLOW_STATES];  /* of all connections, also those that rows has no room for */
 };
+struct ips;
 struct kernel;
 struct kernel_vtbl {
 	/* All virtual servers. Appends to ret. expected: different keys that may exist, or NULL. A large table is read much faster if
@@ -160,6 +161,9 @@ struct kernel_vtbl {
 	 * so say USE_NONE before its guard goes. Ours are kept from harming the node's own connections. Takes effect with
 	 * the first prepare(), and ends with free(). list_addrs() repairs what has failed. May be NULL. */
 	void (*use_addrs)(struct kernel *k, const struct kernel_use *uses, size_t n);
+
+	/* Adds the source addresses of this node's own connections to ret. Expensive. May be NULL. */
+	void (*list_sources)(struct kernel *k, struct ips *ret);
 
 	/* A descriptor that becomes readable when another process has changed something; -1: none. */
 	int (*event_fd)(struct kernel *k);

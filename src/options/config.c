@@ -45,6 +45,8 @@ const struct option_row config_rows[] = {
 	{ "bind-mode", 0, OPTION_TEXT, 0, MEMBER(bind_mode), "address|route|vrrp", "address", "address|route|vrrp",
 	  "make service addresses local as addresses of --ipvs-device, or by one route each, which is faster with "
 	  "thousands of them; vrrp: leave them to keepalived, which moves them between directors" },
+	{ "bind-load-balancers", 0, OPTION_BOOL, 0, MEMBER(binds_balancers), NULL, NULL, NULL,
+	  "in a cluster, make load balancer addresses local too, as kube-proxy's IPVS mode does: each node then answers ARP for them" },
 	{ "service-cidr", 0, OPTION_TEXT, 0, MEMBER(service_cidr), "CIDR,...", NULL, NULL,
 	  "ranges of the cluster IPs; with --bind-mode=route each range needs only one route, and unused addresses in it refuse connections" },
 	{ "ipvs-exclude-cidrs", 0, OPTION_TEXT, 0, MEMBER(exclude_text), "CIDR,...", NULL, NULL,
@@ -407,6 +409,7 @@ struct reconcile_options config_reconcile(const struct config *config, const cha
 			.from_files = config->manifests != NULL,
 			.vrrp = strcmp(config->bind_mode, "vrrp") == 0,
 			.strict_arp = config->strict_arp,
+			.binds_balancers = config->binds_balancers,
 		},
 		.sync_period_ms = config->sync_period_ms,
 		.address_linger_ms = config->address_linger_ms,

@@ -65,7 +65,7 @@ struct config {
 	const char *health_checks;     /* "auto", "on", "off" */
 	const char *if_all_fail;       /* "keep", "refuse" */
 	int64_t sync_period_ms;
-	bool strict_arp;
+	bool strict_arp, binds_balancers;
 	const char *connection_sync;
 	const char *cluster_cidr;      /* of pods: "10.244.0.0/16,fd00:10::/56" */
 	const char *detect_local_mode; /* "ClusterCIDR", … */

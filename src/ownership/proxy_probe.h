@@ -1,6 +1,6 @@
 /* Asks kube-proxy at its own ports whether it works. That also finds one inside another program (K3s). Each call blocks. */
 #pragma once
-#include "kernel/inspect/listeners.h"
+#include "kernel/sockets.h"
 
 enum proxy_health {
 	PROXY_ABSENT,

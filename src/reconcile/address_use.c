@@ -19,14 +19,29 @@ static const struct wanted_vs *wanted_at(const struct reconcile *r, const struct
 	return NULL;
 }
 
+static bool awaits_steering(const struct reconcile *r, const struct seen_addr *addr)
+{
+	const struct seen_vs *vs;
+
+	DL_FOREACH2(addr->vss, vs, next_on_ip) {
+		const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, NULL);
+
+		if (w && w->steered && !seen_vs_steered(vs) && (vs->ours || !vs->present))
+			return true;
+	}
+	return false;
+}
+
 static void add_use(const struct reconcile *r, const struct seen_addr *addr, struct uses *ret)
 {
 	const struct wanted_vs *w = wanted_at(r, addr);
 	enum address_use use = addr->bound && addr->ours ? USE_OURS : USE_NONE;
 
-	if (!addr->ip.family || (w && !w->by_key && !addr->bound))
-		return; /* it is about to be bound; if another process has just removed it, its route has to stay until then */
-	if (w && w->role == ROLE_NONE && (w->by_key || !addr->ours)) /* a standby must not keep the address */
+	if (!addr->ip.family || is_anchor(&addr->ip))
+		return;
+	if (w && !addr->bound && (!w->by_key || awaits_steering(r, addr)))
+		return; /* if another process has just removed it, its route has to stay until it is bound or steered */
+	if (w && w->role == ROLE_NONE && !w->steered && (w->by_key || !addr->ours)) /* a standby must not keep the address */
 		use = USE_BORROWED;
 	*vec_push(&ret->rows) = (struct kernel_use){ addr->ip, use };
 }

@@ -14,7 +14,8 @@ void facts_init(struct facts *facts, const struct facts_options *options)
 	facts->now = (struct node_facts){ .node = options->node, .sched = options->sched, .drain = options->drain, .external = options->external,
 					  .skipped = options->skipped, .from_files = options->from_files,
 					  .vrrp = options->vrrp, .strict_arp = options->strict_arp, .api_service = options->api_service,
-					  .untracked = options->traffic.untracked, .no_external = options->no_external };
+					  .untracked = options->traffic.untracked, .no_external = options->no_external,
+					  .binds_balancers = options->binds_balancers };
 }
 
 static void forget(struct facts *facts)

@@ -8,7 +8,6 @@
 #include "core/status/counters.h"
 #include "store/journal.h"
 #include "reconcile/health/detectors.h"
-#include "reconcile/new_addresses.h"
 #include "reconcile/observer/observer.h"
 #include "reconcile/reconcile.h"
 #include "core/status/drain_samples.h"
@@ -135,7 +134,7 @@ struct reconcile {
 	struct wanted *wanted;   /* what follows from it */
 	struct observed observed; /* what the kernel has */
 	struct facts facts;      /* about nodes */
-	struct new_addresses new_addresses;
+	struct mono nodes_asked_at; /* node_list.c; MONO_NEVER: no list is awaited */
 	struct weight_overrides overrides; /* operator_drain.c, the detectors, core/plan/ramp.c */
 	struct detectors detectors; /* of backends that fail */
 	struct elements elements; /* what the filter needs for the node as a whole */
@@ -233,6 +232,16 @@ void start_lifetimes(struct reconcile *r); /* takes deadlines from the journal; 
 bool start_lead(struct reconcile *r); /* all is served: ends kernel_traffic.yields. false: there was nothing to do */
 void start_adopted(struct reconcile *r); /* the first lists are accepted: from now on only the journal says what is ours */
 void start_adopt(struct reconcile *r, struct seen_vs *vs); /* a wanted virtual server that the journal does not have: take it over */
+void start_adopt_address(struct reconcile *r, struct seen_addr *addr);
+
+/* node_list.c */
+void node_list_ask(struct reconcile *r, const struct compiled *compiled); /* if this Service needs the Nodes */
+bool node_list_is_awaited(const struct reconcile *r);
+void node_list_update(struct reconcile *r);
+struct mono node_list_due(const struct reconcile *r);
+
+/* bound_balancers.c: decides which of the dirty addresses have to linger on. */
+void bound_balancers_before_plan(struct reconcile *r);
 
 /* address_use.c: tells the kernel how addresses are used: the dirty ones, and those of operations that were just recorded. */
 void address_use_before_plan(const struct reconcile *r);

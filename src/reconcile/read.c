@@ -224,12 +224,25 @@ int read_addrs(struct reconcile *r)
 	return rc;
 }
 
+/* If the table is gone, the anchor shows that keys were steered: those at addresses that are not local. */
+static bool was_steered(const struct reconcile *r, const struct seen_vs *vs, const struct wanted_vs *w)
+{
+	const struct seen_addr *anchor = observed_addr(&r->observed, anchor_of(vs->key.ip.family));
+
+	if (seen_vs_steered(vs) || !anchor || !anchor->bound || vs->addr->bound)
+		return seen_vs_steered(vs);
+	if (w)
+		return w->steered;
+	return (vs->meant == EXPOSURE_EXTERNAL || vs->meant == EXPOSURE_LOCAL) && !ips_have(r->facts.now.own, &vs->key.ip);
+}
+
 /* What the kernel served before this start stays served, if it has a backend and is still wanted. An unwanted one keeps the
  * elements of the old table: nothing else knows its source ranges, or that its backends are on other nodes. */
 static void serve_at_start(struct reconcile *r, struct seen_vs *vs)
 {
 	const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, NULL);
 	const bool drops = vs->present && ((w && w->inside_only) || seen_vs_drops(vs));
+	const bool steered = vs->present && vs->ours && was_steered(r, vs, w);
 
 	if (w || !vs->present || !vs->ours)
 		vs->elements.list.n = 0;
@@ -237,6 +250,7 @@ static void serve_at_start(struct reconcile *r, struct seen_vs *vs)
 	for (size_t i = 0; w && vs->present && i < w->n_elements; i++)
 		*vec_push(&vs->elements.list) = w->elements[i];
 	seen_elements_set(&vs->elements, &(struct element){ .kind = ELEMENT_NO_LOCAL, .key = vs->key }, drops);
+	seen_elements_set(&vs->elements, &(struct element){ .kind = ELEMENT_STEERED, .key = vs->key }, steered);
 	vs->exposure = w ? w->exposure : vs->meant;
 	vs->served = vs->present && vs->exposure != EXPOSURE_MARK &&
 		     (vs->addr->guarded || (w && w->by_key)) && (!vs->ours || (seen_vs_can_serve(vs) && w));

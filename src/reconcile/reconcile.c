@@ -35,7 +35,8 @@ struct reconcile *reconcile_new(const struct reconcile_options *options, struct 
 	r->overrides.refuse = options->refuse_if_all_fail;
 	facts_init(&r->facts, &r->options.facts);
 	r->observed.facts = &r->facts.now;
-	r->facts.now.unverified = &r->new_addresses.unverified;
+	r->facts.now.nodes_unknown = options->list_nodes != NULL;
+	r->nodes_asked_at = MONO_NEVER;
 	r->facts.now.verdicts = &r->overrides.verdicts;
 	r->facts.now.drains = &r->overrides.drains;
 	r->facts.now.second_try = options->second_try;
@@ -76,7 +77,6 @@ void reconcile_free(struct reconcile *r)
 	observed_fini(&r->observed);
 	wanted_free(r->wanted);
 	facts_fini(&r->facts);
-	new_addresses_fini(&r->new_addresses);
 	free(r->elements.list.v);
 	model_free(r->model);
 	free(r->pass.plan.ops.v);
@@ -339,10 +339,7 @@ bool reconcile_compile(struct reconcile *r)
 
 		detectors_before_compile(&r->detectors, s);
 		compiled = compile(s, &r->facts.now);
-		if (new_addresses_hold(r, s, compiled)) {
-			compiled_free(compiled);
-			compiled = compile(s, &r->facts.now);
-		}
+		node_list_ask(r, compiled);
 		unread = compiled->unread;
 		service_problems_recheck(r, s->name);
 		health_compare(r, before, compiled);
@@ -446,6 +443,7 @@ static void plan(struct reconcile *r)
 	wake = mono_min(wake, ramps_update(&r->overrides, r->wanted, &r->observed, pass_now(r)));
 	for (const struct seen_vs *vs = r->observed.dirty_vss; vs; vs = vs->next_dirty)
 		service_problems_recheck_vs(r, &vs->key);
+	bound_balancers_before_plan(r);
 	address_use_before_plan(r);
 	plan_make(r->wanted, &r->observed, &settings, pass_now(r), &r->pass.plan);
 	wanted_next_generation(r->wanted);
@@ -477,9 +475,11 @@ static struct mono step(struct reconcile *r)
 	timing_begin(r);
 	if (!reconcile_facts(r))
 		return r->facts.retry.at;
-	new_addresses_release(r);
+	node_list_update(r);
 	if (reconcile_compile(r))
 		return now;
+	if (r->phase != PHASE_RUN && node_list_is_awaited(r))
+		return node_list_due(r); /* or external IPs that are in service would drain */
 	if (r->phase != PHASE_RUN)
 		return start_step(r) ? now : r->start.retry.at;
 	if (r->pass.next < r->pass.plan.ops.n) {
@@ -506,7 +506,7 @@ static struct mono step(struct reconcile *r)
 	if (start_lead(r) || checked || read_audit(r))
 		return now;
 	health_all_done(r);
-	return mono_min(mono_min(r->pass.wake, read_due(r)), new_addresses_due(r));
+	return mono_min(mono_min(r->pass.wake, read_due(r)), node_list_due(r));
 }
 
 #define PROBLEMS_LATE_MS 1000

@@ -19,6 +19,13 @@ void start_adopt(struct reconcile *r, struct seen_vs *vs)
 	apply_journal_vs(r, vs);
 }
 
+void start_adopt_address(struct reconcile *r, struct seen_addr *addr)
+{
+	addr->ours = true;
+	if (r->journal)
+		journal_put(r->journal, &(struct journal_entry){ .kind = JOURNAL_ADDR, .vs.ip = addr->ip, .until = MONO_NEVER });
+}
+
 static int unclaimed_cmp(const void *a, const void *b)
 {
 	return vs_cmp(a, b);
@@ -208,7 +215,6 @@ static bool is_excluded(const struct reconcile *r, const struct seen_addr *addr)
 
 static void adopt_all(struct reconcile *r)
 {
-	struct journal_entry entry = { .kind = JOURNAL_ADDR };
 	struct seen_vs *vs;
 	struct seen_addr *addr;
 	size_t n = 0, n_addrs = 0;
@@ -225,11 +231,7 @@ static void adopt_all(struct reconcile *r)
 	MAP_EACH(&r->observed.addrs, addr) {
 		if (!addr->bound || addr->ours || is_excluded(r, addr))
 			continue;
-		addr->ours = true;
-		entry.vs.ip = addr->ip;
-		entry.until = MONO_NEVER;
-		if (r->journal)
-			journal_put(r->journal, &entry);
+		start_adopt_address(r, addr);
 		n_addrs++;
 	}
 	if ((n || n_addrs) && !r->dry)

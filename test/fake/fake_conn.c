@@ -3,6 +3,7 @@
 #include "fake/fake_state.h"
 
 #include "base/hash.h"
+#include "core/wanted/address_rule.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -212,21 +213,32 @@ void conn_strand(struct fake_kernel *f, const struct vs_key *vs)
 		f->conns.v[i].stranded = f->conns.v[i].stranded || vs_cmp(&f->conns.v[i].vs, vs) == 0;
 }
 
-/* Packets to the address reach no virtual server any more. If another program removed it, the
+/* Packets that needed the address reach no virtual server any more. If another program removed it, the
  * address may come back in time: TCP retransmits meanwhile. */
-void conn_unbound(struct fake_kernel *f, const struct ip *ip)
+static void cut_unreached(struct fake_kernel *f, const struct ip *ip, const struct vs_key *only)
 {
 	if (f->hand)
 		return;
 	for (size_t i = 0; i < f->conns.n; i++) {
 		struct fake_conn *c = &f->conns.v[i];
+		const bool needed = ip_equal(&c->vs.ip, ip) || (is_anchor(ip) && table_has_element(f, ELEMENT_STEERED, &c->vs));
 
-		if (!live(c) || !ip_equal(&c->vs.ip, ip))
+		if (!live(c) || !needed || (only && vs_cmp(only, &c->vs) != 0) || table_reaches(f, &c->vs, false))
 			continue;
 		c->state = CONN_CUT;
 		if (!c->stranded)
 			watch_blame(f, FAKE_CUT, c->name, &c->rs, 1, &f->op);
 	}
+}
+
+void conn_unbound(struct fake_kernel *f, const struct ip *ip)
+{
+	cut_unreached(f, ip, NULL);
+}
+
+void conn_unsteered(struct fake_kernel *f, const struct vs_key *vs)
+{
+	cut_unreached(f, &vs->ip, vs);
 }
 
 static void leave(struct fake_kernel *f)
@@ -386,24 +398,16 @@ static void carry(const struct fake_kernel *f, struct fake_vs *vs, struct fake_c
 	}
 }
 
-static bool is_dropped(const struct fake_kernel *f, const struct vs_key *to)
-{
-	for (size_t i = 0; i < f->elements.n; i++)
-		if (f->elements.v[i].kind == ELEMENT_NO_LOCAL && vs_cmp(&f->elements.v[i].key, to) == 0)
-			return true;
-	return false;
-}
-
 /* The packet has passed the address and the filter. */
 static enum fake_answer arrive(struct fake_kernel *f, const char *client, const struct vs_key *to, struct fake_vs **ret_vs)
 {
 	const bool inside = strncmp(client, "pod", 3) == 0;
 	const struct fake_addr *addr = table_addr(f, &to->ip);
 
-	if ((!addr || !addr->bound) && !table_is_own(f, &to->ip))
+	if (!table_reaches(f, to, true))
 		return FAKE_UNREACHABLE;
-	if (f->table && ((addr && addr->guarded) || table_by_key(f, to))) {
-		if (is_dropped(f, to) && (!inside || !table_served(f, to)))
+	if (f->table && ((addr && addr->guarded) || table_has_element(f, ELEMENT_NODE_PORT, to))) {
+		if (table_has_element(f, ELEMENT_NO_LOCAL, to) && (!inside || !table_served(f, to)))
 			return FAKE_UNREACHABLE;
 		if (!table_served(f, to))
 			return FAKE_REFUSED;

@@ -149,7 +149,8 @@ bool table_stray(const struct fake_kernel *f, const struct ip *ip); /* the addre
 int table_guard(struct fake_kernel *f, const struct ip *ip, bool on);
 int table_serve(struct fake_kernel *f, const struct vs_key *vs, enum exposure exposure, bool on);
 int table_element(struct fake_kernel *f, const struct element *element, bool on);
-bool table_by_key(const struct fake_kernel *f, const struct vs_key *vs); /* the filter guards its port, not its address */
+bool table_has_element(const struct fake_kernel *f, enum element_kind kind, const struct vs_key *vs);
+bool table_reaches(const struct fake_kernel *f, const struct vs_key *vs, bool is_new); /* do a connection's packets get to IPVS? */
 bool table_is_own(const struct fake_kernel *f, const struct ip *ip);     /* the node has the address itself */
 void table_ping(struct fake_kernel *f, const struct ip *ip, bool on);
 void table_filter_clear(struct fake_kernel *f); /* removes all elements */
@@ -173,6 +174,7 @@ void conn_client(const struct fake_kernel *f, const struct fake_conn *c, struct 
 /* Adds to the counters of its real server. size: of each packet, without its IP header. */
 void conn_count(const struct fake_kernel *f, const struct fake_conn *c, int back, uint32_t packets, uint32_t size);
 void conn_unbound(struct fake_kernel *f, const struct ip *ip);
+void conn_unsteered(struct fake_kernel *f, const struct vs_key *vs);
 void conn_tick(struct fake_kernel *f);
 
 /* fake_watch.c: violations */

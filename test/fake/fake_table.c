@@ -163,6 +163,8 @@ int table_rs_del(struct fake_kernel *f, const struct vs_key *vs_key, const struc
 
 enum fake_way table_way(const struct kernel_binding *binding, const struct ip *ip)
 {
+	if (is_anchor(ip))
+		return FAKE_BY_ROUTE;
 	for (size_t i = 0; i < binding->n_ranges; i++)
 		if (cidr_has(&binding->ranges[i], ip))
 			return FAKE_BY_RANGE;
@@ -199,8 +201,7 @@ int table_addr_del(struct fake_kernel *f, const struct ip *ip)
 	if (!addr || !addr->bound)
 		return -EADDRNOTAVAIL;
 	addr->bound = false;
-	if (!table_is_own(f, ip)) /* if not, it is still local */
-		conn_unbound(f, ip);
+	conn_unbound(f, ip);
 	return 0;
 }
 
@@ -237,15 +238,32 @@ int table_element(struct fake_kernel *f, const struct element *element, bool on)
 	memcpy(&elements.list, &f->elements, sizeof(elements.list)); /* the same shape */
 	seen_elements_set(&elements, element, on);
 	memcpy(&f->elements, &elements.list, sizeof(elements.list));
+	if (!on && element->kind == ELEMENT_STEERED)
+		conn_unsteered(f, &element->key);
 	return 0;
 }
 
-bool table_by_key(const struct fake_kernel *f, const struct vs_key *vs)
+bool table_has_element(const struct fake_kernel *f, enum element_kind kind, const struct vs_key *vs)
 {
 	for (size_t i = 0; i < f->elements.n; i++)
-		if (f->elements.v[i].kind == ELEMENT_NODE_PORT && vs_cmp(&f->elements.v[i].key, vs) == 0)
+		if (f->elements.v[i].kind == kind && vs_cmp(&f->elements.v[i].key, vs) == 0)
 			return true;
 	return false;
+}
+
+static bool is_bound(const struct fake_kernel *f, const struct ip *ip)
+{
+	const struct fake_addr *addr = table_addr(f, ip);
+
+	return addr && addr->bound;
+}
+
+bool table_reaches(const struct fake_kernel *f, const struct vs_key *vs, bool is_new)
+{
+	if (is_bound(f, &vs->ip) || table_is_own(f, &vs->ip))
+		return true;
+	return f->table && table_has_element(f, ELEMENT_STEERED, vs) && is_bound(f, anchor_of(vs->ip.family)) &&
+	       (!is_new || table_has_element(f, ELEMENT_NODE_PORT, vs));
 }
 
 bool table_is_own(const struct fake_kernel *f, const struct ip *ip)

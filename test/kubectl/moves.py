@@ -174,19 +174,6 @@ class Moves(unittest.TestCase):
                          ["sluice:1", "other:2", "other:2"])
         self.assertEqual(self.cluster.proxy, self.original)
 
-    def test_metallb_and_kube_vip_need_strict_arp(self):
-        for static in (False, True):
-            self.setUp()
-            announcer = daemonset("kube-vip" if static else "metallb", {}, {})
-            if static:
-                self.cluster.add("n3", "kube-vip", {}, announcer["spec"]["template"]["spec"], {"phase": "Running"})
-            else:
-                self.cluster.others.append(announcer)
-            self.n2.checks.append({"level": "note", "subject": "ARP", "found": "answers", "id": "StrictArp"})
-            self.expect("take-over", 1, "s k k", "kube-system/" + announcer["metadata"]["name"], "--ipvs-strict-arp")
-            self.cluster.args.append("--ipvs-strict-arp")
-            self.expect("take-over", 0, "s s s")
-
     def test_a_dry_run_asks_all_nodes_and_changes_nothing(self):
         self.n1.checks.append(PROBLEM)
         self.expect("take-over --dry-run", 1, "k k k", "n3: no objection", "would stop at: n1",

@@ -33,5 +33,5 @@ expect unreachable 203.0.113.200:80/tcp
 reset far
 remove service web
 run 1s
-expect refused 203.0.113.200:80/tcp; conn near open
+expect served 203.0.113.200:80/tcp no; conn near open
 reset near

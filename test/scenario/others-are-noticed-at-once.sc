@@ -1,5 +1,5 @@
 # IPVS sends no notifications, but sluice notices within half a second that the number of virtual servers changed.
-service web/http 10.96.0.10:80/tcp balancer 203.0.113.200
+service web/http 10.96.0.10:80/tcp external 203.0.113.200
 endpoint web/http 10.1.0.5:8080
 pass
 run 10s

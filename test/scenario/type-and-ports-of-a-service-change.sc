@@ -17,10 +17,10 @@ pass
 expect refused 198.51.100.1:30080/tcp; served 198.51.100.1:30081/tcp; served 203.0.113.200:80/tcp; conn c2 open
 service web/http 10.96.0.10:81/tcp
 pass
-expect refused 10.96.0.10:80/tcp; refused 203.0.113.200:80/tcp; served 10.96.0.10:81/tcp; served 203.0.113.200:81/tcp; served 198.51.100.1:30081/tcp; conn c1 open; conn c3 open
+expect refused 10.96.0.10:80/tcp; served 203.0.113.200:80/tcp no; served 10.96.0.10:81/tcp; served 203.0.113.200:81/tcp; served 198.51.100.1:30081/tcp; conn c1 open; conn c3 open
 service web/http 10.96.0.10:81/tcp node-port 0 balancer none
 pass
-expect served 10.96.0.10:81/tcp; refused 203.0.113.200:81/tcp; refused 198.51.100.1:30081/tcp; conn c1 open; conn c2 open; conn c3 open
+expect served 10.96.0.10:81/tcp; served 203.0.113.200:81/tcp no; refused 198.51.100.1:30081/tcp; conn c1 open; conn c2 open; conn c3 open
 reset c1
 reset c2
 reset c3

@@ -33,11 +33,11 @@ reset leaves
 run 15s
 expect rs 10.1.0.6:8080 none on FWM:1544959243/tcp
 
-# The address stays while they drain, or nothing would answer them.
+# The key stays steered while they drain, or nothing would answer them.
 remove service web
 run 30s
 restart
 run 25s
-expect address 203.0.113.200 bound; conn long open
+expect element steered { 203.0.113.200 . tcp . 80 }; conn long open
 run 25s
 expect cut long; address 203.0.113.200 none; vs FWM:1544959243/tcp none; journal vs FWM:1544959243/tcp none

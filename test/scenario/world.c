@@ -295,7 +295,6 @@ void world_tell_service(struct world *w, const struct world_service *from)
 						     .port = from->ports.v[i].port, .node_port = from->ports.v[i].node_port };
 	s->lb_ips = arena_dup(s->arena, &from->outside[0], sizeof(from->outside[0]));
 	s->n_lb_ips = from->outside[0].family != 0;
-	s->balanced = s->n_lb_ips;
 	s->external_ips = arena_dup(s->arena, &from->outside[1], sizeof(from->outside[1]));
 	s->n_external_ips = from->outside[1].family != 0;
 	s->ranges = arena_dup(s->arena, &from->range, sizeof(from->range));

@@ -3,9 +3,11 @@
 A thread is in one network namespace at a time. A socket, or a new process, belongs to the one in which it was made."""
 import contextlib
 import ctypes
+import json
 import os
 import socket
 import subprocess
+import sys
 import time
 from typing import Callable, Iterable, Iterator
 
@@ -84,3 +86,32 @@ class Namespace:
 
     def ip(self, lines: Iterable[str]) -> None:
         self.run("ip -batch -", "".join(line + "\n" for line in lines))
+
+
+class Api:
+    """test/api/server.py, on the loopback address of this thread's namespace."""
+
+    def __init__(self) -> None:
+        server = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../api/server.py")
+        self.process = subprocess.Popen([sys.executable, "-B", server], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        port = self.process.stdout.readline().split()[1]
+        self.options = f"--master http://127.0.0.1:{port} --kube-api-content-type application/json"
+
+    def say(self, line: str) -> None:
+        print(line, file=self.process.stdin, flush=True)
+        assert self.process.stdout.readline() == "ok\n", line
+
+    def put(self, *things: dict) -> None:
+        for thing in things:
+            thing["apiVersion"] = "discovery.k8s.io/v1" if thing["kind"] == "EndpointSlice" else "v1"
+            if thing["kind"] != "Node":
+                thing["metadata"]["namespace"] = "default"
+            self.say("object %ss %s" % (thing["kind"].lower(), json.dumps(thing)))
+
+    def put_node(self, name: str, addresses: Iterable[str]) -> None:
+        self.put({"kind": "Node", "metadata": {"name": name},
+                  "status": {"addresses": [{"type": "InternalIP", "address": address} for address in addresses]}})
+
+    def stop(self) -> None:
+        self.process.terminate()
+        self.process.wait()

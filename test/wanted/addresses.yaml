@@ -57,7 +57,7 @@ ports: [{name: http, port: 8080}]
 endpoints: [{addresses: ["::ffff:10.1.0.5"]}]
 #= 10.96.0.20:80/tcp cluster-ip (bound) -> 10.1.0.5:8080
 #= 203.0.113.130:80/tcp external-ip (bound) -> 10.1.0.5:8080
-#= 203.0.113.200:80/tcp external-ip (bound) -> 10.1.0.5:8080
+#= 203.0.113.200:80/tcp external-ip (steered) -> 10.1.0.5:8080
 #=   load-balancer-fw { 203.0.113.200 . tcp . 80 }
 #=   load-balancer-source-cidr { 203.0.113.200 . tcp . 80 . 10.0.0.0/8 }
 
@@ -168,7 +168,7 @@ status: {loadBalancer: {ingress: [{ip: 203.0.113.200}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
 #= 192.0.2.1:30080/tcp external-ip -> 10.1.1.1:8080 10.1.2.1:8080
 #= 198.51.100.1:30080/tcp external-ip -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
+#= 203.0.113.200:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
 
 #### A load balancer has an IPv6 address, the Service has not: whoever goes there reaches the load balancer, as without us
 apiVersion: v1
@@ -180,7 +180,7 @@ spec:
   ports: [{name: http, port: 80}]
 status: {loadBalancer: {ingress: [{ip: 203.0.113.200}, {ip: "2001:db8:2::200"}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
+#= 203.0.113.200:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
 
 #### An external IP of a family that the Service has not: somebody wrote it, so he is told
 apiVersion: v1
@@ -193,7 +193,7 @@ spec:
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
 #= 2001:db8:2::130 is refused: the Service has no IPv6 (spec.ipFamilies)
 
-#### K3s names all nodes as load balancers (ServiceLB), that of the API server among them: each serves its own addresses, and has nothing to say of the others'
+#### K3s names all nodes as load balancers (ServiceLB), that of the API server among them: none is bound
 apiVersion: v1
 kind: Node
 metadata: {name: server}
@@ -209,8 +209,10 @@ spec:
 status: {loadBalancer: {ingress: [{ip: 198.51.100.1}, {ip: 198.51.100.2}, {ip: 203.0.113.6}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
 #= 198.51.100.1:80/tcp external-ip -> 10.1.1.1:8080 10.1.2.1:8080
+#= 198.51.100.2:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
+#= 203.0.113.6:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
 
-#### The same address written as external IP is a person's wish
+#### Nor is a node's address that is an external IP too
 apiVersion: v1
 kind: Service
 metadata: {name: web}
@@ -222,7 +224,7 @@ spec:
 status: {loadBalancer: {ingress: [{ip: 198.51.100.1}, {ip: 198.51.100.2}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
 #= 198.51.100.1:80/tcp external-ip -> 10.1.1.1:8080 10.1.2.1:8080
-#= 198.51.100.2 is refused: it is the address of node n2
+#= 198.51.100.2:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
 
 #### A load balancer without node ports
 apiVersion: v1
@@ -235,7 +237,7 @@ spec:
   ports: [{name: http, port: 80}]
 status: {loadBalancer: {ingress: [{ip: 203.0.113.200}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
+#= 203.0.113.200:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
 
 #### Only addresses by which packets come: ipMode VIP or none; a hostname is no address
 apiVersion: v1
@@ -247,8 +249,8 @@ spec:
   ports: [{name: http, port: 80}]
 status: {loadBalancer: {ingress: [{ip: 203.0.113.200, ipMode: VIP}, {ip: 203.0.113.201, ipMode: Proxy}, {hostname: lb.example}, {ip: 203.0.113.202}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.202:80/tcp external-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
+#= 203.0.113.200:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
+#= 203.0.113.202:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
 
 #### The same address as external IP and as load balancer's is one virtual server
 apiVersion: v1
@@ -305,11 +307,11 @@ spec:
   ports: [{name: dns, port: 53, protocol: UDP}]
 status: {loadBalancer: {ingress: [{ip: 203.0.113.53}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
+#= 203.0.113.6:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
 #= 203.0.113.130:80/tcp external-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.6 is refused: it is the address of the API server
 #= 203.0.113.53 is refused: it is the address of a DNS server of this node
 #= 10.96.0.53:53/udp cluster-ip (bound) -> nobody
-#= 203.0.113.53:53/udp external-ip (bound) -> nobody
+#= 203.0.113.53:53/udp external-ip (steered) -> nobody
 
 #### A load balancer that has no address yet, with three protocols on one port number
 apiVersion: v1

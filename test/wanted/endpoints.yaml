@@ -29,7 +29,7 @@ ports: [{name: http, port: 8080}]
 endpoints:
 - {addresses: [10.1.2.1], nodeName: n2}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip-local (bound) -> 10.1.2.1:8080 for pods and the node
+#= 203.0.113.200:80/tcp external-ip-local (steered) -> 10.1.2.1:8080 for pods and the node
 
 #### Without any endpoint they are refused
 apiVersion: v1
@@ -42,7 +42,7 @@ spec:
   ports: [{name: http, port: 80}]
 status: {loadBalancer: {ingress: [{ip: 203.0.113.200}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> nobody
-#= 203.0.113.200:80/tcp external-ip-local (bound) -> nobody
+#= 203.0.113.200:80/tcp external-ip-local (steered) -> nobody
 
 #### Internal policy Local without an endpoint here: refused, also where the Service has a node port
 apiVersion: v1
@@ -124,8 +124,7 @@ endpoints:
 - {addresses: [10.1.1.1], nodeName: n1, conditions: {ready: false, serving: true, terminating: true}}
 - {addresses: [10.1.2.1], nodeName: n2}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip-local (bound) -> 10.1.1.1:8080
-#= 203.0.113.200:32000/tcp health-check-node-port
+#= 203.0.113.200:80/tcp external-ip-local (steered) -> 10.1.1.1:8080
 #= health check on port 32000: 0 endpoints here by IPv4, 0 by IPv6
 
 #### All endpoints terminate: those that still serve get the connections to node ports too
@@ -189,8 +188,7 @@ ports: [{name: http, port: 8080}]
 endpoints:
 - {addresses: [10.1.2.1], nodeName: n2, conditions: {ready: false, serving: true, terminating: true}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip-local (bound) -> 10.1.2.1:8080 for pods and the node
-#= 203.0.113.200:32000/tcp health-check-node-port
+#= 203.0.113.200:80/tcp external-ip-local (steered) -> 10.1.2.1:8080 for pods and the node
 #= health check on port 32000: 0 endpoints here by IPv4, 0 by IPv6
 
 #### External policy Local, and no endpoint answers anywhere: refused
@@ -214,8 +212,7 @@ endpoints:
 - {addresses: [10.1.1.1], nodeName: n1, conditions: {ready: false, serving: false, terminating: true}}
 - {addresses: [10.1.2.1], nodeName: n2, conditions: {ready: false}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> nobody
-#= 203.0.113.200:80/tcp external-ip-local (bound) -> nobody
-#= 203.0.113.200:32000/tcp health-check-node-port
+#= 203.0.113.200:80/tcp external-ip-local (steered) -> nobody
 #= health check on port 32000: 0 endpoints here by IPv4, 0 by IPv6
 
 #### publishNotReadyAddresses: Kubernetes marks pods as ready that are not, even terminating ones, and they serve
@@ -240,8 +237,7 @@ endpoints:
 - {addresses: [10.1.1.1], nodeName: n1, conditions: {ready: true, serving: false, terminating: true}}
 - {addresses: [10.1.2.1], nodeName: n2, conditions: {ready: true, serving: false}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip-local (bound) -> 10.1.1.1:8080
-#= 203.0.113.200:32000/tcp health-check-node-port
+#= 203.0.113.200:80/tcp external-ip-local (steered) -> 10.1.1.1:8080
 #= health check on port 32000: 1 endpoints here by IPv4, 0 by IPv6
 
 #### Pods with hostNetwork have the address of their node

@@ -177,7 +177,7 @@ endpoints:
 - {addresses: [10.1.1.1], nodeName: n1, hints: {forZones: [{name: zone-b}]}}
 - {addresses: [10.1.3.1], nodeName: n3, hints: {forZones: [{name: zone-a}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.3.1:8080
-#= 203.0.113.200:80/tcp external-ip-local (bound) -> 10.1.1.1:8080
+#= 203.0.113.200:80/tcp external-ip-local (steered) -> 10.1.1.1:8080
 
 #### The only endpoint that hints name for this zone terminates: the ready ones of other zones serve
 apiVersion: v1

@@ -40,7 +40,7 @@ status: {loadBalancer: {ingress: [{ip: 203.0.113.200}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
 #= 192.0.2.1:30080/tcp external-ip-local -> 10.1.1.1:8080
 #= 198.51.100.1:30080/tcp external-ip-local -> 10.1.1.1:8080
-#= 203.0.113.200:80/tcp external-ip-local (bound) -> 10.1.1.1:8080
+#= 203.0.113.200:80/tcp external-ip-local (steered) -> 10.1.1.1:8080
 
 #### Internal policy Local: the cluster's address has this node's endpoint alone
 apiVersion: v1
@@ -77,7 +77,7 @@ spec:
   ports: [{name: http, port: 80}]
 status: {loadBalancer: {ingress: [{ip: 203.0.113.200}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080
-#= 203.0.113.200:80/tcp external-ip-local (bound) -> 10.1.1.1:8080
+#= 203.0.113.200:80/tcp external-ip-local (steered) -> 10.1.1.1:8080
 
 #### The external policy means nothing for a cluster address alone
 apiVersion: v1
@@ -101,8 +101,7 @@ spec:
   ports: [{name: http, port: 80}]
 status: {loadBalancer: {ingress: [{ip: 203.0.113.200}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip-local (bound) -> 10.1.1.1:8080
-#= 203.0.113.200:32000/tcp health-check-node-port
+#= 203.0.113.200:80/tcp external-ip-local (steered) -> 10.1.1.1:8080
 #= health check on port 32000: 1 endpoints here by IPv4, 1 by IPv6
 
 #### With the external policy Cluster, nobody asks for this node's health
@@ -117,7 +116,7 @@ spec:
   ports: [{name: http, port: 80}]
 status: {loadBalancer: {ingress: [{ip: 203.0.113.200}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
+#= 203.0.113.200:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
 
 #### Both policies Local, and a node port: pods reach the endpoints of other nodes only by the node port
 apiVersion: v1

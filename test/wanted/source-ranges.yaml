@@ -38,7 +38,7 @@ spec:
   ports: [{name: http, port: 80}]
 status: {loadBalancer: {ingress: [{ip: 203.0.113.200}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
+#= 203.0.113.200:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
 #=   load-balancer-fw { 203.0.113.200 . tcp . 80 }
 #=   load-balancer-source-cidr { 203.0.113.200 . tcp . 80 . 10.0.0.0/8 }
 
@@ -53,7 +53,7 @@ spec:
   ports: [{name: http, port: 80}]
 status: {loadBalancer: {ingress: [{ip: 203.0.113.200}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
+#= 203.0.113.200:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
 #=   load-balancer-fw { 203.0.113.200 . tcp . 80 }
 #=   load-balancer-source-cidr { 203.0.113.200 . tcp . 80 . 198.51.100.0/24 }
 #=   load-balancer-source-ip { 203.0.113.200 . tcp . 80 }
@@ -69,7 +69,7 @@ spec:
   ports: [{name: http, port: 80}]
 status: {loadBalancer: {ingress: [{ip: 203.0.113.200}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
+#= 203.0.113.200:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
 
 #### Single addresses, blanks, a range within another, one that is none
 apiVersion: v1
@@ -83,7 +83,7 @@ spec:
 status: {loadBalancer: {ingress: [{ip: 203.0.113.200}]}}
 #= Service default/web: spec.loadBalancerSourceRanges[4] must be a range of addresses like 10.0.0.0/8, is "nonsense": ignored
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
+#= 203.0.113.200:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
 #=   load-balancer-fw { 203.0.113.200 . tcp . 80 }
 #=   load-balancer-source-cidr { 203.0.113.200 . tcp . 80 . 10.0.0.0/8 }
 #=   load-balancer-source-cidr { 203.0.113.200 . tcp . 80 . 192.0.2.7/32 }
@@ -99,7 +99,7 @@ spec:
   ports: [{name: http, port: 80}]
 status: {loadBalancer: {ingress: [{ip: 203.0.113.200}]}}
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
+#= 203.0.113.200:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
 
 #### External IPs and node ports are not restricted
 apiVersion: v1
@@ -116,7 +116,7 @@ status: {loadBalancer: {ingress: [{ip: 203.0.113.200}]}}
 #= 192.0.2.1:30080/tcp external-ip -> 10.1.1.1:8080 10.1.2.1:8080
 #= 198.51.100.1:30080/tcp external-ip -> 10.1.1.1:8080 10.1.2.1:8080
 #= 203.0.113.130:80/tcp external-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
+#= 203.0.113.200:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
 #=   load-balancer-fw { 203.0.113.200 . tcp . 80 }
 #=   load-balancer-source-cidr { 203.0.113.200 . tcp . 80 . 10.0.0.0/8 }
 
@@ -132,7 +132,7 @@ spec:
 status: {loadBalancer: {ingress: [{ip: 203.0.113.200}]}}
 #= Service default/web: spec.loadBalancerSourceRanges[0] must be a range of addresses like 10.0.0.0/8, is "::ffff:10.0.0.0/8": ignored
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
+#= 203.0.113.200:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
 #=   load-balancer-fw { 203.0.113.200 . tcp . 80 }
 #=   load-balancer-source-cidr { 203.0.113.200 . tcp . 80 . 0.0.0.0/32 }
 
@@ -148,6 +148,6 @@ spec:
 status: {loadBalancer: {ingress: [{ip: 203.0.113.200}]}}
 #= Service default/web: spec.loadBalancerSourceRanges[0] must be a range of addresses like 10.0.0.0/8, is "1.2.3.4": ignored; loadBalancerSourceRanges has no valid range
 #= 10.96.0.10:80/tcp cluster-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
-#= 203.0.113.200:80/tcp external-ip (bound) -> 10.1.1.1:8080 10.1.2.1:8080
+#= 203.0.113.200:80/tcp external-ip (steered) -> 10.1.1.1:8080 10.1.2.1:8080
 #=   load-balancer-fw { 203.0.113.200 . tcp . 80 }
 #=   load-balancer-source-cidr { 203.0.113.200 . tcp . 80 . 0.0.0.0/32 }

@@ -43,7 +43,7 @@ static void tell_vs(struct text *to, const struct wanted_vs *vs)
 
 	text_add(to, "%s %s", vs_format(&vs->key, text), exposure_word(vs->exposure));
 	if (vs->exposure != EXPOSURE_HOST)
-		text_add(to, "%s ->%s", vs->by_key ? "" : " (bound)", vs->n_rs ? "" : " nobody");
+		text_add(to, "%s ->%s", vs->steered ? " (steered)" : vs->by_key ? "" : " (bound)", vs->n_rs ? "" : " nobody");
 	for (size_t i = 0; i < vs->n_rs; i++)
 		text_add(to, " %s", rs_format(&vs->rs[i].key, rs));
 	text_add(to, "%s", vs->inside_only ? " for pods and the node" : "");

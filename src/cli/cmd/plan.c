@@ -242,7 +242,7 @@ static void check_node(struct dry_run_result *plan)
 	catch_alls_copy(&plan->catch_alls, &host.catch_alls);
 	for (size_t i = 0; i < plan->n_vss; i++) {
 		*vec_push(&host.services) = plan->vss[i].key;
-		if (plan->vss[i].by_key)
+		if (plan->vss[i].by_key && !plan->vss[i].steered)
 			*vec_push(&host.node_ports) = plan->vss[i].key.port;
 	}
 	if (doctor_sees_nat_mode(&host.foreign)) {

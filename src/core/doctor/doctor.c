@@ -376,7 +376,7 @@ static void judge_arp(const struct host_info *host_info, struct findings *ret)
 	findings_add(ret, strict ? DOCTOR_OK : DOCTOR_NOTE, xstrdup("ARP"),
 		     strict ? xstrdup("the node does not answer ARP requests for service addresses")
 			    : xfmt("arp_ignore=%s, arp_announce=%s: the node answers ARP requests for service addresses on all its networks", ignore, announce),
-		     strict ? NULL : xstrdup("if another program announces load balancer addresses by ARP (MetalLB): sluice run --ipvs-strict-arp"));
+		     strict ? NULL : xstrdup("if another program announces external IPs by ARP: sluice run --ipvs-strict-arp"));
 	findings_name(ret, "StrictArp");
 }
 

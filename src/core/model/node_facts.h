@@ -17,7 +17,7 @@ struct taken {
 	struct ip ip;
 	const char *owner; /* "node n2", "the API server"; borrowed */
 	bool allow_lb;     /* serve it all the same if it is a load balancer's address: those are assigned on purpose */
-	bool node;         /* a Node lists it. Some load balancers list all nodes, and each node serves its own */
+	bool node;         /* a Node lists it */
 };
 void taken_sort(struct taken *taken, size_t n);
 /* The strictest entry for the address; NULL: none. */
@@ -41,7 +41,8 @@ struct node_facts {
 	struct ip primary[2];               /* this node's main address, IPv4 and IPv6; family 0: unknown */
 	const struct taken *taken;          /* sorted */
 	size_t n_taken;
-	const struct ips *unverified;       /* new external addresses that wait for a list of Nodes; NULL: none */
+	bool nodes_unknown;                 /* taken lacks the other nodes, so only cluster IPs may be bound */
+	bool binds_balancers;               /* --bind-load-balancers */
 	struct api_server api;
 	const char *api_service;            /* "namespace/name" of the Service that may serve api.front; NULL: none */
 	const struct cidrs *skipped;        /* ranges that another program on this node serves: leave them alone; NULL: none */

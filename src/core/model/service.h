@@ -45,7 +45,6 @@ struct service {
 	struct drain_annotations drain; /* annotations sluice/drain-limit and the like */
 	struct check check;    /* annotations sluice/health-check and the like */
 	bool checks_suspended; /* check is only a guess, because of a wrong value */
-	bool balanced;         /* type LoadBalancer, and none of its addresses has the ipMode Proxy */
 	struct wrong_value *wrong; /* NULL: none */
 };
 

@@ -188,7 +188,7 @@ static void settle_filter(struct observed *o, struct seen_vs *vs, const struct o
 		seen_elements_set(vs ? &vs->elements : &o->elements, &op->element, op->kind == OP_FILTER && !op->gone);
 		if (vs && vs->unfiltered && op->kind == OP_FILTER)
 			vs->unfiltered--;
-		if (vs && op->kind == OP_UNFILTER)
+		if (vs && (op->kind == OP_UNFILTER || op->element.kind == ELEMENT_STEERED)) /* its address may be free now */
 			observed_dirty(o, vs);
 		return;
 	}

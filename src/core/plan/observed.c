@@ -280,9 +280,19 @@ bool seen_vs_by_key(const struct seen_vs *vs)
 	return vs_mark(&vs->key) || (vs->elements.list.n && vs->elements.list.v[0].kind == ELEMENT_NODE_PORT /* the first kind */);
 }
 
-enum address_rule seen_vs_rule(const struct observed *o, const struct seen_vs *vs)
+bool seen_vs_steered(const struct seen_vs *vs)
+{
+	return elements_have(vs->elements.list.v, vs->elements.list.n, ELEMENT_STEERED);
+}
+
+static enum address_rule claim_rule(const struct observed *o, const struct seen_vs *vs)
 {
 	return o->facts ? address_rule(o->facts, &vs->key.ip, vs->claim) : ADDRESS_BIND;
+}
+
+enum address_rule seen_vs_rule(const struct observed *o, const struct seen_vs *vs)
+{
+	return seen_vs_steered(vs) ? ADDRESS_STEERED : claim_rule(o, vs);
 }
 
 bool seen_addr_may_bind(const struct observed *o, const struct seen_addr *addr)
@@ -290,9 +300,9 @@ bool seen_addr_may_bind(const struct observed *o, const struct seen_addr *addr)
 	const struct seen_vs *vs;
 
 	DL_FOREACH2(addr->vss, vs, next_on_ip)
-		if (seen_vs_rule(o, vs) == ADDRESS_BIND)
+		if (claim_rule(o, vs) == ADDRESS_BIND)
 			return true;
-	return !o->facts || address_rule(o->facts, &addr->ip, CLAIM_EXTERNAL) == ADDRESS_BIND;
+	return !o->facts || is_anchor(&addr->ip) || address_rule(o->facts, &addr->ip, CLAIM_EXTERNAL) == ADDRESS_BIND;
 }
 
 bool seen_vs_drops(const struct seen_vs *vs)

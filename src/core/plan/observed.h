@@ -89,6 +89,7 @@ struct seen_vs {
 	bool unserving : 1;   /* scratch of one plan: served before it, not after it */
 	bool unanswered : 1;  /* the passive check of a real server fails or settles (core/health/passive_check.h) */
 	bool lacks_sched : 1; /* its last OP_VS_ADD failed, because the kernel has neither its scheduler nor a fallback */
+	bool lingers : 1;     /* it is deleted, and its key stays steered until gone_until */
 	bool gone_journaled : 1; /* the journal has gone_since */
 	enum exposure exposure : 8; /* how it is served now */
 	enum exposure meant : 8; /* how it was wanted last … */
@@ -124,6 +125,7 @@ struct seen_addr {
 	bool listed;             /* as in struct seen_rs */
 	bool dirty;
 	bool linger_journaled;
+	bool is_source;          /* it lingers for the node's own connections, and the log has said so */
 	struct mono linger_until; /* MONO_NEVER: not lingering */
 	struct retry retry;
 	struct seen_vs *vss;      /* all virtual servers with this address */
@@ -185,6 +187,7 @@ void observed_flush_begins(struct observed *o, const struct seen_vs *vs, const s
 bool observed_flushing(const struct observed *o, uint8_t proto, const struct rs_key *rs); /* I8: must an addition there wait? */
 enum drain_outcome seen_rs_limit(const struct seen_vs *vs, const struct seen_rs *rs); /* the outcome if its deadline ends the drain */
 bool seen_vs_by_key(const struct seen_vs *vs); /* the filter guards just its port, or it is a firewall mark */
+bool seen_vs_steered(const struct seen_vs *vs); /* the filter has its ELEMENT_STEERED */
 enum address_rule seen_vs_rule(const struct observed *o, const struct seen_vs *vs);
 bool seen_addr_may_bind(const struct observed *o, const struct seen_addr *addr);   /* and guard (I11) */
 bool seen_vs_drops(const struct seen_vs *vs);                                      /* the filter has its ELEMENT_NO_LOCAL */

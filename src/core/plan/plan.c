@@ -355,7 +355,7 @@ static bool drops_outside(const struct planner *p, const struct seen_vs *vs, str
 static void plan_wanted_vs(struct planner *p, struct seen_vs *vs, const struct wanted_vs *wanted)
 {
 	struct wanted_vs copy = *wanted, *w = &copy;
-	bool held = plan_holds(p->wanted, vs, w, p->set->hold), changes, drop;
+	bool held = plan_holds(p->wanted, vs, w, p->set->hold), changes, drop, complete = false;
 
 	vs->listed = true;
 	vs->policy = w->drain;
@@ -378,7 +378,7 @@ static void plan_wanted_vs(struct planner *p, struct seen_vs *vs, const struct w
 	if (changes)
 		forwarding_pause(p, vs, w);
 	else
-		plan_wanted_elements(p, vs, w, drop);
+		complete = plan_wanted_elements(p, vs, w, drop);
 	plan_attrs(p, vs, w);
 	plan_new_rss(p, vs, w, changes);
 	for (size_t i = 0; i < p->unsettled.seen.n; i++) {
@@ -391,7 +391,7 @@ static void plan_wanted_vs(struct planner *p, struct seen_vs *vs, const struct w
 		else if (!changes)
 			plan_wanted_rs(p, vs, rs, want, w, held);
 	}
-	if (!changes)
+	if (!changes && (complete || vs->served))
 		plan_served(p, vs, will_serve(p, vs, w, held), w->exposure);
 }
 
@@ -418,8 +418,8 @@ static void plan_unwanted_vs(struct planner *p, struct seen_vs *vs)
 		return;
 	}
 	gone = plan_gone(p, vs);
-	/* Without the guard, a host port gets the new connections. IPVS must no longer take any by then. */
-	plan_port_guard(p, vs, gone != GONE_ADDRESS || vs->served || seen_vs_can_serve(vs));
+	/* Without the guard, a host port or the address's owner gets the new connections. IPVS must no longer take any by then. */
+	plan_port_guard(p, vs, (gone != GONE_ADDRESS && !seen_vs_steered(vs)) || vs->served || seen_vs_can_serve(vs));
 	plan_served(p, vs, false, vs->exposure);
 	plan_stop_dropping(p, vs);
 	for (size_t i = 0; i < vs->n_rs; i++)
@@ -452,7 +452,8 @@ static void plan_vs(struct planner *p, struct seen_vs *vs)
 		plan_unwanted_vs(p, vs);
 	else { /* even if unread sources may want it: a served key without a virtual server leads to a port of the node */
 		plan_served(p, vs, false, vs->exposure);
-		plan_elements(p, vs, NULL, 0, OP_UNFILTER);
+		if (!plan_steering_lingers(p, vs))
+			plan_elements(p, vs, NULL, 0, OP_UNFILTER);
 	}
 }
 
@@ -481,6 +482,7 @@ static size_t plan_dirty_vs(struct planner *p, struct seen_vs *vs)
 
 	vs->dirty = vs->later = false;
 	plan_vs(p, vs);
+	plan_steering_may_end(p, vs);
 	if (vs->n_draining && p->set->planned_drains)
 		p->set->planned_drains(p->set->ctx, vs);
 	if (vs->dirty)

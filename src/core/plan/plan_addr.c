@@ -15,8 +15,8 @@ static bool vs_needs_addr(const struct planner *p, const struct seen_vs *vs)
 	const bool proven = vs->addr->guarded || (vs->addr->bound && vs->addr->ours) || vs->claim == CLAIM_CLUSTER;
 
 	if (w)
-		return !w->by_key;
-	return proven && !seen_vs_by_key(vs) && (vs->served || (vs->present && vs->ours));
+		return !w->by_key || (w->steered && !seen_vs_steered(vs) && vs->addr->bound && vs->addr->ours);
+	return proven && !seen_vs_by_key(vs) && !seen_vs_steered(vs) && (vs->served || (vs->present && vs->ours));
 }
 
 /* Does any virtual server need the address to be bound and guarded? A key counts as long as the filter serves
@@ -24,7 +24,7 @@ static bool vs_needs_addr(const struct planner *p, const struct seen_vs *vs)
 static bool addr_needed(const struct planner *p, const struct seen_addr *addr, bool *ret_foreign)
 {
 	const struct seen_vs *vs;
-	bool needed = false;
+	bool needed = is_anchor(&addr->ip) && anchor_is_needed(p, addr);
 
 	*ret_foreign = false;
 	DL_FOREACH2(addr->vss, vs, next_on_ip) {
@@ -100,6 +100,10 @@ void plan_addr(struct planner *p, struct seen_addr *addr)
 			DL_FOREACH2(addr->vss, vs, next_on_ip)
 				if (vs->present && !vs->ours && !vs->served)
 					emit(p, OP_SERVE, vs, CAUSE_FOREIGN);
+		}
+		if (!addr->bound && is_anchor(&addr->ip)) {
+			observed_dirty_addr(p->observed, addr); /* no virtual server keeps it from being forgotten */
+			wake_at(p, p->now);                     /* for those that wait for it */
 		}
 		if (!addr->bound && addr_open(addr))
 			observed_dirty_addr(p->observed, addr); /* bind it after the key is no longer served, or its virtual server was read */

@@ -48,9 +48,10 @@ static bool has_second_try(const struct weights *weights, const struct wanted_vs
 	return n >= 2;
 }
 
-void plan_wanted_elements(struct planner *p, struct seen_vs *vs, const struct wanted_vs *w, bool drop)
+bool plan_wanted_elements(struct planner *p, struct seen_vs *vs, const struct wanted_vs *w, bool drop)
 {
-	CLEANUP(free_p) struct element *elements = xreallocarray(NULL, w->n_elements + 2, sizeof(*elements));
+	CLEANUP(free_p) struct element *elements = xreallocarray(NULL, w->n_elements + 3, sizeof(*elements));
+	const enum steering steering = plan_steering(p, vs, w);
 	size_t n = 0;
 
 	for (; n < w->n_elements; n++)
@@ -59,9 +60,14 @@ void plan_wanted_elements(struct planner *p, struct seen_vs *vs, const struct wa
 		elements[n++] = (struct element){ .kind = ELEMENT_NO_LOCAL, .key = vs->key };
 	if (has_second_try(&p->weights, w))
 		elements[n++] = (struct element){ .kind = ELEMENT_SECOND_TRY, .key = vs->key };
+	if (steering == STEERING_ON)
+		elements[n++] = (struct element){ .kind = ELEMENT_STEERED, .key = vs->key };
 	if (drop)
 		elements_sort(elements, n);
 	plan_elements(p, vs, elements, n, OP_FILTER);
+	if (steering == STEERING_WAITS)
+		observed_dirty(p->observed, vs);
+	return steering != STEERING_WAITS;
 }
 
 void plan_stop_dropping(struct planner *p, const struct seen_vs *vs)
@@ -75,8 +81,9 @@ void plan_stop_dropping(struct planner *p, const struct seen_vs *vs)
 void plan_port_guard(struct planner *p, const struct seen_vs *vs, bool wanted)
 {
 	struct filtering f = { .p = p, .vs = &vs->key, .kind = OP_FILTER };
+	const enum address_rule rule = seen_vs_rule(p->observed, vs);
 
-	if (!vs_mark(&vs->key) && seen_vs_rule(p->observed, vs) == ADDRESS_IN_PLACE && seen_vs_by_key(vs) != wanted)
+	if (!vs_mark(&vs->key) && (rule == ADDRESS_IN_PLACE || rule == ADDRESS_STEERED) && seen_vs_by_key(vs) != wanted)
 		filter_differs(&f, &(struct element){ .kind = ELEMENT_NODE_PORT, .key = vs->key }, !wanted);
 }
 

@@ -56,7 +56,7 @@ bool forwarding_changes(const struct planner *p, const struct wanted_vs *w)
 
 void forwarding_pause(struct planner *p, struct seen_vs *vs, const struct wanted_vs *w)
 {
-	plan_wanted_elements(p, vs, w, true);
+	(void)plan_wanted_elements(p, vs, w, true);
 	if (vs->served) {
 		vs->unserving = true;
 		emit(p, OP_UNSERVE, vs, CAUSE_FORWARDING)->exposure = vs->exposure;

@@ -9,8 +9,7 @@ static bool has_port(const struct compiled *service, const struct vs_key *key)
 	return false;
 }
 
-/* A bound address keeps this node from whichever machine gets it next. That is worth it if a load balancer has withdrawn the
- * address, but not if a person has taken it out of the Service, or has asked for another way to it. */
+/* A bound address would keep this node from whichever machine gets it next. */
 static bool may_keep_address(const struct planner *p, const struct seen_vs *vs, const struct compiled *service)
 {
 	const struct node_facts *facts = p->observed->facts;
@@ -20,7 +19,7 @@ static bool may_keep_address(const struct planner *p, const struct seen_vs *vs, 
 	for (size_t i = 0; i < service->n_refused; i++)
 		if (ip_equal(&service->refused[i].ip, &vs->key.ip))
 			return false;
-	return ips_have(facts->own, &vs->key.ip) || (vs->addr->bound && service->balanced && vs->claim != CLAIM_EXTERNAL);
+	return ips_have(facts->own, &vs->key.ip) || seen_vs_steered(vs);
 }
 
 static enum gone_kind gone_kind_of(const struct planner *p, const struct seen_vs *vs)

@@ -31,12 +31,19 @@ static inline struct op *emit(struct planner *p, enum op_kind kind, const struct
 void plan_pods(struct planner *p);
 /* plan_filter.c. kind: OP_FILTER, or OP_UNFILTER once the virtual server is gone. */
 void plan_elements(struct planner *p, struct seen_vs *vs, const struct element *want, size_t n_want, enum op_kind kind);
-/* drop: also ELEMENT_NO_LOCAL. */
-void plan_wanted_elements(struct planner *p, struct seen_vs *vs, const struct wanted_vs *w, bool drop);
+/* drop: also ELEMENT_NO_LOCAL. False: one has to wait for a later plan, and so has serving the key. */
+bool plan_wanted_elements(struct planner *p, struct seen_vs *vs, const struct wanted_vs *w, bool drop);
 void plan_stop_dropping(struct planner *p, const struct seen_vs *vs); /* removes only ELEMENT_NO_LOCAL */
-/* For an unwanted virtual server at an address of the node: adds or removes only ELEMENT_NODE_PORT. */
+/* For an unwanted virtual server at an address that is not sluice's: adds or removes only ELEMENT_NODE_PORT. */
 void plan_port_guard(struct planner *p, const struct seen_vs *vs, bool wanted);
 void plan_node_elements(struct planner *p);
+/* plan_steering.c. Should the filter steer this wanted key? */
+enum steering { STEERING_OFF, STEERING_WAITS /* for the anchor */, STEERING_ON };
+enum steering plan_steering(struct planner *p, struct seen_vs *vs, const struct wanted_vs *w);
+/* For a deleted virtual server: does its key stay steered for now, so that the node resets clients that were cut? */
+bool plan_steering_lingers(struct planner *p, struct seen_vs *vs);
+void plan_steering_may_end(struct planner *p, const struct seen_vs *vs); /* if it was the last steered one, so does the anchor */
+bool anchor_is_needed(const struct planner *p, const struct seen_addr *anchor);
 /* plan_gone.c. Why a virtual server is no longer wanted. */
 enum gone_kind {
 	GONE_SERVICE,  /* or its port: --service-drain-limit applies */

@@ -20,7 +20,7 @@ static bool addr_unused(const struct seen_addr *addr)
 	const struct seen_vs *vs;
 
 	DL_FOREACH2(addr->vss, vs, next_on_ip)
-		if (vs->present && !seen_vs_by_key(vs))
+		if (vs->present && !seen_vs_by_key(vs) && !seen_vs_steered(vs))
 			return false;
 	return true;
 }

@@ -300,7 +300,7 @@ void trace_find(const struct trace_query *ask, struct arena *arena, struct trace
 	(void)ip_format(&vs->key.ip, ip);
 	*ret = (struct trace){ .to = arena_strdup(arena, text), .service = arena_strdup(arena, ask->service), .port_name = arena_strdup(arena, ask->wanted->port_name) };
 	find_failing(ask, &weights, arena, ret);
-	if (!ask->wanted->by_key && !vs->addr->bound) {
+	if (!vs->addr->bound && (ask->wanted->steered ? !seen_vs_steered(vs) : !ask->wanted->by_key)) {
 		add(ret, arena, "address", xfmt("%s is not an address of this node yet, so packets leave it", ip));
 		if (ask->problem)
 			end(ret, arena, TRACE_UNKNOWN, xstrdup(ask->problem->text), ask->problem->advice ? xstrdup(ask->problem->advice) : NULL);
@@ -310,6 +310,8 @@ void trace_find(const struct trace_query *ask, struct arena *arena, struct trace
 	}
 	if (ask->wanted->role >= ROLE_STANDBY)
 		add(ret, arena, "address", xfmt("this node is the standby for %s: other machines reach the active director", ip));
+	else if (ask->wanted->steered)
+		add(ret, arena, "address", xfmt("%s is a load balancer's: this node takes the packets for this port that reach it", ip));
 	else
 		add(ret, arena, "address", xfmt("%s is an address of this node", ip));
 	if (ask->vs->present && !ask->vs->ours && ask->problem) {

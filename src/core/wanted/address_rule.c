@@ -1,6 +1,15 @@
 /* Weighs a Service's claim to an address against what is known of its owner. */
 #include "core/wanted/address_rule.h"
 
+#include "core/model/service.h"
+#include "core/wanted/filter_element.h"
+
+#include <sys/socket.h>
+
+/* Addresses of one Service. A load balancer with more lists the nodes, and an ingress on each would need their square in real
+ * servers: here 8,000 for two ports. */
+#define STEERED_MAX 64
+
 static bool claim_wins(const struct node_facts *facts, const struct taken *taken, enum address_claim claim)
 {
 	switch (claim) {
@@ -24,7 +33,44 @@ enum address_rule address_rule(const struct node_facts *facts, const struct ip *
 
 	if (taken && !claim_wins(facts, taken, claim))
 		return ADDRESS_TAKEN;
-	if (facts->vrrp || ips_have(facts->own, ip))
-		return ADDRESS_IN_PLACE;
-	return claim != CLAIM_CLUSTER && ips_have(facts->unverified, ip) ? ADDRESS_UNVERIFIED : ADDRESS_BIND;
+	return facts->vrrp || ips_have(facts->own, ip) ? ADDRESS_IN_PLACE : ADDRESS_BIND;
+}
+
+/* Its data connections come to ports that only IPVS knows. */
+static bool has_ftp(const struct service *service)
+{
+	for (size_t i = 0; i < service->n_ports; i++)
+		if (service->ports[i].proto == PROTO_TCP && service->ports[i].port == FTP_PORT)
+			return true;
+	return false;
+}
+
+enum address_rule balancer_rule(const struct node_facts *facts, const struct ip *ip, const struct service *service)
+{
+	const enum address_rule rule = address_rule(facts, ip, CLAIM_BALANCER);
+	/* Steering needs conntrack, which has to see both directions. */
+	const bool can_steer = !facts->from_files && !facts->untracked && !forwarding_is_direct(&service->forwarding);
+	const struct ips external = { { service->external_ips, service->n_external_ips, 0 } };
+
+	if (rule == ADDRESS_IN_PLACE || (rule == ADDRESS_BIND && (!can_steer || facts->binds_balancers || ips_have(&external, ip))))
+		return rule;
+	if (!can_steer)
+		return taken_find(facts->taken, facts->n_taken, ip)->node ? ADDRESS_ELSEWHERE : ADDRESS_TAKEN;
+	if (service->n_lb_ips > STEERED_MAX)
+		return ADDRESS_ELSEWHERE;
+	return rule == ADDRESS_BIND && has_ftp(service) ? ADDRESS_BIND : ADDRESS_STEERED;
+}
+
+/* No packet on a wire has these: one is unassigned in the block for protocols (RFC 6890), the other is for discarding (RFC 6666).
+ * The dummy address 192.0.0.8 would not do: routers without an IPv4 address send ICMP from it. */
+const struct ip *anchor_of(uint8_t family)
+{
+	static const struct ip v4 = { AF_INET, { 192, 0, 0, 83 } }, v6 = { AF_INET6, { 0x01, [15] = 0x83 } };
+
+	return family == AF_INET6 ? &v6 : &v4;
+}
+
+bool is_anchor(const struct ip *ip)
+{
+	return ip_equal(ip, anchor_of(ip->family));
 }

@@ -14,8 +14,18 @@ enum address_claim {
 enum address_rule {
 	ADDRESS_BIND,
 	ADDRESS_IN_PLACE,   /* this node has it, or VRRP moves it: serve and guard single ports */
-	ADDRESS_UNVERIFIED, /* wait: it may belong to a Node that is not known yet */
+	ADDRESS_STEERED,    /* it is not local: serve and guard single ports, and let the filter steer them to IPVS */
+	ADDRESS_ELSEWHERE,  /* a load balancer lists the nodes, and this one is left to its node */
 	ADDRESS_TAKEN,      /* do not serve it: a virtual server alone would capture the node's connections to that port */
 };
 
+/* Neither ADDRESS_STEERED nor ADDRESS_ELSEWHERE: those depend on the Service. */
 enum address_rule address_rule(const struct node_facts *facts, const struct ip *ip, enum address_claim claim);
+struct service;
+/* For a load balancer's address of this Service. */
+enum address_rule balancer_rule(const struct node_facts *facts, const struct ip *ip, const struct service *service);
+
+/* A steered packet has this destination while it is routed. It is bound and guarded like a service address, as long as
+ * a key of its family is steered. */
+const struct ip *anchor_of(uint8_t family);
+bool is_anchor(const struct ip *ip);

@@ -101,8 +101,10 @@ static void reach_beyond(struct layout *l, struct wanted_vs *vs, const struct en
 	give_backends(vs, &from->beyond);
 }
 
-static struct wanted_vs *add_vs(struct layout *l, const struct ip *ip, uint16_t port, enum address_claim claim)
+static struct wanted_vs *add_vs(struct layout *l, const struct claimed_ip *at, uint16_t port)
 {
+	const struct ip *ip = &at->ip;
+	const enum address_claim claim = at->claim;
 	const enum exposure outside = l->service->external_local ? EXPOSURE_LOCAL : EXPOSURE_EXTERNAL;
 	const enum exposure exposure = claim == CLAIM_CLUSTER ? EXPOSURE_CLUSTER : outside;
 	const struct endpoints *from = &l->endpoints[is_v6(ip)];
@@ -116,7 +118,8 @@ static struct wanted_vs *add_vs(struct layout *l, const struct ip *ip, uint16_t 
 		.exposure = forwarding_is_direct(&l->service->forwarding) ? EXPOSURE_DIRECT : exposure,
 		.is_cluster_ip = exposure == EXPOSURE_CLUSTER,
 		.claim = claim,
-		.by_key = address_rule(l->facts, ip, claim) != ADDRESS_BIND,
+		.by_key = at->rule != ADDRESS_BIND,
+		.steered = at->rule == ADDRESS_STEERED,
 		.port_name = l->port_name,
 		.service_port = l->port->port,
 		.forwarding = l->service->forwarding,
@@ -255,10 +258,11 @@ static void add_port(struct layout *l, const struct service_port *port)
 		look_at_slices(l, i);
 	}
 	for (size_t i = 0; i < l->addresses.list.n; i++)
-		add_elements(l, add_vs(l, &l->addresses.list.v[i].ip, port->port, l->addresses.list.v[i].claim));
+		add_elements(l, add_vs(l, &l->addresses.list.v[i], port->port));
 	for (size_t i = 0; nodes && i < nodes->list.n; i++)
 		if (service_cluster_ip(l->service, nodes->list.v[i].family)) {
-			struct wanted_vs *vs = add_vs(l, &nodes->list.v[i], port->node_port, CLAIM_EXTERNAL);
+			const struct claimed_ip at = { nodes->list.v[i], CLAIM_EXTERNAL, ADDRESS_IN_PLACE };
+			struct wanted_vs *vs = add_vs(l, &at, port->node_port);
 
 			vs->is_node_port = true;
 			add_elements(l, vs);
@@ -279,7 +283,7 @@ static void add_health_port(struct layout *l)
 		if (l->addresses.list.v[i].claim != CLAIM_BALANCER)
 			continue;
 		c->balancers[c->n_balancers++] = *ip;
-		if (address_rule(l->facts, ip, CLAIM_BALANCER) == ADDRESS_BIND)
+		if (l->addresses.list.v[i].rule == ADDRESS_BIND)
 			c->vss[c->n_vss++] = (struct wanted_vs){ .key = { .ip = *ip, .proto = PROTO_TCP, .port = c->health_port },
 								 .exposure = EXPOSURE_HOST, .claim = CLAIM_BALANCER, .port_name = "" };
 	}
@@ -399,7 +403,6 @@ struct compiled *compile(const struct service_entry *entry, const struct node_fa
 		free(offers.list.v);
 		return c;
 	}
-	c->balanced = s->balanced;
 	if (gap_of_ranges(s, arena, &gap))
 		(void)keep_gap(c, &gap);
 	l.addresses = service_addresses(entry, facts, !needs_tracking(&l), c);

@@ -18,8 +18,9 @@ struct wanted_vs {
 	struct vs_attrs attrs;
 	enum exposure exposure : 8; /* EXPOSURE_HOST: the filter lets packets pass, but there is no virtual server */
 	bool is_cluster_ip;         /* its address is spec.clusterIP */
-	bool by_key;                /* the address belongs to this node or to VRRP: do not bind it, and guard only this port */
+	bool by_key;                /* the address is not sluice's: do not bind it, and guard only this port */
 	bool inside_only;           /* the policy is Local, but rs are on other nodes: only pods and the node may use them */
+	bool steered : 1;           /* ADDRESS_STEERED; by_key is true too */
 	bool is_node_port : 1;
 	bool second_try : 1;        /* its backends may be probed and ejected */
 	bool masquerades : 1;       /* all its clients, so backends see the same address as with probes */
@@ -74,8 +75,8 @@ struct compiled {
 	uint16_t health_port;  /* healthCheckNodePort; 0: none */
 	uint32_t n_balancers;
 	struct ip *balancers;  /* load balancer addresses: some load balancers check health_port there */
-	bool balanced;         /* as in struct service */
 	bool at_other_nodes;   /* its load balancer lists an address that only another node serves */
+	bool needs_nodes;      /* it has an address that may not be bound if it is another node's */
 	bool no_local[2];      /* the traffic policy (internal, external) is Local, and all endpoints are on other nodes */
 };
 

@@ -6,13 +6,14 @@
 
 /* Each kind is one set. It has kube-proxy's name, if kube-proxy has such a set. */
 #define ELEMENT_KINDS(X)                                                                                                           \
-	X(ELEMENT_NODE_PORT, "node-port")               /* key: the address belongs to the node, so only this port is guarded */     \
+	X(ELEMENT_NODE_PORT, "node-port")               /* key: the address is not sluice's, so only this port is guarded */         \
 	X(ELEMENT_NO_LOCAL, "no-local-endpoints")       /* key: drop new connections; if it is served, only from outside */ \
 	X(ELEMENT_FIREWALL, "load-balancer-fw")         /* key: only the clients in the next two sets may use it */                  \
 	X(ELEMENT_SOURCE, "load-balancer-source-cidr")  /* key, range: clients that may use it */                                    \
 	X(ELEMENT_SOURCE_NODE, "load-balancer-source-ip") /* key: the node itself may use it */                                      \
 	X(ELEMENT_SECOND_TRY, "second-try")             /* key: hold refusals back, and report them and silence */                  \
 	X(ELEMENT_FTP, "ftp")                           /* key, with FTP_PORT: let its data connections pass */ \
+	X(ELEMENT_STEERED, "steered")                   /* key: bring its packets to IPVS, although the address is not local */ \
 	X(ELEMENT_LOOP_BACK, "loop-back")               /* range.ip: a pod of this node; masqueraded when it connects to itself */     \
 	X(ELEMENT_HOOK, "hook-pods")                    /* range.ip: a pod of this node; sluice answers its hooks */
 

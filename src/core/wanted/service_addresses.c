@@ -1,4 +1,4 @@
-/* Sorts the addresses of a Service into those that are served, refused with a reason, and left to another machine. */
+/* Sorts the addresses of a Service into those that are served, refused with a reason, and left to another program. */
 #include "core/wanted/service_addresses.h"
 
 #include "base/text.h"
@@ -60,12 +60,6 @@ static const char *external_refusal(const struct sorting *s, const struct ip *ip
 	return NULL;
 }
 
-/* The owner that keeps the address despite this claim; NULL: none. */
-static const struct taken *owner_of(const struct node_facts *facts, const struct ip *ip, enum address_claim claim)
-{
-	return address_rule(facts, ip, claim) == ADDRESS_TAKEN ? taken_find(facts->taken, facts->n_taken, ip) : NULL;
-}
-
 /* Takes why, and advice, which may be NULL. */
 static void refuse(const struct sorting *s, const struct ip *ip, char *why, char *advice)
 {
@@ -89,29 +83,28 @@ static char *api_advice(const struct sorting *s, enum address_claim claim)
 
 static void serve_or_refuse(struct sorting *s, const struct ip *ip, enum address_claim claim)
 {
-	const struct taken *owner = owner_of(s->facts, ip, claim);
+	const struct node_facts *facts = s->facts;
+	const enum address_rule rule =
+		claim == CLAIM_BALANCER ? balancer_rule(facts, ip, s->service) : address_rule(facts, ip, claim);
+	const bool needs_nodes = claim == CLAIM_EXTERNAL || (claim == CLAIM_BALANCER && rule == ADDRESS_BIND);
 
-	if (cidrs_have(s->facts->skipped, ip))
+	if (cidrs_have(facts->skipped, ip))
 		return;
-	if (s->facts->no_ipv6 && ip->family == AF_INET6)
+	s->out->needs_nodes = s->out->needs_nodes || needs_nodes;
+	if (rule == ADDRESS_ELSEWHERE)
+		s->out->at_other_nodes = true;
+	else if (facts->no_ipv6 && ip->family == AF_INET6)
 		refuse(s, ip, xstrdup("IPv6 is disabled on this node"), NULL);
 	else if (captures_api(s, ip, claim))
 		refuse(s, ip, xstrdup("it is the address of the API server"), api_advice(s, claim));
-	else if (owner)
-		refuse(s, ip, xfmt("it is the address of %s", owner->owner), NULL);
+	else if (rule == ADDRESS_TAKEN)
+		refuse(s, ip, xfmt("it is the address of %s", taken_find(facts->taken, facts->n_taken, ip)->owner), NULL);
+	else if (is_anchor(ip))
+		refuse(s, ip, xstrdup("sluice uses it to steer packets"), NULL);
 	else if (claim == CLAIM_EXTERNAL && external_refusal(s, ip))
 		refuse(s, ip, xstrdup(external_refusal(s, ip)), NULL);
-	else if (address_rule(s->facts, ip, claim) != ADDRESS_UNVERIFIED)
-		*vec_push(&s->served.list) = (struct claimed_ip){ *ip, claim };
-}
-
-/* K3s' load balancer lists the addresses of all nodes, and kube-vip may share that of the control plane with a Service. Neither
- * is an error: the node that has the address serves it. */
-static bool is_served_by_owner(const struct sorting *s, const struct ip *ip)
-{
-	const struct taken *owner = owner_of(s->facts, ip, CLAIM_BALANCER);
-
-	return owner && (owner->node || (is_api_address(s->facts, ip) && !captures_api(s, ip, CLAIM_BALANCER)));
+	else if (!(needs_nodes && facts->nodes_unknown && rule == ADDRESS_BIND))
+		*vec_push(&s->served.list) = (struct claimed_ip){ *ip, claim, rule };
 }
 
 /* A load balancer itself handles an address in a family that the Service lacks. */
@@ -120,26 +113,19 @@ static void sort_balancer_ips(struct sorting *s)
 	for (size_t i = 0; i < s->service->n_lb_ips; i++) {
 		const struct ip *ip = &s->service->lb_ips[i], *cluster = service_cluster_ip(s->service, ip->family);
 
-		if (!cluster || ip_equal(cluster, ip))
-			continue;
-		if (is_served_by_owner(s, ip))
-			s->out->at_other_nodes = true;
-		else
+		if (cluster && !ip_equal(cluster, ip))
 			serve_or_refuse(s, ip, CLAIM_BALANCER);
 	}
 }
 
-/* A person wrote these, and has to learn why one is not served. */
 static void sort_external_ips(struct sorting *s)
 {
 	const struct ips balancers = { { s->service->lb_ips, s->service->n_lb_ips, 0 } };
 
 	for (size_t i = 0; i < s->service->n_external_ips; i++) {
 		const struct ip *ip = &s->service->external_ips[i], *cluster = service_cluster_ip(s->service, ip->family);
-		const bool sorted =
-			cluster && (ip_equal(cluster, ip) || (ips_have(&balancers, ip) && !is_served_by_owner(s, ip)));
 
-		if (!sorted)
+		if (!cluster || !(ip_equal(cluster, ip) || ips_have(&balancers, ip)))
 			serve_or_refuse(s, ip, CLAIM_EXTERNAL);
 	}
 }

@@ -2,6 +2,7 @@
 #include "core/wanted/service_size.h"
 
 #include "base/text.h"
+#include "core/wanted/address_rule.h"
 
 #include <sys/socket.h>
 
@@ -14,16 +15,12 @@ static uint64_t count_family(const struct ip *ips, size_t n_ips, uint8_t family)
 	return n;
 }
 
-/* Some load balancers list the addresses of all nodes, and each node leaves out those of the others. */
 static uint64_t count_balancers(const struct service *s, const struct node_facts *facts, uint8_t family)
 {
 	uint64_t n = 0;
 
-	for (size_t i = 0; i < s->n_lb_ips; i++) {
-		const struct taken *taken = taken_find(facts->taken, facts->n_taken, &s->lb_ips[i]);
-
-		n += s->lb_ips[i].family == family && !(taken && taken->node);
-	}
+	for (size_t i = 0; i < s->n_lb_ips; i++)
+		n += s->lb_ips[i].family == family && balancer_rule(facts, &s->lb_ips[i], s) != ADDRESS_ELSEWHERE;
 	return n;
 }
 

@@ -49,17 +49,16 @@ static bool read_external_ips(const struct field *spec, struct service *service,
 }
 
 /* Only with ipMode VIP do packets arrive with the load balancer's address. An ingress may have a hostname and
- * no address. Returns false for another mode. */
-static bool take_ingress(const struct field *item, struct ips *ips, struct object_error *warning)
+ * no address. */
+static void take_ingress(const struct field *item, struct ips *ips, struct object_error *warning)
 {
 	struct field ip = field_key(item, "ip"), mode = field_key(item, "ipMode");
 	const char *mode_text = json_string_value(mode.json);
 
 	if (mode_text && *mode_text && strcmp(mode_text, "VIP") != 0)
-		return false;
+		return;
 	if (ip.json && !(json_is_string(ip.json) && !*json_string_value(ip.json)))
 		take_ip(&ip, ips, warning);
-	return true;
 }
 
 /* Other programs write the status, so nothing in it makes the Service invalid. */
@@ -75,8 +74,7 @@ static void read_balancers(const struct field *root, struct service *service, st
 	for (size_t i = 0; i < json_array_size(list.json); i++) {
 		struct field item = field_item(&list, i);
 
-		if (!take_ingress(&item, &ips, warning))
-			service->balanced = false;
+		take_ingress(&item, &ips, warning);
 	}
 	service->lb_ips = move_ips(&ips, service->arena, &service->n_lb_ips);
 }
@@ -153,7 +151,6 @@ bool kube_external(const struct field *root, const struct field *spec, const str
 	if (!balanced)
 		return true;
 	service->health_port = word == 1 ? (uint16_t)health_port : 0;
-	service->balanced = true;
 	read_balancers(root, service, warning);
 	return read_ranges(spec, service, error, warning);
 }

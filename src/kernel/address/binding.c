@@ -2,6 +2,8 @@
  * who needs an address. */
 #include "kernel/address/binding.h"
 
+#include "core/wanted/address_rule.h"
+
 #include <assert.h>
 #include <errno.h>
 #include <string.h>
@@ -74,8 +76,11 @@ static bool in_range(const struct binding *b, const struct ip *ip, bool wanted)
 	return false;
 }
 
+/* The anchor is no address of the device, because a kube-proxy that comes back would delete it while the filter needs it. */
 static enum bind_method method_of(const struct binding *b, const struct ip *ip)
 {
+	if (is_anchor(ip))
+		return BY_ROUTE;
 	for (size_t i = 0; i < b->want.n_ranges; i++)
 		if (cidr_has(&b->want.ranges[i], ip))
 			return BY_RANGE;

@@ -68,15 +68,25 @@ static struct expr start_write(struct nlmsghdr *nlh, uint32_t base, uint32_t off
 	return e;
 }
 
-void expr_set_source(struct nlmsghdr *nlh, bool v6)
+void expr_value(struct nlmsghdr *nlh, const void *p, size_t n)
 {
-	struct expr e = start_write(nlh, NFT_PAYLOAD_NETWORK_HEADER, v6 ? SADDR6 : SADDR, v6 ? 16 : 4);
+	struct expr e = expr_start(nlh, "immediate");
+
+	nl_put_be32(nlh, NFTA_IMMEDIATE_DREG, NFT_REG_1);
+	filter_put_value(nlh, NFTA_IMMEDIATE_DATA, p, n);
+	expr_end(nlh, e);
+}
+
+void expr_set_header(struct nlmsghdr *nlh, bool v6, uint32_t offset, uint32_t len)
+{
+	struct expr e = start_write(nlh, NFT_PAYLOAD_NETWORK_HEADER, offset, len);
 
 	if (!v6) {
 		nl_put_be32(nlh, NFTA_PAYLOAD_CSUM_TYPE, NFT_PAYLOAD_CSUM_INET);
 		nl_put_be32(nlh, NFTA_PAYLOAD_CSUM_OFFSET, CHECKSUM_AT);
 	}
-	nl_put_be32(nlh, NFTA_PAYLOAD_CSUM_FLAGS, NFT_PAYLOAD_L4CSUM_PSEUDOHDR);
+	if (offset >= (v6 ? SADDR6 : SADDR))
+		nl_put_be32(nlh, NFTA_PAYLOAD_CSUM_FLAGS, NFT_PAYLOAD_L4CSUM_PSEUDOHDR);
 	expr_end(nlh, e);
 }
 
@@ -191,6 +201,8 @@ void load_key(struct nlmsghdr *nlh, enum filter_set_id set)
 		return;
 	expr_meta(nlh, NFT_META_L4PROTO, reg_at(n));
 	expr_payload(nlh, NFT_PAYLOAD_TRANSPORT_HEADER, 2, 2, reg_at(n + 4));
+	if (shape == SHAPE_TWICE)
+		expr_payload(nlh, NFT_PAYLOAD_NETWORK_HEADER, daddr, n, reg_at(n + 8));
 	if (shape == SHAPE_SOURCE) {
 		uint8_t mask[16];
 
@@ -261,6 +273,8 @@ void load_tracked_key(struct nlmsghdr *nlh, enum filter_set_id set, bool backend
 	expr_ct(nlh, backend ? NFT_CT_PROTO_SRC : NFT_CT_PROTO_DST, direction, reg_at(n + 4));
 	if (filter_set_shape(set) == SHAPE_CLIENT)
 		expr_ct(nlh, src, direction, reg_at(n + 8));
+	if (filter_set_shape(set) == SHAPE_TWICE)
+		expr_ct(nlh, dst, IP_CT_DIR_ORIGINAL, reg_at(n + 8));
 }
 
 /* type: of the attribute that holds it. */

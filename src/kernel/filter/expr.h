@@ -13,8 +13,9 @@ void expr_end(struct nlmsghdr *nlh, struct expr e);
 void expr_meta(struct nlmsghdr *nlh, uint32_t key, uint32_t reg);   /* enum nft_meta_keys → register */
 void expr_set_mark(struct nlmsghdr *nlh);                            /* the packet's mark becomes register 1 */
 void expr_payload(struct nlmsghdr *nlh, uint32_t base, uint32_t offset, uint32_t len, uint32_t reg);
-void expr_set_source(struct nlmsghdr *nlh, bool v6);                 /* the source address becomes register 1; corrects checksums */
-void expr_set_source_port(struct nlmsghdr *nlh, bool sctp);          /* the same for the port */
+void expr_value(struct nlmsghdr *nlh, const void *p, size_t n);      /* register 1 becomes these bytes */
+void expr_set_header(struct nlmsghdr *nlh, bool v6, uint32_t offset, uint32_t len); /* from register 1; corrects checksums */
+void expr_set_source_port(struct nlmsghdr *nlh, bool sctp);          /* the same for the source port */
 void expr_cmp(struct nlmsghdr *nlh, uint32_t op, const void *p, size_t n);
 void expr_bits(struct nlmsghdr *nlh, uint32_t reg, const void *mask, const void *flip, uint32_t n); /* reg = (reg & mask) ^ flip; flip NULL: 0 */
 void expr_keep_destination(struct nlmsghdr *nlh, bool v6);           /* dnat to the present destination: later nat rules do not change it */
@@ -26,7 +27,8 @@ void expr_reject(struct nlmsghdr *nlh, uint32_t type, uint8_t code); /* with a c
 
 /* The register that begins this many bytes after the start of register 1. */
 uint32_t reg_at(size_t bytes);
-#define SADDR 12 /* offsets in the IPv4 header */
+#define FRAGMENT 6 /* offsets in the IPv4 header */
+#define SADDR 12
 #define DADDR 16
 #define SADDR6 8
 #define DADDR6 24

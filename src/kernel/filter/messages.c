@@ -200,7 +200,7 @@ static size_t count_rules(const struct filter_rule *rule, const struct kernel_tr
 	if (traffic->untracked ? rule->when == WHEN_TRACKED || needs_tracking(rule) : rule->when == WHEN_UNTRACKED)
 		return 0;
 	if ((rule->when == WHEN_MASQUERADE_SOME && traffic->masquerade_all) ||
-	    (rule->when == WHEN_SCTP_CHECKSUM && traffic->no_sctp_checksum) ||
+	    (rule->when == WHEN_5_10 && traffic->before_5_10) ||
 	    (rule->when == WHEN_PODS_KNOWN && !traffic->masquerade_all && !knows_pods(traffic, rule->steps[0].number)))
 		return 0;
 	if (rule->steps[0].kind == STEP_TO_RANGE || rule->steps[0].kind == STEP_FROM_RANGE)
@@ -251,6 +251,8 @@ static bool applies(enum when when, const bool sets[SET_COUNT])
 {
 	if (when == WHEN_FTP)
 		return sets[SET_FTP4];
+	if (when == WHEN_STEERED)
+		return sets[SET_STEERED4];
 	if (when == WHEN_SECOND_TRY)
 		return sets[SET_SECOND_TRY4];
 	return when == WHEN_RANGES ? sets[SET_FIREWALL4] : when != WHEN_HOOKS || sets[SET_HOOK4];

@@ -33,6 +33,16 @@ const struct filter_chain filter_chains[] = {
 	{ CHAIN_REFUSALS, NULL, 0, 0, WHEN_SECOND_TRY },
 	{ CHAIN_SERVED, NULL, 0, 0, WHEN_SECOND_TRY },
 	{ CHAIN_HOLD, NULL, 0, 0, WHEN_SECOND_TRY },
+	{ CHAIN_STEER_PRE, "filter", NF_INET_PRE_ROUTING, PRIORITY_STEER, WHEN_STEERED },
+	{ CHAIN_HIDE_OUT, "filter", NF_INET_LOCAL_OUT, PRIORITY_HIDE, WHEN_STEERED },
+	{ CHAIN_STEER_OUT, "filter", NF_INET_LOCAL_OUT, PRIORITY_STEER_OUT, WHEN_STEERED },
+	{ CHAIN_REROUTE, "route", NF_INET_LOCAL_OUT, PRIORITY_REROUTE, WHEN_STEERED },
+	{ CHAIN_STEER, NULL, 0, 0, WHEN_STEERED },
+	{ CHAIN_STEER_NEW, NULL, 0, 0, WHEN_STEERED },
+	{ CHAIN_ANCHOR, NULL, 0, 0, WHEN_STEERED },
+	{ CHAIN_STRAYS, NULL, 0, 0, WHEN_STEERED },
+	{ CHAIN_HIDE, NULL, 0, 0, WHEN_STEERED },
+	{ CHAIN_STEER_AGAIN, NULL, 0, 0, WHEN_STEERED },
 };
 const size_t filter_n_chains = ARRAY_SIZE(filter_chains);
 _Static_assert(ARRAY_SIZE(filter_chains) <= FILTER_CHAINS_MAX, "too many chains");
@@ -55,16 +65,84 @@ _Static_assert(ARRAY_SIZE(filter_chains) <= FILTER_CHAINS_MAX, "too many chains"
 #define REPORT_SERVED(set) REPORT_ANSWER(SIGN_SERVED, set)
 #define RESTORE(nfproto, protocol) \
 	NUMBER(STEP_NFPROTO, nfproto), L4PROTO(protocol), NUMBER(STEP_RESTORE_ADDRESS, nfproto), NUMBER(STEP_RESTORE_PORT, protocol), RETURN
+#define NO_SYN L4PROTO(IPPROTO_TCP), BYTE(TCP_FLAGS, TCP_SYN, 0, 0)
+#define NEW_SCTP L4PROTO(IPPROTO_SCTP), BYTE(SCTP_CHUNK, 0xff, SCTP_INIT, SCTP_INIT)
+/* The connection's server is the steered key itself: IPVS has not given it a backend. */
+#define UNTRANSLATED(set) SERVED_BY(set)
+/* Two rules, and six. nft loads a saved rule with ports of conntrack only if it names a protocol. */
+#define IN_BOTH_FAMILIES(chain, protocol4, protocol6, test, then)                    \
+	{ chain, "", { L4PROTO(protocol4), V4, test(SET_STEERED4), GOTO(then) }, 0 }, \
+	{ chain, "", { L4PROTO(protocol6), V6, test(SET_STEERED6), GOTO(then) }, 0 }
+#define EACH_PROTOCOL(chain, test, then)                                \
+	IN_BOTH_FAMILIES(chain, IPPROTO_TCP, IPPROTO_TCP, test, then), \
+	IN_BOTH_FAMILIES(chain, IPPROTO_UDP, IPPROTO_UDP, test, then), \
+	IN_BOTH_FAMILIES(chain, IPPROTO_SCTP, IPPROTO_SCTP, test, then)
+#define FOR_ERRORS(chain, test, then) IN_BOTH_FAMILIES(chain, IPPROTO_ICMP, IPPROTO_ICMPV6, test, then)
 
 /* Fragments need no rule: this table makes the kernel use conntrack, which reassembles packets before the
  * input hook. */
 const struct filter_rule filter_rules[] = {
+	/* Steering. IPVS gets other machines' packets only at the input hook, so those for a steered key go to the anchor until
+	 * they are routed. Only conntrack remembers their destination meanwhile. */
+	{ CHAIN_STEER_PRE, "", { V4, IN(SET_STEERED4), GOTO(CHAIN_STEER) }, 0 },
+	{ CHAIN_STEER_PRE, "", { V6, IN(SET_STEERED6), GOTO(CHAIN_STEER) }, 0 },
+	FOR_ERRORS(CHAIN_STEER_PRE, SENT_TO, CHAIN_STEER),
+	{ CHAIN_STEER, "the owner would reset it", { CT(NF_CT_STATE_INVALID_BIT), DROP }, 0 },
+	{ CHAIN_STEER, "", { REPLY, ACCEPT }, 0 },
+	EACH_PROTOCOL(CHAIN_STEER, UNTRANSLATED, CHAIN_STEER_NEW),
+	FOR_ERRORS(CHAIN_STEER, UNTRANSLATED, CHAIN_STEER_NEW),
+	{ CHAIN_STEER, "tracked, and no nat rule took it", { STATUS(IPS_DST_NAT, 0), GOTO(CHAIN_ANCHOR) }, 0 },
+	/* Connections that the address's owner has got stay with it, and it gets the new ones once the key is unwanted. */
+	{ CHAIN_STEER_NEW, "lost by conntrack, or a stray", { NO_SYN, STATUS(IPS_ASSURED, 0), GOTO(CHAIN_ANCHOR) }, 0 },
+	{ CHAIN_STEER_NEW, "the owner's", { STATUS(IPS_CONFIRMED, IPS_CONFIRMED), ACCEPT }, 0 },
+	{ CHAIN_STEER_NEW, "the owner's", { V4, NOT_IN(SET_NODE_PORT4), ACCEPT }, 0 },
+	{ CHAIN_STEER_NEW, "the owner's", { V6, NOT_IN(SET_NODE_PORT6), ACCEPT }, 0 },
+	/* After routing, Linux would send ICMP from the packet's destination, which IPv4 can only do if that is local. */
+	{ CHAIN_STEER_NEW, "", { V4, IN(SET_FIREWALL4), JUMP(CHAIN_RANGES) }, WHEN_RANGES },
+	{ CHAIN_STEER_NEW, "", { V4, IN(SET_EXTERNAL4), GOTO(CHAIN_ANCHOR) }, 0 },
+	{ CHAIN_STEER_NEW, "", { V4, IN(SET_LOCAL4), GOTO(CHAIN_ANCHOR) }, 0 },
+	{ CHAIN_STEER_NEW, "", { V4, IN(SET_NO_LOCAL4), GOTO(CHAIN_ANCHOR) }, 0 },
+	{ CHAIN_STEER_NEW, "new, not served", { V4, NEW_SCTP, REJECT_PROTOCOL }, WHEN_5_10 },
+	{ CHAIN_STEER_NEW, "not served", { V4, L4PROTO(IPPROTO_UDP), REJECT }, WHEN_5_10 },
+	{ CHAIN_STEER_NEW, "", { GOTO(CHAIN_ANCHOR) }, 0 },
+	/* Nor can IPVS say that a packet is too large for its route. It must fragment it, so "don't fragment" is hidden from it. */
+	{ CHAIN_ANCHOR, "", { V6, TO_ANCHOR(NFPROTO_IPV6, DESTINATION), ACCEPT }, 0 },
+	{ CHAIN_ANCHOR, "", { V4, TO_ANCHOR(NFPROTO_IPV4, DESTINATION), ICMP4, ACCEPT }, 0 },
+	{ CHAIN_ANCHOR, "hide don't fragment", { V4, NUMBER(STEP_SWAP_FLAGS, IP_DF) }, 0 },
+	{ CHAIN_INPUT, "steered", { FROM_ANCHOR(NFPROTO_IPV4, DESTINATION) }, WHEN_STEERED },
+	{ CHAIN_INPUT, "steered", { FROM_ANCHOR(NFPROTO_IPV6, DESTINATION) }, WHEN_STEERED },
+	/* No port of the node may get what IPVS leaves, and its TCP could not reset it. */
+	{ CHAIN_BEHIND, "", { V4, IN(SET_STEERED4), JUMP(CHAIN_STRAYS) }, WHEN_STEERED },
+	{ CHAIN_BEHIND, "", { V6, IN(SET_STEERED6), JUMP(CHAIN_STRAYS) }, WHEN_STEERED },
+	{ CHAIN_STRAYS, "", { L4PROTO(IPPROTO_TCP), RESET }, 0 },
+	{ CHAIN_STRAYS, "", { REJECT }, 0 },
+
+	/* IPVS takes the node's own packets at the output hook, wherever they go. It must not see those for the owner. */
+	{ CHAIN_HIDE_OUT, "", { V4, IN(SET_STEERED4), NOT_IN(SET_NODE_PORT4), GOTO(CHAIN_HIDE) }, 0 },
+	{ CHAIN_HIDE_OUT, "", { V6, IN(SET_STEERED6), NOT_IN(SET_NODE_PORT6), GOTO(CHAIN_HIDE) }, 0 },
+	{ CHAIN_HIDE, "", { NO_SYN, ACCEPT }, 0 },
+	{ CHAIN_HIDE, "", { REPLY, ACCEPT }, 0 },
+	EACH_PROTOCOL(CHAIN_HIDE, UNTRANSLATED, CHAIN_ANCHOR),
+	/* For a backend at one of the node's addresses, IPVS keeps the packet's route, which leads to the owner. The kernel routes
+	 * a packet again if a chain of the type route changes it, so that gets a source to correct. */
+	EACH_PROTOCOL(CHAIN_STEER_OUT, SENT_TO, CHAIN_STEER_AGAIN),
+	{ CHAIN_STEER_AGAIN, "", { REPLY, ACCEPT }, 0 },
+	{ CHAIN_STEER_AGAIN, "restore don't fragment", { V4, NUMBER(STEP_SWAP_FLAGS, IP_RF), ACCEPT }, 0 },
+	{ CHAIN_STEER_AGAIN, "a stray", { NO_SYN, V4, STATUS(IPS_ASSURED, 0), UNTRANSLATED(SET_STEERED4), RESET }, 0 },
+	{ CHAIN_STEER_AGAIN, "a stray", { NO_SYN, V6, STATUS(IPS_ASSURED, 0), UNTRANSLATED(SET_STEERED6), RESET }, 0 },
+	{ CHAIN_STEER_AGAIN, "", { V4, TO_ANCHOR(NFPROTO_IPV4, SOURCE) }, 0 },
+	{ CHAIN_STEER_AGAIN, "", { V6, TO_ANCHOR(NFPROTO_IPV6, SOURCE) }, 0 },
+	{ CHAIN_REROUTE, "", { FROM_ANCHOR(NFPROTO_IPV4, SOURCE) }, 0 },
+	{ CHAIN_REROUTE, "", { FROM_ANCHOR(NFPROTO_IPV6, SOURCE) }, 0 },
+	{ CHAIN_REROUTE, "was hidden", { FROM_ANCHOR(NFPROTO_IPV4, DESTINATION) }, 0 },
+	{ CHAIN_REROUTE, "was hidden", { FROM_ANCHOR(NFPROTO_IPV6, DESTINATION) }, 0 },
+
 	/* Clients outside the ranges must lose their open connections too if the ranges change. */
 	{ CHAIN_INPUT, "", { V4, IN(SET_FIREWALL4), JUMP(CHAIN_RANGES) }, WHEN_RANGES },
 	{ CHAIN_INPUT, "", { V6, IN(SET_FIREWALL6), JUMP(CHAIN_RANGES) }, WHEN_RANGES },
 	/* Most packets end here. A SYN is no part of an open connection, even if conntrack says so. */
 	{ CHAIN_INPUT, "open connections", { L4PROTO(IPPROTO_TCP), BYTE(TCP_FLAGS, TCP_SYN | TCP_RST, 0, 0), CT(CT_KNOWN), ACCEPT }, 0 },
-	{ CHAIN_INPUT, "open connections", { L4PROTO(IPPROTO_TCP), BYTE(TCP_FLAGS, TCP_SYN, 0, 0), ACCEPT }, WHEN_UNTRACKED },
+	{ CHAIN_INPUT, "open connections", { NO_SYN, ACCEPT }, WHEN_UNTRACKED },
 	{ CHAIN_INPUT, "open flows", { L4PROTO(IPPROTO_UDP), CT(CT_KNOWN), ACCEPT }, 0 },
 	/* IPVS believes any reset, whatever its sequence number. */
 	{ CHAIN_INPUT, "", { L4PROTO(IPPROTO_TCP), BYTE(TCP_FLAGS, TCP_SYN | TCP_RST, TCP_RST, TCP_RST), GOTO(CHAIN_RESETS) },
@@ -149,8 +227,8 @@ const struct filter_rule filter_rules[] = {
 	/* As for TCP: refuse each INIT, even if it reuses the ports of an old association. INIT is always the
 	 * only chunk of its packet. An SCTP client gives up at once on "protocol unreachable", which
 	 * nf_tables cannot send for IPv6; after "port unreachable" it keeps trying. */
-	{ CHAIN_GUARD, "new, not served", { V4, L4PROTO(IPPROTO_SCTP), BYTE(SCTP_CHUNK, 0xff, SCTP_INIT, SCTP_INIT), REJECT_PROTOCOL }, 0 },
-	{ CHAIN_GUARD, "new, not served", { L4PROTO(IPPROTO_SCTP), BYTE(SCTP_CHUNK, 0xff, SCTP_INIT, SCTP_INIT), REJECT }, 0 },
+	{ CHAIN_GUARD, "new, not served", { V4, NEW_SCTP, REJECT_PROTOCOL }, 0 },
+	{ CHAIN_GUARD, "new, not served", { NEW_SCTP, REJECT }, 0 },
 	{ CHAIN_GUARD, "", { L4PROTO(IPPROTO_SCTP), ACCEPT }, WHEN_UNTRACKED },
 	/* Do not refuse packets by the state "new": those that conntrack was told not to track never have it. */
 	{ CHAIN_GUARD, "", { CT(CT_KNOWN), ACCEPT }, 0 },
@@ -163,7 +241,7 @@ const struct filter_rule filter_rules[] = {
 	 * would answer. A nat chain could not do this: it never sees the node's own connections here. */
 	{ CHAIN_BEHIND, "the node is the client", { STATUS(IPS_ASSURED, 0), JUMP(CHAIN_REFUSALS) }, WHEN_SECOND_TRY },
 	{ CHAIN_BEHIND, "the node is the client", { REPLY, JUMP(CHAIN_REPLIES) }, 0 },
-	{ CHAIN_BEHIND, "open connections", { L4PROTO(IPPROTO_TCP), BYTE(TCP_FLAGS, TCP_SYN, 0, 0), ACCEPT }, 0 },
+	{ CHAIN_BEHIND, "open connections", { NO_SYN, ACCEPT }, 0 },
 	{ CHAIN_BEHIND, "", { V4, IN(SET_GUARDED4), GOTO(CHAIN_LEFT) }, 0 },
 	{ CHAIN_BEHIND, "", { V6, IN(SET_GUARDED6), GOTO(CHAIN_LEFT) }, 0 },
 	{ CHAIN_BEHIND, "service range", { TO_RANGE, GOTO(CHAIN_LEFT) }, 0 },
@@ -173,7 +251,7 @@ const struct filter_rule filter_rules[] = {
 	{ CHAIN_LEFT, "the node may be a server", { V4, IN(SET_DIRECT4), ACCEPT }, 0 },
 	{ CHAIN_LEFT, "the node may be a server", { V6, IN(SET_DIRECT6), ACCEPT }, 0 },
 	{ CHAIN_LEFT, "", { NEW_TCP, RESET }, 0 },
-	{ CHAIN_LEFT, "", { L4PROTO(IPPROTO_SCTP), BYTE(SCTP_CHUNK, 0xff, SCTP_INIT, SCTP_INIT), REJECT }, 0 },
+	{ CHAIN_LEFT, "", { NEW_SCTP, REJECT }, 0 },
 	/* Answers to datagrams that the node itself sent to a service address: that address was their source too. */
 	{ CHAIN_LEFT, "", { CT(CT_KNOWN), ACCEPT }, 0 },
 	{ CHAIN_LEFT, "", { L4PROTO(IPPROTO_UDP), REJECT }, WHEN_TRACKED },
@@ -235,8 +313,8 @@ const struct filter_rule filter_rules[] = {
 	{ CHAIN_RESTORE, "", { RESTORE(NFPROTO_IPV6, IPPROTO_TCP) }, 0 },
 	{ CHAIN_RESTORE, "", { RESTORE(NFPROTO_IPV4, IPPROTO_UDP) }, 0 },
 	{ CHAIN_RESTORE, "", { RESTORE(NFPROTO_IPV6, IPPROTO_UDP) }, 0 },
-	{ CHAIN_RESTORE, "", { RESTORE(NFPROTO_IPV4, IPPROTO_SCTP) }, WHEN_SCTP_CHECKSUM },
-	{ CHAIN_RESTORE, "", { RESTORE(NFPROTO_IPV6, IPPROTO_SCTP) }, WHEN_SCTP_CHECKSUM },
+	{ CHAIN_RESTORE, "", { RESTORE(NFPROTO_IPV4, IPPROTO_SCTP) }, WHEN_5_10 },
+	{ CHAIN_RESTORE, "", { RESTORE(NFPROTO_IPV6, IPPROTO_SCTP) }, WHEN_5_10 },
 
 	/* The second try. A client repeats its SYN, and IPVS schedules that again if the backend has refused the first, or has
 	 * weight 0 now. Whether a datagram will be answered is unknown, so some are reported in any case. */

@@ -25,6 +25,16 @@
 #define CHAIN_SERVED "served"
 #define CHAIN_HOLD "hold-back" /* its counters count the refusals that were held back */
 #define CHAIN_FTP "ftp-data"
+#define CHAIN_STEER_PRE "steer-prerouting"
+#define CHAIN_STEER "steer"
+#define CHAIN_STEER_NEW "steer-untranslated"
+#define CHAIN_ANCHOR "to-anchor"
+#define CHAIN_STRAYS "steered-strays"
+#define CHAIN_HIDE_OUT "hide-output"
+#define CHAIN_HIDE "hide-from-ipvs"
+#define CHAIN_STEER_OUT "steer-output"
+#define CHAIN_STEER_AGAIN "steer-behind-ipvs"
+#define CHAIN_REROUTE "reroute"
 #define CHAIN_POST "nat-postrouting"
 #define CHAIN_MASQUERADE "masquerading" /* no name may be a keyword of nft, or a saved ruleset does not load */
 /* After conntrack (-200); before the host's firewalls (0), which may still drop what we accept; and before
@@ -39,17 +49,22 @@
  * translate connections to local addresses, and service addresses are local. Netfilter translates a
  * destination only once, so the first rule wins. */
 #define PRIORITY_KEEP (-101)
+#define PRIORITY_STEER 300 /* after the chains of other programs, which must not see the anchor */
+#define PRIORITY_HIDE (-99) /* between nat (-100) and IPVS (-98) */
+#define PRIORITY_STEER_OUT (-97)
+#define PRIORITY_REROUTE (-96)
 
 enum when {
 	WHEN_ALWAYS,
 	WHEN_RANGES,          /* a Service has source ranges */
 	WHEN_HOOKS,           /* this node has pods whose hooks sluice answers */
 	WHEN_SECOND_TRY,      /* a virtual server has a backend to spare */
+	WHEN_STEERED,         /* a load balancer's address is served without being local */
 	WHEN_FTP,             /* a virtual server has the port of FTP */
 	WHEN_MASQUERADE_SOME, /* masquerade_all is off */
 	WHEN_TRACKED,         /* untracked is off */
 	WHEN_UNTRACKED,
-	WHEN_SCTP_CHECKSUM,   /* no_sctp_checksum is off */
+	WHEN_5_10,            /* before_5_10 is off */
 	WHEN_PODS_KNOWN,      /* masquerade_all, or we can tell pods of the family in the first step from other clients */
 };
 

@@ -117,6 +117,7 @@ static size_t parts_of(enum filter_set_id id, struct part ret[4])
 		break;
 	case SHAPE_SOURCE:
 	case SHAPE_CLIENT:
+	case SHAPE_TWICE:
 		break;
 	}
 	return 4;
@@ -295,6 +296,8 @@ static enum filter_set_id set_of(const struct element *element)
 		return SET_SECOND_TRY4;
 	case ELEMENT_FTP:
 		return SET_FTP4;
+	case ELEMENT_STEERED:
+		return SET_STEERED4;
 	case ELEMENT_HOOK:
 		return SET_HOOK4;
 	case ELEMENT_COUNT:
@@ -317,6 +320,8 @@ void filter_sets_add_element(struct filter_sets *sets, const struct element *ele
 	}
 	if (element->kind == ELEMENT_SOURCE)
 		memcpy(key.bytes + n + 8, element->range.ip.bytes, n);
+	if (element->kind == ELEMENT_STEERED)
+		memcpy(key.bytes + n + 8, ip->bytes, n);
 	push(sets, set_of(element), ip, &key);
 }
 

@@ -21,6 +21,7 @@ enum filter_shape {
 	SHAPE_SOURCE, /* address, protocol, port, source address with the host bits cleared */
 	SHAPE_CONNECTION, /* source address and port, destination address and port */
 	SHAPE_CLIENT, /* address, protocol, port, source address */
+	SHAPE_TWICE,  /* address, protocol, port, the address again: so a look-up can compare two addresses */
 	SHAPE_ACK,    /* TCP's acknowledgement number */
 	SHAPE_PAIR,   /* source address, destination address */
 };
@@ -41,6 +42,7 @@ enum filter_shape {
 	X(HOOK, "hook-pods", SHAPE_IP)                                                                \
 	X(SECOND_TRY, "second-try", SHAPE_KEY)                                                        \
 	X(FTP, "ftp", SHAPE_KEY)                                                                      \
+	X(STEERED, "steered", SHAPE_TWICE)                                                            \
 	X(HELD, "held-refusals", SHAPE_CONNECTION) /* rules fill this one and all below */            \
 	X(RESETS, "held-resets", SHAPE_ACK)        /* the one above is for ICMP errors */             \
 	X(FAILED, "failed-backends", SHAPE_KEY)    /* their successes are reported */                 \

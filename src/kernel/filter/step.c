@@ -1,6 +1,7 @@
 /* Turns the steps of a rule into expressions of nf_tables. Knows no rules. */
 #include "kernel/filter/step.h"
 
+#include "core/wanted/address_rule.h"
 #include "kernel/filter/expr.h"
 
 #include <arpa/inet.h>
@@ -140,10 +141,51 @@ static void step_ftp_in(struct nlmsghdr *nlh, enum filter_set_id set)
 	expr_lookup(nlh, set, false);
 }
 
-static void step_restore_address(struct nlmsghdr *nlh, bool v6)
+static void step_direction(struct nlmsghdr *nlh, uint8_t direction)
 {
-	expr_ct(nlh, v6 ? NFT_CT_DST_IP6 : NFT_CT_DST_IP, IP_CT_DIR_ORIGINAL, NFT_REG_1);
-	expr_set_source(nlh, v6);
+	expr_ct(nlh, NFT_CT_DIRECTION, NO_DIRECTION, NFT_REG_1);
+	expr_cmp(nlh, NFT_CMP_EQ, &direction, 1);
+}
+
+static uint32_t address_at(bool v6, uint8_t end)
+{
+	return end == SOURCE ? (v6 ? SADDR6 : SADDR) : v6 ? DADDR6 : DADDR;
+}
+
+/* The packet's address at the end `to` becomes that of the connection's first packet at the end `from`. */
+static void step_restore_address(struct nlmsghdr *nlh, bool v6, uint8_t from, uint8_t to)
+{
+	const uint32_t src = v6 ? NFT_CT_SRC_IP6 : NFT_CT_SRC_IP, dst = v6 ? NFT_CT_DST_IP6 : NFT_CT_DST_IP;
+
+	expr_ct(nlh, from == SOURCE ? src : dst, IP_CT_DIR_ORIGINAL, NFT_REG_1);
+	expr_set_header(nlh, v6, address_at(v6, to), v6 ? 16 : 4);
+}
+
+static void step_anchor(struct nlmsghdr *nlh, const struct step *step)
+{
+	const bool v6 = step->number == NFPROTO_IPV6;
+	const uint8_t *anchor = anchor_of(v6 ? AF_INET6 : AF_INET)->bytes;
+	const uint32_t offset = address_at(v6, step->offset), n = v6 ? 16 : 4;
+
+	if (step->kind == STEP_AT_ANCHOR) {
+		expr_payload(nlh, NFT_PAYLOAD_NETWORK_HEADER, offset, n, NFT_REG_1);
+		expr_cmp(nlh, NFT_CMP_EQ, anchor, n);
+	} else {
+		expr_value(nlh, anchor, n);
+		expr_set_header(nlh, v6, offset, n);
+	}
+}
+
+static void step_swap_flags(struct nlmsghdr *nlh, uint16_t flag)
+{
+	const uint16_t all = 0xffff, both_be = htons(IP_RF | IP_DF), flag_be = htons(flag);
+
+	expr_payload(nlh, NFT_PAYLOAD_NETWORK_HEADER, FRAGMENT, 2, NFT_REG_1);
+	expr_bits(nlh, NFT_REG_1, &both_be, NULL, 2);
+	expr_cmp(nlh, NFT_CMP_EQ, &flag_be, 2);
+	expr_payload(nlh, NFT_PAYLOAD_NETWORK_HEADER, FRAGMENT, 2, NFT_REG_1);
+	expr_bits(nlh, NFT_REG_1, &all, &both_be, 2);
+	expr_set_header(nlh, false, FRAGMENT, 2);
 }
 
 void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct kernel_traffic *traffic, size_t nth)
@@ -170,11 +212,21 @@ void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct
 		expr_lookup(nlh, step->number, false);
 		return;
 	case STEP_REPLY:
-		expr_ct(nlh, NFT_CT_DIRECTION, NO_DIRECTION, NFT_REG_1);
-		expr_cmp(nlh, NFT_CMP_EQ, &(uint8_t){ IP_CT_DIR_REPLY }, 1);
+		step_direction(nlh, IP_CT_DIR_REPLY);
 		return;
 	case STEP_RESTORE_ADDRESS:
-		step_restore_address(nlh, step->number == NFPROTO_IPV6);
+		step_restore_address(nlh, step->number == NFPROTO_IPV6, DESTINATION, SOURCE);
+		return;
+	case STEP_AT_ANCHOR:
+	case STEP_TO_ANCHOR:
+		step_anchor(nlh, step);
+		return;
+	case STEP_FROM_ANCHOR:
+		step_direction(nlh, IP_CT_DIR_ORIGINAL); /* the anchor's own refusals stay as they are */
+		step_restore_address(nlh, step->number == NFPROTO_IPV6, step->offset, step->offset);
+		return;
+	case STEP_SWAP_FLAGS:
+		step_swap_flags(nlh, (uint16_t)step->number);
 		return;
 	case STEP_RESTORE_PORT:
 		expr_ct(nlh, NFT_CT_PROTO_DST, IP_CT_DIR_ORIGINAL, NFT_REG_1);

@@ -42,6 +42,10 @@ enum step_kind {
 	STEP_KEEP,        /* the destination stays, whatever later nat rules say; number: NFPROTO_*, 0: that of the range */
 	STEP_RESTORE_ADDRESS, /* the source becomes the address that the connection was made to; number: NFPROTO_* */
 	STEP_RESTORE_PORT,    /* the same for the port; number: IPPROTO_* */
+	STEP_AT_ANCHOR,   /* number: NFPROTO_*; offset: SOURCE or DESTINATION. That address of the packet is the anchor */
+	STEP_TO_ANCHOR,   /* it becomes the anchor */
+	STEP_FROM_ANCHOR, /* it becomes that of the connection's first packet again */
+	STEP_SWAP_FLAGS,  /* if IPv4 has only this one of IP_DF and IP_RF, it gets the other instead */
 	STEP_TO_HOOK_PORT,
 	STEP_REDIRECT,         /* to this port of the node's loopback address */
 	STEP_MASQUERADE,       /* from a port that the kernel chooses: a low one stays low */
@@ -78,6 +82,10 @@ struct step {
 #define FROM_RANGE STEP(STEP_FROM_RANGE)
 #define FROM_SOURCE STEP(STEP_FROM_SOURCE)
 #define KEEP(nfproto) NUMBER(STEP_KEEP, nfproto)
+enum { DESTINATION, SOURCE };
+#define AT_ANCHOR(nfproto, end) NUMBER(STEP_NFPROTO, nfproto), { STEP_AT_ANCHOR, nfproto, end, 0, 0, NULL }
+#define TO_ANCHOR(nfproto, end) { STEP_TO_ANCHOR, nfproto, end, 0, 0, NULL }
+#define FROM_ANCHOR(nfproto, end) AT_ANCHOR(nfproto, end), { STEP_FROM_ANCHOR, nfproto, end, 0, 0, NULL }
 #define MASQ_SET STEP(STEP_MASQ_SET)
 #define ACCEPT STEP(STEP_ACCEPT)
 #define DROP STEP(STEP_DROP)
@@ -88,6 +96,8 @@ struct step {
 #define REJECT STEP(STEP_REJECT)
 #define REJECT_PROTOCOL STEP(STEP_REJECT_PROTOCOL)
 
+#define IP_RF 0x8000 /* reserved */
+#define IP_DF 0x4000
 #define TCP_FLAGS 13 /* offset */
 #define TCP_SYN 0x02
 #define TCP_RST 0x04

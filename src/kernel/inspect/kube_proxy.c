@@ -3,7 +3,7 @@
 #include "kernel/inspect/kube_proxy.h"
 
 #include "base/text.h"
-#include "kernel/inspect/listeners.h"
+#include "kernel/sockets.h"
 
 #include <dirent.h>
 #include <inttypes.h>

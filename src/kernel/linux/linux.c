@@ -10,6 +10,7 @@
 #include "kernel/conntrack/stats.h"
 #include "kernel/ipvs/ipvs.h"
 #include "kernel/module.h"
+#include "kernel/sockets.h"
 #include "kernel/address/node_addresses.h"
 
 #include <assert.h>
@@ -68,7 +69,7 @@ static void set_rules(struct kernel_linux *l)
 	struct kernel_traffic traffic = l->traffic;
 	struct utsname host;
 
-	traffic.no_sctp_checksum = uname(&host) == 0 && strverscmp(host.release, "5.10") < 0;
+	traffic.before_5_10 = uname(&host) == 0 && strverscmp(host.release, "5.10") < 0;
 	binding_ranges(&l->binding, &traffic.binding);
 	if (kernel_traffic_equal(&traffic, &l->filter.traffic))
 		return;
@@ -289,6 +290,11 @@ static void use_addrs(struct kernel *k, const struct kernel_use *uses, size_t n)
 	support_use(&self(k)->binding.support, uses, n, self(k)->prepared);
 }
 
+static void list_sources(struct kernel *k, struct ips *ret)
+{
+	socket_sources_read(ret);
+}
+
 static int event_fd(struct kernel *k)
 {
 	return self(k)->read_only ? -1 : self(k)->events.poll;
@@ -333,6 +339,7 @@ static const struct kernel_vtbl vtbl = {
 	.prepare = prepare,
 	.apply = apply,
 	.use_addrs = use_addrs,
+	.list_sources = list_sources,
 	.event_fd = event_fd,
 	.events = events,
 	.free = linux_free,

@@ -74,7 +74,8 @@ static void take_vs(void *ctx, const struct wanted_vs *vs, const char *service)
 	*out = (struct dry_run_vs){
 		.key = vs->key, .attrs = vs->attrs,
 		.service = arena_strdup(ret->arena, service), .port_name = arena_strdup(ret->arena, vs->port_name),
-		.by_key = vs->by_key, .rs = arena_alloc(ret->arena, vs->n_rs * sizeof(*out->rs)), .n_rs = vs->n_rs,
+		.by_key = vs->by_key, .steered = vs->steered,
+		.rs = arena_alloc(ret->arena, vs->n_rs * sizeof(*out->rs)), .n_rs = vs->n_rs,
 	};
 	for (size_t i = 0; i < vs->n_rs; i++)
 		out->rs[i] = (struct dry_run_rs){ vs->rs[i].key, wanted_rs_attrs(vs, weight_wanted(&weights, &vs->rs[i]).value) };

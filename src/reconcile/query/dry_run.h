@@ -26,7 +26,8 @@ struct dry_run_vs {
 	struct vs_key key;
 	struct vs_attrs attrs;
 	const char *service, *port_name; /* port_name "" if unnamed */
-	bool by_key;                     /* its address belongs to the node, and is not bound */
+	bool by_key;                     /* its address is not bound … */
+	bool steered;                    /* … and is not the node's either */
 	struct dry_run_rs *rs;           /* by key */
 	size_t n_rs;
 };

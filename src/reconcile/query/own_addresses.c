@@ -28,7 +28,7 @@ static bool has_host_backend(const struct compiled *service, const struct ips *o
 static bool has_own_address(const struct compiled *service)
 {
 	for (size_t i = 0; i < service->n_vss; i++)
-		if (service->vss[i].by_key &&
+		if (service->vss[i].by_key && !service->vss[i].steered &&
 		    (service->vss[i].key.port < NODE_PORT_MIN || service->vss[i].key.port > NODE_PORT_MAX))
 			return true;
 	return false;

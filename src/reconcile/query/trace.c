@@ -225,10 +225,16 @@ static struct nothing no_address(const struct reconcile *r, const struct vs_key 
 			return (struct nothing){ xfmt("no Service has %s any more; it refuses connections for --address-linger", ip), NULL, TRACE_REFUSED };
 		return (struct nothing){ xfmt("%s is the address of a Service, but has no such port; its ports: %s", ip, ports), NULL, TRACE_REFUSED };
 	}
+	if (addr && addr->vss && seen_vs_steered(addr->vss)) {
+		CLEANUP(free_p) char *ports = other_ports(addr);
+
+		return (struct nothing){ xfmt("%s is a load balancer's address, which gets such packets; the Services' ports: %s", ip, ports),
+					 NULL, TRACE_UNKNOWN };
+	}
 	if ((of = find_by_backend(r, at, &rs)))
 		return (struct nothing){ xfmt("%s is a backend of %s, not a service address", ip, of->service), xfmt("sluice why %s", of->service), TRACE_UNKNOWN };
 	MAP_EACH(&r->observed.addrs, addr)
-		if (addr->bound)
+		if (addr->vss && (addr->bound || seen_vs_steered(addr->vss)))
 			near_ip_look(&near, &addr->ip);
 	return (struct nothing){ xfmt("no Service on this node has the address %s%s%s", ip, at->port ? " with this port" : "", near_ip_text(&near, meant)),
 				 xstrdup("sluice does nothing with such packets: `ip route get` shows where they go"), TRACE_UNKNOWN };

@@ -19,7 +19,7 @@ import network
 import talks
 from talks import Case
 
-MODES = {"address": "", "route": "--bind-mode route --service-cidr 10.96.0.0/24,2001:db8:5::/112"}
+MODES = {"address": "", "route": "--bind-mode route --bind-load-balancers --service-cidr 10.96.0.0/24,2001:db8:5::/112"}
 ALL, STREAMS = network.PROTOCOLS, ("tcp", "sctp")
 SIZES = (1, 1200, 1400, 4000, 60000)
 ENDS = ("client-closes", "server-closes", "client-resets", "server-resets")

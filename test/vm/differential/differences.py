@@ -33,7 +33,6 @@ FROM_KUBE_PROXY = {
     "Your own nat rule": only(
         Case(habits.nat_rule, ("address", -100), "cluster-ip", "udp", 4, "pod", "here"),
         Case(habits.nat_rule, ("address", -100), "cluster-ip", "tcp", 6, "node", "here"),
-        Case(habits.nat_rule, ("other port", -100), "balancer", "tcp", 4, "outside", "here"),
         Case(habits.nat_rule, ("any address", -100), "cluster-ip", "tcp", 4, "pod", "here"),
         doctor="this nat rule has no effect"),
     "Firewall at input": only(Case(habits.firewall, "input", "cluster-ip", "tcp", 4, "pod", "here"), doctor="firewall"),
@@ -48,7 +47,6 @@ FROM_KUBE_PROXY = {
     "IPsec": only(Case(habits.ipsec, False, "cluster-ip", "tcp", 4, "node", "there"), doctor="IPsec"),
     "Early demux": only(Case(habits.early_demux, None, "node-port", "tcp", 4, "node", "there"), doctor="early_demux"),
     "TFTP": only(Case(habits.tftp, None, "cluster-ip", "udp", 4, "pod", "here")),
-    "Other ports": only(Case(habits.other_port, None, "balancer", "tcp", 4, "pod", "here")),
     "Ping": only(Case(habits.ping, None, "cluster-ip", "udp", 4, "pod", "here")),
     "Policy Local, from inside": only(Case(habits.spread, None, "balancer-local", "tcp", 4, "pod", "here")),
     "Idle connection": Row(

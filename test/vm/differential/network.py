@@ -5,13 +5,12 @@
   here 10.244.0.3 ──┘                                   MTU 1300 └── outside 198.51.100.7
 
 The namespaces have no names, and end with the process."""
-import json
 import os
 import socket
 import subprocess
 import time
 
-from rig import Namespace, run, sysctl
+from rig import Api, Namespace, run, sysctl
 
 FAMILIES = (4, 6)
 PROTOCOLS = ("tcp", "udp", "sctp")
@@ -102,6 +101,8 @@ class Network:
             for key in ("ipv4/ip_forward", "ipv6/conf/all/forwarding") if name in ("router", "node") else ():
                 sysctl(key, 1)
         self.wire()
+        self.api = Api()
+        self.api.put_node("node", ADDRESS["node"].values())
 
     def inside(self, name):
         return self.spaces[name].entered()
@@ -142,13 +143,21 @@ class Network:
                 run("ip -6 route flush cache")
 
     def start(self, options):
-        os.mkdir(self.directory + "/manifests")
-        with open(self.directory + "/manifests/all.yaml", "w") as f:
-            f.write("".join("---\n%s\n" % json.dumps(thing) for thing in objects()))
-        line = f"run --manifests {self.directory}/manifests --run-dir {self.directory}/run {OPTIONS} {options}"
-        with open(self.directory + "/log", "w") as log:
-            self.sluice = subprocess.Popen([os.environ["SLUICE"], *line.split()], stdout=log, stderr=log)
+        self.api.put(*objects())
+        self.launch(options)
         self.await_served()
+
+    def launch(self, options, program=None):
+        """Ends the sluice that runs."""
+        self.end_sluice()
+        line = f"run {self.api.options} --run-dir {self.directory}/run {OPTIONS} {options}"
+        with open(self.directory + "/log", "a") as log:
+            self.sluice = subprocess.Popen([program or os.environ["SLUICE"], *line.split()], stdout=log, stderr=log)
+
+    def end_sluice(self):
+        if self.sluice:
+            self.sluice.terminate()
+            self.sluice.wait()
 
     def await_served(self):
         """Until the packet filter has each way, and the pod that may reach itself."""
@@ -166,8 +175,7 @@ class Network:
             return f.read()
 
     def stop(self):
-        if self.sluice:
-            self.sluice.terminate()
-            self.sluice.wait()
+        self.end_sluice()
+        self.api.stop()
         # Linux 5.10 never frees a namespace in which IPVS has a route to a local IPv6 address that is gone. This drops the route.
         self.ip("node", ["link set lo down"])

@@ -28,6 +28,11 @@ FOLDER = os.path.dirname(os.path.realpath(__file__))
 RECORD = os.path.join(FOLDER, "kube-proxy.txt")
 LOOK_S = 2.1  # the daemon looks at the node again if it is asked after that time
 
+# The same with both proxies only because a load balancer's address is not local.
+NOT_BOUND = [
+    Case(habits.nat_rule, ("other port", -100), "balancer", "tcp", 4, "outside", "here"),
+    Case(habits.other_port, None, "balancer", "tcp", 4, "pod", "here"),
+]
 # Other programs' settings, and remedies of the docs, with which both proxies do the same. doctor must find no problem.
 HARMLESS = [
     Case(habits.nat_rule, ("any local address", -100), "cluster-ip", "tcp", 4, "pod", "here"),
@@ -56,24 +61,16 @@ def sources():
 
 
 def all_cases():
-    return sources() + HARMLESS + [case for table in (FROM_KUBE_PROXY, SHARED) for row in table.values() for case in row.examples]
+    examples = [case for table in (FROM_KUBE_PROXY, SHARED) for row in table.values() for case in row.examples]
+    return sources() + NOT_BOUND + HARMLESS + examples
 
 
 class KubeProxyNetwork(network.Network):
-    api = proxy = None
+    proxy = None
 
     def start(self, program):
-        self.api = subprocess.Popen([sys.executable, FOLDER + "/../../api/server.py"], stdin=subprocess.PIPE,
-                                    stdout=subprocess.PIPE, text=True)
-        port = int(self.api.stdout.readline().split()[1])
-        node = {"kind": "Node", "metadata": {"name": "node"},
-                "status": {"addresses": [{"type": "InternalIP", "address": a} for a in network.ADDRESS["node"].values()]}}
-        for thing in (node, *network.objects()):
-            thing["metadata"].update({} if thing is node else {"namespace": "default"})
-            print("object %ss %s" % (thing["kind"].lower(), json.dumps(thing)), file=self.api.stdin, flush=True)
-            assert self.api.stdout.readline() == "ok\n"
-        line = f"""--proxy-mode nftables --master http://127.0.0.1:{port} --kube-api-content-type application/json
-                   --conntrack-max-per-core 0 {network.OPTIONS}"""
+        self.api.put(*network.objects())
+        line = f"--proxy-mode nftables {self.api.options} --conntrack-max-per-core 0 {network.OPTIONS}"
         with open(self.directory + "/log", "w") as log:
             self.proxy = subprocess.Popen([program, *line.split()], stdout=log, stderr=log)
         self.await_served()
@@ -87,7 +84,7 @@ class KubeProxyNetwork(network.Network):
         until(serves, lambda: "kube-proxy does not serve:\n" + self.log()[-2000:], network.START_S, 1)
 
     def stop(self):
-        for process in filter(None, (self.proxy, self.api)):
+        for process in filter(None, (self.proxy, self.api.process)):
             process.terminate()
             process.wait()
 
@@ -170,6 +167,7 @@ def passes(cases, options):
         yield compare.report("doctor before a take-over", complaints)
     for mode in ["address"] if options.quick else compare.MODES:
         some = [case for case in cases if mode == "address" or not differences.is_excused(case, FROM_KUBE_PROXY, SHARED)]
+        some = [case for case in some if mode != "route" or case not in NOT_BOUND]
         with_doctor = mode == "address" and not options.quick
         ours, complaints = try_out(network.Network, compare.MODES[mode], some, with_doctor)
         yield compare.report("%d cases, %s mode" % (len(some), mode), wrong_results(some, ours, read_record(), mode))

@@ -56,13 +56,10 @@ static void try_shape(const struct shape *shape)
 	struct slice *slice = a_slice("web-1", "web", shape->endpoints_ipv6 ? AF_INET6 : AF_INET);
 	const struct service_entry entry = { .name = "default/web", .service = s, .slices = { &slice, 1, 1 } };
 	const struct ips own = { { ips_in(s->arena, 15, shape->node_addresses), shape->node_addresses, 0 } };
-	struct taken *nodes = arena_alloc(s->arena, shape->balancers * sizeof(*nodes));
-	struct node_facts facts = { .node = "n1", .sched = "rr", .node_ports = &own, .taken = nodes };
+	struct node_facts facts = { .node = "n1", .sched = "rr", .node_ports = &own, .binds_balancers = !shape->balancers_are_nodes };
 	struct compiled *c;
 
 	fill(shape, s, slice);
-	for (; shape->balancers_are_nodes && facts.n_taken < shape->balancers; facts.n_taken++)
-		nodes[facts.n_taken] = (struct taken){ .ip = s->lb_ips[facts.n_taken], .owner = "a node", .node = true };
 	c = compile(&entry, &facts);
 	if (shape->refusal ? !c->too_large || !strstr(c->too_large, shape->refusal) : c->too_large != NULL)
 		fail_msg("%u ports: %s", shape->ports, c->too_large ? c->too_large : "not refused");

@@ -1,6 +1,6 @@
-/* The listening TCP sockets of this network namespace. */
+/* The sockets of this network namespace. */
 #pragma once
-#include "base/ip.h"
+#include "core/model/node_facts.h"
 
 struct tcp_listener {
 	struct ip ip;
@@ -14,3 +14,5 @@ struct tcp_listeners {
 
 /* Appends them; none if they cannot be read. owned: free(ret->rows.v) */
 void tcp_listeners_read(struct tcp_listeners *ret);
+/* Adds the local addresses of connected TCP and UDP sockets; none if they cannot be read. The kernel walks all its sockets. */
+void socket_sources_read(struct ips *ret);

@@ -1,0 +1,55 @@
+/* Load balancer addresses that are steered now, but that kube-proxy or an earlier version has bound. The plan unbinds them like any
+ * unused address. That would cut the connections that this node has made to one, because it is their source address too. */
+#include "reconcile/pass.h"
+
+#include "base/log.h"
+
+static bool is_steered(const struct reconcile *r, const struct seen_addr *addr)
+{
+	const struct seen_vs *vs;
+
+	DL_FOREACH2(addr->vss, vs, next_on_ip) {
+		const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, NULL);
+
+		if (w && w->steered)
+			return true;
+	}
+	return false;
+}
+
+static bool is_due(const struct reconcile *r, const struct seen_addr *addr)
+{
+	return mono_set(addr->linger_until) ? mono_reached(addr->linger_until, pass_now(r)) : !r->options.address_linger_ms;
+}
+
+static void keep_bound(const struct reconcile *r, struct seen_addr *addr)
+{
+	char ip[IP_TEXT];
+
+	if (!addr->is_source)
+		log_info("address=%s: stays bound until this node's own connections from it have ended (ss -tun src %s)",
+			 ip_format(&addr->ip, ip), ip);
+	addr->is_source = true;
+	addr->linger_until = mono_after(pass_now(r), r->options.sync_period_ms);
+}
+
+void bound_balancers_before_plan(struct reconcile *r)
+{
+	struct ips sources = { 0 };
+	bool read = false;
+
+	for (struct seen_addr *addr = r->observed.dirty_addrs; addr && !r->dry; addr = addr->next_dirty) {
+		if (!addr->bound || !is_steered(r, addr))
+			continue;
+		if (!addr->ours) /* kube-proxy has run in between */
+			start_adopt_address(r, addr);
+		if (!is_due(r, addr) || !r->kernel->v->list_sources)
+			continue;
+		if (!read)
+			r->kernel->v->list_sources(r->kernel, &sources);
+		read = true;
+		if (ips_have(&sources, &addr->ip))
+			keep_bound(r, addr);
+	}
+	free(sources.list.v);
+}

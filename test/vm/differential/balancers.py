@@ -1,0 +1,419 @@
+#!/usr/bin/python3 -B
+"""A load balancer's address stays its owner's: sluice takes the Service's ports there, and nothing else. The network is that of
+network.py, in a cluster. compare.py and oracle.py show that those ports work.
+
+    balancers.py [CASE…]    as root on a kernel with IPVS; SLUICE names the program
+    balancers.py upgrade    only this one needs RELEASED, the program of a released version"""
+import contextlib
+import errno
+import itertools
+import json
+import os
+import select
+import socket
+import struct
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+import traceback
+
+import compare
+import network
+from network import ADDRESS, FAMILIES, PROTOCOLS, TARGET_PORT, both
+from rig import run, until
+
+ROUTED = both("203.0.113.50", "2001:db8:2::50")  # the router sends it to the node
+ON_LINK = both("192.0.2.50", "2001:db8:1::50")
+OWNED = both("198.18.0.50", "2001:db8:7::50")  # the router has it, and serves ports 80 and 2222 there
+CLUSTER_IP, ANCHOR = both("10.96.0.50", "2001:db8:5::50"), both("192.0.0.83", "100::83")
+NODE_PORT, INSIDE = 30050, ("pod", "node")
+EVERYWHERE = [(client, address) for client in ("outside", *INSIDE) for address in ROUTED.values()]
+IP_MTU = 14
+
+
+def word(error):
+    return errno.errorcode.get(error.errno, "silence")
+
+
+def ask(s, question=b"?"):
+    """Who answers, or the error."""
+    try:
+        s.sendall(question)
+        return s.recv(99).decode() or "closed"
+    except OSError as error:
+        return word(error)
+
+
+def expect(found, wanted, what):
+    assert found == wanted, "%s: %s, not %s" % (what, found, wanted)
+
+
+class World(network.Network):
+    def __init__(self, directory):
+        super().__init__(directory)
+        self.ip("router", network.addresses("add", "lo", OWNED))
+        for family in FAMILIES:
+            for name in network.BACKENDS:
+                self.serve(name, name, ADDRESS[name][family], TARGET_PORT)
+            for port in (80, 2222):
+                self.serve("owner", "router", OWNED[family], port)
+
+    def open(self, place, address, protocol):
+        s = self.socket(place, 6 if ":" in address else 4, protocol)
+        if protocol == "tcp":
+            s.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        return s
+
+    def serve(self, name, place, address, port):
+        """Answers each message that ends with a question mark."""
+        def later(function, *arguments):
+            def quietly():
+                with contextlib.suppress(OSError):
+                    function(*arguments)
+            threading.Thread(target=quietly, daemon=True).start()
+
+        def talk(s):
+            with s:
+                while data := s.recv(65536):
+                    s.send(name.encode() * data.endswith(b"?"))
+
+        def listen(s):
+            s.listen()
+            while True:
+                later(talk, s.accept()[0])
+
+        def answer(s):
+            while True:
+                s.sendto(name.encode(), s.recvfrom(65536)[1])
+
+        for protocol in ("tcp", "udp") if address == "::" else PROTOCOLS:
+            s = self.open(place, address, protocol)
+            s.bind((address, port))
+            later(answer if protocol == "udp" else listen, s)
+
+    def publish(self, balancers=(ROUTED, ON_LINK, OWNED), backend="there", annotations=None, **spec):
+        for family in FAMILIES:
+            self.api.put({"kind": "EndpointSlice", "addressType": "IPv%d" % family,
+                          "metadata": {"name": "web-%d" % family, "labels": {"kubernetes.io/service-name": "web"}},
+                          "ports": [{"name": p, "protocol": p.upper(), "port": TARGET_PORT} for p in PROTOCOLS],
+                          "endpoints": [{"addresses": [ADDRESS[backend][family]]}] if backend else []})
+        self.api.put({"kind": "Service", "metadata": {"name": "web", "annotations": annotations or {}},
+                      "spec": {"type": "LoadBalancer", "clusterIP": CLUSTER_IP[4], "clusterIPs": list(CLUSTER_IP.values()),
+                               "ports": [{"name": p, "protocol": p.upper(), "port": 80, "nodePort": NODE_PORT} for p in PROTOCOLS],
+                               **spec},
+                      "status": {"loadBalancer": {"ingress": [{"ip": a[f]} for a in balancers for f in FAMILIES]}}})
+        time.sleep(1)
+
+    def begin(self, options="", program=None, **service):
+        self.publish(**service)
+        self.launch(options, program)
+        until(lambda: " vs-add " in self.log(), "sluice does not serve", 60, 0.2)
+        time.sleep(2)
+
+    def command(self, words):
+        line = [os.environ["SLUICE"], *words.split(), "--run-dir", self.directory + "/run"]
+        return subprocess.run(line, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+
+    def connect(self, client, address, port=80, protocol="tcp", source=""):
+        s = self.open(client, address, protocol)
+        s.settimeout(2)
+        s.bind((source, self.new_port()))
+        s.connect((address, port))
+        return s
+
+    def call(self, *how, **more):
+        try:
+            with self.connect(*how, **more) as s:
+                return ask(s)
+        except OSError as error:
+            return word(error)
+
+    def expect_calls(self, answer, clients, addresses, port=80, protocols=("tcp", "udp")):
+        for client, address, protocol in itertools.product(clients, addresses.values(), protocols):
+            expect(self.call(client, address, port, protocol), answer, f"{client} to {address} {port}/{protocol}")
+
+    def hold(self, ways, answer="there"):
+        held = {way: self.connect(*way) for way in ways}
+        expect_all(held, answer)
+        return held
+
+
+def expect_all(held, answer):
+    expect({way: got for way, s in held.items() if (got := ask(s)) != answer}, {}, "open connections without " + answer)
+
+
+def expect_resets(held, limit_s):
+    """The clients only wait."""
+    until(lambda: len(select.select(held.values(), [], [], 0)[0]) == len(held),
+          lambda: "not told: %s" % [way for way, s in held.items() if not select.select([s], [], [], 0)[0]], limit_s, 0.5)
+    expect_all(held, "ECONNRESET")
+
+
+def is_local(address):
+    return run("ip route get " + address).startswith("local")
+
+
+def the_rest_of_the_address_is_its_owners(w):
+    w.begin()
+    w.expect_calls("there", INSIDE, OWNED, protocols=PROTOCOLS)
+    w.expect_calls("owner", INSIDE, OWNED, 2222)
+    for family in FAMILIES:
+        expect(w.call("router", ADDRESS["node"][family], NODE_PORT, source=OWNED[family]), "there", "from the address")
+        assert w.call("outside", ON_LINK[family]) != "there", "the node answers ARP"
+    mac = json.loads(run("ip -j link show eth0"))[0]["address"]
+    w.ip("router", ["neigh replace %s lladdr %s dev eth0" % (address, mac) for address in ON_LINK.values()])
+    w.expect_calls("there", ["outside"], ON_LINK)
+    assert "a load balancer's" in w.command(f"why {ROUTED[4]}:80")
+    expect(json.loads(w.command("status -o json"))["problems"], [], "problems")
+
+
+def a_backend_in_the_nodes_network_is_reached(w):
+    w.begin(backend="node")
+    w.expect_calls("node", ("outside", *INSIDE), ROUTED, protocols=PROTOCOLS)
+
+
+def a_backend_may_have_such_an_address(w):
+    """As with K3s and an ingress in the host network: the load balancer lists the nodes, which are the backends too."""
+    w.api.put_node("far", ADDRESS["there"].values())
+    w.begin(balancers=(ROUTED, ADDRESS["there"]), ports=[{"name": p, "protocol": p.upper(), "port": TARGET_PORT} for p in PROTOCOLS])
+    for address in (ROUTED, ADDRESS["there"]):
+        held = w.hold(itertools.product(INSIDE, address.values(), [TARGET_PORT], ("tcp", "udp")))
+        expect_all(held, "there")
+    assert f"{ADDRESS['there'][4]}:{TARGET_PORT}" in run(f"ipvsadm -Ln -t {ADDRESS['there'][4]}:{TARGET_PORT}")
+
+
+def without_backends_a_port_refuses(w):
+    w.begin(backend=None)
+    w.expect_calls("ECONNREFUSED", ("outside", *INSIDE), ROUTED)
+    expect(w.call("outside", ROUTED[4], 80, "sctp"), "ECONNREFUSED", "SCTP")
+
+
+def source_ranges_hold(w):
+    ranges = [ADDRESS["pod"][4] + "/32", ADDRESS["pod"][6] + "/128"]
+    w.begin(loadBalancerSourceRanges=ranges)
+    w.expect_calls("there", ["pod"], ROUTED)
+    w.expect_calls("silence", ["outside"], ROUTED)
+    w.expect_calls("silence", ["node"], ROUTED, protocols=["tcp"])
+    w.publish(backend=None, loadBalancerSourceRanges=ranges)
+    w.expect_calls("ECONNREFUSED", ["pod"], ROUTED)
+    w.expect_calls("silence", ["outside"], ROUTED)
+
+
+def large_packets_pass_a_narrow_route(w):
+    """Beyond the node a router reports the MTU. The node's own route is narrow with an overlay network."""
+    w.begin()
+    with w.connect("pod", ROUTED[4]) as s:
+        expect((ask(s, bytes(20000) + b"?"), s.getsockopt(socket.IPPROTO_IP, IP_MTU)), ("there", 1300), "answer and MTU")
+    w.ip("node", ["route add %s via %s mtu lock 1280" % (ADDRESS["there"][f], ADDRESS["router"][f]) for f in FAMILIES])
+    w.forget_mtus(["pod"])
+    for address, (protocol, size) in itertools.product(ROUTED.values(), (("udp", 1400), ("udp", 4000), ("tcp", 20000))):
+        with w.connect("pod", address, 80, protocol) as s:
+            answers = [ask(s, bytes(size) + b"?") for _ in range(3)]
+            expect(answers[-1], "there", f"{size} bytes of {protocol} to {address}")
+
+
+def packets_without_an_entry_in_conntrack(w):
+    w.begin()
+    held = w.hold(itertools.product(["pod"], OWNED.values()))
+    w.spaces["router"].run("nft -f -", "table ip t { chain c { type filter hook input priority 0; tcp dport 80 counter; }; }")
+    raw = w.spaces["pod"].socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_TCP)
+    raw.sendto(struct.pack("!HHIIBBHHH", 9, 80, 1, 1, 5 << 4, 3, 1, 0, 0), (OWNED[4], 0))  # SYN and FIN
+    time.sleep(0.5)
+    assert "packets 0 " in w.spaces["router"].run("nft list table ip t"), "the owner gets an invalid packet"
+    expect_all(held, "there")
+    w.publish(backend="here", externalTrafficPolicy="Local")  # no masquerading, which would end with the entry
+    held = w.hold(itertools.product(["pod"], OWNED.values()), "here")
+    run("conntrack -F")
+    expect_all(held, "here")
+    run("nft -f -", "table inet raw { chain c { type filter hook prerouting priority raw; th dport 80 notrack; }; }")
+    w.expect_calls("owner", ["pod"], OWNED)
+
+
+def connections_stay_where_they_began(w):
+    """The Service gets the address, and loses it."""
+    ways = list(itertools.product(INSIDE, OWNED.values()))
+    w.begin(balancers=[])
+    owners = w.hold(ways, "owner")
+    w.publish()
+    ours = w.hold(ways)
+    expect_all(owners, "owner")
+    w.publish(balancers=[])
+    w.expect_calls("owner", INSIDE, OWNED)
+    time.sleep(70)  # longer than any limit for a Service that is gone
+    expect_all(ours, "there")
+    expect_all(owners, "owner")
+    for s in ours.values():
+        s.close()
+    until(lambda: not any(map(is_local, ANCHOR.values())), "the anchor stays", 60, 5)
+
+
+def clients_that_are_cut_get_a_reset(w):
+    limit = {"sluice/drain-limit": "3s", "sluice/service-drain-limit": "3s"}
+    w.begin(annotations=limit)
+    held = w.hold(EVERYWHERE)
+    w.publish(backend="here", annotations=limit)
+    expect_all(held, "there")
+    expect_resets(held, 20)
+    held = w.hold(EVERYWHERE, "here")
+    w.api.say("del services web")
+    expect_resets(held, 20)
+
+
+def keepalives_tell_a_dead_backend_from_an_idle_one(w):
+    w.begin("--dead-drain-limit 10s")
+    held = w.hold(EVERYWHERE)
+    w.publish(backend="here")
+    time.sleep(40)
+    expect_all(held, "there")
+    w.spaces["there"].run("nft -f -", "table inet t { chain c { type filter hook input priority 0; tcp dport 8080 drop; }; }")
+    expect_resets(held, 120)
+
+
+def no_port_of_the_node_opens(w):
+    w.begin()
+    w.serve("the node", "node", "::", 80)
+    w.expect_calls("ECONNREFUSED", ("outside", *INSIDE), ANCHOR)
+    w.end_sluice()
+    run("ipvsadm -C")
+    w.expect_calls("ECONNREFUSED", ["outside"], ROUTED, protocols=["tcp"])
+    expect(w.call("outside", ROUTED[6], 80, "udp"), "ECONNREFUSED", "a datagram")
+
+
+def what_others_remove_comes_back(w):
+    w.begin("--shared-filter")
+    held = w.hold(EVERYWHERE)
+    saved = run("nft list table inet sluice")
+    for command in ("nft flush ruleset", "ip route flush table local proto 83", "ip -6 route flush table local proto 83"):
+        run(command)
+        time.sleep(1)
+        expect_all(held, "there")
+    w.end_sluice()
+    run("nft -f -", "flush ruleset\n" + saved)
+    expect_all(held, "there")
+    w.expect_calls("there", ("outside", *INSIDE), ROUTED)
+
+
+def the_node_may_get_the_address_and_lose_it(w):
+    """As kube-vip's leader does. Only the Node's own addresses have node ports."""
+    w.begin()
+    held = w.hold(itertools.product(INSIDE, ON_LINK.values()))
+    for verb in ("add", "delete"):
+        w.ip("node", network.addresses(verb, "eth0", ON_LINK))
+        expect_all(held, "there")
+        time.sleep(2)
+        expect_all(held, "there")
+        if verb == "add":
+            w.expect_calls("there", ["outside"], ON_LINK)
+            w.expect_calls("ECONNREFUSED", ["outside"], ON_LINK, NODE_PORT, ["tcp"])
+            own = w.hold(itertools.product(["pod"], ON_LINK.values()))
+    expect_all(own, "there")
+    assert not any(map(is_local, ON_LINK.values())), "the node keeps the address"
+
+
+def expect_move_from_binding(w, held):
+    """held: by a sluice or kube-proxy that binds the address. The node's own connections have it as their source."""
+    w.launch("--address-linger 2s --ipvs-sync-period 5s")
+    for _ in range(15):
+        time.sleep(1)
+        expect_all(held, "there")
+    assert not any(map(is_local, OWNED.values())), "an address without connections stays bound"
+    for way in [way for way in held if way[0] == "node"]:
+        held.pop(way).close()
+    until(lambda: not any(map(is_local, ROUTED.values())), "the address stays bound", 30, 1)
+    held.update(w.hold(way for way in EVERYWHERE if way[0] == "node"))
+    expect_all(held, "there")
+
+
+def move_back_and_forth(w, options, program=None):
+    w.begin(options, program)
+    held = w.hold(EVERYWHERE)
+    expect_move_from_binding(w, held)
+    w.launch(options, program)
+    while not all(map(is_local, ROUTED.values())):
+        expect_all(held, "there")
+        assert w.sluice.poll() is None
+    time.sleep(1)
+    expect_all(held, "there")
+    w.expect_calls("there", ("outside", *INSIDE), ROUTED)
+    until(lambda: not any(map(is_local, ANCHOR.values())), "the anchor stays", 60, 5)
+    expect_all(held, "there")
+
+
+def the_option_brings_the_binding_back(w):
+    move_back_and_forth(w, "--bind-load-balancers")
+
+
+def upgrade(w):
+    move_back_and_forth(w, "", os.environ["RELEASED"])
+
+
+def from_ipvs_mode_and_back(w):
+    """ip and ipvsadm play kube-proxy, which deletes all other addresses of its device."""
+    def bind():
+        w.ip("node", ["address flush dev kube-ipvs0"] + network.addresses("add", "kube-ipvs0", ROUTED))
+
+    w.publish()
+    w.ip("node", ["link add kube-ipvs0 type dummy"])
+    bind()
+    for family in FAMILIES:
+        vs = f"-t [{ROUTED[family]}]:80" if family == 6 else f"-t {ROUTED[family]}:80"
+        backend = ADDRESS["there"][family].join("[]") if family == 6 else ADDRESS["there"][family]
+        run("ipvsadm -R", f"-A {vs} -s rr\n-a {vs} -r {backend}:{TARGET_PORT} -m\n")
+    network.sysctl("ipv4/vs/conntrack", 1)
+    run("nft -f -", "table inet proxy { chain c { type nat hook postrouting priority 100; tcp dport 8080 masquerade; }; }")
+    held = w.hold(EVERYWHERE)
+    expect_move_from_binding(w, held)
+    w.end_sluice()
+    bind()
+    expect_all(held, "there")
+    w.launch("--address-linger 2s")  # kube-proxy has left again
+    until(lambda: not any(map(is_local, ROUTED.values())), "kube-proxy's address stays bound", 30, 1)
+    w.end_sluice()
+    bind()
+    w.command("cleanup --hand-over --force")
+    assert "table inet sluice" not in run("nft list tables") and not any(map(is_local, ANCHOR.values())), "something is left"
+    expect_all(held, "there")
+
+
+def a_node_without_such_addresses_pays_nothing(w):
+    w.begin(balancers=[ADDRESS["node"]])
+    w.expect_calls("there", ["outside"], ADDRESS["node"], NODE_PORT)
+    assert "steer" not in run("nft list ruleset") and not any(map(is_local, ANCHOR.values()))
+
+
+CASES = {case.__name__.replace("_", "-"): case for case in (
+    the_rest_of_the_address_is_its_owners, a_backend_in_the_nodes_network_is_reached, a_backend_may_have_such_an_address,
+    without_backends_a_port_refuses, source_ranges_hold, large_packets_pass_a_narrow_route, packets_without_an_entry_in_conntrack,
+    connections_stay_where_they_began, clients_that_are_cut_get_a_reset, keepalives_tell_a_dead_backend_from_an_idle_one,
+    no_port_of_the_node_opens, what_others_remove_comes_back, the_node_may_get_the_address_and_lose_it,
+    the_option_brings_the_binding_back, from_ipvs_mode_and_back, a_node_without_such_addresses_pays_nothing, upgrade)}
+
+
+def complaints(case):
+    with tempfile.TemporaryDirectory() as directory:
+        w = World(directory)
+        try:
+            case(w)
+        except (AssertionError, OSError):
+            yield traceback.format_exc()
+            yield w.log()[-1500:] if w.sluice else ""
+        finally:
+            w.stop()
+
+
+def main(names):
+    if not set(names) <= set(CASES):
+        sys.exit(__doc__ + "\n\nThe cases:\n" + "\n".join(CASES))
+    names, failed = names or [name for name in CASES if name != "upgrade"], 0
+    for name in names:
+        if os.fork() == 0:  # the namespaces and servers of a case end with its process
+            os._exit(not compare.report(name, complaints(CASES[name])))
+        failed += os.wait()[1] != 0
+    print("%d passed, %d failed" % (len(names) - failed, failed))
+    return failed != 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
