@@ -61,6 +61,7 @@ struct kernel_use {
 struct kernel_node {
 	VEC(struct ip) ips;       /* of all devices except ours, without loopback and link-local addresses */
 	VEC(struct ip) announced; /* those of ips on devices with ARP: not on lo, tunl0 or a dummy */
+	VEC(struct ip) strays;    /* those of ips on a proxy's device: kube-proxy's, or ours after it was renamed */
 	VEC(struct ip) gateways;  /* next hops of the routes */
 	bool no_ipv6;             /* IPv6 is disabled: no IPv6 address can be bound */
 	bool needs_routes;        /* Calico is here, and would take addresses on our device for the node's own */
@@ -152,7 +153,7 @@ struct kernel_vtbl {
 
 	/* Applies n ≤ KERNEL_OPS_MAX operations of one kind, in order, and writes n results. Each operation
 	 * succeeds or fails alone, except those on the filter: they are one transaction and all get the same
-	 * result. OP_UNGUARD fails with -EADDRINUSE if the address is on another dummy device (ours,
+	 * result. OP_UNGUARD fails with -EADDRINUSE if the address is on another proxy's device (ours,
 	 * renamed): it would expose ports of the node. OP_SERVE of a UDP key also deletes the conntrack
 	 * entries of older flows to it, which IPVS would never translate. */
 	void (*apply)(struct kernel *k, const struct op *ops, size_t n, struct op_result *ret);

@@ -22,6 +22,7 @@ static void forget(struct facts *facts)
 {
 	free(facts->own.list.v);
 	free(facts->announced.list.v);
+	free(facts->strays.list.v);
 	free(facts->node_ports.list.v);
 	free(facts->health_ports.list.v);
 	free(facts->taken.v);
@@ -228,13 +229,24 @@ static unsigned compare(const struct facts *a, const struct facts *b)
 	unsigned changes = 0;
 
 	if (!ips_equal(&a->own, &b->own) || !ips_equal(&a->node_ports, &b->node_ports) || !ips_equal(&a->health_ports, &b->health_ports) || !same_taken(a, b) ||
-	    memcmp(a->now.primary, b->now.primary, sizeof(a->now.primary)) != 0 || !ips_equal(&a->announced, &b->announced))
+	    memcmp(a->now.primary, b->now.primary, sizeof(a->now.primary)) != 0 || !ips_equal(&a->announced, &b->announced) ||
+	    !ips_equal(&a->strays, &b->strays))
 		changes |= FACTS_EXPOSURE;
 	if (!same_text(a->now.zone, b->now.zone) || a->now.no_ipv6 != b->now.no_ipv6)
 		changes |= FACTS_NEAR;
 	if (!kernel_traffic_equal(&a->traffic, &b->traffic))
 		changes |= FACTS_TRAFFIC | FACTS_EXPOSURE;
 	return changes;
+}
+
+static struct ips sorted(const struct ip *ips, size_t n)
+{
+	struct ips copy = { 0 };
+
+	for (size_t i = 0; i < n; i++)
+		*vec_push(&copy.list) = ips[i];
+	ips_sort(&copy);
+	return copy;
 }
 
 /* Combines everything; reads nothing. */
@@ -245,12 +257,9 @@ static void put_together(struct facts *facts, const struct model *model)
 	struct peers peers = { facts, o->node, 0 };
 
 	facts->texts = arena_new();
-	for (size_t i = 0; i < facts->node.ips.n; i++)
-		*vec_push(&facts->own.list) = facts->node.ips.v[i];
-	ips_sort(&facts->own);
-	for (size_t i = 0; i < facts->node.announced.n; i++)
-		*vec_push(&facts->announced.list) = facts->node.announced.v[i];
-	ips_sort(&facts->announced);
+	facts->own = sorted(facts->node.ips.v, facts->node.ips.n);
+	facts->announced = sorted(facts->node.announced.v, facts->node.announced.n);
+	facts->strays = sorted(facts->node.strays.v, facts->node.strays.n);
 	for (size_t i = 0; i < facts->own.list.n; i++)
 		if (has_node_ports(facts, self, &facts->own.list.v[i]))
 			*vec_push(&facts->node_ports.list) = facts->own.list.v[i];
@@ -267,6 +276,7 @@ static void put_together(struct facts *facts, const struct model *model)
 	facts->unnamed = !self && peers.n;
 	facts->now.own = &facts->own;
 	facts->now.announced = &facts->announced;
+	facts->now.strays = &facts->strays;
 	facts->now.no_ipv6 = facts->node.no_ipv6;
 	facts->now.node_ports = &facts->node_ports;
 	facts->now.taken = facts->taken.v;
@@ -289,8 +299,6 @@ int facts_update(struct facts *facts, struct kernel *kernel, const struct model 
 	if (code < 0)
 		return code;
 	old = *facts;
-	memset(&facts->own, 0, sizeof(facts->own));
-	memset(&facts->announced, 0, sizeof(facts->announced));
 	memset(&facts->node_ports, 0, sizeof(facts->node_ports));
 	memset(&facts->health_ports, 0, sizeof(facts->health_ports));
 	memset(&facts->taken, 0, sizeof(facts->taken));

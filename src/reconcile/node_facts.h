@@ -31,7 +31,7 @@ struct facts {
 	bool leads;                          /* options->traffic.yields is over */
 	bool unnamed;                        /* there are Node objects, but none with this node's name */
 	struct retry retry;
-	struct ips own, announced, node_ports;
+	struct ips own, announced, strays, node_ports;
 	struct ips health_ports;             /* where health check ports are open; the unspecified address: everywhere in its family */
 	struct arena *texts;
 	VEC(struct taken) taken;

@@ -176,6 +176,14 @@ static void touched(void *ctx, const struct vs_key *key)
 	observed_dirty(&r->observed, vs);
 }
 
+static bool binds(const struct compiled *compiled, const struct ip *ip)
+{
+	for (size_t i = 0; compiled && i < compiled->n_vss; i++)
+		if (ip_equal(&compiled->vss[i].key.ip, ip))
+			return !compiled->vss[i].by_key;
+	return false;
+}
+
 /* Is its cluster IP an address of this node or another machine, or was it when the Service was last compiled? */
 static bool has_owner(const struct reconcile *r, const struct service_entry *entry)
 {
@@ -183,12 +191,9 @@ static bool has_owner(const struct reconcile *r, const struct service_entry *ent
 	const struct service *s = entry->service;
 
 	for (size_t i = 0; i < s->n_cluster_ips; i++)
-		if (address_rule(&r->facts.now, &s->cluster_ips[i], CLAIM_CLUSTER) != ADDRESS_BIND)
+		if (address_rule(&r->facts.now, &s->cluster_ips[i], CLAIM_CLUSTER) != ADDRESS_BIND || !binds(before, &s->cluster_ips[i]))
 			return true;
-	for (size_t i = 0; before && i < before->n_vss; i++)
-		if (before->vss[i].is_cluster_ip && before->vss[i].by_key)
-			return true;
-	return before && before->n_refused;
+	return false;
 }
 
 static bool is_outside(void *ctx, const struct service_entry *entry)

@@ -1,4 +1,5 @@
-# A cluster IP that is also the node's own address is served only by port: a guard for the whole address would cut off the node. The address may be added and removed.
+# In a manifest, a cluster IP that is also the node's own address is served only by port: a guard for the whole address would cut off the node. The address may be added and removed.
+option source manifests
 foreign node-ip-add 198.51.100.1
 service web/http 198.51.100.1:80/tcp
 endpoint web/http 10.1.0.5:8080

@@ -389,6 +389,10 @@ bool st_option(struct play *p, char **a, size_t n)
 		o->facts.node_port_primary = word_is(a[1], "primary");
 		return true;
 	}
+	if (word_is(a[0], "source")) {
+		o->facts.from_files = word_is(a[1], "manifests");
+		return true;
+	}
 	if (word_is(a[0], "bind-load-balancers")) {
 		o->facts.binds_balancers = word_is(a[1], "on");
 		return true;

@@ -278,7 +278,7 @@ spec:
 #= 192.0.2.1:30080/tcp external-ip -> 10.1.1.1:8080 10.1.2.1:8080 with affinity
 #= 198.51.100.1:30080/tcp external-ip -> 10.1.1.1:8080 10.1.2.1:8080 with affinity
 
-#### A cluster IP that is this node's own is served by its port alone, or nothing else of the node would answer
+#### A cluster IP on another device of this node is left to the program that has put it there
 apiVersion: v1
 kind: Service
 metadata: {name: web}

@@ -33,6 +33,7 @@ struct node_facts {
 	struct drain_settings drain;
 	const struct ips *own;              /* addresses of this node, except those on sluice's device; NULL: unknown */
 	const struct ips *announced;        /* those of own on devices with ARP: not on lo, tunl0 or a dummy */
+	const struct ips *strays;           /* those of own that a proxy has left on its device */
 	bool vrrp;                          /* another program moves the service addresses between directors: bind none */
 	bool strict_arp;                    /* the node does not answer ARP for the addresses that sluice binds */
 	const struct ips *node_ports;       /* those on which node ports are served */

@@ -398,9 +398,11 @@ static void plan_wanted_vs(struct planner *p, struct seen_vs *vs, const struct w
 /* If it was limited to some clients and the filter has lost their ranges, it serves nobody. */
 static bool held_vs_serves(const struct planner *p, const struct seen_vs *vs)
 {
+	const enum address_rule rule = seen_vs_rule(p->observed, vs);
+
 	if (vs->ranged && !elements_limit(vs->elements.list.v, vs->elements.list.n))
 		return false;
-	return serves_held_rs(p, vs) && seen_vs_rule(p->observed, vs) != ADDRESS_TAKEN;
+	return serves_held_rs(p, vs) && rule != ADDRESS_TAKEN && rule != ADDRESS_ELSEWHERE;
 }
 
 static void plan_unwanted_vs(struct planner *p, struct seen_vs *vs)

@@ -30,6 +30,8 @@ static enum gone_kind gone_kind_of(const struct planner *p, const struct seen_vs
 		return mark_is_replaced(p, vs) ? GONE_MARK : GONE_SERVICE;
 	if (vs->addr->bound && seen_vs_rule(p->observed, vs) == ADDRESS_TAKEN && !seen_addr_may_bind(p->observed, vs->addr))
 		return GONE_TO_OWNER;
+	if (seen_vs_rule(p->observed, vs) == ADDRESS_ELSEWHERE)
+		return GONE_TO_OWNER;
 	return service && has_port(service, &vs->key) && may_keep_address(p, vs, service) ? GONE_ADDRESS : GONE_SERVICE;
 }
 

@@ -48,7 +48,7 @@ bool anchor_is_needed(const struct planner *p, const struct seen_addr *anchor);
 enum gone_kind {
 	GONE_SERVICE,  /* or its port: --service-drain-limit applies */
 	GONE_ADDRESS,  /* the Service has only lost this address: no such limit */
-	GONE_TO_OWNER, /* the address is another machine's, and is unbound at once: no connection can go on */
+	GONE_TO_OWNER, /* the address is another machine's or program's, and is given up at once: no connection can go on */
 	GONE_MARK,     /* see mark_is_replaced() */
 };
 enum gone_kind plan_gone(struct planner *p, struct seen_vs *vs); /* sets gone_since and gone_until */

@@ -33,7 +33,14 @@ enum address_rule address_rule(const struct node_facts *facts, const struct ip *
 
 	if (taken && !claim_wins(facts, taken, claim))
 		return ADDRESS_TAKEN;
-	return facts->vrrp || ips_have(facts->own, ip) ? ADDRESS_IN_PLACE : ADDRESS_BIND;
+	if (facts->vrrp)
+		return ADDRESS_IN_PLACE;
+	if (!ips_have(facts->own, ip))
+		return ADDRESS_BIND;
+	/* Node-local DNS puts the cluster IP on its own device while it runs. A director's manifest names its addresses so. */
+	if (claim == CLAIM_CLUSTER && !facts->from_files && !ips_have(facts->strays, ip))
+		return ADDRESS_ELSEWHERE;
+	return ADDRESS_IN_PLACE;
 }
 
 /* Its data connections come to ports that only IPVS knows. */

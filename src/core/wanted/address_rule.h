@@ -15,11 +15,11 @@ enum address_rule {
 	ADDRESS_BIND,
 	ADDRESS_IN_PLACE,   /* this node has it, or VRRP moves it: serve and guard single ports */
 	ADDRESS_STEERED,    /* it is not local: serve and guard single ports, and let the filter steer them to IPVS */
-	ADDRESS_ELSEWHERE,  /* a load balancer lists the nodes, and this one is left to its node */
+	ADDRESS_ELSEWHERE,  /* no problem: another node serves its own address, or another program a cluster IP */
 	ADDRESS_TAKEN,      /* do not serve it: a virtual server alone would capture the node's connections to that port */
 };
 
-/* Neither ADDRESS_STEERED nor ADDRESS_ELSEWHERE: those depend on the Service. */
+/* Never ADDRESS_STEERED: that depends on the Service. */
 enum address_rule address_rule(const struct node_facts *facts, const struct ip *ip, enum address_claim claim);
 struct service;
 /* For a load balancer's address of this Service. */

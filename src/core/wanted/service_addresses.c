@@ -92,7 +92,7 @@ static void serve_or_refuse(struct sorting *s, const struct ip *ip, enum address
 		return;
 	s->out->needs_nodes = s->out->needs_nodes || needs_nodes;
 	if (rule == ADDRESS_ELSEWHERE)
-		s->out->at_other_nodes = true;
+		s->out->at_other_nodes = s->out->at_other_nodes || claim == CLAIM_BALANCER;
 	else if (facts->no_ipv6 && ip->family == AF_INET6)
 		refuse(s, ip, xstrdup("IPv6 is disabled on this node"), NULL);
 	else if (captures_api(s, ip, claim))

@@ -37,7 +37,7 @@ void address_close(struct address *a)
 /* A link as the kernel describes it. */
 struct link {
 	int index;
-	bool is_dummy;
+	bool is_dummy, has_proxys_name;
 	const char *alias; /* set by the caller; may be NULL */
 	bool has_alias, up;
 	uint32_t mtu;
@@ -47,6 +47,7 @@ static int link_row(void *ctx, const struct nlmsghdr *nlh)
 {
 	static const struct nl_rule rules[] = {
 		[IFLA_LINKINFO] = { 0, true, false }, [IFLA_IFALIAS] = { 0, true, false }, [IFLA_MTU] = { 4, true, false },
+		[IFLA_IFNAME] = { 1, true, false },
 	};
 	static const struct nl_rule info_rules[] = { [IFLA_INFO_KIND] = { 1, true, false } };
 	const struct nlattr *at[ARRAY_SIZE(rules)], *info[ARRAY_SIZE(info_rules)] = { NULL };
@@ -61,6 +62,7 @@ static int link_row(void *ctx, const struct nlmsghdr *nlh)
 	link->mtu = at[IFLA_MTU] ? nl_u32(at[IFLA_MTU]) : MTU;
 	link->up = head.ifi_flags & IFF_UP;
 	link->is_dummy = info[IFLA_INFO_KIND] && nl_is(info[IFLA_INFO_KIND], KIND);
+	link->has_proxys_name = at[IFLA_IFNAME] && nl_is(at[IFLA_IFNAME], PROXY_DEVICE);
 	link->has_alias = link->alias && at[IFLA_IFALIAS] && nl_is(at[IFLA_IFALIAS], link->alias);
 	return 0;
 }
@@ -465,7 +467,8 @@ static int stray_row(void *ctx, const struct nlmsghdr *nlh)
 	return code < 0 ? code : 0;
 }
 
-static int is_dummy(struct address *a, int index, bool *ret, struct err *err)
+/* Other programs' dummies, such as that of node-local DNS, have an ordinary MTU. */
+int address_is_proxys(struct address *a, int index, bool *ret, struct err *err)
 {
 	const struct ifinfomsg head = { .ifi_family = AF_UNSPEC, .ifi_index = index };
 	CLEANUP(nl_batch_fini) struct nl_batch batch = { 0 };
@@ -474,7 +477,7 @@ static int is_dummy(struct address *a, int index, bool *ret, struct err *err)
 
 	nl_batch_end(&batch, nl_batch_put(&batch, RTM_GETLINK, NLM_F_ACK, &head, sizeof(head), 0));
 	code = ask(a, &batch, &link, err);
-	*ret = !code && link.is_dummy;
+	*ret = !code && link.is_dummy && (link.has_proxys_name || link.mtu >= MTU);
 	return code == -ENODEV ? 0 : code;
 }
 
@@ -488,7 +491,7 @@ int address_strays(struct address *a, const struct op *ops, size_t n, bool *ret_
 	for (size_t i = 0; i < n && !code; i++)
 		for (size_t j = 0; j < s.found.n && !ret_stray[i] && !code; j++)
 			if (ip_equal(&s.found.v[j].ip, &ops[i].vs.ip))
-				code = is_dummy(a, s.found.v[j].index, &ret_stray[i], err);
+				code = address_is_proxys(a, s.found.v[j].index, &ret_stray[i], err);
 	free(s.found.v);
 	return code;
 }

@@ -33,8 +33,9 @@ void address_apply(struct address *a, const struct op *ops, size_t n, struct op_
 /* Makes one of a->preferred deprecated, in place. After a failure it is still among them. */
 void address_deprecate(struct address *a, const struct ip *ip);
 
-/* ret_stray[i]: the address of ops[i] is on another dummy device, which must be ours, renamed. Not valid
- * after an error. */
+/* Is the device with this index kube-proxy's, or one that sluice has used? */
+MUST_CHECK int address_is_proxys(struct address *a, int index, bool *ret, struct err *err);
+/* ret_stray[i]: the address of ops[i] is on such a device, but not on ours. Not valid after an error. */
 MUST_CHECK int address_strays(struct address *a, const struct op *ops, size_t n, bool *ret_stray, struct err *err);
 
 /* Does this notification of rtnetlink say that another process has changed our device or its addresses? */

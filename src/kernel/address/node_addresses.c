@@ -10,7 +10,7 @@
 #include <sys/ioctl.h>
 
 struct reading {
-	const struct address *a;
+	struct address *a;
 	struct kernel_node *ret;
 	size_t n_before;  /* of ret->ips */
 	VEC(int) devices; /* the index for each new one of ret->ips */
@@ -44,16 +44,24 @@ static bool has_arp(int fd, int index)
 	       !(device.ifr_flags & (IFF_LOOPBACK | IFF_NOARP));
 }
 
-static void list_announced(const struct reading *r)
+static int sort_by_device(const struct reading *r, struct err *err)
 {
-	bool arp = false;
+	bool arp = false, proxys = false;
 
 	for (size_t i = 0; i < r->devices.n && r->n_before + i < r->ret->ips.n; i++) {
-		if (!i || r->devices.v[i] != r->devices.v[i - 1])
+		if (!i || r->devices.v[i] != r->devices.v[i - 1]) {
+			const int code = address_is_proxys(r->a, r->devices.v[i], &proxys, err);
+
+			if (code)
+				return code;
 			arp = has_arp(r->a->nl.fd, r->devices.v[i]);
+		}
+		if (proxys)
+			*vec_push(&r->ret->strays) = r->ret->ips.v[r->n_before + i];
 		if (arp)
 			*vec_push(&r->ret->announced) = r->ret->ips.v[r->n_before + i];
 	}
+	return 0;
 }
 
 /* A route with several next hops has a list of them, each with its own attributes. */
@@ -115,11 +123,12 @@ int node_list(struct address *a, struct kernel_node *ret, struct err *err)
 		code = nl_dump(&a->nl, RTM_GETROUTE, &v4, sizeof(v4), route_row, &r, &ret->gateways.n, err);
 	if (!code)
 		code = nl_dump(&a->nl, RTM_GETROUTE, &v6, sizeof(v6), route_row, &r, &ret->gateways.n, err);
+	if (!code)
+		code = sort_by_device(&r, err);
 	if (code) {
 		ret->ips.n = r.n_before;
 		err_wrap(err, "list the node's addresses and routes");
 	}
-	list_announced(&r);
 	free(r.devices.v);
 	ret->no_ipv6 = is_ipv6_off(a->device);
 	return code;

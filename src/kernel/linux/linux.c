@@ -219,7 +219,7 @@ static void write_filter(struct kernel_linux *l, const struct op *ops, size_t n,
 		monitor_resume(&l->events, ret[0].code == 0);
 }
 
-/* Leaves out addresses that are on another dummy device, and all if we cannot find out. */
+/* Leaves out addresses that are on another proxy's device, and all if we cannot find out. */
 static void unguard(struct kernel_linux *l, const struct op *ops, size_t n, struct op_result *ret)
 {
 	struct op *allowed = xreallocarray(NULL, n, sizeof(*allowed));

@@ -170,6 +170,9 @@ static struct nothing no_service(const struct reconcile *r, const char *name)
 	for (size_t i = 0; compiled && i < compiled->n_vss; i++)
 		if (wanted_find(r->wanted, &compiled->vss[i].key, NULL) != &compiled->vss[i])
 			return lost_key(r, name, &compiled->vss[i].key);
+	if (s && s->n_cluster_ips && address_rule(&r->facts.now, &s->cluster_ips[0], CLAIM_CLUSTER) == ADDRESS_ELSEWHERE)
+		return (struct nothing){ xfmt("another program of this node has the cluster IP of %s on its device, and serves it", name),
+					 xstrdup("sluice serves it again when that address is removed: `ip address` shows the device"), TRACE_UNKNOWN };
 	if (s && s->n_cluster_ips)
 		return (struct nothing){ xfmt("%s has no virtual server on this node", name), NULL, TRACE_UNKNOWN };
 	if (s)

@@ -377,6 +377,22 @@ def from_ipvs_mode_and_back(w):
     expect_all(held, "there")
 
 
+def a_cache_may_have_the_cluster_ip(w):
+    """As node-local DNS does. A renamed device of sluice is no such program."""
+    w.begin()
+    held = w.hold([("pod", CLUSTER_IP[4])])
+    w.ip("node", ["link add nodelocaldns type dummy", f"address add {CLUSTER_IP[4]} dev nodelocaldns"])
+    w.serve("cache", "node", CLUSTER_IP[4], 80)
+    time.sleep(2)
+    w.expect_calls("cache", INSIDE, {4: CLUSTER_IP[4]})
+    expect_resets(held, 5)
+    expect(json.loads(w.command("status -o json"))["problems"], [], "problems")
+    for line in ("link delete nodelocaldns", "link set kube-ipvs0 name renamed"):
+        w.ip("node", [line])
+        time.sleep(2)
+        w.expect_calls("there", INSIDE, CLUSTER_IP)
+
+
 def a_node_without_such_addresses_pays_nothing(w):
     w.begin(balancers=[ADDRESS["node"]])
     w.expect_calls("there", ["outside"], ADDRESS["node"], NODE_PORT)
@@ -388,7 +404,8 @@ CASES = {case.__name__.replace("_", "-"): case for case in (
     without_backends_a_port_refuses, source_ranges_hold, large_packets_pass_a_narrow_route, packets_without_an_entry_in_conntrack,
     connections_stay_where_they_began, clients_that_are_cut_get_a_reset, keepalives_tell_a_dead_backend_from_an_idle_one,
     no_port_of_the_node_opens, what_others_remove_comes_back, the_node_may_get_the_address_and_lose_it,
-    the_option_brings_the_binding_back, from_ipvs_mode_and_back, a_node_without_such_addresses_pays_nothing, upgrade)}
+    the_option_brings_the_binding_back, from_ipvs_mode_and_back, a_cache_may_have_the_cluster_ip,
+    a_node_without_such_addresses_pays_nothing, upgrade)}
 
 
 def complaints(case):
