@@ -161,6 +161,34 @@ static struct ip primary(const struct facts *facts, const struct node *self, uin
 	return (struct ip){ 0 };
 }
 
+bool facts_is_lent(const struct facts *facts, const struct ip *ip)
+{
+	const struct node *self = facts->self;
+	const struct ip main = primary(facts, self, ip->family);
+
+	for (size_t i = 0; self && i < self->n_ips; i++)
+		if (ip_equal(&self->ips[i], ip))
+			return false;
+	return !facts->options->from_files && ips_have(&facts->own, ip) && !ip_equal(&main, ip);
+}
+
+static void leave_to_balancer(void *ctx, const struct service *service)
+{
+	struct facts *facts = ctx;
+
+	for (size_t i = 0; i < service->n_lb_ips; i++)
+		if (facts_is_lent(facts, &service->lb_ips[i]))
+			ips_set(&facts->node_ports, &service->lb_ips[i], false);
+}
+
+static void list_node_ports(struct facts *facts, const struct node *self, const struct model *model)
+{
+	for (size_t i = 0; i < facts->own.list.n; i++)
+		if (has_node_ports(facts, self, &facts->own.list.v[i]))
+			*vec_push(&facts->node_ports.list) = facts->own.list.v[i];
+	model_each_service(model, leave_to_balancer, facts);
+}
+
 /* A range may be local as a whole only if no other machine has an address in it. */
 static bool is_free(const struct facts *facts, const struct cidr *range)
 {
@@ -260,9 +288,7 @@ static void put_together(struct facts *facts, const struct model *model)
 	facts->own = sorted(facts->node.ips.v, facts->node.ips.n);
 	facts->announced = sorted(facts->node.announced.v, facts->node.announced.n);
 	facts->strays = sorted(facts->node.strays.v, facts->node.strays.n);
-	for (size_t i = 0; i < facts->own.list.n; i++)
-		if (has_node_ports(facts, self, &facts->own.list.v[i]))
-			*vec_push(&facts->node_ports.list) = facts->own.list.v[i];
+	list_node_ports(facts, self, model);
 	list_health_ports(facts);
 	for (size_t i = 0; i < o->n_taken; i++)
 		*vec_push(&facts->taken) = o->taken[i];

@@ -42,6 +42,10 @@ struct facts {
 void facts_init(struct facts *facts, const struct facts_options *options);
 void facts_fini(struct facts *facts);
 
+/* If this is a load balancer's address: has the node only been given it for that, as kube-vip's leader is? Then it has no node
+ * ports, which would lead to every Service past its source ranges. */
+bool facts_is_lent(const struct facts *facts, const struct ip *ip);
+
 /* What facts_update() found changed. */
 enum facts_change { FACTS_EXPOSURE = 1 /* how Services can be reached */, FACTS_NEAR = 2 /* which endpoints are near, or whether IPv6 is on */, FACTS_TRAFFIC = 4 };
 

@@ -330,6 +330,16 @@ static void became_readable(struct reconcile *r, const char *service)
 		touched(r, &vs->key); /* a key that was kept for it may belong to another Service now */
 }
 
+/* Does only the first have a load balancer's address that decides where node ports are served? */
+static bool has_more_lent(const struct reconcile *r, const struct compiled *one, const struct compiled *other)
+{
+	for (size_t i = 0; one && i < one->n_vss; i++)
+		if (one->vss[i].claim == CLAIM_BALANCER && facts_is_lent(&r->facts, &one->vss[i].key.ip) &&
+		    !compiled_find(other, &one->vss[i].key))
+			return true;
+	return false;
+}
+
 bool reconcile_compile(struct reconcile *r)
 {
 	const struct wanted_listener listener = { r, touched };
@@ -345,6 +355,7 @@ bool reconcile_compile(struct reconcile *r)
 		detectors_before_compile(&r->detectors, s);
 		compiled = compile(s, &r->facts.now);
 		node_list_ask(r, compiled);
+		r->facts.stale = r->facts.stale || has_more_lent(r, compiled, before) || has_more_lent(r, before, compiled);
 		unread = compiled->unread;
 		service_problems_recheck(r, s->name);
 		health_compare(r, before, compiled);

@@ -329,6 +329,15 @@ const struct node *model_node(const struct model *model, const char *name)
 	return object ? object->used : NULL;
 }
 
+void model_each_service(const struct model *model, void (*each)(void *ctx, const struct service *service), void *ctx)
+{
+	const struct service_entry *s;
+
+	MAP_EACH(&model->entries, s)
+		if (s->service)
+			each(ctx, s->service);
+}
+
 void model_each_node(const struct model *model, void (*each)(void *ctx, const struct node *node), void *ctx)
 {
 	const struct object *object;

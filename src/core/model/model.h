@@ -112,6 +112,7 @@ const struct service *model_service(const struct model *model, const char *name)
 const struct service *model_service_at(const struct model *model, const struct ip *cluster_ip);
 const struct map *model_slices_in(const struct model *model, size_t bucket); /* of slice_index.h; never NULL */
 const struct node *model_node(const struct model *model, const char *name);
+void model_each_service(const struct model *model, void (*each)(void *ctx, const struct service *service), void *ctx);
 void model_each_node(const struct model *model, void (*each)(void *ctx, const struct node *node), void *ctx);
 const struct api_server *model_api_server(const struct model *model); /* all 0: none, or not known yet */
 bool model_nodes_changed(struct model *model); /* since the last call; the API server's address counts as one */
