@@ -75,6 +75,9 @@ and mean the same as for the daemon, whose man page describes them in full:
 	How service addresses become local: as addresses of that device (default *address*), or by one route each. An address that is bound
 	the other way now is shown as *addr-add*. With *vrrp*, no address is bound.
 
+*--bind-load-balancers*
+	In a cluster, make load balancer addresses local too.
+
 *--service-cidr* _CIDR,..._
 	Ranges of the cluster IPs. With *--bind-mode=route* one route makes a whole range local.
 
@@ -117,7 +120,7 @@ and mean the same as for the daemon, whose man page describes them in full:
 	With *AllowServiceExternalIPs=false* no external IP is served. kube-proxy's other gates are ignored, and a warning names them.
 
 *--skip-addresses* _CIDR,..._
-	Do not serve service addresses in these ranges, because another program on this node does, such as node-local DNS.
+	Do not serve service addresses in these ranges, because another program on this node does.
 
 *--drain-protocols* _LIST_
 	Drain backends of these protocols: *tcp* (always), *sctp* and *udp* (default *tcp*).

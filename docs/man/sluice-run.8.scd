@@ -21,9 +21,9 @@ balancers and, for node ports, the addresses of the node. An address that the no
 connections to a port that is not served are refused. So are connections to a Service without ready endpoints.
 *docs/services.md* says which client reaches which endpoints, and with which source address.
 
-An external IP or load balancer address that belongs to another node, a gateway or the API server is not served, because this node could
-no longer reach its owner. For external IPs the same is true of this node's DNS servers. The log and *sluice status* name
-such addresses, except those of nodes that a load balancer lists (as K3s does): there each node serves its own.
+In a cluster, a load balancer's address is not bound: sluice takes only the Service's ports there. An external IP that belongs to another
+node, a gateway, the API server or a DNS server of this node is not served, because this node could no longer reach its owner. The log
+and *sluice status* name such addresses.
 
 A backend that leaves its Service drains: see *sluice-drains*(8). If a Service is deleted, its backends drain for at most
 *--service-drain-limit*. Afterwards its address refuses connections for *--address-linger*, and is then removed. UDP and SCTP
@@ -123,6 +123,11 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	address as source, and the device stays, empty. You can change the mode at any start, and no connection is affected. See *docs/services.md*.
 	With *vrrp*, sluice binds no address: keepalived moves them between directors, and a director that lacks one is its
 	standby. A change to *vrrp* removes the addresses that sluice has bound. See *docs/directors.md*.
+
+*--bind-load-balancers*
+	In a cluster, make load balancer addresses local too, as kube-proxy's IPVS mode does. Each node then answers ARP for them, unless
+	*--ipvs-strict-arp* is set, and reaches no other port there. Do not use it with a load balancer that lists nodes, as K3s does:
+	a joining node would be cut off until the Nodes are listed again.
 
 *--connection-sync* _DEVICE_[*:*_ID_]
 	Run the kernel's sync daemons on this device, so that connections survive a fail-over to another director with the
@@ -226,7 +231,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	warning names them.
 
 *--skip-addresses* _CIDR,..._
-	Do not serve service addresses in these ranges, because another program on this node does, such as node-local DNS. They get
+	Do not serve service addresses in these ranges, because another program on this node does. They get
 	no virtual server, address or packet filter rule, whether that program runs or not. Do not use addresses from a
 	*--service-cidr* range with *--bind-mode=route*.
 

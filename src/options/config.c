@@ -73,7 +73,7 @@ const struct option_row config_rows[] = {
 	{ "feature-gates", 0, OPTION_TEXT, 0, MEMBER(feature_gates), "GATE=BOOL,...", NULL, NULL,
 	  "AllowServiceExternalIPs=false: serve no external IPs; kube-proxy's other gates are ignored, with a warning" },
 	{ "skip-addresses", 0, OPTION_TEXT, 0, MEMBER(skipped), "CIDR,...", NULL, NULL,
-	  "do not serve service addresses in these ranges, because another program on this node does (node-local DNS, for example)" },
+	  "do not serve service addresses in these ranges, because another program on this node does" },
 	{ "shared-filter", 0, OPTION_BOOL, CONFIG_RUN, MEMBER(shared_filter), NULL, NULL, NULL,
 	  "let other programs change sluice's nf_tables table; since Linux 6.9 the kernel prevents that by default" },
 	{ "ipvs-tcp-timeout", 0, OPTION_SPAN, CONFIG_RUN, MEMBER(ipvs_tcp_ms), "TIME", NULL, NULL,

@@ -285,7 +285,6 @@ metadata: {name: web}
 spec:
   clusterIP: 198.51.100.1
   ports: [{name: http, port: 80}]
-#= 198.51.100.1:80/tcp cluster-ip -> 10.1.1.1:8080 10.1.2.1:8080
 
 #### The API server's address is nobody's else; a DNS server's may be a load balancer's (the cluster's own), but no external IP
 apiVersion: v1

@@ -242,7 +242,9 @@ static void check_node(struct dry_run_result *plan)
 	catch_alls_copy(&plan->catch_alls, &host.catch_alls);
 	for (size_t i = 0; i < plan->n_vss; i++) {
 		*vec_push(&host.services) = plan->vss[i].key;
-		if (plan->vss[i].by_key && !plan->vss[i].steered)
+		if (plan->vss[i].steered)
+			ips_set(&host.steered, &plan->vss[i].key.ip, true);
+		else if (plan->vss[i].by_key)
 			*vec_push(&host.node_ports) = plan->vss[i].key.port;
 	}
 	if (doctor_sees_nat_mode(&host.foreign)) {

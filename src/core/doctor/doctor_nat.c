@@ -26,7 +26,7 @@ struct walk {
 	const struct foreign *foreign;
 	const size_t *starts;
 	const struct vs_key *vs; /* NULL: any */
-	bool own;                /* it is an address of the node, so sluice takes only this port */
+	bool own;                /* it is an address of the node, or steered, so sluice takes only this port */
 	enum filter_hook hook;
 	size_t steps;
 	bool found;
@@ -137,7 +137,7 @@ void doctor_judge_lost_nat(const struct host_info *host_info, struct findings *r
 		w.hook = foreign->chains.v[base].hook;
 		for (size_t i = 0; i < host_info->services.n && w.steps < STEPS_MAX; i++) {
 			w.vs = &host_info->services.v[i];
-			w.own = host_info_is_own(host_info, &w.vs->ip);
+			w.own = host_info_is_own(host_info, &w.vs->ip) || ips_have(&host_info->steered, &w.vs->ip);
 			walk_chain(&w, base, (struct path){ .fits = true });
 		}
 	}

@@ -259,6 +259,8 @@ static void judge_untracked(const struct host_info *host_info, struct findings *
 
 		if (rule->verdict != FOREIGN_NOTRACK || !marks[rule->chain])
 			continue;
+		if (vs && vs->port == 53 && host_info_is_own(host_info, &vs->ip))
+			continue; /* node-local DNS has the address, so sluice leaves it alone */
 		if (!vs && (host_info->services.n || !to->family || ip_is_link_local(to) || ip_is_loopback(to)))
 			continue;
 		findings_add(ret, vs ? DOCTOR_WARNING : DOCTOR_NOTE, foreign_rule_name(foreign, rule),

@@ -2,6 +2,7 @@
 #pragma once
 #include "base/cidr.h"
 #include "core/doctor/catch_all.h"
+#include "core/model/node_facts.h"
 
 /* Files that are copied as text. */
 #define HOST_INFO_TEXTS(X)                                                     \
@@ -191,6 +192,7 @@ struct host_info {
 	enum managed managers[MANAGER_COUNT];
 	VEC(struct vs_key) services; /* virtual servers, without firewall marks; none: unknown */
 	VEC(struct vs_key) backends; /* of some of them, on other hosts or in pods; none: unknown */
+	struct ips steered;          /* their addresses at which sluice takes only single ports, though they are not local */
 	VEC(uint16_t) node_ports;    /* of those at the node's own addresses; one may come more than once */
 	struct catch_alls catch_alls;
 	struct ip client;            /* whose connections are followed through firewalls; family 0: anybody's */

@@ -4,6 +4,7 @@
 #include "base/file.h"
 #include "base/text.h"
 #include "core/doctor/doctor.h"
+#include "kernel/filter/read.h"
 #include "kernel/inspect/bridge.h"
 #include "kernel/address/calico.h"
 #include "kernel/inspect/features.h"
@@ -288,6 +289,25 @@ static void read_proxy_services(struct host_info *ret)
 	nl_close(&nl);
 }
 
+static void read_steered(struct host_info *ret)
+{
+	struct nl_sock nl = { .fd = -1 };
+	struct err err;
+
+	if (!ret->foreign.own_nat[HOOK_OUTPUT] || nl_open(&nl, NETLINK_NETFILTER, &err) < 0)
+		return;
+	for (enum filter_set_id id = SET_STEERED4; id <= SET_STEERED6; id++) {
+		struct filter_keys keys = { 0 };
+
+		(void)!filter_read_keys(&nl, id, &keys, &err); /* most nodes lack the set */
+		for (size_t i = 0; i < keys.rows.n; i++)
+			*vec_push(&ret->steered.list) = filter_key_ip(&keys.rows.v[i], id);
+		free(keys.rows.v);
+	}
+	ips_sort(&ret->steered);
+	nl_close(&nl);
+}
+
 /* An error counts as "no bridge": nothing else depends on it. */
 static void read_bridge(struct host_info *ret)
 {
@@ -344,6 +364,7 @@ void host_info_read(const struct host_info_options *options, struct host_info *r
 	read_foreign(ret);
 	read_legacy(SIZE_MAX, ret);
 	read_proxy_services(ret);
+	read_steered(ret);
 	ret->lacks_ftp_helper = lacks_ftp_helper(ret);
 	ways_read(options->device, ret);
 	ways_find_node_ports(options->device, ret);

@@ -186,7 +186,9 @@ def a_backend_may_have_such_an_address(w):
 
 def without_backends_a_port_refuses(w):
     w.begin(backend=None)
-    w.expect_calls("ECONNREFUSED", ("outside", *INSIDE), ROUTED)
+    w.expect_calls("ECONNREFUSED", ("outside", "pod"), ROUTED)
+    w.expect_calls("ECONNREFUSED", ["node"], ROUTED, protocols=["tcp"])
+    w.expect_calls("EPERM", ["node"], ROUTED, protocols=["udp"])  # IPVS drops it at the output hook, as at a cluster IP
     expect(w.call("outside", ROUTED[4], 80, "sctp"), "ECONNREFUSED", "SCTP")
 
 
@@ -300,7 +302,7 @@ def the_node_may_get_the_address_and_lose_it(w):
     w.begin()
     held = w.hold(itertools.product(INSIDE, ON_LINK.values()))
     for verb in ("add", "delete"):
-        w.ip("node", network.addresses(verb, "eth0", ON_LINK))
+        w.ip("node", [line + " preferred_lft 0" for line in network.addresses(verb, "eth0", ON_LINK)])
         expect_all(held, "there")
         time.sleep(2)
         expect_all(held, "there")

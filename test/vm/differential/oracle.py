@@ -101,7 +101,7 @@ def wrong_doctor(net, case, usual):
     words = next((row.doctor for row in FROM_KUBE_PROXY.values() if case in row.examples), None)
     if case.talk is habits.early_demux and isinstance(net, KubeProxyNetwork):
         return None  # sluice has yet to change the setting
-    if not words and case not in HARMLESS:
+    if not words and case not in HARMLESS + NOT_BOUND * (not isinstance(net, KubeProxyNetwork)):
         return None
     said = [line for line in ask_doctor(net) if line not in usual]
     if words and not any(words in line for line in said):

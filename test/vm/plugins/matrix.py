@@ -15,13 +15,16 @@ import rules
 from node import BACKENDS, FAMILIES, GATEWAY, KINDS, NODE, OUTSIDE, PODS, PROTOCOLS, TARGET_PORT, TUNNEL, VXLAN_PORT
 from node import Call, Node, run, sysctl
 
-Case = collections.namedtuple("Case", "plugin mode masquerade_all bit")
+Case = collections.namedtuple("Case", "plugin mode masquerade_all bit steered", defaults=[False])
 PLUGINS = {"marks": None, "calico": rules.calico, "calico-host-policy": rules.calico_host_policy, "flannel": rules.flannel,
            "kube-router": rules.kube_router, "calico-nftables": rules.calico}
 CASES = {"%s-%s%s" % (plugin, mode, "-masquerade-all" * everybody): Case(plugin, mode, everybody, 14)
          for plugin in PLUGINS for mode in ("address", "route") for everybody in (False, True)
          if not (everybody and plugin == "calico-nftables")}
 CASES["marks-another-masquerade-bit"] = Case("marks", "address", False, 31)
+# In a cluster, load balancer addresses are steered. The cases above have manifests, and bind them.
+CASES.update({plugin + "-steered": Case(plugin, "address", False, 14, True) for plugin in PLUGINS})
+CASES["calico-route-steered"] = Case("calico", "route", False, 14, True)
 QUICK = ("marks-address", "calico-route")
 SEED = int(os.environ.get("SEED", 1))
 
@@ -122,7 +125,7 @@ def wrong_marks(node, case):
 
 def wrong_results(node, case):
     node.start("--bind-mode %s --masquerade-all=%s --iptables-masquerade-bit %d" %
-               (case.mode, str(case.masquerade_all).lower(), case.bit))
+               (case.mode, str(case.masquerade_all).lower(), case.bit), case.steered)
     # An outer packet inherits the mark of the inner one. With the bit it would be masqueraded itself.
     run("nft -f -", f"""table ip tunnel {{ chain outer {{
         type filter hook output priority -400

@@ -12,7 +12,7 @@ import socket
 import subprocess
 import time
 
-from rig import Namespace, run, sysctl
+from rig import Api, Namespace, run, sysctl
 
 FAMILIES = (4, 6)
 PROTOCOLS = ("tcp", "udp")
@@ -86,7 +86,7 @@ class Node:
     def __init__(self, directory, bridge):
         """bridge: the pods are behind one. Otherwise each has a route to its own device, named like Calico's."""
         self.directory, self.sluice, self.next_port = directory, None, 11000
-        self.spaces, self.servers = {}, {}
+        self.spaces, self.servers, self.api = {}, {}, None
         for name in (*PODS, "far", "node"):
             self.spaces[name] = Namespace.new()
             sysctl("ipv4/conf/all/rp_filter", 0)
@@ -141,11 +141,19 @@ class Node:
                     s.listen(512)
                 self.servers[s.fileno()] = s
 
-    def start(self, options):
+    def source(self, cluster):
+        """Publishes the Services, and returns the options that name their source."""
+        if cluster:
+            self.api = Api()
+            self.api.put(*objects())
+            return self.api.options
         os.makedirs(self.directory + "/manifests", exist_ok=True)
         with open(self.directory + "/manifests/all.yaml", "w") as f:
             f.write("".join("---\n%s\n" % json.dumps(thing) for thing in objects()))
-        line = f"""run --manifests {self.directory}/manifests --run-dir {self.directory}/run --hostname-override node
+        return f"--manifests {self.directory}/manifests"
+
+    def start(self, options, cluster=False):
+        line = f"""run {self.source(cluster)} --run-dir {self.directory}/run --hostname-override node
                    --cluster-cidr {ALL_PODS[4]},{ALL_PODS[6]} --nodeport-addresses {NODES[4]},{NODES[6]} {options}"""
         with open(self.directory + "/log", "w") as log:
             self.sluice = subprocess.Popen([os.environ["SLUICE"], *line.split()], stdout=log, stderr=log)
@@ -172,6 +180,8 @@ class Node:
         if self.sluice:
             self.sluice.terminate()
             self.sluice.wait()
+        if self.api:
+            self.api.stop()
 
     def number(self, calls):
         """The calls by client port. No port is used twice: IPVS would take two connections to one backend for the same."""
