@@ -40,13 +40,9 @@ static bool no_pod(void *ctx, const struct ip *ip, struct ips *ret)
 	return false;
 }
 
-static void ignore_greeting(void *ctx, const char *name, const struct ip *ip)
+static enum peer_kind any_is_node(void *ctx, const char *name, const struct ip *ip)
 {
-}
-
-static bool yes_node(void *ctx, const struct ip *ip)
-{
-	return true;
+	return PEER_NODE;
 }
 
 static bool yes(void *ctx)
@@ -91,8 +87,7 @@ static void play_nodes(uint8_t player, size_t nodes, int64_t seconds)
 	(void)uv_timer_init(&loop, &turn);
 	(void)uv_timer_init(&loop, &report);
 	p.here = local_new(&loop, look, &p);
-	p.answers = rollout_routes_new(&(struct rollout_routes_options){ &p, NULL, p.here, NULL, yes_node, ignore_greeting,
-									 yes });
+	p.answers = rollout_routes_new(&(struct rollout_routes_options){ &p, NULL, p.here, NULL, any_is_node, yes });
 	turn.data = p.here;
 	report.data = &p;
 	(void)uv_timer_start(&turn, on_turn, 50, 50);

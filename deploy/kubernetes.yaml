@@ -69,6 +69,9 @@ rules: # to find out whether a node is meant to have kube-proxy, before that has
 - apiGroups: [apps]
   resources: [daemonsets]
   verbs: [list]
+- apiGroups: [apps] # an install that began before 0.4.0 also serves the nodes that kube-proxy avoids
+  resources: [controllerrevisions]
+  verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -105,6 +108,7 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: sluice
+  revisionHistoryLimit: 10000 # the first revision decides about nodes that kube-proxy avoids
   minReadySeconds: 10
   updateStrategy:
     type: RollingUpdate
@@ -234,4 +238,4 @@ spec:
         hostPath:
           path: /run/modprobe.d
           type: DirectoryOrCreate
-# Checksum of the chart and the lines above: 34e16e95486df98c2742a57360dad6014d3cce7497f46e9304871a8645e5eb0f
+# Checksum of the chart and the lines above: e6176051ca6cb8551a65963baace425c86bb8a14b963ddf18d30717b6ac73ae6

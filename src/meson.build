@@ -1,6 +1,6 @@
 if is_variable('kernel') and is_variable('source')
   sluice = executable('sluice', 'main.c', include_directories: src, install: true,
-    link_with: [cli, ownership, daemon, options, reconcile, rollout, serve, source, check,
+    link_with: [cli, daemon, ownership, options, reconcile, rollout, serve, source, check,
       kernel, decode, store, http, core, base],
     dependencies: [libuv, libmicrohttpd, libmnl, jansson, yaml, protobuf_c])
 endif

@@ -92,7 +92,7 @@ Each line begins with its level:
 	Ports without hairpin mode, on a bridge that is not promiscuous. A pod there cannot reach itself through a Service.
 
 *kube-proxy*
-	Whether it runs, or another program uses its health port 10256 (K3s includes kube-proxy), and whether its packet filter rules are
+	Whether it answers at its ports (K3s includes kube-proxy), or another program uses port 10256, and whether its packet filter rules are
 	left although it does not run.
 
 *KUBE-MARK-MASQ*

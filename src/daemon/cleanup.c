@@ -11,6 +11,7 @@
 #include "kernel/linux/linux.h"
 #include "kernel/inspect/host_info.h"
 #include "kernel/sysctl.h"
+#include "ownership/saved_state.h"
 #include "serve/control.h"
 
 #include <errno.h>

@@ -7,8 +7,6 @@
 #define TIMEOUTS_KEY "ipvs-timeouts"
 #define TIMEOUTS_TEXT "%u,%u,%u" /* tcp, tcpfin, udp; in seconds */
 
-#define OWNERSHIP_FILE "ownership" /* in the run directory: see ownership/saved_state.h */
-
 struct cleanup_options {
 	const char *run_dir;
 	const char *device; /* looked at if no journal names another */

@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "core/drain/operator_drain.h"
 #include "core/model/model.h"
+#include "core/model/slice_index.h"
 
 #include <string.h>
 
@@ -95,23 +96,49 @@ void kube_events_listen(void *ctx, const struct problem *problem, bool begins, s
 		post(events, known, problem, now);
 }
 
+/* All nodes have the same slices, so they agree on an order of those with endpoints, without a list of Nodes. */
 struct rank {
-	const char *node;
-	size_t n_before;
+	bool known;
+	bool has_endpoints; /* or no node has */
+	size_t n_before;    /* counted up to WITNESSES */
 };
 
-static void count_before(void *ctx, const struct node *node)
+static bool is_among(uint64_t node, const uint64_t *nodes, size_t n)
 {
-	struct rank *rank = ctx;
-
-	rank->n_before += strcmp(node->name, rank->node) < 0;
+	while (n && nodes[n - 1] != node)
+		n--;
+	return n > 0;
 }
 
-/* One that this node has to post; NULL: none. n_before: nodes with an earlier name. */
-static const struct problem *choose(const struct known *known, size_t n_before, struct mono now)
+static struct rank rank_of(const struct kube_events *events)
 {
-	const bool speaks = known->lasts && n_before < SPEAKERS;
-	const bool witnesses = n_before < WITNESSES && now.ms - known->began.ms >= WITNESS_MS;
+	const uint64_t here = slice_number(events->node);
+	struct rank rank = { .known = true };
+	uint64_t before[WITNESSES];
+	const struct slice *slice;
+	bool any = false;
+
+	for (size_t bucket = 0; bucket < SLICE_BUCKETS && rank.n_before < WITNESSES; bucket++)
+		MAP_EACH(model_slices_in(events->model, bucket), slice)
+			for (size_t i = 0; i < slice->n_endpoints && rank.n_before < WITNESSES; i++) {
+				const uint64_t node = slice->endpoints[i].node;
+
+				if (!node || slice_bucket(node, &slice->endpoints[i].ip) != bucket)
+					continue;
+				any = true;
+				rank.has_endpoints = rank.has_endpoints || node == here;
+				if (node < here && !is_among(node, before, rank.n_before))
+					before[rank.n_before++] = node;
+			}
+	rank.has_endpoints = rank.has_endpoints || !any;
+	return rank;
+}
+
+/* One that this node has to post; NULL: none. */
+static const struct problem *choose(const struct known *known, const struct rank *rank, struct mono now)
+{
+	const bool speaks = known->lasts && rank->has_endpoints && rank->n_before < SPEAKERS;
+	const bool witnesses = rank->n_before < WITNESSES && now.ms - known->began.ms >= WITNESS_MS;
 
 	for (size_t i = 0; i < known->open.n; i++)
 		if (is_own(known->open.v[i]) || speaks || (witnesses && problem_is(known->open.v[i]->kind, TRAIT_OBSERVED)))
@@ -121,17 +148,16 @@ static const struct problem *choose(const struct known *known, size_t n_before, 
 
 void kube_events_update(struct kube_events *events, struct mono now)
 {
-	struct rank rank = { .node = events->node };
+	struct rank rank = { .known = false };
 	struct known *known;
 	size_t n = 0;
 
-	if (model_node(events->model, events->node))
-		model_each_node(events->model, count_before, &rank);
-	else
-		rank.n_before = SIZE_MAX;
 	MAP_EACH(&events->known, known) {
-		const struct problem *problem = is_due(known, now) ? choose(known, rank.n_before, now) : NULL;
+		const struct problem *problem;
 
+		if (is_due(known, now) && !rank.known)
+			rank = rank_of(events);
+		problem = is_due(known, now) ? choose(known, &rank, now) : NULL;
 		if (problem && n++ < PROBLEMS_BURST) /* all are due at once if this node has just become one of the first */
 			post(events, known, problem, now);
 		known->lasts = true;

@@ -148,20 +148,42 @@ static char *on_config(void *ctx)
 	return configz_text(((const struct listeners *)ctx)->options.config);
 }
 
+static void set_service_health(struct listeners *l)
+{
+	struct health_state state;
+
+	reconcile_health(l->options.reconcile, &state);
+	if (l->options.ports == PORTS_NONE)
+		state.list.n = 0;
+	service_health_set(l->health, &state);
+	free(state.list.v);
+}
+
 void listeners_update(struct listeners *l)
 {
 	uint64_t version = reconcile_health_version(l->options.reconcile);
 	bool healthy = reconcile_healthy(l->options.reconcile);
-	struct health_state state;
 
 	web_update(l->web);
 	if (version == l->health_version && healthy == l->healthy)
 		return;
 	l->health_version = version;
 	l->healthy = healthy;
-	reconcile_health(l->options.reconcile, &state);
-	service_health_set(l->health, &state);
-	free(state.list.v);
+	set_service_health(l);
+}
+
+static struct web_ports web_closed_of(const struct listeners_options *o)
+{
+	const bool keeps_health = o->ports == PORTS_ALL || (o->ports == PORTS_BUT_ONE && o->config->metrics_at.port);
+
+	return (struct web_ports){ .health = !keeps_health, .metrics = o->ports != PORTS_ALL };
+}
+
+void listeners_set_ports(struct listeners *l, enum listeners_ports ports)
+{
+	l->options.ports = ports;
+	web_close_ports(l->web, web_closed_of(&l->options));
+	set_service_health(l);
 }
 
 int listeners_open(struct uv_loop_s *loop, const struct listeners_options *options, struct listeners **ret, struct err *err)
@@ -178,6 +200,7 @@ int listeners_open(struct uv_loop_s *loop, const struct listeners_options *optio
 		.metrics = config->metrics_at.port ? &config->metrics_at : NULL,
 		.held = ROLLOUT_CLIENTS,
 		.hard_fail = config->bind_hard_fail,
+		.closed = web_closed_of(options),
 	};
 	int r;
 

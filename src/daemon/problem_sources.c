@@ -5,7 +5,7 @@
 #include "core/doctor/doctor.h"
 #include "core/status/trace.h"
 #include "kernel/inspect/host_info.h"
-#include "kernel/inspect/kube_proxy.h"
+#include "kernel/sockets.h"
 #include "kernel/inspect/ways.h"
 #include "kernel/ipvs/table_size.h"
 #include "kernel/linux/linux.h"
@@ -103,8 +103,7 @@ static void check_node(struct problem_sources *s, bool all_rules)
 
 	host_info_read_running(all_rules, &s->rules, &host);
 	ways_read(s->device, &host);
-	host.health_port_not_ours = s->web && !web_listens_at(s->web, KUBE_PROXY_PORT);
-	host.health_port_taken = host.health_port_not_ours && kube_proxy_port_taken();
+	host.health_port_taken = s->web && !web_listens_at(s->web, KUBE_PROXY_PORT) && tcp_port_is_taken(KUBE_PROXY_PORT);
 	if (proxy_rules_poll(&s->proxy_rules))
 		s->proxy_writes_until = mono_after(check.now, PROXY_WRITES_MS);
 	host.proxy_writes = proxy_rules_exist(&s->proxy_rules.rules) && !mono_reached(s->proxy_writes_until, check.now);

@@ -2,10 +2,11 @@
 #include "daemon/rollouts.h"
 
 #include "base/descriptors.h"
+#include "base/jitter.h"
 #include "base/log.h"
 #include "core/model/model.h"
 #include "reconcile/reconcile.h"
-#include "rollout/announce.h"
+#include "rollout/missed_nodes.h"
 #include "http/port.h"
 #include "source/source.h"
 
@@ -15,6 +16,8 @@
 #include <uv.h>
 
 #define CONNECTIONS ROLLOUT_CLIENTS /* that do not wait yet: no hook may be refused because others come at the same time */
+#define LOOKUP_MS 2000 /* a Node that was read this recently is not read again for a peer */
+#define LOOKUPS 40     /* of peers by name, which cost the API server as much as a list of some hundred Nodes */
 
 struct rollouts {
 	struct reconcile *reconcile;
@@ -25,10 +28,9 @@ struct rollouts {
 	struct http_port *hooks[2]; /* IPv4, IPv6 */
 	struct source *source;
 	struct peer_client_options others;
-	struct announcement *announcement;
+	struct missed_nodes *missed;
 	struct hook_problems *problems;
-	struct ips announced; /* this node's addresses when it last greeted the others */
-	bool has_greeted;
+	int64_t lookups_left; /* of peers by name */
 };
 
 static void look(void *ctx, struct backend_state *uses, size_t n)
@@ -53,11 +55,11 @@ static bool is_current(void *ctx, const struct slice *slice, struct mono since)
 	return !source->v->is_current || source->v->is_current(source, slice, since);
 }
 
-static bool has_nodes(void *ctx, struct mono since)
+static bool has_nodes(void *ctx)
 {
 	struct source *source = ((struct rollouts *)ctx)->source;
 
-	return !source->v->has_nodes || source->v->has_nodes(source, since);
+	return !source->v->follow_nodes || source->v->follow_nodes(source) == NODES_CURRENT;
 }
 
 static uint64_t last_change(void *ctx)
@@ -94,7 +96,7 @@ static void doubt_node(void *ctx, const char *name)
 	struct source *source = ((struct rollouts *)ctx)->source;
 
 	if (source->v->find_node)
-		source->v->find_node(source, name);
+		(void)source->v->find_node(source, name, mono_now());
 }
 
 static void tell_node(void *ctx, const struct node *node)
@@ -122,26 +124,33 @@ static void find_ip(void *ctx, const struct node *node)
 		finding->found = finding->found || ip_equal(&node->ips[i], finding->ip);
 }
 
-static bool is_node(void *ctx, const struct ip *ip)
+static bool is_node(const struct rollouts *r, const struct ip *ip)
 {
-	const struct rollouts *r = ctx;
 	struct node_search finding = { .ip = ip };
 
 	model_each_node(reconcile_model(r->reconcile), find_ip, &finding);
 	return finding.found;
 }
 
-/* By its name: a new node may have the address of a deleted one. */
-static void on_greeted(void *ctx, const char *name, const struct ip *ip)
+/* A rare hook must not make all nodes list the Nodes, nor a large roll-out make them read each one. The limit differs, so that
+ * they do not list at once. Nodes of 0.2.0 send no name. */
+static enum peer_kind identify(void *ctx, const char *name, const struct ip *ip)
 {
-	const struct rollouts *r = ctx;
-	const struct node *node = model_node(reconcile_model(r->reconcile), name);
-	struct node_search finding = { .ip = ip };
+	struct rollouts *r = ctx;
+	struct source *source = r->source;
+	bool pending;
 
-	if (node)
-		find_ip(&finding, node);
-	if (!finding.found && strcmp(name, r->node) != 0)
-		doubt_node(ctx, name);
+	if (is_node(r, ip))
+		return PEER_NODE;
+	if (!source->v->find_node)
+		return PEER_OTHER;
+	if (name && r->lookups_left-- > 0) {
+		pending = !source->v->find_node(source, name, mono_after(mono_now(), -LOOKUP_MS));
+	} else {
+		pending = source->v->follow_nodes(source) == NODES_COMING;
+		r->lookups_left = jitter_add(LOOKUPS);
+	}
+	return pending ? PEER_PENDING : PEER_OTHER;
 }
 
 static bool is_ready(void *ctx)
@@ -182,26 +191,9 @@ bool rollouts_answer(struct rollouts *r, struct MHD_Connection *connection, cons
 	return rollout_routes_take(r->answers, connection, path, origin, ret);
 }
 
-/* At the start, and whenever this node's Node gets other addresses: a cloud controller may write them late. */
-static void greet(struct rollouts *r)
-{
-	const struct node *self = model_node(reconcile_model(r->reconcile), r->node);
-	const size_t n = self ? self->n_ips : 0;
-	const struct ip *ips = self ? self->ips : NULL;
-
-	if (r->has_greeted ? arrays_equal(r->announced.list.v, r->announced.list.n, ips, n, sizeof(*ips)) : !knows_nodes(r))
-		return;
-	r->has_greeted = true;
-	r->announced.list.n = 0;
-	for (size_t i = 0; i < n; i++)
-		*vec_push(&r->announced.list) = ips[i];
-	announcement_greet_all(r->announcement);
-}
-
 void rollouts_update(struct rollouts *r)
 {
 	rollout_changed(r->rollout);
-	greet(r);
 }
 
 size_t rollouts_waiting(const struct rollouts *r)
@@ -244,15 +236,15 @@ struct rollouts *rollouts_open(struct uv_loop_s *loop, const struct config *conf
 	r->reconcile = reconcile;
 	r->node = node;
 	r->source = source;
+	r->lookups_left = jitter_add(LOOKUPS);
 	r->others = (struct peer_client_options){ config->healthz_at.port, list_nodes, r, knows_nodes, node, find_node,
 						  doubt_node, last_change };
-	r->announcement = announcement_new(loop, &r->others);
-	r->problems = hook_problems_new(loop, reconcile_problems(reconcile), r->announcement);
+	r->missed = missed_nodes_new(loop, &r->others);
+	r->problems = hook_problems_new(loop, reconcile_problems(reconcile), r->missed);
 	r->here = local_new(loop, look, r);
 	r->rollout = rollout_new(loop, &(struct rollout_options){ r->here, r->others, r, is_ready, on_pod, on_listing,
 								  is_current, has_nodes });
-	r->answers = rollout_routes_new(&(struct rollout_routes_options){ r, r->rollout, r->here, r->problems, is_node,
-									  on_greeted, is_ready });
+	r->answers = rollout_routes_new(&(struct rollout_routes_options){ r, r->rollout, r->here, r->problems, identify, is_ready });
 	for (int v6 = 0; v6 < 2 && config->cluster.traffic.hook_port; v6++)
 		open_hook_port(r, loop, config->cluster.traffic.hook_port, v6);
 	return r;
@@ -266,9 +258,8 @@ void rollouts_close(struct rollouts *r)
 	http_port_close(r->hooks[0]);
 	http_port_close(r->hooks[1]);
 	hook_problems_close(r->problems);
-	announcement_close(r->announcement);
+	missed_nodes_close(r->missed);
 	rollout_close(r->rollout);
 	local_close(r->here);
-	free(r->announced.list.v);
 	free(r);
 }

@@ -1,13 +1,15 @@
-/* The event loop: connects source, reconciler, kernel, journal and control socket, and runs the reconciler's turns when they are due. */
+/* The event loop: connects source, reconciler, kernel, journal and control socket, and runs the reconciler's turns when they are due.
+ * While it only watches (MODE_WATCHES), it has a source for its Node, and none of the others. */
 #include "daemon/run.h"
 
 #include "base/log.h"
 #include "base/text.h"
 #include "base/timer.h"
-#include "core/doctor/network_policy.h"
 #include "daemon/calico_wait.h"
 #include "daemon/checks.h"
+#include "daemon/cleanup.h"
 #include "daemon/connection_sync.h"
+#include "daemon/optional_features.h"
 #include "options/config_watch.h"
 #include "daemon/instance.h"
 #include "store/journal.h"
@@ -24,9 +26,8 @@
 #include "reconcile/reconcile.h"
 #include "daemon/sources.h"
 #include "daemon/status_line.h"
-#include "kernel/inspect/host_info.h"
 #include "kernel/linux/linux.h"
-#include "kernel/linux/wire.h"
+#include "ownership/supervisor.h"
 #include "serve/metrics.h"
 #include "source/source.h"
 
@@ -38,7 +39,6 @@
 #include <uv.h>
 
 #define CONFIG_LOOK_MS 10000
-#define SUPERVISOR_MS 2000
 #define ENDING_MS 20000      /* as long as a hook waits by default */
 #define ENDING_LOOK_MS 100
 #define LONG_WORK 50 /* turns */
@@ -46,7 +46,7 @@
 
 struct run {
 	const struct config *config;
-	char *node;
+	const char *node;
 	uv_loop_t loop;
 	uv_signal_t stop_term, stop_int, rescan;
 	uv_timer_t turn_at;  /* the next turn is due later… */
@@ -80,9 +80,10 @@ struct run {
 	struct history_saver records;
 	struct run_dir dir;
 	struct status_line status_line;
-	const struct daemon_supervisor *supervisor; /* NULL: none */
-	uv_timer_t supervision;
-	bool dismissed;
+	struct supervisor *supervisor; /* NULL: it always serves */
+	struct model *watched;         /* in place of the reconciler's, while it only watches */
+	bool reopens;                  /* it stops because it begins or ceases to watch */
+	bool needs_nodes;              /* the reconciler has asked for all of them */
 };
 
 static void on_turn_now(uv_idle_t *idle);
@@ -93,7 +94,7 @@ static void turn_at_once(void *ctx)
 {
 	struct run *run = ctx;
 
-	if (!run->stopping)
+	if (!run->stopping && run->reconcile)
 		(void)uv_idle_start(&run->turn_now, on_turn_now);
 }
 
@@ -122,28 +123,12 @@ static void turn(struct run *run)
 	timer_once(&run->turn_at, on_turn_at, due.ms - now.ms);
 }
 
-static void ask_supervisor(struct run *run)
-{
-	const struct daemon_supervisor *s = run->supervisor;
-
-	run->dismissed = s && s->must_stop(s->ctx, model_node(reconcile_model(run->reconcile), run->node));
-	if (run->dismissed)
-		stop(run);
-}
-
-static void on_supervision(uv_timer_t *timer)
-{
-	ask_supervisor(timer->data);
-}
-
 static void on_turn_now(uv_idle_t *idle)
 {
 	struct run *run = idle->data;
 
 	(void)uv_idle_stop(idle);
-	ask_supervisor(run);
-	if (!run->dismissed)
-		turn(run);
+	turn(run);
 }
 
 static void on_turn_at(uv_timer_t *timer)
@@ -153,14 +138,18 @@ static void on_turn_at(uv_timer_t *timer)
 
 static void on_changed(void *ctx)
 {
-	turn_at_once(ctx);
+	struct run *run = ctx;
+
+	supervisor_see_node(run->supervisor);
+	turn_at_once(run);
 }
 
 static void on_synced(void *ctx, bool partial)
 {
 	struct run *run = ctx;
 
-	reconcile_synced(run->reconcile, partial);
+	if (run->reconcile)
+		reconcile_synced(run->reconcile, partial);
 	turn_at_once(run);
 }
 
@@ -213,6 +202,8 @@ static void on_period(uv_timer_t *timer)
 	connection_sync_keep(&run->sync, run->kernel, run->journal, reconcile_problems(run->reconcile));
 	problem_sources_poll(&run->problem_sources);
 	problem_sources_check_node(&run->problem_sources);
+	if (run->needs_nodes)
+		(void)run->source->v->follow_nodes(run->source);
 	kube_events_update(&run->kube_events, mono_now());
 	history_saver_update(&run->records);
 }
@@ -225,7 +216,7 @@ static void stop(struct run *run)
 		(uv_handle_t *)&run->turn_at,	(uv_handle_t *)&run->turn_now, (uv_handle_t *)&run->sysctls,
 		(uv_handle_t *)&run->watchdog,	(uv_handle_t *)&run->config_look, (uv_handle_t *)&run->clock,
 		(uv_handle_t *)&run->ready,	(uv_handle_t *)&run->ending_look, (uv_handle_t *)&run->records.timer,
-		(uv_handle_t *)&run->status_line.timer, (uv_handle_t *)&run->supervision,
+		(uv_handle_t *)&run->status_line.timer,
 	};
 
 	if (run->stopping)
@@ -233,6 +224,7 @@ static void stop(struct run *run)
 	run->stopping = true;
 	if (run->source_started)
 		run->source->v->stop(run->source);
+	supervisor_stop(run->supervisor);
 	run_dir_stop(&run->dir);
 	rollouts_close(TAKE(run->rollouts));
 	listeners_close(TAKE(run->listeners));
@@ -303,12 +295,11 @@ static void init_handles(struct run *run)
 	(void)uv_timer_init(&run->loop, &run->ready);
 	(void)uv_timer_init(&run->loop, &run->config_look);
 	(void)uv_timer_init(&run->loop, &run->ending_look);
-	(void)uv_timer_init(&run->loop, &run->supervision);
 	(void)uv_idle_init(&run->loop, &run->turn_now);
 	timers_keep_time(&run->loop, &run->clock);
 	history_saver_init(&run->records, &run->loop);
 	status_line_init(&run->status_line, &run->loop);
-	run->stop_term.data = run->stop_int.data = run->rescan.data = run->supervision.data = run;
+	run->stop_term.data = run->stop_int.data = run->rescan.data = run;
 	run->turn_at.data = run->sysctls.data = run->turn_now.data = run->config_look.data = run->ending_look.data = run;
 }
 
@@ -328,76 +319,23 @@ static void tell_start(const struct run *run, const struct err warnings[2])
 		log_warn("%s: left unchanged (--oom-score-adj)", warning.text);
 }
 
-/* Do rules of kube-proxy's iptables or nftables mode get the new connections? Then they keep them until sluice serves everything:
- * an address refuses connections from its guard until its virtual server is ready. */
-static bool proxy_translates(struct calico_wait *ret_calico)
+static enum nodes_known list_nodes(void *ctx)
 {
-	struct host_info host;
-	bool translates;
+	struct run *run = ctx;
 
-	host_info_read_running(true, NULL, &host);
-	translates = doctor_sees_nat_mode(&host.foreign) && !host.foreign.own_nat[HOOK_PREROUTING];
-	if (translates && calico_lacks_ipvs_rules(&host.foreign))
-		ret_calico->state = CALICO_NEEDS_DEVICE;
-	host_info_fini(&host);
-	return translates;
+	run->needs_nodes = run->source->v->follow_nodes != NULL;
+	return run->needs_nodes ? run->source->v->follow_nodes(run->source) : NODES_CURRENT;
 }
 
-static enum nodes_known list_nodes(void *ctx, struct mono since)
-{
-	struct source *source = ((struct run *)ctx)->source;
-
-	return source->v->list_nodes ? source->v->list_nodes(source, since) : NODES_CURRENT;
-}
-
-/* A missing right to open raw sockets is no reason not to serve. */
-static void open_wire(const struct run *run, struct reconcile_options *options)
-{
-	struct err err;
-
-	if (wire_linux_open(run->kernel, &options->wire, &err) < 0) {
-		log_warn("conntrack: %s: dead backends will not be noticed", err.text);
-	} else if (strcmp(run->config->notify_clients, "on") == 0) {
-		options->notifies = wire_linux_open_raw(options->wire, &err) == 0;
-		if (!options->notifies)
-			log_warn("%s: clients that only wait will not notice a cut (--notify-clients=off accepts that)", err.text);
-	}
-}
-
-/* why: empty if the feature works. */
-static void warn_of_feature(struct run *run, const char *feature, const struct err *why)
-{
-	const struct problem_check check = problems_check(reconcile_problems(run->reconcile), feature, mono_now());
-
-	if (*why->text)
-		(void)problem_raise(&check, PROBLEM_NODE_WARNING, "node", NULL, "%s", why->text);
-	problems_commit(&check);
-}
-
-/* Optional rules are tried first: one that the kernel refuses would fail each transaction that it is part of. */
 static void open_reconcile(struct run *run)
 {
 	struct reconcile_options options = config_reconcile(run->config, run->node);
-	struct err no_second_try = { "" }, no_hooks = { "" };
 
-	if (options.second_try && second_try_open(run->kernel, &run->second_try, &no_second_try) < 0) {
-		options.second_try = false;
-		err_wrap(&no_second_try, "connections get no second try (--second-try=off accepts that)");
-	}
-	if (options.facts.traffic.hook_port && kernel_linux_try_hooks(run->kernel, &no_hooks) < 0) {
-		options.facts.traffic.hook_port = 0;
-		err_wrap(&no_hooks, "preStop hooks cannot reach sluice (--hook-port=0 accepts that)");
-	}
-	options.facts.traffic.yields = !options.facts.traffic.untracked && proxy_translates(&run->calico);
-	if (!options.facts.traffic.untracked)
-		open_wire(run, &options);
 	options.before_cut = node_settings_keep_sysctls;
 	options.before_cut_ctx = &run->settings;
 	options.list_nodes = list_nodes;
 	options.list_nodes_ctx = run;
-	run->reconcile = reconcile_new(&options, run->kernel, run->journal);
-	warn_of_feature(run, "second try", &no_second_try);
-	warn_of_feature(run, "hook port", &no_hooks);
+	run->reconcile = optional_features_open(run->config, &options, run->kernel, run->journal, &run->second_try, &run->calico);
 }
 
 /* Opens everything that the daemon needs. Changes sysctls, and nothing else in the kernel. If a start is impossible, the reason is the
@@ -433,29 +371,65 @@ static int open_kernel_and_journal(struct run *run, struct err *err)
 	return node_settings_start(&run->settings, err);
 }
 
+static enum listeners_ports ports_of(const struct run *run)
+{
+	if (supervisor_mode(run->supervisor) == MODE_LENDS_PORT)
+		return PORTS_BUT_ONE;
+	return supervisor_mode(run->supervisor) == MODE_LEAVES ? PORTS_NONE : PORTS_ALL;
+}
+
+static void on_mode_changed(void *ctx)
+{
+	struct run *run = ctx;
+
+	run->reopens = run->watched || supervisor_mode(run->supervisor) == MODE_WATCHES;
+	if (run->reopens)
+		stop(run);
+	else
+		listeners_set_ports(run->listeners, ports_of(run));
+}
+
+static int hand_over(void *ctx, struct text *said, const char **ret_word, struct err *err)
+{
+	const struct config *config = ((const struct run *)ctx)->config;
+	const int r = cleanup(&(struct cleanup_options){ config->run_dir, config->device, .hand_over = true, .wait = true }, said, err);
+
+	*ret_word = cleanup_word(r);
+	return r;
+}
+
 static int open_listeners(struct run *run, struct err *err)
 {
-	run->source = sources_new(run->config, run->node);
 	checks_init(&run->checks, &run->loop, run->reconcile, turn_at_once, run);
-	second_try_start(run->second_try, &run->loop, &run->checks);
+	second_try_start(run->second_try, &run->loop, &run->checks, run->source);
 	run->problem_sources = (struct problem_sources){ run->reconcile, run->source, run->checks.checker,
 							 .masquerade_all = run->config->masquerade_all,
 							 .device = run->config->device, .kernel = run->kernel };
 	run->rollouts = rollouts_open(&run->loop, run->config, run->node, run->reconcile, run->source);
 	return listeners_open(&run->loop, &(struct listeners_options){ run->config, run->node, run->reconcile, run->kernel, run->source, run->checks.checker,
-			      run->rollouts, &run->problem_sources, turn_at_once, run, on_reload }, &run->listeners, err);
+			      run->rollouts, &run->problem_sources, turn_at_once, run, on_reload, ports_of(run) }, &run->listeners, err);
 }
 
-static int start_source(struct run *run, struct err *err)
+static int start_source(struct run *run, struct model *model, struct err *err)
 {
-	struct source_sink sink = { run, reconcile_model(run->reconcile), on_changed, on_synced, on_report };
+	const struct source_sink sink = { run, model, on_changed, on_synced, on_report };
+	const int r = run->source->v->start(run->source, &run->loop, &sink, err);
+
+	run->source_started = r == 0;
+	if (r == 0 && run->supervisor)
+		supervisor_start(run->supervisor,
+				 &(struct supervisor_daemon){ &run->loop, run->source, model, on_mode_changed, hand_over, run });
+	return r;
+}
+
+static int follow_services(struct run *run, struct err *err)
+{
 	int r;
 
 	run->kube_events = (struct kube_events){ reconcile_model(run->reconcile), run->node, post_event, .ctx = run };
 	if (run->source->v->note)
 		problems_listen(reconcile_problems(run->reconcile), (struct problem_listener){ kube_events_listen, &run->kube_events });
-	r = run->source->v->start(run->source, &run->loop, &sink, err);
-	run->source_started = r == 0;
+	r = start_source(run, reconcile_model(run->reconcile), err);
 	if (r == 0 && run->source->v->note)
 		run->source->v->note(run->source, &(struct source_note){
 			.kind = "Node", .name = run->node, .uid = run->node /* under the name that kubelets use, where kubectl shows it */, .node = run->node,
@@ -483,26 +457,27 @@ static void start_handles(struct run *run)
 {
 	uint64_t period = (uint64_t)run->config->sync_period_ms;
 
-	(void)uv_signal_start(&run->rescan, on_rescan, SIGHUP);
 	(void)uv_timer_start(&run->sysctls, on_period, period, period);
 	if (run->config->file)
 		(void)uv_timer_start(&run->config_look, on_config_look, CONFIG_LOOK_MS, CONFIG_LOOK_MS);
-	if (run->supervisor)
-		(void)uv_timer_start(&run->supervision, on_supervision, SUPERVISOR_MS, SUPERVISOR_MS);
 	notify_watchdog(&run->watchdog);
 	notify_ready(&run->ready);
 	status_line_start(&run->status_line, &run->problem_sources);
 	turn_at_once(run);
 }
 
-static int start(struct run *run, struct err *err)
+static int start_watching(struct run *run, struct err *err)
 {
-	int r;
+	run->watched = model_new();
+	notify_watchdog(&run->watchdog);
+	(void)notify_say("READY=1");
+	return start_source(run, run->watched, err);
+}
 
-	r = config_node(run->config, &run->node, err);
-	if (r < 0)
-		return r;
-	r = open_kernel_and_journal(run, err);
+static int start_serving(struct run *run, struct err *err)
+{
+	int r = open_kernel_and_journal(run, err);
+
 	if (r == 0 && run->config->init_only) {
 		log_info("init-only: modules and sysctls are ready; nothing else was changed");
 		return 0;
@@ -512,7 +487,7 @@ static int start(struct run *run, struct err *err)
 	if (r == 0)
 		r = watch_kernel(run, err);
 	if (r == 0)
-		r = start_source(run, err);
+		r = follow_services(run, err);
 	if (r == 0) {
 		history_saver_open(&run->records, run->config->run_dir, reconcile_history(run->reconcile));
 		run->dir = (struct run_dir){ .path = run->config->run_dir, .journal = run->journal, .listeners = run->listeners,
@@ -524,16 +499,31 @@ static int start(struct run *run, struct err *err)
 	return r;
 }
 
-int daemon_run(const struct config *config, const struct daemon_supervisor *supervisor, struct err *err)
+static void run_fini(struct run *run)
 {
-	struct run run = { .config = config, .supervisor = supervisor, .instance = -1 };
+	if (run->source)
+		run->source->v->free(run->source);
+	checker_free(run->checks.checker);
+	second_try_free(run->second_try);
+	problem_sources_fini(&run->problem_sources);
+	kube_events_fini(&run->kube_events);
+	history_saver_close(&run->records);
+	reconcile_free(run->reconcile);
+	model_free(run->watched);
+	if (run->kernel)
+		run->kernel->v->free(run->kernel);
+	journal_close(run->journal);
+	close_p(&run->instance);
+}
+
+/* Returns 1 if it is to be opened again. */
+static int run_loop(const struct config *config, const char *node, struct supervisor *supervisor, struct err *err)
+{
+	struct run run = { .config = config, .node = node, .supervisor = supervisor, .instance = -1 };
+	const bool watches = supervisor_mode(supervisor) == MODE_WATCHES;
 	int r;
 
-	if (!kernel_linux_net_admin()) /* first, because other things would fail too, without naming the cause */
-		return err_set(err, -EPERM, "`sluice run` needs CAP_NET_ADMIN: run it as root");
 	config_watch_init(&run.config_watch, config);
-	(void)signal(SIGPIPE, SIG_IGN);
-	process_allow_descriptors();
 	r = uv_loop_init(&run.loop);
 	if (r < 0)
 		return err_set(err, r, "event loop: %s", uv_strerror(r));
@@ -541,23 +531,35 @@ int daemon_run(const struct config *config, const struct daemon_supervisor *supe
 	/* First, so that a signal during the start is handled right after it. */
 	(void)uv_signal_start(&run.stop_term, on_stop, SIGTERM);
 	(void)uv_signal_start(&run.stop_int, on_stop, SIGINT);
-	r = start(&run, err);
+	(void)uv_signal_start(&run.rescan, on_rescan, SIGHUP);
+	if (!config->init_only)
+		run.source = sources_new(config, node, watches);
+	r = watches ? start_watching(&run, err) : start_serving(&run, err);
 	if (r < 0 || config->init_only)
 		stop(&run);
 	(void)uv_run(&run.loop, UV_RUN_DEFAULT); /* until everything is closed */
 	(void)uv_loop_close(&run.loop);
-	if (run.source)
-		run.source->v->free(run.source);
-	checker_free(run.checks.checker);
-	second_try_free(run.second_try);
-	problem_sources_fini(&run.problem_sources);
-	kube_events_fini(&run.kube_events);
-	history_saver_close(&run.records);
-	reconcile_free(run.reconcile);
-	if (run.kernel)
-		run.kernel->v->free(run.kernel);
-	journal_close(run.journal);
-	close_p(&run.instance);
-	free(run.node);
-	return run.dismissed && !run.ending ? DAEMON_DISMISSED : r;
+	run_fini(&run);
+	return run.reopens && !run.ending ? 1 : r;
+}
+
+int daemon_run(const struct config *config, struct err *err)
+{
+	CLEANUP(free_p) char *node = NULL;
+	struct supervisor *supervisor = NULL;
+	int r;
+
+	if (!kernel_linux_net_admin()) /* first, because other things would fail too, without naming the cause */
+		return err_set(err, -EPERM, "`sluice run` needs CAP_NET_ADMIN: run it as root");
+	r = config_node(config, &node, err);
+	if (r < 0)
+		return r;
+	(void)signal(SIGPIPE, SIG_IGN);
+	process_allow_descriptors();
+	if (!config->init_only && strcmp(config->serve, "always") != 0)
+		supervisor = supervisor_new(config, node);
+	while ((r = run_loop(config, node, supervisor, err)) > 0)
+		(void)malloc_trim(0);
+	supervisor_free(supervisor);
+	return r;
 }

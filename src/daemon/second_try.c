@@ -8,10 +8,13 @@
 #include "kernel/conntrack/reports.h"
 #include "kernel/linux/linux.h"
 #include "reconcile/health/detectors.h"
+#include "source/source.h"
 
 #include <errno.h>
 #include <utlist.h>
 #include <uv.h>
+
+#define NODE_FRESH_MS 60000 /* for a Node that is gone while its endpoints are still listed */
 
 struct open_probe {
 	struct second_try *owner;
@@ -160,11 +163,20 @@ void second_try_update(struct second_try *t)
 		timer_once(&t->timer, on_timer, 0);
 }
 
-void second_try_start(struct second_try *t, uv_loop_t *loop, struct checks *checks)
+static void find_node(void *ctx, const char *name)
+{
+	struct source *source = ctx;
+
+	(void)source->v->find_node(source, name, mono_after(mono_now(), -NODE_FRESH_MS));
+}
+
+void second_try_start(struct second_try *t, uv_loop_t *loop, struct checks *checks, struct source *source)
 {
 	if (!t)
 		return;
 	t->checks = checks;
+	checks->detectors->find_node = source->v->find_node ? find_node : NULL;
+	checks->detectors->find_node_ctx = source;
 	t->prober = (struct prober){ probe, has_route, t };
 	(void)uv_timer_init(loop, &t->timer);
 	(void)uv_poll_init(loop, &t->reports_poll, t->reports.nl.fd);

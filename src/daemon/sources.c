@@ -8,6 +8,7 @@
 #include "source/files/manifests.h"
 
 #include <errno.h>
+#include <signal.h>
 #include <string.h>
 #include <uv.h>
 
@@ -20,7 +21,7 @@ int sources_check(const struct config *config, struct err *err)
 	return err_set(err, -EINVAL, "no source of Services: use --kubeconfig FILE for a cluster, or --manifests DIR");
 }
 
-struct source *sources_new(const struct config *config, const char *node)
+struct source *sources_new(const struct config *config, const char *node, bool only_node)
 {
 	struct kube_api_options options = kube_api_defaults;
 	const char *service = config->kubeconfig || config->master ? NULL : kube_access_pod_service();
@@ -34,6 +35,7 @@ struct source *sources_new(const struct config *config, const char *node)
 	options.master = config->master;
 	options.direct = config->api_direct;
 	options.node = node;
+	options.only_node = only_node;
 	options.once = !node;
 	options.format = strstr(config->content_type, "json") ? KUBE_JSON : KUBE_PROTOBUF;
 	if (strcmp(config->removal_brake, "off") == 0)
@@ -111,12 +113,15 @@ static int follow_once(struct once *once, struct err *err)
 int sources_read_once(const struct config *config, const struct source_sink *sink, struct err *err)
 {
 	struct once once = { .sink = sink };
+	sighandler_t on_pipe;
 	int r;
 
 	if (config->manifests)
 		return manifests_read_once(config->manifests, sink, err);
-	once.source = sources_new(config, NULL);
+	once.source = sources_new(config, NULL, false);
+	on_pipe = signal(SIGPIPE, SIG_IGN); /* libcurl may write to a connection that the server has closed */
 	r = follow_once(&once, err);
 	once.source->v->free(once.source);
+	(void)signal(SIGPIPE, on_pipe);
 	return r;
 }

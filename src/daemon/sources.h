@@ -5,7 +5,9 @@
 
 /* -EINVAL: the options select none, and this is not a pod. */
 MUST_CHECK int sources_check(const struct config *config, struct err *err);
-struct source *sources_new(const struct config *config, const char *node); /* v->free() it; call sources_check() first. node: this node's name; NULL: read once */
+/* Call sources_check() first. node: this node's name, borrowed for good; NULL: read once. only_node: follow nothing but that Node.
+ * owned: v->free() */
+struct source *sources_new(const struct config *config, const char *node, bool only_node);
 
 /* For `plan`: passes the first lists to sink before it returns. Fails after half a minute. */
 MUST_CHECK int sources_read_once(const struct config *config, const struct source_sink *sink, struct err *err);

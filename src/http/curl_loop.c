@@ -152,6 +152,23 @@ void curl_loop_remove(struct curl_loop *loop, CURL *easy)
 	(void)libcurl.multi_remove_handle(loop->multi, easy);
 }
 
+/* CURLINFO_ACTIVESOCKET works only after a request. */
+int curl_loop_socket(const struct curl_loop *loop, CURL *easy)
+{
+	const struct curl_sock *sock;
+	long port = 0;
+
+	(void)libcurl.easy_getinfo(easy, CURLINFO_LOCAL_PORT, &port);
+	DL_FOREACH(loop->socks, sock) {
+		struct sockaddr_in6 at = { 0 }; /* IPv4 has the port in the same place */
+
+		if (getsockname(sock->fd, (struct sockaddr *)&at, &(socklen_t){ sizeof(at) }) == 0 && at.sin6_family != AF_UNIX &&
+		    ntohs(at.sin6_port) == port)
+			return sock->fd;
+	}
+	return -1;
+}
+
 void curl_loop_stop(struct curl_loop *loop)
 {
 	if (loop->stopped)

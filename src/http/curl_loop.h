@@ -12,6 +12,7 @@ typedef void curl_ended_fn(CURL *easy, CURLcode code);
 MUST_CHECK int curl_loop_new(struct uv_loop_s *loop, curl_ended_fn *ended, struct curl_loop **ret, struct err *err);
 void curl_loop_add(struct curl_loop *loop, CURL *easy);
 void curl_loop_remove(struct curl_loop *loop, CURL *easy);
+int curl_loop_socket(const struct curl_loop *loop, CURL *easy); /* of a running request; borrowed. -1: it has none */
 /* Closes the handles in libuv's loop. May be called inside a callback of libcurl, so requests stay until they are removed. */
 void curl_loop_stop(struct curl_loop *loop);
 bool curl_loop_stopped(const struct curl_loop *loop);

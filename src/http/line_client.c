@@ -76,7 +76,11 @@ static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
 	struct line_client *request = stream->data;
 	char status[32];
 
-	if (n > 0 && line_parser_read(&request->answer, buf->base, (size_t)n, on_line, request) < 0) {
+	if (n > 0 && request->callbacks.bytes) {
+		request->callbacks.bytes(request->callbacks.ctx, buf->base, (size_t)n);
+	} else if (n == UV_EOF && request->callbacks.bytes) {
+		end(request, "");
+	} else if (n > 0 && line_parser_read(&request->answer, buf->base, (size_t)n, on_line, request) < 0) {
 		end(request, "it does not answer like sluice");
 	} else if (n == UV_EOF) {
 		(void)snprintf(status, sizeof(status), "status %u", request->answer.status);

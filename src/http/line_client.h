@@ -9,6 +9,7 @@ struct line_client_callbacks {
 	void (*line)(void *ctx, const char *line);
 	/* The last call. why: "connection refused", "status 403"; "": the answer is complete. status: 0 if none came. */
 	void (*ended)(void *ctx, unsigned status, const char *why);
+	void (*bytes)(void *ctx, const char *bytes, size_t n); /* if set: gets the response with its head, and nothing is parsed */
 };
 struct line_client;
 bool line_client_has_room(void); /* false: they have their share of the descriptors; begin no request until one has ended */

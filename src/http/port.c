@@ -81,10 +81,12 @@ static int start_probes(struct http_port *p, int fd, struct err *err)
 		.fd = -1, .connections = p->options.connections, .ctx = p->options.ctx, .answer = p->options.answer_probe,
 		.descriptors = quarter(p),
 	};
+	uv_loop_t *loop;
 	int r;
 
 	(void)setsockopt(fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &(int){ DEFER_S }, sizeof(int)); /* so that the request is there to see */
-	r = http_server_start(probe_thread_lock(p->options.thread), &options, &p->probes, err);
+	loop = probe_thread_lock(p->options.thread);
+	r = p->probes ? 0 : http_server_start(loop, &options, &p->probes, err);
 	if (r < 0)
 		(void)close(fd);
 	else if ((r = probe_listener_open(p->options.thread, fd, on_accepted, p, &p->listener)) < 0)
@@ -117,7 +119,7 @@ static int start(struct http_port *p, struct err *err)
 		r = http_listen(AF_INET, at, false, false, &fd);
 	if (r < 0)
 		return err_set(err, r, "%s is not served at %s: %s", p->options.name, rs_format(at, text), strerror(-r));
-	r = http_server_start(p->loop, &(struct http_server_options){
+	r = p->http ? 0 : http_server_start(p->loop, &(struct http_server_options){
 		.fd = p->options.thread ? -1 : fd, .connections = p->options.connections, .held = p->options.held,
 		.descriptors = p->options.thread ? 2 * quarter(p) : p->options.descriptors,
 		.ctx = p->options.ctx, .answer = p->options.answer }, &p->http, err);
@@ -159,9 +161,9 @@ int http_port_open(struct uv_loop_s *loop, const struct http_port_options *optio
 	if (uv_async_init(loop, &p->hand_over, on_hand_over) < 0)
 		abort(); /* the loop has its descriptor already */
 	p->retry.data = p->hand_over.data = p;
-	if (!options->hard_fail) {
+	if (!options->hard_fail && !options->paused) {
 		on_retry(&p->retry);
-	} else if ((r = start(p, err)) < 0) {
+	} else if (!options->paused && (r = start(p, err)) < 0) {
 		http_port_close(p);
 		return r;
 	}
@@ -189,9 +191,22 @@ void http_port_close(struct http_port *p)
 	uv_close((uv_handle_t *)&p->retry, on_closed);
 }
 
+void http_port_pause(struct http_port *p, bool paused)
+{
+	if (!p || p->options.paused == paused)
+		return;
+	p->options.paused = paused;
+	(void)uv_timer_stop(&p->retry);
+	(void)probe_thread_lock(p->options.thread);
+	probe_listener_close(TAKE(p->listener));
+	probe_thread_unlock(p->options.thread);
+	if (!paused)
+		on_retry(&p->retry);
+}
+
 uint16_t http_port_listening(const struct http_port *p)
 {
-	return p && p->http ? p->options.at.port : 0;
+	return p && p->http && (p->listener || !p->options.thread) ? p->options.at.port : 0;
 }
 
 void http_port_run(struct http_port *p)

@@ -14,6 +14,7 @@ struct http_port_options {
 	unsigned held;        /* as in struct http_server_options */
 	size_t descriptors;   /* the same */
 	bool hard_fail;       /* http_port_open() fails if the address is not available */
+	bool paused;          /* see http_port_pause() */
 	void *ctx;            /* for answer() */
 	/* Answers a complete request, usually with http_answer(). The body of the request is ignored. */
 	enum MHD_Result (*answer)(void *ctx, struct MHD_Connection *connection, const char *method, const char *path);
@@ -29,5 +30,7 @@ struct http_port;
 MUST_CHECK int http_port_open(struct uv_loop_s *loop, const struct http_port_options *options, struct http_port **ret, struct err *err);
 /* NULL is fine. Resume all suspended connections first. The loop's closing callbacks free the memory. */
 void http_port_close(struct http_port *port);
+/* With a thread: frees the address for another program, or takes it again. Clients that are connected stay. NULL is fine. */
+void http_port_pause(struct http_port *port, bool paused);
 uint16_t http_port_listening(const struct http_port *port); /* its number; 0: it does not listen, or is NULL */
 void http_port_run(struct http_port *port); /* call it after MHD_resume_connection() */

@@ -95,3 +95,15 @@ void socket_sources_read(struct ips *ret)
 	read_sockets("/proc/self/net/udp", AF_INET, take_source, ret);
 	read_sockets("/proc/self/net/udp6", AF_INET6, take_source, ret);
 }
+
+bool tcp_port_is_taken(uint16_t port)
+{
+	struct tcp_listeners all = { 0 };
+	bool taken = false;
+
+	tcp_listeners_read(&all);
+	for (size_t i = 0; i < all.rows.n; i++)
+		taken = taken || all.rows.v[i].port == port;
+	free(all.rows.v);
+	return taken;
+}

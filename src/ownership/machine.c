@@ -61,9 +61,9 @@ static struct next from_watching(enum ownership_state state, const struct owners
 
 static struct next from_restarted(const struct ownership *o, const struct ownership_facts *f)
 {
-	if (is_labelled_back(f))
-		return (struct next){ STATE_HANDING_BACK, REASON_BACK };
-	if (f->proxy == PROXY_WORKS || o->proxy_wrote)
+	if (f->proxy == PROXY_WORKS)
+		return (struct next){ STATE_YIELDING, REASON_PROXY_WORKS };
+	if (o->proxy_wrote)
 		return (struct next){ STATE_YIELDING, REASON_EXPECTED };
 	return (struct next){ STATE_SERVING, REASON_SERVED_BEFORE };
 }
@@ -89,7 +89,7 @@ static struct next from_standing_in(const struct ownership *o, const struct owne
 static struct next from_yielding(const struct ownership_facts *f, int64_t waited_ms)
 {
 	if (is_labelled_back(f))
-		return (struct next){ STATE_HANDING_BACK, REASON_BACK };
+		return (struct next){ STATE_HANDING_BACK, f->proxy == PROXY_WORKS ? REASON_PROXY_WORKS : REASON_BACK };
 	if (proxy_serves(f))
 		return (struct next){ STATE_YIELDED, REASON_PROXY_WORKS };
 	if (waited_ms >= (f->proxy == PROXY_ABSENT ? OWNERSHIP_PORT_MS : OWNERSHIP_GRACE_MS))
@@ -108,8 +108,18 @@ static struct next from_handing_back(const struct ownership_facts *f, int64_t wa
 	return (struct next){ STATE_HANDING_BACK, f->proxy == PROXY_WORKS ? REASON_PROXY_WORKS : REASON_BACK };
 }
 
+/* However late it is, the daemon then stops following, and the hand-over is tried. */
+static bool has_just_begun_to_work(const struct ownership *o, const struct ownership_facts *f)
+{
+	const enum ownership_mode mode = ownership_mode(o);
+
+	return f->proxy == PROXY_WORKS && (mode == MODE_LENDS_PORT || mode == MODE_LEAVES);
+}
+
 static struct next decide(const struct ownership *o, const struct ownership_facts *f, int64_t elapsed_ms)
 {
+	if (has_just_begun_to_work(o, f))
+		return (struct next){ o->state, REASON_PROXY_WORKS };
 	switch (o->state) {
 	case STATE_NEW:
 	case STATE_WATCHING:
@@ -157,6 +167,17 @@ void ownership_restart(struct ownership *o)
 bool ownership_serves(enum ownership_state state)
 {
 	return state == STATE_SERVING || state == STATE_STANDING_IN;
+}
+
+enum ownership_mode ownership_mode(const struct ownership *o)
+{
+	if (ownership_serves(o->state))
+		return MODE_SERVES;
+	if (o->state == STATE_YIELDING && o->reason != REASON_PROXY_WORKS)
+		return MODE_LENDS_PORT;
+	if (o->state == STATE_HANDING_BACK && o->reason != REASON_PROXY_WORKS)
+		return MODE_LEAVES;
+	return MODE_WATCHES;
 }
 
 bool ownership_in_transit(enum ownership_state state)

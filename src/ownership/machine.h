@@ -7,7 +7,6 @@
  *   NEW, WATCHING, YIELDED
  *                 the node is given, and no kube-proxy is expected    SERVING
  *                 the node is given, and the grace period ends        STANDING_IN
- *   RESTARTED     label sluice/back                                   HANDING_BACK
  *   RESTARTED     kube-proxy works, or has written rules              YIELDING
  *   RESTARTED     otherwise                                           SERVING
  *   SERVING       label sluice/back                                   HANDING_BACK
@@ -23,7 +22,8 @@
  *   HANDING_BACK  the label is removed, and it opens no port          SERVING
  *   HANDING_BACK  the grace period ends                               STANDING_IN
  *
- * The daemon runs in SERVING and STANDING_IN. It then has kube-proxy's ports, so only new rules can reveal a kube-proxy.
+ * In SERVING and STANDING_IN, the daemon has kube-proxy's ports, so only new rules can reveal a kube-proxy. In YIELDING and
+ * HANDING_BACK it frees ports, and follows changes until kube-proxy works. In the other states it only watches.
  * The grace period counts from the last moment at which either proxy served. */
 #pragma once
 #include "base/mono.h"
@@ -63,6 +63,13 @@ enum ownership_state { OWNERSHIP_STATES(X) };
 enum ownership_reason { OWNERSHIP_REASONS(X) };
 #undef X
 
+enum ownership_mode {
+	MODE_SERVES,
+	MODE_LENDS_PORT, /* the same without its metrics port, or if it has none, its health port: load balancers check that one */
+	MODE_LEAVES,     /* the same without any port that kube-proxy needs, because it is meant to come */
+	MODE_WATCHES,    /* it follows only its Node, opens no port and changes nothing */
+};
+
 struct ownership {
 	enum ownership_state state;
 	enum ownership_reason reason;
@@ -77,7 +84,7 @@ struct ownership_facts {
 	bool rules_written;               /* since the last step */
 	bool shadowed;                    /* sluice's rules still take the new connections */
 	bool if_alone;                    /* --serve=if-alone */
-	const struct kube_claims *claims; /* NULL: the API server does not answer, or was not asked */
+	const struct kube_claims *claims; /* NULL: the API server does not answer */
 };
 
 /* Makes at most one transition. */
@@ -86,7 +93,8 @@ void ownership_step(struct ownership *o, const struct ownership_facts *facts, st
 void ownership_restart(struct ownership *o);
 
 bool ownership_serves(enum ownership_state state);
-/* The daemon has stopped, and the kernel still forwards as it was left. */
+enum ownership_mode ownership_mode(const struct ownership *o);
+/* The kernel still forwards by sluice's rules. */
 bool ownership_in_transit(enum ownership_state state);
 
 const char *ownership_state_word(enum ownership_state state);

@@ -2,164 +2,170 @@
  * ever synced, so both ports are asked. Either may be switched off. */
 #include "ownership/proxy_probe.h"
 
-#include "base/mono.h"
-#include "base/text.h"
-#include "kernel/inspect/kube_proxy.h"
+#include "base/timer.h"
+#include "http/line_client.h"
 
-#include <errno.h>
-#include <netinet/in.h>
-#include <poll.h>
 #include <string.h>
-#include <sys/socket.h>
 
-#define METRICS_PORT 10249
-#define TIMEOUT_S 2
+#define LIMIT_MS 2000 /* for a process on this machine */
 #define RESPONSE_BYTES_MAX (4 << 20)
 #define LAST_SYNC "\nkubeproxy_sync_proxy_rules_last_timestamp_seconds"
 
-/* Returns a socket, or a negative errno. */
-static int connect_to(const struct ip *ip, uint16_t port)
-{
-	CLEANUP(close_p) int fd = socket(ip->family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	struct sockaddr_in v4 = { .sin_family = AF_INET, .sin_port = htons(port) };
-	struct sockaddr_in6 v6 = { .sin6_family = AF_INET6, .sin6_port = htons(port) };
-	const struct timeval limit = { .tv_sec = TIMEOUT_S };
-	int r;
+enum { HEALTH, METRICS, DONE };
 
-	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof(limit)) < 0)
-		return -errno;
-	memcpy(&v4.sin_addr, ip->bytes, sizeof(v4.sin_addr));
-	memcpy(&v6.sin6_addr, ip->bytes, sizeof(v6.sin6_addr));
-	if (ip->family == AF_INET)
-		r = connect(fd, (struct sockaddr *)&v4, sizeof(v4));
+static void request(struct proxy_probe *probe, const char *path);
+
+static void conclude(struct proxy_probe *probe, enum proxy_health health, const char *failure)
+{
+	probe->health = health;
+	probe->failure = failure;
+	probe->port = probe->port ? probe->port : probe->listeners[probe->at].port;
+}
+
+/* Asks the first port from this one on that is open, or ends. */
+static void proceed(struct proxy_probe *probe, size_t at)
+{
+	while (at < DONE && !probe->listeners[at].port)
+		at++;
+	probe->at = at;
+	if (at == HEALTH)
+		request(probe, "/livez");
+	else if (at == METRICS && probe->health != PROXY_FAILS)
+		request(probe, probe->listeners[METRICS].inode == probe->synced ? "/healthz" : "/metrics");
+	else if (probe->ended)
+		probe->ended(probe->ctx);
+}
+
+static void judge_health(struct proxy_probe *probe, const char *response, unsigned long status)
+{
+	if (!strstr(response, "\"lastUpdated\"") || strstr(response, "\"sourceHeard\""))
+		return; /* another program, or a sluice */
+	conclude(probe, status == 200 ? PROXY_WORKS : PROXY_FAILS, "it reports that it is unhealthy");
+}
+
+static void judge_metrics(struct proxy_probe *probe, const char *response)
+{
+	const uint64_t inode = probe->listeners[METRICS].inode;
+
+	if (inode != probe->synced && (!strstr(response, "\nkubeproxy_") || strstr(response, "\nsluice_")))
+		return;
+	for (const char *line = response; (line = strstr(line, LAST_SYNC)); line++)
+		if (strtod(line + strcspn(line, " "), NULL) > 0)
+			probe->synced = inode;
+	conclude(probe, inode == probe->synced ? PROXY_WORKS : PROXY_FAILS, "it has not synced since its start");
+}
+
+static void on_ended(void *ctx, unsigned unused, const char *why)
+{
+	struct proxy_probe *probe = ctx;
+	struct ip *ip = &probe->listeners[probe->at].ip;
+	const char *response = text_str(&probe->response);
+	const unsigned long status = strtoul(response + strcspn(response, " "), NULL, 10);
+
+	probe->request = NULL;
+	(void)uv_timer_stop(&probe->limit);
+	if (*why && ip->family == AF_INET6 && ip_is_unspecified(ip)) { /* such a socket also serves a node without IPv6 */
+		ip->family = AF_INET;
+		request(probe, probe->path);
+		return;
+	}
+	if (status == 404 && strcmp(probe->path, "/livez") == 0) { /* before Kubernetes 1.28; this also fails on a leaving node */
+		request(probe, "/healthz");
+		return;
+	}
+	if (*why)
+		conclude(probe, PROXY_FAILS,
+			 probe->at == HEALTH ? "its health port does not respond" : "its metrics port does not respond");
+	else if (probe->at == HEALTH)
+		judge_health(probe, response, status);
 	else
-		r = connect(fd, (struct sockaddr *)&v6, sizeof(v6));
-	return r < 0 ? -errno : TAKE_FD(fd);
+		judge_metrics(probe, response);
+	text_fini(&probe->response);
+	proceed(probe, probe->at + 1);
 }
 
-/* Linux takes an unspecified address for loopback. A socket at [::] also serves a node that has IPv6 disabled. */
-static int connect_to_listener(const struct tcp_listener *listener)
+static void on_bytes(void *ctx, const char *bytes, size_t n)
 {
-	const int fd = connect_to(&listener->ip, listener->port);
+	struct proxy_probe *probe = ctx;
 
-	if (fd < 0 && listener->ip.family == AF_INET6 && ip_is_unspecified(&listener->ip))
-		return connect_to(&(struct ip){ .family = AF_INET }, listener->port);
-	return fd;
+	if (probe->response.n < RESPONSE_BYTES_MAX)
+		text_add_bytes(&probe->response, bytes, n);
 }
 
-/* Returns the HTTP status, 0 for another protocol, or a negative errno. ret: the whole response; HTTP/1.0 has no chunks. */
-static int get(const struct tcp_listener *listener, const char *path, struct text *ret)
+static void on_limit(uv_timer_t *timer)
 {
-	const struct mono deadline = mono_after(mono_now(), TIMEOUT_S * 1000L);
-	CLEANUP(free_p) char *request = xfmt("GET %s HTTP/1.0\r\n\r\n", path);
-	CLEANUP(close_p) int fd = connect_to_listener(listener);
-	char part[4096];
-	ssize_t n;
+	struct proxy_probe *probe = timer->data;
 
-	text_fini(ret);
-	if (fd < 0)
-		return fd;
-	if (send(fd, request, strlen(request), MSG_NOSIGNAL) < 0)
-		return -errno;
-	do {
-		const int64_t left_ms = deadline.ms - mono_now().ms;
-
-		if (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, left_ms > 0 ? (int)left_ms : 0) <= 0)
-			return -ETIMEDOUT;
-		n = recv(fd, part, sizeof(part), 0);
-		if (n < 0)
-			return -errno;
-		text_add_bytes(ret, part, (size_t)n);
-	} while (n && ret->n < RESPONSE_BYTES_MAX);
-	if (ret->n < strlen("HTTP/1.0 200") || strncmp(ret->s, "HTTP/", strlen("HTTP/")) != 0)
-		return 0;
-	return (uint16_t)strtoul(ret->s + strlen("HTTP/1.0 "), NULL, 10);
+	line_client_cancel(probe->request);
+	on_ended(probe, 0, "timed out");
 }
 
-static enum proxy_health fails(struct proxy_probe *probe, const char *why)
+/* Linux takes an unspecified address for loopback. */
+static void request(struct proxy_probe *probe, const char *path)
 {
-	probe->failure = why;
-	return PROXY_FAILS;
-}
+	const struct line_client_callbacks callbacks = { .ctx = probe, .bytes = on_bytes, .ended = on_ended };
+	const struct rs_key to = { .ip = probe->listeners[probe->at].ip, .port = probe->listeners[probe->at].port };
+	const int r = line_client_new(probe->limit.loop, &to, path, &callbacks, &probe->request);
 
-/* /healthz also fails on a node that is being deleted, but there is no /livez before Kubernetes 1.28. */
-static enum proxy_health ask_health(struct proxy_probe *probe, const struct tcp_listener *listener)
-{
-	CLEANUP(text_fini) struct text response = { 0 };
-	int status = get(listener, "/livez", &response);
-
-	if (status == 404)
-		status = get(listener, "/healthz", &response);
-	if (status < 0)
-		return fails(probe, "its health port does not respond");
-	if (!strstr(text_str(&response), "\"lastUpdated\"") || strstr(text_str(&response), "\"sourceHeard\""))
-		return PROXY_ABSENT; /* another program, or a sluice */
-	return status == 200 ? PROXY_WORKS : fails(probe, "it reports that it is unhealthy");
-}
-
-static enum proxy_health ask_metrics(struct proxy_probe *probe, const struct tcp_listener *listener)
-{
-	CLEANUP(text_fini) struct text response = { 0 };
-	const bool synced = listener->inode == probe->synced;
-
-	if (get(listener, synced ? "/healthz" : "/metrics", &response) < 0)
-		return fails(probe, "its metrics port does not respond");
-	if (synced)
-		return PROXY_WORKS;
-	if (!strstr(text_str(&response), "\nkubeproxy_") || strstr(text_str(&response), "\nsluice_"))
-		return PROXY_ABSENT;
-	for (const char *line = response.s; (line = strstr(line, LAST_SYNC)); line++)
-		if (strtod(line + strcspn(line, " "), NULL) > 0) {
-			probe->synced = listener->inode;
-			return PROXY_WORKS;
-		}
-	return fails(probe, "it has not synced since its start");
+	probe->path = path;
+	text_fini(&probe->response);
+	timer_once(&probe->limit, on_limit, r < 0 ? 0 : LIMIT_MS);
 }
 
 /* Any user can open these ports, but only root can be a proxy. */
-static const struct tcp_listener *find(const struct tcp_listeners *listeners, uint16_t port, uint16_t usual_port)
+static struct tcp_listener find(const struct tcp_listeners *listeners, uint16_t port, uint16_t usual_port, uint16_t own_port)
 {
-	const struct tcp_listener *found = NULL;
+	struct tcp_listener found = { .port = 0 };
 
 	for (size_t i = 0; i < listeners->rows.n; i++) {
 		const struct tcp_listener *listener = &listeners->rows.v[i];
 
-		if (listener->uid != 0 && listener->uid != geteuid())
+		if ((listener->uid != 0 && listener->uid != geteuid()) || listener->port == own_port)
 			continue;
 		if (listener->port == port)
-			return listener;
+			return *listener;
 		if (listener->port == usual_port)
-			found = listener;
+			found = *listener;
 	}
 	return found;
 }
 
-enum proxy_health proxy_probe_ask(struct proxy_probe *probe)
+void proxy_probe_start(struct proxy_probe *probe)
 {
-	enum proxy_health by_health = PROXY_ABSENT, by_metrics = PROXY_ABSENT;
-	const struct tcp_listener *health, *metrics;
-	struct tcp_listeners listeners = { 0 };
+	struct tcp_listeners all = { 0 };
 
-	tcp_listeners_read(&listeners);
-	health = find(&listeners, probe->health_port, KUBE_PROXY_PORT);
-	metrics = find(&listeners, probe->metrics_port, METRICS_PORT);
-	if (health)
-		by_health = ask_health(probe, health);
-	if (metrics && by_health != PROXY_FAILS)
-		by_metrics = ask_metrics(probe, metrics);
-	if (by_health != PROXY_ABSENT)
-		probe->found = *health;
-	else if (by_metrics != PROXY_ABSENT)
-		probe->found = *metrics;
-	free(listeners.rows.v);
-	return by_metrics == PROXY_ABSENT ? by_health : by_metrics;
+	tcp_listeners_read(&all);
+	probe->listeners[HEALTH] = find(&all, probe->health_port, KUBE_PROXY_PORT, probe->own_port);
+	probe->listeners[METRICS] = find(&all, probe->metrics_port, KUBE_PROXY_METRICS_PORT, probe->own_port);
+	free(all.rows.v);
+	probe->health = PROXY_ABSENT;
+	probe->port = 0;
+	proceed(probe, HEALTH);
 }
 
-/* The kernel closes this idle connection when the process ends. */
-void proxy_probe_wait(const struct proxy_probe *probe, int limit_ms)
+void proxy_probe_open(struct proxy_probe *probe, uv_loop_t *loop)
 {
-	CLEANUP(close_p) int fd = connect_to_listener(&probe->found);
+	(void)uv_timer_init(loop, &probe->limit);
+	probe->limit.data = probe;
+}
 
-	if (fd >= 0)
-		(void)poll(&(struct pollfd){ .fd = fd, .events = POLLRDHUP }, 1, limit_ms);
+void proxy_probe_close(struct proxy_probe *probe)
+{
+	line_client_cancel(TAKE(probe->request));
+	text_fini(&probe->response);
+	uv_close((uv_handle_t *)&probe->limit, NULL);
+}
+
+void proxy_probe_wait(struct proxy_probe *probe)
+{
+	uv_loop_t loop;
+
+	if (uv_loop_init(&loop) < 0)
+		return;
+	proxy_probe_open(probe, &loop);
+	proxy_probe_start(probe);
+	(void)uv_run(&loop, UV_RUN_DEFAULT);
+	proxy_probe_close(probe);
+	(void)uv_run(&loop, UV_RUN_DEFAULT);
+	(void)uv_loop_close(&loop);
 }

@@ -1,7 +1,6 @@
 /* The file is one JSON object. */
 #include "ownership/saved_state.h"
 
-#include "daemon/cleanup.h"
 #include "store/journal.h"
 
 #include <errno.h>

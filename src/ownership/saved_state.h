@@ -4,6 +4,8 @@
 #include "kernel/inspect/proxy_rules.h"
 #include "ownership/machine.h"
 
+#define OWNERSHIP_FILE "ownership" /* in the run directory */
+
 /* In NEW and WATCHING, it removes the file. */
 MUST_CHECK int saved_state_write(const char *run_dir, const struct ownership *o, const struct proxy_rules *rules,
 				 struct err *err);

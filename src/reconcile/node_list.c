@@ -36,7 +36,7 @@ void node_list_update(struct reconcile *r)
 	if (!node_list_is_awaited(r))
 		return;
 	check = problems_check(&r->problems, "list of Nodes", pass_now(r));
-	if (r->options.list_nodes(r->options.list_nodes_ctx, (struct mono){ 0 }) == NODES_CURRENT) {
+	if (r->options.list_nodes(r->options.list_nodes_ctx) == NODES_CURRENT) {
 		r->facts.now.nodes_unknown = false;
 		r->nodes_asked_at = MONO_NEVER;
 		model_touch(r->model, has_outside_address, NULL);

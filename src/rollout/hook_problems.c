@@ -17,7 +17,7 @@ struct recent {
 struct hook_problems {
 	uv_timer_t timer;
 	struct problems *problems;
-	struct announcement *nodes;
+	struct missed_nodes *nodes;
 	VEC(struct recent) recent;
 };
 
@@ -46,7 +46,7 @@ void hook_problems_update(struct hook_problems *all, struct mono now)
 		else
 			(void)problem_raise(&check, recent->kind, recent->object, NULL, "%s", recent->text);
 	}
-	announcement_each_missed(all->nodes, raise_missed, &check);
+	missed_nodes_each(all->nodes, raise_missed, &check);
 	problems_commit(&check);
 }
 
@@ -81,11 +81,11 @@ void hook_problems_add(struct hook_problems *all, const struct hook_failure *fai
 
 void hook_problems_missed(struct hook_problems *all, const char *node, const char *why)
 {
-	announcement_missed(all->nodes, node, why);
+	missed_nodes_add(all->nodes, node, why);
 	timer_once(&all->timer, on_timer, 0);
 }
 
-struct hook_problems *hook_problems_new(struct uv_loop_s *loop, struct problems *problems, struct announcement *nodes)
+struct hook_problems *hook_problems_new(struct uv_loop_s *loop, struct problems *problems, struct missed_nodes *nodes)
 {
 	struct hook_problems *all = xzalloc(sizeof(*all));
 

@@ -1,7 +1,7 @@
 /* The kubelet ignores what a hook answers. So a hook that did not protect its pod becomes a warning in the log, and a problem. */
 #pragma once
 #include "core/problem/problems.h"
-#include "rollout/announce.h"
+#include "rollout/missed_nodes.h"
 
 #define HOOK_PROBLEM_MS (10 * 60 * 1000) /* how long it stays open after the last such hook */
 
@@ -14,7 +14,7 @@ struct hook_failure {
 
 struct hook_problems;
 /* Borrows both. owned: hook_problems_close() */
-struct hook_problems *hook_problems_new(struct uv_loop_s *loop, struct problems *problems, struct announcement *nodes);
+struct hook_problems *hook_problems_new(struct uv_loop_s *loop, struct problems *problems, struct missed_nodes *nodes);
 void hook_problems_close(struct hook_problems *all); /* run the loop afterwards for its closing callbacks */
 void hook_problems_add(struct hook_problems *all, const struct hook_failure *failure);
 void hook_problems_missed(struct hook_problems *all, const char *node, const char *why);

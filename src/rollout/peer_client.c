@@ -237,7 +237,7 @@ static void on_ended(void *ctx, unsigned status, const char *why)
 static void ask(struct asked *node)
 {
 	const struct round *round = node->round;
-	const struct line_client_callbacks callbacks = { node, on_line, on_ended };
+	const struct line_client_callbacks callbacks = { .ctx = node, .line = on_line, .ended = on_ended };
 	struct text target = { 0 };
 	char at[BACKEND_TEXT];
 	int r;

@@ -6,7 +6,7 @@
 
 #define OLD_MS 8000     /* the first answers may no longer be true if the last took this long (more than a lost node gets) … */
 #define OLD_NODE_MS 5   /* … and this much more for each node, because many nodes are asked one after another */
-#define LIST_MS 10000   /* for a new list of Nodes; then the known ones are asked */
+#define LIST_MS 10000   /* for the list of Nodes; then the known ones are asked */
 #define UNREADY_MS 1000 /* for the controller too, but such a pod is rarely in use */
 #define NAMES 5         /* nodes that a line names */
 
@@ -85,9 +85,8 @@ void question_update(struct question *question, struct mono now)
 {
 	const struct rollout_options *options = question->options;
 
-	/* A new node may have been unable to greet this one. */
 	if (!question->open && !question->has_nodes)
-		question->has_nodes = !options->has_nodes || options->has_nodes(options->ctx, question->began);
+		question->has_nodes = !options->has_nodes || options->has_nodes(options->ctx);
 	if (question->of_pod) {
 		const struct listing listing = options->listing(options->ctx, &question->at);
 

@@ -14,7 +14,7 @@ struct question {
 	enum fate fate;
 	struct mono fate_since;
 	bool lasts;        /* the fate is not going to change soon */
-	bool has_nodes;    /* the list of nodes was new enough when they were asked, or is now */
+	bool has_nodes;    /* all nodes were known when they were asked, or are now */
 	struct mono due_since; /* from then on, only that list was missing. rollout.c sets it at first */
 	bool open;         /* the nodes are being asked */
 	struct mono asked;

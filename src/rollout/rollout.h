@@ -23,7 +23,7 @@ struct rollout_options {
 	bool (*pod)(void *ctx, const struct ip *ip, struct ips *ret);    /* as reconcile_pod() */
 	struct listing (*listing)(void *ctx, const struct rs_key *at);   /* as reconcile_listing() */
 	bool (*is_current)(void *ctx, const struct slice *slice, struct mono since); /* as that of a source */
-	bool (*has_nodes)(void *ctx, struct mono since);                 /* as that of a source, also if NULL */
+	bool (*has_nodes)(void *ctx); /* false: the API server has yet to list them; NULL: true */
 };
 
 struct wait_ask {

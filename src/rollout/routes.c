@@ -149,25 +149,24 @@ static enum MHD_Result answer_operator(struct rollout_routes *answers, struct MH
 	return hooks_wait(answers->hooks, connection, &request);
 }
 
-/* Each request of a node says its name. Returns whether a node has the client's address. */
-static bool take_greeting(const struct rollout_routes *answers, struct MHD_Connection *connection, struct ip *ret_ip)
+static enum peer_kind identify(const struct rollout_routes *answers, struct MHD_Connection *connection, struct ip *ret_ip)
 {
 	const char *name = MHD_lookup_connection_value(connection, MHD_GET_ARGUMENT_KIND, "name");
 
-	if (!client_ip(connection, ret_ip))
-		return false;
-	if (name)
-		answers->options.greeted(answers->options.ctx, name, ret_ip);
-	return answers->options.is_node(answers->options.ctx, ret_ip);
+	return client_ip(connection, ret_ip) ? answers->options.identify(answers->options.ctx, name, ret_ip) : PEER_OTHER;
 }
 
 static enum MHD_Result answer_node(struct rollout_routes *answers, struct MHD_Connection *connection, enum condition until)
 {
+	enum peer_kind kind;
 	struct ip ip;
 
 	if (!answers->options.ready(answers->options.ctx))
 		return say(connection, MHD_HTTP_SERVICE_UNAVAILABLE, "sluice has just started: ask again in a moment");
-	if (!take_greeting(answers, connection, &ip))
+	kind = identify(answers, connection, &ip);
+	if (kind == PEER_PENDING)
+		return say(connection, MHD_HTTP_SERVICE_UNAVAILABLE, "sluice is reading your Node: ask again in a moment");
+	if (kind == PEER_OTHER)
 		return say(connection, MHD_HTTP_FORBIDDEN, "only nodes of this cluster get an answer");
 	return peer_server_add(answers->replies, connection, &ip, until);
 }
@@ -176,7 +175,7 @@ static enum MHD_Result answer_greeting(const struct rollout_routes *answers, str
 {
 	struct ip ip;
 
-	return say(connection, MHD_HTTP_OK, take_greeting(answers, connection, &ip) ? "hello" : "hello\n" ANNOUNCE_STRANGER);
+	return say(connection, MHD_HTTP_OK, identify(answers, connection, &ip) == PEER_NODE ? "hello" : "hello\n" HELLO_STRANGER);
 }
 
 bool rollout_routes_take(struct rollout_routes *answers, struct MHD_Connection *connection, const char *path, enum listener_kind origin, enum MHD_Result *ret)

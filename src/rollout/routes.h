@@ -2,7 +2,7 @@
  *
  *   /quiet, /drained          from a pod or its hook: is the whole cluster done with that pod? The connection tells which pod
  *   CLUSTER_PATH              from an operator: the same for any address
- *   /node/hello?name=NODE     from a node that has just started
+ *   /node/hello?name=NODE     from a node that has missed this one, or an older one that has just started
  *   /node/quiet, /node/drained?at=ADDR[:PORT]&at=…&version=N&name=NODE
  *                             from other nodes: is this one, and has it heard of that version of the slices? A line for each
  *                             backend when it is. Older nodes neither send nor read version and name
@@ -12,15 +12,19 @@
 
 #define ROLLOUT_CLIENTS 1024 /* that wait at the same time, at each port */
 
+enum peer_kind {
+	PEER_NODE,    /* a node of the cluster has the address */
+	PEER_PENDING, /* the API server is being asked */
+	PEER_OTHER,
+};
+
 struct rollout_routes_options {
 	void *ctx;
 	struct rollout *rollout;
 	struct local *here;
 	struct hook_problems *problems;
-	bool (*is_node)(void *ctx, const struct ip *ip); /* does a node of the cluster have this address? */
-	/* A node says that it is there. Whether that is true is to be looked up. */
-	void (*greeted)(void *ctx, const char *name, const struct ip *ip);
-	bool (*ready)(void *ctx); /* false: sluice has just started, so is_node() does not know all nodes */
+	enum peer_kind (*identify)(void *ctx, const char *name, const struct ip *ip); /* name: what it claims; may be NULL */
+	bool (*ready)(void *ctx); /* false: sluice has just started */
 };
 
 struct rollout_routes;

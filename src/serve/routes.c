@@ -17,6 +17,7 @@
 struct web {
 	struct web_callbacks callbacks;
 	struct http_port *health, *metrics;
+	struct rs_key metrics_at; /* port 0: none */
 	struct page *page;
 	uv_timer_t update;
 	struct probe_thread *thread; /* NULL without a health port. Its lock guards the rest */
@@ -163,6 +164,23 @@ static void run_metrics(void *ctx)
 	http_port_run(((struct web *)ctx)->metrics);
 }
 
+static int open_metrics(struct web *web, bool hard_fail, struct err *err)
+{
+	const struct web_callbacks *c = &web->callbacks;
+	const struct http_port_options port = { .name = "metrics", .at = web->metrics_at, .connections = METRICS_CONNECTIONS,
+						.descriptors = descriptors_of(DESCRIPTORS_METRICS), .hard_fail = hard_fail,
+						.ctx = web, .answer = answer_metrics };
+
+	web->page = page_new(web->update.loop, &(struct page_callbacks){ c->ctx, c->node, c->metrics, c->view }, run_metrics, web);
+	return http_port_open(web->update.loop, &port, &web->metrics, err);
+}
+
+static void close_metrics(struct web *web)
+{
+	page_end(TAKE(web->page));
+	http_port_close(TAKE(web->metrics));
+}
+
 int web_open(struct uv_loop_s *loop, const struct web_options *options, const struct web_callbacks *callbacks, struct web **ret, struct err *err)
 {
 	struct web *web = xzalloc(sizeof(*web));
@@ -176,6 +194,7 @@ int web_open(struct uv_loop_s *loop, const struct web_options *options, const st
 		web->thread = port.thread = options->thread;
 		on_update(&web->update);
 		port.name = "health";
+		port.paused = options->closed.health;
 		port.at = *options->health;
 		port.connections = HEALTH_CONNECTIONS;
 		port.held = options->held;
@@ -185,23 +204,25 @@ int web_open(struct uv_loop_s *loop, const struct web_options *options, const st
 		port.answer_probe = answer_probe;
 		r = http_port_open(loop, &port, &web->health, err);
 	}
-	if (r == 0 && options->metrics) {
-		port.name = "metrics";
-		port.at = *options->metrics;
-		port.connections = METRICS_CONNECTIONS;
-		port.held = 0;
-		port.descriptors = descriptors_of(DESCRIPTORS_METRICS);
-		port.thread = NULL;
-		port.answer = answer_metrics;
-		web->page = page_new(loop, &(struct page_callbacks){ callbacks->ctx, callbacks->node, callbacks->metrics, callbacks->view }, run_metrics, web);
-		r = http_port_open(loop, &port, &web->metrics, err);
-	}
+	if (options->metrics)
+		web->metrics_at = *options->metrics;
+	if (r == 0 && options->metrics && !options->closed.metrics)
+		r = open_metrics(web, options->hard_fail, err);
 	if (r < 0) {
 		web_close(web);
 		return r;
 	}
 	*ret = web;
 	return 0;
+}
+
+void web_close_ports(struct web *web, struct web_ports closed)
+{
+	http_port_pause(web->health, closed.health);
+	if (closed.metrics)
+		close_metrics(web);
+	else if (web->metrics_at.port && !web->metrics)
+		(void)!open_metrics(web, false, NULL); /* it tries again by itself */
 }
 
 bool web_listens_at(const struct web *web, uint16_t port)
@@ -218,8 +239,7 @@ void web_close(struct web *web)
 {
 	if (!web)
 		return;
-	page_end(web->page);
+	close_metrics(web);
 	http_port_close(web->health);
-	http_port_close(web->metrics);
 	uv_close((uv_handle_t *)&web->update, on_closed);
 }

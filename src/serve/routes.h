@@ -22,16 +22,21 @@ struct web_callbacks {
 	/* Answers other paths of the health port; false: it does not know this one. May be NULL. */
 	bool (*more)(void *ctx, struct MHD_Connection *connection, const char *path, enum MHD_Result *ret);
 };
+struct web_ports {
+	bool health, metrics;
+};
 struct web_options {
 	const struct rs_key *health, *metrics; /* NULL: do not open this port */
 	struct probe_thread *thread;           /* needed with health; must outlive the web */
 	unsigned held;                         /* how many clients of more() may wait: see http_hold() */
 	bool hard_fail;                        /* web_open() fails if an address is not available; otherwise it tries again */
+	struct web_ports closed;               /* as for web_close_ports() */
 };
 
 struct web;
 /* options and callbacks are copied. owned: web_close(). */
 MUST_CHECK int web_open(struct uv_loop_s *loop, const struct web_options *options, const struct web_callbacks *callbacks, struct web **ret, struct err *err);
 void web_update(struct web *web); /* copies the answer of health() for the thread now, which also happens each second */
+void web_close_ports(struct web *web, struct web_ports closed); /* leaves these to another program, and opens the others */
 bool web_listens_at(const struct web *web, uint16_t port);
 void web_close(struct web *web); /* NULL is fine; run the loop afterwards for its closing callbacks */

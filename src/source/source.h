@@ -47,16 +47,13 @@ struct source_vtbl {
 	void (*mistakes)(const struct source *source, void (*each)(void *ctx, const struct source_mistake *mistake), void *ctx);
 	void (*note)(struct source *source, const struct source_note *note); /* copied; NULL: the source cannot show notes */
 	void (*stop)(struct source *source);   /* closes its handles; the sink is not called afterwards */
-	/* Another node may be new, changed or deleted: tell the model soon. NULL: the source knows all nodes. */
-	void (*find_node)(struct source *source, const char *name);
+	/* Does the model have this Node as it was at about since, if it exists? False until it has: ask again. NULL: it always has. */
+	bool (*find_node)(struct source *source, const char *name, struct mono since);
 	/* Does the model have this slice as it was at since, or later? False until that is known: ask again. NULL: it
 	 * always has. */
 	bool (*is_current)(struct source *source, const struct slice *slice, struct mono since);
-	/* Does the model have the Nodes that there were at since, or as shortly before as the source can afford? False until it
-	 * has: ask again. NULL: it always has. */
-	bool (*has_nodes)(struct source *source, struct mono since);
-	/* The same, but strictly, and for a question that all nodes ask at once. NULL: NODES_CURRENT. */
-	enum nodes_known (*list_nodes)(struct source *source, struct mono since);
+	/* Keeps all Nodes up to date for the next five minutes. That is expensive in a large cluster. NULL: NODES_CURRENT. */
+	enum nodes_known (*follow_nodes)(struct source *source);
 	void (*free)(struct source *source);   /* after stop and after the loop has run its closing callbacks */
 };
 struct source {

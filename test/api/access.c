@@ -43,21 +43,17 @@ static void direct_servers_are_tried_in_turn(void **state)
 	stop(w);
 }
 
-static void only_a_small_cluster_lists_its_nodes_on_demand(void **state)
+static void nothing_waits_long_for_other_nodes_that_cannot_be_listed(void **state)
 {
 	struct api *w = *state;
-	struct mono since;
 
 	w->options.node = "n";
+	w->options.nodes_ms = 1000;
 	follow_three(w);
-	say(w, "many nodes 60");
-	since = mono_after(mono_now(), 1);
-	run_for(w, 5);
-	assert_int_equal(w->source->v->list_nodes(w->source, since), NODES_COMING);
-	for (int i = 0; i < 2000 && w->source->v->list_nodes(w->source, since) != NODES_CURRENT; i++)
-		run_for(w, 10);
-	assert_non_null(model_node(w->model, "name-59"));
-	assert_int_equal(w->source->v->list_nodes(w->source, mono_after(mono_now(), 1)), NODES_LATER);
+	say(w, "next nodes list 500 1000");
+	assert_int_equal(w->source->v->follow_nodes(w->source), NODES_COMING);
+	run_for(w, 1100);
+	assert_int_equal(w->source->v->follow_nodes(w->source), NODES_LATER);
 }
 
 static void nodes_that_we_may_not_see(void **state)
@@ -208,7 +204,7 @@ int main(int argc, char **argv)
 		CLEAR(a_role_that_lacks_something),
 		CLEAR(nodes_that_we_may_not_see),
 		CLEAR(direct_servers_are_tried_in_turn),
-		CLEAR(only_a_small_cluster_lists_its_nodes_on_demand),
+		CLEAR(nothing_waits_long_for_other_nodes_that_cannot_be_listed),
 		TLS(tokens_and_certificates),
 		TLS(whom_we_do_not_trust),
 		CLEAR(proxies),

@@ -181,7 +181,17 @@ static void a_watch_that_falls_silent(void **state)
 	no_warning(w);
 }
 
-/* The list of other Nodes leaves an idle connection. A check that got it would have to be repeated. */
+static void await_node(struct api *w, const char *name)
+{
+	const struct mono since = mono_now();
+
+	while (!w->source->v->find_node(w->source, name, since)) {
+		assert_true(mono_now().ms - since.ms < 20000);
+		run_for(w, 10);
+	}
+}
+
+/* Reading another Node leaves an idle connection. A check that got it would have to be repeated. */
 static void a_server_that_dies_behind_a_proxy(void **state)
 {
 	struct api *w = *state;
@@ -190,6 +200,7 @@ static void a_server_that_dies_behind_a_proxy(void **state)
 	w->options.silence_ms = 2500;
 	w->options.node = "n";
 	follow_three(w);
+	await_node(w, "m");
 	say(w, "die");
 	say(w, "put services b 10.0.0.2");
 	say(w, "put endpointslices s 3");
@@ -285,32 +296,11 @@ static void an_older_server_knows_fewer_words(void **state)
 	struct api *w = *state;
 
 	say(w, "set fields off");
-	w->options.stream_lists = true;
 	follow_three(w);
 	no_warning(w);
 	assert_non_null(strstr(say(w, "asked"), "services:list"));
 	say(w, "put services b 10.0.0.2");
 	await_known(w, "a=10.0.0.1 b=10.0.0.2 n@10.9.0.1 s/2 ");
-}
-
-static void lists_as_streams(void **state)
-{
-	struct api *w = *state;
-
-	say(w, "set stream on");
-	w->options.stream_lists = true;
-	put_three(w);
-	start(w);
-	await_synced(w, false);
-	await_known(w, THREE);
-	say(w, "del services a");
-	await_known(w, "n@10.9.0.1 s/2 ");
-	assert_null(strstr(say(w, "asked"), "list"));
-	say(w, "expire");
-	say(w, "lose nodes");
-	say(w, "end");
-	await_known(w, "s/2 ");
-	assert_null(strstr(say(w, "asked"), "list"));
 }
 
 static void all_of_it_in_protobuf(void **state)
@@ -347,14 +337,13 @@ static void many_greetings_are_read_slowly(void **state)
 	size_t reads = 0;
 
 	w->options.node = "n";
-	w->options.others_ms = 3600000;
 	put_three(w);
 	start(w);
 	await_synced(w, false);
 	for (size_t i = 0; i < 300; i++) {
 		CLEANUP(free_p) char *name = xfmt("x%zu", i);
 
-		w->source->v->find_node(w->source, name);
+		(void)w->source->v->find_node(w->source, name, mono_now());
 		run_for(w, 20);
 	}
 	for (const char *at = say(w, "asked"); (at = strstr(at, "nodes:list")); at++)
@@ -363,48 +352,41 @@ static void many_greetings_are_read_slowly(void **state)
 }
 
 /* A large cluster has one such source on each node. */
-static void only_this_node_is_watched(void **state)
+static void other_nodes_are_followed_only_on_request(void **state)
 {
 	struct api *w = *state;
 
 	w->options.node = "n";
-	w->options.others_ms = 3000;
-	put_three(w);
 	say(w, "put nodes m 10.9.0.2");
-	start(w);
-	await_synced(w, false);
-	await_report(w, "connected, services=1 endpointslices=1 nodes=2");
+	follow_three(w);
+	assert_null(strstr(strstr(say(w, "asked"), "nodes:list") + 1, "nodes:list"));
+	assert_int_equal(w->source->v->follow_nodes(w->source), NODES_COMING);
 	await_known(w, "a=10.0.0.1 m@10.9.0.2 n@10.9.0.1 s/2 ");
-	await_watches(w);
+	assert_int_equal(w->source->v->follow_nodes(w->source), NODES_CURRENT);
 	say(w, "put nodes m 10.9.0.3");
 	say(w, "put nodes n 10.9.0.4");
-	await_known(w, "a=10.0.0.1 m@10.9.0.2 n@10.9.0.4 s/2 ");
 	await_known(w, "a=10.0.0.1 m@10.9.0.3 n@10.9.0.4 s/2 ");
-	say(w, "next nodes list 500 1");
 	say(w, "del nodes m");
 	await_known(w, "a=10.0.0.1 n@10.9.0.4 s/2 ");
 	no_warning(w);
 }
 
-static void a_new_node_is_read_when_it_greets(void **state)
+static void another_node_is_read_by_its_name(void **state)
 {
 	struct api *w = *state;
 
 	w->options.node = "n";
-	w->options.others_ms = 3600000;
-	put_three(w);
-	start(w);
-	await_synced(w, false);
 	say(w, "put nodes m 10.9.0.2");
 	say(w, "put nodes o 10.9.0.3");
+	follow_three(w);
 	say(w, "next nodes list 500 1"); /* it is asked again */
-	w->source->v->find_node(w->source, "m");
-	w->source->v->find_node(w->source, "nobody");
-	w->source->v->find_node(w->source, "not a name&limit=0");
+	await_node(w, "m");
+	await_node(w, "nobody");
+	await_node(w, "not a name&limit=0");
 	await_known(w, "a=10.0.0.1 m@10.9.0.2 n@10.9.0.1 s/2 ");
 	say(w, "del nodes m");
-	w->source->v->find_node(w->source, "m");
-	await_known(w, "a=10.0.0.1 n@10.9.0.1 s/2 ");
+	await_node(w, "m");
+	await_known(w, THREE);
 	no_warning(w);
 }
 
@@ -580,11 +562,10 @@ int main(int argc, char **argv)
 		CLEAR(a_start_without_a_server),
 		CLEAR(answers_packed_or_in_drops),
 		CLEAR(an_older_server_knows_fewer_words),
-		CLEAR(lists_as_streams),
 		CLEAR(all_of_it_in_protobuf),
-		CLEAR(only_this_node_is_watched),
+		CLEAR(other_nodes_are_followed_only_on_request),
 		CLEAR(many_greetings_are_read_slowly),
-		CLEAR(a_new_node_is_read_when_it_greets),
+		CLEAR(another_node_is_read_by_its_name),
 		CLEAR(a_server_without_slices),
 		CLEAR(objects_that_cannot_be_read),
 		CLEAR(an_object_of_which_not_even_the_name_can_be_read),

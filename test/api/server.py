@@ -6,7 +6,7 @@ answered by one line on standard output. The server ends when its standard input
 127.0.0.1 and kube.test), client.crt and client.key to DIR, and refuses clients without that certificate or the token in DIR/token.
 
 KIND is services, endpointslices or nodes; WHAT is list, page (the second and later ones), check (asks whether a version has
-been reached), stream or watch. Events are "events post".
+been reached) or watch. Events are "events post".
   put KIND NAME VALUE     a Service's address, a slice's number of endpoints, a node's address
   object KIND JSON                           the whole object
   bad KIND NAME           an object with invalid contents
@@ -27,7 +27,7 @@ been reached), stream or watch. Events are "events post".
   freeze                  the present watches stay open but get nothing any more
   die                     the same for all present connections, as behind a TCP proxy whose server has died
   down, up                closes the port, opens it again
-  set page N | gzip on | slow on | stream on | fields off | html on | protobuf on
+  set page N | gzip on | slow on | fields off | html on | protobuf on
   set old on              Events for objects without a namespace must be in kube-system, as before 1.23
   watching                number of kinds with a working watch
   posted                  the Events so far: "Service/web:AddressConflict:Warning …"
@@ -64,7 +64,7 @@ class World:
     planned = []           # [kind, what, status, times, retry_after]
     asked = []
     posted = []            # events
-    settings = {"page": "500", "gzip": "off", "slow": "off", "stream": "off", "fields": "on", "html": "off",
+    settings = {"page": "500", "gzip": "off", "slow": "off", "fields": "on", "html": "off",
                 "protobuf": "off", "old": "off"}
     generation = 0         # of the connections: older ones are cut
     ended = dict.fromkeys(KINDS, 0)  # watches up to this one end
@@ -210,7 +210,7 @@ class Handler(BaseHTTPRequestHandler):
         kind = url.path.rsplit("/", 1)[1]
         query = {key: values[0] for key, values in parse_qs(url.query).items()}
         watch = "watch" in query
-        what = "stream" if "sendInitialEvents" in query else "watch" if watch else "page" if "continue" in query else \
+        what = "watch" if watch else "page" if "continue" in query else \
             "check" if "resourceVersionMatch" in query else "list"
         with lock:
             World.asked.append(kind + ":" + what)
@@ -224,9 +224,6 @@ class Handler(BaseHTTPRequestHandler):
             self.answer(200, b"<html>please log in</html>", content="text/html")
         elif "fieldSelector" in query and World.settings["fields"] == "off":
             self.answer(400, status(400, '"spec.clusterIP" is not a known field selector: only "metadata.name", "metadata.namespace"'))
-        elif what == "stream" and World.settings["stream"] == "off":
-            self.answer(422, status(422, "sendInitialEvents: Forbidden: sendInitialEvents is forbidden for watch unless the WatchList feature "
-                                         "gate is enabled"))
         elif planned and not planned.startswith("event-"):
             texts = {"403": 'User "me" cannot list resource "%s"' % kind, "504": "Too large resource version: 9, current: 1"}
             self.answer(int(planned), status(int(planned), texts.get(planned, "as planned"), "again"), retry_after)
@@ -276,12 +273,6 @@ class Handler(BaseHTTPRequestHandler):
             number = World.watches
             at = int(query.get("resourceVersion") or World.version)
             expired = at < World.oldest
-            initial = []
-            if "sendInitialEvents" in query:
-                initial = [json.dumps({"type": "ADDED", "object": full(kind, obj)}) for obj in World.objects[kind].values()]
-                at = World.version
-                initial.append(json.dumps({"type": "BOOKMARK", "object": full(kind, {"metadata": {
-                    "resourceVersion": str(at), "annotations": {"k8s.io/initial-events-end": "true"}}})}))
         self.send_response(200)
         self.send_header("Content-Type", "application/vnd.kubernetes.protobuf;stream=watch" if self.wants_protobuf() else "application/json")
         self.send_header("Transfer-Encoding", "chunked")
@@ -292,8 +283,6 @@ class Handler(BaseHTTPRequestHandler):
             if kind == "services":  # the real one leaves this open, often
                 self.follow(kind, 1 << 61, number, query)
         else:
-            for line in initial:
-                self.chunk(line)
             with lock:
                 World.watching[number] = kind
             try:

@@ -425,6 +425,25 @@ def pinned_image():
     assert "privileged: true" not in sh(f"{RENDER} {new},image.tag=0.4.0", "initContainers")
 
 
+def avoided_pool():
+    """An install from 0.3.0 goes on serving nodes that kube-proxy avoids, whatever has upgraded it. A new one leaves them."""
+    for commit, wanted in ((V0_3, "k s"), (V0_4, "k -")):
+        plane.reset()
+        plane.join("n1", labels={"pool": "a"})
+        daemonset("kube-proxy", {"k8s-app": "kube-proxy"}, [], nodeSelector={"pool": "a"})
+        become("k")
+        render = "helm template sluice %s -n kube-system " + f"{QUICK},apiServer={plane.url} | kubectl apply -f -"
+        plane.nodes["n1"].no_image = {"sluice"}
+        sh(render % (released(commit) + "/chart"))
+        until("a revision", lambda: "sluice-" in sh("kubectl -n kube-system get controllerrevisions"))
+        sh(render % "deploy/chart")
+        plane.join("n2")
+        if wanted == "k -":
+            until("a decision", lambda: '"Avoided"' in plane.nodes["n2"].execute(["sluice", "probe", "up", "-o", "json"])[1])
+        become(wanted)
+        sh("kubectl -n kube-system delete daemonset sluice --cascade=foreground")
+
+
 def upgrade_chart():
     """From the chart of 0.2.0. Its nodes stay sluice's without any journal, as after a reboot."""
     moved_by_hand()
@@ -527,7 +546,7 @@ def disturbed():
 CASES = {case.__name__: case for case in (
     inert, there_and_back, way_back, kubeadm_upgrade, flags, other_configmap, not_movable, alone,
     packed, gitops, odd_nodes, pod_security, monitoring,
-    capabilities, pinned_image, upgrade_chart, upgrade_manifest, upgrade_after_kubeadm, disturbed)}
+    capabilities, pinned_image, avoided_pool, upgrade_chart, upgrade_manifest, upgrade_after_kubeadm, disturbed)}
 
 
 def passes(name):

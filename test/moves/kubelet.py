@@ -1,8 +1,8 @@
 """One imitated node: processes, files and a network of its own, and no IPVS.
 
 sluice's pod runs the real program, with the chart's arguments and rights. So whether it watches or serves is its own decision.
-Its daemon then cannot start, because this file holds the instance lock; from there on, serving is imitated. Of kube-proxy,
-there are only its ports and one rule."""
+Its daemon then cannot start, because this file holds the instance lock; from there on, serving is imitated, until
+kube-proxy is back. Of kube-proxy, there are only its ports and one rule."""
 import itertools
 import json
 import os
@@ -59,7 +59,7 @@ class Node:
         self.log = plane.path(name + ".log")
         self.pods = {}  # that run, by name
         self.proxy = self.proxy_pod = self.watcher = self.sluice_pod = None
-        self.serves = self.checked = self.proxy_rules = self.sluice_rules = False
+        self.serves = self.leaves = self.checked = self.proxy_rules = self.sluice_rules = False
         self.alone_since = None
         # What a case may set
         self.no_image, self.full, self.down, self.cut_off = set(), False, False, False
@@ -120,6 +120,7 @@ class Node:
             return self.begin_serving()
         account = f"/api/v1/namespaces/{pod['metadata']['namespace']}/serviceaccounts/sluice/token"
         self.write("/run/secrets/kubernetes.io/serviceaccount/token", self.plane.call("POST", account, {})["status"]["token"])
+        self.write("/run/secrets/kubernetes.io/serviceaccount/namespace", pod["metadata"]["namespace"])
         with open(self.plane.path("ca.crt")) as f:
             self.write("/run/secrets/kubernetes.io/serviceaccount/ca.crt", f.read())
         with open(self.log, "w") as log:
@@ -181,8 +182,10 @@ class Node:
                 self.plane.faults.append(f"{self.name}: sluice has ended: {log}")
                 self.sluice_pod = None
         if self.serves and "sluice/back" in labels:
-            self.serves = False
-        if self.sluice_pod and not self.serves and not self.watcher and "--serve=" in json.dumps(self.sluice_pod):
+            self.serves, self.leaves = False, True
+        if self.proxy or "sluice/back" not in labels:
+            self.leaves = False
+        if self.sluice_pod and not (self.serves or self.leaves or self.watcher) and "--serve=" in json.dumps(self.sluice_pod):
             self.start_watcher()
         if self.watcher and self.proxy:
             self.sluice_rules = False
@@ -208,6 +211,8 @@ class Node:
             return says({}, 1, "sluice: connect: Connection timed out") if self.cut_off and self.serves else says({})
         if words[1] == "probe" and self.serves:
             return says({"state": "serving"})
+        if words[1] == "probe" and self.leaves:
+            return says({"state": "watching", "reason": "HandedBack", "text": "no kube-proxy works", "handOver": "waiting"})
         if words[1] == "status" and self.serves:
             return says({"summary": {"ok": True}, "problems": []}) if "--output=json" in words else (0, "OK", "")
         done = subprocess.run([*self.enter, self.plane.sluice, *words[1:]], input=text, capture_output=True, text=True)

@@ -189,7 +189,7 @@ def a_deleted_node_is_not_missed(world):
     w.until(lambda: all("hooks can ask all 2" in doctor(world, i) for i in (1, 2, 3)), "the new n3 is not known")
 
 
-def a_new_node_that_cannot_greet_is_missed(world):
+def a_new_node_without_sluice_is_missed(world):
     world.stop(3)
     world.api.say("del nodes n3")
     relist(world, 1, 2)
@@ -197,7 +197,6 @@ def a_new_node_that_cannot_greet_is_missed(world):
         assert "hooks can ask the other node" in doctor(world, 1), doctor(world, 1)
         pod = served_pod_on(world, 1)
         world.put_node(3)
-        time.sleep(1.5)  # a list of Nodes is good for a second
         with warns(world, 1, "HookIncomplete", "2 of 3 nodes; no answer from n3 (Connection refused)"):
             world.end_pod(pod, w.ask_hook(QUIET))
         assert "hooks cannot ask all: no answer from n3" in doctor(world, 2), doctor(world, 2)
@@ -208,8 +207,8 @@ def a_new_node_that_cannot_greet_is_missed(world):
 
 def nodes_that_cannot_be_listed_are_reported(world):
     pod = served_pod_on(world, 1)
+    time.sleep(310)  # until n1 no longer follows the Nodes
     world.api.say("next nodes list 500 1000")
-    time.sleep(1.5)  # a list of Nodes is good for a second
     try:
         with warns(world, 1, "HookIncomplete", "3 of 3 nodes; a new node may be left out"):
             world.end_pod(pod, w.ask_hook(QUIET))
@@ -394,7 +393,7 @@ def released_nodes_and_new_ones_understand_each_other(world):
 
 CASES = [a_node_that_has_not_heard_of_the_pod_is_waited_for, a_young_pod, hints_lead_a_late_node_to_the_pod,
          the_pods_own_node_is_late, a_pod_that_has_left_its_slice, a_nodes_address_comes_later, a_deleted_node_is_not_missed,
-         a_new_node_that_cannot_greet_is_missed, nodes_that_cannot_be_listed_are_reported, doctor_is_not_counted_as_a_wait,
+         a_new_node_without_sluice_is_missed, nodes_that_cannot_be_listed_are_reported, doctor_is_not_counted_as_a_wait,
          a_closed_port_is_reported_while_it_lasts, a_node_without_sluice_is_reported, a_time_out_is_reported,
          a_mistyped_path_protects_and_is_reported, a_pod_that_is_not_deleted, the_last_pod_of_a_node_with_the_policy_local,
          not_ready_addresses_are_published, a_pod_with_host_network, a_hook_at_the_ipv4_address_waits_for_ipv6_too,

@@ -7,7 +7,9 @@ import http.server
 import json
 import os
 import queue
+import random
 import shutil
+import signal
 import socket
 import struct
 import subprocess
@@ -24,7 +26,8 @@ from rig import Namespace, run, sysctl, until  # noqa: E402
 SLUICE = os.environ.get("SLUICE", "sluice")
 LEFTOVERS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../deploy/kube-proxy-leftovers")
 SERVICE, BACKEND = ("10.96.0.80", 80), "10.244.1.2"
-PORTS = {"s": 8080, "k": 8081}
+PORTS = {"s": 8080, "k": 8081, "m": 8082}  # sluice's, kube-proxy's, and sluice's after a change
+HEALTH_CHECK = 900
 RULES = f"""*nat
 :KUBE-SERVICES -
 :KUBE-SVC-A -
@@ -43,17 +46,19 @@ add rule ip kube-proxy services ip daddr {SERVICE[0]} tcp dport 80 dnat to {BACK
 """
 WRITERS = {"iptables": ("iptables-restore --noflush", RULES), "legacy": ("iptables-legacy-restore --noflush", RULES),
            "nftables": ("nft -f -", NFT_RULES)}
-# As in the chart's container: two capabilities, no other process in sight, and only two folders of sysctls to write.
+# As in the chart's container: three capabilities, no other process in sight, and only two folders of sysctls to write.
 POD = """mount -t tmpfs none /mnt
 for part in ipv4 netfilter; do mount --mkdir --bind /proc/sys/net/$part /mnt/net/$part; done
 mount --bind -o ro /proc/sys /proc/sys
-SLUICE_SYSCTL_ROOT=/mnt exec setpriv --bounding-set=-all,+net_admin,+net_raw --no-new-privs "$@"
+SLUICE_SYSCTL_ROOT=/mnt exec setpriv --bounding-set=-all,+net_admin,+net_raw,+net_bind_service --no-new-privs "$@"
 """
 IN_POD = ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-ec", POD, "sh")
-KINDS = {"services": "Service", "endpointslices": "EndpointSlice", "nodes": "Node", "daemonsets": "DaemonSet"}
+KINDS = {"services": "Service", "endpointslices": "EndpointSlice", "nodes": "Node", "daemonsets": "DaemonSet",
+         "controllerrevisions": "ControllerRevision"}
 OBJECTS = {
     "services": [{"metadata": {"name": "web", "namespace": "default"},
-                  "spec": {"clusterIP": SERVICE[0], "ports": [{"port": 80}]}}],
+                  "spec": {"type": "LoadBalancer", "clusterIP": SERVICE[0], "ports": [{"port": 80, "nodePort": 30080}],
+                           "externalTrafficPolicy": "Local", "healthCheckNodePort": HEALTH_CHECK}}],
     "endpointslices": [{"metadata": {"name": "web", "namespace": "default", "labels": {"kubernetes.io/service-name": "web"}},
                         "addressType": "IPv4", "endpoints": [{"addresses": [BACKEND]}], "ports": [{"port": PORTS["s"]}]}],
 }
@@ -76,17 +81,21 @@ class Api(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self):
         world, kind = self.server.world, self.path.partition("?")[0].rpartition("/")[2]
-        world.requests += 1
+        world.requests.append(kind)
+        time.sleep(world.delays.get(kind, world.delays.get("all", 0)))
+        if status := world.fault(kind):
+            return self.answer(status)
         if kind not in KINDS:
             return self.answer(404)
         self.answer(200)
         if "watch=" in self.path:
+            changes = world.watches[kind] = queue.Queue()
             if kind == "nodes":
-                changes = world.watch = queue.Queue()
-            while kind == "nodes":
-                self.wfile.write(json.dumps({"type": "MODIFIED", "object": changes.get()}).encode() + b"\n")
-            time.sleep(3600)
-        items = {**OBJECTS, "daemonsets": world.daemonsets,
+                changes.put(world.node())
+            while change := changes.get():
+                self.wfile.write(json.dumps({"type": "MODIFIED", "object": change}).encode() + b"\n")
+            return
+        items = {**OBJECTS, "daemonsets": world.daemonsets, "controllerrevisions": world.revisions,
                  "nodes": [] if "!" in self.path or "%21" in self.path else [world.node()]}[kind]
         self.wfile.write(json.dumps({"kind": KINDS[kind] + "List",
                                      "apiVersion": "discovery.k8s.io/v1" if "slices" in kind else "v1",
@@ -96,7 +105,8 @@ class Api(http.server.BaseHTTPRequestHandler):
 class World:
     def __init__(self, folder):
         self.folder, self.labels, self.version, self.daemonsets = folder, {}, 1, [DAEMONSET]
-        self.events, self.requests, self.watch, self.processes = [], 0, None, []
+        self.events, self.requests, self.watches, self.processes, self.revisions = [], [], {}, [], []
+        self.delays, self.fault = {}, lambda kind: 0  # seconds before each answer; the status of an error
         self.client, pod, self.here = Namespace.new(), Namespace.new(), Namespace.new()
         run("ip link set lo up")
         sysctl("ipv4/ip_forward", 1)
@@ -112,9 +122,12 @@ class World:
         server = http.server.ThreadingHTTPServer(("127.0.0.1", 8001), Api)
         server.world, server.handle_error = self, lambda *_: None
         threading.Thread(target=server.serve_forever, daemon=True).start()
-        with open(folder + "/kubeconfig", "w") as f:
+        self.set_host("127.0.0.1")
+
+    def set_host(self, host):
+        with open(self.folder + "/kubeconfig", "w") as f:
             json.dump({"current-context": "c", "contexts": [{"name": "c", "context": {"cluster": "c"}}],
-                       "clusters": [{"name": "c", "cluster": {"server": "http://127.0.0.1:8001"}}]}, f)
+                       "clusters": [{"name": "c", "cluster": {"server": f"http://{host}:8001"}}]}, f)
 
     @staticmethod
     def serve(listener, name):
@@ -135,8 +148,19 @@ class World:
 
     def label(self, name):
         self.labels, self.version = {"sluice/" + name: "yes"}, self.version + 1
-        if self.watch:
-            self.watch.put(self.node())
+        if "nodes" in self.watches:
+            self.watches["nodes"].put(self.node())
+
+    def move_backend(self, port):
+        self.version += 1
+        item = OBJECTS["endpointslices"][0]
+        item.update(kind="EndpointSlice", apiVersion="discovery.k8s.io/v1", ports=[{"port": port}])
+        item["metadata"]["resourceVersion"] = str(self.version)
+        self.watches["endpointslices"].put(item)
+
+    def end_watches(self):
+        for changes in self.watches.values():
+            changes.put(None)
 
     def start(self, *words, **more):
         self.processes.append(subprocess.Popen(words, **more))
@@ -186,6 +210,11 @@ def ask(link):
     return link.recv(1).decode()
 
 
+def is_open(port):
+    with socket.socket() as link:
+        return link.connect_ex(("127.0.0.1", port)) == 0
+
+
 def end(process):
     process.terminate()
     return process.wait()
@@ -208,7 +237,7 @@ def take_over(w):
     assert "kube-proxy's rules" in w.sluice("status", "--brief").stdout
     run(LEFTOVERS + " --remove")
     until(lambda: not w.sluice("status", "--brief").returncode, "status is not OK", pause_s=1)
-    until(lambda: w.watch, "sluice does not watch its Node")
+    assert is_open(HEALTH_CHECK)
     return sluice
 
 
@@ -220,7 +249,8 @@ def changes_nothing(w):
     sluice = w.start_sluice()
     w.becomes(reason="ProxyAtWork")
     assert [w.sluice("probe", what).returncode for what in ("up", "live", "ready")] == [0, 0, 1]
-    assert "only watches" in w.sluice("status").stderr and not w.requests
+    assert "only watches" in w.sluice("status").stderr and set(w.requests) <= {"nodes"}
+    assert "answers at port 10256" in w.sluice("doctor").stdout
     proxy.close()
     w.becomes(reason="ProxyExpected")
     w.daemonsets = []
@@ -236,7 +266,9 @@ def hands_back(w):
     held = w.connect()
     w.label("back")
     w.becomes(reason="HandedBack", handOver="waiting")
-    assert w.passes() == "s" and ":10256" not in run("ss -Hltn")
+    assert w.passes() == "s" and not any(map(is_open, (10256, 10249, HEALTH_CHECK)))
+    w.move_backend(PORTS["m"])
+    w.leads_to("m")
     w.start_proxy()
     w.becomes(reason="ProxyAtWork", handOver="draining")
     assert (w.passes(), ask(held)) == ("k", "s")
@@ -285,8 +317,7 @@ def yields_only_to_a_proxy_that_works(w):
     assert w.state()["state"] == "serving" and "yielding" not in w.log()
     held = w.connect()
     run(*WRITERS["iptables"])  # but the sync fails
-    w.becomes(ownership="yielding")
-    w.becomes(state="serving")
+    until(lambda: "state=standing-in" in w.log(), "sluice does not serve again", 120, 1)
     assert (w.passes(), ask(held)) == ("s", "s") and "it has not synced" in w.log() and "KubeProxyReturned" not in w.events
     run(*WRITERS["iptables"])
     proxy.synced = True
@@ -296,11 +327,27 @@ def yields_only_to_a_proxy_that_works(w):
     assert ask(held) == "s"
 
 
+def saved_rules_are_no_proxy(w):
+    """A firewall is reloaded from a file of kube-proxy's time. Load balancers notice nothing, and changes are followed."""
+    serve_alone(w)
+    until(lambda: is_open(HEALTH_CHECK) and "endpointslices" in w.watches, "sluice does not serve")
+    run(*WRITERS["iptables"])
+    until(lambda: "state=yielding" in w.log(), "sluice does not notice the rules", pause_s=0.5)
+    w.move_backend(PORTS["m"])
+    w.leads_to("m")
+    assert "state=standing-in" not in w.log()
+    while "state=standing-in" not in w.log():
+        assert is_open(10256) and is_open(HEALTH_CHECK) and w.state()["state"] == "serving"
+        time.sleep(1)
+    until(lambda: is_open(10249), "the metrics port stays closed")
+    assert w.log().count("start version=") == 1 and w.events == ["Starting"]
+
+
 def stands_in_if_the_way_back_fails(w):
     """Old rules and another user's ports are no proxy."""
     run(*WRITERS["iptables"])
     serve_alone(w)
-    until(lambda: w.watch, "sluice does not watch its Node")
+    until(lambda: "endpointslices" in w.watches, "sluice does not watch")
     w.label("back")
     w.becomes(reason="HandedBack")
     os.seteuid(65534)
@@ -313,14 +360,112 @@ def stands_in_if_the_way_back_fails(w):
     assert w.passes() == "k" and "KubeProxyReturned" not in w.events
 
 
-def leaves_a_node_that_kube_proxy_avoids(w):
+def avoid_this_node(w, variable):
     DAEMONSET["spec"]["template"]["spec"]["nodeSelector"] = {"pool": "other"}
+    w.revisions = [{"data": {"spec": {"template": {"spec": {"containers": [{"env": [{"name": variable}]}]}}}}}]
+
+
+def leaves_a_node_that_kube_proxy_avoids(w):
+    avoid_this_node(w, "SLUICE_SYSCTL_ROOT")
     before = kernel()
     w.start_sluice()
-    time.sleep(70)
-    assert w.state()["reason"] == "Avoided" and not w.sluice("probe", "up").returncode and not w.events and kernel() == before
+    until(lambda: w.events == ["NoServiceProxy"], "there is no Event", 120, 1)
+    assert w.state()["reason"] == "Avoided" and not w.sluice("probe", "up").returncode and kernel() == before
     w.label("serve")
     w.becomes(state="serving")
+
+
+def an_older_install_serves_that_node(w):
+    avoid_this_node(w, "NODE_NAME")
+    w.start_sluice()
+    w.becomes(state="serving")
+
+
+def name_servers(w, *addresses):
+    """The API server gets a name. Returns the set of the name servers that stay silent."""
+    def answer(server, address):
+        while True:
+            query, peer = server.recvfrom(512)
+            question = query[12:query.index(0, 12) + 5]
+            record = bytes.fromhex("c00c 0001 0001 0000001e 0004 7f000001") * question.endswith(b"\0\1\0\1")
+            if address not in silent:
+                server.sendto(query[:2] + struct.pack("!5H", 0x8180, 1, bool(record), 0, 0) + question + record, peer)
+
+    silent = set()
+    for address in addresses:
+        server = socket.socket(type=socket.SOCK_DGRAM)
+        server.bind((address, 53))
+        threading.Thread(target=answer, args=(server, address), daemon=True).start()
+    with open(w.folder + "/resolv.conf", "w") as f:
+        f.writelines(f"nameserver {address}\n" for address in addresses)
+    w.set_host("api.cluster.test")
+    return silent
+
+
+def boot_given(w, before=()):
+    w.daemonsets = []
+    w.label("serve")
+    sluice = w.start_sluice(before=before)
+    w.becomes(state="serving")
+    assert w.passes() == "s"
+    return sluice
+
+
+def with_names(w):
+    return ("unshare", "--mount", "sh", "-ec", f'mount --bind {w.folder}/resolv.conf /etc/resolv.conf; exec "$@"', "sh")
+
+
+def boots_with_a_dead_name_server(w):
+    name_servers(w, "127.0.0.2", "127.0.0.3").add("127.0.0.2")
+    boot_given(w, with_names(w))
+
+
+def boots_with_a_slow_api_server(w):
+    w.delays["all"] = 6
+    boot_given(w)
+
+
+def boots_while_daemonsets_get_no_answer(w):
+    w.delays["daemonsets"] = 3600
+    boot_given(w)
+
+
+def boots_while_the_api_server_throttles_and_flaps(w):
+    """Without the label, it waits for the DaemonSets."""
+    chance = random.Random(1)
+    w.fault = lambda kind: 429 if kind == "daemonsets" else chance.choice((0, 429, 503))
+    w.daemonsets = []
+    w.start_sluice()
+    time.sleep(45)
+    assert w.state()["reason"] == "NoAnswer"
+    w.fault = lambda kind: chance.choice((0, 429, 503))
+    w.label("serve")
+    w.becomes(state="serving")
+
+
+def answers_while_all_name_servers_are_dead(w):
+    """The resolver takes longer than sluice waits for it, and SIGHUP gives up requests. A stuck loop fails `probe live`."""
+    silent = name_servers(w, "127.0.0.2", "127.0.0.3", "127.0.0.4")
+    with open(w.folder + "/resolv.conf", "a") as f:
+        f.write("options timeout:20\n")
+    sluice = boot_given(w, with_names(w))
+    time.sleep(70)  # libcurl keeps an address for a minute
+    silent.update(("127.0.0.2", "127.0.0.3", "127.0.0.4"))
+    w.end_watches()
+    for n in range(60):
+        assert not w.sluice("probe", "live").returncode and w.passes() == "s"
+        if n == 5:
+            sluice.send_signal(signal.SIGHUP)
+        time.sleep(2)
+    assert "its name is not resolved" in w.sluice("status").stdout
+    silent.clear()
+    until(lambda: ": back after" in w.log(), "sluice does not recover", 180, 2)
+    time.sleep(70)
+    silent.update(("127.0.0.2", "127.0.0.3", "127.0.0.4"))
+    w.end_watches()
+    time.sleep(3)
+    sluice.terminate()
+    assert sluice.wait(20) == 0
 
 
 def drops_capabilities(w):
@@ -381,6 +526,8 @@ def removes_tables_beside_a_newer_set(w):
 CASES = {case.__name__.replace("_", "-"): case for case in (
     changes_nothing, hands_back, serves_again_after_kube_proxy_left, the_same_with_iptables_legacy, the_same_with_nftables,
     yields_only_to_a_proxy_that_works, stands_in_if_the_way_back_fails, leaves_a_node_that_kube_proxy_avoids,
+    saved_rules_are_no_proxy, an_older_install_serves_that_node, boots_with_a_dead_name_server, boots_with_a_slow_api_server,
+    boots_while_daemonsets_get_no_answer, boots_while_the_api_server_throttles_and_flaps, answers_while_all_name_servers_are_dead,
     drops_capabilities, goes_on_after_an_upgrade, sees_a_proxy_inside_another_program, removes_tables_beside_a_newer_set)}
 
 
@@ -391,7 +538,7 @@ def passes(name):
             CASES[name](w)
             print("ok   " + name, flush=True)
             return True
-        except (AssertionError, OSError):
+        except (AssertionError, OSError, subprocess.TimeoutExpired):
             print(f"FAIL {name}\n{traceback.format_exc()}{subprocess.getoutput(f'tail -n 20 {folder}/log')}", flush=True)
             return False
         finally:

@@ -17,6 +17,7 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: sluice
+  revisionHistoryLimit: 10000 # the first revision decides about nodes that kube-proxy avoids
   minReadySeconds: {{ .Values.minReadySeconds }}
   updateStrategy:
     type: {{ .Values.updateStrategy.type }}

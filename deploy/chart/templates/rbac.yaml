@@ -66,16 +66,33 @@ rules: # to find out whether a node is meant to have kube-proxy, before that has
   resources: [pods]
   verbs: [get]
 {{- end }}
+{{- if ne .Release.Namespace "kube-system" }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: sluice
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "sluice.labels" . | nindent 4 }}
+  annotations:
+    {{- include "sluice.keep" . | nindent 4 }}
+rules:
+{{- end }}
+- apiGroups: [apps] # an install that began before 0.4.0 also serves the nodes that kube-proxy avoids
+  resources: [controllerrevisions]
+  verbs: [list]
+{{- range uniq (list "kube-system" .Release.Namespace) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: sluice
-  namespace: kube-system
+  namespace: {{ . }}
   labels:
-    {{- include "sluice.labels" . | nindent 4 }}
+    {{- include "sluice.labels" $ | nindent 4 }}
   annotations:
-    {{- include "sluice.keep" . | nindent 4 }}
+    {{- include "sluice.keep" $ | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -83,4 +100,5 @@ roleRef:
 subjects:
 - kind: ServiceAccount
   name: sluice
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ $.Release.Namespace }}
+{{- end }}

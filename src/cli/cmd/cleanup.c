@@ -46,8 +46,9 @@ static int remove_proxy_tables(const struct command_options *o)
 	json_t *removed;
 	int rc = 0;
 
-	if (proxy_probe_ask(&probe) == PROXY_WORKS) {
-		say("kube-proxy runs (port %u), and needs its tables: stop it first", probe.found.port);
+	proxy_probe_wait(&probe);
+	if (probe.health == PROXY_WORKS) {
+		say("kube-proxy runs (port %u), and needs its tables: stop it first", probe.port);
 		return EXIT_FAILED;
 	}
 	removed = json_array();

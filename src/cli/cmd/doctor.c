@@ -9,6 +9,7 @@
 #include "daemon/instance.h"
 #include "store/journal.h"
 #include "kernel/inspect/host_info.h"
+#include "ownership/proxy_probe.h"
 #include "serve/status_json.h"
 
 #include <jansson.h>
@@ -169,6 +170,15 @@ void doctor_problems(const char *run_dir, const struct host_info *host_info, str
 	findings_take(&all, DOCTOR_PROBLEM, ret);
 }
 
+static void find_kube_proxy(struct host_info *host_info)
+{
+	struct proxy_probe probe = { .health = PROXY_ABSENT };
+
+	proxy_probe_wait(&probe);
+	host_info->proxy_port = probe.port;
+	host_info->health_port_taken = !host_info->sluice_runs && tcp_port_is_taken(KUBE_PROXY_PORT);
+}
+
 static int run(void *target, const char *const *args, size_t n)
 {
 	const struct doctor_options *options = target;
@@ -183,6 +193,7 @@ static int run(void *target, const char *const *args, size_t n)
 		return say_usage("doctor", "option --ipvs-scheduler: \"%s\" cannot be the name of a scheduler", options->sched);
 	host_info_all(options, device, &host_info);
 	host_info.sluice_runs = judge_sluice(options->run_dir, &findings, &status);
+	find_kube_proxy(&host_info);
 	host_info.no_cluster = !is_in_cluster(status);
 	host_info.masquerade_all = json_is_true(json_object_get(status, "masqueradeAll"));
 	host_info.vrrp = strcmp(options->bind_mode, "vrrp") == 0 || json_is_true(json_object_get(status, "vrrp"));

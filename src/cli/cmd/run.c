@@ -6,20 +6,17 @@
 #include "daemon/process.h"
 #include "daemon/run.h"
 #include "daemon/sources.h"
-#include "ownership/supervisor.h"
-
-#include <string.h>
 
 static int start(const struct config *config, struct err *err)
 {
 	struct err warning;
 
 	if (config->init_only)
-		return daemon_run(config, NULL, err);
+		return daemon_run(config, err);
 	(void)!process_oom_score("/proc", config->oom_score_adj, &warning); /* while it still can; the daemon reports a failure */
 	if (capabilities_drop(config, &warning) < 0)
 		log_warn("%s: sluice keeps those that it was started with", warning.text);
-	return strcmp(config->serve, "always") == 0 ? daemon_run(config, NULL, err) : supervisor_run(config, err);
+	return daemon_run(config, err);
 }
 
 static int run(void *target, const char *const *args, size_t n)

@@ -10,32 +10,16 @@
 
 /* The process of kube-proxy, or of a program that may include it, because it listens on
  * kube-proxy's port. So does sluice. */
-static const struct host_info_process *find_proxy(const struct host_info *host_info)
-{
-	if (host_info->kube_proxy.pid)
-		return &host_info->kube_proxy;
-	return host_info->health_port.pid && strcmp(host_info->health_port.name, "sluice") != 0 ? &host_info->health_port : NULL;
-}
-
-static bool unknown_process_has_port(const struct host_info *host_info)
-{
-	return host_info->health_port_taken && !host_info->health_port.pid &&
-	       (!host_info->sluice_runs || host_info->health_port_not_ours);
-}
-
 void doctor_judge_proxy(const struct host_info *host_info, struct findings *ret)
 {
-	const struct host_info_process *proxy = find_proxy(host_info);
 	char *found = NULL;
 
-	if (proxy && proxy == &host_info->kube_proxy)
-		found = xfmt("runs (process %d)", proxy->pid);
-	else if (proxy)
-		found = xfmt("may run inside %s (process %d), which listens on its health port 10256", proxy->name, proxy->pid);
+	if (host_info->proxy_port)
+		found = xfmt("runs: it answers at port %u", host_info->proxy_port);
 	else if (host_info->proxy_writes)
 		found = xstrdup("runs: it has just written its rules");
-	else if (unknown_process_has_port(host_info))
-		found = xstrdup("may run: a process that cannot be identified from here listens on its health port 10256");
+	else if (host_info->health_port_taken)
+		found = xstrdup("may run: another process listens on its health port 10256");
 	if (!found)
 		return;
 	findings_add(ret, host_info->sluice_runs ? DOCTOR_WARNING : DOCTOR_NOTE, xstrdup("kube-proxy"), found,
@@ -118,7 +102,7 @@ void doctor_judge_leftovers(const struct host_info *host_info, struct findings *
 	const struct foreign_chain *first = find_leftover(&host_info->foreign);
 	CLEANUP(free_p) char *name = first ? foreign_chain_name(first) : NULL;
 
-	if (!first || find_proxy(host_info) || host_info->proxy_writes || unknown_process_has_port(host_info))
+	if (!first || host_info->proxy_port || host_info->proxy_writes || host_info->health_port_taken)
 		return;
 	findings_add(ret, DOCTOR_WARNING, xstrdup("kube-proxy's rules"),
 		     xfmt("still there (%s): they block ports and source ranges of Services that changed since kube-proxy stopped", name),

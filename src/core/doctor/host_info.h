@@ -172,12 +172,6 @@ struct host_info_ways {
 	VEC(struct ip) backends; /* from the kernel's table or kube-proxy's rules, where host_info.backends is unknown */
 };
 
-/* pid 0: none. */
-struct host_info_process {
-	int pid;
-	char name[32]; /* of its program */
-};
-
 struct host_info {
 	char *texts[TEXT_COUNT]; /* owned; NULL: the file does not exist */
 	bool untracked;          /* sluice runs with --connection-tracking=off */
@@ -197,10 +191,8 @@ struct host_info {
 	struct catch_alls catch_alls;
 	struct ip client;            /* whose connections are followed through firewalls; family 0: anybody's */
 	bool client_here;            /* it is the node itself */
-	struct host_info_process health_port; /* the process that listens on TCP port 10256 */
-	bool health_port_taken;  /* some process listens there, even if it cannot be identified */
-	bool health_port_not_ours; /* the daemon asks, and does not listen there itself */
-	struct host_info_process kube_proxy; /* a process of this name */
+	uint16_t proxy_port;     /* where kube-proxy answers; 0: nowhere, or not asked */
+	bool health_port_taken;  /* a program other than sluice listens on TCP port 10256 */
 	bool proxy_writes;       /* the daemon has just seen kube-proxy's rules being written */
 	bool sluice_runs;        /* on this node; set by the caller */
 	char bridge[16];         /* a Linux bridge that connects pods; "": none */

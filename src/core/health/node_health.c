@@ -4,6 +4,7 @@
 #define SILENT_PROBES 3
 #define FIRM_PROBES (SILENT_PROBES + FIRM_MS / PROBE_PERIOD_MS)
 #define PODS 3
+#define REREAD_PROBES 2       /* of an unknown node: it is read again then, but not for as long as a firewall drops them */
 #define UNKNOWN_GAP_MS 100    /* between the probes of two unknown nodes */
 #define UNKNOWN_RETRY_MS 5000 /* for one of them. It doubles … */
 #define UNKNOWN_DOUBLINGS 7   /* … this often */
@@ -117,6 +118,13 @@ void node_health_update(struct outliers *o)
 			map_remove(&o->nodes, &n->base.id.node, sizeof(n->base.id.node), n);
 			free(n);
 		}
+}
+
+bool node_health_lacks(const struct outliers *o, uint64_t node)
+{
+	const struct remote_node *n = find(&o->nodes, node);
+
+	return node != o->here && (!n || (n->state == UNKNOWN && n->missed == REREAD_PROBES));
 }
 
 void node_health_failure(struct outliers *o, uint64_t node, bool one_way)

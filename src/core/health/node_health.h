@@ -16,7 +16,8 @@
 
 #define NODE_PROBE_PORT 10256 /* the service proxy's health port. A refusal is a response too */
 
-void node_health_update(struct outliers *o); /* the model's Nodes have changed */
+void node_health_update(struct outliers *o);                     /* the model's Nodes have changed */
+bool node_health_lacks(const struct outliers *o, uint64_t node); /* its Node is missing, or its address may be old */
 /* node: as in struct slice_endpoint. one_way: the backend takes datagrams, and has never replied. */
 void node_health_failure(struct outliers *o, uint64_t node, bool one_way);
 void node_health_success(struct outliers *o, uint64_t node); /* one of its pods responds */

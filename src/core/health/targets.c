@@ -55,6 +55,20 @@ size_t targets_on(const struct model *model, uint64_t node, struct rs_key *ret, 
 	return n;
 }
 
+const char *targets_node_name(const struct model *model, const char *service, const struct ip *ip)
+{
+	const struct service_entry *entry = model_entry(model, service);
+
+	for (size_t s = 0; entry && s < entry->slices.n; s++) {
+		const struct slice *slice = entry->slices.v[s];
+
+		for (size_t i = 0; slice->node_names && i < slice->n_endpoints; i++)
+			if (ip_equal(&slice->endpoints[i].ip, ip))
+				return slice_node_name(slice, i);
+	}
+	return "";
+}
+
 const struct target *targets_find(const struct targets *targets, const struct rs_key *at)
 {
 	for (size_t i = 0; i < targets->list.n; i++)

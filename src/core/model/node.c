@@ -10,6 +10,7 @@ struct node *node_new(void)
 
 	node->arena = arena;
 	node->zone = "";
+	node->labels = "";
 	return node;
 }
 
@@ -21,6 +22,7 @@ struct node *node_copy(const struct node *node)
 	copy->arena = arena;
 	copy->name = arena_strdup(arena, node->name);
 	copy->zone = arena_strdup(arena, node->zone);
+	copy->labels = arena_strdup(arena, node->labels);
 	copy->ips = arena_dup(arena, node->ips, node->n_ips * sizeof(*node->ips));
 	copy->pod_cidrs = arena_dup(arena, node->pod_cidrs, node->n_pod_cidrs * sizeof(*node->pod_cidrs));
 	return copy;
@@ -34,7 +36,8 @@ void node_free(struct node *node)
 
 bool node_equal(const struct node *a, const struct node *b)
 {
-	return strcmp(a->name, b->name) == 0 && strcmp(a->zone, b->zone) == 0 && a->leaving == b->leaving && a->back == b->back &&
+	return strcmp(a->name, b->name) == 0 && strcmp(a->zone, b->zone) == 0 && strcmp(a->labels, b->labels) == 0 &&
+	       a->leaving == b->leaving && a->back == b->back &&
 	       arrays_equal(a->ips, a->n_ips, b->ips, b->n_ips, sizeof(*a->ips)) &&
 	       arrays_equal(a->pod_cidrs, a->n_pod_cidrs, b->pod_cidrs, b->n_pod_cidrs, sizeof(*a->pod_cidrs));
 }

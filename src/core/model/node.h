@@ -11,6 +11,7 @@ struct node {
 	struct arena *arena;    /* holds the struct itself and all it points to */
 	const char *name;
 	const char *zone;       /* label topology.kubernetes.io/zone; "": none */
+	const char *labels;     /* all of them, as JSON; "": none */
 	struct ip *ips;         /* its InternalIPs, then its ExternalIPs */
 	size_t n_ips;
 	struct cidr *pod_cidrs; /* spec.podCIDRs */
@@ -24,11 +25,11 @@ struct node *node_copy(const struct node *node); /* owned: node_free() */
 void node_free(struct node *node);
 bool node_equal(const struct node *a, const struct node *b); /* ignores arena */
 
-/* Does the model have all Nodes that existed at some time? */
+/* Does the model have all Nodes? */
 enum nodes_known {
 	NODES_CURRENT,
 	NODES_COMING, /* the source lists them for that */
-	NODES_LATER,  /* there are too many: only at its usual time */
+	NODES_LATER,  /* that has taken half a minute */
 };
 
 /* Where the API server is. An address of family 0 is unknown. */

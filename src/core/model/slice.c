@@ -32,6 +32,15 @@ uint64_t slice_number(const char *node)
 	return node && *node && !number ? 1 : number;
 }
 
+const char *slice_node_name(const struct slice *slice, size_t endpoint)
+{
+	const char *name = slice->node_names;
+
+	for (size_t i = 0; name && i < endpoint; i++)
+		name += strlen(name) + 1;
+	return name ? name : "";
+}
+
 uint32_t slice_pod(const char *uid)
 {
 	return (uint32_t)slice_number(uid);

@@ -42,6 +42,7 @@ struct slice {
 	uint16_t weight;      /* annotation sluice/weight: that of all its endpoints; 0: not set, so 1 */
 	struct slice_port *ports;
 	struct slice_endpoint *endpoints;
+	const char *node_names; /* of the endpoints, each with its NUL; NULL: none has one */
 	int64_t triggered;    /* annotation endpoints.kubernetes.io/last-change-trigger-time, in Unix seconds; 0: none */
 	struct wrong_value *wrong; /* NULL: none */
 };
@@ -51,5 +52,6 @@ struct slice *slice_new_for(size_t size); /* the same, with room for size more b
 void slice_free(struct slice *slice);
 /* Hashes that stand for names. 0: the name is NULL or "". */
 uint64_t slice_number(const char *node); /* long enough to differ between all nodes of a cluster */
+const char *slice_node_name(const struct slice *slice, size_t endpoint); /* "": none */
 uint32_t slice_pod(const char *uid);     /* short: compare it only with other pods at the same address */
 bool slice_equal(const struct slice *a, const struct slice *b); /* ignores arena */

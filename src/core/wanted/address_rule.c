@@ -59,7 +59,8 @@ enum address_rule balancer_rule(const struct node_facts *facts, const struct ip 
 	const bool can_steer = !facts->from_files && !facts->untracked && !forwarding_is_direct(&service->forwarding);
 	const struct ips external = { { service->external_ips, service->n_external_ips, 0 } };
 
-	if (rule == ADDRESS_IN_PLACE || (rule == ADDRESS_BIND && (!can_steer || facts->binds_balancers || ips_have(&external, ip))))
+	if (rule == ADDRESS_IN_PLACE ||
+	    (rule == ADDRESS_BIND && (!can_steer || facts->binds_balancers || ips_have(&external, ip))))
 		return rule;
 	if (!can_steer)
 		return taken_find(facts->taken, facts->n_taken, ip)->node ? ADDRESS_ELSEWHERE : ADDRESS_TAKEN;

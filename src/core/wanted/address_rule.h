@@ -13,10 +13,10 @@ enum address_claim {
 
 enum address_rule {
 	ADDRESS_BIND,
-	ADDRESS_IN_PLACE,   /* this node has it, or VRRP moves it: serve and guard single ports */
-	ADDRESS_STEERED,    /* it is not local: serve and guard single ports, and let the filter steer them to IPVS */
-	ADDRESS_ELSEWHERE,  /* no problem: another node serves its own address, or another program a cluster IP */
-	ADDRESS_TAKEN,      /* do not serve it: a virtual server alone would capture the node's connections to that port */
+	ADDRESS_IN_PLACE,  /* this node has it, or VRRP moves it: serve and guard single ports */
+	ADDRESS_STEERED,   /* it is not local: serve and guard single ports, and let the filter steer them to IPVS */
+	ADDRESS_ELSEWHERE, /* no problem: another node serves its own address, or another program a cluster IP */
+	ADDRESS_TAKEN,     /* do not serve it: a virtual server alone would capture the node's connections to that port */
 };
 
 /* Never ADDRESS_STEERED: that depends on the Service. */

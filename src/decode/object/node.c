@@ -90,6 +90,7 @@ enum object_result kube_node_decode(const struct field *root, const struct kube_
 				    struct object_error *error)
 {
 	struct field zone = field_key(&meta->labels, ZONE_LABEL);
+	CLEANUP(free_p) char *labels = json_dumps(meta->labels.json, JSON_COMPACT | JSON_SORT_KEYS);
 	struct object_error warning = *error;
 	struct node *node;
 	const char *text;
@@ -99,6 +100,7 @@ enum object_result kube_node_decode(const struct field *root, const struct kube_
 	node = node_new();
 	node->name = arena_strdup(node->arena, meta->name);
 	node->zone = text ? arena_strdup(node->arena, text) : "";
+	node->labels = json_object_size(meta->labels.json) && labels ? arena_strdup(node->arena, labels) : "";
 	node->back = field_key(&meta->labels, NODE_LABEL_BACK).json != NULL;
 	if (!read_addresses(root, node, error, &warning) || !read_pod_cidrs(root, node, error, &warning) ||
 	    !read_leaving(root, &node->leaving, error)) {

@@ -4,6 +4,8 @@
 #include "decode/object/parts.h"
 #include "decode/object/rfc3339.h"
 
+#include "base/text.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -163,6 +165,7 @@ static bool read_endpoint(const struct field *item, struct slice *slice, struct 
 static bool read_endpoints(const struct field *endpoints, struct slice *slice, struct object_error *error, struct object_error *warning)
 {
 	size_t n = json_array_size(endpoints->json);
+	CLEANUP(text_fini) struct text names = { 0 };
 	struct hints_seen seen = { .n = 0 };
 
 	if (!field_array(endpoints, SLICE_ENDPOINTS_MAX, error))
@@ -170,11 +173,17 @@ static bool read_endpoints(const struct field *endpoints, struct slice *slice, s
 	slice->endpoints = arena_alloc(slice->arena, n * sizeof(*slice->endpoints));
 	for (size_t i = 0; i < n; i++) {
 		struct field item = field_item(endpoints, i);
+		const char *node = json_string_value(field_key(&item, "nodeName").json);
+		const size_t before = slice->n_endpoints;
 
 		slice->endpoints[slice->n_endpoints] = (struct slice_endpoint){ 0 }; /* an ignored one may have set some members */
 		if (!read_endpoint(&item, slice, &seen, error) && !object_ignore(error, warning))
 			return false;
+		if (slice->n_endpoints > before)
+			text_add_bytes(&names, node ? node : "", node ? strlen(node) + 1 : 1);
 	}
+	if (names.n > slice->n_endpoints)
+		slice->node_names = arena_dup(slice->arena, names.s, names.n);
 	return true;
 }
 

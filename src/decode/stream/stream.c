@@ -11,7 +11,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define INITIAL_END "k8s.io/initial-events-end"
 
 struct kube_stream {
 	enum kube_format format;
@@ -50,10 +49,9 @@ static void emit_status(struct kube_stream *stream, const json_t *status)
 
 static void emit_bookmark(struct kube_stream *stream, const json_t *object)
 {
-	const json_t *metadata = json_object_get(object, "metadata"), *annotations = json_object_get(metadata, "annotations");
+	const json_t *metadata = json_object_get(object, "metadata");
 
-	emit(stream, (struct kube_event){ .kind = KUBE_BOOKMARK, .version = text_at(metadata, "resourceVersion"),
-					  .initial_end = strcmp(text_at(annotations, INITIAL_END), "true") == 0 });
+	emit(stream, (struct kube_event){ .kind = KUBE_BOOKMARK, .version = text_at(metadata, "resourceVersion") });
 }
 
 /* For an object that was deleted, or is not for us to serve: kind says which. */

@@ -17,7 +17,6 @@ struct kube_event {
 	enum kube_event_kind kind;
 	struct change change;       /* the callee may take it (move it out); otherwise it is freed after the call */
 	const char *version;        /* metadata.resourceVersion; "" if there is none; borrowed for the call */
-	bool initial_end;           /* KUBE_BOOKMARK: annotation k8s.io/initial-events-end: "true" */
 	int code;                   /* KUBE_STATUS: as in HTTP; 410: Gone */
 	const char *reason, *message; /* KUBE_STATUS: "Expired"; borrowed */
 	const struct object_error *error; /* KUBE_INVALID. KUBE_OBJECT: a warning, if error->reason is not "" */

@@ -13,7 +13,6 @@
 #include "kernel/inspect/ways.h"
 #include "kernel/ipvs/ipvs.h"
 #include "kernel/linux/linux.h"
-#include "kernel/inspect/kube_proxy.h"
 #include "kernel/module.h"
 #include "kernel/sysctl.h"
 
@@ -371,7 +370,6 @@ void host_info_read(const struct host_info_options *options, struct host_info *r
 	read_bridge(ret);
 	read_hairpins(NULL, ret);
 	(void)calico_lacks_device(ret->calico);
-	kube_proxy_find(ret);
 	if (!ret->untracked)
 		features_try(ret->texts[TEXT_RELEASE] ? ret->texts[TEXT_RELEASE] : "", &ret->features);
 }

@@ -31,6 +31,8 @@ struct detectors {
 	void (*recheck)(void *ctx, const char *service); /* its problems */
 	void *recheck_ctx;
 	bool makes_checks;
+	void (*find_node)(void *ctx, const char *name); /* has the source read it; NULL: the model has all Nodes */
+	void *find_node_ctx;
 
 	bool started;                      /* the kernel has been read */
 	struct verdicts remembered;        /* of the last run, for backends that no Service has asked to check yet */

@@ -47,13 +47,25 @@ static void find_lost_routes(struct detectors *d, const struct wanted_vs *w, str
 	}
 }
 
+/* A node is probed only once this one sends to its pods, so that no list of all Nodes is needed. */
+static void learn_node(const struct detectors *d, const char *service, const struct report *report)
+{
+	const char *name = d->find_node ? targets_node_name(d->model, service, &report->rs.ip) : "";
+
+	if (*name && node_health_lacks(&d->outliers, slice_number(name)))
+		d->find_node(d->find_node_ctx, name);
+}
+
 void ejections_report(struct detectors *d, const struct report *report, const struct prober *prober)
 {
-	const struct wanted_vs *w = wanted_find(d->wanted, &report->vs, NULL);
+	const char *service;
+	const struct wanted_vs *w = wanted_find(d->wanted, &report->vs, &service);
 	const bool udp = report->vs.proto == PROTO_UDP;
 
 	if (!w && ips_have(d->facts->own, &report->client)) /* a probe. Other direct connections count as successes */
 		return;
+	if (w && w->second_try)
+		learn_node(d, service, report);
 	d->outliers.now = detectors_now(d);
 	if (report->sign == SIGN_SERVED && udp)
 		udp_health_reply(&d->outliers, &report->rs);

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "base/timer.h"
 #include "source/kube/burst.h"
+#include "source/kube/claims.h"
 #include "source/kube/events.h"
 #include "source/kube/discover.h"
 #include "source/kube/http.h"
@@ -23,13 +24,13 @@
 #define NOT_FOR_US "!service.kubernetes.io/headless,!service.kubernetes.io/service-proxy-name"
 
 static const struct kube_kind kinds[SOURCE_KINDS] = {
-	{ "Service", "services", "/api/v1/services", NOT_FOR_US, "spec.clusterIP!=None", true, 0 },
-	{ "EndpointSlice", "endpointslices", "/apis/discovery.k8s.io/v1/endpointslices", NOT_FOR_US, NULL, false, 0 },
-	{ "Node", "nodes", "/api/v1/nodes", NULL, NULL, false, 0 },
+	{ "Service", "services", "/api/v1/services", NOT_FOR_US, "spec.clusterIP!=None", true },
+	{ "EndpointSlice", "endpointslices", "/apis/discovery.k8s.io/v1/endpointslices", NOT_FOR_US, NULL, false },
+	{ "Node", "nodes", "/api/v1/nodes", NULL, NULL, false },
 };
 
-const struct kube_api_options kube_api_defaults = { .format = KUBE_PROTOBUF, .brake_ms = 60000, .silence_ms = 40000, .nodes_ms = 30000,
-						 .others_ms = 3600000 };
+const struct kube_api_options kube_api_defaults = { .format = KUBE_PROTOBUF, .brake_ms = 60000, .silence_ms = 40000,
+						    .nodes_ms = 30000 };
 
 /* Takes line. */
 static void report(const struct kube_api *api, enum log_level level, char *line)
@@ -43,7 +44,7 @@ static void report_connected(const struct kube_api *api)
 {
 	report(api, LOG_INFO, xfmt("API server %s: connected, services=%zu endpointslices=%zu nodes=%zu", kube_http_server(api->http),
 				   api->watchers[0].follow.list.n, api->watchers[1].follow.list.n,
-				   api->watchers[NODES].follow.list.n + api->watchers[OTHERS].follow.list.n));
+				   api->watchers[NODES].follow.list.n));
 }
 
 static bool is_of_nodes(const struct kube_watcher *w)
@@ -62,7 +63,7 @@ static void tell_synced(struct kube_api *api)
 {
 	bool partial = false;
 
-	for (size_t i = 0; i < api->n_watchers; i++) {
+	for (size_t i = 0; i < SOURCE_KINDS; i++) {
 		const struct kube_watcher *w = &api->watchers[i];
 
 		if (!w->follow.list.complete && !is_optional(api, w))
@@ -87,19 +88,29 @@ static bool has_new_version(const struct kube_api *api)
 	return !f->list.open && f->version && kube_version(f->version) != model_versions(api->sink.model).heard;
 }
 
+static bool has_listed_others(const struct kube_api *api)
+{
+	const struct kube_follow *f = &api->watchers[OTHERS].follow;
+
+	return !api->has_others && !f->relist && f->stage != KUBE_LISTS;
+}
+
 static bool pass_on(void *ctx)
 {
 	struct kube_api *api = ctx;
 	const struct kube_follow *slices = &api->watchers[SLICES].follow;
+	const struct model_list *own = &api->watchers[NODES].follow.list;
 	const bool differs = model_update(api->sink.model, NULL, NULL), further = has_new_version(api);
 
-	api->others_listed = api->watchers[OTHERS].follow.listed;
+	api->has_others = api->has_others || has_listed_others(api);
 	if (further)
 		model_set_versions(api->sink.model, (struct slice_versions){ kube_version(slices->version), slices->changed });
 	if ((differs || further) && api->sink.changed)
 		api->sink.changed(api->sink.ctx);
 	if (api->running)
 		tell_synced(api);
+	if (own->complete && !own->n && !api->options.only_node && !api->watchers[OTHERS].follow.list.complete)
+		(void)api_follow_nodes(&api->source); /* if there are others, this node's name is wrong */
 	return differs;
 }
 
@@ -113,7 +124,7 @@ static void on_calm(uv_timer_t *timer)
 	api->trouble_since = MONO_NEVER;
 	free(TAKE(api->trouble));
 	api->lost = false;
-	for (size_t i = 0; i < api->n_watchers; i++)
+	for (size_t i = 0; i < WATCHERS; i++)
 		api->watchers[i].reported_code = 0;
 }
 
@@ -142,7 +153,7 @@ static void check_troubles(struct kube_api *api)
 	const struct kube_watcher *first = NULL;
 	bool well = true;
 
-	for (size_t i = 0; i < api->n_watchers; i++) {
+	for (size_t i = 0; i < WATCHERS; i++) {
 		struct kube_watcher *w = &api->watchers[i];
 
 		well = well && !w->follow.trouble.tries;
@@ -196,13 +207,12 @@ static void proceed(struct kube_watcher *w)
 	check_troubles(api);
 	if (!api->running)
 		return;
-	if (model_has_news(api->sink.model) || has_new_version(api) || api->sync != SYNC_DONE ||
-	    api->others_listed.ms != api->watchers[OTHERS].follow.listed.ms)
+	if (model_has_news(api->sink.model) || has_new_version(api) || api->sync != SYNC_DONE || has_listed_others(api))
 		burst_add(&api->burst, api->sync != SYNC_NONE);
 	watcher_schedule(w);
 }
 
-static void on_node(void *ctx, struct change *change)
+void api_take_node(void *ctx, struct change *change)
 {
 	struct kube_watcher *others = &((struct kube_api *)ctx)->watchers[OTHERS];
 
@@ -227,7 +237,7 @@ static void on_event(void *ctx, struct kube_event *event)
 
 	if (kind == KUBE_UNKNOWN)
 		report(w->api, LOG_DEBUG, xfmt("the API server's watch of %s sent an event of unknown type", w->follow.kind->plural));
-	told = kube_follow_event(&w->follow, event, mono_now());
+	told = kube_follow_event(&w->follow, event);
 	if (told != TOLD_KNOWN && error && *error->reason)
 		report_object(w, kind, error, told == TOLD_KEPT);
 }
@@ -337,13 +347,13 @@ static void on_due(uv_timer_t *timer)
 
 	kube_call_cancel(w->call);
 	drop_stream(w);
-	kube_follow_ask(&w->follow, mono_now(), &ask);
+	kube_follow_ask(&w->follow, mono_now(), kube_http_multiplexes(w->api->http), &ask);
 	w->watch = ask.watch;
 	w->status = 0;
 	w->call = kube_http_send(w->api->http, &(struct kube_request){
 		.target = ask.target,
 		.accept = json ? "application/json" : "application/vnd.kubernetes.protobuf,application/json",
-		.gzip = !ask.watch, .silence_ms = ask.silence_ms,
+		.gzip = !ask.watch, .silence_ms = ask.silence_ms, .lasts_ms = ask.lasts_ms,
 		.ctx = w, .begun = on_begun, .body = on_body, .ended = on_ended,
 	}, &stale);
 	free(ask.target);
@@ -351,18 +361,26 @@ static void on_due(uv_timer_t *timer)
 	proceed(w);
 }
 
-static void start_watcher(struct kube_api *api, struct kube_watcher *w, const struct kube_kind *kind)
+static void start_watcher(struct kube_api *api, size_t i, uint64_t seed)
 {
-	struct kube_follow_options options = { api->options.stream_lists, api->options.silence_ms, kind->relist_ms ? 0 : api->options.brake_ms, 0 };
+	const struct kube_follow_options options = {
+		.silence_ms = api->options.silence_ms,
+		.brake_ms = i == OTHERS ? 0 : api->options.brake_ms,
+		.phase_s = (unsigned)((seed % 60 + i * 60 / SOURCE_KINDS) % 60),
+		.seed = seed + 2 * i,
+	};
+	struct kube_watcher *w = &api->watchers[i];
 
-	if (getrandom(&options.seed, sizeof(options.seed), GRND_NONBLOCK) < 0)
-		options.seed = (uint64_t)mono_cost_us();
 	w->api = api;
 	w->heard = MONO_NEVER;
-	kube_follow_init(&w->follow, api->sink.model, kind, &options);
+	kube_follow_init(&w->follow, api->sink.model, &api->kinds[i], &options);
+	if (i == OTHERS) /* if a server ignores the selectors, two lists have this Node: "followed" comes first */
+		w->follow.list.name = "listed";
+	if (i == OTHERS || (api->options.only_node && i != NODES))
+		kube_follow_pause(&w->follow);
 	(void)uv_timer_init(api->loop, &w->due);
 	w->due.data = w;
-	timer_once(&w->due, on_due, 0);
+	watcher_schedule(w);
 }
 
 static void api_report(void *ctx, enum log_level level, const char *line)
@@ -376,12 +394,13 @@ static int api_start(struct source *source, struct uv_loop_s *loop, const struct
 {
 	struct kube_api *api = (struct kube_api *)source;
 	struct kube_access access;
+	uint64_t seed;
 	int r = kube_access_find(api->kubeconfig, api->master, &access, err);
 
 	if (r < 0)
 		return r;
 	access.direct = api->options.direct;
-	r = kube_server_locate(&access, &api->server, err);
+	r = api->options.only_node ? 0 : kube_server_locate(&access, &api->server, err);
 	if (r < 0) {
 		kube_access_fini(&access);
 		return r;
@@ -397,14 +416,17 @@ static int api_start(struct source *source, struct uv_loop_s *loop, const struct
 	api->burst = (struct burst){ .model = sink->model, .pass_on = pass_on, .ctx = api };
 	burst_start(&api->burst, loop);
 	(void)uv_timer_init(loop, &api->calm);
-	api->calm.data = api;
+	(void)uv_timer_init(loop, &api->others_unused);
+	api->calm.data = api->others_unused.data = api;
 	api->events = event_queue_new(loop, api->http, api_report, api);
-	api->nodes = kube_lookups_new(loop, api->http, &kinds[NODES], on_node, api);
+	api->nodes = kube_lookups_new(loop, api->http, &kinds[NODES], api_take_node, api);
 	api->slices = kube_lookups_new(loop, api->http, &kinds[SLICES], NULL, NULL);
 	api->running = true;
 	api->started = mono_now();
-	for (size_t i = 0; i < api->n_watchers; i++)
-		start_watcher(api, &api->watchers[i], &api->kinds[i]);
+	if (getrandom(&seed, sizeof(seed), GRND_NONBLOCK) < 0)
+		seed = (uint64_t)mono_cost_us();
+	for (size_t i = 0; i < WATCHERS; i++)
+		start_watcher(api, i, seed);
 	return 0;
 }
 
@@ -412,8 +434,9 @@ static void api_rescan(struct source *source)
 {
 	struct kube_api *api = (struct kube_api *)source;
 
-	for (size_t i = 0; api->running && i < api->n_watchers; i++) {
-		kube_follow_relist(&api->watchers[i].follow, mono_now());
+	for (size_t i = 0; api->running && i < WATCHERS; i++) {
+		if (mono_set(api->watchers[i].follow.next))
+			kube_follow_relist(&api->watchers[i].follow, mono_now());
 		watcher_schedule(&api->watchers[i]);
 	}
 }
@@ -431,7 +454,8 @@ static void api_stop(struct source *source)
 	kube_http_stop(api->http);
 	burst_stop(&api->burst);
 	uv_close((uv_handle_t *)&api->calm, NULL);
-	for (size_t i = 0; i < api->n_watchers; i++)
+	uv_close((uv_handle_t *)&api->others_unused, NULL);
+	for (size_t i = 0; i < WATCHERS; i++)
 		uv_close((uv_handle_t *)&api->watchers[i].due, NULL);
 }
 
@@ -444,8 +468,9 @@ static void api_free(struct source *source)
 	event_queue_free(api->events);
 	kube_lookups_free(api->nodes);
 	kube_lookups_free(api->slices);
+	claims_query_free(api->claims);
 	kube_http_free(api->http);
-	for (size_t i = 0; i < api->n_watchers; i++) {
+	for (size_t i = 0; i < WATCHERS; i++) {
 		kube_stream_free(api->watchers[i].stream);
 		kube_follow_fini(&api->watchers[i].follow);
 	}
@@ -489,13 +514,12 @@ static void api_note(struct source *source, const struct source_note *note)
 
 static const struct source_vtbl kube_api_vtbl = {
 	.start = api_start, .rescan = api_rescan, .state = api_state, .note = api_note, .find_node = api_find_node,
-	.is_current = api_is_current, .has_nodes = api_has_nodes, .list_nodes = api_list_nodes, .stop = api_stop, .free = api_free,
+	.is_current = api_is_current, .follow_nodes = api_follow_nodes, .stop = api_stop, .free = api_free,
 };
 
 static void choose_kinds(struct kube_api *api, const char *node)
 {
 	memcpy(api->kinds, kinds, sizeof(kinds));
-	api->n_watchers = SOURCE_KINDS;
 	if (!node)
 		return;
 	api->own = xfmt("metadata.name=%s", node);
@@ -503,8 +527,6 @@ static void choose_kinds(struct kube_api *api, const char *node)
 	api->kinds[OTHERS] = api->kinds[NODES];
 	api->kinds[NODES].fields = api->own;
 	api->kinds[OTHERS].fields = api->others;
-	api->kinds[OTHERS].relist_ms = api->options.others_ms;
-	api->n_watchers++;
 }
 
 struct source *kube_api_new(const struct kube_api_options *options)
@@ -516,7 +538,7 @@ struct source *kube_api_new(const struct kube_api_options *options)
 	api->name = xstrdup("API server");
 	api->kubeconfig = xstrdup(options->kubeconfig);
 	api->master = xstrdup(options->master);
-	api->trouble_since = api->others_listed = MONO_NEVER;
+	api->trouble_since = api->others_since = MONO_NEVER;
 	choose_kinds(api, options->node);
 	return &api->source;
 }

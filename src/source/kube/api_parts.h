@@ -1,4 +1,4 @@
-/* The state of the API server as a source. Only for api.c and api_refresh.c. */
+/* The state of the API server as a source. Only for api.c and api_queries.c. */
 #pragma once
 #include "source/kube/api.h"
 #include "source/kube/burst.h"
@@ -10,6 +10,7 @@
 #define SLICES 1
 #define NODES 2             /* this Node, or all */
 #define OTHERS SOURCE_KINDS /* the other Nodes */
+#define WATCHERS (SOURCE_KINDS + 1)
 
 enum sync_state { SYNC_NONE, SYNC_PARTIAL, SYNC_DONE };
 
@@ -39,18 +40,20 @@ struct kube_api {
 	struct kube_http *http;
 	struct event_queue *events;
 	struct kube_lookups *nodes, *slices;
-	/* A copy of kinds, with the other Nodes at the end. They are not watched, because n nodes
-	 * that watch n Nodes cost the server n². */
-	struct kube_kind kinds[SOURCE_KINDS + 1];
-	struct kube_watcher watchers[SOURCE_KINDS + 1];
-	size_t n_watchers;
+	struct claims_query *claims; /* NULL: never needed */
+	/* A copy of kinds, with the other Nodes at the end. They are watched only on request, because n nodes that watch n Nodes
+	 * cost the server n². */
+	struct kube_kind kinds[WATCHERS];
+	struct kube_watcher watchers[WATCHERS];
+	struct mono others_since; /* MONO_NEVER: they are not followed */
+	bool has_others;          /* the model has got them since then */
+	uv_timer_t others_unused;
 	struct burst burst;
 	uv_timer_t calm;
 	bool running;
 	enum sync_state sync;
 	struct mono started, trouble_since;
-	struct mono others_listed; /* when the list of other Nodes began that the model has */
-	char *trouble;             /* the present one; NULL: none */
+	char *trouble; /* the present one; NULL: none */
 	int trouble_code;
 	char *silence;            /* the sentence for a server that has sent nothing since the start */
 	bool answered;            /* it has, if only with an error */
@@ -58,10 +61,10 @@ struct kube_api {
 	char stale[ERR_TEXT_MAX]; /* the reported error of the credentials' files */
 };
 
-void watcher_schedule(struct kube_watcher *w); /* sets its timer for the next request */
+void watcher_schedule(struct kube_watcher *w);        /* sets its timer for the next request */
+void api_take_node(void *ctx, struct change *change); /* another one, which was read by name or is not needed any more */
 
-/* api_refresh.c: as in struct source_vtbl. */
-void api_find_node(struct source *source, const char *name);
+/* api_queries.c: as in struct source_vtbl. */
+bool api_find_node(struct source *source, const char *name, struct mono since);
 bool api_is_current(struct source *source, const struct slice *slice, struct mono since);
-bool api_has_nodes(struct source *source, struct mono since);
-enum nodes_known api_list_nodes(struct source *source, struct mono since);
+enum nodes_known api_follow_nodes(struct source *source);

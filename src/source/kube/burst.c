@@ -42,6 +42,11 @@ void burst_add(struct burst *burst, bool hurry)
 		(void)uv_idle_start(&burst->lone, on_lone);
 }
 
+bool burst_is_pending(const struct burst *burst)
+{
+	return uv_is_active((const uv_handle_t *)&burst->over) || uv_is_active((const uv_handle_t *)&burst->lone);
+}
+
 void burst_stop(struct burst *burst)
 {
 	uv_close((uv_handle_t *)&burst->over, NULL);

@@ -17,4 +17,5 @@ struct burst {
 void burst_start(struct burst *burst, uv_loop_t *loop); /* after the first members were set */
 /* There is something to pass on. Never calls back before it returns. hurry false: not even a lone change is urgent. */
 void burst_add(struct burst *burst, bool hurry);
+bool burst_is_pending(const struct burst *burst);
 void burst_stop(struct burst *burst); /* closes its handles */

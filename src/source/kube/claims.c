@@ -1,153 +1,117 @@
-/* The requests behind claims.h, on a loop of their own. */
+/* The requests behind claims.h. With resourceVersion=0, the server answers from its cache. */
 #include "source/kube/claims.h"
 
+#include "base/file.h"
 #include "base/text.h"
-#include "base/timer.h"
-#include "decode/object/dns_name.h"
 #include "source/kube/discover.h"
-#include "source/kube/events.h"
 #include "source/kube/http.h"
 
 #include <errno.h>
 #include <jansson.h>
-#include <uv.h>
+#include <string.h>
 
-#define SILENCE_MS 5000
-#define WARN_MS 3000
-#define ANSWER_BYTES_MAX (32u << 20)
-/* resourceVersion=0: the server answers from its cache. The Node is read afresh, because its labels have just changed. */
-#define NODE "/api/v1/nodes?fieldSelector=metadata.name%%3D%s"
+#define SILENCE_MS 30000 /* as for a list */
+#define BODY_BYTES_MAX (32u << 20)
 #define DAEMONSETS "/apis/apps/v1/namespaces/kube-system/daemonsets?resourceVersion=0"
 #define STATIC_POD "/api/v1/namespaces/kube-system/pods/kube-proxy-%s?resourceVersion=0"
+#define REVISIONS "/apis/apps/v1/namespaces/%s/controllerrevisions?resourceVersion=0&labelSelector=app.kubernetes.io/name%%3Dsluice"
 
-struct session {
-	uv_loop_t loop;
-	struct kube_http *http;
+struct fetch {
+	struct claims_query *query;
+	char *target;
 	struct text body;
-	int status;
-	struct err error;
+	struct mono began;
+	bool running;
+	struct err error; /* "": none */
 };
 
-static int session_open(struct session *s, const struct kube_asker *asker, struct err *err)
-{
-	struct kube_access access;
-	int r = uv_loop_init(&s->loop);
-
-	if (r < 0)
-		return err_set(err, r, "event loop: %s", uv_strerror(r));
-	r = kube_access_find(asker->kubeconfig, asker->master, &access, err);
-	access.direct = asker->direct;
-	if (r == 0)
-		r = kube_http_new(&s->loop, &access, &s->http, err);
-	if (r < 0)
-		(void)uv_loop_close(&s->loop);
-	return r;
-}
-
-static void session_close(struct session *s)
-{
-	kube_http_stop(s->http);
-	(void)uv_run(&s->loop, UV_RUN_DEFAULT);
-	(void)uv_loop_close(&s->loop);
-	kube_http_free(s->http);
-}
-
-static void on_begun(void *ctx, int status, const char *type, const char *peer)
-{
-}
+struct claims_query {
+	struct kube_http *http;
+	struct fetch fetches[CLAIM_KINDS];
+	json_t *objects[CLAIM_KINDS]; /* NULL: forbidden, missing, or not read yet */
+};
 
 static int on_body(void *ctx, const void *bytes, size_t n, struct err *err)
 {
-	struct session *s = ctx;
+	struct fetch *fetch = ctx;
 
-	if (s->body.n + n > ANSWER_BYTES_MAX)
-		return err_set(err, -E2BIG, "its answer has more than %u MiB", ANSWER_BYTES_MAX >> 20);
-	text_add_bytes(&s->body, bytes, n);
+	if (fetch->body.n + n > BODY_BYTES_MAX)
+		return err_set(err, -E2BIG, "its answer has more than %u MiB", BODY_BYTES_MAX >> 20);
+	text_add_bytes(&fetch->body, bytes, n);
 	return 0;
 }
 
 static void on_ended(void *ctx, const struct kube_answer *answer)
 {
-	struct session *s = ctx;
+	struct fetch *fetch = ctx;
+	const char *server = kube_http_server(fetch->query->http);
+	json_t **object = &fetch->query->objects[fetch - fetch->query->fetches];
 
-	s->status = answer->status;
-	(void)err_set(&s->error, -EAGAIN, "%s", answer->error ? answer->error : "");
-	uv_stop(&s->loop);
+	json_decref(*object);
+	*object = answer->status == 200 ? json_loadb(text_str(&fetch->body), fetch->body.n, 0, NULL) : NULL;
+	text_fini(&fetch->body);
+	fetch->running = false;
+	if (*object || answer->status == 403 || answer->status == 404)
+		fetch->error.text[0] = 0;
+	else if (answer->error)
+		(void)err_set(&fetch->error, -EAGAIN, "API server %s: %s", server, answer->error);
+	else
+		(void)err_set(&fetch->error, -EAGAIN, "API server %s: no object in its answer, with HTTP status %d", server,
+			      answer->status);
 }
 
-/* ret: NULL if that is forbidden or missing. owned: json_decref() */
-static int fetch(struct session *s, const char *target, json_t **ret, struct err *err)
+static int fetch_since(struct fetch *fetch, struct mono since, struct err *err)
 {
-	const struct kube_request request = { .target = target, .accept = "application/json", .gzip = true,
-					      .silence_ms = SILENCE_MS, .ctx = s, .begun = on_begun, .body = on_body,
-					      .ended = on_ended };
-	const char *server = kube_http_server(s->http);
-	struct err stale;
+	const struct kube_request request = { .target = fetch->target, .accept = "application/json", .gzip = true,
+					      .silence_ms = SILENCE_MS, .ctx = fetch, .body = on_body, .ended = on_ended };
 
-	(void)kube_http_send(s->http, &request, &stale);
-	(void)uv_run(&s->loop, UV_RUN_DEFAULT);
-	*ret = s->status == 200 && !*s->error.text ? json_loadb(text_str(&s->body), s->body.n, 0, NULL) : NULL;
-	text_fini(&s->body);
-	if (*ret || s->status == 403 || s->status == 404)
-		return 0;
-	if (*s->error.text)
-		return err_set(err, -EAGAIN, "API server %s: %s", server, s->error.text);
-	return err_set(err, -EAGAIN, "API server %s: no object in its answer, with HTTP status %d", server, s->status);
+	if (!fetch->running && fetch->began.ms < since.ms) {
+		fetch->began = mono_now();
+		fetch->running = true;
+		(void)kube_http_send(fetch->query->http, &request, NULL);
+	}
+	if (fetch->running)
+		return -EINPROGRESS;
+	return *fetch->error.text ? err_set(err, -EAGAIN, "%s", fetch->error.text) : 0;
 }
 
-int kube_claims_ask(const struct kube_asker *asker, bool labels_only, struct kube_claims *ret, struct err *err)
+int claims_query_get(struct claims_query *query, const struct node *self, struct mono since, struct kube_claims *ret,
+		     struct err *err)
 {
-	CLEANUP(free_p) char *of_node = xfmt(NODE, asker->node), *of_pod = xfmt(STATIC_POD, asker->node);
-	json_t *nodes = NULL, *daemonsets = NULL, *pod = NULL;
-	struct session s = { .http = NULL };
-	int r;
+	const int pod = fetch_since(&query->fetches[CLAIM_POD], since, err);
+	int r = fetch_since(&query->fetches[CLAIM_DAEMONSETS], since, err);
+	struct kube_claims claims;
 
-	if (!dns_subdomain(asker->node))
-		return err_set(err, -EINVAL, "\"%s\" cannot be the name of a Node: set --hostname-override", asker->node);
-	r = session_open(&s, asker, err);
-	if (r < 0)
-		return r;
-	r = fetch(&s, of_node, &nodes, err);
-	if (r == 0 && !labels_only)
-		r = fetch(&s, DAEMONSETS, &daemonsets, err);
-	if (r == 0 && !labels_only)
-		r = fetch(&s, of_pod, &pod, err);
+	if (r < 0 || pod < 0)
+		return r < 0 ? r : pod;
+	kube_claims_read(self, query->objects, &claims);
+	if (claims.avoided && !query->objects[CLAIM_REVISIONS]) /* the past does not change */
+		r = fetch_since(&query->fetches[CLAIM_REVISIONS], since, err);
 	if (r == 0)
-		kube_claims_read(nodes, daemonsets, pod, ret);
-	json_decref(nodes);
-	json_decref(daemonsets);
-	json_decref(pod);
-	session_close(&s);
+		*ret = claims;
 	return r;
 }
 
-static void on_report(void *ctx, enum log_level level, const char *line)
+struct claims_query *claims_query_new(struct kube_http *http, const char *node)
 {
-	log_line(level, "%s", line);
+	struct claims_query *query = xzalloc(sizeof(*query));
+	char ns[64];
+
+	if (file_read(ns, sizeof(ns), KUBE_POD_FOLDER "/namespace") < 0)
+		strcpy(ns, "kube-system");
+	query->http = http;
+	query->fetches[CLAIM_DAEMONSETS] = (struct fetch){ .query = query, .target = xstrdup(DAEMONSETS) };
+	query->fetches[CLAIM_POD] = (struct fetch){ .query = query, .target = xfmt(STATIC_POD, node) };
+	query->fetches[CLAIM_REVISIONS] = (struct fetch){ .query = query, .target = xfmt(REVISIONS, ns) };
+	return query;
 }
 
-static void on_warned(uv_timer_t *timer)
+void claims_query_free(struct claims_query *query)
 {
-	uv_stop(timer->loop);
-}
-
-void kube_claims_warn(const struct kube_asker *asker, const char *reason, const char *text)
-{
-	struct session s = { .http = NULL };
-	struct event_queue *events;
-	struct err ignored;
-	uv_timer_t timer;
-
-	if (session_open(&s, asker, &ignored) < 0)
-		return;
-	events = event_queue_new(&s.loop, s.http, on_report, NULL);
-	event_queue_post(events, &(struct source_note){ .kind = "Node", .name = asker->node, .uid = asker->node,
-							 .node = asker->node, .reason = reason, .text = text, .warning = true });
-	(void)uv_timer_init(&s.loop, &timer);
-	timer_once(&timer, on_warned, WARN_MS);
-	(void)uv_run(&s.loop, UV_RUN_DEFAULT);
-	uv_close((uv_handle_t *)&timer, NULL);
-	event_queue_stop(events);
-	session_close(&s);
-	event_queue_free(events);
+	for (size_t i = 0; query && i < CLAIM_KINDS; i++) {
+		free(query->fetches[i].target);
+		text_fini(&query->fetches[i].body);
+		json_decref(query->objects[i]);
+	}
+	free(query);
 }

@@ -103,17 +103,14 @@ static void claim(const char *kind, const json_t *item, struct kube_claims *ret)
 	(void)snprintf(ret->claimant, sizeof(ret->claimant), "the %s %.253s", kind, text_of(at(item, "metadata.name")));
 }
 
-static bool selects_if_handed_back(const json_t *spec, const json_t *node)
+/* The fields that a DaemonSet can select. owned: json_decref() */
+static json_t *node_json(const struct node *self, bool handed_back)
 {
-	json_t *copy = json_pack("{s:{s:s, s:{}}}", "metadata", "name", text_of(at(node, "metadata.name")), "labels");
-	json_t *labels = json_object_get(at(copy, "metadata"), "labels");
-	bool selected;
+	json_t *labels = *self->labels ? json_loads(self->labels, 0, NULL) : json_object();
 
-	(void)json_object_update(labels, json_object_get(at(node, "metadata"), "labels"));
-	(void)json_object_set_new(labels, NODE_LABEL_BACK, json_string("yes"));
-	selected = selects(spec, copy);
-	json_decref(copy);
-	return selected;
+	if (handed_back)
+		(void)json_object_set_new(labels, NODE_LABEL_BACK, json_string("yes"));
+	return json_pack("{s:{s:s, s:o?}}", "metadata", "name", self->name, "labels", labels);
 }
 
 /* One for Windows says nothing about Linux nodes. Nor does one that an operator has switched off by a selector that no node
@@ -129,29 +126,48 @@ static bool is_in_use(const json_t *daemonset, const json_t *spec)
 	return !has_no_pods || (text && strstr(text, "\"" NODE_LABEL_BACK "\""));
 }
 
-void kube_claims_read(const json_t *nodes, const json_t *daemonsets, const json_t *pod, struct kube_claims *ret)
+/* Before 0.4.0, sluice served nodes that kube-proxy avoids, and an install of that time goes on doing so. Only the history of its
+ * DaemonSet tells, whatever tool has upgraded it: the pods of all later charts have this variable. */
+static bool began_before_0_4(const json_t *revisions)
 {
-	const json_t *node = json_array_get(at(nodes, "items"), 0), *labels = at(node, "metadata.labels"), *item;
+	const json_t *item;
+	size_t i;
+
+	json_array_foreach(at(revisions, "items"), i, item) {
+		CLEANUP(free_p) char *text = json_dumps(at(item, "data.spec.template.spec"), JSON_COMPACT);
+
+		if (text && !strstr(text, "\"SLUICE_SYSCTL_ROOT\""))
+			return true;
+	}
+	return false;
+}
+
+void kube_claims_read(const struct node *self, json_t *const objects[CLAIM_KINDS], struct kube_claims *ret)
+{
+	json_t *node = self ? node_json(self, false) : NULL, *handed_back = self ? node_json(self, true) : NULL;
+	const json_t *daemonsets = at(objects[CLAIM_DAEMONSETS], "items"), *pod = objects[CLAIM_POD], *item;
 	size_t i;
 
 	*ret = (struct kube_claims){
-		.given = strcmp(text_of(json_object_get(labels, NODE_LABEL_SERVE)), "yes") == 0,
-		.back = json_object_get(labels, NODE_LABEL_BACK) != NULL,
-		.unsure = !node || !json_is_array(at(daemonsets, "items")),
+		.given = strcmp(text_of(json_object_get(at(node, "metadata.labels"), NODE_LABEL_SERVE)), "yes") == 0,
+		.back = self && self->back,
+		.unsure = !self || !json_is_array(daemonsets),
 	};
-	json_array_foreach(at(daemonsets, "items"), i, item) {
+	json_array_foreach(daemonsets, i, item) {
 		const json_t *spec = at(item, "spec.template.spec");
 
-		if (!node || !runs_proxy(spec))
+		if (!self || !runs_proxy(spec))
 			continue;
 		if (selects(spec, node))
 			claim("DaemonSet", item, ret);
-		else if (selects_if_handed_back(spec, node))
+		else if (selects(spec, handed_back))
 			ret->left_out = true;
 		else if (is_in_use(item, spec))
-			ret->avoided = true;
+			ret->avoided = !began_before_0_4(objects[CLAIM_REVISIONS]);
 	}
 	if (json_object_get(at(pod, "metadata.annotations"), "kubernetes.io/config.mirror") && runs_proxy(at(pod, "spec")))
 		claim("static pod", pod, ret);
 	ret->left_out = ret->left_out && !*ret->claimant;
+	json_decref(node);
+	json_decref(handed_back);
 }

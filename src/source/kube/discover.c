@@ -8,8 +8,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#define POD_FOLDER "/var/run/secrets/kubernetes.io/serviceaccount"
-
 /* The kubelet sets both variables to the cluster IP. If the pod sets KUBERNETES_SERVICE_HOST to
  * another address, they differ. */
 const char *kube_access_pod_service(void)
@@ -51,7 +49,7 @@ int kube_access_in_cluster(const char *folder, const char *master, struct kube_a
 
 int kube_access_find(const char *kubeconfig, const char *master, struct kube_access *ret_access, struct err *err)
 {
-	const bool has_account = access(POD_FOLDER "/token", R_OK) == 0;
+	const bool has_account = access(KUBE_POD_FOLDER "/token", R_OK) == 0;
 	struct kube_access found = { 0 };
 	int r = 0;
 
@@ -60,7 +58,7 @@ int kube_access_find(const char *kubeconfig, const char *master, struct kube_acc
 	if (kubeconfig && *kubeconfig)
 		r = kubeconfig_read(kubeconfig, master, &found, err);
 	else if (!master || (has_account && strncmp(master, "http://", 7) != 0)) /* http would show the token to the network */
-		return kube_access_in_cluster(POD_FOLDER, master, ret_access, err);
+		return kube_access_in_cluster(KUBE_POD_FOLDER, master, ret_access, err);
 	else
 		r = kube_server_parse(master, &found.server, err);
 	return finish(r, &found, ret_access, err);

@@ -2,6 +2,8 @@
 #pragma once
 #include "source/kube/access.h"
 
+#define KUBE_POD_FOLDER "/var/run/secrets/kubernetes.io/serviceaccount"
+
 /* kubeconfig: a file; master: the URL of a server, which overrides the one in the file. Both may be
  * NULL or "". Without a kubeconfig it uses the pod's ServiceAccount, and without master also the
  * API server that the pod is given. */

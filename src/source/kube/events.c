@@ -62,15 +62,6 @@ static void set_namespace(struct event *event, const char *ns)
 
 static void on_retry(uv_timer_t *timer);
 
-static void on_begun(void *ctx, int status, const char *type, const char *peer)
-{
-}
-
-static int on_body(void *ctx, const void *bytes, size_t n, struct err *err)
-{
-	return 0;
-}
-
 static bool is_temporary(int status)
 {
 	return !status || status == 429 || status >= 500;
@@ -114,14 +105,12 @@ static void on_ended(void *ctx, const struct kube_answer *answer)
 
 static void post_first(struct event_queue *e)
 {
-	struct err stale = { "" }; /* kube_api reports it */
-
 	if (e->call || e->stopped || !e->waiting)
 		return;
 	e->call = kube_http_send(e->http, &(struct kube_request){
 		.target = e->waiting->target, .accept = "application/json", .post = e->waiting->body, .silence_ms = SILENCE_MS,
-		.ctx = e, .begun = on_begun, .body = on_body, .ended = on_ended,
-	}, &stale);
+		.ctx = e, .ended = on_ended,
+	}, NULL);
 }
 
 static void on_retry(uv_timer_t *timer)

@@ -1,4 +1,7 @@
-/* Sets up requests to the API server: TLS, credentials, proxy, timeouts. */
+/* Sets up requests to the API server: TLS, credentials, proxy, timeouts.
+ *
+ * libcurl resolves a name in a thread, and waits for that thread when the request is removed or times out (Curl_resolver_kill()).
+ * So libcurl gets no time limit, and a request that is given up meanwhile stays until the resolver has returned. */
 #include "source/kube/http.h"
 
 #include "http/curl_loop.h"
@@ -14,7 +17,9 @@
 #include <utlist.h>
 #include <uv.h>
 
-#define CONNECT_S 10
+#define CONNECT_MS 10000
+#define SYN_RETRIES 2 /* 7 s, which leaves time for a name's next address */
+#define PING "/livez?exclude=etcd" /* the server neither queues nor throttles this path. Any answer will do */
 #define IDLE_S 118    /* by default, libcurl reuses no connection that was idle for longer */
 #define DEAD_MS 30000 /* the connection ends if the peer acknowledges nothing for this long */
 
@@ -22,7 +27,8 @@ struct kube_http {
 	uv_loop_t *loop;
 	struct kube_access access;
 	struct curl_loop *curl;
-	struct kube_call *calls;
+	struct kube_call *calls, *ping;
+	bool multiplexes;
 	const char *direct; /* the entry of access.direct for new requests */
 	uint64_t silent_ms; /* when the last request ended in silence, on the loop's clock; 0: none has */
 	struct requests requests;
@@ -36,8 +42,9 @@ struct kube_call {
 	CURL *easy;
 	struct curl_slist *headers, *connect_to;
 	uv_timer_t silence;
-	uint64_t heard_ms;       /* on the loop's clock */
+	uint64_t sent_ms, heard_ms; /* on the loop's clock */
 	bool begun, silent, posts;
+	bool resolves, abandoned;
 	bool excused;            /* sluice stood still when its silence was up, so that counts anew, once */
 	struct err err;          /* of body() */
 	char curl_error[CURL_ERROR_SIZE];
@@ -49,16 +56,23 @@ static void free_call(uv_handle_t *handle)
 	free(handle->data);
 }
 
-/* free_call() frees the memory when the timer is closed. */
-static void close_call(struct kube_call *call)
+static void release_easy(struct kube_call *call)
 {
-	struct kube_http *http = call->http;
-
-	curl_loop_remove(http->curl, call->easy);
+	curl_loop_remove(call->http->curl, call->easy);
 	libcurl.easy_cleanup(call->easy);
 	libcurl.slist_free_all(call->headers);
 	libcurl.slist_free_all(call->connect_to);
-	DL_DELETE(http->calls, call);
+}
+
+/* free_call() frees the memory when the timer is closed. */
+static void close_call(struct kube_call *call)
+{
+	(void)uv_timer_stop(&call->silence);
+	call->abandoned = call->resolves;
+	if (call->abandoned)
+		return;
+	release_easy(call);
+	DL_DELETE(call->http->calls, call);
 	uv_close((uv_handle_t *)&call->silence, free_call);
 }
 
@@ -83,6 +97,16 @@ static void next_direct(struct kube_http *http)
 	http->direct = comma ? comma + 1 : http->access.direct;
 }
 
+static int64_t silence_limit_ms(const struct kube_call *call)
+{
+	double connected_s = 0;
+
+	(void)libcurl.easy_getinfo(call->easy, CURLINFO_PRETRANSFER_TIME, &connected_s);
+	if (call->resolves || call->begun || connected_s > 0 || call->request.silence_ms < CONNECT_MS)
+		return call->request.silence_ms;
+	return CONNECT_MS;
+}
+
 static void end_call(struct kube_call *call, CURLcode code)
 {
 	struct kube_answer answer = { .retry_after_ms = -1, .silent = call->silent };
@@ -98,7 +122,8 @@ static void end_call(struct kube_call *call, CURLcode code)
 	if (wait_s > 0)
 		answer.retry_after_ms = wait_s * 1000;
 	if (call->silent)
-		error = xfmt("nothing received for %s", span_format(request.silence_ms, span));
+		error = xfmt(call->resolves ? "its name is not resolved after %s" : "nothing received for %s",
+			     span_format(silence_limit_ms(call), span));
 	else if (*call->err.text)
 		error = xstrdup(call->err.text);
 	else if (code != CURLE_OK)
@@ -117,7 +142,11 @@ static void on_ended(CURL *easy, CURLcode code)
 	struct kube_call *call;
 
 	(void)libcurl.easy_getinfo(easy, CURLINFO_PRIVATE, &call);
-	end_call(call, code);
+	call->resolves = false;
+	if (call->abandoned)
+		close_call(call);
+	else
+		end_call(call, code);
 }
 
 int kube_http_new(struct uv_loop_s *loop, struct kube_access *access, struct kube_http **ret, struct err *err)
@@ -154,6 +183,11 @@ const struct requests *kube_http_requests(const struct kube_http *http)
 	return &http->requests;
 }
 
+bool kube_http_multiplexes(const struct kube_http *http)
+{
+	return http->multiplexes;
+}
+
 /* May run inside a callback of libcurl, so libcurl's handles stay until kube_http_free(). */
 void kube_http_stop(struct kube_http *http)
 {
@@ -166,22 +200,23 @@ void kube_http_stop(struct kube_http *http)
 		uv_close((uv_handle_t *)&call->silence, NULL);
 }
 
+/* The resolver's thread cannot be ended, so its request and libcurl's state stay for good. */
 void kube_http_free(struct kube_http *http)
 {
 	struct kube_call *call, *next;
+	bool resolves = false;
 
 	if (!http)
 		return;
 	DL_FOREACH_SAFE(http->calls, call, next) {
-		curl_loop_remove(http->curl, call->easy);
-		libcurl.easy_cleanup(call->easy);
-		libcurl.slist_free_all(call->headers);
-		libcurl.slist_free_all(call->connect_to);
+		resolves = resolves || call->resolves;
+		if (!call->resolves)
+			release_easy(call);
 		free(call);
 	}
-	curl_loop_free(http->curl);
-	if (http->ca_file >= 0)
-		(void)close(http->ca_file);
+	if (!resolves)
+		curl_loop_free(http->curl);
+	close_p(&http->ca_file);
 	kube_access_fini(&http->access);
 	free(http);
 }
@@ -192,24 +227,65 @@ static void note_activity(struct kube_call *call)
 	call->excused = false;
 }
 
+static void on_pong(void *ctx, const struct kube_answer *answer)
+{
+	((struct kube_http *)ctx)->ping = NULL;
+}
+
+/* libcurl cannot send HTTP/2's PING on a connection that is in use. */
+static void ping(struct kube_http *http, int64_t silence_ms)
+{
+	const struct kube_request request = { PING, "*/*", .silence_ms = silence_ms, .ctx = http, .ended = on_pong };
+
+	if (http->multiplexes && !http->ping)
+		http->ping = kube_http_send(http, &request, NULL);
+}
+
+/* For how long has the connection received nothing? The limit if there is none. */
+static int64_t connection_silence_ms(int fd)
+{
+	struct tcp_info info;
+
+	return getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){ sizeof(info) }) < 0 ? INT64_MAX : info.tcpi_last_data_recv;
+}
+
 static void on_silence(uv_timer_t *timer)
 {
 	struct kube_call *call = timer->data;
-	uint64_t now = uv_now(call->http->loop), due = call->heard_ms + (uint64_t)call->request.silence_ms;
+	const int fd = curl_loop_socket(call->http->curl, call->easy);
+	const uint64_t now = uv_now(call->http->loop);
+	const int64_t limit_ms = silence_limit_ms(call), shared_ms = connection_silence_ms(fd);
+	const bool watches = call->begun && (int64_t)(now - call->sent_ms) < call->request.lasts_ms;
+	const int64_t ping_ms = watches ? limit_ms * 3 / 4 : limit_ms;
+	int64_t silent_ms = (int64_t)(now - call->heard_ms);
 
-	if (now < due) {
-		timer_once(timer, on_silence, (int64_t)(due - now));
+	if (watches && shared_ms < silent_ms)
+		silent_ms = shared_ms;
+	if (silent_ms < limit_ms) {
+		if (silent_ms >= ping_ms)
+			ping(call->http, limit_ms);
+		timer_once(timer, on_silence, (silent_ms < ping_ms ? ping_ms : limit_ms) - silent_ms);
 		return;
 	}
-	if (now > due + AWAKE_SLACK_MS && !call->excused) {
+	if (silent_ms > limit_ms + AWAKE_SLACK_MS && !call->excused) {
 		call->heard_ms = now;
 		call->excused = true;
-		timer_once(timer, on_silence, call->request.silence_ms);
+		timer_once(timer, on_silence, ping_ms);
 		return;
 	}
+	if (call->http->multiplexes && fd >= 0 && shared_ms >= limit_ms - AWAKE_SLACK_MS)
+		(void)shutdown(fd, SHUT_RDWR); /* or libcurl would send the next request there */
 	call->silent = true;
 	call->http->silent_ms = now;
 	end_call(call, CURLE_OPERATION_TIMEDOUT);
+}
+
+static int on_resolving(void *resolver, void *reserved, void *ctx)
+{
+	struct kube_call *call = ctx;
+
+	call->resolves = true;
+	return 0;
 }
 
 /* The answer begins at the empty line after the headers, except after those of a 100 Continue. */
@@ -217,8 +293,9 @@ static size_t on_header(char *line, size_t size, size_t n, void *ctx)
 {
 	struct kube_call *call = ctx;
 	const char *type = NULL, *peer = NULL;
-	long status = 0;
+	long status = 0, version = 0;
 
+	call->resolves = false;
 	note_activity(call);
 	(void)libcurl.easy_getinfo(call->easy, CURLINFO_RESPONSE_CODE, &status);
 	if (curl_loop_stopped(call->http->curl) || call->begun || status < 200 || (*line != '\r' && *line != '\n'))
@@ -227,7 +304,10 @@ static size_t on_header(char *line, size_t size, size_t n, void *ctx)
 	call->begun = true;
 	count(call, (int)status);
 	(void)libcurl.easy_getinfo(call->easy, CURLINFO_PRIMARY_IP, &peer);
-	call->request.begun(call->request.ctx, (int)status, type ? type : "", peer ? peer : "");
+	(void)libcurl.easy_getinfo(call->easy, CURLINFO_HTTP_VERSION, &version);
+	call->http->multiplexes = version == CURL_HTTP_VERSION_2_0;
+	if (call->request.begun)
+		call->request.begun(call->request.ctx, (int)status, type ? type : "", peer ? peer : "");
 	return size * n;
 }
 
@@ -236,7 +316,8 @@ static size_t on_body(char *bytes, size_t size, size_t n, void *ctx)
 	struct kube_call *call = ctx;
 
 	note_activity(call);
-	if (curl_loop_stopped(call->http->curl) || call->request.body(call->request.ctx, bytes, size * n, &call->err) == 0)
+	if (curl_loop_stopped(call->http->curl) || !call->request.body ||
+	    call->request.body(call->request.ctx, bytes, size * n, &call->err) == 0)
 		return size * n;
 	if (!*call->err.text)
 		(void)err_set(&call->err, -1, "the answer is invalid");
@@ -246,9 +327,14 @@ static size_t on_body(char *bytes, size_t size, size_t n, void *ctx)
 /* Lets the kernel detect a peer that disappeared without closing the connection. */
 static int on_connecting(void *ctx, curl_socket_t fd, curlsocktype purpose)
 {
-	unsigned dead_ms = DEAD_MS;
+	struct kube_call *call = ctx;
 
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &dead_ms, sizeof(dead_ms));
+	call->resolves = false;
+	if (call->abandoned)
+		return CURL_SOCKOPT_ERROR;
+	note_activity(call);
+	(void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &(unsigned){ DEAD_MS }, sizeof(unsigned));
+	(void)setsockopt(fd, IPPROTO_TCP, TCP_SYNCNT, &(int){ SYN_RETRIES }, sizeof(int));
 	return CURL_SOCKOPT_OK;
 }
 
@@ -348,6 +434,9 @@ static void set_callbacks(struct kube_call *call)
 	(void)libcurl.easy_setopt(call->easy, CURLOPT_WRITEFUNCTION, on_body);
 	(void)libcurl.easy_setopt(call->easy, CURLOPT_WRITEDATA, call);
 	(void)libcurl.easy_setopt(call->easy, CURLOPT_SOCKOPTFUNCTION, on_connecting);
+	(void)libcurl.easy_setopt(call->easy, CURLOPT_SOCKOPTDATA, call);
+	(void)libcurl.easy_setopt(call->easy, CURLOPT_RESOLVER_START_FUNCTION, on_resolving);
+	(void)libcurl.easy_setopt(call->easy, CURLOPT_RESOLVER_START_DATA, call);
 }
 
 /* Idle connections from before a silence may lead to the same dead server, and each would cost another timeout. */
@@ -364,9 +453,10 @@ static void set_options(struct kube_call *call, const struct kube_access *access
 {
 	CURL *easy = call->easy;
 
-	(void)libcurl.easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
+	(void)libcurl.easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_2TLS);
+	(void)libcurl.easy_setopt(easy, CURLOPT_PIPEWAIT, (long)(strncmp(access->server, "https:", 6) == 0));
 	(void)libcurl.easy_setopt(easy, CURLOPT_NOSIGNAL, 1L); /* the daemon ignores SIGPIPE itself */
-	(void)libcurl.easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, (long)CONNECT_S);
+	(void)libcurl.easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, 86400L); /* 0 would mean five minutes */
 	(void)libcurl.easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
 	(void)libcurl.easy_setopt(easy, CURLOPT_TCP_KEEPIDLE, 15L);
 	(void)libcurl.easy_setopt(easy, CURLOPT_TCP_KEEPINTVL, 5L);
@@ -389,7 +479,7 @@ struct kube_call *kube_http_send(struct kube_http *http, const struct kube_reque
 {
 	struct kube_call *call = xzalloc(sizeof(*call));
 
-	if (kube_access_refresh(&http->access, ret_stale) == 0)
+	if (kube_access_refresh(&http->access, ret_stale) == 0 && ret_stale)
 		ret_stale->text[0] = 0;
 	call->http = http;
 	call->direct = http->direct;
@@ -407,7 +497,8 @@ struct kube_call *kube_http_send(struct kube_http *http, const struct kube_reque
 	(void)uv_timer_init(http->loop, &call->silence);
 	call->silence.data = call;
 	note_activity(call);
-	timer_once(&call->silence, on_silence, request->silence_ms);
+	call->sent_ms = call->heard_ms;
+	timer_once(&call->silence, on_silence, silence_limit_ms(call) * 3 / 4);
 	curl_loop_add(http->curl, call->easy);
 	return call;
 }

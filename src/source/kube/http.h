@@ -14,8 +14,9 @@ struct kube_request {
 	const char *post;    /* JSON to post; NULL: a GET */
 	bool gzip;           /* allow compression; not for a watch, because a proxy may then delay its events */
 	int64_t silence_ms;  /* give up if nothing is received for this long */
+	int64_t lasts_ms;    /* of a watch: until then, anything that its connection receives counts */
 	void *ctx;
-	/* Only ended may begin or cancel requests. */
+	/* Only ended may begin or cancel requests. The other two may be NULL. */
 	void (*begun)(void *ctx, int status, const char *type, const char *peer); /* before the body: status, media type and address of the server */
 	int (*body)(void *ctx, const void *bytes, size_t n, struct err *err); /* a piece of the body; an error ends the request */
 	void (*ended)(void *ctx, const struct kube_answer *answer);           /* once, unless cancelled; the call is no longer valid */
@@ -29,9 +30,10 @@ void kube_http_free(struct kube_http *http); /* after stop and after the loop ha
 
 const char *kube_http_server(const struct kube_http *http);
 const struct requests *kube_http_requests(const struct kube_http *http); /* since the start */
+bool kube_http_multiplexes(const struct kube_http *http);               /* the last answer came by HTTP/2 */
 
 /* First reads the files with the credentials again. If that fails, ret_stale has the error, and the
- * old ones are used; otherwise it is "". The strings of request are borrowed for the call. ended()
+ * old ones are used; otherwise it is "". It may be NULL. The strings of request are borrowed for the call. ended()
  * is called later, from the loop. */
 struct kube_call *kube_http_send(struct kube_http *http, const struct kube_request *request, struct err *ret_stale);
 void kube_call_cancel(struct kube_call *call); /* NULL is fine */

@@ -15,17 +15,12 @@
 #define RETRY_AFTER_MAX_MS 60000
 #define LIST_SILENCE_MS 30000
 #define SILENCE_MAX_MS 300000
-/* A TCP proxy acknowledges keepalives for a server that has died, and bookmarks come only once a minute. So the server is asked to
- * end each watch sooner, as a sign of life. The next one uses the same connection. */
-#define WATCH_S 30
+#define WATCH_S 30           /* see watch_timeout_s() */
 #define WATCH_JITTER_S 6
-#define STREAM_S 600          /* a watch that begins with the whole list */
+#define LONG_WATCH_MINUTES 5 /* to twice that, as in Kubernetes' own clients */
+#define LATE_MS 10000        /* for the end of a watch to arrive */
 #define CHECK_EVERY 15        /* watches that end on time: behind an HTTP proxy, the next one may reach another server */
 #define WATCH_FAILS 5         /* then list again, because this version may be the reason */
-#define STREAM_FAILS 3
-#define RELIST_MIN_MS 60000
-#define REFRESH_MIN_MS 1000
-#define RENEW_MAX 50          /* objects; all nodes list at once, so the server sends their square */
 
 void kube_follow_init(struct kube_follow *f, struct model *model, const struct kube_kind *kind, const struct kube_follow_options *options)
 {
@@ -33,11 +28,9 @@ void kube_follow_init(struct kube_follow *f, struct model *model, const struct k
 		.kind = kind,
 		.model = model,
 		.options = *options,
-		/* If a server ignores the selectors, two lists have all Nodes. The watched one comes first then. */
-		.list = { .name = kind->relist_ms ? "listed" : "followed", .brake_ms = options->brake_ms, .never_empty = kind->never_empty, .brake_until = MONO_NEVER },
+		.list = { .name = "followed", .brake_ms = options->brake_ms, .never_empty = kind->never_empty,
+			  .brake_until = MONO_NEVER },
 		.relist = true,
-		.listed = MONO_NEVER,
-		.no_stream = !options->stream || kind->relist_ms,
 		.random = options->seed | 1,
 	};
 }
@@ -76,10 +69,9 @@ static void set_text(char **text, const char *value)
 	*text = copy;
 }
 
-static void begin_list(struct kube_follow *f, struct mono now)
+static void begin_list(struct kube_follow *f)
 {
-	f->list_began = now;
-	f->stage = f->no_stream ? KUBE_LISTS : KUBE_STREAMS;
+	f->stage = KUBE_LISTS;
 	f->relist = false;
 	set_text(&f->more, NULL);
 	model_list_begin(&f->list, f->resend);
@@ -104,14 +96,26 @@ static int64_t silence_of(const struct kube_follow *f)
 	return ms;
 }
 
-void kube_follow_ask(struct kube_follow *f, struct mono now, struct kube_ask *ret_ask)
+/* A TCP proxy acknowledges keepalives for a server that has died, and a quiet watch gets a bookmark only once a minute, counted
+ * from its start. So a watch with a connection of its own ends sooner, as a sign of life. Watches that share one begin at
+ * different seconds of the minute instead, so that their bookmarks take turns. */
+static unsigned watch_timeout_s(struct kube_follow *f, struct mono now, bool multiplexed)
 {
-	unsigned timeout_s;
+	const unsigned late_s = (unsigned)((now.ms / 1000 + 60 - f->options.phase_s) % 60);
 
+	if (!multiplexed)
+		return WATCH_S + (unsigned)jitter(f, WATCH_JITTER_S);
+	if (late_s > WATCH_JITTER_S)
+		return 120 - late_s;
+	return 60 * (LONG_WATCH_MINUTES + (unsigned)jitter(f, LONG_WATCH_MINUTES + 1)) - late_s;
+}
+
+void kube_follow_ask(struct kube_follow *f, struct mono now, bool multiplexed, struct kube_ask *ret_ask)
+{
 	if (f->stage == KUBE_WATCHES && mono_reached(f->list.brake_until, now))
 		f->relist = f->latest = true;
 	if (f->relist)
-		begin_list(f, now);
+		begin_list(f);
 	else if (f->stage == KUBE_WATCHES && f->check_first && !f->no_check)
 		f->stage = KUBE_CHECKS;
 	f->running = true;
@@ -119,25 +123,16 @@ void kube_follow_ask(struct kube_follow *f, struct mono now, struct kube_ask *re
 	f->code = 0;
 	f->message[0] = 0;
 	f->began = now;
-	timeout_s = f->stage == KUBE_STREAMS ? STREAM_S : WATCH_S + (unsigned)jitter(f, WATCH_JITTER_S);
-	*ret_ask = (struct kube_ask){ f->stage == KUBE_STREAMS || f->stage == KUBE_WATCHES, silence_of(f), kube_query(f, timeout_s) };
+	f->timeout_s = watch_timeout_s(f, now, multiplexed);
+	*ret_ask = (struct kube_ask){ .watch = f->stage == KUBE_WATCHES, .silence_ms = silence_of(f), .target = kube_query(f) };
+	if (ret_ask->watch)
+		ret_ask->lasts_ms = f->timeout_s * 1000L + LATE_MS;
 }
 
 static void relist_at(struct kube_follow *f, struct mono now)
 {
 	f->relist = true;
 	f->next = now;
-}
-
-/* Each of n nodes lists n Nodes. The period grows with n², so that the server sends a few hundred
- * objects a second at most, and small clusters still learn soon about a new node. */
-static int64_t relist_ms(const struct kube_follow *f)
-{
-	int64_t ms = 3 * (int64_t)f->list.n * (int64_t)f->list.n;
-
-	if (ms < RELIST_MIN_MS)
-		ms = RELIST_MIN_MS;
-	return ms < f->kind->relist_ms ? ms : f->kind->relist_ms;
 }
 
 static void complete(struct kube_follow *f, const char *version, struct mono now)
@@ -151,7 +146,6 @@ static void complete(struct kube_follow *f, const char *version, struct mono now
 		return;
 	}
 	model_list_end(f->model, &f->list, now);
-	f->listed = f->list_began;
 	if (f->list.n < n_before || f->changed > listed) /* a list does not say when an object was deleted; a backup goes back */
 		f->changed = listed;
 	set_text(&f->version, version);
@@ -159,11 +153,6 @@ static void complete(struct kube_follow *f, const char *version, struct mono now
 	f->stage = KUBE_WATCHES;
 	f->latest = f->resend = f->no_pages = f->check_first = false;
 	f->trouble.tries = 0;
-	if (f->kind->relist_ms) {
-		f->fails = 0;
-		f->relist = true;
-		f->next = mono_after(now, relist_ms(f) * 3 / 4 + jitter(f, relist_ms(f) / 2));
-	}
 }
 
 void kube_follow_accepted(struct kube_follow *f)
@@ -189,17 +178,7 @@ static enum told take_object(struct kube_follow *f, struct kube_event *event)
 	return model_tell(f->model, &f->list, change);
 }
 
-static void take_bookmark(struct kube_follow *f, const struct kube_event *event, struct mono now)
-{
-	if (!event->version || !*event->version)
-		return;
-	if (f->stage == KUBE_STREAMS && event->initial_end)
-		complete(f, event->version, now);
-	else if (f->stage == KUBE_WATCHES && kube_version(event->version) > kube_version(f->version))
-		set_text(&f->version, event->version);
-}
-
-enum told kube_follow_event(struct kube_follow *f, struct kube_event *event, struct mono now)
+enum told kube_follow_event(struct kube_follow *f, struct kube_event *event)
 {
 	switch (event->kind) {
 	case KUBE_OBJECT:
@@ -212,7 +191,8 @@ enum told kube_follow_event(struct kube_follow *f, struct kube_event *event, str
 	case KUBE_BOOKMARK:
 		f->had_event = true;
 		f->silences = 0;
-		take_bookmark(f, event, now);
+		if (f->stage == KUBE_WATCHES && event->version && kube_version(event->version) > kube_version(f->version))
+			set_text(&f->version, event->version);
 		return TOLD_KNOWN;
 	case KUBE_STATUS:
 		f->code = event->code ? event->code : 500;
@@ -253,18 +233,14 @@ static bool is_version_error(struct kube_follow *f, int code, const char *text)
 }
 
 /* Older servers do not support all parameters: leave one out of the next request. */
-static bool is_unsupported(struct kube_follow *f, int code, const char *text)
+static bool is_unsupported(struct kube_follow *f, int code)
 {
-	bool fields = f->kind->fields && !f->no_fields;
-
 	if (code < 400 || code > 422 || code == 401 || code == 403 || code == 404 || code == 408)
 		return false;
 	if (f->stage == KUBE_CHECKS)
 		f->no_check = true;
-	else if (fields && (f->stage != KUBE_STREAMS || strstr(text, "field selector") || strstr(text, "field label")))
+	else if (f->kind->fields && !f->no_fields)
 		f->no_fields = true;
-	else if (f->stage == KUBE_STREAMS)
-		f->no_stream = true;
 	else
 		return false;
 	return true;
@@ -282,7 +258,7 @@ static void failed(struct kube_follow *f, const struct kube_answer *answer, int 
 	const char *text = *f->message ? f->message : answer->error ? answer->error : "the answer ended too early";
 
 	f->next = mono_after(now, retry_ms(f, code, answer->retry_after_ms));
-	if (is_version_error(f, code, text) || is_unsupported(f, code, text)) {
+	if (is_version_error(f, code, text) || is_unsupported(f, code)) {
 		f->relist = true;
 		if (f->fails == 1)
 			f->next = now;
@@ -294,10 +270,6 @@ static void failed(struct kube_follow *f, const struct kube_answer *answer, int 
 	}
 	if (f->stage == KUBE_WATCHES && code == 200 && !answer->error && f->fails < WATCH_FAILS)
 		return; /* an orderly end, only early */
-	if (f->stage == KUBE_STREAMS) {
-		f->no_stream = f->no_stream || (answer->status == 200 && (answer->silent || f->fails >= STREAM_FAILS));
-		f->relist = true;
-	}
 	if (f->stage == KUBE_WATCHES && f->fails >= WATCH_FAILS && (code == 200 || code == 500))
 		f->relist = true;
 	note_trouble(f, code, text);
@@ -330,7 +302,7 @@ void kube_follow_end(struct kube_follow *f, const struct kube_answer *answer, co
 	bool good = code == 200 && !answer->error;
 
 	f->running = false;
-	if (f->stage == KUBE_WATCHES && good && now.ms - f->began.ms >= WATCH_S * 1000L) {
+	if (f->stage == KUBE_WATCHES && good && now.ms - f->began.ms >= (f->timeout_s - 1) * 1000L) {
 		f->silences = 0;
 		f->check_first = ++f->renewals % CHECK_EVERY == 0;
 	} else if (f->stage == KUBE_WATCHES) {
@@ -352,34 +324,16 @@ void kube_follow_end(struct kube_follow *f, const struct kube_answer *answer, co
 	}
 }
 
-/* A list of n objects is good for n² ms. So if all n nodes keep asking, the server sends a thousand objects a second. */
-bool kube_follow_refresh(struct kube_follow *f, struct mono listed, struct mono since, struct mono now)
+void kube_follow_pause(struct kube_follow *f)
 {
-	const int64_t square = (int64_t)f->list.n * (int64_t)f->list.n;
-	const int64_t oldest_ms = since.ms - (square > REFRESH_MIN_MS ? square : REFRESH_MIN_MS);
-
-	if (mono_set(listed) && listed.ms >= oldest_ms)
-		return true;
-	if (f->stage == KUBE_WATCHES && f->listed.ms < oldest_ms) /* between two lists: one that fails keeps its pauses */
-		relist_at(f, now);
-	return false;
-}
-
-enum nodes_known kube_follow_renew(struct kube_follow *f, struct mono listed, struct mono since)
-{
-	if (mono_set(listed) && listed.ms >= since.ms)
-		return NODES_CURRENT;
-	if (f->list.n > RENEW_MAX)
-		return NODES_LATER;
-	if (f->stage == KUBE_WATCHES && f->listed.ms < since.ms)
-		relist_at(f, mono_min(f->next, mono_after(f->listed, (int64_t)(f->list.n * f->list.n))));
-	return NODES_COMING;
+	f->running = false;
+	f->trouble.tries = 0;
+	relist_at(f, MONO_NEVER);
 }
 
 void kube_follow_relist(struct kube_follow *f, struct mono now)
 {
 	f->latest = f->resend = true;
-	f->no_stream = !f->options.stream || f->kind->relist_ms;
 	f->no_fields = f->no_check = false;
 	if (mono_set(f->list.brake_until))
 		f->list.brake_until = now;

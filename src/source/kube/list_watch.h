@@ -11,13 +11,12 @@ struct kube_kind {
 	const char *labels;        /* labelSelector; NULL: all */
 	const char *fields;        /* fieldSelector, left out if the server does not support it; NULL: none */
 	bool never_empty;          /* every cluster has at least one, so an empty list is wrong */
-	int64_t relist_ms;         /* do not watch, but list again after about this time, or sooner if there are few; 0: watch */
 };
 
 struct kube_follow_options {
-	bool stream;        /* get the list as initial events of a watch, if the server supports it: that costs it less */
 	int64_t silence_ms; /* repeat the request for a watch that has sent nothing for this long */
 	int64_t brake_ms;   /* how long objects are kept that a list would remove, if they are most of the kind; 0: not at all */
+	unsigned phase_s;   /* long watches begin at this second of the clock's minute */
 	uint64_t seed;      /* for the jitter */
 };
 
@@ -25,13 +24,14 @@ struct kube_follow_options {
 struct kube_ask {
 	bool watch;          /* the answer is a stream of events */
 	int64_t silence_ms;  /* give up if nothing is received for this long */
+	int64_t lasts_ms;    /* of a watch: the server should have ended it by then */
 	char *target;        /* path and query; owned: free() */
 };
 
 /* A check asks whether the server already has the version that we have. After its data was restored
  * from a backup, it may not. It would accept a watch from that version all the same, and send
  * nothing until it gets there, which may take days. */
-enum kube_stage { KUBE_LISTS, KUBE_STREAMS, KUBE_CHECKS, KUBE_WATCHES };
+enum kube_stage { KUBE_LISTS, KUBE_CHECKS, KUBE_WATCHES };
 
 /* The current error. */
 struct kube_trouble {
@@ -56,16 +56,15 @@ struct kube_follow {
 	bool resend;                 /* report all objects of the list as changes, not only those with a new version */
 	bool no_pages;               /* list without pages, because they expired */
 	bool check_first;            /* check before the next watch */
-	bool no_stream, no_fields, no_check; /* the server does not support it */
+	bool no_fields, no_check;    /* the server does not support it */
 	bool running;                /* a request is running */
 	bool had_event;              /* the running watch has sent an event */
 	bool relist;                 /* list again, even if a request is running */
+	unsigned timeout_s;          /* of the running watch */
 	unsigned fails;              /* since the last success that lasted a while */
 	unsigned silences;           /* watches in a row that sent nothing */
 	unsigned renewals;           /* watches that the server has ended on time */
 	struct mono began;           /* the running request */
-	struct mono list_began;      /* the last list, which may be running */
-	struct mono listed;          /* when the last complete list began; MONO_NEVER: there is none */
 	struct mono next;            /* when to send the next one */
 	int code;                    /* of a Status in the running answer; 0: none */
 	char message[256];
@@ -83,19 +82,17 @@ void kube_follow_fini(struct kube_follow *f);
 /* When to call kube_follow_ask(). If a request is still running then, cancel it. MONO_NEVER: wait
  * for its end. */
 struct mono kube_follow_due(const struct kube_follow *f);
-void kube_follow_ask(struct kube_follow *f, struct mono now, struct kube_ask *ret_ask);
+/* multiplexed: requests share a connection, whose health is watched by other means. */
+void kube_follow_ask(struct kube_follow *f, struct mono now, bool multiplexed, struct kube_ask *ret_ask);
 
 /* Call it when the answer begins with status 200. */
 void kube_follow_accepted(struct kube_follow *f);
 /* Takes event->change. */
-enum told kube_follow_event(struct kube_follow *f, struct kube_event *event, struct mono now);
+enum told kube_follow_event(struct kube_follow *f, struct kube_event *event);
 /* list: NULL unless the answer was a complete list. */
 void kube_follow_end(struct kube_follow *f, const struct kube_answer *answer, const struct kube_list *list, struct mono now);
 
-/* For a kind that is not watched: is a list that began at listed new enough for a question at since? If not, the next list
- * is due now. */
-bool kube_follow_refresh(struct kube_follow *f, struct mono listed, struct mono since, struct mono now);
-/* The same, but only a list that began at since or later will do. It is brought forward only if all nodes can afford that. */
-enum nodes_known kube_follow_renew(struct kube_follow *f, struct mono listed, struct mono since);
+/* Cancel the running request. Nothing is due until next is set; then it lists again. */
+void kube_follow_pause(struct kube_follow *f);
 /* Lists again soon, reports all objects as changes, and releases the brake. */
 void kube_follow_relist(struct kube_follow *f, struct mono now);

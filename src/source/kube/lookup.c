@@ -1,6 +1,6 @@
 /* A list that a field selector limits to one object has the same form as all others, and needs no other right.
  *
- * Any client can greet, so reads are limited: AT_ONCE of them at any time, then one in each EACH_MS. */
+ * Any client can claim to be a node, so reads are limited: AT_ONCE of them at any time, then one in each EACH_MS. */
 #include "source/kube/lookup.h"
 
 #include "base/jitter.h"
@@ -16,7 +16,7 @@
 #include <uv.h>
 
 #define WAITING_MAX 1000
-#define SILENCE_MS 10000
+#define SILENCE_MS 30000 /* as for a list */
 #define RETRY_MS 2000
 #define AT_ONCE 100
 #define EACH_MS 1000
@@ -24,7 +24,7 @@
 
 struct lookup {
 	char *ns, *name; /* owned */
-	struct mono began;
+	struct mono began, ended;
 	uint64_t version;
 	bool found;
 };
@@ -121,6 +121,7 @@ static void on_ended(void *ctx, const struct kube_answer *answer)
 		tell_gone(lookups, &lookups->waiting[0]);
 	lookup_fini(done);
 	*done = lookups->waiting[0];
+	done->ended = mono_now();
 	lookups->n_done++;
 	memmove(lookups->waiting, lookups->waiting + 1, --lookups->n * sizeof(lookups->waiting[0]));
 	read_next(lookups);
@@ -140,7 +141,6 @@ static char *target_of(const struct kube_kind *kind, const struct lookup *lookup
 static void read_next(struct kube_lookups *lookups)
 {
 	CLEANUP(free_p) char *target = NULL;
-	struct err stale = { "" }; /* kube_api reports it */
 	struct mono now = mono_now();
 	int64_t early_ms;
 
@@ -158,28 +158,27 @@ static void read_next(struct kube_lookups *lookups)
 	lookups->call = kube_http_send(lookups->http, &(struct kube_request){
 		.target = target, .accept = "application/vnd.kubernetes.protobuf,application/json", .silence_ms = SILENCE_MS,
 		.ctx = lookups, .begun = on_begun, .body = on_body, .ended = on_ended,
-	}, &stale);
+	}, NULL);
 }
 
-void kube_lookups_read(struct kube_lookups *lookups, const char *ns, const char *name)
+bool kube_lookups_read(struct kube_lookups *lookups, const char *ns, const char *name, struct mono since, uint64_t *ret_version)
 {
-	if (!dns_subdomain(name) || (ns && !dns_subdomain(ns)) || lookups->n == WAITING_MAX)
-		return;
+	*ret_version = 0;
+	for (size_t i = 0; i < REMEMBERED; i++)
+		if (is_of(&lookups->done[i], ns, name) && lookups->done[i].ended.ms >= since.ms &&
+		    (!ns || lookups->done[i].began.ms >= since.ms)) {
+			*ret_version = lookups->done[i].version;
+			return true;
+		}
 	for (size_t i = 0; i < lookups->n; i++)
 		if (is_of(&lookups->waiting[i], ns, name))
-			return;
+			return false;
+	if (!dns_subdomain(name) || (ns && !dns_subdomain(ns)) || lookups->n == WAITING_MAX)
+		return true;
 	lookups->waiting[lookups->n++] = (struct lookup){ .ns = xstrdup(ns), .name = xstrdup(name) };
 	if (!lookups->stopped && !uv_is_active((uv_handle_t *)&lookups->pause))
 		timer_once(&lookups->pause, on_pause, 0); /* libcurl takes no request while it passes on an answer */
-}
-
-uint64_t kube_lookups_version(struct kube_lookups *lookups, const char *ns, const char *name, struct mono since)
-{
-	for (size_t i = 0; i < REMEMBERED; i++)
-		if (is_of(&lookups->done[i], ns, name) && lookups->done[i].began.ms >= since.ms)
-			return lookups->done[i].version;
-	kube_lookups_read(lookups, ns, name);
-	return 0;
+	return false;
 }
 
 struct kube_lookups *kube_lookups_new(struct uv_loop_s *loop, struct kube_http *http, const struct kube_kind *kind,

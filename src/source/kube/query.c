@@ -33,30 +33,28 @@ static void add_list(struct text *text, const struct kube_follow *f)
 		add(text, "resourceVersion", f->version ? f->version : "0");
 }
 
-/* The cheapest request that fails if the server does not have this version yet. */
+/* The cheapest request that fails if the server does not have this version yet. Without a name, servers from 1.31
+ * to 1.33 charge it for all stored objects (list_work_estimator.go). */
 static void add_check(struct text *text, const struct kube_follow *f)
 {
+	add(text, "fieldSelector", "metadata.name=kubernetes");
 	add(text, "limit", "1");
 	add(text, "resourceVersion", f->version);
 	add(text, "resourceVersionMatch", "NotOlderThan");
 }
 
-static void add_watch(struct text *text, const struct kube_follow *f, unsigned timeout_s)
+static void add_watch(struct text *text, const struct kube_follow *f)
 {
-	CLEANUP(free_p) char *timeout = xfmt("%u", timeout_s);
+	CLEANUP(free_p) char *timeout = xfmt("%u", f->timeout_s);
 
 	add(text, "watch", "true");
 	add(text, "allowWatchBookmarks", "true");
 	add(text, "timeoutSeconds", timeout);
-	if (f->stage == KUBE_STREAMS) {
-		add(text, "sendInitialEvents", "true");
-		add(text, "resourceVersionMatch", "NotOlderThan");
-	}
 	if (f->version && !f->latest)
 		add(text, "resourceVersion", f->version);
 }
 
-char *kube_query(const struct kube_follow *f, unsigned timeout_s)
+char *kube_query(const struct kube_follow *f)
 {
 	struct text text = { 0 };
 
@@ -72,6 +70,6 @@ char *kube_query(const struct kube_follow *f, unsigned timeout_s)
 	if (f->stage == KUBE_LISTS)
 		add_list(&text, f);
 	else
-		add_watch(&text, f, timeout_s);
+		add_watch(&text, f);
 	return text.s;
 }

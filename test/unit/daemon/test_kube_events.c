@@ -17,24 +17,39 @@ static void post(void *ctx, const char *service, const char *reason, const char 
 	text_add(&posted, "%s %s;", service, reason);
 }
 
-static void add_node(const char *name)
-{
-	struct change change = { .kind = CHANGE_NODE, .node = node_new() };
+static char names[51][8]; /* of nodes, in the order in which they speak */
+#define N1 names[0]
+#define N3 names[2]
+#define N4 names[3]
 
-	change.node->name = name;
-	change.node->zone = "";
+static void add_endpoint_on(const char *node)
+{
+	struct change change = { .kind = CHANGE_SLICE, .slice = slice_new() };
+	struct slice *slice = change.slice;
+
+	slice->ns = slice->service = "a";
+	slice->name = node;
+	slice->endpoints = arena_dup(slice->arena, &(struct slice_endpoint){ .node = slice_number(node) },
+				     sizeof(struct slice_endpoint));
+	slice->n_endpoints = 1;
 	(void)model_tell(model, NULL, &change);
 	(void)model_update(model, NULL, NULL);
 }
 
+static int by_number(const void *a, const void *b)
+{
+	return (slice_number(a) > slice_number(b)) - (slice_number(a) < slice_number(b));
+}
+
 static int set_up(void **state)
 {
-	static const char *const names[] = { "n4", "n2", "n1", "n3" };
-
 	model = model_new();
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
-		add_node(names[i]);
-	events = (struct kube_events){ .model = model, .node = "n4", .post = post };
+		(void)snprintf(names[i], sizeof(names[i]), "n%zu", i);
+	qsort(names, ARRAY_SIZE(names), sizeof(names[0]), by_number);
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+		add_endpoint_on(names[i]);
+	events = (struct kube_events){ .model = model, .node = N4, .post = post };
 	problems_listen(&problems, (struct problem_listener){ kube_events_listen, &events });
 	return 0;
 }
@@ -86,7 +101,7 @@ static void the_port_that_is_left_is_posted(void **state)
 {
 	static const char *const ports[] = { "80", "443" };
 
-	events.node = "n1";
+	events.node = N1;
 	for (int64_t left = 0; left < 2; left++) {
 		const struct problem_check check = problems_check(&problems, "area", (struct mono){ left * 1000000 + 1 });
 
@@ -109,10 +124,10 @@ static void few_nodes_post_mistakes_in_a_service(void **state)
 		CLEANUP(free_p) char *wanted = xfmt("a/b %s;", problem_info(kinds[i])->reason);
 		const int64_t s = (int64_t)i * 1000;
 
-		events.node = "n4";
+		events.node = N4;
 		expect(kinds[i], "a/b", 1, s + 1, "");
 		expect(kinds[i], "a/b", 1, s + 900, "");
-		events.node = "n3";
+		events.node = N3;
 		expect(kinds[i], "a/b", 1, s + 930, wanted);
 	}
 }
@@ -120,27 +135,21 @@ static void few_nodes_post_mistakes_in_a_service(void **state)
 static void more_nodes_post_failures_that_last(void **state)
 {
 	static const enum problem_kind kinds[] = { PROBLEM_NONE_ANSWERS, PROBLEM_SOME_DO_NOT_ANSWER, PROBLEM_EJECTED };
-	static char names[46][4];
 
-	for (size_t i = 0; i < ARRAY_SIZE(names); i++) { /* n4 becomes the 50th */
-		(void)snprintf(names[i], sizeof(names[i]), "m%zu", i);
-		add_node(names[i]);
-	}
-	add_node("n5");
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
 		CLEANUP(free_p) char *wanted = xfmt("a/b %s;", problem_info(kinds[i])->reason);
 		const int64_t s = (int64_t)i * 10000;
 
-		events.node = "n4";
+		events.node = names[49];
 		expect(kinds[i], "a/b", 1, s + 1, "");
 		expect(kinds[i], "a/b", 1, s + 300, "");
 		expect(kinds[i], "a/b", 1, s + 301, wanted);
 		expect(kinds[i], "a/b", 0, s + 1000, "");
-		events.node = "n5";
+		events.node = names[50];
 		expect(kinds[i], "a/b", 1, s + 1001, "");
 		expect(kinds[i], "a/b", 1, s + 8000, "");
 		expect(kinds[i], "a/b", 0, s + 8001, "");
-		events.node = "m0";
+		events.node = N1;
 		expect(kinds[i], "a/b", 1, s + 8002, "");
 		expect(kinds[i], "a/b", 1, s + 8003, wanted);
 		expect(kinds[i], "a/b", 0, s + 9000, "");
@@ -154,7 +163,7 @@ static void few_nodes_post_what_all_see(void **state)
 	events.node = "absent";
 	expect(PROBLEM_UNREADY, "a/b", 1, 3, "");
 	expect(PROBLEM_UNREADY, "a/b", 0, 4, "");
-	events.node = "n3";
+	events.node = N3;
 	expect(PROBLEM_UNREADY, "a/b", 1, 5, "");
 	expect(PROBLEM_UNREADY, "a/b", 0, 6, ""); /* it was short */
 	expect(PROBLEM_UNREADY, "a/b", 1, 7, "");

@@ -31,7 +31,7 @@ enum event {
 
 /* Bytes only, for memcmp(). Times are in polls. */
 struct world {
-	uint8_t state, elapsed, proxy_wrote; /* the machine */
+	uint8_t state, reason, elapsed, proxy_wrote; /* the machine */
 	uint8_t process, has_port, rules, rules_written;
 	uint8_t label, daemonset, api_down;
 	uint8_t seen;  /* sluice has seen a kube-proxy work */
@@ -65,14 +65,16 @@ static void check_start(const struct world *w)
 	assert_true(w->owed || (!w->api_down && (given || alone)));
 }
 
-/* Returns whether the state has changed. */
+/* Returns whether the state or the mode has changed. */
 static bool step(struct world *w)
 {
 	const struct kube_claims claims = claims_of(w);
 	const uint8_t was = w->state;
-	struct ownership o = { .state = w->state, .since = { NOW_MS - w->elapsed * POLL_MS }, .proxy_wrote = w->proxy_wrote };
+	struct ownership o = { w->state, w->reason, { NOW_MS - w->elapsed * POLL_MS }, w->proxy_wrote };
+	const enum ownership_mode mode = ownership_mode(&o);
 	struct ownership_facts facts = { .rules = w->rules,
 					 .rules_written = w->rules_written,
+					 .shadowed = mode != MODE_WATCHES,
 					 .claims = w->api_down ? NULL : &claims };
 
 	if (!ownership_serves(was) && w->has_port)
@@ -91,10 +93,11 @@ static bool step(struct world *w)
 		w->owed = false;
 	}
 	w->state = (uint8_t)o.state;
+	w->reason = ownership_in_transit(o.state) ? (uint8_t)o.reason : 0;
 	w->elapsed = (uint8_t)((NOW_MS - o.since.ms) / POLL_MS);
 	w->proxy_wrote = o.proxy_wrote;
 	w->rules_written = false;
-	return w->state != was;
+	return w->state != was || ownership_mode(&o) != mode;
 }
 
 /* Without the API server no proxy can work, so that time does not count. */
@@ -107,8 +110,10 @@ static void poll_once(struct world *w)
 	if (w->elapsed * POLL_MS < OWNERSHIP_GRACE_MS)
 		w->elapsed++;
 	for (int n = 0; step(w); n++)
-		assert_true(n < 4);
+		assert_true(n < 5);
 	serves = ownership_serves(w->state);
+	if (ownership_in_transit(w->state)) /* it follows changes until kube-proxy works */
+		assert_int_not_equal(ownership_mode(&(struct ownership){ .state = w->state, .reason = w->reason }), MODE_WATCHES);
 	w->unserved = serves || proxy_works(w) || !w->owed ? 0 : w->unserved + !w->api_down;
 	w->both = serves && w->process == SYNCED ? w->both + 1 : 0;
 	assert_in_range(w->unserved * POLL_MS, 0, UNSERVED_MAX_MS);
@@ -235,7 +240,7 @@ static void each_situation_has_its_reason(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
 		for (int late = 0; late < 2; late++) {
 			struct ownership_facts facts = cases[i].facts;
-			struct ownership o = { .state = cases[i].from };
+			struct ownership o = { .state = cases[i].from, .reason = REASON_PROXY_WORKS };
 
 			facts.claims = &cases[i].claims;
 			ownership_step(&o, &facts, (struct mono){ late ? OWNERSHIP_GRACE_MS : 0 });

@@ -19,7 +19,7 @@ static void no_log(void *ctx, enum log_level level, const char *line)
 {
 }
 
-static enum nodes_known list_nodes(void *ctx, struct mono since)
+static enum nodes_known list_nodes(void *ctx)
 {
 	asked = true;
 	return nodes_known;

@@ -47,14 +47,18 @@ static void a_question_is_a_greeting_too(void **state)
 	end(&c);
 }
 
-static void a_greeting_is_repeated_until_the_node_is_known(void **state)
+/* Ten requests take longer than a node may refuse. */
+static void a_node_is_waited_for_while_it_reads_our_node(void **state)
 {
 	struct cluster c;
 
 	begin(&c, 1);
-	c.strangers = true;
-	announcement_greet_all(c.announcement);
-	RUN_UNTIL(&c, c.greetings == 2);
+	c.reads_node = true;
+	wait_for(&c, CONDITION_QUIET, 60000);
+	RUN_UNTIL(&c, c.greetings == 10);
+	c.reads_node = false;
+	run_until_ended(&c);
+	assert_int_equal(c.ended, WAIT_REACHED);
 	end(&c);
 }
 
@@ -104,7 +108,7 @@ int main(void)
 		cmocka_unit_test(a_node_without_an_address_is_missing),
 		cmocka_unit_test(a_node_that_fails_is_read_again),
 		cmocka_unit_test(a_question_is_a_greeting_too),
-		cmocka_unit_test(a_greeting_is_repeated_until_the_node_is_known),
+		cmocka_unit_test(a_node_is_waited_for_while_it_reads_our_node),
 		cmocka_unit_test(open_requests_from_a_nodes_address_do_not_keep_it_out),
 		cmocka_unit_test(many_long_waits_share_few_requests),
 	};

@@ -359,16 +359,6 @@ static void a_slip_in_a_hook_does_not_end_the_pod_early(void **state)
 	end(&c);
 }
 
-static void a_new_node_greets_all_others(void **state)
-{
-	struct cluster c;
-
-	begin(&c, 25);
-	announcement_greet_all(c.announcement);
-	RUN_UNTIL(&c, c.greetings == 25);
-	end(&c);
-}
-
 static void open_requests_end_with_the_daemon(void **state)
 {
 	struct cluster c;
@@ -406,7 +396,6 @@ int main(void)
 		cmocka_unit_test(a_client_that_has_waited_is_let_go),
 		cmocka_unit_test(one_pod_cannot_ask_about_all_its_ports),
 		cmocka_unit_test(a_slip_in_a_hook_does_not_end_the_pod_early),
-		cmocka_unit_test(a_new_node_greets_all_others),
 		cmocka_unit_test(open_requests_end_with_the_daemon),
 	};
 

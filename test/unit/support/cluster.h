@@ -18,7 +18,7 @@ struct cluster {
 	uv_loop_t loop;
 	uint16_t port, dead_port;
 	size_t n_nodes;      /* others */
-	bool strangers, dead, starting;
+	bool strangers, reads_node, dead, starting;
 	bool n2_has_no_address, n2_is_deleted;
 	bool host_network, behind; /* behind: the API server has a later version of the pod's slice */
 	bool old_nodes;            /* the API server does not list the Nodes */
@@ -27,7 +27,7 @@ struct cluster {
 	uint64_t version;
 	size_t doubts;
 	struct problems problems;
-	struct announcement *announcement;
+	struct missed_nodes *missed;
 	struct hook_problems *hook_problems;
 	struct played mine, others;
 	struct rollout *rollout;
@@ -114,21 +114,19 @@ static inline bool is_current(void *ctx, const struct slice *slice, struct mono 
 	return !((const struct cluster *)ctx)->behind;
 }
 
-static inline bool has_nodes(void *ctx, struct mono since)
+static inline bool has_nodes(void *ctx)
 {
 	return !((const struct cluster *)ctx)->old_nodes;
 }
 
-static inline bool is_node(void *ctx, const struct ip *ip)
-{
-	return !((const struct cluster *)ctx)->strangers;
-}
-
-static inline void on_greeted(void *ctx, const char *name, const struct ip *ip)
+static inline enum peer_kind identify(void *ctx, const char *name, const struct ip *ip)
 {
 	struct cluster *c = ctx;
 
-	c->greetings += strcmp(name, "n1") == 0;
+	c->greetings += name && strcmp(name, "n1") == 0;
+	if (c->reads_node)
+		return PEER_PENDING;
+	return c->strangers ? PEER_OTHER : PEER_NODE;
 }
 
 static inline bool is_ready(void *ctx)
@@ -156,8 +154,8 @@ static inline void keep_log(void *ctx, enum log_level level, const char *line)
 
 static inline struct rollout_routes *routes_of(struct cluster *c, const struct played *node)
 {
-	return rollout_routes_new(&(struct rollout_routes_options){ c, c->rollout, node->here, c->hook_problems, is_node,
-								    on_greeted, is_ready });
+	return rollout_routes_new(&(struct rollout_routes_options){ c, c->rollout, node->here, c->hook_problems, identify,
+								    is_ready });
 }
 
 static inline void begin(struct cluster *c, size_t n_nodes)
@@ -177,8 +175,8 @@ static inline void begin(struct cluster *c, size_t n_nodes)
 	c->others.here = local_new(&c->loop, look, &c->others);
 	c->fate = FATE_LEAVES;
 	nodes.port = c->port;
-	c->announcement = announcement_new(&c->loop, &nodes);
-	c->hook_problems = hook_problems_new(&c->loop, &c->problems, c->announcement);
+	c->missed = missed_nodes_new(&c->loop, &nodes);
+	c->hook_problems = hook_problems_new(&c->loop, &c->problems, c->missed);
 	c->rollout = rollout_new(&c->loop, &(struct rollout_options){ c->mine.here, nodes, c, is_ready, pod_of, listing,
 								      is_current, has_nodes });
 	c->answers = routes_of(c, &c->mine);
@@ -195,7 +193,7 @@ static inline void end(struct cluster *c)
 	rollout_routes_close(c->their_answers);
 	http_port_close(c->http);
 	hook_problems_close(c->hook_problems);
-	announcement_close(c->announcement);
+	missed_nodes_close(c->missed);
 	rollout_close(c->rollout);
 	local_close(c->mine.here);
 	local_close(c->others.here);

@@ -179,19 +179,15 @@ static void rules_that_take_a_service_are_named(void)
 	need(strstr(doctor(s->w), "drops connections to 203.0.113.10:80/tcp"), "of a rule for one client it says: %s", doctor(s->w));
 }
 
-/* kube-proxy is found by its name or by its port, and only in the node's own network namespace. */
+/* test/vm/standby.py has one that answers. */
 static void kube_proxy_is_found(void)
 {
 	struct world *w = world_new();
 
-	world_must(w, CLIENT, "cp /bin/sleep %s/kube-proxy; %s/kube-proxy 60 >/dev/null 2>&1 &", w->dir, w->dir);
-	need(strcmp(level_of(w, "kube-proxy"), "") == 0, "a process in another network namespace is reported: %s", doctor(w));
-	world_must(w, NODE, "%s/kube-proxy 60 >/dev/null 2>&1 &", w->dir);
+	world_must(w, NODE, "cp /bin/sleep %s/kube-proxy; %s/kube-proxy 60 >/dev/null 2>&1 &", w->dir, w->dir);
+	need(strcmp(level_of(w, "kube-proxy"), "") == 0, "a name alone is reported: %s", doctor(w));
+	world_must(w, NODE, "busybox nc -ll -p 10256 -e true >/dev/null 2>&1 &");
 	await(5000, strcmp(level_of(w, "kube-proxy"), "note") == 0, "doctor says: %s", doctor(w));
-	world_must(w, NODE, "kill $(pidof kube-proxy)");
-	await(5000, strcmp(level_of(w, "kube-proxy"), "") == 0, "an ended process is reported: %s", doctor(w));
-	world_must(w, NODE, "busybox nc -l -p 10256 >/dev/null 2>&1 &");
-	await(5000, strstr(doctor(w), "may run inside busybox"), "doctor says: %s", doctor(w));
 }
 
 static void knows_its_own_daemon(void)

@@ -156,7 +156,7 @@ static void the_daemon_names_what_breaks_connections(void **state)
 		if (cases[i].id == TEXT_BRIDGE_CALL)
 			strcpy(s.bridge, "cni0");
 		if (strcmp(cases[i].value, "kube-proxy") == 0)
-			s.kube_proxy = (struct host_info_process){ 12, "kube-proxy" };
+			s.proxy_port = 10256;
 		if (strncmp(cases[i].value, "drop", 4) == 0)
 			*vec_push(&s.foreign.chains) = (struct foreign_chain){ "ip", xstrdup("filter"), xstrdup("INPUT"), HOOK_INPUT, 0, true, false, false };
 		if (strcmp(cases[i].value, "drop most") == 0)
@@ -520,23 +520,20 @@ static void addresses_out_of_connection_tracking(void **state)
 
 static void kube_proxy_and_what_it_left(void **state)
 {
-	static const struct host_info_process proxy = { 7, "kube-proxy" }, k3s = { 8, "k3s" }, own = { 9, "sluice" }, none = { 0, "" };
 	static const struct {
-		const struct host_info_process *named, *listens;
+		uint16_t answers;
 		bool taken, sluice_runs, rules;
 		const char *entry;
 		enum doctor_level level;
 		const char *says;
 	} cases[] = {
-		{ &none, &none, false, false, false, NULL, DOCTOR_OK, "" },
-		{ &none, &own, true, true, false, NULL, DOCTOR_OK, "" },
-		{ &none, &none, true, true, false, NULL, DOCTOR_OK, "" }, /* sluice itself, in another container */
-		{ &none, &none, true, false, false, "kube-proxy", DOCTOR_NOTE, "cannot be identified from here" },
-		{ &proxy, &proxy, true, false, true, "kube-proxy", DOCTOR_NOTE, "process 7" },
-		{ &proxy, &own, true, true, true, "kube-proxy", DOCTOR_WARNING, "stop it" },
-		{ &none, &k3s, true, false, true, "kube-proxy", DOCTOR_NOTE, "inside k3s (process 8)" },
-		{ &none, &own, true, true, true, "kube-proxy's rules", DOCTOR_WARNING, "ip nat KUBE-SERVICES" },
-		{ &none, &none, false, false, true, "kube-proxy's rules", DOCTOR_WARNING, "--remove" },
+		{ 0, false, false, false, NULL, DOCTOR_OK, "" },
+		{ 0, false, true, false, NULL, DOCTOR_OK, "" },
+		{ 0, true, false, false, "kube-proxy", DOCTOR_NOTE, "another process listens" },
+		{ 10256, true, false, true, "kube-proxy", DOCTOR_NOTE, "answers at port 10256" },
+		{ 10249, false, true, true, "kube-proxy", DOCTOR_WARNING, "stop it" },
+		{ 0, false, true, true, "kube-proxy's rules", DOCTOR_WARNING, "ip nat KUBE-SERVICES" },
+		{ 0, false, false, true, "kube-proxy's rules", DOCTOR_WARNING, "--remove" },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -548,8 +545,7 @@ static void kube_proxy_and_what_it_left(void **state)
 			*vec_push(&s.foreign.chains) = (struct foreign_chain){ "ip", xstrdup("nat"), xstrdup("CNI"), HOOK_PREROUTING, DNAT_PRIORITY, false, false, false };
 			*vec_push(&s.foreign.rules) = (struct foreign_rule){ .chain = 2, .verdict = FOREIGN_DNAT, .by_route = 1 };
 		}
-		s.kube_proxy = *cases[i].named;
-		s.health_port = *cases[i].listens;
+		s.proxy_port = cases[i].answers;
 		s.health_port_taken = cases[i].taken;
 		s.sluice_runs = cases[i].sluice_runs;
 		text = only(&s, cases[i].entry, cases[i].level);

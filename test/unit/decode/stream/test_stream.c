@@ -35,7 +35,7 @@ static void on_event(void *ctx, struct kube_event *event)
 		text_add(ctx, " %s %s", change_wrong(c)->name, change_wrong(c)->what);
 	if (event->kind == KUBE_STATUS)
 		text_add(ctx, " %d %s: %s", event->code, event->reason, event->message);
-	text_add(ctx, "%s\n", event->initial_end ? " end" : "");
+	text_add(ctx, "\n");
 	free(name);
 }
 
@@ -124,7 +124,7 @@ static void every_event(void **state)
 	     EVENT("ADDED", "{\"kind\":\"Pod\",\"apiVersion\":\"v1\",\"metadata\":{\"name\":\"p\",\"resourceVersion\":\"8\"}}")
 	     EVENT("MOVED", WEB("9")) EVENT("DELETED", SERVICE("", "10", "")) EVENT("ERROR", STATUS),
 	     "object Service shop/web @1\nobject Service shop/web @2\ndeleted Service shop/web @3\npassed Service shop/web @4\n"
-	     "invalid @5 shop/web: spec.clusterIP must be an IP address, is \"1.2.3\"\nbookmark @6\nbookmark @7 end\nunknown @8\nunknown @\n"
+	     "invalid @5 shop/web: spec.clusterIP must be an IP address, is \"1.2.3\"\nbookmark @6\nbookmark @7\nunknown @8\nunknown @\n"
 	     "invalid @10 : metadata.name is missing\nstatus @ 410 Expired: too old\nover ,\n");
 	both(true, "", "over ,\n");
 }

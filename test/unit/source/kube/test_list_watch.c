@@ -21,9 +21,8 @@
 
 #include <stdio.h>
 
-static const struct kube_kind services = { "Service", "services", "/api/v1/services", "!x", "spec.clusterIP!=None", false, 0 };
-static const struct kube_kind listed = { "Node", "nodes", "/api/v1/nodes", NULL, NULL, false, 3600000 };
-static const struct kube_kind never_empty = { "Service", "services", "/api/v1/services", NULL, NULL, true, 0 };
+static const struct kube_kind services = { "Service", "services", "/api/v1/services", "!x", "spec.clusterIP!=None", false };
+static const struct kube_kind never_empty = { "Service", "services", "/api/v1/services", NULL, NULL, true };
 
 #define LISTED "ask limit=500 resourceVersion=0 !watch\n item a@5\n item b@6\n page 100\n news +a +b\n ask watch=true resourceVersion=100\n"
 #define MANY "ask limit\n many 30\n page 100\n news 30\n ask watch\n http 410\n ask resourceVersion=100\n"
@@ -56,7 +55,7 @@ static const struct { const char *name, *script; } cases[] = {
 	  LISTED "error 504 Too large resource version: 100, current: 50\n end\n ask !watch !resourceVersion\n"
 	  " item a@5\n page 50\n news -b\n ask watch resourceVersion=50" },
 	{ "a server that was restored from a backup would watch from its future in silence",
-	  LISTED "clock 9000\n end\n check !watch limit=1 resourceVersion=100 resourceVersionMatch=NotOlderThan !Selector\n silence 30000\n"
+	  LISTED "clock 9000\n end\n check !watch limit=1 resourceVersion=100 resourceVersionMatch=NotOlderThan !labelSelector metadata.name\n silence 30000\n"
 	  " error 504 Too large resource version: 100, current: 50\n http 504\n wait 0 0\n ask !watch !resourceVersion\n item a@5\n"
 	  " page 50\n news -b\n ask watch resourceVersion=50" },
 	{ "a check tells nothing", LISTED "drop\n check\n item c@150\n page 200 more\n news\n wait 0 0\n ask watch resourceVersion=100" },
@@ -135,22 +134,6 @@ static const struct { const char *name, *script; } cases[] = {
 	{ "a list that removes few", LISTED "http 410\n ask\n page 200\n news -a -b\n held 0" },
 };
 
-static const struct { const char *name, *script; } streams[] = {
-	{ "the list as a stream",
-	  "ask watch sendInitialEvents=true resourceVersionMatch=NotOlderThan !resourceVersion=\n item a@5\n"
-	  " item b@3\n bookmark 9\n news\n initial 100\n news +a +b\n wait never\n item c@101\n news +c\n end\n"
-	  " ask watch !sendInitialEvents resourceVersion=101" },
-	{ "a stream that breaks begins anew",
-	  "ask\n item a@5\n drop\n ask sendInitialEvents\n item b@6\n initial 100\n news +b" },
-	{ "a server that cannot", "ask\n http 422\n wait 0 0\n fine\n ask !watch limit=500 fieldSelector" },
-	{ "a server that knows streams but no such field",
-	  "ask\n error 400 is not a known field selector\n end\n ask sendInitialEvents !fieldSelector" },
-	{ "a stream that never comes to its point", "ask\n item a@5\n silent\n ask !watch\n item a@5\n page 9\n news +a" },
-	{ "an expired stream",
-	  "ask\n initial 100\n end\n ask watch\n http 410\n ask sendInitialEvents resourceVersion=100\n http 410\n"
-	  " ask sendInitialEvents !resourceVersion=" },
-};
-
 static const struct { const char *name, *script; } empty[] = {
 	{ "a first list of nothing is doubted",
 	  "ask\n page 100\n doubt 1\n ask watch\n wait 60000 60000\n clock 60000\n ask !watch\n page 101\n doubt 0\n"
@@ -175,7 +158,7 @@ struct play {
 
 static void give(struct play *p, struct kube_event *event)
 {
-	(void)kube_follow_event(&p->f, event, p->now);
+	(void)kube_follow_event(&p->f, event);
 	change_fini(&event->change);
 }
 
@@ -234,11 +217,11 @@ static void ask(struct play *p, char *words, bool check)
 	if (due.ms > p->now.ms)
 		p->now = due;
 	free(p->ask.target);
-	kube_follow_ask(&p->f, p->now, &p->ask);
+	kube_follow_ask(&p->f, p->now, false, &p->ask);
 	if (!check && p->f.stage == KUBE_CHECKS) {
 		end(p, &(struct kube_answer){ 200, -1, false, NULL }, &(struct kube_list){ "1000", "" });
 		free(p->ask.target);
-		kube_follow_ask(&p->f, p->now, &p->ask);
+		kube_follow_ask(&p->f, p->now, false, &p->ask);
 	}
 	for (char *word = strtok(words, " "); word; word = strtok(NULL, " "))
 		if (!strstr(p->ask.target, word + (*word == '!')) != (*word == '!'))
@@ -320,8 +303,8 @@ static bool play_server(struct play *p, const char *verb, char *args)
 		many(p, atoi(args));
 	else if (strcmp(verb, "unknown") == 0)
 		give(p, &(struct kube_event){ .kind = KUBE_UNKNOWN, .version = "999" });
-	else if (strcmp(verb, "bookmark") == 0 || strcmp(verb, "initial") == 0)
-		give(p, &(struct kube_event){ .kind = KUBE_BOOKMARK, .version = args, .initial_end = *verb == 'i' });
+	else if (strcmp(verb, "bookmark") == 0)
+		give(p, &(struct kube_event){ .kind = KUBE_BOOKMARK, .version = args });
 	else if (strcmp(verb, "error") == 0)
 		status(p, args);
 	else if (strcmp(verb, "page") == 0)
@@ -375,9 +358,9 @@ static void play(struct play *p, const char *verb, char *args)
 		fail_msg("unknown word in a test: %s", verb);
 }
 
-static void run(const struct kube_kind *kind, const char *name, const char *script, bool stream)
+static void run(const struct kube_kind *kind, const char *name, const char *script)
 {
-	struct kube_follow_options options = { .stream = stream, .silence_ms = 90000, .brake_ms = 60000, .seed = 7 };
+	struct kube_follow_options options = { .silence_ms = 90000, .brake_ms = 60000, .seed = 7 };
 	struct play p = { .model = model_new(), .now = { 1000000 } };
 	char *rest = xstrdup(script), *all = rest, *line;
 
@@ -407,27 +390,13 @@ static void run(const struct kube_kind *kind, const char *name, const char *scri
 static void troubles(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
-		run(&services, cases[i].name, cases[i].script, false);
-}
-
-static void troubles_of_streams(void **state)
-{
-	for (size_t i = 0; i < ARRAY_SIZE(streams); i++)
-		run(&services, streams[i].name, streams[i].script, true);
+		run(&services, cases[i].name, cases[i].script);
 }
 
 static void lists_of_nothing(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(empty); i++)
-		run(&never_empty, empty[i].name, empty[i].script, false);
-}
-
-/* Nodes are listed, not watched. The address of a new node must soon be known, so that sluice
- * does not serve it for a Service. */
-static void lists_without_a_watch(void **state)
-{
-	run(&listed, "few are listed each minute", "ask !watch\n many 30\n page 100\n wait 45000 75000\n ask !watch resourceVersion=100", true);
-	run(&listed, "many each hour", "ask !watch\n many 2000\n page 100\n wait 2700000 4500000\n ask !watch", true);
+		run(&never_empty, empty[i].name, empty[i].script);
 }
 
 /* After an outage the nodes must not all connect to the API servers at the same time. */
@@ -443,7 +412,7 @@ static void no_two_nodes_wait_alike(void **state)
 		options.seed = 1000 + i * 977;
 		kube_follow_init(&f, NULL, &services, &options);
 		for (int n = 0; n < 8; n++) {
-			kube_follow_ask(&f, now, &ask_);
+			kube_follow_ask(&f, now, false, &ask_);
 			free(ask_.target);
 			kube_follow_end(&f, &(struct kube_answer){ 0, -1, false, "refused" }, NULL, now);
 		}
@@ -453,22 +422,28 @@ static void no_two_nodes_wait_alike(void **state)
 	assert_int_not_equal(due[0].ms, due[1].ms);
 }
 
-static void a_list_is_renewed_on_demand_but_rarely_if_it_is_long(void **state)
+/* Their bookmarks then take turns, whenever the first watch began. */
+static void watches_on_one_connection_are_long_and_begin_at_their_second(void **state)
 {
-	static const struct { size_t n; int64_t good_ms; } rows[] = { { 0, 1000 }, { 100, 10000 }, { 5000, 25000000 } };
-	const struct mono at = { 5000 }, later = { 99000000 };
+	for (int64_t start_s = 1000; start_s < 1060; start_s++) {
+		const struct kube_follow_options options = { .silence_ms = 40000, .phase_s = 20, .seed = (uint64_t)start_s };
+		const struct kube_answer ok = { 200, -1, false, NULL };
+		struct mono now = { start_s * 1000 };
+		struct model *model = model_new();
+		struct kube_follow f;
+		struct kube_ask next;
 
-	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		struct kube_follow f = { .kind = &listed, .stage = KUBE_WATCHES, .list.n = rows[i].n, .listed = at, .next = later };
-		const struct mono now = mono_after(at, rows[i].good_ms + 1);
-
-		assert_true(kube_follow_refresh(&f, at, mono_after(now, -1), now));
-		f.stage = KUBE_LISTS; /* it has failed, and pauses */
-		assert_false(kube_follow_refresh(&f, at, now, now));
-		assert_int_equal(kube_follow_due(&f).ms, later.ms);
-		f.stage = KUBE_WATCHES;
-		assert_false(kube_follow_refresh(&f, at, now, now));
-		assert_int_equal(kube_follow_due(&f).ms, now.ms);
+		kube_follow_init(&f, model, &services, &options);
+		for (int n = 0; n < 5; n++) {
+			kube_follow_ask(&f, now, true, &next);
+			free(next.target);
+			assert_int_equal(next.watch, n > 0);
+			assert_true(n < 2 || (f.timeout_s >= 290 && f.timeout_s <= 600 && now.ms / 1000 % 60 == 20));
+			now = mono_after(now, next.watch ? f.timeout_s * 1000L + 100 : 0);
+			kube_follow_end(&f, &ok, next.watch ? NULL : &(struct kube_list){ "100", "" }, now);
+		}
+		kube_follow_fini(&f);
+		model_free(model);
 	}
 }
 
@@ -484,11 +459,9 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(troubles),
-		cmocka_unit_test(troubles_of_streams),
 		cmocka_unit_test(lists_of_nothing),
-		cmocka_unit_test(lists_without_a_watch),
 		cmocka_unit_test(no_two_nodes_wait_alike),
-		cmocka_unit_test(a_list_is_renewed_on_demand_but_rarely_if_it_is_long),
+		cmocka_unit_test(watches_on_one_connection_are_long_and_begin_at_their_second),
 		cmocka_unit_test(versions_are_numbers),
 	};
 

@@ -1,5 +1,5 @@
-/* A few requests at a time. A node that never answers learns of this one from its first question, or from the next list. */
-#include "rollout/announce.h"
+/* One request at a time to each node. */
+#include "rollout/missed_nodes.h"
 
 #include "base/map.h"
 #include "base/mono.h"
@@ -10,35 +10,30 @@
 #include <string.h>
 #include <uv.h>
 
-#define AT_ONCE 10
-#define PAUSE_MS 10
 #define TICK_MS 250
 #define TRY_MS 2000
-#define TRIES 6          /* after 1, 2, 4, 8 and 16 s */
 #define MISSED_MAX 20
 #define MISSED_MS 5000   /* between two greetings of a node that was missed … */
 #define DOUBT_EVERY 12   /* … and after this many, its Node is read again */
 
 struct greeted {
-	struct announcement *all;
+	struct missed_nodes *all;
 	char *name;
-	char *why;                   /* a hook has missed it; NULL: none has */
+	char *why;                   /* the hook's error */
 	struct line_client *request; /* NULL: none is running */
 	struct mono due;             /* of the next request, or the end of this one */
 	unsigned tries;
 	bool stranger;
 };
-struct announcement {
+struct missed_nodes {
 	uv_timer_t timer;
 	struct peer_client_options options;
 	struct map nodes; /* struct greeted by name */
-	size_t n_missed;
 };
 
 static void forget(struct greeted *node)
 {
 	map_remove(&node->all->nodes, node->name, strlen(node->name), node);
-	node->all->n_missed -= node->why != NULL;
 	line_client_cancel(node->request);
 	free(node->name);
 	free(node->why);
@@ -50,12 +45,8 @@ static void fail(struct greeted *node)
 	const struct peer_client_options *options = &node->all->options;
 
 	line_client_cancel(TAKE(node->request));
-	if (++node->tries >= TRIES && !node->why) {
-		forget(node);
-		return;
-	}
-	node->due = mono_after(mono_now(), node->why ? MISSED_MS : (int64_t)500 << node->tries);
-	if (node->why && node->tries % DOUBT_EVERY == 0)
+	node->due = mono_after(mono_now(), MISSED_MS);
+	if (++node->tries % DOUBT_EVERY == 0)
 		options->doubt(options->ctx, node->name);
 }
 
@@ -63,7 +54,7 @@ static void on_line(void *ctx, const char *line)
 {
 	struct greeted *node = ctx;
 
-	node->stranger = node->stranger || strcmp(line, ANNOUNCE_STRANGER) == 0;
+	node->stranger = node->stranger || strcmp(line, HELLO_STRANGER) == 0;
 }
 
 static void on_ended(void *ctx, unsigned status, const char *why)
@@ -80,7 +71,7 @@ static void on_ended(void *ctx, unsigned status, const char *why)
 static void greet(struct greeted *node, struct mono now)
 {
 	const struct peer_client_options *options = &node->all->options;
-	const struct line_client_callbacks callbacks = { node, on_line, on_ended };
+	const struct line_client_callbacks callbacks = { .ctx = node, .line = on_line, .ended = on_ended };
 	CLEANUP(free_p) char *target = xfmt("/node/hello?name=%s", options->name);
 	struct rs_key at = { .port = options->port };
 
@@ -94,18 +85,17 @@ static void greet(struct greeted *node, struct mono now)
 
 static void on_timer(uv_timer_t *timer)
 {
-	struct announcement *all = timer->data;
+	struct missed_nodes *all = timer->data;
 	const struct mono now = mono_now();
 	struct greeted *node;
-	size_t starts = 0;
 
 	MAP_EACH(&all->nodes, node)
 		if (mono_reached(node->due, now) && node->request)
 			fail(node);
-		else if (mono_reached(node->due, now) && line_client_has_room() && starts++ < AT_ONCE)
+		else if (mono_reached(node->due, now) && line_client_has_room())
 			greet(node, now);
 	if (all->nodes.n)
-		timer_once(timer, on_timer, starts > AT_ONCE ? PAUSE_MS : TICK_MS);
+		timer_once(timer, on_timer, TICK_MS);
 }
 
 static bool is_named(const void *node, const void *name)
@@ -113,7 +103,7 @@ static bool is_named(const void *node, const void *name)
 	return strcmp(((const struct greeted *)node)->name, name) == 0;
 }
 
-static struct greeted *node_get(struct announcement *all, const char *name)
+static struct greeted *node_get(struct missed_nodes *all, const char *name)
 {
 	struct greeted *node = map_find(&all->nodes, name, strlen(name), is_named);
 
@@ -126,47 +116,29 @@ static struct greeted *node_get(struct announcement *all, const char *name)
 	return node;
 }
 
-static void add_node(void *ctx, const char *name, const struct ip *ip)
-{
-	struct greeted *node = node_get(ctx, name);
-
-	line_client_cancel(TAKE(node->request));
-	node->tries = 0;
-	node->due = mono_now();
-}
-
-void announcement_greet_all(struct announcement *all)
-{
-	all->options.list(all->options.ctx, add_node, all);
-}
-
-void announcement_missed(struct announcement *all, const char *name, const char *why)
+void missed_nodes_add(struct missed_nodes *all, const char *name, const char *why)
 {
 	struct greeted *node;
 
-	if (all->n_missed == MISSED_MAX)
+	if (all->nodes.n == MISSED_MAX)
 		return;
 	node = node_get(all, name);
-	all->n_missed += !node->why;
 	free(node->why);
 	node->why = xstrdup(why);
 }
 
-void announcement_each_missed(const struct announcement *all, void (*each)(void *ctx, const char *name, const char *why),
+void missed_nodes_each(const struct missed_nodes *all, void (*each)(void *ctx, const char *name, const char *why),
 			      void *ctx)
 {
 	const struct greeted *node;
 
-	if (!all->n_missed)
-		return;
 	MAP_EACH(&all->nodes, node)
-		if (node->why)
-			each(ctx, node->name, node->why);
+		each(ctx, node->name, node->why);
 }
 
-struct announcement *announcement_new(struct uv_loop_s *loop, const struct peer_client_options *nodes)
+struct missed_nodes *missed_nodes_new(struct uv_loop_s *loop, const struct peer_client_options *nodes)
 {
-	struct announcement *all = xzalloc(sizeof(*all));
+	struct missed_nodes *all = xzalloc(sizeof(*all));
 
 	all->options = *nodes;
 	(void)uv_timer_init(loop, &all->timer);
@@ -179,7 +151,7 @@ static void on_closed(uv_handle_t *handle)
 	free(handle->data);
 }
 
-void announcement_close(struct announcement *all)
+void missed_nodes_close(struct missed_nodes *all)
 {
 	struct greeted *node;
 
