@@ -154,8 +154,8 @@ struct kernel_vtbl {
 	/* Applies n ≤ KERNEL_OPS_MAX operations of one kind, in order, and writes n results. Each operation
 	 * succeeds or fails alone, except those on the filter: they are one transaction and all get the same
 	 * result. OP_UNGUARD fails with -EADDRINUSE if the address is on another proxy's device (ours,
-	 * renamed): it would expose ports of the node. OP_SERVE of a UDP key also deletes the conntrack
-	 * entries of older flows to it, which IPVS would never translate. */
+	 * renamed): it would expose ports of the node. OP_SERVE also deletes the conntrack entries of
+	 * older UDP flows and unanswered connections to its key, which IPVS would never translate. */
 	void (*apply)(struct kernel *k, const struct op *ops, size_t n, struct op_result *ret);
 
 	/* Says how these addresses are used from now on; at first none is. A borrowed one stays local if its owner removes it,

@@ -1,5 +1,5 @@
-/* Deletes entries of conntrack that would keep a client from reaching a backend. One walk for each family does it for all
- * operations of a call. */
+/* Deletes entries of conntrack that would keep a client from reaching a backend. One walk for each family and protocol does it
+ * for all operations of a call. */
 #include "kernel/conntrack/flows.h"
 
 #include "kernel/conntrack/tuple.h"
@@ -22,7 +22,16 @@ struct forgetting {
 
 static bool asks(const struct op *op)
 {
-	return op->kind == OP_SERVE ? op->vs.proto == PROTO_UDP : op->forget;
+	if (op->kind != OP_SERVE)
+		return op->forget;
+	return op->vs.proto == PROTO_UDP || (op->exposure != EXPOSURE_DIRECT && op->exposure != EXPOSURE_HOST);
+}
+
+/* A connection that has begun before its key was served repeats its first packet. IPVS takes that, but cannot change the entry,
+ * so the backend's answer would not match it. UDP flows also leave a backend that another proxy has chosen. */
+static bool takes_any_flow(const struct op *op)
+{
+	return op->kind == OP_SERVE && op->vs.proto == PROTO_UDP;
 }
 
 static int key_order(const void *a, const void *b)
@@ -36,7 +45,7 @@ static bool is_asked(const struct forgetting *f, const struct tuple *orig, const
 		return !(status & (IPS_SEEN_REPLY | IPS_NAT_MASK)) &&
 		       bsearch(&(struct vs_key){ orig->dst, orig->proto, orig->dst_port }, f->vss, f->n,
 			       sizeof(*f->vss), key_order);
-	if (f->ops[0].kind != OP_SERVE && status & IPS_SEEN_REPLY)
+	if (orig->proto != f->ops->vs.proto || (!takes_any_flow(f->ops) && status & IPS_SEEN_REPLY))
 		return false;
 	for (const struct op *op = f->ops; op < f->ops + f->n; op++) {
 		const struct rs_key to = op->kind == OP_SERVE ? (struct rs_key){ .ip = op->vs.ip, .port = op->vs.port } : op->rs;
@@ -44,7 +53,7 @@ static bool is_asked(const struct forgetting *f, const struct tuple *orig, const
 		if (!asks(op) || op->vs.proto != orig->proto || op->vs.port != orig->dst_port ||
 		    !ip_equal(&op->vs.ip, &orig->dst))
 			continue;
-		if (op->kind == OP_SERVE && status & IPS_DST_NAT) /* by a nat rule: IPVS does not set this status */
+		if (takes_any_flow(op) && status & IPS_DST_NAT) /* by a nat rule: IPVS does not set this status */
 			return true;
 		if (to.port == reply->src_port && ip_equal(&to.ip, &reply->src))
 			return true;
@@ -128,7 +137,7 @@ static size_t delete_asked(struct flows *flows, const struct nl_batch *ask, stru
 static size_t forget(struct flows *flows, const struct op *ops, size_t n)
 {
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
-	struct nlmsghdr *nlh = put_dump(&ask, ops->vs.ip.family, ops->kind != OP_SERVE);
+	struct nlmsghdr *nlh = put_dump(&ask, ops->vs.ip.family, !takes_any_flow(ops));
 	struct nlattr *nest;
 
 	tuple_put_side(nlh, CTA_TUPLE_ORIG, false, &ops->vs.ip, ops->vs.proto, 0);
@@ -154,15 +163,15 @@ void flows_forget_unmasqueraded(struct flows *flows, const struct served *served
 
 size_t flows_forget(struct flows *flows, const struct op *ops, size_t n)
 {
-	bool done[2] = { false, false };
+	bool done[2][UINT8_MAX + 1] = { 0 }; /* by family and protocol */
 	size_t deleted = 0;
 
 	for (size_t i = 0; i < n; i++) {
-		const int v6 = ops[i].vs.ip.family == AF_INET6;
+		bool *walked = &done[ops[i].vs.ip.family == AF_INET6][ops[i].vs.proto];
 
-		if (!asks(&ops[i]) || done[v6])
+		if (!asks(&ops[i]) || *walked)
 			continue;
-		done[v6] = true;
+		*walked = true;
 		deleted += forget(flows, &ops[i], n - i);
 	}
 	return deleted;
