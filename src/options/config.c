@@ -103,8 +103,9 @@ const struct option_row config_rows[] = {
 	  "drain backends of these protocols: tcp (always), sctp, and udp while the endpoint serves; others are deleted at once" },
 	{ "drain-limit", 0, OPTION_TEXT, 0, MEMBER(drain_limit), "TIME|none", "none", NULL,
 	  "delete a draining backend after this time, even if it still has connections; annotation sluice/drain-limit" },
-	{ "service-drain-limit", 0, OPTION_TEXT, 0, MEMBER(service_drain_limit), "TIME|none", "60s", NULL,
-	  "delete the backends of a deleted Service or port after this time, even if they still have connections; annotation sluice/service-drain-limit" },
+	{ "service-drain-limit", 0, OPTION_TEXT, 0, MEMBER(service_drain_limit), "TIME|none", NULL, NULL,
+	  "delete the backends of a deleted Service or port after this time, even if they still have connections; annotation "
+	  "sluice/service-drain-limit (default 60s; in a cluster, none for cluster IPs and node ports)" },
 	{ "dead-drain-limit", 0, OPTION_TEXT, 0, MEMBER(dead_drain_limit), "TIME|none", "30s", NULL,
 	  "delete a draining backend that has not answered any client for this long, and reset its connections; annotation sluice/dead-drain-limit" },
 	{ "address-linger", 0, OPTION_SPAN, 0, MEMBER(address_linger_ms), "TIME", "10s", NULL,
@@ -270,6 +271,7 @@ static int check_values(struct config *config, enum config_command command, stru
 	    parse_limit(config, "service-drain-limit", or_standard(config->service_drain_limit, "60s"), &config->drain.gone_limit_ms, err) < 0 ||
 	    parse_limit(config, "dead-drain-limit", or_standard(config->dead_drain_limit, "30s"), &config->drain.dead_limit_ms, err) < 0)
 		return -EINVAL;
+	config->drain.spares_own = !config->manifests && !config->service_drain_limit;
 	if (config_check_cluster(config, err) < 0 ||
 	    parse_address(config, "healthz", config->healthz_address, config->healthz_port, &config->healthz_at, err) < 0 ||
 	    parse_address(config, "metrics", config->metrics_address, config->metrics_port, &config->metrics_at, err) < 0)

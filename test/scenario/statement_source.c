@@ -349,8 +349,10 @@ bool st_option(struct play *p, char **a, size_t n)
 	}
 	if (word_is(a[0], "sync-period"))
 		return word_span(p, a[1], &o->sync_period_ms);
-	if (word_is(a[0], "service-drain-limit"))
-		return limit_parse(a[1], &o->facts.drain.gone_limit_ms) == 0;
+	if (word_is(a[0], "service-drain-limit")) {
+		o->facts.drain.spares_own = word_is(a[1], "cluster");
+		return o->facts.drain.spares_own || limit_parse(a[1], &o->facts.drain.gone_limit_ms) == 0;
+	}
 	if (word_is(a[0], "drain-limit"))
 		return limit_parse(a[1], &o->facts.drain.limit_ms) == 0;
 	if (word_is(a[0], "dead-drain-limit"))

@@ -41,6 +41,11 @@ struct drain_policy drain_policy(const struct drain_settings *node, const struct
 	};
 }
 
+int64_t drain_own_gone_limit(const struct drain_settings *node, const struct drain_annotations *annotations)
+{
+	return limit(annotations->gone_limit_ms, node->spares_own ? LIMIT_NONE : node->gone_limit_ms);
+}
+
 bool drain_policy_equal(const struct drain_policy *a, const struct drain_policy *b)
 {
 	return a->drains == b->drains && a->ignore_time_wait == b->ignore_time_wait && a->limit_ms == b->limit_ms &&

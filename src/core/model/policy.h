@@ -21,6 +21,7 @@ struct drain_settings {
 	int64_t limit_ms;
 	int64_t gone_limit_ms;
 	int64_t dead_limit_ms;
+	bool spares_own; /* gone_limit_ms is not for cluster IPs and node ports, which no other machine is waiting for */
 };
 /* A Service's annotations. */
 enum drain_udp { DRAIN_UDP_NODE, DRAIN_UDP_OFF, DRAIN_UDP_ON };
@@ -33,6 +34,8 @@ struct drain_annotations {
 #define DRAIN_ANNOTATIONS_NONE ((struct drain_annotations){ LIMIT_NODE, LIMIT_NODE, LIMIT_NODE, false, DRAIN_UDP_NODE })
 
 struct drain_policy drain_policy(const struct drain_settings *node, const struct drain_annotations *annotations, uint8_t proto);
+/* gone_limit_ms for a cluster IP or a node port. */
+int64_t drain_own_gone_limit(const struct drain_settings *node, const struct drain_annotations *annotations);
 
 /* Compares what the journal keeps, so all but dead_limit_ms. */
 bool drain_policy_equal(const struct drain_policy *a, const struct drain_policy *b);

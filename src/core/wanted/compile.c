@@ -132,6 +132,8 @@ static struct wanted_vs *add_vs(struct layout *l, const struct claimed_ip *at, u
 		.sticky = l->offers.fitness.sticky,
 		.udp_check = check_silence_passes(&l->service->check) && l->port->proto == PROTO_UDP,
 	};
+	if (vs->is_cluster_ip)
+		vs->drain.gone_limit_ms = drain_own_gone_limit(&l->facts->drain, &l->service->drain);
 	give_backends(vs, local ? &from->local : &from->all);
 	if (!vs->n_rs)
 		vs->gap = find_gap(l, is_v6(ip), local, exposure != EXPOSURE_CLUSTER);
@@ -265,6 +267,7 @@ static void add_port(struct layout *l, const struct service_port *port)
 			struct wanted_vs *vs = add_vs(l, &at, port->node_port);
 
 			vs->is_node_port = true;
+			vs->drain.gone_limit_ms = drain_own_gone_limit(&l->facts->drain, &l->service->drain);
 			add_elements(l, vs);
 		}
 }
