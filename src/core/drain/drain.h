@@ -9,6 +9,9 @@
 
 #define DRAIN_TWICE_MS 10        /* between two counts of zero */
 #define DRAIN_PERIOD_MIN_MS 1000 /* between two checks of a server that still has connections */
+/* For a name server's answers in flight: CoreDNS waits this long for a forwarded one. It has to be short, because a new query that
+ * reuses a port still gets there. */
+#define DRAIN_GRACE_MS 2000
 
 /* What to do now. The words are part of the JSON output. */
 #define DRAIN_VERDICTS(X)                                                            \

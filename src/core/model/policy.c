@@ -41,6 +41,11 @@ struct drain_policy drain_policy(const struct drain_settings *node, const struct
 	};
 }
 
+bool drain_keeps_flows(const struct drain_settings *node, const struct drain_annotations *annotations, uint16_t port)
+{
+	return drains(node, annotations, PROTO_UDP) || (port == DNS_PORT && annotations->udp == DRAIN_UDP_NODE);
+}
+
 int64_t drain_own_gone_limit(const struct drain_settings *node, const struct drain_annotations *annotations)
 {
 	return limit(annotations->gone_limit_ms, node->spares_own ? LIMIT_NONE : node->gone_limit_ms);

@@ -3,6 +3,8 @@
 #pragma once
 #include "core/model/types.h"
 
+#define DNS_PORT 53 /* its UDP flows are single queries */
+
 #define LIMIT_NONE (-1)
 #define LIMIT_NODE (-2) /* the node's flag decides */
 
@@ -34,6 +36,8 @@ struct drain_annotations {
 #define DRAIN_ANNOTATIONS_NONE ((struct drain_annotations){ LIMIT_NODE, LIMIT_NODE, LIMIT_NODE, false, DRAIN_UDP_NODE })
 
 struct drain_policy drain_policy(const struct drain_settings *node, const struct drain_annotations *annotations, uint8_t proto);
+/* May a backend of this port keep its UDP flows at weight 0? One that does not drain keeps them only for DRAIN_GRACE_MS. */
+bool drain_keeps_flows(const struct drain_settings *node, const struct drain_annotations *annotations, uint16_t port);
 /* gone_limit_ms for a cluster IP or a node port. */
 int64_t drain_own_gone_limit(const struct drain_settings *node, const struct drain_annotations *annotations);
 

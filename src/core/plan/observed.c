@@ -263,6 +263,11 @@ bool observed_flushing(const struct observed *o, uint8_t proto, const struct rs_
 	return false;
 }
 
+bool seen_rs_in_grace(const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	return vs->key.proto == PROTO_UDP && !vs->policy.drains && rs->drain->on;
+}
+
 enum drain_outcome seen_rs_limit(const struct seen_vs *vs, const struct seen_rs *rs)
 {
 	const struct mono own = drain_limit(rs->drain), dead = drain_dead_at(rs->drain);

@@ -40,6 +40,12 @@ static enum op_cause raise_reason(const struct seen_rs *rs, enum weight_reason w
 	return why == WEIGHT_RISING && rs->attrs.weight ? CAUSE_SLOW_START : CAUSE_NONE;
 }
 
+/* When it is deleted because its protocol does not drain. */
+static struct mono grace_end(const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	return seen_rs_in_grace(vs, rs) ? mono_after(rs->drain->since, DRAIN_GRACE_MS) : MONO_NEVER;
+}
+
 /* I10: what cannot be read may still list it. */
 static bool loses_flows(const struct planner *p, const struct seen_vs *vs, const struct seen_rs *rs)
 {
@@ -50,19 +56,20 @@ static bool loses_flows(const struct planner *p, const struct seen_vs *vs, const
 	return (w && wanted_vs_find(w, &rs->key)) || !plan_holds(p->wanted, vs, w, p->set->hold);
 }
 
-/* Takes a real server out of service. If its protocol does not drain, it is deleted at once. Otherwise
- * its weight becomes 0, and it is deleted when it is empty, at its limit, or if it is superseded (I1).
+/* Takes a real server out of service. If its protocol does not drain, it is deleted at once, or after a name
+ * server's grace. Otherwise its weight becomes 0, and it is deleted when it is empty, or at its limit (I1).
  * Unless it is leaving or a backup, it stays at weight 0 once it is empty, because deleting and adding it again
  * costs the kernel more than keeping it. */
 static void plan_drain(struct planner *p, struct seen_vs *vs, struct seen_rs *rs, struct weight weight)
 {
 	const struct operator_drain *by_operator = weight.by_operator;
+	const bool gets_grace = weight.why == WEIGHT_LEAVING && weight_keeps_flows(&p->weights, &rs->key);
 
-	if (!vs->policy.drains && !rs->drain->on) {
+	if (!vs->policy.drains && !rs->drain->on && !gets_grace) {
 		emit_rs(p, OP_RS_DEL, vs, rs, CAUSE_NOT_DRAINED);
 		return;
 	}
-	if (loses_flows(p, vs, rs)) {
+	if (loses_flows(p, vs, rs) || mono_reached(grace_end(vs, rs), p->now)) {
 		emit_rs(p, OP_RS_DEL, vs, rs, CAUSE_NOT_SERVING);
 		return;
 	}
@@ -77,7 +84,7 @@ static void plan_drain(struct planner *p, struct seen_vs *vs, struct seen_rs *rs
 	rs->drain->operator_limited = by_operator && by_operator->limited;
 	rs->drain->operator_until = by_operator ? by_operator->until : MONO_NEVER;
 	rs->drain->deadline = mono_min(mono_min(drain_limit(rs->drain), vs->gone_until), drain_dead_at(rs->drain)); /* I9 */
-	rs->drain->deadline = mono_min(rs->drain->deadline, rs->drain->expired_at);
+	rs->drain->deadline = mono_min(mono_min(rs->drain->deadline, rs->drain->expired_at), grace_end(vs, rs));
 	rs->drain->verdict = rs->superseded ? DRAIN_SUPERSEDE : drain_judge(rs->drain, rs->active, rs->inactive, p->now);
 	switch (rs->drain->verdict) {
 	case DRAIN_DELETE:
@@ -98,8 +105,6 @@ static void plan_drain(struct planner *p, struct seen_vs *vs, struct seen_rs *rs
 		break;
 	}
 }
-
-#define DNS_PORT 53
 
 /* Flows of UDP only move on if their server is deleted, all at once and for good. Those of DNS are single queries. */
 static void plan_ejection(struct planner *p, const struct seen_vs *vs, const struct seen_rs *rs, const struct ejected *ejected)

@@ -56,7 +56,7 @@ static void look_at(const struct reconcile *r, const struct seen_vs *vs, const s
 		for (use = next_use(uses, &vs->rs[i].key, NULL); use; use = next_use(uses, &vs->rs[i].key, use)) {
 			const struct seen_rs *rs = &vs->rs[i];
 
-			use->served = use->served || rs->attrs.weight;
+			use->served = use->served || rs->attrs.weight || seen_rs_in_grace(vs, rs);
 			use->draining = use->draining || !rs->drain->on || rs->drain->verdict != DRAIN_DRAINED;
 			use->connections += rs->active + rs->inactive;
 			use->unsure = use->unsure || vs->stale;
