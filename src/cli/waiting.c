@@ -16,6 +16,7 @@
 #define FIRST_MS 100
 #define PERIOD_MS 1000
 #define LINE_MS 5000 /* between two lines, if the output is not a terminal */
+#define PROOF_MS 3000 /* the daemon has found out by then that all connections are closed, if it ever does */
 #define BAR 20
 
 bool backend_take(const char *command, const char *run_dir, const char *at, const char *word, struct backend *ret)
@@ -69,7 +70,7 @@ struct progress {
 	enum condition until;
 	bool known;            /* the daemon has read its sources */
 	bool uncounted;        /* a drain has just begun: its counts are from before weight 0 */
-	bool only_closed;      /* all its connections have closed */
+	struct mono closed_at; /* since when all its connections are closed; MONO_NEVER */
 	bool explained;        /* the remark about closed connections was printed */
 	bool none_healthy;     /* one of its Services has no healthy backend in service, and the warning was printed */
 	bool terminal;
@@ -140,7 +141,7 @@ static void update(const json_t *answer, struct progress *p)
 			p->cut += member_number(item, "connectionsCut");
 	if (p->uncounted)
 		return;
-	p->only_closed = p->now > 0 && closed >= p->now;
+	p->closed_at = p->now > 0 && closed >= p->now ? mono_min(p->closed_at, mono_now()) : MONO_NEVER;
 	p->most = start > p->most ? start : p->most;
 	p->most = p->now > p->most ? p->now : p->most;
 	add_states(drains, &p->states);
@@ -213,7 +214,8 @@ static void print_remarks(const json_t *answer, struct progress *p)
 		say("warning: a Service of %s has no healthy backend in service: see `sluice status`", p->name);
 	}
 	p->none_healthy = none_healthy;
-	if (p->only_closed && !p->explained && !p->served && p->until == CONDITION_DRAINED) {
+	if (mono_set(p->closed_at) && mono_now().ms - p->closed_at.ms > PROOF_MS && !p->explained &&
+	    !p->served && p->until == CONDITION_DRAINED) {
 		clear(p);
 		(void)put_sentence("Only closed connections remain. The kernel counts them for up to two minutes.");
 		p->explained = true;
@@ -322,7 +324,8 @@ static int ask_until_drained(const struct waiting *w, const char *path, const si
 int waiting_run(const struct waiting *w)
 {
 	CLEANUP(free_p) char *backend = backend_path(BACKEND_PATH, w->backend), *path = xfmt("%s&" HOLDERS_KEY "=1", backend);
-	struct progress p = { .until = w->until, .began = mono_now(), .printed = -1, .limit_s = -1, .terminal = isatty(STDOUT_FILENO) };
+	struct progress p = { .until = w->until, .began = mono_now(), .closed_at = MONO_NEVER, .printed = -1, .limit_s = -1,
+			      .terminal = isatty(STDOUT_FILENO) };
 	sigset_t ends;
 	int code;
 

@@ -36,7 +36,8 @@ struct wire;
 struct wire_vtbl {
 	/* Calls each() for the next slice of a table; a change of table begins anew. Returns 1 if there is more,
 	 * 0 at its end, or a negative errno. A connection may be missing or come twice. conntrack gives those with another
-	 * server than their destination. IPVS gives established TCP connections, and only their addresses. */
+	 * server than their destination. IPVS gives TCP connections with only their addresses and state, which is
+	 * FLOW_OTHER unless they are established or closed. */
 	int (*walk)(struct wire *w, enum wire_table table, connection_fn *each, void *ctx);
 	/* Reads connection->flow again, with the timeouts of the last walk. False: conntrack does not have it. */
 	bool (*fetch)(struct wire *w, struct connection *connection);

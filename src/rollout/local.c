@@ -31,12 +31,14 @@ static size_t list_uses(const struct local *here, struct backend_state **ret)
 	size_t n = 0;
 
 	DL_FOREACH(here->watches, watch)
-		*vec_push(&uses) = (struct backend_state){ .at = watch->at };
+		*vec_push(&uses) = (struct backend_state){ .at = watch->at, .awaited = watch->until == CONDITION_DRAINED };
 	if (uses.n)
 		qsort(uses.v, uses.n, sizeof(*uses.v), by_address);
 	for (size_t i = 0; i < uses.n; i++)
 		if (!n || by_address(&uses.v[n - 1], &uses.v[i]) != 0)
 			uses.v[n++] = uses.v[i];
+		else if (uses.v[i].awaited)
+			uses.v[n - 1].awaited = true;
 	*ret = uses.v;
 	return n;
 }

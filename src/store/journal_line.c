@@ -36,6 +36,12 @@ static const char *exposure_written(enum exposure exposure)
 	return exposure_word(exposure == EXPOSURE_DIRECT ? EXPOSURE_LOCAL : exposure);
 }
 
+/* Older versions take each number above 0 for UNTIL_IGNORE_TIME_WAIT. */
+static int until_written(enum drain_until until)
+{
+	return until == UNTIL_EMPTY ? -1 : until == UNTIL_IGNORE_TIME_WAIT;
+}
+
 #define SECOND "/2" /* behind the address, if it is the second entry for a server */
 
 static bool parse_rs(char *word, struct rs_key *ret)
@@ -61,7 +67,7 @@ char *journal_line(const char *sign, const struct journal_entry *e)
 		if (!e->policy_known)
 			return xfmt("%svs %s %s", sign, vs_format(&e->vs, vs), e->service ? e->service : "-");
 		return xfmt("%svs %s %s %d %d %" PRId64 " %" PRId64 " %s %d", sign, vs_format(&e->vs, vs), e->service ? e->service : "-",
-			    e->policy.drains, e->policy.ignore_time_wait, e->policy.limit_ms, e->policy.gone_limit_ms, exposure_written((enum exposure)e->exposure), e->ranged);
+			    e->policy.drains, until_written(e->policy.until), e->policy.limit_ms, e->policy.gone_limit_ms, exposure_written((enum exposure)e->exposure), e->ranged);
 	case JOURNAL_DRAIN:
 		return xfmt("%sdrain %s %s%s %" PRId64 " %" PRId64 " %" PRIx32, sign, vs_format(&e->vs, vs), rs_format(&e->rs, rs), e->rs.second ? SECOND : "",
 			    e->since.ms, e->until.ms, e->uid);
@@ -131,7 +137,7 @@ static bool parse_policy(char **save, struct journal_entry *e)
 		n[i] = number.ms;
 	}
 	e->policy_known = true;
-	e->policy = (struct drain_policy){ n[0] > 0, n[1] > 0, n[2], n[3], LIMIT_NODE };
+	e->policy = (struct drain_policy){ n[0] > 0, n[1] < 0 ? UNTIL_EMPTY : n[1] > 0, n[2], n[3], LIMIT_NODE };
 	word = strtok_r(NULL, " ", save);
 	return !word || parse_exposure(word, strtok_r(NULL, " ", save), e); /* earlier versions did not write it */
 }

@@ -22,6 +22,15 @@ static struct fake_conn *find(const struct fake_kernel *f, const struct connecti
 	abort(); /* sluice has made it up */
 }
 
+static bool in_ipvs(const struct fake_conn *c, struct flow *ret)
+{
+	const bool closed = c->state == CONN_CLOSED || c->state == CONN_RESET;
+
+	if (c->state != CONN_OPEN)
+		ret->state = closed ? FLOW_TIME_WAIT : FLOW_OTHER;
+	return c->vs.proto == PROTO_TCP && (closed || c->state == CONN_OPEN || c->state == CONN_HALF);
+}
+
 /* One connection in each slice. */
 static int walk(struct wire *w, enum wire_table table, connection_fn *each, void *ctx)
 {
@@ -40,7 +49,7 @@ static int walk(struct wire *w, enum wire_table table, connection_fn *each, void
 	conn = &f->conns.v[f->walk_next++];
 	c = (struct connection){ conn->vs, rs_first(&conn->rs), { .state = FLOW_ESTABLISHED } };
 	conn_client(f, conn, &c.flow);
-	if (table == WIRE_CONNTRACK ? conn_flow(f, conn, &c.flow) : c.vs.proto == PROTO_TCP && conn->state == CONN_OPEN)
+	if (table == WIRE_CONNTRACK ? conn_flow(f, conn, &c.flow) : in_ipvs(conn, &c.flow))
 		each(ctx, &c);
 	return 1;
 }

@@ -55,7 +55,7 @@ bool ex_backend(struct play *p, char **a, size_t n)
 /* hook RS|IP waits|quiet|drained: how far the hook of a roll-out gets */
 bool ex_hook(struct play *p, char **a, size_t n)
 {
-	struct backend_state state = { 0 };
+	struct backend_state state = { .awaited = true };
 	const char *is = "waits";
 
 	if (n < 2 || backend_parse(a[0], &state.at) < 0)

@@ -1,8 +1,7 @@
 # In a cluster, a deleted Service's connections go on, unless they keep an address from its owner, or the Service sets a limit.
 no-fault it lasts long, and its deletions are like any other at a limit
 option service-drain-limit cluster
-option node-ports primary
-node n1 192.168.0.1
+foreign node-ip-add 192.168.0.1
 service web/http 10.96.0.10:80/tcp node-port 30080 external 203.0.113.5
 service db/sql 10.96.0.20:5432/tcp service-drain-limit 30s
 endpoint web/http 10.1.0.5:8080

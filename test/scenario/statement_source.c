@@ -84,7 +84,7 @@ static bool service_annotation(struct world_service *s, const char *key, const c
 		s->forwarding.method = word_is(value, "route") ? FORWARD_ROUTE : word_is(value, "tunnel") ? FORWARD_IPIP : FORWARD_MASQUERADE;
 		return true;
 	}
-	s->drain.ignore_time_wait = word_is(value, "ignore-time-wait");
+	s->drain.until = word_is(value, "empty") ? UNTIL_EMPTY : word_is(value, "ignore-time-wait");
 	return word_is(key, "drain-until");
 }
 

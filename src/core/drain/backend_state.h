@@ -4,6 +4,7 @@
 
 struct backend_state {
 	struct rs_key at;     /* port 0: all ports */
+	bool awaited;         /* set by the one who asks: it waits for CONDITION_DRAINED */
 	bool unsure;          /* it could not be read yet: the rest may be wrong */
 	bool served;          /* it gets new connections, or is about to */
 	bool ejected;         /* somewhere it only counts as served because it may return at any time */
@@ -15,7 +16,7 @@ struct backend_state {
 /* What somebody who ends a backend waits for. The words are also the paths of the questions. */
 enum condition {
 	CONDITION_QUIET,   /* it gets no new connections */
-	CONDITION_DRAINED, /* and has none left */
+	CONDITION_DRAINED, /* and has none left that is not closed */
 	CONDITIONS
 };
 const char *condition_word(enum condition until); /* "quiet", "drained" */

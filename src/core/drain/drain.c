@@ -42,7 +42,7 @@ const char *drain_outcome_word(enum drain_outcome outcome)
 
 static bool is_zero(const struct drain *drain, uint32_t active, uint32_t inactive)
 {
-	return active == 0 && inactive <= drain->closed;
+	return active == 0 && inactive <= (drain->ends_closed ? drain->closed : 0);
 }
 
 struct mono drain_limit(const struct drain *drain)
@@ -93,6 +93,7 @@ void drain_again(struct drain *drain, struct mono now)
 	drain->zeroed_at = now;
 	drain->zero_since = MONO_NEVER;
 	drain->closed = 0;
+	drain->only_closed = false;
 	drain->next_check = mono_after(now, DRAIN_TWICE_MS);
 	drain->verdict = DRAIN_SETTLE;
 }
@@ -140,7 +141,8 @@ void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct 
 	}
 	if (drain->checks < UINT8_MAX)
 		drain->checks++;
-	drain->closed = zero ? inactive : 0;
+	drain->only_closed = active == 0 && inactive <= drain->closed && (drain->closed || drain->only_closed);
+	drain->closed = drain->only_closed ? inactive : 0;
 	if (!zero) {
 		drain->zero_since = MONO_NEVER;
 		drain->dropped_at_once = false;
@@ -150,9 +152,10 @@ void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct 
 	drain->next_check = next_check(drain, period_ms);
 }
 
-void drain_all_closed(struct drain *drain, uint32_t inactive, struct mono now)
+void drain_all_closed(struct drain *drain, uint32_t inactive, bool ends, struct mono now)
 {
 	drain->closed = inactive;
+	drain->ends_closed = ends;
 	drain->next_check = now;
 }
 

@@ -62,6 +62,9 @@ struct drain {
 	struct mono next_check;
 	uint32_t active_start, inactive_start;
 	uint32_t closed;         /* this many inactive connections are known to be closed, and no other is left */
+	bool only_closed;        /* a later count has confirmed that */
+	bool ends_closed;        /* such counts are taken as zero */
+	bool awaited;            /* a command or a hook waits for its end */
 	struct mono expired_at;  /* its pod is gone, and all connections have been idle for too long; MONO_NEVER */
 	struct liveness liveness;
 	enum drain_verdict verdict; /* of the last check */
@@ -83,9 +86,9 @@ void drain_again(struct drain *drain, struct mono now);
 void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct mono counted_at, uint32_t active_before, int64_t period_ms);
 
 /* Call this if a count had only inactive connections, and conntrack, asked after the count, showed at least as many
- * closed connections and no open one. Such counts are then taken as zero. An earlier answer from conntrack proves nothing: the
- * closed connections may be forgotten since, and the ones that were counted be alive. */
-void drain_all_closed(struct drain *drain, uint32_t inactive, struct mono now);
+ * closed connections and no open one. An earlier answer from conntrack proves nothing: the closed connections may be
+ * forgotten since, and the ones that were counted be alive. ends: such counts are taken as zero from now on. */
+void drain_all_closed(struct drain *drain, uint32_t inactive, bool ends, struct mono now);
 
 /* The cost of one check in microseconds of CPU time, smoothed. One expensive check changes it little: time that a hypervisor
  * takes away is counted as ours, and must not slow the drains down. */

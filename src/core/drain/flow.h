@@ -1,6 +1,6 @@
 /* One connection through a real server, as conntrack shows it. conntrack's timeouts differ from
- * those of IPVS, so only the counters of IPVS decide whether a server is empty, except with
- * ignore-time-wait: see drain_all_closed(). */
+ * those of IPVS, so only the counters of IPVS decide whether a server is empty. But see
+ * drain_all_closed(). */
 #pragma once
 #include "core/model/types.h"
 
@@ -46,6 +46,11 @@ struct connection {
 static inline bool flow_is_testable(const struct flow *flow)
 {
 	return flow->state == FLOW_ESTABLISHED && !flow->picked_up;
+}
+
+static inline bool flow_is_closed(const struct flow *flow)
+{
+	return flow->state == FLOW_TIME_WAIT || flow->state == FLOW_CLOSE;
 }
 
 /* Can an end still wait for data? */

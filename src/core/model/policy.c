@@ -34,7 +34,7 @@ struct drain_policy drain_policy(const struct drain_settings *node, const struct
 {
 	return (struct drain_policy){
 		.drains = drains(node, annotations, proto),
-		.ignore_time_wait = annotations->ignore_time_wait,
+		.until = annotations->until,
 		.limit_ms = limit(annotations->limit_ms, node->limit_ms),
 		.gone_limit_ms = limit(annotations->gone_limit_ms, node->gone_limit_ms),
 		.dead_limit_ms = limit(annotations->dead_limit_ms, node->dead_limit_ms),
@@ -53,7 +53,7 @@ int64_t drain_own_gone_limit(const struct drain_settings *node, const struct dra
 
 bool drain_policy_equal(const struct drain_policy *a, const struct drain_policy *b)
 {
-	return a->drains == b->drains && a->ignore_time_wait == b->ignore_time_wait && a->limit_ms == b->limit_ms &&
+	return a->drains == b->drains && a->until == b->until && a->limit_ms == b->limit_ms &&
 	       a->gone_limit_ms == b->gone_limit_ms;
 }
 

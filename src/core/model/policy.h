@@ -8,10 +8,17 @@
 #define LIMIT_NONE (-1)
 #define LIMIT_NODE (-2) /* the node's flag decides */
 
+/* Whom closed connections delay, while the kernel still counts them. */
+enum drain_until {
+	UNTIL_CLOSED,           /* only the deletion of their real server */
+	UNTIL_IGNORE_TIME_WAIT, /* nothing */
+	UNTIL_EMPTY,            /* also those who wait for the drain */
+};
+
 /* How one virtual server drains. */
 struct drain_policy {
 	bool drains;           /* false: real servers are deleted at once */
-	bool ignore_time_wait; /* closed connections that the kernel still remembers do not delay the end of a drain */
+	uint8_t until;         /* enum drain_until */
 	int64_t limit_ms;      /* for the drain of one real server; LIMIT_NONE */
 	int64_t gone_limit_ms; /* for all drains once the Service or port is gone; LIMIT_NONE */
 	int64_t dead_limit_ms; /* how long a draining server may leave all clients unanswered; LIMIT_NONE. Not in the journal:
@@ -29,11 +36,11 @@ struct drain_settings {
 enum drain_udp { DRAIN_UDP_NODE, DRAIN_UDP_OFF, DRAIN_UDP_ON };
 struct drain_annotations {
 	int64_t limit_ms, gone_limit_ms, dead_limit_ms; /* LIMIT_NODE, LIMIT_NONE, or milliseconds */
-	bool ignore_time_wait;
+	uint8_t until; /* enum drain_until */
 	uint8_t udp;   /* enum drain_udp */
 	uint64_t : 48; /* fills the padding, so that each new member changes the size, which service.c checks */
 };
-#define DRAIN_ANNOTATIONS_NONE ((struct drain_annotations){ LIMIT_NODE, LIMIT_NODE, LIMIT_NODE, false, DRAIN_UDP_NODE })
+#define DRAIN_ANNOTATIONS_NONE ((struct drain_annotations){ LIMIT_NODE, LIMIT_NODE, LIMIT_NODE, UNTIL_CLOSED, DRAIN_UDP_NODE })
 
 struct drain_policy drain_policy(const struct drain_settings *node, const struct drain_annotations *annotations, uint8_t proto);
 /* May a backend of this port keep its UDP flows at weight 0? One that does not drain keeps them only for DRAIN_GRACE_MS. */

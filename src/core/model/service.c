@@ -45,7 +45,7 @@ static bool drain_annotations_equal(const struct drain_annotations *a, const str
 {
 	_Static_assert(sizeof(void *) != 8 || sizeof(struct drain_annotations) == 32, "compare the new member too, and change test_model.c");
 	return a->limit_ms == b->limit_ms && a->gone_limit_ms == b->gone_limit_ms && a->dead_limit_ms == b->dead_limit_ms &&
-	       a->ignore_time_wait == b->ignore_time_wait && a->udp == b->udp;
+	       a->until == b->until && a->udp == b->udp;
 }
 
 bool service_equal(const struct service *a, const struct service *b)

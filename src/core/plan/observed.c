@@ -263,6 +263,16 @@ bool observed_flushing(const struct observed *o, uint8_t proto, const struct rs_
 	return false;
 }
 
+bool seen_rs_is_drained(const struct seen_vs *vs, const struct seen_rs *rs, bool awaited)
+{
+	if (!rs->drain->on)
+		return false;
+	if (rs->drain->verdict == DRAIN_DRAINED || vs->policy.until == UNTIL_EMPTY)
+		return rs->drain->verdict == DRAIN_DRAINED;
+	rs->drain->awaited = rs->drain->awaited || awaited;
+	return rs->drain->only_closed;
+}
+
 bool seen_rs_in_grace(const struct seen_vs *vs, const struct seen_rs *rs)
 {
 	return vs->key.proto == PROTO_UDP && !vs->policy.drains && rs->drain->on;

@@ -185,6 +185,8 @@ struct seen_rs *const *seen_vs_drains(struct seen_vs *vs); /* sorted; ends with 
 void seen_rs_supersede(struct observed *o, struct seen_vs *vs, struct seen_rs *rs); /* another pod has its address: delete it at once */
 void observed_flush_begins(struct observed *o, const struct seen_vs *vs, const struct rs_key *rs, struct mono now); /* it was deleted */
 bool observed_flushing(const struct observed *o, uint8_t proto, const struct rs_key *rs); /* I8: must an addition there wait? */
+/* Is its drain over for those who wait? awaited: somebody does, so the observer has to look for closed connections. */
+bool seen_rs_is_drained(const struct seen_vs *vs, const struct seen_rs *rs, bool awaited);
 bool seen_rs_in_grace(const struct seen_vs *vs, const struct seen_rs *rs); /* of DRAIN_GRACE_MS: it may still get queries */
 enum drain_outcome seen_rs_limit(const struct seen_vs *vs, const struct seen_rs *rs); /* the outcome if its deadline ends the drain */
 bool seen_vs_by_key(const struct seen_vs *vs); /* the filter guards just its port, or it is a firewall mark */

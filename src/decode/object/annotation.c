@@ -52,8 +52,9 @@ static const struct annotation {
 	  "The limit for all backends once the Service or its port is deleted." },
 	{ PREFIX "dead-drain-limit", SERVICE(drain.dead_limit_ms), &a_limit, "--dead-drain-limit", "none",
 	  "Delete a draining backend that has answered no client for this long." },
-	{ PREFIX "drain-until", SERVICE(drain.ignore_time_wait), &an_end, "empty", NULL,
-	  "With `ignore-time-wait`, a drain does not wait for closed connections that the kernel still counts." },
+	{ PREFIX "drain-until", SERVICE(drain.until), &an_end, "closed", NULL,
+	  "Closed connections delay only the backend's deletion. With `empty` they also delay waits and hooks, and with "
+	  "`ignore-time-wait` nothing." },
 	{ PREFIX "drain-udp", SERVICE(drain.udp), &a_udp_drain, "--drain-protocols", NULL,
 	  "Drain UDP backends: flows stay while the endpoint is listed and serving." },
 	{ PREFIX "second-try", SERVICE(no_second_try), &a_switch, "on", "off",

@@ -176,7 +176,7 @@ const struct syntax
 	a_count = { "a number from 1 to 100", .parse = parse_times },
 	a_weight = { "a number from 0 to 65535", parse_weight, .copy = copy_weight },
 	a_port = { "a port from 1 to 65535", .parse = parse_port },
-	an_end = { "\"empty\" or \"ignore-time-wait\"", .words = { "empty", "ignore-time-wait" } },
+	an_end = { "\"closed\", \"empty\" or \"ignore-time-wait\"", .words = { "closed", "ignore-time-wait", "empty" } },
 	a_switch = { "\"on\" or \"off\"", .words = { TYPED_YES, TYPED_NO } },
 	a_truth = { "\"true\" or \"false\"", .words = { TYPED_NO, TYPED_YES } },
 	a_udp_drain = { "\"true\" or \"false\"", .parse = parse_udp_drain },

@@ -35,6 +35,15 @@ static struct wire_linux *self(struct wire *w)
 	return (struct wire_linux *)w; /* port is the first member */
 }
 
+static enum flow_state state_in_ipvs(const char *word)
+{
+	if (strcmp(word, "ESTABLISHED") == 0)
+		return FLOW_ESTABLISHED;
+	if (strcmp(word, "TIME_WAIT") == 0)
+		return FLOW_TIME_WAIT;
+	return strcmp(word, "CLOSE") == 0 ? FLOW_CLOSE : FLOW_OTHER;
+}
+
 static int walk_ipvs(struct wire_linux *l, connection_fn *each, void *ctx)
 {
 	struct ipvs_connection row;
@@ -44,13 +53,14 @@ static int walk_ipvs(struct wire_linux *l, connection_fn *each, void *ctx)
 	if (!l->ipvs_table)
 		return -errno;
 	for (int i = 0; i < IPVS_SLICE; i++) {
-		struct flow flow = { .state = FLOW_ESTABLISHED };
+		struct flow flow = { 0 };
 
 		if (!ipvs_connection_next(l->ipvs_table, &row))
-			return 0;
+			return ferror(l->ipvs_table) ? -EIO : 0;
 		flow.client = flow.seen_as = row.client;
 		flow.port = flow.seen_port = row.port;
-		if (row.vs.proto == PROTO_TCP && strcmp(row.state, "ESTABLISHED") == 0)
+		flow.state = (uint8_t)state_in_ipvs(row.state);
+		if (row.vs.proto == PROTO_TCP)
 			each(ctx, &(struct connection){ row.vs, row.rs, flow });
 	}
 	return 1;

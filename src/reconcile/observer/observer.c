@@ -117,6 +117,12 @@ const char *observer_doubt(const struct observer *o, const struct seen_vs *vs, c
 	return l->doubt == DOUBT_UNTESTED && settings_of(o, vs, rs).tests_idle ? NULL : WORD_OF(DOUBTS, l->doubt);
 }
 
+/* A walk for each drain would be too expensive. */
+static bool asks_for_closed(const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	return vs->policy.until == UNTIL_IGNORE_TIME_WAIT || (rs->drain->awaited && vs->key.proto != PROTO_UDP);
+}
+
 void observer_check(struct observer *o, struct seen_vs *vs, struct mono now)
 {
 	struct seen_rs *rs;
@@ -128,7 +134,7 @@ void observer_check(struct observer *o, struct seen_vs *vs, struct mono now)
 			continue;
 		if (needs_tests(o, vs, rs) && liveness_start(&rs->drain->liveness, &settings, now))
 			watch_want(o, &vs->key, &rs->key, JOB_SAMPLE);
-		if (vs->policy.ignore_time_wait && !rs->active && rs->inactive > rs->drain->closed)
+		if (asks_for_closed(vs, rs) && !rs->active && rs->inactive > rs->drain->closed)
 			watch_want(o, &vs->key, &rs->key, JOB_CLOSED);
 	}
 }

@@ -24,6 +24,7 @@ struct observer {
 	struct {
 		enum wire_table table; /* WIRE_NONE: no walk runs */
 		unsigned wants, gets;  /* as in struct watch, for all together */
+		bool read_ipvs;        /* it has come to the end of that table too */
 		struct mono began, scan_due;
 		struct mono paid_at; /* the budget covers the earlier walks by then */
 		int64_t cost_us, ipvs_cost_us;

@@ -31,6 +31,7 @@ static void begin(struct observer *o)
 	o->walk.gets = o->walk.wants;
 	o->walk.wants = 0;
 	o->walk.table = WIRE_CONNTRACK;
+	o->walk.read_ipvs = false;
 	o->walk.began = o->now;
 	o->walk.cost_us = o->walk.ipvs_cost_us = 0;
 }
@@ -40,7 +41,7 @@ static void count(const struct observer *o, struct watch *w, const struct connec
 	const struct flow *flow = &c->flow;
 	struct sample *sample = flow->unanswered ? &w->waiting : &w->idle;
 
-	if (flow->state == FLOW_TIME_WAIT || flow->state == FLOW_CLOSE) {
+	if (flow_is_closed(flow)) {
 		w->tally.closed++;
 		return;
 	}
@@ -90,7 +91,9 @@ static void take_untracked(void *ctx, const struct connection *c)
 	struct watch *w = watch_find(o, &c->vs, &c->rs);
 	struct connection tracked = *c;
 
-	if (!w || !w->tally.incomplete || o->wire->v->fetch(o->wire, &tracked))
+	if (w && !flow_is_closed(&c->flow))
+		w->tally.open_in_ipvs = true;
+	if (!w || !w->tally.incomplete || c->flow.state != FLOW_ESTABLISHED || o->wire->v->fetch(o->wire, &tracked))
 		return;
 	if (w->gets & JOB_LIST)
 		*vec_push(&w->clients.rows) = (struct notice){ *c, false };
@@ -98,7 +101,13 @@ static void take_untracked(void *ctx, const struct connection *c)
 		o->counters->vanished += o->wire->v->send(o->wire, c, WIRE_END);
 }
 
-/* Connections of another director are not ours to end. */
+static bool may_be_closed(const struct watch *w)
+{
+	return w->gets & JOB_CLOSED && w->tally.inactive && !w->tally.open;
+}
+
+/* Connections of another director are not ours to end. The timers of IPVS are late by seconds, so under steady traffic it always
+ * counts some closed connections that conntrack has forgotten. */
 static bool needs_ipvs(struct observer *o)
 {
 	struct watch *w;
@@ -106,12 +115,20 @@ static bool needs_ipvs(struct observer *o)
 
 	EACH_WATCH(o, w)
 	{
-		w->tally.incomplete = w->gets & (JOB_LIST | JOB_SCAN) && watch_resolve(o, w) &&
+		w->tally.incomplete = w->gets & (JOB_LIST | JOB_SCAN) && o->notifies && !o->synced && watch_resolve(o, w) &&
 				      w->tally.active < w->seen_rs->active &&
 				      !forwarding_is_direct(&w->seen_rs->attrs.forwarding);
 		any = any || w->tally.incomplete;
+		any = any || (may_be_closed(w) && w->vs.proto == PROTO_TCP && w->tally.closed < w->tally.inactive);
 	}
-	return any && o->notifies && !o->synced;
+	return any;
+}
+
+static bool all_are_closed(const struct observer *o, const struct watch *w)
+{
+	const bool by_ipvs = o->walk.read_ipvs && w->vs.proto == PROTO_TCP && !w->tally.open_in_ipvs;
+
+	return may_be_closed(w) && (w->tally.closed >= w->tally.inactive || by_ipvs);
 }
 
 static void end_jobs(struct observer *o, struct watch *w, bool complete, bool counted)
@@ -127,8 +144,9 @@ static void end_jobs(struct observer *o, struct watch *w, bool complete, bool co
 	if (w->seen_rs->drain->zeroed_at.ms > o->walk.began.ms) /* it may have got connections behind the walk */
 		w->gets &= ~(unsigned)(JOB_CLOSED | JOB_SCAN);
 	l->untracked = w->tally.picked_up || w->tally.active < w->seen_rs->active;
-	if (w->gets & JOB_CLOSED && complete && !w->tally.open && w->tally.inactive && w->tally.closed >= w->tally.inactive) {
-		drain_all_closed(w->seen_rs->drain, w->tally.inactive, o->now);
+	if (complete && all_are_closed(o, w)) {
+		drain_all_closed(w->seen_rs->drain, w->tally.inactive, w->seen_vs->policy.until == UNTIL_IGNORE_TIME_WAIT,
+				 o->now);
 		observed_dirty(o->observed, w->seen_vs);
 	}
 	if (w->gets & JOB_SCAN)
@@ -172,6 +190,7 @@ static void read_slice(struct observer *o)
 
 	o->walk.cost_us += took_us;
 	o->walk.ipvs_cost_us += ipvs ? took_us : 0;
+	o->walk.read_ipvs = ipvs && more == 0;
 	if (!ipvs && more == 0 && needs_ipvs(o))
 		o->walk.table = WIRE_IPVS;
 	else if (more <= 0 || o->walk.ipvs_cost_us > IPVS_COST_MAX_US)

@@ -30,6 +30,7 @@ struct watch {
 		uint32_t inactive;
 		uint32_t open, closed, active, picked_up; /* active: as IPVS counts */
 		bool incomplete;                          /* its jobs need the connections that only IPVS has */
+		bool open_in_ipvs;                        /* one of those is not closed */
 		uint32_t idle_s;                          /* the least of any open connection */
 	} tally;
 

@@ -55,9 +55,10 @@ static void look_at(const struct reconcile *r, const struct seen_vs *vs, const s
 	for (size_t i = 0; i < vs->n_rs; i++)
 		for (use = next_use(uses, &vs->rs[i].key, NULL); use; use = next_use(uses, &vs->rs[i].key, use)) {
 			const struct seen_rs *rs = &vs->rs[i];
+			const bool drained = seen_rs_is_drained(vs, rs, use->awaited);
 
 			use->served = use->served || rs->attrs.weight || seen_rs_in_grace(vs, rs);
-			use->draining = use->draining || !rs->drain->on || rs->drain->verdict != DRAIN_DRAINED;
+			use->draining = use->draining || !drained;
 			use->connections += rs->active + rs->inactive;
 			use->unsure = use->unsure || vs->stale;
 		}
@@ -70,7 +71,9 @@ void reconcile_backend_states(const struct reconcile *r, struct backend_state *r
 	struct seen_vs *vs;
 
 	for (size_t i = 0; i < n; i++) {
-		ret[i] = (struct backend_state){ .at = ret[i].at, .unsure = !ready, .version = r->pass.version };
+		ret[i] = (struct backend_state){
+			.at = ret[i].at, .awaited = ret[i].awaited, .unsure = !ready, .version = r->pass.version,
+		};
 		uses.hints[hint_of(&ret[i].at.ip)] = true;
 	}
 	if (ready)

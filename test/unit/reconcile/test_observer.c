@@ -55,7 +55,7 @@ static size_t walks_for(bool dead)
 	char name[32];
 
 	log_sink(ignore_line, NULL);
-	web->drain.ignore_time_wait = true;
+	web->drain.until = UNTIL_IGNORE_TIME_WAIT;
 	tell_change(r, &change);
 	tell(r, SERVERS);
 	reconcile_synced(r, false);

@@ -92,8 +92,8 @@ static void a_wait_tells_what_happens(void)
 {
 	struct scene *s = scene_quiet();
 
-	manifest_annotated(s->w, "web", "{sluice/health-check: tcp, sluice/health-check-interval: 1s}", "203.0.113.10",
-			   "{name: http, port: 80}");
+	manifest_annotated(s->w, "web", "{sluice/health-check: tcp, sluice/health-check-interval: 1s, sluice/drain-until: empty}",
+			   "203.0.113.10", "{name: http, port: 80}");
 	scene_backends(s, 3);
 	s->daemon = daemon_start(s->w, "");
 	await(START_MS, log_count(s->w, " rs-add ") == 2 && log_count(s->w, " serve "), "the Service is not served");
@@ -105,7 +105,7 @@ static void a_wait_tells_what_happens(void)
 	sluice_begins(s->w, "drain", "drain 192.0.2.11 --wait --timeout 1m");
 	await(START_MS, strstr(output_of(s->w, "drain"), ": 4 of 4 "), "no count: %s", output_of(s->w, "drain"));
 	need(!strstr(output_of(s->w, "drain"), ": 0 of "), "a count from before the drain: %s", output_of(s->w, "drain"));
-	await(CHANGE_MS, strstr(output_of(s->w, "drain"), "Only closed"), "no reason: %s", output_of(s->w, "drain"));
+	await(2 * CHANGE_MS, strstr(output_of(s->w, "drain"), "Only closed"), "no reason: %s", output_of(s->w, "drain"));
 	need(!strstr(output_of(s->w, "drain"), "warning"), "a false warning: %s", output_of(s->w, "drain"));
 	server_close(s->servers[1]);
 	await(3 * CHANGE_MS, strstr(output_of(s->w, "drain"), "no healthy backend"), "no warning: %s", output_of(s->w, "drain"));

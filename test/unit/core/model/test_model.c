@@ -179,7 +179,7 @@ static void every_field_of_a_service_counts(void **state)
 		case 21: b->drain.limit_ms = 1; break;
 		case 22: b->drain.gone_limit_ms = 1; break;
 		case 23: b->drain.dead_limit_ms = 1; break;
-		case 24: b->drain.ignore_time_wait = true; break;
+		case 24: b->drain.until = UNTIL_EMPTY; break;
 		case 25: b->cluster_ips[1] = ips[0]; b->n_cluster_ips = 2; break;
 		case 26: b->check.kind = CHECK_TCP; break;
 		case 27: b->check.port = 1; break;

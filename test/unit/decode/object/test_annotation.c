@@ -17,13 +17,13 @@ static void annotations_are_wishes(void **state)
 	assert_string_equal(s->sched, "wlc");
 	assert_int_equal(s->drain.limit_ms, 90000);
 	assert_int_equal(s->drain.gone_limit_ms, LIMIT_NONE);
-	assert_true(s->drain.ignore_time_wait);
+	assert_int_equal(s->drain.until, UNTIL_IGNORE_TIME_WAIT);
 	change_fini(&o.change);
 	s = service_of(&o, ANNOTATED("sluice/drain-until: empty"));
 	assert_string_equal(s->sched, "");
 	assert_int_equal(s->drain.limit_ms, LIMIT_NODE);
 	assert_int_equal(s->drain.gone_limit_ms, LIMIT_NODE);
-	assert_false(s->drain.ignore_time_wait);
+	assert_int_equal(s->drain.until, UNTIL_EMPTY);
 	change_fini(&o.change);
 }
 
