@@ -25,12 +25,6 @@ static bool has_attrs(const struct op *op)
 	return op->kind == OP_VS_ADD || op->kind == OP_VS_SET;
 }
 
-/* It is deleted at once, whatever connections it has. */
-static bool is_replaced(const struct op *op)
-{
-	return op->kind == OP_RS_ZERO && op->why == CAUSE_SUPERSEDED;
-}
-
 /* The annotation sluice/forwarding has changed. */
 static bool is_new_way(const struct op *op)
 {
@@ -115,8 +109,6 @@ static char *change_text(const struct dry_run_op *planned)
 		return action(is_new_way(op) ? "delay new connections for up to a second" : "refuse new connections", op,
 			      connections(n, n == 1 ? " stays" : " stay"));
 	case OP_RS_ZERO:
-		if (is_replaced(op))
-			return action("replace", op, connections(n, " cut, because another pod has its address"));
 		return action("drain", op, connections(n, " left"));
 	case OP_RS_DEL:
 		return action("delete", op, connections(n, " cut"));
@@ -146,7 +138,7 @@ static uint64_t count_connections(const struct dry_run_result *plan, bool cut)
 	uint64_t sum = 0;
 
 	for (size_t i = 0; i < plan->n_ops; i++)
-		if (cut ? dry_run_cuts(&plan->ops[i].op) : has_rs(&plan->ops[i].op))
+		if (cut ? plan->ops[i].op.kind == OP_RS_DEL : has_rs(&plan->ops[i].op))
 			sum += plan->ops[i].connections;
 	return sum;
 }
@@ -198,9 +190,8 @@ static void add_summary(const struct dry_run_result *plan, size_t room, struct t
 		const char *text = kind_text(kind);
 		CLEANUP(free_p) char *n = NULL;
 
-		for (next = i; next < plan->n_ops && plan->ops[next].op.kind == kind; next++)
-			if (is_replaced(&plan->ops[next].op) && plan->ops[next].connections)
-				text = "backends get no new connections; some lose the open ones, see above";
+		for (next = i; next < plan->n_ops && plan->ops[next].op.kind == kind;)
+			next++;
 		n = xfmt("%zu", next - i);
 		table_row(&table, (const char *[]){ n, text });
 	}

@@ -1,5 +1,5 @@
-/* Checks I4, I5, I6 and I9. kernel.c checks I1 and I2 at each deletion and I8 at each added
- * server; explore.c checks I3 and I7 over all states. */
+/* Checks I4, I5, I6 and I9. kernel.c checks I1 and I2 at each deletion;
+ * explore.c checks I3 and I7 over all states. */
 #include "exhaustive/check.h"
 
 #include "exhaustive/daemon.h"
@@ -37,7 +37,7 @@ static void check_quiet(const struct world *w)
 			broken("I9: %c still exists after the limit of its drain", 'A' + i);
 	if (source_ejects(w, A) && is_live(&w->kernel, A))
 		broken("I4: A is ejected but keeps its weight");
-	if (source_ejects(w, A) && w->daemon.mirror.rs[A].on && !w->daemon.mirror.rs[A].superseded)
+	if (source_ejects(w, A) && w->daemon.mirror.rs[A].on)
 		broken("I9: A is only ejected, but drains");
 	if (n)
 		broken("I5: the daemon is idle, but a plan from scratch has %zu operations", n);

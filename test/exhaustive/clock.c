@@ -14,8 +14,6 @@
 	X((w)->daemon.mirror.retry, TO_RETRY)                         \
 	X((w)->daemon.mirror.addr_retry, TO_RETRY)                    \
 	X((w)->daemon.read_retry, TO_RETRY)                           \
-	X((w)->daemon.mirror.rs[A].flush_next, TO_CHECK)              \
-	X((w)->daemon.mirror.rs[B].flush_next, TO_CHECK)              \
 	X((w)->daemon.mirror.rs[A].deadline, to_deadline(w, A))       \
 	X((w)->daemon.mirror.rs[B].deadline, to_deadline(w, B))       \
 	X((w)->daemon.mirror.rs[A].limit, TO_LIMIT_A)                 \

@@ -71,8 +71,6 @@ enum step daemon_next(const struct world *w)
 		return STEP_READ;
 	if (check_due(m) && !d->checked)
 		return STEP_CHECK;
-	if (flush_due(m))
-		return STEP_FLUSH;
 	return m->fresh || d->wake == DUE ? STEP_PLAN : STEP_NONE;
 }
 
@@ -84,16 +82,7 @@ static void touched(void *ctx, const struct vs_key *key)
 	observed_dirty(o, observed_vs_get(o, key));
 }
 
-/* Records the pod that is wanted at A's address now. */
-static void see_pod(struct world *w)
-{
-	if (w->kernel.rs[A].present && source_wants(&w->source, A))
-		w->kernel.rs[A].pods |= pod_bit(w->source.pod);
-}
-
-/* A new process does not know what the old one waited for. The kernel needs some milliseconds to
- * end old connections, so that is done before the new process starts. A drain that is not in the
- * journal starts again. */
+/* A drain that is not in the journal starts again. */
 static void forget(struct world *w)
 {
 	const bool journaled[SERVERS] = { w->journal.drain_a, w->journal.drain_b };
@@ -103,7 +92,6 @@ static void forget(struct world *w)
 		struct kernel_rs *rs = &w->kernel.rs[i];
 
 		rs->acked = rs->read = 0;
-		rs->left = rs->left_pods = 0;
 		if (!journaled[i])
 			rs->limit = NEVER;
 	}
@@ -130,7 +118,6 @@ void daemon_hears(struct world *w, struct source source)
 	if (w->source.reads != ALL && source.reads == ALL)
 		touched(&t.o, &the_vs); /* the daemon may remove now what it kept while it could not read */
 	w->source = source;
-	see_pod(w);
 	turn_end(&t);
 }
 
@@ -174,7 +161,7 @@ static void journal_lifetimes(struct turn *t, bool vs_planned)
 /* Wanted, and not to be replaced by another pod's server. */
 static bool stays(const struct world *w, int i)
 {
-	return source_serves(w, i) && w->kernel.rs[i].pods != BOTH_PODS;
+	return source_serves(w, i);
 }
 
 /* While the source is unreadable, servers stay in or out of service as they were before the
@@ -331,7 +318,6 @@ static void step_apply(struct turn *t)
 	memcpy(d->ops, &ops[taken], d->n_ops * sizeof(*ops));
 	for (int i = 0; i < n; i++)
 		codes[i] = send(t, chunk[i], i);
-	see_pod(t->w);
 	for (int i = 0; i < n && t->mishap.trouble != DIES; i++) {
 		struct op op = whole(chunk[i]);
 
@@ -352,7 +338,6 @@ bool daemon_reads(const struct world *w)
 	case STEP_READ:
 	case STEP_CHECK:
 		return w->kernel.vs;
-	case STEP_FLUSH:
 		break;
 	case STEP_START:
 		return w->daemon.phase == START_RSS && m->dirty && m->stale && !waits(m->retry) && w->kernel.vs;
@@ -380,7 +365,7 @@ bool daemon_can(const struct world *w, struct mishap mishap)
 	case DIES:
 		return next == STEP_APPLY;
 	case INTERRUPTED:
-		return daemon_reads(w) || next == STEP_LIST || next == STEP_FLUSH || (next == STEP_START && d->phase == START_LIST);
+		return daemon_reads(w) || next == STEP_LIST || (next == STEP_START && d->phase == START_LIST);
 	case SKIPPED:
 	case SKIPPED_TWICE:
 		return daemon_reads(w) && w->kernel.rs[mishap.which].present;
@@ -407,9 +392,6 @@ void daemon_step(struct world *w, struct mishap mishap)
 		break;
 	case STEP_CHECK:
 		step_check(&t);
-		break;
-	case STEP_FLUSH:
-		step_flush(&t);
 		break;
 	case STEP_PLAN:
 		step_plan(&t);

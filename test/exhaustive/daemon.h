@@ -6,7 +6,7 @@
 
 /* The daemon's next step. Each step is an event of its own, so every other event may happen in
  * between. */
-enum step { STEP_NONE, STEP_START, STEP_APPLY, STEP_LIST, STEP_READ, STEP_CHECK, STEP_FLUSH, STEP_PLAN };
+enum step { STEP_NONE, STEP_START, STEP_APPLY, STEP_LIST, STEP_READ, STEP_CHECK, STEP_PLAN };
 enum step daemon_next(const struct world *w);
 
 enum trouble {

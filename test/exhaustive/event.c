@@ -168,16 +168,6 @@ static void all_leave(struct world *w, struct mishap arg)
 		w->kernel.rs[i].active = w->kernel.rs[i].inactive = 0;
 }
 
-static bool has_left(const struct world *w, struct mishap arg)
-{
-	return w->kernel.rs[arg.which].left > 0;
-}
-
-static void end_left(struct world *w, struct mishap arg)
-{
-	w->kernel.rs[arg.which].left = w->kernel.rs[arg.which].left_pods = 0;
-}
-
 /* ---- the daemon ---- */
 
 static bool can_step(const struct world *w, struct mishap arg)
@@ -350,13 +340,12 @@ static void hand_zeroes(struct world *w, struct mishap arg)
 	w->kernel.rs[arg.which].late = 0; /* a read in the same millisecond may be earlier or later */
 }
 
-enum { GOES_ON, AUDITS, LEAVE, FLUSHES, LEAP_ALL, READ_ALL }; /* indexes in the table */
+enum { GOES_ON, AUDITS, LEAVE, LEAP_ALL, READ_ALL }; /* indexes in the table */
 
 static const struct event events[] = {
 	[GOES_ON] = { "the daemon", can_step, step, { NO_TROUBLE, 0 } },
 	[AUDITS] = { "audit", can_audit, audit, { NO_TROUBLE, 0 } },
 	[LEAVE] = { "all clients leave", any_client, all_leave, { NO_TROUBLE, 0 } },
-	[FLUSHES] = { "the kernel ends the connections of the deleted A", has_left, end_left, { NO_TROUBLE, A } },
 	[LEAP_ALL] = { "clock: all timers are due", can_leap, leap, { NO_TROUBLE, TO_ALL } },
 	[READ_ALL] = { "source: everything is readable", can_read_all, read_all, { NO_TROUBLE, 0 } },
 	{ "source: A ready", can_say, say_a, { NO_TROUBLE, READY } },
@@ -433,7 +422,7 @@ void event_happen(size_t event, struct world *w)
 
 bool event_quiet_next(const struct world *w, bool clients_leave, size_t *ret_event)
 {
-	static const size_t order[] = { LEAVE, READ_ALL, GOES_ON, AUDITS, FLUSHES, LEAP_ALL };
+	static const size_t order[] = { LEAVE, READ_ALL, GOES_ON, AUDITS, LEAP_ALL };
 
 	for (size_t i = clients_leave ? 0 : 1; i < ARRAY_SIZE(order); i++) {
 		*ret_event = order[i];
@@ -447,7 +436,7 @@ static void describe_step(const struct world *w, char *ret, size_t size)
 {
 	static const char *const words[] = {
 		[STEP_NONE] = "nothing", [STEP_START] = "starts", [STEP_APPLY] = "applies", [STEP_LIST] = "lists",
-		[STEP_READ] = "reads", [STEP_CHECK] = "checks its drains", [STEP_FLUSH] = "checks for connections of the previous pod",
+		[STEP_READ] = "reads", [STEP_CHECK] = "checks its drains",
 		[STEP_PLAN] = "plans",
 	};
 	const struct daemon_model *d = &w->daemon;

@@ -1,5 +1,4 @@
-/* Answers like the real kernel, as measured by test/contract. Checks I1 and I2 at each deletion
- * and I8 at each added server. */
+/* Answers like the real kernel, as measured by test/contract. Checks I1 and I2 at each deletion. */
 #include "exhaustive/kernel.h"
 
 #include <errno.h>
@@ -18,34 +17,12 @@ void kernel_weigh(struct kernel_rs *rs, int weight)
 
 static void judge_deletion(const struct kernel_rs *rs, int i, bool limit_came)
 {
-	if (limit_came || rs->raised || rs->pods == BOTH_PODS)
+	if (limit_came || rs->raised)
 		return;
 	if (clients_of(rs))
 		broken("I1: %c is deleted while it has %u connections", 'A' + i, clients_of(rs));
 	if (!rs->read)
 		broken("I2: %c is deleted, but its counters were not read after weight 0 was %s", 'A' + i, rs->acked ? "acknowledged" : "set: the kernel has not acknowledged that");
-}
-
-/* What remains of a deleted server: delayed work of the kernel ends its connections. */
-static struct kernel_rs without(const struct kernel_rs *rs)
-{
-	struct kernel_rs left = { .left = rs->left, .left_pods = rs->left_pods };
-
-	if (bounds.pods && clients_of(rs)) {
-		left.left = (uint8_t)((left.left + clients_of(rs)) & 3);
-		left.left_pods |= rs->pods;
-	}
-	return left;
-}
-
-/* A server that is added before that gets these connections. */
-static struct kernel_rs revived(const struct kernel_rs *rs, int i, unsigned pod)
-{
-	uint8_t pods = pod_bit(pod);
-
-	if (rs->left && pods && (rs->left_pods & ~pods))
-		broken("I8: %c is added for another pod and gets %u connections of the previous one", 'A' + i, rs->left);
-	return (struct kernel_rs){ .present = 1, .weight = 1, .active = rs->left, .pods = pods | rs->left_pods };
 }
 
 static int do_rs(struct kernel_model *k, const struct small_op *op)
@@ -57,14 +34,14 @@ static int do_rs(struct kernel_model *k, const struct small_op *op)
 	if (op->kind == OP_RS_ADD) {
 		if (rs->present)
 			return -EEXIST;
-		*rs = revived(rs, op->rs, op->pod);
+		*rs = (struct kernel_rs){ .present = 1, .weight = 1 };
 		return 0;
 	}
 	if (!rs->present)
 		return -ENOENT;
 	if (op->kind == OP_RS_DEL) {
 		judge_deletion(rs, op->rs, op->limit_came);
-		*rs = without(rs);
+		*rs = (struct kernel_rs){ 0 };
 		return 0;
 	}
 	kernel_weigh(rs, op->kind == OP_RS_RAISE);

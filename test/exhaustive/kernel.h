@@ -9,7 +9,5 @@ int kernel_do(struct kernel_model *k, const struct small_op *op);
 /* Changes the weight, for the daemon or for another program. */
 void kernel_weigh(struct kernel_rs *rs, int weight);
 
-#define BOTH_PODS 3
-static inline uint8_t pod_bit(unsigned pod) { return (uint8_t)(pod == POD_UNKNOWN ? 0 : 1U << (pod - 1)); }
 static inline unsigned clients_of(const struct kernel_rs *rs) { return rs->active + rs->inactive; }
 static inline bool is_live(const struct kernel_model *k, int i) { return k->rs[i].present && k->rs[i].weight; }

@@ -1,5 +1,4 @@
-/* The steps that read the kernel: lists, checks of drains, the wait for connections of a
- * previous pod, the start. */
+/* The steps that read the kernel: lists, checks of drains, the start. */
 #include "exhaustive/kernel.h"
 #include "exhaustive/source.h"
 #include "exhaustive/turn.h"
@@ -152,60 +151,6 @@ void step_check(struct turn *t)
 			journal_drain(&t->w->journal, i, true, when_of(rs->drain->limit_at, NOW), pod_of(rs->uid));
 	}
 	t->w->daemon.checked = t->o.fresh || t->w->daemon.wake == DUE; /* a plan follows */
-}
-
-/* ---- another pod at the same address ---- */
-
-/* True if the server stays after all, so there is nothing to wait for. */
-static bool is_void(struct turn *t, struct flush *flush)
-{
-	struct seen_vs *vs = observed_vs(&t->o, &flush->vs);
-	const struct seen_rs *rs = vs && vs->present ? seen_rs_find(vs, &flush->rs) : NULL;
-
-	if (flush->deleted)
-		return false;
-	if (!rs) {
-		flush->deleted = true;
-		flush->since = flush->next = NOW;
-	}
-	return rs && !rs->superseded;
-}
-
-/* Conntrack shows the connections of the server and those of a deleted one at the same address. */
-static bool is_over(const struct turn *t, const struct flush *flush)
-{
-	const struct kernel_rs *rs = &t->w->kernel.rs[server_of(&flush->rs)];
-
-	return t->mishap.trouble != INTERRUPTED && clients_of(rs) + rs->left == 0;
-}
-
-void step_flush(struct turn *t)
-{
-	for (size_t i = t->o.flushes.n; i-- > 0;) {
-		struct flush *flush = &t->o.flushes.v[i];
-		bool done = is_void(t, flush);
-
-		if (!done && (!flush->deleted || !mono_reached(flush->next, NOW)))
-			continue;
-		if (!done && !is_over(t, flush)) {
-			flush->next = mono_after(NOW, FLUSH_LOOK_MS);
-			continue;
-		}
-		*flush = t->o.flushes.v[--t->o.flushes.n];
-	}
-}
-
-bool flush_due(const struct mirror *m)
-{
-	for (int i = 0; i < SERVERS; i++) {
-		const struct mirror_rs *rs = &m->rs[i];
-
-		if (rs->flush == FLUSH_AHEAD && (!m->present || !rs->exists || !rs->superseded))
-			return true;
-		if (rs->flush == FLUSH_BEGUN && rs->flush_next == DUE)
-			return true;
-	}
-	return false;
 }
 
 /* ---- the start: which objects are sluice's own, and which drains continue ---- */

@@ -5,7 +5,7 @@ exhaustive_worlds = ['limit', 'restart-limit', 'restart-skips', 'hand-skips', 'h
   'operator-restart', 'operator-skips', 'operator-pods', 'eject-limit', 'eject-failures', 'eject-restart']
 # With a sanitizer every step takes seven to ten times as long, so only the ordinary build runs the large ones.
 if get_option('b_sanitize') == 'none'
-  exhaustive_worlds += ['clients', 'failures', 'skips', 'restart', 'hand', 'pods', 'pods-failures', 'pods-restart', 'pods-skips', 'pods-limit', 'pods-limit-failures', 'own-limit', 'operator', 'unread']
+  exhaustive_worlds += ['clients', 'failures', 'skips', 'restart', 'hand', 'pods', 'pods-restart', 'own-limit', 'operator', 'unread']
   exhaustive_worlds += ['eject', 'eject-skips', 'eject-pods', 'backup', 'backup-limit', 'backup-failures', 'backup-restart']
 endif
 foreach name : exhaustive_worlds

@@ -69,7 +69,6 @@ static void thaw_rs(const struct mirror_rs *m, int i, struct seen_vs *vs, struct
 	rs->active = m->counted;
 	rs->missed = m->missed;
 	rs->uid = the_uid[m->uid];
-	rs->superseded = m->superseded;
 	rs->listed = m->listed || !bounds.unread; /* so that plans leave out settled servers */
 	if (!m->on)
 		return;
@@ -141,10 +140,6 @@ void mirror_thaw(const struct mirror *m, struct observed *ret)
 	} else if (addr && m->addr_dirty) {
 		observed_dirty_addr(ret, addr);
 	}
-	for (int i = 0; i < SERVERS; i++)
-		if (m->rs[i].flush != FLUSH_NONE)
-			*vec_push(&ret->flushes) = (struct flush){ the_vs, the_rs[i], m->rs[i].flush == FLUSH_BEGUN, NOW,
-								   when_at(m->rs[i].flush_next), false };
 	ret->fresh = m->fresh;
 	ret->filter_stale = m->filter_stale;
 	ret->addrs_stale = m->addrs_stale;
@@ -184,12 +179,11 @@ static struct mirror_rs freeze_rs(const struct seen_rs *rs, struct mono now)
 	m.missed = rs->missed;
 	m.counted = rs->active || rs->inactive;
 	m.uid = (uint8_t)(pod_of(rs->uid) & 3);
-	m.superseded = rs->superseded;
 	m.listed = bounds.unread && rs->listed;
 	if (!rs->drain->on)
 		return m;
 	m.on = 1;
-	if (rs->drain->verdict == DRAIN_DELETE || rs->drain->verdict == DRAIN_FORCE || rs->drain->verdict == DRAIN_SUPERSEDE)
+	if (rs->drain->verdict == DRAIN_DELETE || rs->drain->verdict == DRAIN_FORCE)
 		m.verdict = rs->drain->verdict;
 	m.checks = rs->drain->checks < 2 ? rs->drain->checks : 2;
 	freeze_ages(rs, now, &m);
@@ -219,14 +213,6 @@ static void freeze_vs(const struct seen_vs *vs, struct mono now, struct mirror *
 			m->rs[i] = freeze_rs(seen_rs_find(vs, &the_rs[i]), now);
 }
 
-static void freeze_flush(const struct flush *flush, struct mono now, struct mirror_rs *m)
-{
-	if (m->flush != FLUSH_NONE)
-		broken("two records wait for the same address");
-	m->flush = flush->deleted ? FLUSH_BEGUN : FLUSH_AHEAD;
-	m->flush_next = flush->deleted ? when_of(flush->next, now) : NEVER;
-}
-
 struct mirror mirror_freeze(struct observed *o, struct mono now)
 {
 	const struct seen_vs *vs = observed_vs(o, &the_vs);
@@ -246,8 +232,6 @@ struct mirror mirror_freeze(struct observed *o, struct mono now)
 		m.linger = when_of(addr->linger_until, now);
 		m.addr_retry = waits_of(&addr->retry, now);
 	}
-	for (size_t i = 0; i < o->flushes.n; i++)
-		freeze_flush(&o->flushes.v[i], now, &m.rs[server_of(&o->flushes.v[i].rs)]);
 	m.fresh = o->fresh;
 	m.filter_stale = o->filter_stale;
 	m.addrs_stale = o->addrs_stale;

@@ -38,7 +38,7 @@ mutant() { # NAME FILES SED INVARIANT WORLD; FILES: names below src/core
 mutant "deletes on the first zero" drain.c 's/>= DRAIN_TWICE_MS;$/>= 0;/' I1 clients
 mutant "trusts a count from the same millisecond as weight 0" drain.c 's/counted_at.ms > drain->zeroed_at.ms/counted_at.ms >= drain->zeroed_at.ms/;/counted_at.ms <= drain->zeroed_at.ms)/s/<=/</' I1 clients
 mutant "keeps the limit of a Service that came back" plan.c '/even if planning has to wait/s/vs->gone_until = //' I1 limit
-mutant "deletes by a count from before weight 0" "plan.c plan_ready.c" 's/rs->attrs.weight != 0 || rs->missed) {$/(rs->attrs.weight != 0 \&\& rs->active) || rs->missed) {/;s/return rs->attrs.weight == 0 && rs->drain->on/return rs->drain->on/;s/rs->drain->verdict = rs->superseded.*/rs->drain->verdict = rs->active ? DRAIN_KEEP : DRAIN_DELETE;/' I2 clients
+mutant "deletes by a count from before weight 0" "plan.c plan_ready.c" 's/rs->attrs.weight != 0 || rs->missed) {$/(rs->attrs.weight != 0 \&\& rs->active) || rs->missed) {/;s/return rs->attrs.weight == 0 && rs->drain->on/return rs->drain->on/;s/rs->drain->verdict = drain_judge.*/rs->drain->verdict = rs->active ? DRAIN_KEEP : DRAIN_DELETE;/' I2 clients
 mutant "sets no wake-up for a retry" plan.c '/retry_waits(&vs->retry, p->now)) {/,/observed_dirty/{/wake_at/d}' I3 failures
 mutant "lets an address linger for ever" plan_addr.c '/wake_at(p, addr->linger_until);/d' I3 clients
 mutant "does not raise the weight again" plan.c 's/^\tif (rs->attrs.weight != attrs.weight || rs->missed)/\tif (rs->missed)/' I4 clients
@@ -50,11 +50,6 @@ mutant "takes a missing answer for a failure" ack.c '/^static void retry_after_r
 mutant "reads a virtual server again and again" observed_dump.c '/^bool observed_take_rss/,/^}/{/vs->stale = false;/d}' I7 failures
 mutant "trusts an empty dump" observed_dump.c 's/bool again = .*/bool again = false;/' I2 restart-skips
 mutant "keeps zero counts from before a gap" ack.c '/drain_again(rs->drain, now); .* dump/d' I1 hand-skips
-mutant "forgets at a failed deletion that the limit was reached" ack.c 's/ && op->kind == OP_RS_RAISE)$/)/' I8 pods-limit-failures
-mutant "adds a server before the old pod's connections are gone" plan.c '/^static void plan_new_rss/,/^}/s/if (observed_flushing/if (0 \&\& observed_flushing/;/^static bool will_serve/,/^}/s/(rs && .*superseded))$/0)/' I8 pods
-mutant "adds a server again right after its limit" ack.c 's/if (rs->superseded || .*deadline, now)))$/if (rs->superseded)/' I8 pods-limit
-mutant "takes an unknown pod for another one" plan.c '/^static void plan_wanted_rs/,/^}/s/rs->uid && uid && /rs->uid \&\& /' I2 pods
-mutant "takes a pod that was unknown for another one" plan.c '/^static void plan_wanted_rs/,/^}/s/rs->uid && uid && /uid \&\& /' I2 pods-restart
 mutant "keeps the deadline of a Service that came back" plan.c 's/^\trs->drain->deadline = mono_min/\tif (!mono_set(rs->drain->deadline))\n\t\trs->drain->deadline = mono_min/' I1 limit
 mutant "ignores a drain's own limit" plan.c 's/rs->drain->deadline = mono_min(.*/rs->drain->deadline = vs->gone_until;/' I9 own-limit
 mutant "starts the limit of a drain again" plan.c '/^static void plan_drain/,/^}/s/if (!rs->drain->on)/if (!rs->drain->on || mono_reached(rs->drain->limit_at, p->now))/' I9 own-limit-restart

@@ -38,19 +38,12 @@ struct kernel_rs {
 	uint8_t read : 1;   /* … and read the counters after that */
 	uint8_t raised : 1; /* another program raised its weight: losing its new connections is not sluice's fault */
 	uint8_t limit : 3;  /* enum when: the limit of its drain, from the first weight 0 that the daemon knows of */
-	uint8_t pods : 2;   /* a bit for each known pod that was wanted at its address while it existed */
-	/* Of the deleted server at the same address: connections that the kernel has not ended
-	 * yet, and its pods. */
-	uint8_t left : 2, left_pods : 2;
 };
 
 struct kernel_model {
 	struct kernel_rs rs[SERVERS];
 	uint8_t vs : 1, bound : 1, guarded : 1, served : 1, pinged : 1;
 };
-
-/* The record of an address that must wait until the connections of its previous server have ended. */
-enum flush_model { FLUSH_NONE, FLUSH_AHEAD /* its server is not deleted yet */, FLUSH_BEGUN };
 
 /* The daemon's mirror of the kernel, without what influences no decision. Ages are in ticks: 0 =
  * never, else 1 + age, as far back as it matters. */
@@ -59,9 +52,8 @@ struct mirror_rs {
 	uint8_t verdict : 3, checks : 2;
 	uint8_t zeroed_at : 3, zero_since : 3, counted_at : 2;
 	uint8_t deadline : 3, next_check : 3, limit : 3; /* enum when */
-	uint8_t uid : 2, superseded : 1;      /* enum pod */
+	uint8_t uid : 2;                      /* enum pod */
 	uint8_t listed : 1;                     /* only if something may be unreadable; the same below */
-	uint8_t flush : 2, flush_next : 3;    /* enum flush_model, enum when; also used if the server does not exist */
 };
 
 struct mirror {

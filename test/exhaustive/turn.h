@@ -20,7 +20,4 @@ void look_addrs(struct turn *t);
 void look_filter(struct turn *t);
 void step_list(struct turn *t);
 void step_check(struct turn *t);
-void step_flush(struct turn *t);
 void step_start(struct turn *t);
-/* True if step_flush() has something to check. */
-bool flush_due(const struct mirror *m);

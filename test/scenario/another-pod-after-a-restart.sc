@@ -7,10 +7,7 @@ connect old 10.96.0.10:80/tcp to 10.1.0.5:8080
 remove endpoint web/http 10.1.0.5:8080 uid a slice s
 run 2s
 restart
+stall old
 endpoint web/http 10.1.0.5:8080 uid z slice s
-pass
-expect ops rs-del 10.1.0.5:8080; outcome 10.1.0.5:8080 superseded cut 1
-run 5ms
-expect cut old; rs 10.1.0.5:8080 none
 run 1s
-expect ops rs-add 10.1.0.5:8080; rs 10.1.0.5:8080 weight 1 active 0
+expect ops rs-raise 10.1.0.5:8080; outcome 10.1.0.5:8080 superseded; conn old reset

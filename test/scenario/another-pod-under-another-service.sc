@@ -13,10 +13,10 @@ remove endpoint web/http 10.1.0.5:8080 uid a slice s
 remove endpoint web/admin 10.1.0.5:9090 uid a slice t
 run 5s
 expect drain count 2
+stall old
+stall neighbour
 endpoint db/sql 10.1.0.5:8080 uid z slice u
-pass
-expect ops rs-del 10.1.0.5:8080; outcome 10.1.0.5:8080 superseded cut 1
-run 5ms
-expect cut old; conn neighbour open; rs 10.1.0.5:8080 none on 10.96.0.20:5432/tcp
 run 1s
-expect ops rs-add 10.1.0.5:8080, serve 10.96.0.20:5432/tcp; conn neighbour open; drain count 1
+expect ops rs-add 10.1.0.5:8080, serve 10.96.0.20:5432/tcp; conn old reset; conn neighbour open
+run 11s
+expect outcome 10.1.0.5:8080 superseded cut 0; drain count 1

@@ -6,11 +6,12 @@ pass
 connect old 10.96.0.10:80/tcp to 10.1.0.5:8080
 operator drain 10.1.0.5:8080
 run 2s
+stall old
 remove endpoint web/http 10.1.0.5:8080 uid a slice s
 endpoint web/http 10.1.0.5:8080 uid z slice s
-run 2s
-expect ops rs-del 10.1.0.5:8080; outcome 10.1.0.5:8080 superseded cut 1; cut old; backend 10.1.0.5 drained
+run 12s
+expect ops none; conn old over; backend 10.1.0.5 drained
 operator undrain 10.1.0.5:8080
 run 2s
-expect ops rs-add 10.1.0.5:8080
+expect ops rs-raise 10.1.0.5:8080
 connect new 10.96.0.10:80/tcp to 10.1.0.5:8080

@@ -32,11 +32,11 @@ run 15s
 remove endpoint web/http 10.1.0.5:8080 uid a
 endpoint web/http 10.1.0.5:8080 uid b
 run 15s
-expect rs 10.1.0.5:8080 none; note 10.1.0.5:8080 unchecked
+expect rs 10.1.0.5:8080 weight 0; note 10.1.0.5:8080 unchecked
 # It still waits after a restart, until the Service no longer asks for that.
 restart
 run 5s
 expect ops none
 service web/http 10.96.0.10:80/tcp health-check-first false
 pass
-expect ops rs-add 10.1.0.5:8080
+expect ops rs-raise 10.1.0.5:8080

@@ -1,5 +1,4 @@
 # Another pod at the same address is new. If all pods are replaced like that, none is held back.
-no-fault a client that comes before the old pod is deleted is cut
 service web/http 10.96.0.10:80/tcp slow-start 9s
 endpoint web/http 10.1.0.5:8080 uid a
 endpoint web/http 10.1.0.6:8080 uid b

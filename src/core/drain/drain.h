@@ -2,7 +2,7 @@
  *
  * A drain begins when the kernel acknowledges weight 0 (drain_begin()). Each time the kernel's connection counts are read,
  * drain_note() records them and drain_judge() gives a verdict. The real server is deleted after two counts of zero that lie at
- * least DRAIN_TWICE_MS apart, when its limit is reached, or when another pod gets its address. */
+ * least DRAIN_TWICE_MS apart, or when its limit is reached. */
 #pragma once
 #include "base/mono.h"
 #include "core/drain/liveness.h"
@@ -19,8 +19,7 @@
 	X(DRAIN_KEEP, "keep")           /* it still has connections */                 \
 	X(DRAIN_DELETE, "delete")       /* counted zero twice */                       \
 	X(DRAIN_DRAINED, "drained")     /* the same, but it stays: an operator drained it */ \
-	X(DRAIN_FORCE, "force")         /* its limit is reached: delete it with its connections */ \
-	X(DRAIN_SUPERSEDE, "supersede") /* another pod has its address: the same */
+	X(DRAIN_FORCE, "force")         /* its limit is reached: delete it with its connections */
 enum drain_verdict { DRAIN_VERDICTS(AS_ID) };
 const char *drain_verdict_word(enum drain_verdict verdict);
 
@@ -47,6 +46,7 @@ struct drain {
 	bool dropped_at_once;    /* active connections fell to zero between two counts, and were never seen as inactive */
 	bool grew;               /* it got new connections although its weight was 0 … */
 	bool reported;           /* … and the log says so */
+	bool superseded;         /* another pod has got its address */
 	bool journaled;          /* the journal has it */
 	uint8_t checks;          /* up to 255 */
 	struct mono since;       /* when it began, perhaps before a restart of sluice */

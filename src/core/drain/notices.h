@@ -7,6 +7,7 @@
 enum notice_cause {
 	NOTICE_CUT,      /* the real server was deleted */
 	NOTICE_CUT_LIVE, /* the same, and the backend may still have its sockets */
+	NOTICE_SUPERSEDED, /* another pod has its address, and may or may not have the sockets */
 	NOTICE_EXPIRING, /* IPVS is about to forget the connections, unless they are used again */
 };
 

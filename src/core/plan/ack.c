@@ -26,6 +26,8 @@ static void end_drain(struct observed *o, struct seen_vs *vs, struct seen_rs *rs
 {
 	ret->drain_ended = rs->drain->on;
 	ret->outcome = outcome;
+	if (rs->drain->superseded && (outcome == OUTCOME_UNDRAINED || outcome == OUTCOME_EMPTY))
+		ret->outcome = OUTCOME_SUPERSEDED;
 	ret->by_checks = rs->drain->by_checks;
 	ret->since = rs->drain->since;
 	seen_drain_end(o, vs, rs);
@@ -150,8 +152,6 @@ static void settle_rs(struct observed *o, struct seen_vs *vs, const struct op *o
 		end_drain(o, vs, rs, code < 0 ? OUTCOME_LOST : op_moves_flows(op) ? OUTCOME_NOT_SERVING : op->outcome, ret);
 		if (rs->drain->verdict == DRAIN_DELETE)
 			ret->active = ret->inactive = 0; /* only closed connections were left */
-		if (rs->superseded || (ret->drain_ended && mono_reached(rs->drain->deadline, now)))
-			observed_flush_begins(o, vs, &rs->key, now);
 		seen_rs_remove(o, vs, rs);
 	}
 	if (code == -ESRCH || op->kind == OP_RS_RAISE)

@@ -35,7 +35,7 @@ void observed_fini(struct observed *o)
 	map_fini(&o->vss);
 	map_fini(&o->addrs);
 	pod_index_fini(&o->draining_at);
-	free(o->flushes.v);
+	free(o->superseded.v);
 	free(o->elements.list.v);
 	*o = (struct observed){ 0 };
 }
@@ -189,7 +189,7 @@ void seen_drain_begin(struct observed *o, struct seen_vs *vs, struct seen_rs *rs
 	if (rs->drain == &never)
 		rs->drain = xzalloc(sizeof(*rs->drain));
 	drain_begin(rs->drain, since, now, vs->policy.limit_ms);
-	if (rs->superseded || vs->policy.limit_ms == 0)
+	if (vs->policy.limit_ms == 0)
 		rs->drain->next_check = now; /* it is deleted at once: this check only counts the connections that are cut */
 }
 
@@ -227,40 +227,13 @@ void seen_rs_clear(struct observed *o, struct seen_vs *vs)
 	vs->n_rs = 0;
 }
 
-/* ---- another pod on the same address ---- */
-
-void seen_rs_supersede(struct observed *o, struct seen_vs *vs, struct seen_rs *rs)
+/* The process may be the same, as when the mirror of a static pod is replaced. So nothing is cut. */
+void seen_rs_supersede(struct observed *o, const struct seen_vs *vs, struct seen_rs *rs)
 {
-	if (rs->superseded)
-		return;
-	rs->superseded = true;
-	*vec_push(&o->flushes) = (struct flush){ .vs = vs->key, .rs = rs->key, .since = MONO_NEVER, .next = MONO_NEVER };
-	observed_dirty(o, vs);
-}
-
-void observed_flush_begins(struct observed *o, const struct seen_vs *vs, const struct rs_key *rs, struct mono now)
-{
-	const struct seen_rs *seen = seen_rs_find(vs, rs);
-	const struct flush begun = { vs->key, *rs, true, now, mono_after(now, FLUSH_LOOK_MS),
-				     seen && forwarding_is_direct(&seen->attrs.forwarding) };
-
-	for (size_t i = 0; i < o->flushes.n; i++) {
-		struct flush *flush = &o->flushes.v[i];
-
-		if (!flush->deleted && vs_cmp(&flush->vs, &vs->key) == 0 && rs_cmp(&flush->rs, rs) == 0) {
-			*flush = begun;
-			return;
-		}
-	}
-	*vec_push(&o->flushes) = begun;
-}
-
-bool observed_flushing(const struct observed *o, uint8_t proto, const struct rs_key *rs)
-{
-	for (size_t i = 0; i < o->flushes.n; i++)
-		if (o->flushes.v[i].vs.proto == proto && rs_same(&o->flushes.v[i].rs, rs))
-			return true;
-	return false;
+	rs->uid = 0;
+	if (rs->drain->on && !rs->drain->wanted)
+		rs->drain->superseded = true;
+	*vec_push(&o->superseded) = (struct superseded){ vs->key, rs->key };
 }
 
 bool seen_rs_is_drained(const struct seen_vs *vs, const struct seen_rs *rs, bool awaited)

@@ -11,26 +11,24 @@
  *                    ▼  │                                                     ▼  │
  *                  DRAINING  weight 0, drain->on                            BOUND     local; a virtual server may
  *                    │                                                        │  ▲    be made, and its key served
- *                    │ rs-del: counted zero twice, or its         nobody uses │  │ wanted again
- *                    │ limit is reached, or another pod                it now ▼  │
- *                    ▼ has its address                                      LINGERING bound, refuses everything
- *   ◀───────────── gone; if it had connections, its address
- *                  stays taken until the kernel has forgotten    After --address-linger: addr-del, then unguard.
- *                  them (struct flush)
+ *                    │ rs-del: counted zero twice,                nobody uses │  │ wanted again
+ *                    │ or its limit is reached                         it now ▼  │
+ *                    ▼                                                      LINGERING bound, refuses everything
+ *   ◀───────────── gone
+ *                                                                After --address-linger: addr-del, then unguard.
  *
  * Each arrow is an operation (core/plan/op.h) that the kernel has acknowledged. If an answer is missing, the object is "stale" and is
  * read before it is planned again.
  *
  * Invariants. test/exhaustive checks them in every state; the code that keeps one names it.
- *   I1   No connection is cut, unless a limit is reached, another known pod has the address, or the protocol does not
- *        drain.
+ *   I1   No connection is cut, unless a limit is reached, or the protocol does not drain.
  *   I2   No real server is deleted because of a count from before its weight became 0.
  *   I3   Nothing waits for ever: whatever is not done yet has a time when it is looked at again.
  *   I4   No wanted real server stays at weight 0, unless core/weight/weight gives a reason.
  *   I5   Planning twice gives no operation the second time.
  *   I6   Operations come in the order of enum op_kind, and each only after what it needs was acknowledged.
  *   I7   If no more errors occur, the kernel becomes what is wanted.
- *   I8   No pod gets connections of another pod that had its address before.
+ *   I8   If another pod gets the address of a real server, its connections are tested. Scenarios check this one.
  *   I9   No real server drains longer than its limit.
  *   I10  What cannot be read after a restart stays as it was, in service or draining.
  *   I11  No address of a node is bound or guarded. One that turns out to be a node's is released at once. */
@@ -49,12 +47,11 @@ struct seen_rs {
 	bool in_dump : 1;       /* scratch while a dump is taken */
 	bool missed : 1;        /* missing from the last dumps, which may skip rows: only an edit that fails with ENOENT proves that it is gone */
 	bool listed : 1;         /* the sources have decided about it since this process started: if it is not wanted now, that is certain */
-	bool superseded : 1;    /* another pod has its address and port: delete it at once */
 	uint32_t active, inactive; /* connections, as the kernel counts them */
 	uint32_t uid;           /* slice_pod() of its pod; 0: unknown */
 	struct passive_check passive_check;
 	struct drain *drain;    /* never NULL. Shared and read-only until its first drain. drain->on: its weight is 0, because it is
-				 * unwanted or superseded, or because an operator drained it */
+				 * unwanted, or because an operator drained it */
 };
 _Static_assert(sizeof(struct seen_rs) <= 72, "struct seen_rs has grown: there is one for each endpoint and virtual server");
 
@@ -132,21 +129,15 @@ struct seen_addr {
 	struct seen_addr *next_dirty;
 };
 
-/* A real server that was deleted while it had connections (its limit was reached, or another pod got its address). I8: none is
- * added at its address before the kernel has forgotten those connections, or it would get their packets. */
-#define FLUSH_LOOK_MS 10
-struct flush {
+/* A real server whose address and port another pod has now. */
+struct superseded {
 	struct vs_key vs;
 	struct rs_key rs;
-	bool deleted;       /* false: still there, so its connections are too */
-	struct mono since;  /* when it was deleted */
-	struct mono next;   /* when to ask for its connections again */
-	bool blind;         /* conntrack does not know its connections: the server answered directly */
 };
 
 struct observed {
 	const struct node_facts *facts;    /* whose addresses are whose; borrowed. NULL: nothing is known */
-	VEC(struct flush) flushes;
+	VEC(struct superseded) superseded; /* until reconcile/observer takes them */
 	struct map vss, addrs;             /* struct seen_vs by vs_key, struct seen_addr by ip */
 	struct seen_vs *draining;          /* list of those that have drains */
 	size_t n_draining, n_drains;       /* virtual servers in that list, and their drains */
@@ -182,9 +173,7 @@ void seen_drain_end(struct observed *o, struct seen_vs *vs, struct seen_rs *rs);
 /* Loops over the real servers that drain. The body must not add or remove any, nor begin or end a drain. */
 #define SEEN_EACH_DRAIN(vs, rs) for (struct seen_rs *const *at_ = seen_vs_drains(vs); ((rs) = *at_); at_++)
 struct seen_rs *const *seen_vs_drains(struct seen_vs *vs); /* sorted; ends with NULL */
-void seen_rs_supersede(struct observed *o, struct seen_vs *vs, struct seen_rs *rs); /* another pod has its address: delete it at once */
-void observed_flush_begins(struct observed *o, const struct seen_vs *vs, const struct rs_key *rs, struct mono now); /* it was deleted */
-bool observed_flushing(const struct observed *o, uint8_t proto, const struct rs_key *rs); /* I8: must an addition there wait? */
+void seen_rs_supersede(struct observed *o, const struct seen_vs *vs, struct seen_rs *rs); /* I8. Forgets its pod */
 /* Is its drain over for those who wait? awaited: somebody does, so the observer has to look for closed connections. */
 bool seen_rs_is_drained(const struct seen_vs *vs, const struct seen_rs *rs, bool awaited);
 bool seen_rs_in_grace(const struct seen_vs *vs, const struct seen_rs *rs); /* of DRAIN_GRACE_MS: it may still get queries */

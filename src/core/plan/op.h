@@ -42,7 +42,6 @@ enum op_kind {
 	X(CAUSE_UNDRAINED, "undrained")       /* it is wanted in service again */                 \
 	X(CAUSE_NOT_DRAINED, "not-drained")   /* its protocol does not drain */                   \
 	X(CAUSE_NOT_SERVING, "not-serving")   /* a UDP backend that cannot keep its flows */      \
-	X(CAUSE_SUPERSEDED, "superseded")     /* another pod has its address */                   \
 	X(CAUSE_MISSED, "missed")             /* dumps lack it: an edit shows whether it exists */ \
 	X(CAUSE_FORWARDING, "forwarding")     /* new connections get another way */               \
 	X(CAUSE_TUNNEL, "tunnel")             /* all connections get another tunnel */            \

@@ -62,7 +62,6 @@ const char *op_why_text(const struct op *op)
 		[CAUSE_UNDRAINED] = "its drain has ended",
 		[CAUSE_NOT_DRAINED] = "its protocol does not drain",
 		[CAUSE_NOT_SERVING] = "it no longer serves",
-		[CAUSE_SUPERSEDED] = "another pod has its address",
 		[CAUSE_MISSED] = "the kernel did not list it",
 		[CAUSE_FORWARDING] = "the forwarding method has changed",
 		[CAUSE_TUNNEL] = "the tunnel has changed",

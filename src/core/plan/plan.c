@@ -24,8 +24,8 @@ static void emit_end(struct planner *p, const struct seen_vs *vs, const struct s
 
 static enum op_cause zero_reason(const struct seen_rs *rs, enum weight_reason why)
 {
-	if (rs->missed || rs->superseded)
-		return rs->missed ? CAUSE_MISSED : CAUSE_SUPERSEDED;
+	if (rs->missed)
+		return CAUSE_MISSED;
 	if (why == WEIGHT_STANDBY)
 		return CAUSE_STANDBY;
 	return why == WEIGHT_LEAVING ? CAUSE_NONE : why == WEIGHT_DRAINED ? CAUSE_OPERATOR : CAUSE_CHECK_FAILED;
@@ -51,7 +51,7 @@ static bool loses_flows(const struct planner *p, const struct seen_vs *vs, const
 {
 	const struct wanted_vs *w = p->weights.vs;
 
-	if (vs->key.proto != PROTO_UDP || rs->superseded || weight_keeps_flows(&p->weights, &rs->key))
+	if (vs->key.proto != PROTO_UDP || weight_keeps_flows(&p->weights, &rs->key))
 		return false;
 	return (w && wanted_vs_find(w, &rs->key)) || !plan_holds(p->wanted, vs, w, p->set->hold);
 }
@@ -85,16 +85,13 @@ static void plan_drain(struct planner *p, struct seen_vs *vs, struct seen_rs *rs
 	rs->drain->operator_until = by_operator ? by_operator->until : MONO_NEVER;
 	rs->drain->deadline = mono_min(mono_min(drain_limit(rs->drain), vs->gone_until), drain_dead_at(rs->drain)); /* I9 */
 	rs->drain->deadline = mono_min(mono_min(rs->drain->deadline, rs->drain->expired_at), grace_end(vs, rs));
-	rs->drain->verdict = rs->superseded ? DRAIN_SUPERSEDE : drain_judge(rs->drain, rs->active, rs->inactive, p->now);
+	rs->drain->verdict = drain_judge(rs->drain, rs->active, rs->inactive, p->now);
 	switch (rs->drain->verdict) {
 	case DRAIN_DELETE:
 		emit_end(p, vs, rs, rs->drain->dropped_at_once ? OUTCOME_IDLE_EXPIRED : OUTCOME_EMPTY);
 		break;
 	case DRAIN_FORCE:
 		emit_end(p, vs, rs, seen_rs_limit(vs, rs));
-		break;
-	case DRAIN_SUPERSEDE:
-		emit_end(p, vs, rs, OUTCOME_SUPERSEDED);
 		break;
 	case DRAIN_SETTLE:
 	case DRAIN_KEEP:
@@ -176,11 +173,6 @@ static void plan_new_rss(struct planner *p, struct seen_vs *vs, const struct wan
 		missing[n].weight = weight.value;
 		if (!weight.value && weight.why != WEIGHT_PASSIVE) /* synced connections count only for a server that exists */
 			continue;
-		if (observed_flushing(p->observed, vs->key.proto, key)) {
-			observed_dirty(p->observed, vs); /* add it when the old pod's connections are gone */
-			wake_at(p, mono_after(p->now, FLUSH_LOOK_MS));
-			continue;
-		}
 		missing[n].rank = sorted ? i : hash_bytes(seed, key, sizeof(*key));
 		missing[n++].rs = want;
 	}
@@ -208,9 +200,7 @@ static enum op_cause forwarding_change(const struct forwarding *from, const stru
 	return from->method >= FORWARD_IPIP && to->method >= FORWARD_IPIP ? CAUSE_TUNNEL : CAUSE_FORWARDING;
 }
 
-/* A real server that exists and is wanted. If another pod has its address now, the pod whose
- * connections it has is gone: delete it to end them, and add it again afterwards (I8). A pod
- * without a known uid never counts as another one. */
+/* A real server that exists and is wanted. A pod without a known uid never counts as another one (I8). */
 static void plan_wanted_rs(struct planner *p, struct seen_vs *vs, struct seen_rs *rs, const struct wanted_rs *want,
 			   const struct wanted_vs *w, bool held)
 {
@@ -222,10 +212,6 @@ static void plan_wanted_rs(struct planner *p, struct seen_vs *vs, struct seen_rs
 	held = held && !rs->listed && other;
 	if (other && !held)
 		seen_rs_supersede(p->observed, vs, rs);
-	if (rs->superseded) {
-		plan_drain(p, vs, rs, weight_unwanted(&p->weights, &rs->key, false));
-		return;
-	}
 	if (!held) {
 		rs->listed = true;
 		rs->uid = uid;
@@ -285,17 +271,9 @@ static bool will_serve(const struct planner *p, const struct seen_vs *vs, const 
 {
 	if (held && serves_held_rs(p, vs))
 		return true;
-	for (size_t i = 0; i < w->n_rs; i++) {
-		const struct seen_rs *rs = forwarding_entry(vs, &w->rs[i].key, &w->forwarding);
-
-		if (!weight_wanted(&p->weights, &w->rs[i]).value)
-			continue;
-		/* A real server that exists keeps serving while another virtual server gets rid of
-		 * the old pod's connections. */
-		if (!observed_flushing(p->observed, vs->key.proto, &w->rs[i].key) ||
-		    (rs && rs->attrs.weight > 0 && !rs->superseded))
+	for (size_t i = 0; i < w->n_rs; i++)
+		if (weight_wanted(&p->weights, &w->rs[i]).value)
 			return true;
-	}
 	return false;
 }
 

@@ -58,7 +58,7 @@ bool mark_keeps(struct planner *p, struct seen_vs *vs, struct seen_rs *rs)
 	const struct compiled *service = wanted_compiled(p->wanted, vs->service);
 	const struct wanted_rs *want = NULL;
 
-	if (!rs->attrs.weight || rs->missed || rs->superseded || !(rs->active || rs->inactive))
+	if (!rs->attrs.weight || rs->missed || !(rs->active || rs->inactive))
 		return false;
 	for (size_t i = 0; !want && i < service->n_vss; i++)
 		want = is_like(&service->vss[i], vs) ? wanted_vs_find(&service->vss[i], &rs->key) : NULL;

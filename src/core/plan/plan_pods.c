@@ -51,8 +51,6 @@ static void supersede_drains(struct planner *p, struct seen_vs *vs)
 	}
 }
 
-/* This happens before anything is planned, because the new pod's real server, in any virtual server, has to wait until the old
- * pod's connections are gone. */
 void plan_pods(struct planner *p)
 {
 	struct seen_vs *vs;

@@ -1,8 +1,8 @@
 /* Checks each operation of a plan just before it is sent: were those that it depends on acknowledged? */
 #include "core/plan/plan_parts.h"
 
-/* I1, I2: weight 0 was acknowledged, and afterwards the kernel counted zero twice, the limit was reached,
- * or another pod has the address. A server that does not drain needs none of this, nor one whose UDP flows have to move. */
+/* I1, I2: weight 0 was acknowledged, and afterwards the kernel counted zero twice, or the limit was reached.
+ * A server that does not drain needs none of this, nor one whose UDP flows have to move. */
 static bool may_delete(const struct op *op, const struct seen_vs *vs)
 {
 	const struct seen_rs *rs = seen_rs_find(vs, &op->rs);
@@ -11,8 +11,7 @@ static bool may_delete(const struct op *op, const struct seen_vs *vs)
 		return false;
 	if ((!vs->policy.drains && !rs->drain->on) || op_moves_flows(op))
 		return true;
-	return rs->attrs.weight == 0 && rs->drain->on &&
-	       (rs->drain->verdict == DRAIN_DELETE || rs->drain->verdict == DRAIN_FORCE || rs->drain->verdict == DRAIN_SUPERSEDE);
+	return rs->attrs.weight == 0 && rs->drain->on && (rs->drain->verdict == DRAIN_DELETE || rs->drain->verdict == DRAIN_FORCE);
 }
 
 static bool addr_unused(const struct seen_addr *addr)

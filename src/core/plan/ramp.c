@@ -22,7 +22,7 @@ static uint16_t weight_in_kernel(const struct seen_vs *vs, const struct wanted_r
 	for (key.second = 0; key.second < 2; key.second++) {
 		const struct seen_rs *rs = seen_rs_find(vs, &key);
 
-		if (rs && rs->attrs.weight && !rs->superseded && (!rs->uid || !want->uid || rs->uid == want->uid))
+		if (rs && rs->attrs.weight && (!rs->uid || !want->uid || rs->uid == want->uid))
 			return rs->attrs.weight;
 	}
 	return 0;

@@ -1,11 +1,6 @@
 /* The deletion of a real server that has connections. Before it, a walk lists the clients, because the kernel forgets them.
- * After it, they get notices, and a walk shows when another pod may have the address. */
+ * After it, they get notices. Clients of a server whose address another pod has got are listed too, and only prompted. */
 #include "reconcile/observer/watch.h"
-
-#include "base/log.h"
-
-#define FLUSH_BLIND_MS 1000 /* how long to wait if conntrack cannot tell: the kernel needs some ms (measured) */
-#define FLUSH_MAX_MS 10000
 
 static bool cuts_clients(const struct observer *o, const struct op *op)
 {
@@ -49,14 +44,28 @@ uint32_t observer_notify(struct observer *o, const struct op *op, struct mono no
 	return (uint32_t)notices_add(&o->notices, &w->clients, lives ? NOTICE_CUT_LIVE : NOTICE_CUT, now);
 }
 
+/* The client's ACK goes to the server. A new kernel resets the connection, and the old one ignores it. */
+static void test_connection(struct observer *o, const struct connection *c)
+{
+	struct connection now = *c;
+
+	if (!o->wire->v->fetch(o->wire, &now) || flow_is_open(&now.flow))
+		(void)o->wire->v->send(o->wire, c, WIRE_PROMPT);
+}
+
 /* If conntrack has an entry for an expiring connection, IPVS still has it too, or the client has a new one. */
 static void send_notice(void *ctx, struct notice *notice, enum notice_cause cause, unsigned round)
 {
 	struct observer *o = ctx;
 	const struct connection *c = &notice->connection;
 	const bool expiring = cause == NOTICE_EXPIRING;
-	const bool tracked = !(expiring && notice->sent) && o->wire->v->track(o->wire, c);
+	bool tracked;
 
+	if (cause == NOTICE_SUPERSEDED) {
+		test_connection(o, c);
+		return;
+	}
+	tracked = !(expiring && notice->sent) && o->wire->v->track(o->wire, c);
 	if (expiring && !tracked)
 		return;
 	if (cause == NOTICE_CUT_LIVE && round == 1)
@@ -67,61 +76,15 @@ static void send_notice(void *ctx, struct notice *notice, enum notice_cause caus
 	}
 }
 
-static void end_flush(struct observed *observed, struct flush *flush)
-{
-	*flush = observed->flushes.v[--observed->flushes.n];
-	observed->fresh = true;
-}
-
-void cuts_end_flushes(struct observer *o, bool complete)
-{
-	for (size_t i = o->observed->flushes.n; i-- > 0;) {
-		struct flush *flush = &o->observed->flushes.v[i];
-		const struct watch *w = watch_find(o, &flush->vs, &flush->rs);
-		char vs[VS_TEXT], rs[RS_TEXT];
-
-		if (!w || !(w->gets & JOB_FLUSH) || flush->blind || !mono_reached(flush->next, o->walk.began))
-			continue;
-		flush->blind = !complete;
-		flush->next = mono_after(o->now, FLUSH_LOOK_MS + o->now.ms - o->walk.began.ms);
-		if (complete && !w->tally.open && !w->tally.closed) {
-			end_flush(o->observed, flush);
-		} else if (o->walk.began.ms - flush->since.ms >= FLUSH_MAX_MS) {
-			log_warn("vs=%s rs=%s: the kernel still has connections of the pod that had this address, after 10s: "
-				 "check that net.ipv4.vs.expire_nodest_conn is 1. The new pod is added anyway",
-				 vs_format(&flush->vs, vs), rs_format(&flush->rs, rs));
-			end_flush(o->observed, flush);
-		}
-	}
-}
-
-/* Before sluice deletes the server, another process may do so, or the server may stay after all. */
-static struct mono advance_flush(struct observer *o, struct flush *flush)
-{
-	const struct seen_vs *vs = flush->deleted ? NULL : observed_vs(o->observed, &flush->vs);
-	const struct seen_rs *rs = vs && vs->present ? seen_rs_find(vs, &flush->rs) : NULL;
-	const bool blind = flush->blind || !o->wire || vs_mark(&flush->vs);
-
-	if (!flush->deleted && !rs) {
-		flush->deleted = true;
-		flush->since = flush->next = o->now;
-	}
-	if (flush->deleted && blind)
-		flush->next = mono_after(flush->since, FLUSH_BLIND_MS);
-	if (rs ? !rs->superseded : blind && mono_reached(flush->next, o->now)) {
-		end_flush(o->observed, flush);
-		return o->now;
-	}
-	if (mono_reached(flush->next, o->now) && o->walk.table == WIRE_NONE)
-		watch_want(o, &flush->vs, &flush->rs, JOB_FLUSH);
-	return flush->next;
-}
-
 struct mono cuts_advance(struct observer *o)
 {
-	struct mono due = notices_send(&o->notices, send_notice, o, o->now);
+	for (; o->observed->superseded.n; o->observed->superseded.n--) {
+		const struct superseded *s = &o->observed->superseded.v[o->observed->superseded.n - 1];
+		const struct seen_vs *vs = o->wire && s->vs.proto == PROTO_TCP ? observed_vs(o->observed, &s->vs) : NULL;
+		const struct seen_rs *rs = vs ? seen_rs_find(vs, &s->rs) : NULL;
 
-	for (size_t i = o->observed->flushes.n; i-- > 0;)
-		due = mono_min(due, advance_flush(o, &o->observed->flushes.v[i]));
-	return due;
+		if (rs && watch_may_prompt(o, rs) && !forwarding_is_direct(&rs->attrs.forwarding))
+			watch_want(o, &s->vs, &s->rs, JOB_PROMPT);
+	}
+	return notices_send(&o->notices, send_notice, o, o->now);
 }

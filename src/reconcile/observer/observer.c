@@ -51,6 +51,7 @@ static void forget_backend(struct observer *o, struct watch *first)
 		free(w->round.v);
 		free(w->clients.rows.v);
 		free(w->expiring.rows.v);
+		free(w->prompted.rows.v);
 		free(w);
 	}
 }

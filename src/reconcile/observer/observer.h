@@ -1,5 +1,5 @@
 /* Watches single connections for the reconciler. One walk of conntrack, in slices, serves all drains; tested connections are
- * fetched by tuple. The results go into struct drain and observed.flushes. */
+ * fetched by tuple. The results go into struct drain. */
 #pragma once
 #include "core/drain/notices.h"
 #include "core/plan/observed.h"

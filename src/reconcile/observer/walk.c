@@ -5,7 +5,7 @@
 
 #define CPU_SHARE 50                             /* walks take a fiftieth of a CPU, ... */
 #define BURST_MS 150000                          /* ... and may use the share of this much time in advance */
-#define URGENT (JOB_MARK | JOB_LIST | JOB_FLUSH) /* clients wait for these, so they are exempt */
+#define URGENT (JOB_MARK | JOB_LIST | JOB_PROMPT) /* clients wait for these, so they are exempt */
 #define IPVS_COST_MAX_US 1000000                 /* up to Linux 6.12, reading its table takes quadratic time */
 
 static void begin(struct observer *o)
@@ -36,6 +36,14 @@ static void begin(struct observer *o)
 	o->walk.cost_us = o->walk.ipvs_cost_us = 0;
 }
 
+static void list(struct watch *w, const struct connection *c)
+{
+	if (w->gets & JOB_LIST)
+		*vec_push(&w->clients.rows) = (struct notice){ *c, false };
+	if (w->gets & JOB_PROMPT)
+		*vec_push(&w->prompted.rows) = (struct notice){ *c, false };
+}
+
 static void count(const struct observer *o, struct watch *w, const struct connection *c)
 {
 	const struct flow *flow = &c->flow;
@@ -51,8 +59,8 @@ static void count(const struct observer *o, struct watch *w, const struct connec
 	w->tally.idle_s = MIN(w->tally.idle_s, flow->idle_s);
 	if (w->gets & JOB_SAMPLE && flow_is_testable(flow) && sample->flows.n < SAMPLE_MAX)
 		*vec_push(&sample->flows) = *flow;
-	if (w->gets & JOB_LIST && flow_is_open(flow))
-		*vec_push(&w->clients.rows) = (struct notice){ *c, false };
+	if (flow_is_open(flow))
+		list(w, c);
 	if (w->gets & JOB_SCAN && !o->keeps_idle && flow->state == FLOW_ESTABLISHED && flow->left_s <= SCAN_PERIOD_S)
 		*vec_push(&w->expiring.rows) = (struct notice){ *c, false };
 }
@@ -95,8 +103,8 @@ static void take_untracked(void *ctx, const struct connection *c)
 		w->tally.open_in_ipvs = true;
 	if (!w || !w->tally.incomplete || c->flow.state != FLOW_ESTABLISHED || o->wire->v->fetch(o->wire, &tracked))
 		return;
-	if (w->gets & JOB_LIST)
-		*vec_push(&w->clients.rows) = (struct notice){ *c, false };
+	if (w->gets & (JOB_LIST | JOB_PROMPT))
+		list(w, c);
 	else if (o->wire->v->is_blackholed(o->wire, c))
 		o->counters->vanished += o->wire->v->send(o->wire, c, WIRE_END);
 }
@@ -115,7 +123,9 @@ static bool needs_ipvs(struct observer *o)
 
 	EACH_WATCH(o, w)
 	{
-		w->tally.incomplete = w->gets & (JOB_LIST | JOB_SCAN) && o->notifies && !o->synced && watch_resolve(o, w) &&
+		const unsigned jobs = watch_resolve(o, w) ? JOB_LIST | JOB_SCAN | JOB_PROMPT : JOB_PROMPT;
+
+		w->tally.incomplete = w->gets & jobs && o->notifies && !o->synced && w->seen_rs &&
 				      w->tally.active < w->seen_rs->active &&
 				      !forwarding_is_direct(&w->seen_rs->attrs.forwarding);
 		any = any || w->tally.incomplete;
@@ -135,6 +145,7 @@ static void end_jobs(struct observer *o, struct watch *w, bool complete, bool co
 {
 	struct liveness *l = watch_resolve(o, w);
 
+	(void)notices_add(&o->notices, &w->prompted, NOTICE_SUPERSEDED, o->now);
 	if (w->gets & JOB_LIST)
 		w->listed_until = mono_after(o->now, LISTED_MS);
 	if (w->seen_vs && w->gets & (JOB_LIST | JOB_MARK))
@@ -166,7 +177,6 @@ static void end(struct observer *o, bool complete)
 	struct watch *w;
 
 	(void)o->wire->v->walk(o->wire, WIRE_NONE, NULL, NULL);
-	cuts_end_flushes(o, complete);
 	EACH_WATCH(o, w)
 	{
 		if (w->gets)

@@ -8,7 +8,7 @@ enum job {
 	JOB_MARK = 2,   /* mark all connections of its backend; one that has lost its mark is a sign of life */
 	JOB_CLOSED = 4, /* are only closed connections left? */
 	JOB_LIST = 8,   /* list its clients before it is deleted */
-	JOB_FLUSH = 16, /* has the kernel forgotten its connections since it was deleted? */
+	JOB_PROMPT = 16, /* prompt all its clients: another pod has its address */
 	JOB_SCAN = 32,  /* look for idle and stale connections */
 };
 
@@ -38,7 +38,7 @@ struct watch {
 	VEC(struct wire_probe) round; /* not judged yet */
 	struct mono round_began;      /* MONO_NEVER: there is no round */
 
-	struct notice_list clients, expiring;
+	struct notice_list clients, expiring, prompted;
 	struct mono listed_until; /* clients is complete until then */
 
 	/* Set by watch_resolve(), and valid within one step. */
@@ -65,8 +65,6 @@ struct mono cuts_advance(struct observer *o);
 
 /* rounds.c. If the connection has lost an earlier mark, the silent drains of its backend learn that first. */
 void rounds_mark(struct observer *o, const struct connection *c);
-/* cuts.c: a walk has ended. */
-void cuts_end_flushes(struct observer *o, bool complete);
 /* scan.c */
 void scan_begin(struct observer *o);
 void scan_connection(struct observer *o, const struct connection *c);

@@ -22,7 +22,7 @@ static uint32_t connections(const struct op *op, const struct seen_vs *vs)
 /* IPVS counts closed connections as inactive, like half-closed ones. Only conntrack tells them apart. */
 static uint32_t count_closed(const struct reconcile *r, const struct op *op, const struct seen_vs *vs, size_t *walks)
 {
-	const struct seen_rs *rs = vs && dry_run_cuts(op) && op->vs.proto == PROTO_TCP ? seen_rs_find(vs, &op->rs) : NULL;
+	const struct seen_rs *rs = vs && op->kind == OP_RS_DEL && op->vs.proto == PROTO_TCP ? seen_rs_find(vs, &op->rs) : NULL;
 	CLEANUP(kernel_flows_fini) struct kernel_flows flows = { 0 };
 	uint32_t closed;
 

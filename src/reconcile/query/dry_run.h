@@ -5,17 +5,12 @@
 #include "core/status/view.h"
 #include "reconcile/reconcile.h"
 
-/* One operation. */
+/* One operation. With OP_RS_DEL, connections leaves out those known to be closed. */
 struct dry_run_op {
 	struct op op;
 	uint32_t connections; /* active and inactive ones of its real server, or of all real servers of its virtual server; 0 for addresses */
 	const char *service;  /* "namespace/name" of its Service; "": unknown */
 };
-/* Does it delete a real server, or lead to that at once? Then dry_run_op.connections leaves out those known to be closed. */
-static inline bool dry_run_cuts(const struct op *op)
-{
-	return op->kind == OP_RS_DEL || (op->kind == OP_RS_ZERO && op->why == CAUSE_SUPERSEDED);
-}
 
 struct dry_run_rs {
 	struct rs_key key;

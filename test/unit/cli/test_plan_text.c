@@ -114,19 +114,6 @@ static void what_drains_is_not_cut(void **state)
 		"2 operations, 0 live connections cut\n");
 }
 
-/* Another pod has the address. */
-static void what_is_replaced_is_cut(void **state)
-{
-	struct dry_run_op ops[] = { planned(OP_RS_ZERO, VS, RS, 3) };
-
-	ops[0].op.why = CAUSE_SUPERSEDED;
-	expect_text(ops, ARRAY_SIZE(ops),
-		HEAD
-		OF_WEB "replace backend 10.1.0.5:8080: 3 connections cut, because another pod has its address\n"
-		"\n"
-		"1 operation, 3 live connections cut\n");
-}
-
 static void a_new_way_keeps_connections(void **state)
 {
 	struct dry_run_op ops[] = { planned(OP_RS_RAISE, VS, RS, 3), planned(OP_RS_RAISE, VS, RS, 1) };
@@ -215,7 +202,7 @@ int main(void)
 		cmocka_unit_test(the_last_line_is_true),
 		cmocka_unit_test(each_operation_is_a_line),
 		cmocka_unit_test(a_long_plan_ends_with_totals),
-		cmocka_unit_test(what_drains_is_not_cut), cmocka_unit_test(what_is_replaced_is_cut), cmocka_unit_test(a_new_way_keeps_connections), cmocka_unit_test(direct_routing_begins),
+		cmocka_unit_test(what_drains_is_not_cut), cmocka_unit_test(a_new_way_keeps_connections), cmocka_unit_test(direct_routing_begins),
 		cmocka_unit_test(json_has_its_promised_form),
 	};
 

@@ -118,27 +118,14 @@ static void a_client_that_pauses_keeps_its_backend(void)
 	need(recv(c.fd, bytes, sizeof(bytes), 0) > 0, "the client cannot read on: %s", strerror(errno));
 }
 
-/* Counts the packets of the old connection that reach the first backend's machine. */
-static long packets_at_backend(const struct world *w, int family, uint16_t port)
-{
-	CLEANUP(free_p) char *text = world_output(w, BACKEND1, "nft list chain inet seen in | grep 'sport %u'", port);
-	const char *at = strstr(text, "packets ");
-
-	need(at, "no counter: %s", text);
-	(void)family;
-	return atol(at + strlen("packets "));
-}
-
+/* The first pod keeps its process, as when the mirror of a static pod is replaced. The second one loses its sockets in silence. */
 static void another_pod(int family)
 {
 	struct scene *s = scene_quiet();
 	bool v6 = family == AF_INET6;
-	const char *serve = v6 ? " serve vs=[2001:db8:2::10]:80/tcp" : " serve vs=203.0.113.10:80/tcp";
-	struct watch *watch;
 	struct conn old, neighbour, new;
 	struct target admin = target_vip(family, 10, 81);
-	int64_t back_us;
-	long packets;
+	char byte;
 
 	manifest_service(s->w, "web", v6 ? "\"2001:db8:2::10\"" : "203.0.113.10", "{name: http, port: 80}, {name: admin, port: 81}");
 	for (int i = 0; i < 3; i++)
@@ -150,29 +137,24 @@ static void another_pod(int family)
 	s->daemon = daemon_start(s->w, "");
 	await(START_MS, conn_open(s->w, CLIENT, &admin, 0, 15000, &neighbour) == 0, "the neighbour is not served");
 	conn_reset(&neighbour);
-	watch = watch_start(s->w, &s->vs[v6], &s->first[v6]);
 	old = conn_to(s->w, CLIENT, &s->web[v6], '1');
 	neighbour = conn_to(s->w, CLIENT, &admin, '1');
-	world_must(s->w, BACKEND1, "nft 'add table inet seen; add chain inet seen in { type filter hook input priority 0; }; "
-				   "add rule inet seen in tcp sport %u counter'", local_port(&old));
-	manifest_pods(s->w, "web", family, WEB_PORTS, 6, "a");
-	await(CHANGE_MS, watch_weight_at(watch, 0, 0) > 0, "no weight 0");
-	need(conn_echo(&old, 5000) == 0, "the connection was cut by the drain");
-	back_us = now_us();
+	manifest_pods(s->w, "web", family, WEB_PORTS, 7, "y");
+	pause_ms(4000); /* for all prompts */
+	need(conn_echo(&old, 5000) == 0, "a connection to a living process was cut");
+	manifest_pods(s->w, "web", family, WEB_PORTS, 6, "y");
+	await(CHANGE_MS, log_count(s->w, " rs-zero "), "no weight 0");
+	pause_ms(3000); /* for the test of the drain */
+	world_must(s->w, BACKEND1, "nft 'table inet mute { chain out { type filter hook output priority 0; meta l4proto tcp drop; }; }' "
+				   "&& ss -K dport = %u >/dev/null && nft delete table inet mute", local_port(&old));
+	need(recv(old.fd, &byte, 1, MSG_DONTWAIT) < 0 && errno == EAGAIN, "the client knows already");
 	manifest_pods(s->w, "web", family, WEB_PORTS, 7, "z");
-	await(CHANGE_MS, watch_gone_at(watch, back_us) > 0, "the old pod was not deleted");
-	await(CHANGE_MS, watch_weight_at(watch, 1, back_us) > 0, "the new pod was not added");
-	/* All pods were replaced, so the port was closed. It opens only after the first one is added. */
-	await(CHANGE_MS, log_count(s->w, serve) == 2, "the Service is not served again");
-	packets = packets_at_backend(s->w, family, local_port(&old));
-	is_reset(&old, "the old pod's connection");
-	need(packets_at_backend(s->w, family, local_port(&old)) == packets, "the new pod got a packet of the old pod's connection");
+	await(RESET_MS, recv(old.fd, &byte, 1, MSG_DONTWAIT) < 0 && errno == ECONNRESET, "the waiting client got no reset");
 	need(conn_echo(&neighbour, 5000) == 0, "a connection to another port of that address was cut");
-	await(3000, log_count(s->w, "rs=192.0.2.11:8080 service=default/web outcome=superseded") + log_count(s->w, "rs=[2001:db8:1::11]:8080 service=default/web outcome=superseded") == 1,
-	     "the log has no outcome");
+	need(log_count(s->w, "outcome=superseded") == 1, "the log has no outcome");
+	need(!log_count(s->w, " unserve "), "the Service has refused connections");
 	new = conn_to(s->w, CLIENT, &s->web[v6], '1');
 	need(conn_echo(&new, 5000) == 0, "the new pod does not serve");
-	check_note("added again %.0f ms after the manifest changed", (double)(watch_weight_at(watch, 1, back_us) - back_us) / 1e3);
 }
 
 static void another_pod_ipv4(void)

@@ -197,21 +197,6 @@ static void retries_back_off_up_to_half_a_minute(void **state)
 	assert_int_equal(last, 30000);
 }
 
-/* The kernel may still have connections of a deleted server. Only this address, port and
- * protocol must wait. */
-static void what_is_flushed_is_one_real_server(void **state)
-{
-	const struct rs_key rs = rs_of("10.1.0.1:8080"), port = rs_of("10.1.0.1:8081");
-	struct observed o = { 0 };
-
-	(void)state;
-	observed_flush_begins(&o, a_vs(&o), &rs, (struct mono){ 1 });
-	assert_true(observed_flushing(&o, PROTO_TCP, &rs));
-	assert_false(observed_flushing(&o, PROTO_UDP, &rs));
-	assert_false(observed_flushing(&o, PROTO_TCP, &port));
-	observed_fini(&o);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -220,7 +205,7 @@ int main(void)
 		cmocka_unit_test(missing_twice_is_doubted_but_not_gone), cmocka_unit_test(a_weight_changed_by_hand_ends_the_proof_of_a_drain),
 		cmocka_unit_test(a_virtual_server_missing_from_a_list_is_read_before_it_counts_as_gone),
 		cmocka_unit_test(a_new_virtual_server_is_foreign_unless_we_asked_for_it),
-		cmocka_unit_test(addresses_and_filter_differences), cmocka_unit_test(what_is_flushed_is_one_real_server), cmocka_unit_test(retries_back_off_up_to_half_a_minute),
+		cmocka_unit_test(addresses_and_filter_differences), cmocka_unit_test(retries_back_off_up_to_half_a_minute),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
