@@ -110,6 +110,14 @@ static void cancel_probes(struct second_try *t, struct mono until)
 	}
 }
 
+static void take_report(void *ctx, const struct report *report)
+{
+	struct second_try *t = ctx;
+
+	checks_report(t->checks, report);
+	ejections_report(t->checks->detectors, report, &t->prober);
+}
+
 static void on_timer(uv_timer_t *timer);
 
 static void run(struct second_try *t)
@@ -117,6 +125,7 @@ static void run(struct second_try *t)
 	struct mono due;
 	bool changed;
 
+	reports_read(&t->reports, take_report, t);
 	plain_probes_read(t->probes);
 	cancel_probes(t, mono_now());
 	due = ejections_run(t->checks->detectors, &t->prober, &changed);
@@ -136,25 +145,9 @@ static void on_timer(uv_timer_t *timer)
 	run(timer->data);
 }
 
-static void on_answers(uv_poll_t *poll, int status, int events)
+static void on_readable(uv_poll_t *poll, int status, int events)
 {
 	run(poll->data);
-}
-
-static void take_report(void *ctx, const struct report *report)
-{
-	struct second_try *t = ctx;
-
-	checks_report(t->checks, report);
-	ejections_report(t->checks->detectors, report, &t->prober);
-}
-
-static void on_reports(uv_poll_t *poll, int status, int events)
-{
-	struct second_try *t = poll->data;
-
-	reports_read(&t->reports, take_report, t);
-	run(t);
 }
 
 void second_try_update(struct second_try *t)
@@ -182,8 +175,8 @@ void second_try_start(struct second_try *t, uv_loop_t *loop, struct checks *chec
 	(void)uv_poll_init(loop, &t->reports_poll, t->reports.nl.fd);
 	(void)uv_poll_init(loop, &t->answers_poll, plain_probes_fd(t->probes));
 	t->timer.data = t->reports_poll.data = t->answers_poll.data = t;
-	(void)uv_poll_start(&t->reports_poll, UV_READABLE, on_reports);
-	(void)uv_poll_start(&t->answers_poll, UV_READABLE, on_answers);
+	(void)uv_poll_start(&t->reports_poll, UV_READABLE, on_readable);
+	(void)uv_poll_start(&t->answers_poll, UV_READABLE, on_readable);
 }
 
 void second_try_stop(struct second_try *t)

@@ -84,7 +84,7 @@ bool st_probes(struct play *p, char **a, size_t n)
 	return true;
 }
 
-/* report VS RS [reset|unreachable|served] [from IP|node]; node: masqueraded */
+/* report VS RS [reset|unreachable|served|sent|heard] [from IP|node]; node: masqueraded */
 bool st_report(struct play *p, char **a, size_t n)
 {
 	static char *words[] = { SIGNS(AS_WORD) };
@@ -95,6 +95,8 @@ bool st_report(struct play *p, char **a, size_t n)
 		return false;
 	if (n > (has_client ? 4 : 2))
 		report.sign = (enum sign)word_find(words, SIGN_COUNT, a[2]);
+	else if (report.vs.proto == PROTO_UDP)
+		report.sign = SIGN_SENT;
 	report.masqueraded = has_client && word_is(a[n - 1], "node");
 	if (report.sign == SIGN_COUNT ||
 	    ip_parse(report.masqueraded ? "192.168.0.1" : has_client ? a[n - 1] : "10.1.9.9", &report.client) < 0)

@@ -5,10 +5,12 @@
 
 /* What a client has met. The words are the prefixes of the packet filter's reports. */
 #define SIGNS(X)                                                                                       \
-	X(SIGN_SERVED, "served")           /* the backend has answered; only reported after a failure */ \
+	X(SIGN_SERVED, "served")           /* the backend has accepted a connection */                 \
 	X(SIGN_RESET, "reset")             /* in answer to a SYN */                                    \
 	X(SIGN_ICMP, "unreachable")        /* in answer to a SYN; for UDP: port unreachable */          \
-	X(SIGN_UNANSWERED, "unanswered")   /* a repeated SYN, or a datagram whose answer may yet come */
+	X(SIGN_UNANSWERED, "unanswered")   /* a repeated SYN, or a SIGN_SENT without a SIGN_HEARD */    \
+	X(SIGN_SENT, "sent")               /* a SYN, data or a datagram, whose answer may yet come */   \
+	X(SIGN_HEARD, "heard")             /* the backend's next packet, to any client */
 enum sign { SIGNS(AS_ID) SIGN_COUNT };
 
 /* The packet filter reports a sample of connections, not each one. */
@@ -22,6 +24,10 @@ struct report {
 #define REPORT_SERVED_MS 250       /* at most one SIGN_SERVED for each backend in this time */
 #define REPORT_BACKEND_MS 120000   /* for so long after a failure, the packet filter reports clients that the backend serves */
 #define REPORT_CLIENT_MS 30000     /* and for so long, backends that serve the client */
+/* At most one SIGN_SENT for each backend in this time, and none while it answers. Patient TCP clients report themselves sooner, by
+ * a repeated SYN. A lost datagram is not repeated. */
+#define SAMPLE_TCP_MS 2000
+#define SAMPLE_UDP_MS 500
 
 /* Then SIGN_UNANSWERED means nothing. served_at: of the backend's last SIGN_SERVED. */
 static inline bool success_may_be_unreported(struct mono served_at, struct mono now)

@@ -14,6 +14,7 @@ void outliers_fini(struct outliers *o)
 		map_fini(owners[i]);
 	}
 	map_fini(&o->failing_nodes);
+	free(o->samples.v);
 }
 
 bool outliers_elapsed(struct outliers *o, struct mono since, int64_t ms)

@@ -12,6 +12,11 @@
 #define PROBE_PERIOD_MS 1000 /* between later ones */
 #define FIRM_MS 10000        /* silence for this long is no pause */
 
+struct sampled {
+	struct report sent;
+	struct mono at;
+};
+
 struct outliers { /* {0} is empty */
 	/* The user sets now before each call, and the others before a run. */
 	struct mono now;
@@ -20,6 +25,7 @@ struct outliers { /* {0} is empty */
 	struct targets (*backends_of)(void *ctx, const struct vs_key *vs); /* as targets_of() */
 	void *ctx;
 
+	VEC(struct sampled) samples;     /* of samples.h: one for each backend at most */
 	struct map tcp, udp;             /* by address. Each entry begins with a struct outlier */
 	struct map nodes, failing_nodes; /* by number: all other nodes, and some of those */
 	uint64_t here;                   /* this node, as in struct slice_endpoint */

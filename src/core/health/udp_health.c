@@ -1,36 +1,22 @@
-/* The packet filter reports a sample of new flows and their replies, so healthy backends have an entry too. */
+/* The packet filter reports a sample of datagrams and their replies, so healthy backends have an entry too. */
 #include "core/health/udp_health.h"
 
 #define ONE_WAY_PERIOD_MS 4000 /* between two probes of the node, for a backend that has never replied */
 
-enum udp_state { IDLE, WAITING, UNANSWERED };
-enum udp_event { REPLY, DATAGRAM, TIMEOUT };
+enum udp_state { IDLE, UNANSWERED };
+enum udp_event { REPLY, SILENCE, TIMEOUT };
 
 struct udp_backend {
 	struct outlier base;
 	enum udp_state state;
-	struct vs_key vs; /* of the last datagram */
+	struct vs_key vs; /* of the last datagram without a reply */
 	struct mono replied_at;
 };
-
-static enum udp_state next_state(enum udp_state state, enum udp_event event)
-{
-	if (event == REPLY)
-		return IDLE;
-	switch (state) {
-	case IDLE:
-		return event == DATAGRAM ? WAITING : state;
-	case WAITING:
-		return event == TIMEOUT ? UNANSWERED : state;
-	case UNANSWERED:
-		return event == TIMEOUT ? IDLE : state;
-	}
-	return state;
-}
+static const struct udp_backend blank = { .replied_at = { -1 } };
 
 static void handle(struct outliers *o, struct udp_backend *b, enum udp_event event)
 {
-	const enum udp_state next = next_state(b->state, event);
+	const enum udp_state next = event == SILENCE ? UNANSWERED : IDLE;
 
 	if (next == b->state)
 		return;
@@ -47,25 +33,24 @@ static void handle(struct outliers *o, struct udp_backend *b, enum udp_event eve
 	b->base.entered_at = o->due = o->now;
 }
 
-bool udp_health_datagram(struct outliers *o, const struct report *report)
+bool udp_health_unanswered(struct outliers *o, const struct report *report)
 {
-	struct udp_backend *b = outlier_get(&o->udp, &report->rs, &(struct udp_backend){ .replied_at = MONO_NEVER }, sizeof(*b));
+	struct udp_backend *b = outlier_get(&o->udp, &report->rs, &blank, sizeof(blank));
 
 	if (!b)
 		return false;
 	b->vs = report->vs;
-	if (!success_may_be_unreported(b->replied_at, o->now))
-		handle(o, b, DATAGRAM);
+	handle(o, b, SILENCE);
 	return true;
 }
 
 void udp_health_reply(struct outliers *o, const struct rs_key *from)
 {
-	struct udp_backend *b = outlier_find(&o->udp, from);
+	struct udp_backend *b = outlier_get(&o->udp, from, &blank, sizeof(blank));
 
 	if (!b)
 		return;
-	b->replied_at = o->now;
+	b->replied_at = b->base.entered_at = o->now;
 	handle(o, b, REPLY);
 	node_health_success(o, b->base.id.node);
 }
@@ -85,7 +70,7 @@ void udp_health_run(struct outliers *o)
 		b->base.idle = b->state == IDLE;
 		if (verdict.cause && !verdict.on_trial)
 			continue;
-		if (b->state != IDLE && outliers_elapsed(o, b->base.entered_at, b->state == WAITING ? PROBE_GAP_MS : period_ms))
+		if (b->state != IDLE && outliers_elapsed(o, b->base.entered_at, period_ms))
 			handle(o, b, TIMEOUT);
 		else if (b->state == IDLE && outliers_elapsed(o, b->base.entered_at, REPORT_BACKEND_MS))
 			outlier_drop(&o->udp, &b->base);

@@ -2,12 +2,11 @@
  *
  *   state       event                              next state  action
  *   any         REPLY                              IDLE
- *   IDLE        DATAGRAM of a new flow             WAITING
- *   WAITING     TIMEOUT                            UNANSWERED  a failure for its node, whose verdict it shares
+ *   IDLE        SILENCE after a datagram           UNANSWERED  a failure for its node, whose verdict it shares
  *   UNANSWERED  TIMEOUT, while the node is in use  IDLE */
 #pragma once
 #include "core/health/node_health.h"
 
-bool udp_health_datagram(struct outliers *o, const struct report *report); /* false: the table is full */
+bool udp_health_unanswered(struct outliers *o, const struct report *report); /* false: the table is full */
 void udp_health_reply(struct outliers *o, const struct rs_key *from);
 void udp_health_run(struct outliers *o);

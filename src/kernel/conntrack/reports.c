@@ -7,6 +7,7 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
 #include <linux/netfilter/nfnetlink_log.h>
@@ -61,10 +62,18 @@ void reports_close(struct reports *reports)
 	nl_close(&reports->nl);
 }
 
+/* After the SYN-ACK, and before the client's ACK. */
+static bool is_handshake(uint32_t status)
+{
+	return (status & (IPS_SEEN_REPLY | IPS_ASSURED | IPS_DYING)) == IPS_SEEN_REPLY;
+}
+
 int reports_get(const struct nlmsghdr *nlh, struct report *ret)
 {
 	static const struct nl_rule rules[] = { [NFULA_CT] = { 4, true, true }, [NFULA_PREFIX] = { 1, true, true } };
-	static const struct nl_rule ct_rules[] = { [CTA_TUPLE_ORIG] = { 4, true, true }, [CTA_TUPLE_REPLY] = { 4, true, true } };
+	static const struct nl_rule ct_rules[] = {
+		[CTA_TUPLE_ORIG] = { 4, true, true }, [CTA_TUPLE_REPLY] = { 4, true, true }, [CTA_STATUS] = { 4, true, false },
+	};
 	const struct nlattr *at[ARRAY_SIZE(rules)], *ct[ARRAY_SIZE(ct_rules)];
 	struct tuple orig = { 0 }, reply = { 0 };
 	struct nfgenmsg head;
@@ -85,6 +94,8 @@ int reports_get(const struct nlmsghdr *nlh, struct report *ret)
 	};
 	while (ret->sign < SIGN_COUNT && !nl_is(at[NFULA_PREFIX], WORD_OF(SIGNS, ret->sign)))
 		ret->sign++;
+	if (ret->sign == SIGN_HEARD && orig.proto == PROTO_TCP && is_handshake(ntohl(nl_u32(ct[CTA_STATUS]))))
+		ret->sign = SIGN_SERVED;
 	return ret->sign < SIGN_COUNT ? 0 : -EBADMSG;
 }
 

@@ -319,6 +319,14 @@ void expr_remember(struct nlmsghdr *nlh, enum filter_set_id set)
 	expr_end(nlh, start_dynset(nlh, set, NFT_DYNSET_OP_UPDATE));
 }
 
+void expr_remember_for(struct nlmsghdr *nlh, enum filter_set_id set, uint32_t ms)
+{
+	struct expr e = start_dynset(nlh, set, NFT_DYNSET_OP_ADD);
+
+	mnl_attr_put_u64(nlh, NFTA_DYNSET_TIMEOUT, htobe64(ms));
+	expr_end(nlh, e);
+}
+
 void expr_log(struct nlmsghdr *nlh, uint16_t group, const char *prefix)
 {
 	struct expr e = expr_start(nlh, "log");

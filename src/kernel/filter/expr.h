@@ -48,5 +48,6 @@ struct limit {
 void expr_limit(struct nlmsghdr *nlh, struct limit limit);
 void expr_limit_each(struct nlmsghdr *nlh, enum filter_set_id set, struct limit limit); /* for each key of a dynamic set */
 void expr_remember(struct nlmsghdr *nlh, enum filter_set_id set); /* adds the key, or renews its timeout */
+void expr_remember_for(struct nlmsghdr *nlh, enum filter_set_id set, uint32_t ms); /* does not renew it */
 void expr_log(struct nlmsghdr *nlh, uint16_t group, const char *prefix);
 void expr_mask_ack(struct nlmsghdr *nlh, const void *mask); /* clears bits of TCP's acknowledgement number; 4 bytes */

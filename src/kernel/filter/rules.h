@@ -21,6 +21,7 @@
 #define CHAIN_REPLIES "replies"
 #define CHAIN_RESTORE "restore-source"
 #define CHAIN_UNANSWERED "unanswered"
+#define CHAIN_SAMPLES "samples"
 #define CHAIN_REFUSALS "refusals"
 #define CHAIN_SERVED "served"
 #define CHAIN_HOLD "hold-back" /* its counters count the refusals that were held back */

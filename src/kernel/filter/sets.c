@@ -16,6 +16,7 @@
 #define HELD_MS 8000       /* longer than a client needs to repeat its SYN */
 #define REPORTED_MS 5000
 #define COLLECT_MS 10000   /* between two searches for expired elements, which count as absent before */
+#define COLLECT_SAMPLES_MS (10 * SAMPLE_UDP_MS) /* a key's expired elements share a bucket, which takes 16 */
 #define KEYS_BYTES 60000 /* of elements in one message: the length of an attribute has 16 bits */
 
 static const struct {
@@ -150,11 +151,14 @@ static void put_dynamic(struct nlmsghdr *nlh, enum filter_set_id id)
 	static const uint32_t timeouts_ms[] = {
 		[SET_HELD4] = HELD_MS, [SET_FAILED4] = REPORT_BACKEND_MS, [SET_CLIENTS4] = REPORT_CLIENT_MS,
 		[SET_ANSWERS4] = REPORTED_MS, [SET_REPORTED4] = REPORTED_MS, [SET_RESETS4] = HELD_MS,
+		[SET_SAMPLED4] = SAMPLE_TCP_MS, [SET_HEARD4] = SAMPLE_TCP_MS,
 	};
 
 	nl_put_be32(nlh, NFTA_SET_FLAGS, NFT_SET_EVAL | NFT_SET_TIMEOUT);
 	mnl_attr_put_u64(nlh, NFTA_SET_TIMEOUT, htobe64(timeouts_ms[id - is_v6(id)]));
-	if (id > SET_RESETS6) /* those with an element for each connection can fill up */
+	if (id >= SET_SAMPLED4 && id <= SET_HEARD6)
+		nl_put_be32(nlh, NFTA_SET_GC_INTERVAL, COLLECT_SAMPLES_MS);
+	else if (id > SET_RESETS6) /* those with an element for each connection can fill up */
 		nl_put_be32(nlh, NFTA_SET_GC_INTERVAL, COLLECT_MS);
 }
 

@@ -47,6 +47,8 @@ enum filter_shape {
 	X(RESETS, "held-resets", SHAPE_ACK)        /* the one above is for ICMP errors */             \
 	X(FAILED, "failed-backends", SHAPE_KEY)    /* their successes are reported */                 \
 	X(CLIENTS, "failed-clients", SHAPE_CLIENT) /* theirs too */                                   \
+	X(SAMPLED, "sampled-backends", SHAPE_KEY)  /* their next packet is reported */                \
+	X(HEARD, "heard-backends", SHAPE_KEY)      /* they are not sampled */                         \
 	X(ANSWERS, "reported-answers", SHAPE_KEY)  /* limits the reports of a backend's answers … */  \
 	X(REPORTED, "reported-backends", SHAPE_KEY) /* … and of its failures */
 

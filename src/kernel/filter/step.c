@@ -59,6 +59,36 @@ static void step_report(struct nlmsghdr *nlh, const struct step *step)
 	expr_log(nlh, REPORT_GROUP, WORD_OF(SIGNS, step->offset));
 }
 
+static void step_backend_in(struct nlmsghdr *nlh, enum filter_set_id set, bool not_there)
+{
+	load_tracked_key(nlh, set, true);
+	expr_lookup(nlh, set, not_there);
+}
+
+/* Most packets end at the first look-up, which takes no lock. */
+static void step_sample(struct nlmsghdr *nlh, const struct step *step)
+{
+	const enum filter_set_id v6 = step->offset == NFPROTO_IPV6;
+
+	step_backend_in(nlh, SET_HEARD4 + v6, true);
+	step_backend_in(nlh, SET_SAMPLED4 + v6, true);
+	expr_limit(nlh, (struct limit){ step->high, 1, step->high });
+	load_tracked_key(nlh, SET_SAMPLED4 + v6, true);
+	expr_remember_for(nlh, SET_SAMPLED4 + v6, step->number);
+	expr_log(nlh, REPORT_GROUP, WORD_OF(SIGNS, SIGN_SENT));
+}
+
+static void step_hear(struct nlmsghdr *nlh, const struct step *step)
+{
+	const enum filter_set_id v6 = step->offset == NFPROTO_IPV6;
+
+	step_backend_in(nlh, SET_HEARD4 + v6, true);
+	load_tracked_key(nlh, SET_HEARD4 + v6, true);
+	expr_remember_for(nlh, SET_HEARD4 + v6, step->number);
+	step_backend_in(nlh, SET_SAMPLED4 + v6, false);
+	expr_log(nlh, REPORT_GROUP, WORD_OF(SIGNS, SIGN_HEARD));
+}
+
 /* Sets or clears one bit of the packet's mark. */
 static void step_mark(struct nlmsghdr *nlh, uint32_t bit, bool on)
 {
@@ -214,6 +244,9 @@ void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct
 	case STEP_REPLY:
 		step_direction(nlh, IP_CT_DIR_REPLY);
 		return;
+	case STEP_ORIGINAL:
+		step_direction(nlh, IP_CT_DIR_ORIGINAL);
+		return;
 	case STEP_RESTORE_ADDRESS:
 		step_restore_address(nlh, step->number == NFPROTO_IPV6, DESTINATION, SOURCE);
 		return;
@@ -263,6 +296,12 @@ void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct
 		return;
 	case STEP_REPORT:
 		step_report(nlh, step);
+		return;
+	case STEP_SAMPLE:
+		step_sample(nlh, step);
+		return;
+	case STEP_HEAR:
+		step_hear(nlh, step);
 		return;
 	case STEP_FROM_POD:
 		step_from_pod(nlh, traffic, nth);

@@ -26,6 +26,9 @@ enum step_kind {
 	STEP_SERVED_BY,   /* the set has the backend of the packet's connection */
 	STEP_AT_MOST,     /* low times for this connection, which the set remembers */
 	STEP_REPORT,      /* tell sluice the sign offset: low times a second for each backend in the set, high times for all */
+	STEP_SAMPLE,      /* report SIGN_SENT, unless the backend was sampled or heard in the last number ms; high times a second */
+	STEP_HEAR,        /* note for number ms that the backend was heard, and report that once if it was sampled */
+	STEP_ORIGINAL,    /* conntrack has it as a packet of the client */
 	STEP_SPOIL_ACK,   /* clears the low 16 bits of TCP's acknowledgement number, and counts */
 	STEP_FROM_POD,    /* makes one rule for each range or device of pods */
 	STEP_TO_RANGE,    /* makes one rule for each range that is local by one route */
@@ -77,6 +80,8 @@ struct step {
 #define SERVED_BY(set) NUMBER(STEP_SERVED_BY, set)
 #define AT_MOST(n, set) { STEP_AT_MOST, set, 0, n, 0, NULL }
 #define REPORT(sign, set, each, all) { STEP_REPORT, set, sign, each, all, NULL }
+#define SAMPLE(nfproto, ms, all) { STEP_SAMPLE, ms, nfproto, 0, all, NULL }
+#define HEAR(nfproto, ms) { STEP_HEAR, ms, nfproto, 0, 0, NULL }
 #define FROM_POD STEP(STEP_FROM_POD)
 #define TO_RANGE STEP(STEP_TO_RANGE)
 #define FROM_RANGE STEP(STEP_FROM_RANGE)
@@ -101,6 +106,7 @@ enum { DESTINATION, SOURCE };
 #define TCP_FLAGS 13 /* offset */
 #define TCP_SYN 0x02
 #define TCP_RST 0x04
+#define TCP_PSH 0x08
 #define TCP_SYN_ACK 0x12
 #define TCP_SYN_RST_ACK 0x16
 #define TCP_RST_ACK 0x14

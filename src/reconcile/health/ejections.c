@@ -4,6 +4,7 @@
 
 #include "base/log.h"
 #include "base/text.h"
+#include "core/health/samples.h"
 #include "core/health/tcp_health.h"
 #include "core/health/udp_health.h"
 #include "core/problem/problems.h"
@@ -33,7 +34,7 @@ static void take_failure(struct detectors *d, const struct wanted_vs *w, const s
 {
 	struct outliers *o = &d->outliers;
 
-	if (w->key.proto == PROTO_UDP ? !udp_health_datagram(o, report) : !tcp_health_failure(o, report, w->masquerades))
+	if (w->key.proto == PROTO_UDP ? !udp_health_unanswered(o, report) : !tcp_health_failure(o, report, w->masquerades))
 		warn_of_full_table(d);
 }
 
@@ -67,12 +68,16 @@ void ejections_report(struct detectors *d, const struct report *report, const st
 	if (w && w->second_try)
 		learn_node(d, service, report);
 	d->outliers.now = detectors_now(d);
-	if (report->sign == SIGN_SERVED && udp)
+	if (report->sign != SIGN_SENT)
+		samples_settle(&d->outliers, report);
+	if (udp && (report->sign == SIGN_HEARD || report->sign == SIGN_SERVED))
 		udp_health_reply(&d->outliers, &report->rs);
 	else if (report->sign == SIGN_SERVED)
 		tcp_health_success(&d->outliers, report);
-	else if (!w || !w->second_try || (udp && report->sign == SIGN_ICMP))
-		return;
+	else if (!w || !w->second_try || report->sign == SIGN_HEARD || (udp && report->sign == SIGN_ICMP))
+		return; /* a TCP backend that is heard may send a reset, or have stopped listening */
+	else if (report->sign == SIGN_SENT)
+		samples_add(&d->outliers, report);
 	else if (wanted_vs_find(w, &report->rs))
 		take_failure(d, w, report);
 	else if (report->sign == SIGN_ICMP && ip_equal(&report->rs.ip, &report->vs.ip))
@@ -258,6 +263,7 @@ static struct targets backends_of(void *ctx, const struct vs_key *vs)
 struct mono ejections_run(struct detectors *d, const struct prober *prober, bool *ret_changed)
 {
 	struct outliers *o = &d->outliers;
+	struct report unanswered;
 
 	o->backends_of = backends_of;
 	o->ctx = d;
@@ -267,6 +273,8 @@ struct mono ejections_run(struct detectors *d, const struct prober *prober, bool
 		o->due = MONO_NEVER;
 		o->n_verdicts = 0;
 		memset(o->has_verdict, 0, sizeof(o->has_verdict));
+		while (samples_take_unanswered(o, &unanswered))
+			ejections_report(d, &unanswered, prober);
 		tcp_health_run(o);
 		node_health_run(o);
 		udp_health_run(o);
