@@ -17,6 +17,7 @@ expect rs 10.1.0.5:8080 weight 0; drain none; journal drain 10.1.0.5:8080 none; 
 # It may return at any time, so a hook has to wait.
 expect hook 10.1.0.5 waits
 mute 10.1.0.5:8080 no
+send held
 remove endpoint web/http 10.1.0.5:8080
 run 9s
 expect drain 10.1.0.5:8080 keep; journal drain 10.1.0.5:8080; hook 10.1.0.5 quiet; conn held open

@@ -88,6 +88,27 @@ void drain_begin(struct drain *drain, struct mono since, struct mono now, int64_
 	};
 }
 
+void drain_only_measure(struct drain *drain, struct mono now)
+{
+	drain->ejected = drain->wanted = true;
+	drain->limit_at = MONO_NEVER;
+	drain->next_check = mono_after(now, DRAIN_TWICE_MS);
+	drain->liveness.due = now;
+}
+
+void drain_make_real(struct drain *drain, struct mono now, int64_t limit_ms)
+{
+	const struct drain before = *drain;
+
+	drain_begin(drain, now, now, limit_ms);
+	if (before.liveness.state < LIVENESS_MARKING)
+		return;
+	drain->liveness = before.liveness;
+	drain->liveness.due = now;
+	drain->liveness.idle_done = false;
+	drain->counted_at = before.counted_at; /* liveness_count() goes on from there */
+}
+
 void drain_again(struct drain *drain, struct mono now)
 {
 	drain->zeroed_at = now;

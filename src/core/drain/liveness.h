@@ -1,7 +1,8 @@
 /* Is a draining backend dead? Kubernetes reports a pod on a dead node like one that only fails its readiness probe.
  *
  * A backend is dead when packets have demonstrably been sent to it, and it has sent nothing at all to any client of this
- * node for the limit. reconcile/observer collects the evidence, by walks of conntrack and rounds of keepalives. Pure.
+ * node for the limit. That time may begin while it is only ejected. reconcile/observer collects the evidence, by walks of
+ * conntrack and rounds of keepalives. Pure.
  *
  *   state           event                                     next state
  *   UNKNOWN, ALIVE  a test is due                             SAMPLING
@@ -9,7 +10,7 @@
  *   TESTING         the backend ignores a round               MARKING
  *   TESTING         three rounds send it nothing              UNKNOWN
  *   MARKING         a walk has marked all its connections     SILENT
- *   SILENT          it ignores a round after the limit        CONFIRMING
+ *   SILENT          it ignores a round after the limit        CONFIRMING, unless it only_measures
  *   SILENT          no such round within two more minutes     UNKNOWN
  *   CONFIRMING      a walk has found all marks intact         DEAD
  *   these two       IPVS counts a packet of the backend       SILENT, and the limit starts over
@@ -66,6 +67,7 @@ struct liveness_settings {
 	int64_t limit_ms;
 	bool tests_idle; /* keepalives may start a test; otherwise only a client's data does */
 	bool test_once;
+	bool only_measures; /* the source has not withdrawn the backend, so no silence is long enough */
 };
 
 struct liveness liveness_begin(struct mono now);

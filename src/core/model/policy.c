@@ -23,6 +23,11 @@ static int64_t limit(int64_t annotations, int64_t node)
 	return annotations == LIMIT_NODE ? node : annotations;
 }
 
+static int64_t shorter(int64_t a_ms, int64_t b_ms)
+{
+	return a_ms == LIMIT_NONE || (b_ms != LIMIT_NONE && b_ms < a_ms) ? b_ms : a_ms;
+}
+
 static bool drains(const struct drain_settings *node, const struct drain_annotations *annotations, uint8_t proto)
 {
 	if (proto == PROTO_UDP)
@@ -37,7 +42,8 @@ struct drain_policy drain_policy(const struct drain_settings *node, const struct
 		.until = annotations->until,
 		.limit_ms = limit(annotations->limit_ms, node->limit_ms),
 		.gone_limit_ms = limit(annotations->gone_limit_ms, node->gone_limit_ms),
-		.dead_limit_ms = limit(annotations->dead_limit_ms, node->dead_limit_ms),
+		.dead_limit_ms = shorter(limit(annotations->dead_limit_ms, node->dead_limit_ms), annotations->silence_limit_ms),
+		.silence_limit_ms = annotations->silence_limit_ms,
 	};
 }
 

@@ -23,6 +23,7 @@ struct drain_policy {
 	int64_t gone_limit_ms; /* for all drains once the Service or port is gone; LIMIT_NONE */
 	int64_t dead_limit_ms; /* how long a draining server may leave all clients unanswered; LIMIT_NONE. Not in the journal:
 				* LIMIT_NODE after a restart */
+	int64_t silence_limit_ms; /* the same for a server that is only ejected; LIMIT_NONE. Not in the journal either */
 };
 /* The node's flags. */
 struct drain_settings {
@@ -36,11 +37,12 @@ struct drain_settings {
 enum drain_udp { DRAIN_UDP_NODE, DRAIN_UDP_OFF, DRAIN_UDP_ON };
 struct drain_annotations {
 	int64_t limit_ms, gone_limit_ms, dead_limit_ms; /* LIMIT_NODE, LIMIT_NONE, or milliseconds */
+	int64_t silence_limit_ms;                       /* the same, but never LIMIT_NODE */
 	uint8_t until; /* enum drain_until */
 	uint8_t udp;   /* enum drain_udp */
 	uint64_t : 48; /* fills the padding, so that each new member changes the size, which service.c checks */
 };
-#define DRAIN_ANNOTATIONS_NONE ((struct drain_annotations){ LIMIT_NODE, LIMIT_NODE, LIMIT_NODE, UNTIL_CLOSED, DRAIN_UDP_NODE })
+#define DRAIN_ANNOTATIONS_NONE ((struct drain_annotations){ LIMIT_NODE, LIMIT_NODE, LIMIT_NODE, LIMIT_NONE, UNTIL_CLOSED, DRAIN_UDP_NODE })
 
 struct drain_policy drain_policy(const struct drain_settings *node, const struct drain_annotations *annotations, uint8_t proto);
 /* May a backend of this port keep its UDP flows at weight 0? One that does not drain keeps them only for DRAIN_GRACE_MS. */
@@ -48,7 +50,7 @@ bool drain_keeps_flows(const struct drain_settings *node, const struct drain_ann
 /* gone_limit_ms for a cluster IP or a node port. */
 int64_t drain_own_gone_limit(const struct drain_settings *node, const struct drain_annotations *annotations);
 
-/* Compares what the journal keeps, so all but dead_limit_ms. */
+/* Compares what the journal keeps, so all but the last two limits. */
 bool drain_policy_equal(const struct drain_policy *a, const struct drain_policy *b);
 
 bool sched_ignores_weights(const char *sched); /* except 0 */

@@ -24,7 +24,7 @@ static void retry_after_read(struct observed *o, struct seen_vs *vs, struct mono
 
 static void end_drain(struct observed *o, struct seen_vs *vs, struct seen_rs *rs, enum drain_outcome outcome, struct ack *ret)
 {
-	ret->drain_ended = rs->drain->on;
+	ret->drain_ended = drain_is_real(rs->drain) || (rs->drain->on && outcome == OUTCOME_DEAD);
 	ret->outcome = outcome;
 	if (rs->drain->superseded && (outcome == OUTCOME_UNDRAINED || outcome == OUTCOME_EMPTY))
 		ret->outcome = OUTCOME_SUPERSEDED;

@@ -85,7 +85,8 @@ struct seen_vs *observed_vs_get(struct observed *o, const struct vs_key *key)
 	vs->key = *key;
 	vs->gone_since = vs->gone_until = vs->retry.at = MONO_NEVER;
 	vs->meant = EXPOSURE_LOCAL;
-	vs->policy = (struct drain_policy){ .drains = true, .limit_ms = LIMIT_NONE, .gone_limit_ms = LIMIT_NONE, .dead_limit_ms = LIMIT_NODE };
+	vs->policy = (struct drain_policy){ .drains = true, .limit_ms = LIMIT_NONE, .gone_limit_ms = LIMIT_NONE,
+					    .dead_limit_ms = LIMIT_NODE, .silence_limit_ms = LIMIT_NONE };
 	vs->addr = observed_addr_get(o, vs_mark(key) ? &none : &key->ip);
 	DL_APPEND2(vs->addr->vss, vs, prev_on_ip, next_on_ip);
 	map_add(&o->vss, key, sizeof(*key), vs);
@@ -238,7 +239,7 @@ void seen_rs_supersede(struct observed *o, const struct seen_vs *vs, struct seen
 
 bool seen_rs_is_drained(const struct seen_vs *vs, const struct seen_rs *rs, bool awaited)
 {
-	if (!rs->drain->on)
+	if (!drain_is_real(rs->drain))
 		return false;
 	if (rs->drain->verdict == DRAIN_DRAINED || vs->policy.until == UNTIL_EMPTY)
 		return rs->drain->verdict == DRAIN_DRAINED;

@@ -51,7 +51,7 @@ struct seen_rs {
 	uint32_t uid;           /* slice_pod() of its pod; 0: unknown */
 	struct passive_check passive_check;
 	struct drain *drain;    /* never NULL. Shared and read-only until its first drain. drain->on: its weight is 0, because it is
-				 * unwanted, or because an operator drained it */
+				 * unwanted, or because an operator drained it. But see drain_is_real() */
 };
 _Static_assert(sizeof(struct seen_rs) <= 72, "struct seen_rs has grown: there is one for each endpoint and virtual server");
 

@@ -180,7 +180,7 @@ void observed_take_absent(struct observed *o, struct seen_vs *vs, const struct o
 		return;
 	}
 	for (size_t i = 0; i < vs->n_rs; i++)
-		if (vs->rs[i].drain->on)
+		if (drain_is_real(vs->rs[i].drain))
 			listener->lost(listener->ctx, vs, &vs->rs[i]);
 	changed(o, vs, NULL, "vs-gone", listener);
 	vs->present = vs->ours = vs->known = false;

@@ -33,8 +33,8 @@ static enum op_cause zero_reason(const struct seen_rs *rs, enum weight_reason wh
 
 static enum op_cause raise_reason(const struct seen_rs *rs, enum weight_reason why)
 {
-	if (rs->drain->on || rs->missed)
-		return rs->drain->on ? CAUSE_UNDRAINED : CAUSE_MISSED;
+	if (drain_is_real(rs->drain) || rs->missed)
+		return drain_is_real(rs->drain) ? CAUSE_UNDRAINED : CAUSE_MISSED;
 	if (why == WEIGHT_TRIAL)
 		return CAUSE_TRIAL;
 	return why == WEIGHT_RISING && rs->attrs.weight ? CAUSE_SLOW_START : CAUSE_NONE;
@@ -54,6 +54,28 @@ static bool loses_flows(const struct planner *p, const struct seen_vs *vs, const
 	if (vs->key.proto != PROTO_UDP || weight_keeps_flows(&p->weights, &rs->key))
 		return false;
 	return (w && wanted_vs_find(w, &rs->key)) || !plan_holds(p->wanted, vs, w, p->set->hold);
+}
+
+static void follow_drain(struct planner *p, const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	rs->drain->deadline = mono_min(mono_min(drain_limit(rs->drain), vs->gone_until), drain_dead_at(rs->drain)); /* I9 */
+	rs->drain->deadline = mono_min(mono_min(rs->drain->deadline, rs->drain->expired_at), grace_end(vs, rs));
+	rs->drain->verdict = drain_judge(rs->drain, rs->active, rs->inactive, p->now);
+	switch (rs->drain->verdict) {
+	case DRAIN_DELETE:
+		emit_end(p, vs, rs, rs->drain->dropped_at_once ? OUTCOME_IDLE_EXPIRED : OUTCOME_EMPTY);
+		break;
+	case DRAIN_FORCE:
+		emit_end(p, vs, rs, seen_rs_limit(vs, rs));
+		break;
+	case DRAIN_SETTLE:
+	case DRAIN_KEEP:
+		wake_at(p, rs->drain->next_check); /* I3 */
+		wake_at(p, rs->drain->deadline);
+		break;
+	case DRAIN_DRAINED:
+		break;
+	}
 }
 
 /* Takes a real server out of service. If its protocol does not drain, it is deleted at once, or after a name
@@ -79,37 +101,38 @@ static void plan_drain(struct planner *p, struct seen_vs *vs, struct seen_rs *rs
 	}
 	if (!rs->drain->on)
 		seen_drain_begin(p->observed, vs, rs, p->now, p->now); /* it was found with weight 0 */
+	else if (rs->drain->ejected)
+		drain_make_real(rs->drain, p->now, vs->policy.limit_ms);
 	rs->drain->wanted = weight.why != WEIGHT_LEAVING && weight.why != WEIGHT_STANDBY;
 	rs->drain->by_checks = weight.why == WEIGHT_FAILING;
 	rs->drain->operator_limited = by_operator && by_operator->limited;
 	rs->drain->operator_until = by_operator ? by_operator->until : MONO_NEVER;
-	rs->drain->deadline = mono_min(mono_min(drain_limit(rs->drain), vs->gone_until), drain_dead_at(rs->drain)); /* I9 */
-	rs->drain->deadline = mono_min(mono_min(rs->drain->deadline, rs->drain->expired_at), grace_end(vs, rs));
-	rs->drain->verdict = drain_judge(rs->drain, rs->active, rs->inactive, p->now);
-	switch (rs->drain->verdict) {
-	case DRAIN_DELETE:
-		emit_end(p, vs, rs, rs->drain->dropped_at_once ? OUTCOME_IDLE_EXPIRED : OUTCOME_EMPTY);
-		break;
-	case DRAIN_FORCE:
-		emit_end(p, vs, rs, seen_rs_limit(vs, rs));
-		break;
-	case DRAIN_SETTLE:
-	case DRAIN_KEEP:
-		wake_at(p, rs->drain->next_check); /* I3 */
-		wake_at(p, rs->drain->deadline);
-		break;
-	case DRAIN_DRAINED:
-		break;
-	}
+	follow_drain(p, vs, rs);
+}
+
+/* That takes keepalives, which idle clients are spared while it may be a pause. */
+static bool measures_silence(const struct seen_vs *vs, const struct ejected *ejected)
+{
+	return vs->key.proto == PROTO_TCP && ejected->cause != EJECTED_REFUSES &&
+	       (ejected->firm || vs->policy.silence_limit_ms != LIMIT_NONE);
 }
 
 /* Flows of UDP only move on if their server is deleted, all at once and for good. Those of DNS are single queries. */
-static void plan_ejection(struct planner *p, const struct seen_vs *vs, const struct seen_rs *rs, const struct ejected *ejected)
+static void plan_ejection(struct planner *p, struct seen_vs *vs, struct seen_rs *rs, const struct ejected *ejected)
 {
-	if (vs->key.proto == PROTO_UDP && (ejected->firm || p->weights.vs->service_port == DNS_PORT))
+	if (vs->key.proto == PROTO_UDP && (ejected->firm || p->weights.vs->service_port == DNS_PORT)) {
 		emit_rs(p, OP_RS_DEL, vs, rs, CAUSE_EJECTED);
-	else if (rs->attrs.weight || rs->missed || rs->drain->on)
+	} else if (rs->attrs.weight || rs->missed || drain_is_real(rs->drain)) {
 		emit_rs(p, OP_RS_ZERO, vs, rs, CAUSE_EJECTED);
+	} else if (measures_silence(vs, ejected)) {
+		if (!rs->drain->on) {
+			seen_drain_begin(p->observed, vs, rs, p->now, p->now);
+			drain_only_measure(rs->drain, p->now);
+		}
+		follow_drain(p, vs, rs);
+	} else {
+		seen_drain_end(p->observed, vs, rs);
+	}
 }
 
 /* held: it may be wanted, because not all sources could be read. So it stays, unless an operator drained it. */

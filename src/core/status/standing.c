@@ -62,9 +62,9 @@ struct view_rs standing_row(const struct weights *weights, const struct seen_rs 
 		row.attrs = seen->attrs;
 		row.active = seen->active;
 		row.inactive = seen->inactive;
-		row.draining = seen->drain->on;
+		row.draining = drain_is_real(seen->drain);
 	}
-	if (seen && seen->drain->on)
+	if (row.draining)
 		set(&row.standing,
 		    weight_unwanted(weights, &row.key, false).by_operator ? STANDING_OPERATOR_DRAINS : STANDING_DRAINS,
 		    seen->drain->since, now);

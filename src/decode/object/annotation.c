@@ -52,6 +52,8 @@ static const struct annotation {
 	  "The limit for all backends once the Service or its port is deleted." },
 	{ PREFIX "dead-drain-limit", SERVICE(drain.dead_limit_ms), &a_limit, "--dead-drain-limit", "none",
 	  "Delete a draining backend that has answered no client for this long." },
+	{ PREFIX "silence-limit", SERVICE(drain.silence_limit_ms), &a_limit, "none", NULL,
+	  "The same for an ejected backend, even while it is still an endpoint: its connections are reset." },
 	{ PREFIX "drain-until", SERVICE(drain.until), &an_end, "closed", NULL,
 	  "Closed connections delay only the backend's deletion. With `empty` they also delay waits and hooks, and with "
 	  "`ignore-time-wait` nothing." },

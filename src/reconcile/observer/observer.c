@@ -67,8 +67,15 @@ void observer_fini(struct observer *o)
 	free(o->batch.probes.v);
 }
 
-int64_t observer_dead_limit(const struct observer *o, const struct seen_vs *vs)
+static bool has_silence_limit(const struct seen_vs *vs, const struct seen_rs *rs)
 {
+	return rs->drain->ejected && vs->policy.silence_limit_ms != LIMIT_NONE;
+}
+
+int64_t observer_dead_limit(const struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	if (has_silence_limit(vs, rs))
+		return vs->policy.silence_limit_ms;
 	return vs->policy.dead_limit_ms == LIMIT_NODE ? o->dead_limit_ms : vs->policy.dead_limit_ms;
 }
 
@@ -78,19 +85,22 @@ bool watch_may_prompt(const struct observer *o, const struct seen_rs *rs)
 	return o->notifies && !ips_have(o->facts->own, &rs->key.ip);
 }
 
-/* Idle clients are left alone until the source has withdrawn their backend. */
+/* Idle clients are left alone until the source has withdrawn their backend, or it is ejected. */
 static struct liveness_settings settings_of(const struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs)
 {
+	const bool withdrawn = rs->listed && !rs->drain->wanted;
+
 	return (struct liveness_settings){
-		.limit_ms = observer_dead_limit(o, vs),
-		.tests_idle = rs->listed && !rs->drain->wanted && !rs->drain->liveness.idle_done && watch_may_prompt(o, rs),
+		.limit_ms = observer_dead_limit(o, vs, rs),
+		.tests_idle = (withdrawn || rs->drain->ejected) && !rs->drain->liveness.idle_done && watch_may_prompt(o, rs),
 		.test_once = !o->keeps_idle,
+		.only_measures = rs->drain->ejected && !has_silence_limit(vs, rs),
 	};
 }
 
 static bool needs_tests(const struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs)
 {
-	return vs->key.proto == PROTO_TCP && rs->active && observer_dead_limit(o, vs) != LIMIT_NONE;
+	return vs->key.proto == PROTO_TCP && rs->active && observer_dead_limit(o, vs, rs) != LIMIT_NONE;
 }
 
 struct liveness *watch_resolve(const struct observer *o, struct watch *w)

@@ -49,6 +49,6 @@ uint32_t observer_count_closed(const struct observer *o, const struct op *op);
 /* op has succeeded. Returns how many clients are going to be notified. */
 uint32_t observer_notify(struct observer *o, const struct op *op, struct mono now);
 
-int64_t observer_dead_limit(const struct observer *o, const struct seen_vs *vs); /* or LIMIT_NONE */
+int64_t observer_dead_limit(const struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs); /* or LIMIT_NONE */
 /* Why it is unknown whether this draining backend is alive; NULL: it is known, or does not matter. */
 const char *observer_doubt(const struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs);

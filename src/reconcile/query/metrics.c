@@ -10,7 +10,7 @@ static void add_rs(struct metrics *m, const struct seen_rs *rs, struct mono now)
 {
 	m->active += rs->active;
 	m->inactive += rs->inactive;
-	if (!rs->drain->on) {
+	if (!drain_is_real(rs->drain)) {
 		m->servers += rs->attrs.weight > 0;
 		m->unanswering += rs->attrs.weight > 0 && rs->passive_check.fails;
 		return;

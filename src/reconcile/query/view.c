@@ -6,6 +6,7 @@
 #include "core/doctor/host_info.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 static const char *keep(struct view *view, const char *s)
 {
@@ -171,17 +172,18 @@ static void add_drains(const struct reconcile *r, struct view *view, const struc
 			const struct drain *d = rs->drain;
 			struct mono limit = d->deadline;
 
-			if (!d->on || (only && !backend_is(only, vs->service, &rs->key)))
+			if (!drain_is_real(d) || (only && !backend_is(only, vs->service, &rs->key)))
 				continue;
 			if (mono_set(d->liveness.silent_since))
-				limit = mono_min(limit, mono_after(d->liveness.silent_since, observer_dead_limit(&r->observer, vs)));
+				limit = mono_min(limit, mono_after(d->liveness.silent_since,
+								   observer_dead_limit(&r->observer, vs, rs)));
 			view->drains[view->n_drains++] = (struct view_drain){
 				.vs = vs->key, .rs = rs->key, .service = keep(view, vs->service),
 				.age_ms = now.ms - d->since.ms,
 				.active_start = d->counted ? d->active_start : rs->active,
 				.inactive_start = d->counted ? d->inactive_start : rs->inactive,
 				.active = rs->active, .inactive = rs->inactive,
-				.limit_left_ms = mono_set(limit) ? limit.ms - now.ms : -1,
+				.limit_left_ms = mono_set(limit) ? MAX(limit.ms - now.ms, 0) : -1,
 				.period_ms = pass_drain_period(r),
 				.silent_ms = mono_set(d->liveness.silent_since) ? now.ms - d->liveness.silent_since.ms : -1,
 				.doubt = observer_doubt(&r->observer, vs, rs),
@@ -200,7 +202,7 @@ static void warn_of_silent_drains(const struct reconcile *r, struct view *view, 
 
 	for (struct seen_vs *vs = r->observed.draining; vs; vs = vs->next_draining)
 		SEEN_EACH_DRAIN(vs, rs)
-			if (mono_set(rs->drain->liveness.silent_since) && is_asked(ask, vs->service)) {
+			if (drain_is_real(rs->drain) && mono_set(rs->drain->liveness.silent_since) && is_asked(ask, vs->service)) {
 				view_warn(view, "%s drains, but answers no client: `sluice drains` shows when they get a reset",
 					  rs_format(&rs->key, at));
 				return;

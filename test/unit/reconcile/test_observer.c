@@ -84,17 +84,17 @@ static void one_walk_finds_all_closed_connections(void **state)
 	assert_int_equal(walks_for(false), 1);
 }
 
-/* To sample, to mark, to confirm, and after the cut. */
-static void four_walks_end_all_dead_backends(void **state)
+/* To sample, to mark, and to confirm. */
+static void three_walks_end_all_dead_backends(void **state)
 {
-	assert_int_equal(walks_for(true), 4);
+	assert_int_equal(walks_for(true), 3);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(one_walk_finds_all_closed_connections),
-		cmocka_unit_test(four_walks_end_all_dead_backends),
+		cmocka_unit_test(three_walks_end_all_dead_backends),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -146,10 +146,10 @@ static void remembers_what_people_said(void **state)
 static void older_versions_read_how_clients_are_answered(void **state)
 {
 	const struct journal_entry e = { .kind = JOURNAL_VS, .vs = vs_of("10.96.0.10:80/tcp"), .service = "default/web", .policy_known = true,
-					 .policy = { true, UNTIL_EMPTY, -1, 60000, LIMIT_NODE }, .exposure = EXPOSURE_DIRECT };
+					 .policy = { true, UNTIL_EMPTY, -1, 60000, LIMIT_NODE, LIMIT_NONE }, .exposure = EXPOSURE_DIRECT };
 	CLEANUP(free_p) char *line = journal_line("+", &e);
 
-	assert_string_equal(line, "+vs 10.96.0.10:80/tcp default/web 1 0 -1 60000 external-ip-local 0");
+	assert_string_equal(line, "+vs 10.96.0.10:80/tcp default/web 1 -1 -1 60000 external-ip-local 0");
 }
 
 static void what_was_not_written_is_not_remembered(void **state)
