@@ -16,6 +16,7 @@ import threading
 import time
 
 sys.dont_write_bytecode = True
+import app_events  # noqa: E402
 import idle_events  # noqa: E402
 import world as w  # noqa: E402 (no __pycache__ in the tree)
 from traffic import Client, Traffic  # noqa: E402
@@ -53,6 +54,7 @@ class Cluster(w.World):
     def __init__(self, proxy):
         super().__init__(tempfile.mkdtemp())
         self.proxy, _, options = proxy.partition(":")
+        self.is_default = proxy == "sluice"
         w.must("ip netns add outside && ip link add outside type veth peer name eth0 netns outside && "
                "ip link set outside master lan up && ip -n outside link set eth0 up")
         for i in NODES:
@@ -226,7 +228,11 @@ def idle(cluster):
     return {**idle_events.waiting(cluster, GRACE), **idle_events.living(cluster)}
 
 
-EVENTS = {event.__name__: event for event in (crash, roll_out, outage, blocked, idle)}
+def apps(cluster):
+    return app_events.play(cluster, GRACE)
+
+
+EVENTS = {event.__name__: event for event in (crash, roll_out, outage, blocked, idle, apps)}
 
 
 def prepare(proxy):

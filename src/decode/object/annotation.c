@@ -54,7 +54,7 @@ static const struct annotation {
 	  "Delete a draining backend that has answered no client for this long." },
 	{ PREFIX "silence-limit", SERVICE(drain.silence_limit_ms), &a_limit, "none", NULL,
 	  "The same for an ejected backend, even while it is still an endpoint: its connections are reset." },
-	{ PREFIX "drain-until", SERVICE(drain.until), &an_end, "closed", NULL,
+	{ PREFIX "drain-until", SERVICE(drain.until), &an_end, "closed", "empty",
 	  "Closed connections delay only the backend's deletion. With `empty` they also delay waits and hooks, and with "
 	  "`ignore-time-wait` nothing." },
 	{ PREFIX "drain-udp", SERVICE(drain.udp), &a_udp_drain, "--drain-protocols", NULL,

@@ -328,6 +328,43 @@ def vanished_clients_are_forgotten(node):
     need_alive(idle)
 
 
+def an_early_connection_is_served(node):
+    """Its first SYN leaves by the default route, because the node does not know the Service yet."""
+    node.begin_to_serve("")
+    with node.spaces["far"].entered():
+        server = socket.create_server((BACKENDS["there"][4], 1100))
+    client = node.spaces["free"].socket(kind=socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
+    client.connect_ex(("10.96.1.1", 80))
+    time.sleep(0.3)
+    node.offer(0, 4)
+    assert select.select([server], [], [], 10)[0], "the connection hangs"
+
+
+def a_wait_ends_under_steady_traffic(node):
+    """IPVS forgets closed connections later than conntrack, so after two minutes their counts never agree."""
+    def visit():
+        with node.spaces["free"].entered():
+            return socket.create_connection(address), server.accept()[0]
+
+    node.begin_to_serve("")
+    address, backend = node.offer(0, 4)
+    node.await_offers(1)
+    with node.spaces["far"].entered():
+        server = socket.create_server(backend)
+    for _ in range(520):
+        for end in visit():
+            end.close()
+        time.sleep(0.25)
+    client, half_closed = visit()
+    client.close()
+    wait = subprocess.Popen([os.environ["SLUICE"], "drain", "%s:%d" % backend, "--force", "--wait", "--timeout", "15s",
+                             "--run-dir", node.directory + "/run"], stdout=subprocess.DEVNULL)
+    time.sleep(10)
+    assert wait.poll() is None, "the wait has ended although the server may still send"
+    half_closed.close()
+    assert wait.wait() == 0, "the wait outlasts the last connection"
+
+
 def many_clients(node):
     """Prints how long the cut takes, and the slowest answer of sluice meanwhile."""
     count, call = int(os.environ.get("CLIENTS", 3000)), Call("free", "cluster-ip", "there", 6, "tcp")
@@ -396,7 +433,7 @@ CASES["without-the-capability"] = functools.partial(without_notices, "", "setpri
 CASES.update((case.__name__.replace("_", "-"), case) for case in (
     a_pause_cuts_nothing, a_backend_that_answers_no_arp_is_dead, no_keepalive_proves_nothing,
     notices_follow_rules_for_their_source, a_removed_pod_resets_its_clients, vanished_clients_are_forgotten,
-    many_clients, many_dead_pods))
+    an_early_connection_is_served, a_wait_ends_under_steady_traffic, many_clients, many_dead_pods))
 
 
 def passes(name):

@@ -80,6 +80,13 @@ class Draw(random.Random):
             if end - begin > 10 and self.chance(0.3):
                 yield Fault("withdrawn", begin + 7, end + 1, pods)
 
+    def with_habits(self, service):
+        """Some get one more client, with a pool or a short timeout."""
+        if not service.name.startswith("web") or self.chance(0.4):
+            return service
+        more = Clients(rate=3, patience=self.choice((0.25, 1, 5)), pool=self.choice((0, 1, 4)))
+        return service._replace(clients=(*service.clients, more))
+
     def world(self):
         services = []
         for n in range(self.randint(1, 3)):
@@ -87,4 +94,5 @@ class Draw(random.Random):
         faults = list(self.policies(services))
         for _ in range(self.randint(1, 3)):
             faults += self.trouble(self.choice(services))
-        return World(self.nodes, tuple(services), tuple(sorted(faults, key=lambda fault: fault.begin)))
+        return World(self.nodes, tuple(map(self.with_habits, services)),
+                     tuple(sorted(faults, key=lambda fault: fault.begin)))

@@ -2,11 +2,12 @@
 import collections
 import math
 
-from world import ALWAYS, CALM_S, RETURN_S, SHORT_S, describe
+from world import ALWAYS, CALM_S, POLICIES, RETURN_S, SHORT_S, describe
 
 PROBE_PAUSE_S = 10  # between two probes of a pod or node, on average, while all is well
 ONE_WAY_PAUSE_S = 4  # between two probes of its node, for each UDP backend that never replies
 PRECAUTION_S = 7  # a client notices the silence, and makes its next two tries
+NOTICED_S = 10  # from the loss of a node to the last connection that fails
 RESET_S, ICMP_S = 0.1, 2.2  # by which the second try may delay a failure
 
 
@@ -65,7 +66,7 @@ def it_helps(world, on, off):
     for name, service, clients, with_it, without in streams(world, on, off):
         if failed(with_it) > clients.most:
             yield "%s: %d fail" % (name, failed(with_it))
-        if service.protocol != "TCP" or service.affinity or service.capacity or clients.patience < 5:
+        if service.protocol != "TCP" or service.affinity or service.capacity or clients.patience < 5 or clients.pool:
             continue
         if is_kept_out(world, service, clients):
             continue
@@ -76,6 +77,17 @@ def it_helps(world, on, off):
             if fault.is_outage() and alone and not all(map(fault.hits, service.pods)) and ours > 1 + theirs / 4:
                 yield "%s: %d fail in the %s at %g s, and %d without the second try" % (
                     name, ours, fault.kind, fault.begin, theirs)
+
+
+def a_lost_node_is_noticed(world, on, off):
+    """Whatever the clients' patience, if it is the Service's only trouble. An old connection from a pool may fail later."""
+    for name, service, clients, with_it, _ in streams(world, on, off):
+        faults = [fault for fault in world.faults_of(service) if fault.kind != "withdrawn"]
+        if service.protocol != "TCP" or service.affinity or service.capacity or any(f.kind in POLICIES for f in world.faults):
+            continue
+        if len(faults) == 1 and faults[0].kind == "pause" and not all(map(faults[0].hits, service.pods)):
+            if late := failed([a for a in with_it if not a.reused], faults[0].begin + NOTICED_S, faults[0].end):
+                yield "%s: %d fail more than %d s after the loss" % (name, late, NOTICED_S)
 
 
 def may_leave(world, address, since, until):
@@ -149,7 +161,7 @@ def backends_return(world, on, off):
     """Not with wlc: it avoids the pod that has just done the others' work, until its closed connections have expired."""
     for service in (s for s in world.services if not s.affinity and s.scheduler == "rr"):
         ours, theirs = (collections.Counter(
-            attempt.pod for index, clients in enumerate(service.clients) if not clients.members
+            attempt.pod for index, clients in enumerate(service.clients) if not clients.members and not clients.pool
             for attempt in between(record.attempts[service.name, index], world.calm(), ALWAYS)) for record in (on, off))
         for address in service.pods:
             if ours[address] < theirs[address] // 4:
@@ -164,8 +176,8 @@ def the_world_works(world, on, off):
             yield "%s: %d fail in the calm end without the second try" % (name, failed(without, world.calm()))
 
 
-RULES = (the_world_works, no_more_failures, failures_are_prompt, it_helps, nothing_moves, probes_are_unseen, probes_are_rare,
-         only_the_faulty_are_ejected, backends_return)
+RULES = (the_world_works, no_more_failures, failures_are_prompt, it_helps, a_lost_node_is_noticed, nothing_moves,
+         probes_are_unseen, probes_are_rare, only_the_faulty_are_ejected, backends_return)
 
 
 def complaints(world, on, off):

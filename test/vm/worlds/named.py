@@ -73,6 +73,20 @@ NAMED = {
         Service("shop", THREE, (Clients(rate=3, members=6, most=15),), affinity=True),
     ), (Fault("pause", 4, 34, nodes=(1,)),)),
 
+    # None of these clients repeats a SYN, or begins a flow. Each has a node of its own to lose.
+    "impatient-clients-and-pools": World(5, (
+        Service("impatient", (pod(1), pod(5)), (Clients(rate=2, patience=0.25, most=6),)),
+        Service("pooled", (pod(2), pod(5, 1)), (Clients(rate=4, patience=0.8, pool=4, most=10),), family=6),
+        Service("outside", (pod(3), pod(0)), (Clients("node-port", 2, 0.5, most=6),)),
+        Service("game", (pod(4), pod(5, 2)), (Clients(rate=4, patience=0.5, members=4, most=30),), "UDP"),
+    ), (Fault("pause", 4, 34, nodes=(1, 2, 3, 4)),)),
+
+    "pools-outlast-a-pause": World(3, (
+        Service("web", THREE, (Clients(patience=30, pool=6, most=0),)),
+        Service("guarded", (pod(1, 1), pod(2, 1)), (Clients(rate=2, patience=30, pool=2, most=0), Clients("stranger", 1, 0.25))),
+    ), (Fault("no-node", pods=(pod(1, 1),), how="drop"), Fault("no-stranger", pods=(pod(1, 1), pod(2, 1)), how="drop"),
+        Fault("pause", 4, 20, nodes=(3,)))),
+
     # The pod has to serve another client while it is probed: otherwise nothing tells it from a dead one.
     "a-blocked-pod-where-probes-are-blocked-too": World(3, (
         Service("web", THREE, (Clients(rate=10, most=0), Clients("stranger", 3))),

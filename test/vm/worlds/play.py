@@ -15,6 +15,7 @@ from network import CHECK_PORT, HEALTH_PORT, PORT
 from world import ALWAYS, SPARE, in_family, node_of
 
 CLIENT_MSS = 1000  # by which a server tells a client that has given up from a probe, whatever their addresses
+KEEP_OPEN = b"+"
 QUEUE = {False: 128, True: 5}  # of a listener, by whether its pod has a capacity
 
 
@@ -50,10 +51,11 @@ class Loop:
 
 class Attempt:
     """A connection or datagram. pod: the one that has served it in time, or None. took: until its answer or its error."""
-    __slots__ = "began", "member", "pod", "took", "error"
+    __slots__ = "began", "member", "pod", "took", "error", "reused"
 
     def __init__(self, began, member):
         self.began, self.member, self.pod, self.took, self.error = began, member, None, None, "no answer"
+        self.reused = False  # its connection came from a pool
 
 
 class Record:
@@ -70,6 +72,7 @@ class Server:
 
     def __init__(self, play, address):
         self.play, self.loop, self.address, self.sockets = play, play.loop, address, []
+        self.kept = set()  # connections of pools
         self.services = [service for service in play.world.services if address in service.backends()]
         self.capacity, self.random = max(service.capacity for service in self.services), random.Random(address)
 
@@ -82,8 +85,8 @@ class Server:
             self.sockets.append(s)
 
     def crash(self):
-        while self.sockets:
-            self.loop.close(self.sockets.pop())
+        while self.sockets or self.kept:
+            self.loop.close((self.sockets or self.kept).pop())
 
     def intrusion(self):
         self.play.record.intrusions.append((self.loop.now(), self.address))
@@ -105,8 +108,11 @@ class Server:
 
     def answer(self, s, text=None):
         with contextlib.suppress(OSError):
-            if s.recv(999):
+            if request := s.recv(999):
                 s.send(text or self.address.encode())
+            if request == KEEP_OPEN:
+                return self.kept.add(s)
+        self.kept.discard(s)
         self.loop.close(s)
 
     def accept_check(self, listener):
@@ -139,6 +145,7 @@ class Caller:
         self.to, self.sessions = (network.cluster_ip(play.world, service), 80), {}
         if self.clients.place == "node-port":
             self.to = in_family(network.node_address(0), service.family), network.node_port(play.world, service)
+        self.idle, self.busy = [], {}  # connections of its pool; those in use, with their attempts
         self.random = random.Random("%s %d" % (service, index))
         self.peaks = [fault for fault in play.world.faults_of(service) if fault.kind == "peak"]
         self.lull = (0, 0) if service.capacity else lull(play.world, service)
@@ -155,7 +162,7 @@ class Caller:
     def begin(self, when):
         attempt = Attempt(when, len(self.attempts) % self.clients.members if self.clients.members else None)
         self.attempts.append(attempt)
-        (self.connect if self.service.protocol == "TCP" else self.send)(attempt)
+        (self.send if self.service.protocol == "UDP" else self.reuse if self.idle else self.connect)(attempt)
         self.plan(when)
 
     def open(self, attempt, kind):
@@ -165,8 +172,22 @@ class Caller:
         elif self.service.affinity and attempt.member is not None:
             s.bind((in_family(network.MEMBERS[attempt.member], self.service.family), 0))
         if kind == SOCK_STREAM or attempt.member is None:
-            self.loop.at(attempt.began + self.clients.patience, self.loop.close, s)
+            self.use(s, attempt)
         return s
+
+    def use(self, s, attempt):
+        def give_up():
+            if self.busy.get(s) is attempt:
+                self.close(s)
+
+        self.busy[s] = attempt
+        self.loop.at(attempt.began + self.clients.patience, give_up)
+
+    def close(self, s):
+        self.busy.pop(s, None)
+        if s in self.idle:
+            self.idle.remove(s)
+        self.loop.close(s)
 
     def served(self, attempt, address):
         attempt.took = self.loop.now() - attempt.began
@@ -181,25 +202,39 @@ class Caller:
         else:
             attempt.error, attempt.took = errno.errorcode[code], self.loop.now() - attempt.began
 
-    def connect(self, attempt, tries=1):
-        def step(s):
+    def ask(self, s, attempt, tries):
+        def read(s):
             try:
-                if not asked:
-                    if code := s.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR):
-                        raise OSError(code, "")
-                    asked.append(s.send(b"?"))
-                    return self.loop.watch(s, step)
                 attempt.error = "closed"
                 self.served(attempt, s.recv(99).decode() or None)
             except OSError as e:
                 self.failed(attempt, e.errno, tries)
-            self.loop.close(s)
+            if not attempt.pod or len(self.idle) >= self.clients.pool:
+                return self.close(s)
+            del self.busy[s]
+            self.idle.append(s)
+            self.loop.watch(s, self.close)
 
-        s, asked = self.open(attempt, SOCK_STREAM), []
+        try:
+            if code := s.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR):
+                raise OSError(code, "")
+            s.send(KEEP_OPEN if self.clients.pool else b"?")
+            self.loop.watch(s, read)
+        except OSError as e:
+            self.failed(attempt, e.errno, tries)
+            self.close(s)
+
+    def reuse(self, attempt):
+        s, attempt.reused = self.idle.pop(0), True
+        self.use(s, attempt)
+        self.ask(s, attempt, 1)
+
+    def connect(self, attempt, tries=1):
+        s = self.open(attempt, SOCK_STREAM)
         s.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, CLIENT_MSS)
         self.play.own_connects += self.clients.place == "node"
         if (code := s.connect_ex(self.to)) in (0, errno.EINPROGRESS):
-            self.loop.watch(s, step, select.EPOLLOUT)
+            self.loop.watch(s, lambda s: self.ask(s, attempt, tries), select.EPOLLOUT)
         else:
             self.failed(attempt, code, tries)
 

@@ -30,6 +30,7 @@ class Clients(NamedTuple):
     rate: float = 5        # connections or datagrams a second, of all together
     patience: float = 5    # seconds. A datagram is sent once.
     members: int = 0       # so many take turns, and expect to keep their backend: by affinity (TCP), or by their socket (UDP)
+    pool: int = 0          # so many idle connections are kept for later requests
     one_way: bool = False  # datagrams that get no answer
     tries: int = 1         # after an error, the client connects again at once
     spare: bool = False    # after its last error, another server takes the request

@@ -111,7 +111,7 @@ static void wrong_annotations_are_warnings(void **state)
 		  "scheduler, is \"round-robin-with-a-name-that-is-long\": using the node's setting" },
 		{ ANNOTATED("sluice/scheduler: ''"), "metadata.annotations.sluice/scheduler must be the name of a scheduler, is \"\": using the node's setting" },
 		{ ANNOTATED("sluice/drain-until: never"), "metadata.annotations.sluice/drain-until must be \"closed\", "
-							  "\"empty\" or \"ignore-time-wait\", is \"never\": using closed" },
+							  "\"empty\" or \"ignore-time-wait\", is \"never\": using empty" },
 		{ ANNOTATED("sluice/drain-limits: 1m"), "metadata.annotations.sluice/drain-limits is not an annotation that sluice "
 							"knows (did you mean sluice/drain-limit?): using none" },
 		{ ANNOTATED("sluice/sorry: x"), "metadata.annotations.sluice/sorry is not an annotation that sluice knows "
