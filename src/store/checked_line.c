@@ -20,11 +20,11 @@ void checked_add(struct text *to, const char *line)
 
 bool checked_take(char *line)
 {
-	char *mark = strrchr(line, '#'), *end;
+	char *mark = strrchr(line, '#');
 
-	if (!mark || mark == line || mark[-1] != ' ' || strlen(mark) != 9)
+	if (!mark || mark == line || mark[-1] != ' ' || strlen(mark) != 9 || strspn(mark + 1, "0123456789abcdef") != 8)
 		return false;
-	if ((uint32_t)strtoul(mark + 1, &end, 16) != checksum(line, (size_t)(mark - 1 - line)) || *end)
+	if ((uint32_t)strtoul(mark + 1, NULL, 16) != checksum(line, (size_t)(mark - 1 - line)))
 		return false;
 	mark[-1] = 0;
 	return true;
