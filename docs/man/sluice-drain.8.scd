@@ -41,7 +41,7 @@ no healthy backend; the drain continues.
 	default is the limit of the Service or the node. If you repeat the command, the time starts again.
 
 *--wait*
-	Wait until this node has no connection to the backend, and show the progress: as a bar on a terminal, otherwise as lines. Ctrl-C
+	Wait until this node has no open connection to the backend, and show the progress: as a bar on a terminal, otherwise as lines. Ctrl-C
 	ends the wait, not the drain. A restart of sluice ends neither.
 
 *--timeout* _TIME_

@@ -48,7 +48,7 @@ in brackets:
 	Its drain limit was reached.
 
 *another pod has its address* (superseded)
-	The pod with the connections is gone.
+	Its connections were tested, and none was cut.
 
 *it answered no client* (dead)
 	It was silent for *--dead-drain-limit*.
@@ -57,7 +57,7 @@ in brackets:
 	*--service-drain-limit* was reached.
 
 *it no longer serves* (not-serving)
-	It is a UDP server whose endpoint is gone, no longer serves, or fails.
+	It is a UDP server whose endpoint is gone, no longer serves, or fails; or a name server after its 2 seconds.
 
 *deleted by another program* (lost)
 	It vanished from the kernel.

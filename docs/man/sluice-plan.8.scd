@@ -129,7 +129,7 @@ and mean the same as for the daemon, whose man page describes them in full:
 	Delete a draining backend after this time, even if it still has connections (default *none*).
 
 *--service-drain-limit* _TIME_|*none*
-	The same after a Service or one of its ports was deleted (default *60s*).
+	The same after a Service or one of its ports was deleted (default *60s*; in a cluster, *none* for cluster IPs and node ports).
 
 *--dead-drain-limit* _TIME_|*none*
 	Delete a draining backend that has not answered any client for this long (default *30s*).

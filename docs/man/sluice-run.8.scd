@@ -27,7 +27,7 @@ and *sluice status* name such addresses.
 
 A backend that leaves its Service drains: see *sluice-drains*(8). If a Service is deleted, its backends drain for at most
 *--service-drain-limit*. Afterwards its address refuses connections for *--address-linger*, and is then removed. UDP and SCTP
-backends are deleted at once, unless *--drain-protocols* says otherwise.
+backends are deleted at once, and name servers after 2 seconds, unless *--drain-protocols* says otherwise.
 
 If a new pod gets the address of a deleted one (the same address and port, another _targetRef.uid_), the old pod's connections
 are reset. The new pod is added as soon as the kernel has forgotten them.
@@ -248,7 +248,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	Delete a draining backend after this time, even if it still has connections; they are reset (default *none*).
 
 *--service-drain-limit* _TIME_|*none*
-	The same after a Service or one of its ports was deleted (default *60s*).
+	The same after a Service or one of its ports was deleted (default *60s*; in a cluster, *none* for cluster IPs and node ports).
 
 *--dead-drain-limit* _TIME_|*none*
 	Delete a draining backend that has answered neither its clients' data nor keepalives in their name for this long (default
@@ -384,9 +384,12 @@ A Service can have settings of its own. A wrong value is reported, and the annot
 *sluice/dead-drain-limit*: _TIME_ or *none*
 	As *--dead-drain-limit*.
 
-*sluice/drain-until*: *empty* or *ignore-time-wait*
-	*ignore-time-wait*: the drain also ends when all remaining connections are closed. The kernel counts a closed connection for
-	two more minutes. A connection that only one side has closed still counts as open.
+*sluice/silence-limit*: _TIME_ or *none*
+	The same, but also for a backend that is only ejected (default *none*).
+
+*sluice/drain-until*: *closed*, *empty* or *ignore-time-wait*
+	The kernel counts a closed connection for two more minutes. With *closed* (default), that delays only the backend's deletion;
+	with *empty*, also waits and hooks; with *ignore-time-wait*, nothing. A connection that only one side has closed is open.
 
 *sluice/drain-udp*: *true* or *false*
 	Whether its UDP backends drain, whatever *--drain-protocols* says.

@@ -11,7 +11,7 @@ sluice-wait - wait until a backend is quiet or drained, for scripts and units
 # DESCRIPTION
 
 *quiet* waits until this node gives the backend no new connections, because its weight is 0 or it is gone from all virtual servers.
-*drained* waits until, besides, the kernel has counted no connection on it twice. The command does not start a drain: the cluster does,
+*drained* waits until, besides, all its connections have closed. The command does not start a drain: the cluster does,
 or *sluice-drain*(8).
 
 *Only this node is checked*, unless *--cluster* is given. Other nodes may still have connections to the backend.

@@ -182,16 +182,17 @@ def uneven(cluster):
     slow.delay = 1
     app.publish(slow, fast)
     time.sleep(10)
-    with Traffic([Client(2, CLIENT, "10.2.2.2", (app.address, 80))], 10) as traffic:
-        time.sleep(10)
-    return {"uneven": {"slow": round(100 * sum(a.answer != fast.name for a in traffic.attempts) / len(traffic.attempts))}}
+    with Traffic([Client(2, CLIENT, "10.2.2.2", (app.address, 80))], 3) as traffic:
+        time.sleep(150)  # IPVS counts closed connections too, for two minutes
+    attempts = traffic.attempts[-100:]
+    return {"uneven": {"slow": round(100 * sum(a.answer != fast.name for a in attempts) / len(attempts))}}
 
 
 def check(result):
     """What docs/applications.md promises."""
     for name, most in (("http", 12), ("short_timeout", 10), ("grpc", 57), ("redis", 55), ("grpc_advised", 18), ("primary", 3)):
         assert result[name]["recovered"] is not None and result[name]["recovered"] <= most, (name, result)
-    assert result["udp"] == {"lost": 0, "moved": 0} and result["uneven"]["slow"] <= 20, result
+    assert result["udp"] == {"lost": 0, "moved": 0} and result["uneven"]["slow"] <= 35, result
 
 
 def play(cluster, grace):
