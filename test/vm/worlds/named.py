@@ -79,7 +79,8 @@ NAMED = {
         Service("pooled", (pod(2), pod(5, 1)), (Clients(rate=4, patience=0.8, pool=4, most=10),), family=6),
         Service("outside", (pod(3), pod(0)), (Clients("node-port", 2, 0.5, most=6),)),
         Service("game", (pod(4), pod(5, 2)), (Clients(rate=4, patience=0.5, members=4, most=30),), "UDP"),
-    ), (Fault("pause", 4, 34, nodes=(1, 2, 3, 4)),)),
+    ), (Fault("crash", 1, 3, (pod(5, 1),)),  # which moves the pool to the other pod
+        Fault("pause", 6, 36, nodes=(1, 2, 3, 4)))),
 
     "pools-outlast-a-pause": World(3, (
         Service("web", THREE, (Clients(patience=30, pool=6, most=0),)),
