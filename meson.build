@@ -3,6 +3,9 @@ project('sluice', 'c', version: '0.5.0', license: 'Apache-2.0', meson_version: '
 add_project_arguments('-D_GNU_SOURCE', '-DSLUICE_VERSION="' + meson.project_version() + '"', language: 'c')
 add_project_arguments(meson.get_compiler('c').get_supported_arguments(
   '-Wshadow', '-Wswitch-enum', '-Wmissing-prototypes', '-Wstrict-prototypes', '-Wvla', '-Wformat=2', '-Wno-unused-parameter'), language: 'c')
+if meson.get_compiler('c').get_id() == 'gcc' and meson.get_compiler('c').version().version_compare('<12')
+  add_project_arguments('-Wno-missing-field-initializers', language: 'c') # it warns of designated initializers too
+endif
 src = include_directories('src')
 test_inc = include_directories('src', 'test', '.')
 

@@ -25,9 +25,9 @@ foreach name, libs : fuzz_targets
       '"$PWD"/store "$PWD"/options "$PWD"/http/response.c "$PWD"/http/line_parser.c ' +
       '"$PWD"/check/datagram.c -name "*.c"',
       meson.project_source_root(), check: true).stdout().strip().split('\n')
-    custom_target('fuzz_' + name, output: 'fuzz_' + name, build_by_default: false, depend_files: sources,
+    custom_target('fuzz_' + name, output: 'fuzz_' + name, build_by_default: false, depend_files: sources, depends: kube_proto,
       command: [fuzz_clang, '-g', '-O1', '-fsanitize=fuzzer,address,undefined', '-fno-sanitize-recover=undefined', '-D_GNU_SOURCE', '-std=gnu11',
         '-I', meson.project_source_root() / 'src', '-I', meson.project_source_root(), '-I', meson.project_build_root() / 'src', '-o', '@OUTPUT@',
-        files('fuzz_' + name + '.c'), sources, kube_proto[0], '-ljansson', '-lyaml', '-lprotobuf-c', '-luv', '-lmnl'])
+        files('fuzz_' + name + '.c'), sources, kube_proto[0].full_path(), '-ljansson', '-lyaml', '-lprotobuf-c', '-luv', '-lmnl'])
   endif
 endforeach

@@ -54,6 +54,6 @@ foreach name, script : {
   'vm_waiting': 'plugins/waiting.py',
   'vm_worlds': 'worlds/worlds.py',
 }
-  custom_target(output: name, input: script, build_by_default: true, depends: name == 'vm_demo' ? demo : [],
+  custom_target(name, output: name, input: script, build_by_default: true, depends: name == 'vm_demo' ? demo : [],
     command: ['ln', '-sf', meson.current_source_dir() / script, '@OUTPUT@'])
 endforeach

@@ -3,6 +3,7 @@
 #include "kernel/conntrack/flows.h"
 
 #include "kernel/conntrack/tuple.h"
+#include "kernel/newer_constants.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

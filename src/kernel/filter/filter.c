@@ -5,6 +5,7 @@
 #include "kernel/filter/nft_tool.h"
 #include "kernel/filter/read.h"
 #include "kernel/module.h"
+#include "kernel/newer_constants.h"
 
 #include <arpa/inet.h>
 #include <assert.h>

@@ -2,6 +2,7 @@
 #include "kernel/filter/messages.h"
 
 #include "kernel/filter/rules.h"
+#include "kernel/newer_constants.h"
 
 #include <arpa/inet.h>
 #include <assert.h>
