@@ -109,6 +109,8 @@ static void turn(struct run *run)
 	second_try_update(run->second_try);
 	history_saver_update(&run->records);
 	rollouts_update(run->rollouts);
+	if (mono_set(reconcile_done_at(run->reconcile)))
+		notify_ready(&run->ready);
 	(void)uv_timer_stop(&run->turn_at);
 	if (mono_set(due) && due.ms <= now.ms) {
 		run->turns++;
@@ -461,7 +463,7 @@ static void start_handles(struct run *run)
 	if (run->config->file)
 		(void)uv_timer_start(&run->config_look, on_config_look, CONFIG_LOOK_MS, CONFIG_LOOK_MS);
 	notify_watchdog(&run->watchdog);
-	notify_ready(&run->ready);
+	notify_starting(&run->ready);
 	status_line_start(&run->status_line, &run->problem_sources);
 	turn_at_once(run);
 }

@@ -1,12 +1,14 @@
 /* sd_notify(3) is one datagram, so no library is needed. */
 #include "daemon/sd_notify.h"
 
+#include "base/log.h"
 #include "base/mem.h"
 
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#define START_MAX_S 30     /* a third of the time after which systemd, by default, would kill the daemon */
 #define AGAIN_MS 100       /* systemd reads a full socket within milliseconds … */
 #define AGAIN_MAX_MS 10000 /* … and a missing socket comes back with systemd */
 
@@ -37,10 +39,32 @@ static void on_ready(uv_timer_t *timer)
 		uv_timer_set_repeat(timer, next_ms < AGAIN_MAX_MS ? next_ms : AGAIN_MAX_MS);
 }
 
-void notify_ready(uv_timer_t *timer)
+static void say_ready(uv_timer_t *timer)
 {
+	(void)uv_timer_stop(timer);
 	if (!notify_say("READY=1"))
 		(void)uv_timer_start(timer, on_ready, AGAIN_MS, AGAIN_MS);
+}
+
+static void on_start_overdue(uv_timer_t *timer)
+{
+	log_warn("sluice does not serve after %d s, and systemd now starts the units that wait for it: `sluice status` says why",
+		 START_MAX_S);
+	say_ready(timer);
+}
+
+void notify_starting(uv_timer_t *timer)
+{
+	if (getenv("NOTIFY_SOCKET"))
+		(void)uv_timer_start(timer, on_start_overdue, START_MAX_S * 1000UL, 0);
+}
+
+void notify_ready(uv_timer_t *timer)
+{
+	const bool starting = uv_is_active((uv_handle_t *)timer) && !uv_timer_get_repeat(timer);
+
+	if (starting)
+		say_ready(timer);
 }
 
 static void on_watchdog(uv_timer_t *timer)

@@ -104,11 +104,16 @@ static void ready_is_said_until_it_is_taken(void **state)
 	(void)uv_timer_init(&loop, &ready);
 	(void)uv_timer_init(&loop, &reads);
 	reads.data = &manager;
+	notify_starting(&ready);
 	notify_ready(&ready);
 	(void)uv_timer_start(&reads, on_manager, 150, 50);
 	(void)uv_run(&loop, UV_RUN_DEFAULT);
 	assert_true(manager.heard);
 	assert_false(uv_is_active((uv_handle_t *)&ready)); /* once is enough */
+	notify_ready(&ready);
+	manager.heard = false;
+	on_manager(&reads);
+	assert_false(manager.heard);
 	uv_close((uv_handle_t *)&ready, NULL);
 	uv_close((uv_handle_t *)&reads, NULL);
 	(void)uv_run(&loop, UV_RUN_DEFAULT);
