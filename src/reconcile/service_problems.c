@@ -96,7 +96,7 @@ static bool backup_serves(const struct seen_vs *vs, const struct wanted_vs *w)
 /* Backups serve even if they fail their checks: a page that says "sorry" often does. */
 static void find_outage(struct inquiry *q)
 {
-	const bool refuse = q->r->overrides.refuse;
+	const bool refuse = weights_refuse(&q->weights, q->weights.on_backups);
 
 	if (q->weights.on_backups && !q->weights.all_ejected && backup_serves(q->vs, q->w))
 		add(q, PROBLEM_ON_BACKUPS, xfmt("%s: only backups serve", q->name), NULL);

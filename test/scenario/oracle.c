@@ -99,8 +99,8 @@ static void find_kinds(const struct reconcile *r, const struct seen_vs *vs, cons
 
 	applies[PROBLEM_DRAINED] = refuses && !c.failing && !c.unchecked && (w->n_rs || !w->gap);
 	applies[PROBLEM_UNCHECKED] = refuses && !c.failing && c.unchecked;
-	applies[PROBLEM_FAILING] = (refuses && c.failing) || (all_fail && r->overrides.refuse);
-	applies[PROBLEM_ALL_FAIL] = all_fail && !r->overrides.refuse;
+	applies[PROBLEM_FAILING] = (refuses && c.failing) || (all_fail && weights_refuse(weights, weights->on_backups));
+	applies[PROBLEM_ALL_FAIL] = all_fail && !weights_refuse(weights, weights->on_backups);
 	applies[PROBLEM_SOME_FAIL] = c.failing && !refuses && !all_fail;
 	applies[PROBLEM_ON_BACKUPS] = on_backups;
 	applies[PROBLEM_NO_SCHEDULER] = !vs->present && vs->lacks_sched;

@@ -24,6 +24,7 @@ struct world_service {
 	bool checked;        /* annotation sluice/health-check */
 	enum hash_port hash_port;
 	bool check_first;
+	enum if_all_fail if_all_fail;
 	bool no_second_try;
 	struct ip ips[2];
 	size_t n_ips;

@@ -63,6 +63,7 @@ bool service_equal(const struct service *a, const struct service *b)
 	       a->health_port == b->health_port &&
 	       a->no_second_try == b->no_second_try &&
 	       a->check_first == b->check_first &&
+	       a->if_all_fail == b->if_all_fail &&
 	       a->affinity_s == b->affinity_s &&
 	       a->slow_start_ms == b->slow_start_ms &&
 	       ports_equal(a, b) &&

@@ -11,6 +11,14 @@
 #define SLOW_START_MAX_MS 86400000
 #define AFFINITY_DEFAULT_S 10800
 
+/* What serves while all backends fail their health checks. */
+enum if_all_fail {
+	ALL_FAIL_NODE, /* as --if-all-fail says */
+	ALL_FAIL_KEEP,
+	ALL_FAIL_REFUSE,
+	ALL_FAIL_BACKUP_OR_REFUSE, /* backups serve whatever their checks say, like keepalived's sorry_server */
+};
+
 struct service_port {
 	const char *name; /* "" if it has none */
 	uint8_t proto;
@@ -32,6 +40,7 @@ struct service {
 	uint16_t health_port;  /* healthCheckNodePort; 0: none */
 	bool no_second_try;    /* annotation sluice/second-try */
 	bool check_first;      /* annotation sluice/health-check-first */
+	uint8_t if_all_fail;   /* annotation sluice/if-all-fail; enum if_all_fail */
 	uint32_t affinity_s;   /* 0 = no session affinity */
 	uint32_t slow_start_ms; /* annotation sluice/slow-start; 0: none */
 	uint32_t n_ports, n_external_ips, n_lb_ips, n_ranges; /* the API server does not limit them */

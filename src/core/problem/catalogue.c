@@ -42,7 +42,7 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 	[PROBLEM_DRAINED] = { "DrainedByOperator", ERROR, TRAIT_REFUSES, "An operator has drained all backends.",
 		"`sluice drains NAMESPACE/NAME` lists the operator drains, and `sluice undrain` ends one" },
 	[PROBLEM_FAILING] = { "ChecksFail", ERROR, TRAIT_REFUSES,
-		"All backends fail their health checks, and `--if-all-fail=refuse` is set.", CHECKS_ADVICE },
+		"All backends fail their health checks, and `if-all-fail` refuses.", CHECKS_ADVICE },
 	[PROBLEM_UNCHECKED] = { "NotCheckedYet", ERROR, TRAIT_REFUSES | TRAIT_COMMON,
 		"No backend serves, and new ones wait for their first check (`sluice/health-check-first`).",
 		"if this lasts, `sluice status NAMESPACE/NAME` shows why the check has no answer" },

@@ -54,9 +54,10 @@ char *refusal_checks_sentence(const struct weights *ask, bool refuse)
 {
 	char text[VS_TEXT];
 
-	return xfmt("all backends of %s%s fail their health checks: %s (`sluice run --if-all-fail` decides that)",
+	return xfmt("all backends of %s%s fail their health checks: %s (%s decides that)",
 		    vs_format(&ask->vs->key, text), find_spare(ask) ? " that are not drained" : "",
-		    refuse ? "new connections are refused" : "they stay in service");
+		    refuse ? "new connections are refused" : "they stay in service",
+		    ask->vs->if_all_fail == ALL_FAIL_NODE ? "`sluice run --if-all-fail`" : "sluice/if-all-fail");
 }
 
 char *refusal_sentence(const struct weights *ask, enum problem_kind kind)

@@ -127,6 +127,7 @@ static struct wanted_vs *add_vs(struct layout *l, const struct claimed_ip *at, u
 		.serving = from->serving,
 		.slow_start_ms = l->offers.in_steps ? l->service->slow_start_ms : 0,
 		.check_first = l->service->check.kind != CHECK_NONE && l->service->check_first && !l->service->checks_suspended,
+		.if_all_fail = l->service->if_all_fail,
 		.second_try = l->facts->second_try && service_has_second_try(l->service) && l->port->proto != PROTO_SCTP,
 		.masquerades = exposure == EXPOSURE_EXTERNAL || (exposure == EXPOSURE_CLUSTER && l->facts->masquerade_all),
 		.sticky = l->offers.fitness.sticky,

@@ -30,6 +30,7 @@ struct wanted_vs {
 	bool has_left : 1;          /* it has: rs are the local ones too */
 	bool udp_check : 1;         /* its health check passes unless a port is closed */
 	bool check_first : 1;       /* new backends have to pass a health check */
+	enum if_all_fail if_all_fail : 2;
 	enum director_role role : 2;
 	enum address_claim claim : 3;
 	uint16_t service_port;      /* spec.ports[].port, even where the key has the node port */

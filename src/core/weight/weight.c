@@ -27,6 +27,15 @@ static const struct ejected *ejection_of(const struct weights *weights, const st
 	return ejected && ejected_counts(ejected, vs->sticky) ? ejected : NULL;
 }
 
+bool weights_refuse(const struct weights *weights, bool backup)
+{
+	const enum if_all_fail choice = weights->vs ? weights->vs->if_all_fail : ALL_FAIL_NODE;
+
+	if (choice == ALL_FAIL_NODE)
+		return weights->overrides->refuse;
+	return choice == ALL_FAIL_REFUSE || (choice == ALL_FAIL_BACKUP_OR_REFUSE && !backup);
+}
+
 /* May it stay in service if no backend works? */
 static bool is_last_resort(const struct weights *weights, const struct wanted_rs *want)
 {
@@ -68,7 +77,7 @@ static struct weight decide(const struct weights *weights, const struct rs_key *
 	if (verdict->check == VERDICT_UNCHECKED && !want->backup)
 		return none(WEIGHT_UNCHECKED, NULL);
 	if (verdict->check == VERDICT_FAILS &&
-	    (weights->overrides->refuse || !weights->all_fail || !is_last_resort(weights, want)))
+	    (weights_refuse(weights, want->backup) || !weights->all_fail || !is_last_resort(weights, want)))
 		return none(WEIGHT_FAILING, NULL);
 	ejected = ejection_of(weights, verdict);
 	if (!ejected || (weights->all_ejected && is_last_resort(weights, want) && !(weights->may_pause && ejected->firm)))
@@ -233,7 +242,7 @@ static bool stands_by(const struct weights *weights, const struct wanted_rs *rs,
 	const struct verdict *verdict = verdict_find(weights->verdicts, &rs->key);
 
 	return weight.why == WEIGHT_STANDBY && !ejection_of(weights, verdict) &&
-	       !(weights->overrides->refuse && verdict->check == VERDICT_FAILS);
+	       !(weights_refuse(weights, true) && verdict->check == VERDICT_FAILS);
 }
 
 struct effect_count {

@@ -13,7 +13,7 @@ struct weight_overrides {
 	struct operator_drains drains;
 	struct verdicts verdicts;
 	struct slow_starts slow_starts;
-	bool refuse; /* a virtual server whose backends all fail their checks refuses; false: all stay in service */
+	bool refuse; /* --if-all-fail=refuse; Services may differ, so ask weights_refuse() */
 };
 void weight_overrides_fini(struct weight_overrides *overrides);
 
@@ -64,6 +64,8 @@ struct weights {
 struct weights weights_of(const struct weight_overrides *overrides, const char *service, const struct wanted_vs *vs);
 struct weight weight_wanted(const struct weights *weights, const struct wanted_rs *rs);
 struct weight weight_unwanted(const struct weights *weights, const struct rs_key *rs, bool held);
+/* Do the backups, or else the other backends, stay out of service even if all of them fail their checks? */
+bool weights_refuse(const struct weights *weights, bool backup);
 /* May a UDP backend at weight 0 keep its flows? Only while it answers: a client that keeps its port never ends one. */
 bool weight_keeps_flows(const struct weights *weights, const struct rs_key *rs);
 /* NULL: it is not ejected, or not firmly enough to count here. It may be in service all the same, if no backend works. */

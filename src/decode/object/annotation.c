@@ -79,6 +79,8 @@ static const struct annotation {
 	  "Failures in a row that take a backend out of service." },
 	{ PREFIX "health-check-first", SERVICE(check_first), &a_truth, "false", "true",
 	  "A new backend gets no connections before it has passed a check." },
+	{ PREFIX "if-all-fail", SERVICE(if_all_fail), &a_last_resort, "--if-all-fail", "backup-or-refuse",
+	  "What serves while all backends fail their checks: all of them, none, or only backups." },
 	{ PREFIX "forwarding", WAY(method), &a_method, "masquerade", REFUSE,
 	  "How packets reach the backends: by NAT, by direct routing or in a tunnel." },
 	{ PREFIX "tunnel-type", WAY(tunnel), &a_tunnel, "ipip", REFUSE,

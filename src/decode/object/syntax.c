@@ -93,6 +93,19 @@ static bool parse_udp_drain(const char *text, void *member, struct arena *arena)
 	return true;
 }
 
+static bool parse_if_all_fail(const char *text, void *member, struct arena *arena)
+{
+	if (typed_is(text, "keep"))
+		*(uint8_t *)member = ALL_FAIL_KEEP;
+	else if (typed_is(text, "refuse"))
+		*(uint8_t *)member = ALL_FAIL_REFUSE;
+	else if (typed_is(text, "backup-or-refuse"))
+		*(uint8_t *)member = ALL_FAIL_BACKUP_OR_REFUSE;
+	else
+		return false;
+	return true;
+}
+
 static bool parse_check(const char *text, void *member, struct arena *arena)
 {
 	return typed_is(text, TYPED_NONE) || check_parse(text, arena, member) == 0;
@@ -180,6 +193,7 @@ const struct syntax
 	a_switch = { "\"on\" or \"off\"", .words = { TYPED_YES, TYPED_NO } },
 	a_truth = { "\"true\" or \"false\"", .words = { TYPED_NO, TYPED_YES } },
 	a_udp_drain = { "\"true\" or \"false\"", .parse = parse_udp_drain },
+	a_last_resort = { "keep, refuse or backup-or-refuse", .parse = parse_if_all_fail },
 	a_method = { "masquerade, route or tunnel", .words = { "masquerade masq nat", "route dr", "tunnel tun" } },
 	a_tunnel = { "ipip, gue or gre", .words = { "ipip", "gue", "gre" } },
 	a_checksum = { "nocsum, csum or remcsum", .words = { "nocsum", "csum", "remcsum" } };
