@@ -13,6 +13,7 @@
 
 #define AFFINITY_MAX_S 86400
 #define COMMENT_COLUMNS 98
+#define IF_ALL_FAIL "backup-or-refuse" /* as keepalived and ldirectord do */
 
 #define UNKNOWN \
 	"The table does not have health checks, servers that fail theirs now, or sorry servers that are not in use: add them. " \
@@ -186,6 +187,7 @@ static void add_service(struct writer *w, struct survey_vs *vs, bool shares_port
 	take_attrs(w, vs, &d);
 	take_way(w, &way, &d);
 	draft_check(&d, NULL, true);
+	draft_annotate(&d, "if-all-fail", IF_ALL_FAIL);
 	for (size_t i = 0; i < vs->servers.n; i++)
 		take_server(w, &vs->servers.v[i], &way, &d);
 	if (!vs->servers.n)
@@ -198,6 +200,13 @@ static void add_service(struct writer *w, struct survey_vs *vs, bool shares_port
 		text_add(w->out, "%s", text_str(&text));
 }
 
+/* Does a client get one server for all its ports? Among separate Services, only sh does that: mh hashes the servers' ports. */
+static bool joins_ports(const struct vs_entry *e)
+{
+	return (e->attrs.flags & VS_FLAG_PERSISTENT) ||
+	       (sched_hashes(e->attrs.sched) && !(e->attrs.flags & IP_VS_SVC_F_SCHED_SH_PORT));
+}
+
 /* The command that prints a Service with its settings and servers. ADDRESS and PORT are for the reader to fill in. */
 static void add_example(const struct survey_vs *vs, struct text *ret)
 {
@@ -206,7 +215,7 @@ static void add_example(const struct survey_vs *vs, struct text *ret)
 	const bool v6 = e->key.ip.family == AF_INET6;
 	char ip[IP_TEXT];
 
-	text_add(ret, "sluice example --name NAME --scheduler %s", e->attrs.sched);
+	text_add(ret, "sluice example --name NAME --scheduler %s", joins_ports(e) ? "sh" : e->attrs.sched);
 	if (e->attrs.flags & VS_FLAG_PERSISTENT)
 		text_add(ret, " --persistence %us", e->attrs.timeout_s);
 	if (forwarding_is_direct(&way))
@@ -247,6 +256,10 @@ static void add_catch_all(struct writer *w, struct survey_vs *vs)
 	add_example(vs, &example);
 	text_add(w->notes, "  %s\n", example.s);
 	text_add(w->out, "#   %s\n", example.s); /* in one line, to be copied */
+	if (joins_ports(&vs->entry))
+		add_note(w, "It gives a client one server for all ports. Separate Services do that only with the scheduler sh, and "
+			    "with the same servers, weights and checks. Clients may get another server once.");
+	add_note(w, "With a health check, also give them the annotation sluice/if-all-fail: " IF_ALL_FAIL);
 	(void)catch_all_ipvsadm(&it, key);
 	last = xfmt("%s When `ipvsadm -Ln %s` counts no connection, delete it: ipvsadm -D %s", it.mark ?
 		    "Once sluice serves them, delete the rule that sets the mark, also in the firewall's files: until then this "
@@ -287,13 +300,18 @@ static int vs_order(const void *pa, const void *pb)
 	return port_cmp(a, b) ? port_cmp(a, b) : ip_cmp(&a->entry.key.ip, &b->entry.key.ip);
 }
 
-bool export_text(struct survey *survey, struct text *ret, struct text *ret_notes)
+bool export_text(struct survey *survey, const char *first_notes, struct text *ret, struct text *ret_notes)
 {
 	struct writer w = { .out = ret, .notes = ret_notes, .complete = true };
 	struct survey_vs *all = survey->list.v;
 	const size_t n = survey->list.n;
 
 	sort_rows(all, n, sizeof(*all), vs_order);
+	for (const char *end; (end = strchr(first_notes, '\n')); first_notes = end + 1) {
+		CLEANUP(free_p) char *sentence = xfmt("%.*s", (int)(end - first_notes), first_notes);
+
+		add_note(&w, sentence);
+	}
 	add_note(&w, UNKNOWN);
 	add_timeouts(&w, &survey->timeouts);
 	for (size_t i = 0; i < n; i++) {

@@ -32,7 +32,7 @@ unit_tests = {
   'options': ['config', 'config_file', 'option'],
   'daemon': ['history_saver', 'kube_events', 'process', 'sd_notify'],
   'ownership': ['machine'],
-  'cli': ['deferred', 'doctor_text', 'names', 'plan_text', 'saved_history', 'table', 'traffic_text'],
+  'cli': ['deferred', 'doctor_text', 'export_losses', 'names', 'plan_text', 'saved_history', 'table', 'traffic_text'],
 }
 # A test links the library of its folder, and these.
 unit_libraries = {
@@ -55,7 +55,7 @@ unit_libraries = {
 
 foreach folder, names : unit_tests
   foreach name : names
-    id = folder.replace('/', '-') + '-' + name
+    id = '-'.join(folder.split('/')) + '-' + name
     exe = executable(id, folder / 'test_' + name + '.c', include_directories: test_inc,
       link_with: unit_libraries[folder.split('/')[0]],
       dependencies: [cmocka, jansson, yaml, protobuf_c, libmnl, libuv, libmicrohttpd])

@@ -91,8 +91,12 @@ class Network(Machine):
 
 class Director(Machine):
     def __init__(self, network, number):
-        inside = f"mount -t tmpfs -o mode=755 none /run; read -r pid _ </proc/self/stat; echo $pid; " \
-                 f"mount -t proc none /proc; exec {HERE}/boot"
+        inside = "mount -t tmpfs -o mode=755 none /run; read -r pid _ </proc/self/stat; mount -t proc none /proc; "
+        if "SYSTEM" in os.environ:
+            inside += f"""mount --bind $SYSTEM $SYSTEM; cd $SYSTEM; for d in dev proc run sys; do mount --rbind /$d $d; done
+                cp {HERE}/boot run; pivot_root . mnt; cd /; hash -r; umount --lazy /mnt; echo $pid; exec /run/boot"""
+        else:
+            inside += f"echo $pid; exec {HERE}/boot"
         super().__init__("d%d" % number, ["sh", "-ec", f"""
             mountpoint -q {CGROUPS} || mount -t cgroup2 none {CGROUPS}
             mkdir {CGROUPS}/director$$; echo $$ >{CGROUPS}/director$$/cgroup.procs
@@ -105,7 +109,7 @@ class Director(Machine):
         self.write("/etc/sluice/all.yaml", manifests)
         self.write("/etc/default/sluice", 'SLUICE_OPTIONS="--manifests /etc/sluice %s"' % options)
         self.sh("systemctl start sluice")
-        until(lambda: self.states() and self.states() <= {"serving", "failing", "standby"}, "sluice does not serve")
+        assert self.states() and self.states() <= {"serving", "failing", "standby"}, "sluice does not serve"
 
     def status(self):
         return json.loads(self.attempt("sluice status -o json").stdout)

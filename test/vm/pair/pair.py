@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """pair.py [-l] [CASE...]: two directors with the real keepalived and systemd, as docs/directors.md describes them.
 
-$SLUICE is the program. Only for a virtual machine: it leaves control groups behind."""
+$SLUICE is the program, or $SYSTEM a folder with a system that has it installed.
+Only for a virtual machine: it leaves control groups behind."""
 import os
 import re
 import sys
@@ -10,27 +11,12 @@ import traceback
 
 sys.dont_write_bytecode = True
 import single  # noqa: E402
-from machines import (DNS, HERE, NAT, WEB, WEB6, Director, Held, Machine, Network, Server, call, calls, load, reset,  # noqa: E402
+from guide import CONF, MANIFESTS, block, patched  # noqa: E402
+from machines import (DNS, NAT, WEB, WEB6, Director, Held, Machine, Network, Server, call, calls, load, reset,  # noqa: E402
                       service, until)
 
-GUIDE = os.path.join(HERE, "../../../docs/directors.md")
-CONF, MANIFESTS = "/etc/keepalived/keepalived.conf", "/etc/sluice/lvs.yaml"
 AT_ONCE = 2  # cases: they mostly wait
 PAIR = "--bind-mode=vrrp --connection-sync=eth1"
-
-
-def block(heading, language):
-    with open(GUIDE) as page:
-        return re.search(r"^#+ %s$.*?^```%s\n(.*?)^```" % (re.escape(heading), language), page.read(), re.M | re.S)[1]
-
-
-def patched(text, diff):
-    """Each part of the diff adds lines around its context, or at the end."""
-    for part in diff.split("\n\n"):
-        context, whole = ("".join(line[1:] + "\n" for line in part.splitlines() if line[0] in signs) for signs in (" ", " +"))
-        assert context in text, "the file lacks:\n" + context
-        text = text.replace(context, whole, 1) if context else text + whole
-    return text
 
 
 def direct_server(machine):
@@ -84,7 +70,7 @@ def the_guide():
     p, conf, diff = Pair(), block("From a keepalived pair", "text"), block("1. Export the table", "diff")
     export, compare, change, back = (block(heading, "sh") for heading in
                                      ("1. Export the table", "2. Compare", "3. Switch over", "Switch back"))
-    r1, r2, _ = (Server(direct_server(p.network.plug(Machine(name), "lan", n)), (DNS, "203.0.113.%d" % n))
+    r1, r2, sorry = (Server(direct_server(p.network.plug(Machine(name), "lan", n)), (DNS, "203.0.113.%d" % n))
                      for name, n in (("r1", 21), ("r2", 22), ("sorry", 29)))
     tracking, reload = (block("4. Let VRRP follow sluice", language) for language in ("diff", "sh"))
     p.start_keepalived(conf, WEB)
@@ -120,8 +106,9 @@ def the_guide():
         held.use("after the fail-over")
     assert calls(p.client, WEB, 8) == {"r1": 6, "r2": 2}
     later = Held(p.client, [WEB] * 4)
-    r1.well = r2.well = False
+    r1.well = r2.well = sorry.well = False  # keepalived does not check a sorry server
     until(lambda: call(p.client, WEB) == "sorry", "the sorry server is not used")
+    until(lambda: not any(row.startswith("-a -u") for row in p.d2.table()), "servers that all fail stay in service")
     r1.well = True
     until(lambda: [row.split()[4] for row in p.d2.table() if row.startswith("-a -u")] == ["203.0.113.21:53"] and
           call(p.client, WEB) == "r1", "the first server does not return alone")
@@ -288,7 +275,7 @@ def passes(name):
         CASES[name]()
     except Exception:
         wrong = traceback.format_exc() + "".join("-- %s, %s:\n%s" % (d.name, unit, d.log(unit)[-2500:]) for d in Machine.all
-                                                 if isinstance(d, Director) for unit in ("sluice", "keepalived"))
+                                                 if isinstance(d, Director) for unit in ("sluice", "keepalived", "ldirectord"))
     finally:
         for machine in Machine.all:
             machine.end()

@@ -1,8 +1,14 @@
 """Cases of pair.py with one director."""
+import base64
 import json
 import re
+import subprocess
+import tempfile
+import time
+from pathlib import Path
 
-from machines import NAT, Director, Held, Machine, Network, Server, calls, service, until
+from guide import CONF, MANIFESTS, block
+from machines import HERE, NAT, Director, Held, Machine, Network, Server, call, calls, load, service, thread, until
 
 FILE = "/etc/sluice/all.yaml"
 
@@ -89,4 +95,109 @@ def a_firewall_mark_is_left():
     assert "mark 8" in d.attempt("sluice why default/nat").stdout
 
 
-CASES = (slips_do_no_harm, a_firewall_mark_is_left)
+def an_api_server_with_tls():
+    """`systemctl start` returns when sluice serves, or without an API server after a limit."""
+    s = Site()
+    d, folder = s.director, Path(tempfile.mkdtemp())
+    for machine in s.machines:
+        Server(machine)
+    (folder / "token").write_text("not used")
+    api = subprocess.Popen(["nsenter", "--target", str(d.pid), "--net", "python3", HERE + "/../../api/server.py", "--tls", folder],
+                           stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+    d.children.append(api)
+    port = api.stdout.readline().split()[1]
+
+    def tell(line):
+        print(line, file=api.stdin, flush=True)
+        api.stdout.readline()
+
+    def inline(name):
+        return base64.b64encode((folder / name).read_bytes()).decode()
+
+    tell("put nodes d1 192.0.2.1")
+    tell("put services web " + NAT)
+    tell("object endpointslices " + json.dumps({
+        "metadata": {"name": "web", "namespace": "default", "labels": {"kubernetes.io/service-name": "web"}},
+        "addressType": "IPv4", "ports": [{"port": 80}], "endpoints": [{"addresses": ["192.0.2.%d" % n]} for n in (11, 12)]}))
+    d.write("/etc/sluice/kubeconfig", json.dumps({
+        "current-context": "c", "contexts": [{"name": "c", "context": {"cluster": "c", "user": "c"}}],
+        "clusters": [{"name": "c", "cluster": {"server": "https://127.0.0.1:" + port,
+                                               "certificate-authority-data": inline("server.crt")}}],
+        "users": [{"name": "c", "user": {"client-certificate-data": inline("client.crt"),
+                                         "client-key-data": inline("client.key")}}]}))
+    d.write("/etc/default/sluice", 'SLUICE_OPTIONS="--kubeconfig /etc/sluice/kubeconfig --hostname-override d1"')
+    tell("down")
+    d.sh("systemctl start sluice")
+    assert "does not serve after" in d.log("sluice")
+    assert "PROBLEM" in d.sh("systemctl show -p StatusText sluice; systemctl stop sluice")
+
+    start = thread(d.sh, "systemctl start sluice")
+    until(lambda: d.log("sluice").count("trying again") == 2, "sluice does not miss the API server")
+    assert start.is_alive(), "systemd does not wait for sluice"
+    tell("up")
+    start.join()
+    assert (got := calls(s.client, NAT, 6)) == {"n1": 3, "n2": 3}, got
+    assert d.log("sluice").count("does not serve after") == 1
+    d.sh("sluice drain 192.0.2.11")
+    assert (got := calls(s.client, NAT, 6)) == {"n2": 6}, got
+
+
+def add_check(director):
+    director.sh("sed -i 's|# sluice/health-check: tcp|sluice/health-check: /|' " + MANIFESTS)
+
+
+def scripts_and_includes():
+    """The export names a script, and the guide has its replacement. The file's layout does not matter."""
+    s = Site()
+    d, servers = s.director, [Server(machine) for machine in s.machines]
+    d.write(CONF, "vrrp_instance lb {\ninterface eth0\nvirtual_router_id 51\npriority 150\nvirtual_ipaddress {\n%s\n}\n}\n"
+                  "include *.vs" % NAT)
+    d.write("/etc/keepalived/web.vs", f"  virtual_server {NAT} 80\n{{\nlb_algo rr\nlb_kind NAT\nprotocol TCP\n"
+            'quorum_down "/bin/echo }"\n' + "".join("real_server 192.0.2.%d 80 {\nweight 1\n}\n" % n for n in (11, 12)) + " }")
+    d.sh("systemctl start keepalived")
+    until(lambda: d.has(NAT) and s.weights() == [1, 1], "keepalived does not serve")
+    held = Held(s.client, [NAT] * 2)
+    export = d.attempt(block("1. Export the table", "sh"))
+    assert export.returncode == 1 and "web.vs:6: quorum_down is lost" in export.stdout, export.stdout
+    add_check(d)
+    with load(s.client, [NAT], held, "the move"):
+        d.sh(block("2. Compare", "sh"))
+        d.sh(block("3. Switch over", "sh"))
+    d.sh("keepalived --config-test")
+    assert "virtual_server" not in d.sh("cat " + CONF) and d.log("keepalived").count("Entering MASTER") == 1
+
+    script = block("Scripts", "text").replace("203.0.113.10", NAT).replace("/usr/bin", "/usr/local/bin")
+    d.write(CONF, script + d.sh("cat " + CONF).replace("priority", "track_script {\nweb\n}\npriority"))
+    d.sh("systemctl reload keepalived")
+    for well in (True, False, True):
+        for server in servers:
+            server.well = well
+        until(lambda: "VRRP_Script(web) succeeded" in d.log("keepalived") and d.has(NAT) == well, "VRRP does not follow")
+
+
+def from_ldirectord():
+    s = Site()
+    d, servers = s.director, [Server(machine) for machine in s.machines]
+    d.write("/etc/ha.d/ldirectord.cf", f"checkinterval=1\nvirtual={NAT}:80\n\tscheduler=rr\n"
+            "\treal=192.0.2.11:80 masq\n\treal=192.0.2.12:80 masq\n\tchecktype=connect\n\tprotocol=tcp")
+    d.sh(f"ip addr add {NAT}/32 dev eth0; systemctl start ldirectord")
+    until(lambda: s.weights() == [1, 1], "ldirectord does not serve")
+    held = Held(s.client, [NAT] * 4)
+    with load(s.client, [NAT], held, "the move"):
+        assert "ldirectord.cf:6: checktype is not in the table" in d.sh(block("1. Export the table", "sh"))
+        add_check(d)
+        d.sh(block("2. Compare", "sh"))
+        d.sh(block("From ldirectord", "sh"))
+        assert d.attempt("pgrep ldirectord").returncode == 1
+    for server in servers:
+        server.well = False
+    until(lambda: call(s.client, NAT).startswith("failed"), "servers that all fail stay in service")
+    for server in servers:
+        server.well = True
+    until(lambda: s.weights() == [1, 1], "the servers do not return")
+    with load(s.client, [NAT], held, "the way back"):
+        d.sh("systemctl disable --now sluice; sluice cleanup --hand-over; systemctl enable --now ldirectord")
+        time.sleep(5)
+
+
+CASES = (slips_do_no_harm, a_firewall_mark_is_left, an_api_server_with_tls, scripts_and_includes, from_ldirectord)

@@ -1,0 +1,22 @@
+"""The commands and files that docs/directors.md prints."""
+import os
+import re
+
+from machines import HERE
+
+GUIDE = os.path.join(HERE, "../../../docs/directors.md")
+CONF, MANIFESTS = "/etc/keepalived/keepalived.conf", "/etc/sluice/lvs.yaml"
+
+
+def block(heading, language):
+    with open(GUIDE) as page:
+        return re.search(r"^#+ %s$.*?^```%s\n(.*?)^```" % (re.escape(heading), language), page.read(), re.M | re.S)[1]
+
+
+def patched(text, diff):
+    """Each part of the diff adds lines around its context, or at the end."""
+    for part in diff.split("\n\n"):
+        context, whole = ("".join(line[1:] + "\n" for line in part.splitlines() if line[0] in signs) for signs in (" ", " +"))
+        assert context in text, "the file lacks:\n" + context
+        text = text.replace(context, whole, 1) if context else text + whole
+    return text
