@@ -25,11 +25,13 @@ test-takeover: ; @tools/build src/sluice test/vm/vm_takeover && test/real-api/ta
 test-moves: build ; @test/moves/run
 test-cluster:  ; @test/cluster/run
 test-first-run: ; @test/first-run/run
+test-packages: ; @test/first-run/packages
 lint:          ; @tools/lint
 format:        ; @tools/format
 fuzz:          ; @tools/run-fuzzers
 bench:         ; @bench/run && bench/packets && bench/proxies
 deb:           ; @tools/build-deb
+packages:      ; @tools/build-packages
 image:         ; @tools/build-image
 version:       ; @tools/check-version --rewrite && tools/render-chart
 release:       ; @tools/build-release
@@ -41,5 +43,6 @@ golden:
 		test/golden/golden_problems
 	@test/golden/run $(BUILD) --rewrite
 
+.PHONY: packages test-packages
 .PHONY: all build run test test-quick test-long test-kernels test-arm64 test-upgrade test-real-api test-takeover test-cluster
 .PHONY: test-native test-moves test-first-run lint format fuzz golden bench deb image release version install clean

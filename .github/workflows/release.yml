@@ -25,9 +25,9 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      # Debian has no helm. The runner's needs no libraries.
+      # Debian has no helm. The runner's needs no libraries. Privileged, to enter the Debian 11 that builds the packages.
       - run: >-
-          .ci/in-debian --env TAG --env ARCHS --env IMAGE_REPOSITORY
+          .ci/in-debian --privileged --env TAG --env ARCHS --env IMAGE_REPOSITORY
           --volume "$(command -v helm):/usr/local/bin/helm:ro" -- tools/build-release
       - uses: actions/upload-artifact@v7
         with:
