@@ -28,8 +28,10 @@ Without *--force*, the command refuses an unknown backend, and the last backend 
 that do not drain (UDP and SCTP, see *--drain-protocols* and *sluice/drain-udp* in *sluice-run*(8)) are deleted at once here too, and their clients' next
 datagrams go to another backend.
 
-A backend that has just stopped counts as in service until a check or a client shows the failure. *--wait* warns if a Service then has
-no healthy backend; the drain continues.
+Another backend may have just stopped, so the command first probes those that would remain, if there are at most 12: with the
+Service's health check (for *https*, only its SYN; without its text), or else for TCP with a SYN. It refuses if this backend passes
+and all others fail. Without a health check only a refusal counts, because a policy may block the node; silence gives a warning.
+*--wait* warns if a Service later has no healthy backend; the drain continues.
 
 # OPTIONS
 
@@ -48,7 +50,7 @@ no healthy backend; the drain continues.
 	With *--wait*: stop waiting after this time. The drain continues.
 
 *--force*
-	Drain the backend even if it is the last one in service, so that new connections to its Service are refused. Also accept a backend
+	Drain the backend even if it is the last one that works, so that new connections to its Service are refused. Also accept a backend
 	that no Service has yet.
 
 *--run-dir* _DIR_

@@ -6,7 +6,7 @@ sluice-export - print the kernel's IPVS table as manifests
 
 # SYNOPSIS
 
-*sluice export*
+*sluice export* [*--from* _FILE_] [*--vrrp-only*]
 
 # DESCRIPTION
 
@@ -23,7 +23,12 @@ comments in the output. If that is no terminal, they go to standard error too.
 # WHAT THE TABLE DOES NOT HAVE
 
 Health checks
-	A Service has its check as a comment. Remove the *#*, or write another check.
+	A Service has its check as a comment. Remove the *#*, or write another check. With the exported *sluice/if-all-fail*, only
+	backups serve while all servers fail.
+
+Scripts and other settings
+	The configuration of keepalived or ldirectord is read too. A note names each kind of setting to add by hand, and each that is
+	*lost*: scripts, a quorum, checks that sluice lacks, and all keywords that it does not know.
 
 Servers that are out of service
 	Add those that fail their checks now, and sorry servers. A sorry server that is in use is exported as an ordinary server:
@@ -36,7 +41,8 @@ The weight of a server with weight 0
 
 A virtual server with a *firewall mark* or *port 0* gets a *sluice example* command with its servers, and the steps that end it.
 Services alone do not: IPVS prefers the mark. *sluice plan*, *status*, *why* and *doctor* name one that can take the
-connections of a Service, and the rule that sets its mark.
+connections of a Service, and the rule that sets its mark. With persistence the command has the scheduler *sh*, which keeps a
+client's ports at one server.
 
 These are *left out* too, because sluice would change them. Their Service is a comment, and sluice leaves them alone until you
 remove the *#*:
@@ -52,6 +58,14 @@ These settings are *lost*. They stay in the kernel until sluice changes that ent
 
 # OPTIONS
 
+*--from* _FILE_
+	The old configuration. The default is each of _/etc/keepalived/keepalived.conf_, and _ldirectord.cf_ in _/etc/ha.d_,
+	_/etc/ha.d/conf_ or _/etc_.
+
+*--vrrp-only*
+	Instead, print keepalived's configuration without virtual servers, their groups, *lvs_sync_daemon* and *lvs_flush*. Where
+	included files have those, their rest replaces the *include*. Fails on macros like *~SEQ*, and on a missing brace.
+
 *-h*, *--help*
 	Show a summary.
 
@@ -62,7 +76,7 @@ These settings are *lost*. They stay in the kernel until sluice changes that ent
 
 # EXIT STATUS
 
-*0*: the manifests express the whole table. *1*: something is left out or lost, the table is empty, or it cannot be read.
+*0*: the manifests express the whole table, and nothing is lost. *1*: something is left out or lost, the table is empty, or it cannot be read.
 
 # SEE ALSO
 

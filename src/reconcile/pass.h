@@ -259,6 +259,9 @@ void operator_note_loss(struct reconcile *r); /* at the start: is the journal of
 void operator_view(const struct reconcile *r, struct view *view);
 void operator_view_backend(const struct reconcile *r, const struct backend *backend, struct view_backend *ret);
 
+/* query/remaining.c */
+void remaining_view(const struct reconcile *r, const struct backend *backend, struct view *view);
+
 /* healthz.c */
 void health_received(struct reconcile *r, const struct change *object);
 void health_compare(struct reconcile *r, const struct compiled *was, const struct compiled *now); /* was: NULL if it is new */

@@ -317,6 +317,21 @@ static void add_version(const void *of, size_t i, struct text *ret)
 	text_add(ret, "\"version\":\"" SLUICE_VERSION "\"");
 }
 
+static json_t *remaining_json(const struct view_remaining *r)
+{
+	CLEANUP(free_p) char *url = r->check.kind == CHECK_NONE ? NULL : check_format(&r->check);
+	json_t *backends = json_array(), *check = NULL;
+	char vs[VS_TEXT], rs[RS_TEXT];
+
+	for (size_t i = 0; i < r->n; i++)
+		(void)json_array_append_new(backends, json_string(rs_format(&r->backends[i], rs)));
+	if (url)
+		check = json_pack("{s:s, s:s*, s:s*, s:I}", "url", url, "statuses", r->check.statuses, "host", r->check.host_header,
+				  "timeoutMs", (json_int_t)r->check.timeout_ms);
+	return json_pack("{s:s, s:o, s:o, s:o*}", "virtualServer", vs_format(&r->vs, vs), "service", status_word(r->service),
+			 "backends", backends, "check", check);
+}
+
 static void add_backend(const void *of, size_t i, struct text *ret)
 {
 	const struct view_backend *b = &((const struct view *)of)->backend;
@@ -327,6 +342,12 @@ static void add_backend(const void *of, size_t i, struct text *ret)
 		text_add(ret, ",\"ejected\":%zu", b->ejected);
 	if (b->none_healthy)
 		text_add(ret, ",\"noHealthyBackend\":%zu", b->none_healthy);
+	for (size_t at = 0; at < b->n_remaining; at++) {
+		text_add(ret, "%s", at ? "," : ",\"remaining\":[");
+		status_add_json(ret, JSON_COMPACT, remaining_json(&b->remaining[at]));
+	}
+	if (b->n_remaining)
+		text_add(ret, "]");
 }
 
 static void add_outcome_counts(const void *of, size_t i, struct text *ret)

@@ -1,6 +1,7 @@
 /* `sluice drain`: an operator takes a backend out of service. */
 #include "cli/client.h"
 #include "cli/cmd/commands.h"
+#include "cli/remaining.h"
 #include "cli/waiting.h"
 #include "core/model/policy.h"
 #include "serve/status_json.h"
@@ -33,6 +34,23 @@ static bool leaves_service(const char *run_dir, const struct backend *backend)
 		(void)usleep(LOOK_US);
 	}
 	return false;
+}
+
+/* Returns false if the drain would leave a virtual server without a working backend. Other errors are left to the drain. */
+static bool others_may_work(const char *run_dir, const struct backend *backend)
+{
+	CLEANUP(free_p) char *path = backend_path(BACKEND_PATH, backend);
+	enum remaining verdict;
+	struct err why;
+	json_t *answer;
+
+	if (client_get(run_dir, path, NULL, &answer, &why) < 0)
+		return true;
+	verdict = remaining_probe(answer, &why);
+	json_decref(answer);
+	if (verdict != REMAINING_WORK)
+		say("%s", why.text);
+	return verdict != REMAINING_FAIL;
 }
 
 static int print_unconfirmed(const struct backend *backend)
@@ -77,6 +95,8 @@ static int run(void *target, const char *const *args, size_t n)
 		return EXIT_USAGE;
 	if (o->timeout && !o->wait)
 		return say_usage("drain", "option --timeout needs --wait; to end the drain itself, use --limit");
+	if (!o->force && !others_may_work(o->run_dir, &backend))
+		return EXIT_FAILED;
 	backend_at = backend_path(DRAIN_PATH, &backend);
 	path = xfmt("%s%s%s%s", backend_at, o->limit ? "&" LIMIT_KEY "=" : "", o->limit ? o->limit : "", o->force ? "&" FORCE_KEY "=1" : "");
 	if (client_post(o->run_dir, path, &answer, &err) < 0)
@@ -104,7 +124,7 @@ static const struct option_row rows[] = {
 	{ "timeout", 0, OPTION_TEXT, 0, offsetof(struct drain_options, timeout), "TIME", NULL, NULL,
 	  "with --wait: stop waiting after this time, with exit code 3; the drain continues" },
 	{ "force", 0, OPTION_BOOL, 0, offsetof(struct drain_options, force), NULL, NULL, NULL,
-	  "drain it even if it is the last backend, so that new connections are refused, or if no Service has it yet" },
+	  "drain it even if it is the last working backend, so that new connections are refused, or if no Service has it yet" },
 	{ "run-dir", 0, OPTION_TEXT, 0, offsetof(struct drain_options, run_dir), "DIR", "/run/sluice", NULL,
 	  "run directory of the daemon to talk to" },
 	{ 0 },

@@ -1,6 +1,7 @@
 /* The daemon's state as people see it. `sluice status`, `sluice drains`, JSON output, metrics and
  * the page all show this value. */
 #pragma once
+#include "core/model/check_spec.h"
 #include "base/arena.h"
 #include "base/mono.h"
 #include "core/doctor/network_policy.h"
@@ -117,6 +118,14 @@ struct view_operator_drain {
 	bool limited;          /* the operator set a limit, so limit_left_ms is valid; otherwise the Service's or the node's limit applies */
 	int64_t limit_left_ms; /* < 0: no limit */
 };
+/* A virtual server that a backend serves, and the others that would serve it without that one. */
+struct view_remaining {
+	struct vs_key vs;
+	const char *service;
+	struct check check;            /* CHECK_NONE: none applies */
+	const struct rs_key *backends; /* the backend itself is the first */
+	size_t n;
+};
 /* One backend. `sluice drain --wait` follows it. */
 struct view_backend {
 	bool ready;            /* sources and kernel were read and the first pass is done, so the other members are reliable */
@@ -126,6 +135,8 @@ struct view_backend {
 	size_t draining;       /* virtual servers that do not, but in which it may still have connections */
 	size_t ejected;        /* those of the draining ones that have ejected it: no drain is under way, and it may return */
 	size_t none_healthy;   /* virtual servers in which an operator drained it, and no healthy backend is in service */
+	struct view_remaining *remaining;
+	size_t n_remaining;
 };
 /* A pod that waits to end, until the whole cluster is done with it. */
 struct view_wait {

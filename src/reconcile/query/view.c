@@ -325,6 +325,8 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_query *
 	add_outcomes(r, view, ask, now);
 	if (only) {
 		operator_view_backend(r, only, &view->backend);
+		if (view->backend.in_service)
+			remaining_view(r, only, view);
 		return view;
 	}
 	memcpy(view->outcome_counts, r->ended.outcomes, sizeof(view->outcome_counts));

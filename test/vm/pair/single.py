@@ -142,6 +142,33 @@ def an_api_server_with_tls():
     assert (got := calls(s.client, NAT, 6)) == {"n2": 6}, got
 
 
+def the_last_working_backend_stays():
+    """The other one has just stopped, and sluice does not know yet."""
+    s = Site()
+    d, (first, second), backends = s.director, s.machines, ["192.0.2.11", "192.0.2.12"]
+    Server(first)
+
+    def drain(code, words):
+        done = d.attempt("sluice drain 192.0.2.11")
+        assert done.returncode == code and words in done.stdout, done.stdout
+        assert s.weights()[0] == code, s.weights()
+        d.attempt("sluice undrain 192.0.2.11")
+        until(lambda: s.weights() == [1, 1], "the backend does not return")
+
+    d.start_sluice("", service("nat", NAT, backends))
+    drain(1, "192.0.2.12:80: connection refused")
+    other = Server(second)
+    second.sh("iptables -A INPUT -s 192.0.2.1 -p tcp -j DROP")
+    drain(0, "A policy may block this node")
+    second.sh("iptables -F")
+    d.write(FILE, service("nat", NAT, backends, "sluice/health-check: /, sluice/health-check-fall: 100"))
+    d.sh("systemctl reload sluice")
+    drain(0, "gets no new connections")
+    other.well = False
+    drain(1, "192.0.2.12:80: status 503")
+    d.sh("sluice drain --force 192.0.2.11")
+
+
 def add_check(director):
     director.sh("sed -i 's|# sluice/health-check: tcp|sluice/health-check: /|' " + MANIFESTS)
 
@@ -200,4 +227,5 @@ def from_ldirectord():
         time.sleep(5)
 
 
-CASES = (slips_do_no_harm, a_firewall_mark_is_left, an_api_server_with_tls, scripts_and_includes, from_ldirectord)
+CASES = (slips_do_no_harm, a_firewall_mark_is_left, an_api_server_with_tls, the_last_working_backend_stays,
+         scripts_and_includes, from_ldirectord)
