@@ -8,7 +8,7 @@
 #define BLANKS " \t\r"
 #define KINDS_MAX 100 /* of notes; the two programs have fewer keywords */
 
-#define FOLLOW \
+#define FOLLOW                                                                                                \
 	"sluice runs no scripts. To give up an address when no server is left, let VRRP track `sluice why`; " \
 	"for alerts, use its metrics or `sluice status --brief`"
 #define NO_CHECK "sluice checks with tcp, http, https, dns or udp. Let the servers offer the result on such a port"
@@ -68,8 +68,7 @@ static const struct rule ldirectord_rules[] = {
 	{ 0 },
 };
 
-static const struct rule unknown = { NULL, FATE_LOST, "sluice has no such setting" },
-			 other_check = { NULL, FATE_LOST, NO_CHECK },
+static const struct rule unknown = { NULL, FATE_LOST, "sluice has no such setting" }, other_check = { NULL, FATE_LOST, NO_CHECK },
 			 second_check = { NULL, FATE_LOST, "a Service has one check with one path, and this server has more" };
 
 struct finding {

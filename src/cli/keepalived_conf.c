@@ -131,9 +131,10 @@ static bool is_one_of(const char *word, const char *const *list)
 
 static bool begins_balancing(const char *keyword)
 {
-	static const char *const keywords[] = { "virtual_server", "virtual_server_group", "lvs_sync_daemon",
-						"lvs_sync_daemon_interface", "lvs_flush", "lvs_flush_on_stop", "lvs_flush_onstop",
-						NULL };
+	static const char *const keywords[] = { "virtual_server",   "virtual_server_group",
+						"lvs_sync_daemon",  "lvs_sync_daemon_interface",
+						"lvs_flush",        "lvs_flush_on_stop",
+						"lvs_flush_onstop", NULL };
 
 	return is_one_of(keyword, keywords);
 }

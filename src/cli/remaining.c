@@ -135,11 +135,15 @@ static void explain(const struct group *g, enum remaining verdict, struct err *r
 	(void)rs_format(&g->targets[0].at, own);
 	(void)rs_format(&g->targets[1].at, other);
 	if (verdict == REMAINING_FAIL)
-		(void)err_set(ret, -1, "%s is the last working backend of %s (%s): the others have just failed a probe (%s: %s). "
-			      "Bring another one back first, or use --force", own, vs, service, other, g->targets[1].answer);
+		(void)err_set(ret, -1,
+			      "%s is the last working backend of %s (%s): the others have just failed a probe (%s: %s). "
+			      "Bring another one back first, or use --force",
+			      own, vs, service, other, g->targets[1].answer);
 	else
-		(void)err_set(ret, -1, "no other backend of %s (%s) has passed a probe (%s: %s). A policy may block this node; "
-			      "if not, run `sluice undrain`", vs, service, other, g->targets[1].answer);
+		(void)err_set(ret, -1,
+			      "no other backend of %s (%s) has passed a probe (%s: %s). A policy may block this node; "
+			      "if not, run `sluice undrain`",
+			      vs, service, other, g->targets[1].answer);
 }
 
 enum remaining remaining_probe(const json_t *answer, struct err *ret_why)

@@ -3,6 +3,7 @@
 
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/timer.h"
 
 #include <string.h>
 #include <sys/socket.h>
@@ -56,7 +57,7 @@ static void on_start_overdue(uv_timer_t *timer)
 void notify_starting(uv_timer_t *timer)
 {
 	if (getenv("NOTIFY_SOCKET"))
-		(void)uv_timer_start(timer, on_start_overdue, START_MAX_S * 1000UL, 0);
+		timer_once(timer, on_start_overdue, START_MAX_S * 1000L);
 }
 
 void notify_ready(uv_timer_t *timer)

@@ -45,8 +45,8 @@ static void blocks_are_found_however_they_are_indented(void **state)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(blocks); i++) {
-		CLEANUP(free_p) char *text = xfmt("global_defs {\n lvs_flush\n lvs_timeouts tcp 9\n}\n%svrrp_instance a {\n $VIP\n}",
-						  blocks[i]);
+		CLEANUP(free_p) char *text =
+			xfmt("global_defs {\n lvs_flush\n lvs_timeouts tcp 9\n}\n%svrrp_instance a {\n $VIP\n}", blocks[i]);
 		CLEANUP(free_p) char *rest = rest_of(text);
 
 		assert_string_equal(rest, "global_defs {\n lvs_timeouts tcp 9\n}\nvrrp_instance a {\n $VIP\n}");
