@@ -32,8 +32,8 @@ struct rule {
 
 static const struct rule keepalived_rules[] = {
 	{ " virtual_server virtual_server_group real_server lb_algo lvs_sched lb_kind lvs_method protocol ip_family weight hashed"
-	  " persistence_timeout persistence_granularity persistence_engine ops uthreshold lthreshold nat_mask flag-1 flag-2 flag-3"
-	  " sh-port sh-fallback mh-port mh-fallback lvs_flush lvs_flush_on_stop lvs_flush_onstop omega ha_suspend warmup"
+	  " persistence_timeout persistence_granularity persistence_engine ops uthreshold lthreshold nat_mask flag-1 flag-2"
+	  " flag-3 sh-port sh-fallback mh-port mh-fallback lvs_flush lvs_flush_on_stop lvs_flush_onstop omega ha_suspend warmup"
 	  " inhibit_on_failure log_all_failures url path status_code virtualhost connect_port connect_timeout delay_loop retry"
 	  " nb_get_retry delay_before_retry http_protocol enable_sni name type payload require_reply sorry_server_inhibit ",
 	  FATE_HARMLESS, NULL },

@@ -257,8 +257,8 @@ static void add_catch_all(struct writer *w, struct survey_vs *vs)
 	text_add(w->notes, "  %s\n", example.s);
 	text_add(w->out, "#   %s\n", example.s); /* in one line, to be copied */
 	if (joins_ports(&vs->entry))
-		add_note(w, "It gives a client one server for all ports. Separate Services do that only with the scheduler sh, and "
-			    "with the same servers, weights and checks. Clients may get another server once.");
+		add_note(w, "It gives a client one server for all ports. Separate Services do that only with the scheduler sh, "
+			    "and with the same servers, weights and checks. Clients may get another server once.");
 	add_note(w, "With a health check, also give them the annotation sluice/if-all-fail: " IF_ALL_FAIL);
 	(void)catch_all_ipvsadm(&it, key);
 	last = xfmt("%s When `ipvsadm -Ln %s` counts no connection, delete it: ipvsadm -D %s", it.mark ?

@@ -102,8 +102,8 @@ def an_api_server_with_tls():
     for machine in s.machines:
         Server(machine)
     (folder / "token").write_text("not used")
-    api = subprocess.Popen(["nsenter", "--target", str(d.pid), "--net", "python3", HERE + "/../../api/server.py", "--tls", folder],
-                           stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+    api = subprocess.Popen(["nsenter", "--target", str(d.pid), "--net", "python3", HERE + "/../../api/server.py",
+                            "--tls", folder], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
     d.children.append(api)
     port = api.stdout.readline().split()[1]
 
