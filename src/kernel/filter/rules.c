@@ -87,11 +87,11 @@ _Static_assert(ARRAY_SIZE(filter_chains) <= FILTER_CHAINS_MAX, "too many chains"
 const struct filter_rule filter_rules[] = {
 	/* Steering. IPVS gets other machines' packets only at the input hook, so those for a steered key go to the anchor until
 	 * they are routed. Only conntrack remembers their destination meanwhile. */
+	{ CHAIN_STEER_PRE, "", { REPLY, ACCEPT }, 0 },
 	{ CHAIN_STEER_PRE, "", { V4, IN(SET_STEERED4), GOTO(CHAIN_STEER) }, 0 },
 	{ CHAIN_STEER_PRE, "", { V6, IN(SET_STEERED6), GOTO(CHAIN_STEER) }, 0 },
 	FOR_ERRORS(CHAIN_STEER_PRE, SENT_TO, CHAIN_STEER),
 	{ CHAIN_STEER, "the owner would reset it", { CT(NF_CT_STATE_INVALID_BIT), DROP }, 0 },
-	{ CHAIN_STEER, "", { REPLY, ACCEPT }, 0 },
 	EACH_PROTOCOL(CHAIN_STEER, UNTRANSLATED, CHAIN_STEER_NEW),
 	FOR_ERRORS(CHAIN_STEER, UNTRANSLATED, CHAIN_STEER_NEW),
 	{ CHAIN_STEER, "tracked, and no nat rule took it", { STATUS(IPS_DST_NAT, 0), GOTO(CHAIN_ANCHOR) }, 0 },

@@ -20,6 +20,7 @@ import time
 import traceback
 
 import compare
+import habits
 import network
 from network import ADDRESS, FAMILIES, PROTOCOLS, TARGET_PORT, both
 from rig import run, until
@@ -93,16 +94,16 @@ class World(network.Network):
             s.bind((address, port))
             later(answer if protocol == "udp" else listen, s)
 
-    def publish(self, balancers=(ROUTED, ON_LINK, OWNED), backend="there", annotations=None, **spec):
+    def publish(self, balancers=(ROUTED, ON_LINK, OWNED), backend="there", annotations=None, port=80, **spec):
         for family in FAMILIES:
             self.api.put({"kind": "EndpointSlice", "addressType": "IPv%d" % family,
                           "metadata": {"name": "web-%d" % family, "labels": {"kubernetes.io/service-name": "web"}},
                           "ports": [{"name": p, "protocol": p.upper(), "port": TARGET_PORT} for p in PROTOCOLS],
                           "endpoints": [{"addresses": [ADDRESS[backend][family]]}] if backend else []})
+        ports = [{"name": p, "protocol": p.upper(), "port": port, "nodePort": NODE_PORT} for p in PROTOCOLS]
         self.api.put({"kind": "Service", "metadata": {"name": "web", "annotations": annotations or {}},
                       "spec": {"type": "LoadBalancer", "clusterIP": CLUSTER_IP[4], "clusterIPs": list(CLUSTER_IP.values()),
-                               "ports": [{"name": p, "protocol": p.upper(), "port": 80, "nodePort": NODE_PORT} for p in PROTOCOLS],
-                               **spec},
+                               "ports": ports, **spec},
                       "status": {"loadBalancer": {"ingress": [{"ip": a[f]} for a in balancers for f in FAMILIES]}}})
         time.sleep(1)
 
@@ -177,7 +178,7 @@ def a_backend_in_the_nodes_network_is_reached(w):
 def a_backend_may_have_such_an_address(w):
     """As with K3s and an ingress in the host network: the load balancer lists the nodes, which are the backends too."""
     w.api.put_node("far", ADDRESS["there"].values())
-    w.begin(balancers=(ROUTED, ADDRESS["there"]), ports=[{"name": p, "protocol": p.upper(), "port": TARGET_PORT} for p in PROTOCOLS])
+    w.begin(balancers=(ROUTED, ADDRESS["there"]), port=TARGET_PORT)
     for address in (ROUTED, ADDRESS["there"]):
         held = w.hold(itertools.product(INSIDE, address.values(), [TARGET_PORT], ("tcp", "udp")))
         expect_all(held, "there")
@@ -189,7 +190,7 @@ def without_backends_a_port_refuses(w):
     w.expect_calls("ECONNREFUSED", ("outside", "pod"), ROUTED)
     w.expect_calls("ECONNREFUSED", ["node"], ROUTED, protocols=["tcp"])
     w.expect_calls("EPERM", ["node"], ROUTED, protocols=["udp"])  # IPVS drops it at the output hook, as at a cluster IP
-    expect(w.call("outside", ROUTED[4], 80, "sctp"), "ECONNREFUSED", "SCTP")
+    expect(w.call("outside", ROUTED[4], 80, "sctp"), "ENOPROTOOPT", "SCTP")
 
 
 def source_ranges_hold(w):
@@ -379,6 +380,38 @@ def from_ipvs_mode_and_back(w):
     expect_all(held, "there")
 
 
+def from_nftables_mode_and_back(w):
+    """A few rules play kube-proxy, and lead to another backend."""
+    rules = "; ".join(f"{kind} daddr {ROUTED[f]} tcp dport 80 dnat {kind} to {habits.endpoint(ADDRESS['here'][f], TARGET_PORT)}"
+                      for f, kind in habits.NFT_FAMILY.items())
+    table = "table inet kube-proxy {\n%s}" % "".join(habits.chain("nat", hook, -100, rules) for hook in ("prerouting", "output"))
+    run("nft -f -", table)
+    theirs = w.hold(EVERYWHERE, "here")
+    w.begin()
+    ours = w.hold(EVERYWHERE)
+    expect_all(theirs, "here")
+    w.end_sluice()
+    assert "stay because they have connections" in w.command("cleanup --hand-over")
+    w.expect_calls("here", ("outside", *INSIDE), ROUTED, protocols=["tcp"])
+    expect_all(ours, "there")
+    for s in ours.values():
+        s.close()
+    until(lambda: "sluice removed" in w.command("cleanup --hand-over"), "the hand-over does not end", 60, 12)
+    assert not any(map(is_local, ANCHOR.values())), "an anchor is left"
+    expect_all(theirs, "here")
+
+
+def a_refused_connection_gets_a_second_try(w):
+    for family in FAMILIES:  # nothing listens at the pod
+        w.api.put({"kind": "EndpointSlice", "addressType": "IPv%d" % family,
+                   "metadata": {"name": "dead-%d" % family, "labels": {"kubernetes.io/service-name": "web"}},
+                   "ports": [{"name": "tcp", "protocol": "TCP", "port": TARGET_PORT}],
+                   "endpoints": [{"addresses": [ADDRESS["pod"][family]]}]})
+    w.begin()
+    for _ in range(2):
+        w.expect_calls("there", ("outside", "here", "node"), ROUTED, protocols=["tcp"])
+
+
 def a_cache_may_have_the_cluster_ip(w):
     """As node-local DNS does. A renamed device of sluice is no such program."""
     w.begin()
@@ -406,8 +439,8 @@ CASES = {case.__name__.replace("_", "-"): case for case in (
     without_backends_a_port_refuses, source_ranges_hold, large_packets_pass_a_narrow_route, packets_without_an_entry_in_conntrack,
     connections_stay_where_they_began, clients_that_are_cut_get_a_reset, keepalives_tell_a_dead_backend_from_an_idle_one,
     no_port_of_the_node_opens, what_others_remove_comes_back, the_node_may_get_the_address_and_lose_it,
-    the_option_brings_the_binding_back, from_ipvs_mode_and_back, a_cache_may_have_the_cluster_ip,
-    a_node_without_such_addresses_pays_nothing, upgrade)}
+    the_option_brings_the_binding_back, from_ipvs_mode_and_back, from_nftables_mode_and_back,
+    a_refused_connection_gets_a_second_try, a_cache_may_have_the_cluster_ip, a_node_without_such_addresses_pays_nothing, upgrade)}
 
 
 def complaints(case):
