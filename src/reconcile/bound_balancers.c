@@ -1,5 +1,5 @@
-/* Load balancer addresses that are steered now, but that kube-proxy or an earlier version has bound. The plan unbinds them like any
- * unused address. That would cut the connections that this node has made to one, because it is their source address too. */
+/* Load balancer addresses that are steered now, but that kube-proxy or an earlier version has bound. The plan unbinds them like
+ * any unused address. That would cut this node's own connections to one, because it is their source address too. */
 #include "reconcile/pass.h"
 
 #include "base/log.h"

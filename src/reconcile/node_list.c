@@ -1,5 +1,5 @@
-/* Binding another node's address would cut that node off. Only addresses that are bound and are no cluster IPs can be such, so the
- * source need not list the Nodes before the first of them. Until it has, they wait. */
+/* Binding another node's address would cut that node off. Only addresses that are bound and are no cluster IPs can be such, so
+ * the source need not list the Nodes before the first of them. Until it has, they wait. */
 #include "reconcile/pass.h"
 
 #include "core/model/model.h"

@@ -17,7 +17,7 @@ sys.path.insert(0, PLUGIN)
 import errand  # noqa: E402
 import node_move  # noqa: E402
 import proxy_config  # noqa: E402
-from fake_cluster import Cluster, Node, daemonset, plan  # noqa: E402
+from fake_cluster import Cluster, Node, plan  # noqa: E402
 
 MAIN = runpy.run_path(PLUGIN + "/__main__.py")["main"]
 errand.PAUSE, errand.time = 0, mock.Mock(monotonic=itertools.count().__next__)

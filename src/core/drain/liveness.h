@@ -31,11 +31,12 @@ enum liveness_state {
 };
 
 /* Why the state is UNKNOWN. */
-#define DOUBTS(X)                                                                                       \
-	X(DOUBT_UNTESTED, "no client sends it data, and sluice sends it no keepalives")                 \
-	X(DOUBT_NO_KEEPALIVE, "no keepalive could be sent: clients are asleep, or a firewall drops it") \
-	X(DOUBT_UNTRACKED, "conntrack does not show all its connections")                               \
-	X(DOUBT_UNCOUNTED, "IPVS counts no packets (sysctl net.ipv4.vs.run_estimation)")                \
+#define DOUBTS(X)                                                                                                 \
+	X(DOUBT_UNTESTED, "no client sends it data, and sluice sends it no keepalives")                           \
+	X(DOUBT_NO_KEEPALIVE,                                                                                     \
+	  "no keepalive could be sent: clients are asleep or have moved to another node, or a firewall drops it") \
+	X(DOUBT_UNTRACKED, "conntrack does not show all its connections")                                         \
+	X(DOUBT_UNCOUNTED, "IPVS counts no packets (sysctl net.ipv4.vs.run_estimation)")                          \
 	X(DOUBT_DIRECT, "its replies do not pass this node")
 enum doubt { DOUBTS(AS_ID) };
 

@@ -1,4 +1,4 @@
-/* Plans when the packet filter steers a key to IPVS, and when the anchor that this needs is bound (core/wanted/address_rule.h). */
+/* Plans when the packet filter steers a key to IPVS, and when its anchor is bound (core/wanted/address_rule.h). */
 #include "core/plan/plan_parts.h"
 
 static bool has_direct_rs(const struct seen_vs *vs)

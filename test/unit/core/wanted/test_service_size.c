@@ -56,7 +56,8 @@ static void try_shape(const struct shape *shape)
 	struct slice *slice = a_slice("web-1", "web", shape->endpoints_ipv6 ? AF_INET6 : AF_INET);
 	const struct service_entry entry = { .name = "default/web", .service = s, .slices = { &slice, 1, 1 } };
 	const struct ips own = { { ips_in(s->arena, 15, shape->node_addresses), shape->node_addresses, 0 } };
-	struct node_facts facts = { .node = "n1", .sched = "rr", .node_ports = &own, .binds_balancers = !shape->balancers_are_nodes };
+	struct node_facts facts = { .node = "n1", .sched = "rr", .node_ports = &own,
+				    .binds_balancers = !shape->balancers_are_nodes };
 	struct compiled *c;
 
 	fill(shape, s, slice);
