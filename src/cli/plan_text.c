@@ -289,6 +289,20 @@ void plan_text(const struct dry_run_result *plan, size_t room, struct text *ret)
 
 /* ---- JSON ---- */
 
+static json_t *filter_change(const struct op *op)
+{
+	const struct element *element = &op->element;
+	const bool is_range = element->kind == ELEMENT_SOURCE;
+	CLEANUP(text_fini) struct text effect = { 0 };
+	char ip[IP_TEXT];
+	CLEANUP(free_p) char *range = is_range ? xfmt("%s/%u", ip_format(&element->range.ip, ip), element->range.bits) : NULL;
+	const char *pod = !is_range && element->range.ip.family ? ip_format(&element->range.ip, ip) : NULL;
+
+	op_add_effect(&effect, op);
+	return json_pack("{s:s, s:b, s:s?, s:s?, s:s}", "kind", element_word(element->kind), "added",
+			 op->kind == OP_FILTER && !op->gone, "sourceRange", range, "pod", pod, "text", text_str(&effect));
+}
+
 static json_t *operation(const struct dry_run_op *planned)
 {
 	const struct op *op = &planned->op;
@@ -302,6 +316,8 @@ static json_t *operation(const struct dry_run_op *planned)
 		(void)json_object_set_new(object, "weight", json_integer(op->rs_attrs.weight));
 	if (has_rs(op) && op->kind != OP_RS_DEL && forwarding_is_direct(&op->rs_attrs.forwarding))
 		(void)json_object_set_new(object, "forwarding", json_string(forwarding_format(&op->rs_attrs.forwarding, method)));
+	if (op->kind == OP_FILTER || op->kind == OP_UNFILTER)
+		(void)json_object_set_new(object, "filter", filter_change(op));
 	if (has_attrs(op)) {
 		bool persistent = op->attrs.flags & VS_FLAG_PERSISTENT;
 

@@ -151,12 +151,32 @@ static void keep(void *ctx, const struct text *text)
 	text_add_bytes(ctx, text->s, text->n);
 }
 
+static void json_says_what_a_filter_operation_changes(void **state)
+{
+	struct dry_run_op op = planned(OP_FILTER, VS, NULL, 0);
+	const struct dry_run_result plan = { .ops = &op, .n_ops = 1 };
+	CLEANUP(text_fini) struct text all = { 0 };
+	const char *range;
+	json_t *json;
+	int added;
+
+	op.op.element = (struct element){ .kind = ELEMENT_SOURCE, .key = vs_of(VS), .range = { ip_of("192.0.2.0"), 24 } };
+	plan_json(&plan, keep, &all);
+	json = json_loads(text_str(&all), 0, NULL);
+	assert_int_equal(json_unpack(json, "{s:[{s:{s:s, s:b, s:n}}]}", "operations", "filter", "sourceRange", &range, "added",
+				     &added, "pod"), 0);
+	assert_string_equal(range, "192.0.2.0/24");
+	assert_true(added);
+	json_decref(json);
+}
+
 static void json_has_its_promised_form(void **state)
 {
 	struct dry_run_op ops[] = { planned(OP_GUARD, "[fd00::10]:80/tcp", NULL, 0), planned(OP_VS_SET, VS, NULL, 3),
 				    planned(OP_RS_ZERO, VS, RS, 3), planned(OP_RS_DEL, VS, RS, 0) };
 	struct dry_run_rs rs[] = { { rs_of("10.1.0.6:8080"), { 3, { FORWARD_ROUTE, 0, 0 } } } };
-	struct dry_run_vs vss[] = { { vs_of(VS), { "rr", VS_FLAG_PERSISTENT, 10800 }, "default/web", "http", false, rs, 1 } };
+	struct dry_run_vs vss[] = { { vs_of(VS), { "rr", VS_FLAG_PERSISTENT, 10800 }, "default/web", "http", false, false, rs,
+				      1 } };
 	struct ip addrs[] = { ip_of("10.96.0.10") };
 	struct vs_key served[] = { vs_of(VS) };
 	struct view_problem problems[] = { { .object = "default/copy", .kind = PROBLEM_CONFLICT, .text = "is younger" } };
@@ -203,6 +223,7 @@ int main(void)
 		cmocka_unit_test(each_operation_is_a_line),
 		cmocka_unit_test(a_long_plan_ends_with_totals),
 		cmocka_unit_test(what_drains_is_not_cut), cmocka_unit_test(a_new_way_keeps_connections), cmocka_unit_test(direct_routing_begins),
+		cmocka_unit_test(json_says_what_a_filter_operation_changes),
 		cmocka_unit_test(json_has_its_promised_form),
 	};
 
