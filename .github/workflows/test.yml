@@ -33,7 +33,6 @@ jobs:
       fail-fast: false
       matrix:
         mode: [ipvs, iptables, nftables]
-    continue-on-error: true # until it has passed once: see docs/dev/testing.md
     steps:
       - uses: actions/checkout@v6
         with:
