@@ -32,4 +32,3 @@ spec:
   - name: run
     hostPath:
       path: /run/sluice
-      type: DirectoryOrCreate

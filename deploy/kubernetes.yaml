@@ -221,10 +221,9 @@ spec:
       - name: kube-proxy
         configMap:
           name: kube-proxy
-      - name: run # the journal, which the next pod needs
+      - name: run # the journal, which the next pod needs. No `type`: the runtime makes it, and Talos forbids the kubelet to
         hostPath:
           path: /run/sluice
-          type: DirectoryOrCreate
       - name: sysctl-ipv4 # whole folders: the sysctls of IPVS and conntrack appear only with their modules
         hostPath:
           path: /proc/sys/net/ipv4
@@ -237,5 +236,4 @@ spec:
       - name: modprobe
         hostPath:
           path: /run/modprobe.d
-          type: DirectoryOrCreate
-# Checksum of the chart and the lines above: e6176051ca6cb8551a65963baace425c86bb8a14b963ddf18d30717b6ac73ae6
+# Checksum of the chart and the lines above: 884542c9230067bba529c11afac69bb9f2fb580c32de4f1b9e2bd77406601272

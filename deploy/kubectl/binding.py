@@ -13,7 +13,7 @@ from __future__ import annotations
 import copy
 import json
 
-from errand import NotYet, wait, watch
+from errand import NotYet, main_container, wait, watch
 from kubectl import BACK, SERVE, Json, Kubectl
 from pods import OS
 
@@ -25,6 +25,9 @@ NOT_GIVEN = {"key": SERVE, "operator": "NotIn", "values": ["yes"]}
 HANDED_BACK = {"key": BACK, "operator": "In", "values": ["yes"]}
 EITHER = (NOT_GIVEN, HANDED_BACK)
 NAMES_AT_ONCE = 50
+# In nftables mode, kube-proxy flushes IPVS only if its `modprobe ip_vs` succeeds (CleanupLeftovers() in pkg/proxy/ipvs). It loads
+# no other module that way, and the kernel's own requests do not get this variable.
+NO_MODPROBE = {"name": "MODPROBE_OPTIONS", "value": "--dirname=/nonexistent"}
 
 
 def spec_of(daemonset: Json) -> Json:
@@ -91,6 +94,15 @@ def is_for_linux(spec: Json) -> bool:
     return any(all(meets("linux", one) for one in needs if one["key"].endswith(OS)) for needs in alternatives_of(spec))
 
 
+def containers_of(spec: Json, no_modprobe: bool) -> list[Json]:
+    containers: list[Json] = copy.deepcopy(spec["containers"])
+    proxy = main_container({**spec, "containers": containers})
+    env = [one for one in proxy.pop("env", []) if one != NO_MODPROBE] + [NO_MODPROBE] * no_modprobe
+    if env:
+        proxy["env"] = env
+    return containers
+
+
 def label(kubectl: Kubectl, kind: str, names: list[str], *labels: str) -> None:
     for at in range(0, len(names), NAMES_AT_ONCE):
         kubectl.run("label", kind, *names[at:at + NAMES_AT_ONCE], *labels, "--overwrite", namespace=SYSTEM)
@@ -146,6 +158,15 @@ class Binding:
         self.patch({"metadata": {"annotations": {STRATEGY: saved}},
                     "spec": {"updateStrategy": {"type": "OnDelete", "rollingUpdate": None}, "template": self.placing(spec)}})
 
+    def set_no_modprobe(self, wanted: bool) -> bool:
+        """Returns whether that is a change. Only while a change restarts no pod."""
+        spec = spec_of(self.daemonset)
+        containers = containers_of(spec, wanted)
+        if containers == spec["containers"] or self.daemonset["spec"]["updateStrategy"]["type"] != "OnDelete":
+            return False
+        self.patch({"spec": {"template": {"spec": {"containers": containers}}}})
+        return True
+
     def revisions(self) -> list[Json]:
         """For wait(). The last one is that of the present template."""
         daemonset = watch(self.kubectl, SYSTEM, "daemonset", self.name)
@@ -155,10 +176,11 @@ class Binding:
         return sorted(found, key=lambda revision: int(revision["revision"]))
 
     def release(self, timeout: float) -> None:
-        """The pods that were made meanwhile differ only in where they may run, so they are marked as up to date."""
+        """The pods that were made meanwhile differ only in their placing and NO_MODPROBE, so they are marked as up to date."""
         def essence(revision: Json) -> Json:
             template = revision["data"]["spec"]["template"]
-            return pruned(dict(template, spec=free(template["spec"])))
+            spec = dict(free(template["spec"]), containers=containers_of(template["spec"], False))
+            return pruned(dict(template, spec=spec))
 
         if self.is_bound():
             self.patch({"spec": {"template": self.placing(free(spec_of(self.daemonset)))}})

@@ -63,6 +63,9 @@ def state_of(pod: Json) -> str:
             raise Failure(f"the pod {pod['metadata']['name']} does not run: {text}")
         if text:
             return text
+        if status.get("phase") == "Running" and container in status.get("containerStatuses", []) \
+                and "terminated" in container["state"]:
+            return f"terminated with exit code {container['state']['terminated'].get('exitCode')}"
     return str(status.get("phase", "Pending"))
 
 

@@ -80,11 +80,9 @@ def run(kubectl: Kubectl, options: argparse.Namespace) -> int:
         expect_no_sluice(proxies, options)
         options.nodes = []
     work = move.Round(proxies, options, needs_it, is_up)
-    if work.nodes and proxies.uses_nftables():
-        say("warning: in nftables mode, kube-proxy flushes IPVS when it starts, which cuts the open connections through\n"
-            "  Services. With `mode: iptables` in its ConfigMap, none is cut.")
     work.run(NodeMove.hand_back)
     if not options.dry_run:
+        proxies.let_ipvs_be_flushed()
         report_errands(kubectl)
         proxies = Proxies(kubectl, options)  # nodes may have joined meanwhile
         rest = sorted(filter(needs_it, proxies.nodes))

@@ -8,11 +8,13 @@ import functools
 import json
 import re
 import threading
+import time
 from typing import Callable, Iterator, Sequence
 
 import objections
 import portmap
 import priority
+import traffic
 from errand import INTERRUPTED, Errand, NotYet, Refused, brief, dismiss, state_of, template, wait
 from kubectl import Failure, Json
 from leftovers import Leftovers
@@ -22,6 +24,7 @@ from terminal import count, listing, say
 
 HAND_OVER = "hand-over"
 OLD_DRAINING = "stay because they have connections"  # `sluice cleanup` of 0.2.0 has no JSON
+FLUSHED = r"drift what=addresses|drift what=\S+ vs=|device: \S+ is gone already"  # in sluice's log
 PROXY_STARTS = 30  # seconds
 PRINTING = threading.Lock()
 SAID: set[str] = set()
@@ -95,13 +98,13 @@ class NodeMove:
         except Failure as failure:
             verdict.objections.append(f"kube-proxy's rules could not be removed: {failure}")
 
-    def check(self, tools: Errand | None, state: Json, targets: list[str]) -> objections.Verdict:
-        self.tell("asking doctor and plan")
+    def check(self, tools: Errand | None, state: Json, paths: traffic.Traffic) -> None:
+        self.tell("asking doctor and plan, and testing traffic")
         verdict = objections.Verdict(self.pod)
         verdict.hear_doctor()
         if self.portmap.warning:
             verdict.warnings.append(self.portmap.warning)
-        verdict.try_targets(targets)
+        verdict.warnings += paths.test_before()
         if state["state"] == "watching":
             verdict.hear_plan()
             verdict.ask_policy_consent(self.options.accept_policy_gaps)
@@ -115,7 +118,6 @@ class NodeMove:
             self.object_to(verdict.objections)
             if not verdict.objections:
                 self.tell("no objection")
-        return verdict
 
     def decided(self, but: str = "") -> Json:
         """For wait(): sluice serves, or watches for another reason than this one."""
@@ -175,46 +177,73 @@ class NodeMove:
             self.tell("warning: " + line)
         return left.failed
 
-    def take_over(self, prepare: Callable[[], None], targets: list[str]) -> None:
-        unfinished = self.proxies.moving(self.node) == "take-over"
-        resumes = unfinished and self.proxies.is_sluices(self.node) and not self.options.dry_run
-        if not self.options.dry_run:
-            if name := priority.awaited(self.proxies, self.node):
-                self.tell(f"sluice's pod restarts with the priority {name}")
-            with self.falling_back(resumes):
-                wait(lambda: priority.arrived(self.proxies, self.node), self.timeout)
-        elif self.node in priority.crowded(self.proxies):
-            raise Failure("cannot be checked, because there is no room for sluice's pod")
-        self.portmap = portmap.find(self.proxies, self.node, self.timeout)
-        with self.tools() as tools:
-            with self.falling_back(resumes):
-                wait(lambda: self.pod.find(current=True), self.timeout)
-                if unfinished and self.proxies.is_sluices(self.node):
-                    wait(self.serves, self.timeout)
-                state = wait(self.decided, self.timeout)
-                if state.get("reason") == "ProxyExpected":  # kube-proxy may be about to start
-                    with contextlib.suppress(Failure):
-                        state = wait(functools.partial(self.decided, "ProxyExpected"), min(self.timeout, PROXY_STARTS))
-            switches = state["state"] == "watching"
-            if state.get("reason") == "ProxyAtWork" and not self.proxies.bindings:
-                raise Failure("its kube-proxy is part of the node, and no DaemonSet: docs/migration.md says how to replace it")
-            verdict = self.check(tools, state, targets)
-            if self.options.dry_run:
-                return
-            prepare()
-            if switches:
-                self.tell("stopping kube-proxy, starting sluice")
-                dismiss(self.kubectl, self.kubectl.namespace, self.node, HAND_OVER)
-            self.proxies.switch(self.node, "take-over")
-            with self.falling_back(switches or unfinished):
-                wait(self.serves, self.timeout)
-                self.object_to(objections.after(self.pod, verdict.reached))
-                failed = self.remove_rules(tools)
-                self.object_to(objections.unreachable(self.pod, verdict.reached))
+    def await_priority(self, resumes: bool) -> None:
+        if self.options.dry_run:
+            if self.node in priority.crowded(self.proxies):
+                raise Failure("cannot be checked, because there is no room for sluice's pod")
+            return
+        if name := priority.awaited(self.proxies, self.node):
+            self.tell(f"sluice's pod restarts with the priority {name}")
+        with self.falling_back(resumes):
+            wait(lambda: priority.arrived(self.proxies, self.node), self.timeout)
+
+    def await_decision(self, unfinished: bool) -> Json:
+        """Returns the state of sluice, once it knows whose node this is."""
+        wait(lambda: self.pod.find(current=True), self.timeout)
+        if unfinished and self.proxies.is_sluices(self.node):
+            wait(self.serves, self.timeout)
+        state = wait(self.decided, self.timeout)
+        if state.get("reason") == "ProxyExpected":  # kube-proxy may be about to start
+            with contextlib.suppress(Failure):
+                state = wait(functools.partial(self.decided, "ProxyExpected"), min(self.timeout, PROXY_STARTS))
+        return state
+
+    def switch_to_sluice(self, watches: bool) -> None:
+        if watches:
+            self.tell("stopping kube-proxy, starting sluice")
+            dismiss(self.kubectl, self.kubectl.namespace, self.node, HAND_OVER)
+        self.proxies.switch(self.node, "take-over")
+
+    def test_again(self, paths: traffic.Traffic) -> list[str]:
+        found, warnings = paths.test_again()
+        self.warn(warnings)
+        return found
+
+    def verify_and_clean_up(self, tools: Errand | None, paths: traffic.Traffic) -> list[str]:
+        """Tests with kube-proxy's rules, and without them. Returns what could not be removed."""
+        wait(self.serves, self.timeout)
+        self.object_to(objections.after(self.pod) + self.test_again(paths))
+        failed = self.remove_rules(tools)
+        self.object_to(self.test_again(paths))
+        return failed
+
+    def finish_take_over(self, failed: list[str]) -> None:
         if failed and not self.options.force:
             raise Failure(listing("sluice serves, but rules of kube-proxy are left (--force goes on):", failed))
         self.object_to(failed)
         self.proxies.finish(self.node)
+
+    def take_over(self, prepare: Callable[[], None], ports: list[traffic.Port]) -> None:
+        unfinished = self.proxies.moving(self.node) == "take-over"
+        resumes = unfinished and self.proxies.is_sluices(self.node) and not self.options.dry_run
+        self.await_priority(resumes)
+        self.portmap = portmap.find(self.proxies, self.node, self.timeout)
+        with self.tools() as tools, contextlib.ExitStack() as stack:
+            with self.falling_back(resumes):
+                state = self.await_decision(unfinished)
+            if state.get("reason") == "ProxyAtWork" and not self.proxies.bindings:
+                raise Failure("its kube-proxy is part of the node, and no DaemonSet: docs/migration.md says how to replace it")
+            client = stack.enter_context(traffic.ordinary_pod(self.proxies, self.node, self.timeout))
+            paths = traffic.Traffic(self.pod, client, ports)
+            self.check(tools, state, paths)
+            if self.options.dry_run:
+                return
+            prepare()
+            watches = state["state"] == "watching"
+            self.switch_to_sluice(watches)
+            with self.falling_back(watches or unfinished):
+                failed = self.verify_and_clean_up(tools, paths)
+        self.finish_take_over(failed)
 
     def proxy_runs(self) -> None:
         """For wait()."""
@@ -224,6 +253,21 @@ class NodeMove:
         state = state_of(pod)
         if state != "Running":
             raise NotYet(f"the pod {pod['metadata']['name']} is {state}")
+
+    def proxy_works(self) -> None:
+        """For wait(). A pod that keeps crashing is Running now and then, so sluice has to see it work."""
+        self.proxy_runs()
+        with contextlib.suppress(Failure):  # without sluice's pod, another one hands over
+            state = self.pod.state() if self.pod_runs() else {"reason": "ProxyAtWork"}
+            if state.get("reason") != "ProxyAtWork":
+                raise NotYet(state["text"])
+
+    def report_flush(self, seconds: float) -> None:
+        """sluice notices that its virtual servers and addresses are gone."""
+        log = self.kubectl.attempt("logs", self.pod.name, "--container=sluice", f"--since={seconds + 1:.0f}s").out
+        if re.search(FLUSHED, log):
+            self.warn(["this kube-proxy flushed IPVS although its modprobe fails, which has cut the open connections through "
+                       "Services. With `mode: iptables` in its ConfigMap, none is cut"])
 
     def handed_over(self) -> bool:
         """For wait(): sluice's pod does it by itself. Returns whether connections remain."""
@@ -292,19 +336,23 @@ class NodeMove:
     def give_back(self, may_stay: bool = False) -> None:
         """may_stay: sluice is better than no proxy."""
         self.tell("stopping sluice, starting kube-proxy")
+        began, spares = time.monotonic(), self.proxies.keep_ipvs(self.timeout)
         self.proxies.switch(self.node, "hand-back")
         errand = None if self.pod_runs() else self.cleaner()
         try:
-            wait(self.proxy_runs, self.timeout)
+            wait(self.proxy_runs if errand else self.proxy_works, self.timeout)
         except Failure as failure:
             if errand or not may_stay or INTERRUPTED.is_set():
                 raise
             self.proxies.switch(self.node, "take-over")
             self.proxies.finish(self.node)
-            raise Failure(f"kube-proxy does not start, so the node is sluice's again: {failure}") from None
+            raise Failure(f"kube-proxy does not start, so the node is sluice's again: {failure}"
+                          + self.proxies.mode_advice()) from None
         if not errand and not self.pod_runs():
             errand = self.cleaner()
         remain = self.clean_without_pod(errand) if errand else wait(self.handed_over, self.timeout)
+        if spares and not errand:
+            self.report_flush(time.monotonic() - began)
         self.tell("kube-proxy serves" + "; open connections go on through IPVS" * remain)
         if remain and not errand:
             self.cleaner()

@@ -4,10 +4,8 @@ from __future__ import annotations
 import re
 
 import settings
-from binding import SYSTEM
-from errand import INTERRUPTED
-from facts import RUN_OPTION, join
-from kubectl import Failure, Kubectl
+from facts import RUN_OPTION
+from kubectl import Failure
 from leftovers import REPLIES
 from sluice_pod import SluicePod, some_options
 from terminal import count
@@ -18,25 +16,10 @@ PROXYS_CHAINS = {"KUBE-FORWARD", "kube-proxy"}  # doctor's subject is the name o
 # Reasons of plan. kube-proxy cannot serve a Service without endpoints either.
 NO_OBJECTION = r"No(Ready|Local)?Endpoint(Slice|Port|OnNode)?|NoEffect|WeightsIgnored|OnlyBackups|PolicyGap"
 NOT_SERVING = ("KernelRefuses", "KernelUnreadable", "JournalFails")
-TARGETS = 3
-TRIES = 3
 FORWARD_DROPS = f"""FORWARD drops by default, and kube-proxy's rules let the replies of backends pass. take-over adds a rule for
   them, but after a reboot, and on new nodes, clients outside the cluster would get no answer
   -> have each node run this at boot, and the same with ip6tables (docs/migration.md has a unit):
      iptables -I FORWARD {REPLIES}"""
-
-
-def targets(kubectl: Kubectl) -> list[str]:
-    """Cluster IPs to connect to. Only the cluster's own, DNS first: applications may take a silent client amiss."""
-    try:
-        services = [kubectl.get("service", "kubernetes", namespace="default"),
-                    *kubectl.get("services", namespace=SYSTEM)["items"]]
-    except Failure:
-        return []
-    found = [(service is not services[0], port["port"] != 53, join(address, port["port"]))
-             for service in services for address in service["spec"].get("clusterIPs", []) if address != "None"
-             for port in service["spec"].get("ports", []) if port["protocol"] == "TCP"]
-    return [target for _, _, target in sorted(found)[:TARGETS]]
 
 
 class Verdict:
@@ -46,7 +29,6 @@ class Verdict:
         self.warnings: list[str] = []
         self.policy_gaps: list[str] = []  # that come with the move, and need consent
         self.forward_drops = False  # and only kube-proxy accepts replies there
-        self.reached: list[str] = []  # targets that have accepted a connection
 
     def hear_doctor(self) -> None:
         result = self.pod.ask("doctor", *some_options(self.pod.spec, *DOCTORS_OPTIONS))
@@ -59,10 +41,10 @@ class Verdict:
             if check.get("id") in SETTLED_BY_THE_MOVE or PROXYS_CHAINS & set(check["subject"].split()[1:-1]):
                 continue
             if check.get("id") == "PolicyGapsAhead":
-                self.policy_gaps.append(f"{check['subject']}: {check['found']}")
+                self.policy_gaps.append(line)
             elif check.get("id") == "ForwardNeedsProxy":
                 self.forward_drops = True
-            elif check["level"] in ("problem", "warning"):
+            elif check["level"] in ("problem", "warning") or check.get("id") == "SmallTable":
                 (self.objections if check["level"] == "problem" else self.warnings).append("doctor: " + line)
 
     def hear_plan(self) -> None:
@@ -71,11 +53,12 @@ class Verdict:
         if result.code or plan is None:
             self.objections.append("plan failed: " + "\n  ".join(said))
             return
-        problems = {f"{problem['object']}: {problem['text']}": problem["reason"] for problem in plan["problems"]}
+        problems = {f"{problem['object']}: {problem['text']}": problem for problem in plan["problems"]}
         if plan["connectionsCut"]:
             self.objections.append(f"plan: it would cut {count(plan['connectionsCut'], 'connection')}\n"
                                    "  -> try again later: IPVS also counts those that were closed in the last two minutes")
-        self.objections += ["plan: " + line for line, reason in problems.items() if not re.fullmatch(NO_OBJECTION, reason)]
+        self.objections += ["plan: " + line + f"\n  -> {problem.get('advice')}" * bool(problem.get("advice"))
+                            for line, problem in problems.items() if not re.fullmatch(NO_OBJECTION, problem["reason"])]
         self.policy_gaps += [problem["text"] for problem in plan["problems"] if problem["reason"] == "PolicyGap"]
         self.warnings += ["plan: " + line for line in said if line not in problems and "/proc/net/ip_vs" not in line]
 
@@ -102,26 +85,8 @@ class Verdict:
             self.objections += objections
             self.warnings += warnings
 
-    def try_targets(self, candidates: list[str]) -> None:
-        self.reached = [target for target in candidates if not self.pod.ask("probe", target).code]
-        if not self.reached:
-            self.warnings.append("no Service of the cluster accepts a connection from this node, so none can test the move")
 
-
-def unreachable(pod: SluicePod, reached: list[str]) -> list[str]:
-    """Of the targets that worked before the move."""
-    found = []
-    for target in reached:
-        for _ in range(TRIES):
-            result = pod.ask("probe", target)
-            if not result.code or INTERRUPTED.is_set():
-                break
-        else:
-            found.append(f"a Service that answered before does not now: {result.err.removeprefix('sluice: ')}")
-    return found
-
-
-def after(pod: SluicePod, reached: list[str]) -> list[str]:
+def after(pod: SluicePod) -> list[str]:
     """Only a sluice that serves knows the Services and backends that a firewall blocks, and what the kernel refuses."""
     verdict = Verdict(pod)
     verdict.hear_doctor()
@@ -129,4 +94,4 @@ def after(pod: SluicePod, reached: list[str]) -> list[str]:
     if status.json() is None:
         raise Failure("`sluice status` failed: " + status.err)
     refused = [f"status: {p['object']}: {p['text']}" for p in status.json()["problems"] if p["reason"] in NOT_SERVING]
-    return verdict.objections + refused[:10] + unreachable(pod, reached)
+    return verdict.objections + refused[:10]

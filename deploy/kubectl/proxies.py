@@ -4,6 +4,7 @@ from __future__ import annotations
 import argparse
 import json
 import re
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import guard
@@ -14,6 +15,7 @@ from kubectl import AT_ONCE, BACK, MOVING, SELECTOR, SERVE, Failure, Json, Kubec
 from pods import node_of, runs_kube_proxy, suits_sluice
 
 PODS_COME = 30  # seconds
+WITHOUT_IPVS = 40  # from Kubernetes 1.40 on, kube-proxy is to refuse `mode: ipvs`, and to default to nftables (KEP-5495)
 # Labels and annotations of a DaemonSet.
 UNDONE_AT_ONCE = {"addonmanager.kubernetes.io/mode=Reconcile": "the add-on manager", "kubernetes.azure.com/managedby=aks": "AKS",
                   "resources.gardener.cloud/managed-by=gardener": "Gardener"}
@@ -37,7 +39,7 @@ class Proxies:
     """The DaemonSets, their pods and the nodes, as they were when this was made."""
 
     def __init__(self, kubectl: Kubectl, options: argparse.Namespace) -> None:
-        self.kubectl = kubectl
+        self.kubectl, self.patching = kubectl, threading.Lock()
         self.nodes = {node["metadata"]["name"]: node for node in kubectl.get("nodes")["items"]}
         daemonsets = kubectl.get("daemonsets", namespace=SYSTEM)["items"]
         self.bindings = [Binding(kubectl, item) for item in daemonsets
@@ -122,13 +124,38 @@ class Proxies:
         return sorted({who for binding in self.bindings for mark in marks(binding.daemonset)
                        for part, who in UNDONE_LATER.items() if part in mark})
 
-    def uses_nftables(self) -> bool:
-        """As far as kube-proxy's command line and ConfigMaps tell."""
+    def mode(self) -> str:
+        """As far as kube-proxy's command line, ConfigMaps and image tell."""
         specs = [spec_of(binding.daemonset) for binding in self.bindings]
         texts = [self.kubectl.attempt("get", "configmap", volume["configMap"]["name"], "--output=jsonpath={.data.*}",
                                       namespace=SYSTEM).out
                  for spec in specs for volume in spec.get("volumes", []) if "configMap" in volume]
-        return bool(re.search(r"""(?m)(^mode: *["']?|--proxy-mode=)nftables""", "\n".join([*texts, json.dumps(specs)])))
+        named = re.search(r"""(?m)(?:^mode: *["']?|--proxy-mode=)(\w+)""", "\n".join([*texts, json.dumps(specs)]))
+        if named:
+            return named[1]
+        return "nftables" if self.minor_version() >= WITHOUT_IPVS else "iptables"
+
+    def minor_version(self) -> int:
+        """Of kube-proxy; 0 if its image does not tell."""
+        images = [main_container(spec_of(binding.daemonset))["image"] for binding in self.bindings]
+        return max((int(found[1]) for image in images if (found := re.search(r":v?1\.(\d+)\.", image))), default=0)
+
+    def mode_advice(self) -> str:
+        refuses = self.mode() == "ipvs" and self.minor_version() >= WITHOUT_IPVS
+        return "\n  -> this kube-proxy exits with `mode: ipvs`: set `mode: nftables` in its ConfigMap" * refuses
+
+    def keep_ipvs(self, timeout: float) -> bool:
+        """Has new pods of kube-proxy leave IPVS alone, which nftables mode would flush. Returns whether that is needed."""
+        with self.patching:
+            needed = self.mode() == "nftables"
+            for binding in self.bindings:
+                if binding.set_no_modprobe(needed):
+                    wait(binding.revisions, timeout)
+            return needed
+
+    def let_ipvs_be_flushed(self) -> None:
+        for binding in self.bindings:
+            binding.set_no_modprobe(False)
 
     def has(self, node: str, key: str) -> bool:
         return key in self.nodes[node]["metadata"].get("labels", {})

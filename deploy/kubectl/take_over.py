@@ -8,8 +8,8 @@ import threading
 
 import guard
 import move
-import objections
 import priority
+import traffic
 import uninstalled
 from binding import label, spec_of
 from kubectl import BACK, SERVE, Failure, Kubectl
@@ -85,8 +85,10 @@ def move_over(proxies: Proxies, options: argparse.Namespace) -> move.Round:
     if not options.dry_run:
         priority.grant(proxies, options)
     if work.nodes:
-        targets = objections.targets(proxies.kubectl)
-        work.run(lambda node: node.take_over(prepare, targets))
+        ports = traffic.find_ports(proxies.kubectl)
+        work.run(lambda node: node.take_over(prepare, ports))
+        if not options.dry_run:
+            proxies.let_ipvs_be_flushed()
     elif not options.dry_run and any(map(proxies.is_sluices, proxies.nodes)):  # an earlier version may have moved them
         prepare()
     return work

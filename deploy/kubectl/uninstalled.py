@@ -15,7 +15,7 @@ RIGHTS = {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"], "
 DEFAULT = {"hostNetwork": True, "priorityClassName": "system-node-critical", "tolerations": [{"operator": "Exists"}],
            "containers": [{"name": CONTAINER, "securityContext": RIGHTS,
                            "volumeMounts": [{"name": "run", "mountPath": "/run/sluice"}]}],
-           "volumes": [{"name": "run", "hostPath": {"path": "/run/sluice", "type": "DirectoryOrCreate"}}]}
+           "volumes": [{"name": "run", "hostPath": {"path": "/run/sluice"}}]}
 
 
 def record(sluice: Json, bindings: list[Binding]) -> None:

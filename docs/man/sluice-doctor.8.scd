@@ -103,7 +103,8 @@ Each line begins with its level:
 	comes first. A rule for any address is a warning. Also the first rule that takes connections to a Service before IPVS sees them.
 
 *ip rule*
-	A rule of policy routing by device or source that IPVS would need to reach a backend. Rules by mark are not checked.
+	A rule of policy routing by device or source that IPVS would need to reach a backend, or that precedes the table _local_.
+	Rules by mark are not checked.
 
 *IPsec*
 	A policy in tunnel mode that refuses replies to the node's own connections. Those with a mark or a device are not checked.
@@ -186,7 +187,7 @@ no handles.
 *checks*: list of {level, subject, found, advice}; advice is null if there is nothing to do. The sentences may change.
 Checks that a move from kube-proxy depends on also have a stable _id_: *ProxyRuns*, *ProxyRules*, *PortmapNeedsChain*, *CalicoDevice*,
 *CalicoRules*, *CalicoFollowsProxy*, *PolicyGap*, *PolicyGapsAhead*, *LocalhostNodePorts*, *ForwardNeedsProxy*,
-*NatRuleIgnored*, *StrictArp*, *SysctlSetByRun*, *SysctlReadOnly* and *OtherNodes*.
+*NatRuleIgnored*, *RuleBeforeLocal*, *SmallTable*, *StrictArp*, *SysctlSetByRun*, *SysctlReadOnly* and *OtherNodes*.
 
 # SEE ALSO
 

@@ -108,7 +108,7 @@ and mean the same as for the daemon, whose man page describes them in full:
 *--nodeport-addresses* _CIDR,..._
 	Serve node ports only on this node's addresses in these ranges. The word *primary* means the first address of each family in
 	its Node object, and none before that exists. The default is all addresses, but see *--proxy-mode*.
-	Loopback addresses never serve node ports.
+	Loopback addresses never serve node ports: the word *localhost* and their ranges cause a warning.
 
 *--service-node-port-range* _A_-_B_
 	Has no effect: sluice serves any node port.
@@ -207,7 +207,7 @@ JSON and the log name them as follows. They are done in this order:
 
 *operations*: list of {operation, address, virtualServer, realServer, service, connections}, in order. virtualServer and realServer are
 null if the operation has none. rs-add, rs-raise and rs-zero also have weight, and forwarding as in *sluice-status*(8); vs-add and vs-set have scheduler and
-persistenceTimeoutSeconds.++
+persistenceTimeoutSeconds. filter and unfilter have filter: {kind, added, sourceRange, pod, text}, where kind names the set.++
 *sysctls*: list of {key, found, wanted}. found is "" if the module is not loaded yet; its default may then be right already.++
 *connections*: open connections of the real servers in these operations.++
 *connectionsCut*: how many of them would be cut.++

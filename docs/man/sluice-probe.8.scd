@@ -6,7 +6,7 @@ sluice-probe - tell by the exit code whether sluice serves, for the probes of a 
 
 # SYNOPSIS
 
-*sluice probe ready*|*live*|*up*|_ADDR:PORT_ [_OPTIONS_]
+*sluice probe ready*|*live*|*up*|*dns*|_ADDR:PORT_ [_OPTIONS_]
 
 # DESCRIPTION
 
@@ -15,7 +15,7 @@ this sluice started. Neither fails because a Service has a problem, or because t
 *sluice status --brief* tells that.
 
 *up* is like *ready*, but also succeeds while sluice watches and kube-proxy serves or avoids the node (*--serve*). _ADDR:PORT_ succeeds if a TCP
-connection from this node is accepted within 4 seconds.
+connection from this node is accepted within 4 seconds, and *dns* if a name server of _/etc/resolv.conf_ answers a query.
 
 The command asks at sluice's own socket, so it works with any *--healthz-bind-address*, and without one. It prints nothing but the
 reason of a failure, which the kubelet copies into an Event of the pod.
@@ -26,7 +26,7 @@ reason of a failure, which the kubelet copies into an Event of the pod.
 	Run directory of the daemon to talk to (default _/run/sluice_).
 
 *-o*, *--output* *text*|*json*
-	*json* also prints the _state_: *serving*, *not-serving* or *watching*; for an address, *connected* or *failed*. A sluice that
+	*json* also prints the _state_: *serving*, *not-serving* or *watching*; for an address or *dns*, *connected* or *failed*. A sluice that
 	watches adds its _reason_, the state of its _ownership_, kube-proxy's _port_ in _proxy_ (whose _pid_ and _command_ are empty),
 	and in _handOver_ the state of *sluice-cleanup*(8), or null if it
 	has left nothing.

@@ -216,7 +216,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 *--nodeport-addresses* _CIDR,..._
 	Serve node ports only on this node's addresses in these ranges. The word *primary* means the first address of each family in
 	its Node object, and none before that exists. The default is all addresses, but see *--proxy-mode*.
-	Loopback addresses never serve node ports.
+	Loopback addresses never serve node ports: the word *localhost* and their ranges cause a warning.
 
 *--service-node-port-range* _A_-_B_
 	Has no effect: sluice serves any node port. *sluice doctor* names those that the node's own connections may get as their source.

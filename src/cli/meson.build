@@ -6,4 +6,4 @@ cli = static_library('cli',
   'cmd/history.c', 'cmd/plan.c', 'cmd/run.c', 'cmd/status.c', 'cmd/traffic.c', 'cmd/undrain.c', 'cmd/version.c',
   'cmd/export.c', 'cmd/prepare.c', 'cmd/probe.c', 'cmd/reload.c', 'cmd/wait.c', 'cmd/why.c',
   'cmd/commands.c',
-  include_directories: src, dependencies: [libcurl, jansson, libuv])
+  include_directories: src, dependencies: [libcurl, jansson, libuv, meson.get_compiler('c').find_library('resolv')])

@@ -20,6 +20,7 @@ struct config_cluster {
 	bool no_external;                  /* AllowServiceExternalIPs=false; set by config_check_gates() */
 	struct cidrs skipped;
 	bool node_ports_primary;
+	bool node_ports_loopback;          /* asked for by name or by a range of its own; IPVS cannot serve them */
 	struct sync_daemon sync;           /* without a device: none */
 	struct taken resolvers[8];         /* the DNS servers of this host */
 	size_t n_resolvers;

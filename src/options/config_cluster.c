@@ -22,25 +22,40 @@ static int parse_ranges(const struct config *config, const char *option, const c
 	return given(text) && cidrs_parse(text, ret, &cause) < 0 ? config_refuse(config, err, option, "%s", cause.text) : 0;
 }
 
-/* Ranges, and the word "primary". */
-static int parse_node_ports(const struct config *config, struct config_cluster *ret, struct err *err)
+static void note_loopback(struct config *config)
 {
+	struct config_cluster *cluster = &config->cluster;
+	struct err note;
+
+	for (size_t i = 0; i < cluster->node_ports.list.n; i++)
+		cluster->node_ports_loopback |= ip_is_loopback(&cluster->node_ports.list.v[i].ip);
+	if (!cluster->node_ports_loopback)
+		return;
+	(void)config_refuse(config, &note, "nodeport-addresses", "no node port is served at localhost: IPVS cannot do that");
+	*vec_push(&config->notes) = xstrdup(note.text);
+}
+
+/* Ranges, and the words "primary", "localhost" and "all". */
+static int parse_node_ports(struct config *config, struct err *err)
+{
+	struct config_cluster *ret = &config->cluster;
 	const char *text = config->node_port_addresses;
 	CLEANUP(free_p) char *copy = xstrdup(given(text) ? text : "");
 	char *save = NULL;
 
 	for (char *word = strtok_r(copy, ", ", &save); word; word = strtok_r(NULL, ", ", &save)) {
-		if (strcmp(word, "primary") == 0) {
+		const char *ranges = word;
+
+		if (strcmp(word, "all") == 0)
+			ranges = "0.0.0.0/0,::/0";
+		else if (strcmp(word, "localhost") == 0)
+			ranges = "127.0.0.0/8,::1/128";
+		if (strcmp(word, "primary") == 0)
 			ret->node_ports_primary = true;
-		} else if (strcmp(word, "all") == 0) {
-			if (cidrs_parse("0.0.0.0/0,::/0", &ret->node_ports, err) < 0)
-				return -EINVAL;
-		} else if (strcmp(word, "localhost") == 0) {
-			return config_refuse(config, err, "nodeport-addresses", "\"localhost\": IPVS cannot serve node ports on loopback addresses");
-		} else if (parse_ranges(config, "nodeport-addresses", word, &ret->node_ports, err) < 0) {
+		else if (parse_ranges(config, "nodeport-addresses", ranges, &ret->node_ports, err) < 0)
 			return -EINVAL;
-		}
 	}
+	note_loopback(config);
 	return 0;
 }
 
@@ -171,8 +186,8 @@ int config_check_cluster(struct config *config, struct err *err)
 	if (config->hook_port > 65535)
 		return config_refuse(config, err, "hook-port", "must be from 0 to 65535");
 	o->traffic.hook_port = o->traffic.untracked ? 0 : (uint16_t)config->hook_port; /* the way there is address translation */
-	if (parse_binding(config, &o->traffic.binding, err) < 0 || parse_local_mode(config, o, err) < 0 || parse_node_ports(config, o, err) < 0 ||
-	    check_port_range(config, err) < 0 || check_api_server(config, err) < 0 ||
+	if (parse_binding(config, &o->traffic.binding, err) < 0 || parse_local_mode(config, o, err) < 0 ||
+	    parse_node_ports(config, err) < 0 || check_port_range(config, err) < 0 || check_api_server(config, err) < 0 ||
 	    parse_ranges(config, "allowed-external-ips", config->allowed_external, &o->external, err) < 0 ||
 	    parse_ranges(config, "skip-addresses", config->skipped, &o->skipped, err) < 0)
 		return -EINVAL;

@@ -97,6 +97,22 @@ def objections():
     uninstall()
 
 
+def firewalls():
+    """Two that let a nat rule's connections pass and not those of IPVS, by conditions that doctor cannot judge."""
+    chart.install("--wait", chart.LIMIT)
+    spec = proxy_spec()
+    for hook in ("input", "forward"):
+        ask_node("node1", f"nft 'table ip wall {{ chain c {{ type filter hook {hook} priority -1; "
+                          "ct original ip saddr 10.244.0.0/16 ct original proto-dst 443 ct status & dnat == 0 drop; }; }'")
+        said = plugin("take-over", code=1)
+        assert "from a pod to a cluster IP with a remote backend worked before" in said and "node2: asking" not in said, said
+        assert "  doctor:" not in said and len(proxy_pods()) == len(NODES) and not chart.serves(), said
+        ask_node("node1", "nft delete table ip wall")
+    plugin("hand-back")
+    assert proxy_spec() == spec
+    uninstall()
+
+
 def prepare():
     """kube-proxy refuses a Service without endpoints by rules, which must be no objection."""
     subprocess.run(["kubectl", "create", "service", "clusterip", "empty", "--tcp=80"], capture_output=True)
@@ -111,7 +127,7 @@ def replace():
         plugin("take-over", program=[chart.RELEASED + "/deploy/kubectl-sluice"])
     else:
         chart.install()
-        assert "none can test the move" not in plugin("take-over")
+        assert "untested" not in plugin("take-over")
         check_unprivileged()
 
 
@@ -178,7 +194,7 @@ def check_replaced():
 def back():
     refusal = subprocess.run(["helm", "uninstall", "sluice", chart.WHERE], capture_output=True, text=True)
     assert refusal.returncode and "hand-back" in refusal.stderr, refusal
-    plugin("hand-back")
+    assert "flushed" not in plugin("hand-back")
     pods = proxy_pods()
     uninstall()
     kubectl("rollout", "status", "daemonset/kube-proxy", chart.WHERE, chart.LIMIT)

@@ -8,6 +8,13 @@ import threading
 SAVED = "*nat\n:PREROUTING ACCEPT\n:KUBE-SERVICES -\n:KUBE-MARK-MASQ -\n-A PREROUTING -j KUBE-SERVICES\nCOMMIT\n"
 HASH = "controller-revision-hash"
 RUNS = {"phase": "Running", "hostIP": "192.0.2.1", "conditions": [{"type": "Ready", "status": "True"}]}
+SERVICES = [{"metadata": {"namespace": "default", "name": "kubernetes"},
+             "spec": {"clusterIPs": ["10.96.0.1"], "ports": [{"port": 443, "protocol": "TCP"}]}},
+            {"metadata": {"namespace": "shop", "name": "web"},
+             "spec": {"clusterIPs": ["10.96.0.80"], "ports": [{"port": 80, "nodePort": 30080, "protocol": "TCP"}]}}]
+SLICES = [{"metadata": {"namespace": service["metadata"]["namespace"],
+                        "labels": {"kubernetes.io/service-name": service["metadata"]["name"]}},
+           "endpoints": [{"addresses": ["198.51.100.1"]}]} for service in SERVICES]
 KEYS = {"ipvs-strict-arp": False, "nodeport-addresses": None, "healthz-bind-address": "0.0.0.0:10256", "v": 0}
 
 
@@ -64,7 +71,8 @@ class Node:
         self.plan = plan(0, ("shop/empty", "NoEndpoint"))
         self.waiting = {}  # by job or DaemonSet: why its container does not run
         self.ready, self.is_full = True, lambda: False
-        self.connects = lambda serves: True
+        self.connects = lambda serves, client, target: True  # client: the kind of pod that asks about this node
+        self.crashes, self.log = False, ""  # kube-proxy; of sluice
         self.hand_over, self.cleanup = None, ("Succeeded", "done")  # by sluice's pod, and by another one
         self.saved, self.restored, self.restore_fails = SAVED, "", False
         self.nft = (1, "", "Error: No such file or directory")
@@ -134,14 +142,14 @@ class Cluster:
         return list(filter(fits, self.pods))
 
     def get(self, flags, kind, name=None):
-        api = {"spec": {"clusterIPs": ["10.96.0.1"], "ports": [{"port": 443, "protocol": "TCP"}]}}
         if kind == "node":
             return self.nodes[name].item if name in self.nodes else None
         own = [self.sluice] if self.sluice else []
         if name:
-            return self.pod(name) if kind == "pod" else {"daemonset": self.proxy, "service": api, "configmap": self.guard}[kind]
+            return self.pod(name) if kind == "pod" else {"daemonset": self.proxy, "configmap": self.guard}[kind]
         return {"items": self.select(flags) if kind == "pods" else {
-            "nodes": [node.item for node in self.nodes.values()], "services": [], "podmonitors": [],
+            "nodes": [node.item for node in self.nodes.values()], "podmonitors": [],
+            "services": SERVICES, "endpointslices": SLICES,
             "daemonsets": own if "selector" in flags else [*own, self.proxy, *self.others],
             "controllerrevisions": [{"revision": n, "metadata": {"labels": {HASH: revision_of(template)}},
                                      "data": {"spec": {"template": template}}}
@@ -152,23 +160,31 @@ class Cluster:
             self.guard = item
             return ""
         name, job = item["spec"]["nodeName"], item["metadata"]["labels"]["sluice/errand"]
-        status = {"tools": RUNS, "doctor": {"phase": "Succeeded"}, "hand-over": {"phase": self.nodes[name].cleanup[0]}}[job]
+        status = {"doctor": {"phase": "Succeeded"}, "hand-over": {"phase": self.nodes[name].cleanup[0]}}.get(job, RUNS)
         return "pod/" + self.add(name, job, item["metadata"]["labels"], item["spec"], status)
 
     def sluice_says(self, name, words):
         node, serves = self.nodes[name], self.proxy_of(name) == "s"
         if words[0] == "plan":
             return node.plan
-        if words[0] == "probe" and words[1] != "up":
-            return (0, "{}", "") if node.connects(serves) else (1, "{}", "sluice: connect to 10.96.0.1:443: Connection refused")
         state = {"state": "serving" if node.ready else "not-serving", "text": "does not serve yet"} if serves else {
-            "state": "watching", "reason": "ProxyAtWork", "text": "", "handOver": node.hand_over, "handOverText": "no room"}
+            "state": "watching", "reason": "HandedBack" if node.crashes else "ProxyAtWork", "text": "no kube-proxy works",
+            "handOver": node.hand_over, "handOverText": "no room"}
         return 0, json.dumps({"probe": state, "doctor": {"checks": node.later_checks if serves else node.checks},
                               "status": {"problems": node.problems}, "cleanup": {"removed": []},
                               "config": config(words)}[words[0]]), ""
 
-    def execute(self, name, words, stdin):
+    def probe(self, name, client, target):
+        if target.startswith(RUNS["hostIP"]):  # all nodes have this address: it means the one that is being moved
+            name, client = next(pod["spec"]["nodeName"] for pod in self.pods if pod["kind"] == "client"), "peer"
+        works = self.nodes[name].connects(self.proxy_of(name) == "s", client, target)
+        return (0, "{}", "") if works else (1, "{}", f"sluice: connect to {target}: Connection refused")
+
+    def execute(self, pod, words, stdin):
+        name = pod["spec"]["nodeName"]
         node = self.nodes[name]
+        if words[:2] == ["sluice", "probe"] and words[2] != "up":
+            return self.probe(name, pod["kind"], words[2])
         if words[0] == "sluice":
             return self.sluice_says(name, words[1:])
         if words[0] == "iptables-nft-restore":
@@ -194,6 +210,8 @@ class Cluster:
             spec = self.pod(words[0])["spec"]
             assert {"path": "/etc/cni/net.d"} in [volume["hostPath"] for volume in spec["volumes"]]
             return json.dumps({"checks": self.nodes[spec["nodeName"]].cni_checks})
+        if verb == "logs" and words[0].startswith("sluice"):
+            return self.nodes[self.pod(words[0])["spec"]["nodeName"]].log
         if verb == "logs":
             state = self.nodes[self.pod(words[0])["spec"]["nodeName"]].cleanup[1]
             return json.dumps({"state": state, "text": "its words"})
@@ -220,8 +238,8 @@ class Cluster:
         verb, *words = [word for word in command[1:] if not word.startswith("--")]
         with self.lock:
             if verb == "exec":
-                node = self.pod(words[0])["spec"]["nodeName"]
-                return subprocess.CompletedProcess(command, *self.execute(node, command[command.index("--") + 1:], input))
+                said = self.execute(self.pod(words[0]), command[command.index("--") + 1:], input)
+                return subprocess.CompletedProcess(command, *said)
             return subprocess.CompletedProcess(command, 0, self.answer(flags, verb, words, input), "")
 
 

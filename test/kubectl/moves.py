@@ -17,6 +17,7 @@ sys.path.insert(0, PLUGIN)
 import errand  # noqa: E402
 import node_move  # noqa: E402
 import proxy_config  # noqa: E402
+from binding import NO_MODPROBE  # noqa: E402
 from fake_cluster import Cluster, Node, plan  # noqa: E402
 
 MAIN = runpy.run_path(PLUGIN + "/__main__.py")["main"]
@@ -44,7 +45,7 @@ class Moves(unittest.TestCase):
         self.assertEqual((result, self.cluster.proxies()), (code, proxies), said)
         for part in parts:
             self.assertIn(part, said)
-        self.assertEqual([pod for pod in self.cluster.pods if pod["kind"] == "tools"], [])
+        self.assertEqual([pod for pod in self.cluster.pods if pod["kind"] in ("tools", "client")], [])
         return said
 
     def made(self, kind):
@@ -90,12 +91,47 @@ class Moves(unittest.TestCase):
         self.cluster.args += ["--nodeport-addresses=primary", "--healthz-bind-address=$(NODE_IP):10256"]
         self.assertNotIn("healthz", self.expect("take-over n1", 0, "s k k", "warning: --nodeport-addresses is 10.0.0.0/24"))
 
-    def test_a_service_that_did_not_answer_before_is_no_test(self):
-        self.n1.connects = lambda serves: False
-        self.expect("take-over n1", 0, "s k k", "none can test the move")
+    def test_a_path_that_did_not_work_before_is_untested(self):
+        self.n1.connects = lambda serves, client, target: False
+        said = self.expect("take-over n1", 0, "s k k", "untested: the path from a pod to the name server, because it fails")
+        self.assertEqual(said.count("untested"), 4)
+        self.assertNotIn("untested", self.expect("take-over n2", 0, "s s k"))
+
+    def test_a_pod_that_does_not_start_leaves_its_paths_untested(self):
+        self.n1.waiting["client"] = "ContainerCreating"
+        self.expect("take-over n1", 0, "s k k", "untested: the paths from a pod", "ContainerCreating")
+
+    def test_each_path_that_breaks_is_named_and_brings_kube_proxy_back(self):
+        for broken, path in ((("sluice", "10.96.0.1:443"), "from this node to a cluster IP"),
+                             (("client", "10.96.0.1:443"), "from a pod to a cluster IP with a remote backend"),
+                             (("client", "dns"), "from a pod to the name server"),
+                             (("peer", "192.0.2.1:30080"), "from another node to a node port")):
+            self.setUp()
+            self.n2.connects = lambda serves, *asked, broken=broken: not serves or asked != broken
+            said = self.expect("take-over", 1, "s k k", f"the path {path} worked before", "n2: it has kube-proxy again")
+            self.assertEqual(said.count("worked before"), 1)
+        self.assertNotIn("hostNetwork", self.made("client")[0]["spec"])
+
+    def test_nftables_mode_starts_without_modprobe_and_its_daemonset_keeps_no_trace(self):
+        self.cluster.mode = "nftables"
+        self.expect("take-over", 0, "s s s")
+        bound = copy.deepcopy(self.cluster.proxy)
+        self.assertNotIn("flushed", self.expect("hand-back n1", 0, "k s s"))
+        self.assertEqual(self.cluster.proxy, bound)
+        self.n2.log = "warning drift what=addresses"
+        self.expect("hand-back", 0, "k k k", "n2: warning: this kube-proxy flushed IPVS")
+        self.assertEqual([pod["spec"]["containers"][0].get("env") for pod in self.made("kube-proxy")[3:]], [[NO_MODPROBE]] * 3)
+        self.assertEqual(self.cluster.proxy, self.original)
+
+    def test_a_kube_proxy_that_keeps_crashing_leaves_the_node_to_sluice(self):
+        self.cluster.proxy["spec"]["template"]["spec"]["containers"][0]["image"] = "kube-proxy:v1.40.0"
+        self.expect("take-over", 0, "s s s")
+        self.n1.crashes = True
+        self.expect("hand-back", 1, "s s s", "the node is sluice's again", "set `mode: nftables`")
+        self.assertNotIn("sluice/back", self.n1.labels)
 
     def test_a_connection_that_needed_the_old_rules_brings_kube_proxy_back(self):
-        self.n1.connects = lambda serves: not self.n1.restored
+        self.n1.connects = lambda serves, client, target: not self.n1.restored
         self.expect("take-over", 1, "k k k", "it has kube-proxy again")
 
     def test_an_objection_on_the_first_node_changes_nothing(self):
@@ -180,9 +216,7 @@ class Moves(unittest.TestCase):
                     "switch 2 nodes to sluice, and remove kube-proxy's rules there: n2, n3", "podMonitor.job=kube-proxy")
         self.assertEqual((self.cluster.proxy, self.n3.restored), (self.original, ""))
         self.expect("take-over n2", 0, "k s k")
-        self.assertNotIn("cuts", self.expect("hand-back --dry-run", 0, "k s k", "n2: would get"))
-        self.cluster.mode = "nftables"
-        self.expect("hand-back --dry-run", 0, "k s k", "cuts the open connections")
+        self.expect("hand-back --dry-run", 0, "k s k", "n2: would get")
 
     def break_image(self, name):
         self.cluster.nodes[name].waiting.update({"sluice": "ImagePullBackOff", "hand-over": "ImagePullBackOff"})
@@ -220,7 +254,6 @@ class Moves(unittest.TestCase):
 
     def test_a_node_where_sluice_does_not_serve_gets_kube_proxy_back(self):
         for fault, why in (({"ready": False}, "after 180 s (--timeout): does not serve yet"),
-                           ({"connects": lambda serves: not serves}, "answered before does not now: connect to 10.96.0.1:443"),
                            ({"later_checks": [PROBLEM]}, "module ip_vs"),
                            ({"problems": [{"reason": "KernelRefuses", "object": "a/b", "text": "no room"}]}, "a/b: no room")):
             self.setUp()

@@ -133,7 +133,7 @@ def there_and_back():
     before = spec_of()
     install("--wait")
     plane.nodes["n2"].cut_off = True
-    sh("kubectl sluice take-over", "n2: sluice does not serve", "answered before", "it has kube-proxy again", code=1)
+    sh("kubectl sluice take-over", "n2: sluice does not serve", "worked before", "it has kube-proxy again", code=1)
     plane.nodes["n2"].cut_off = False
     plane.join("n3")
     become("s k k")

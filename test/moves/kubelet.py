@@ -136,7 +136,7 @@ class Node:
     def start(self, pod):
         """Returns its phase, and the state of its container."""
         name, job = pod["spec"]["containers"][0]["name"], pod["metadata"].get("labels", {}).get("sluice/errand")
-        kind = "sluice" if name in ("sluice", "hand-over", "doctor") else "kube-proxy"
+        kind = "sluice" if name in ("sluice", "hand-over", "doctor", "client") else "kube-proxy"
         if self.full and pod["spec"].get("priority", 0) < 2000000000:  # a kubelet makes room only for critical pods
             return "Failed", None
         if kind in self.no_image:

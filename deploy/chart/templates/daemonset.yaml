@@ -171,10 +171,9 @@ spec:
         configMap:
           name: {{ .Values.kubeProxy.configMap }}
       {{- end }}
-      - name: run # the journal, which the next pod needs
+      - name: run # the journal, which the next pod needs. No `type`: the runtime makes it, and Talos forbids the kubelet to
         hostPath:
           path: /run/sluice
-          type: DirectoryOrCreate
       - name: sysctl-ipv4 # whole folders: the sysctls of IPVS and conntrack appear only with their modules
         hostPath:
           path: /proc/sys/net/ipv4
@@ -188,7 +187,6 @@ spec:
       - name: modprobe
         hostPath:
           path: /run/modprobe.d
-          type: DirectoryOrCreate
       {{- end }}
       {{- with .Values.extraVolumes }}
       {{- toYaml . | nindent 6 }}

@@ -12,6 +12,7 @@
 #include "daemon/sources.h"
 #include "kernel/empty.h"
 #include "kernel/inspect/host_info.h"
+#include "kernel/inspect/ways.h"
 #include "kernel/linux/linux.h"
 #include "kernel/module.h"
 #include "serve/control.h"
@@ -232,8 +233,20 @@ static void add_findings(struct dry_run_result *plan, struct findings *found, en
 	findings_fini(found);
 }
 
+/* Until IPVS has the backends, only a plan knows them. */
+static void check_ways(const struct config *config, const struct dry_run_result *plan, struct host_info *host,
+		       struct findings *ret)
+{
+	for (size_t i = 0; i < plan->n_vss; i++)
+		for (size_t j = 0; j < plan->vss[i].n_rs; j++)
+			*vec_push(&host->ways.backends) = plan->vss[i].rs[j].key.ip;
+	ways_read(config->device, host);
+	doctor_judge_routes(host, ret);
+	doctor_judge_tunnels(host, ret);
+}
+
 /* The checks of `sluice doctor` that need the Services. Some things get worse only for a node that does not use IPVS yet. */
-static void check_node(struct dry_run_result *plan)
+static void check_node(const struct config *config, struct dry_run_result *plan)
 {
 	struct findings found = { 0 };
 	struct host_info host;
@@ -251,7 +264,10 @@ static void check_node(struct dry_run_result *plan)
 		doctor_judge_policy_gaps(policy_plugin_find(&host.foreign), &plan->policy_gaps, &found);
 		add_findings(plan, &found, PROBLEM_POLICY_GAP);
 		(void)doctor_judge_node_ports(&host, &found);
+		check_ways(config, plan, &host, &found);
 	}
+	if (config->cluster.node_ports_loopback)
+		doctor_judge_loopback(&host.foreign, &found);
 	doctor_judge_catch_alls(&host, &found);
 	add_findings(plan, &found, PROBLEM_NODE_WARNING);
 	host_info_fini(&host);
@@ -336,7 +352,7 @@ static int run(void *target, const char *const *args, size_t n)
 		r = make(config, &gathered, &plan, &err);
 	if (r == 0 && !gathered.no_kernel) {
 		gathered.no_scheduler = !check_schedulers(config, &plan);
-		check_node(&plan);
+		check_node(config, &plan);
 		node_settings_preview(config, on_sysctl, &plan);
 	}
 	code = r < 0 ? say_failed(&err) : print(config, &gathered, &plan);

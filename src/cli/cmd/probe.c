@@ -13,11 +13,13 @@
 #include <errno.h>
 #include <jansson.h>
 #include <netdb.h>
+#include <resolv.h>
 #include <string.h>
 #include <sys/time.h>
 
 #define AGAIN_MS 200
 #define CONNECT_S 4 /* enough for a second try */
+#define DNS_NAME "kubernetes.default.svc.cluster.local"
 
 struct probe_options {
 	const char *run_dir, *output, *timeout;
@@ -45,6 +47,22 @@ static int probe_connection(const char *target, struct err *err)
 		r = err_set(err, -EIO, "connect to %s: %s", target, strerror(errno == EINPROGRESS ? ETIMEDOUT : errno));
 	freeaddrinfo(to);
 	return r;
+}
+
+/* "No such name" is an answer too. */
+static int probe_dns(struct err *err)
+{
+	unsigned char query[NS_PACKETSZ], response[NS_PACKETSZ];
+	int n;
+
+	if (res_init() < 0)
+		return err_set(err, -EIO, "/etc/resolv.conf cannot be read");
+	_res.retrans = CONNECT_S / 2;
+	_res.retry = 2;
+	n = res_mkquery(ns_o_query, DNS_NAME, ns_c_in, ns_t_a, NULL, 0, NULL, query, sizeof(query));
+	if (n < 0 || res_send(query, n, response, sizeof(response)) < 0)
+		return err_set(err, -EIO, "no name server of /etc/resolv.conf answers a query for " DNS_NAME);
+	return 0;
 }
 
 /* Does a sluice that watches leave the node as it is meant to be? */
@@ -81,7 +99,7 @@ static int probe_once(const char *run_dir, const char *what, json_t **ret_state,
 
 	if (strcmp(what, "ready") == 0 || strcmp(what, "live") == 0 || strcmp(what, "up") == 0)
 		return probe_sluice(run_dir, what, ret_state, err);
-	r = probe_connection(what, err);
+	r = strcmp(what, "dns") == 0 ? probe_dns(err) : probe_connection(what, err);
 	*ret_state = json_pack("{s:s}", "state", r == 0 ? "connected" : "failed");
 	return r;
 }
@@ -106,7 +124,7 @@ static int run(void *target, const char *const *args, size_t n)
 	}
 	if (r == -EINVAL) {
 		json_decref(state);
-		return say_usage("probe", "give what to ask: sluice probe ready|live|up|ADDR:PORT");
+		return say_usage("probe", "give what to ask: sluice probe ready|live|up|dns|ADDR:PORT");
 	}
 	if (strcmp(o->output, "json") == 0) {
 		status_add_json(&text, JSON_COMPACT, json_incref(state));
@@ -128,11 +146,12 @@ static const struct option_row rows[] = {
 
 const struct command command_probe = {
 	.name = "probe",
-	.args = "ready|live|up|ADDR:PORT",
+	.args = "ready|live|up|dns|ADDR:PORT",
 	.max_args = 1,
 	.brief = "tell by the exit code whether sluice serves",
 	.text = "live: sluice keeps up with changes, as for /livez. ready: and the kernel has had all Services since its start.\n"
 		"up: it is ready, or watches while kube-proxy serves. ADDR:PORT: a TCP connection from this node is accepted.\n"
+		"dns: a name server of /etc/resolv.conf answers.\n"
 		"Exit code 0: yes; 1: no, with the reason. It asks at sluice's own socket, so it needs no health address.",
 	.options.rows = rows,
 	.size = sizeof(struct probe_options),

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#define DEFAULT_BUCKETS 4096 /* of IPVS */
 #define TESTED_FROM 5010u /* Linux 5.10 */
 #define REUSE_FROM 5009u  /* Linux 5.9: see conn_reuse_mode in kernel/sysctl.c */
 #define NEEDED_FROM 5003u /* Linux 5.3: the first in which one nf_tables table can have nat chains for IPv4 and IPv6 */
@@ -249,6 +250,15 @@ static void judge_ipvs_table(const struct host_info *host_info, struct findings 
 	if (!rows)
 		return;
 	advice = long_chains_advice(n, rows);
+	if (!advice && host_info->table_buckets == DEFAULT_BUCKETS && 1u << host_info->table_bits > DEFAULT_BUCKETS) {
+		findings_add(ret, DOCTOR_NOTE, xstrdup("IPVS connection table"),
+			     xfmt("has only %d buckets, because ip_vs was loaded before sluice could choose: on a busy node, each "
+				  "packet takes about three times as long", DEFAULT_BUCKETS),
+			     xfmt("echo 'options ip_vs conn_tab_bits=%u' >/etc/modprobe.d/ip_vs.conf # counts from the next boot",
+				  host_info->table_bits));
+		findings_name(ret, "SmallTable");
+		return;
+	}
 	findings_add(ret, advice ? DOCTOR_WARNING : DOCTOR_OK, xstrdup("IPVS connection table"),
 		     xfmt("%llu connections in %llu buckets%s", (unsigned long long)n, (unsigned long long)rows,
 			  advice ? ", which slows each packet" : ""), advice);

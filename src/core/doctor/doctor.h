@@ -86,3 +86,5 @@ void foreign_follow(const struct foreign *foreign, bool *marks, bool (*takes)(co
 bool doctor_sees_proxy_rules(const struct foreign *foreign, uint8_t family);
 /* Are they those of iptables or nftables mode, which do not use IPVS? */
 bool doctor_sees_nat_mode(const struct foreign *foreign);
+/* For settings that ask for node ports at localhost. Finds nothing where IPVS serves already. */
+void doctor_judge_loopback(const struct foreign *foreign, struct findings *ret);

@@ -74,7 +74,7 @@ static bool is_one_address(const struct cidr *range)
 	return range->bits && range->bits == 8 * ip_size(&range->ip);
 }
 
-/* The chain of each endpoint masquerades the endpoint's own connections. The nftables mode has its Services in a map. */
+/* The nftables mode has its Services in a map. */
 void doctor_learn_from_proxy(struct host_info *host_info)
 {
 	struct foreign *foreign = &host_info->foreign;
@@ -89,8 +89,6 @@ void doctor_learn_from_proxy(struct host_info *host_info)
 
 		if (its && rule->verdict == FOREIGN_JUMP && !nft && is_one_address(&to->to) && to->proto && to->port_to)
 			*vec_push(&host_info->services) = (struct vs_key){ to->to.ip, to->proto, to->port_to };
-		if (begins(chain->name, nft ? "endpoint-" : "KUBE-SEP-") && is_one_address(&rule->from))
-			*vec_push(&host_info->ways.backends) = rule->from.ip;
 		if (!its || rule->verdict != FOREIGN_DROP || !to->to.bits)
 			foreign->rules.v[kept++] = *rule;
 	}
@@ -266,6 +264,18 @@ static void judge_localnet(const struct host_info *host_info, struct findings *r
 		     xstrdup("give clients of localhost:NODEPORT, such as a registry's, the node's address or a host port. Once sluice "
 			     "serves: sysctl -w net/ipv4/conf/all/route_localnet=0, unless another program here needs it"));
 	findings_name(ret, "LocalhostNodePorts");
+}
+
+void doctor_judge_loopback(const struct foreign *foreign, struct findings *ret)
+{
+	const bool ipvs_mode = (doctor_sees_proxy_rules(foreign, AF_INET) || doctor_sees_proxy_rules(foreign, AF_INET6)) &&
+			       !doctor_sees_nat_mode(foreign);
+
+	if (!foreign->own_nat[HOOK_OUTPUT] && !ipvs_mode)
+		findings_add(ret, DOCTOR_WARNING, xstrdup("nodePortAddresses"),
+			     xstrdup("asks for node ports at localhost, which IPVS cannot serve"),
+			     xstrdup("give clients of localhost:NODEPORT, such as a registry's, the node's address or a host port; "
+				     "then remove localhost or 127.0.0.0/8 from the setting"));
 }
 
 void doctor_judge_services(const struct host_info *host_info, struct findings *ret)

@@ -56,11 +56,52 @@ static void add_missed(const struct host_info_route *route, const struct ip *bac
 			  ip_format(&range.ip, first), range.bits, route->table));
 }
 
+static bool is_local_first(const struct host_info_ways *ways, const struct ip *ip)
+{
+	for (size_t i = 0; i < ways->local_first.n; i++)
+		if (cidr_has(&ways->local_first.v[i], ip))
+			return true;
+	return false;
+}
+
+/* Without Services, a default route will take those that come. */
+static bool takes_services(const struct host_info *host_info, const struct host_info_route *route)
+{
+	for (size_t i = 0; i < host_info->services.n && i < STEPS_MAX / host_info->ways.routes.n; i++) {
+		const struct ip *ip = &host_info->services.v[i].ip;
+
+		if (cidr_has(&route->to, ip) && !host_info_is_own(host_info, ip) && !ips_have(&host_info->steered, ip) &&
+		    !is_local_first(&host_info->ways, ip))
+			return true;
+	}
+	return !host_info->services.n && !route->to.bits && !host_info->ways.local_first.n;
+}
+
+/* IPVS gets only packets that are routed to the node itself. A nat rule needs no route to the service address. */
+static void judge_rules_before_local(const struct host_info *host_info, struct findings *ret)
+{
+	for (size_t i = 0; i < host_info->ways.routes.n; i++) {
+		const struct host_info_route *route = &host_info->ways.routes.v[i];
+		const char *tool = route->to.ip.family == AF_INET6 ? "ip -6" : "ip";
+
+		if (!route->before_local || !takes_services(host_info, route))
+			continue;
+		findings_add(ret, DOCTOR_PROBLEM, xfmt("%s rule %u", tool, route->rule),
+			     xfmt("precedes the table local, so its packets to Services leave by table %u and never reach IPVS",
+				  route->table),
+			     xfmt("%s rule add pref %u to SERVICE_RANGE lookup local; for EKS' security groups, which that bypasses, "
+				  "set POD_SECURITY_GROUP_ENFORCING_MODE=standard", tool, route->rule ? route->rule - 1 : 0));
+		findings_name(ret, "RuleBeforeLocal");
+		return;
+	}
+}
+
 void doctor_judge_routes(const struct host_info *host_info, struct findings *ret)
 {
 	const struct host_info_ways *ways = &host_info->ways;
 	const struct ip *backend;
 
+	judge_rules_before_local(host_info, ret);
 	for (size_t i = 0; ways->routes.n && i < STEPS_MAX / ways->routes.n && (backend = backend_at(host_info, i)); i++) {
 		const struct host_info_route *special = best_route(ways, backend, false);
 		const struct host_info_route *usual = special ? best_route(ways, backend, true) : NULL;

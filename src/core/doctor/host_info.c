@@ -91,6 +91,7 @@ void host_info_fini(struct host_info *host_info)
 	free(host_info->ways.tunnels.v);
 	free(host_info->ways.own.v);
 	free(host_info->ways.backends.v);
+	free(host_info->ways.local_first.v);
 	foreign_fini(&host_info->foreign);
 	free(host_info->foreign_error);
 	free(host_info->mark_chain_user);

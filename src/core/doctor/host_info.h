@@ -156,6 +156,7 @@ struct host_info_hairpins {
 struct host_info_route {
 	struct cidr to;
 	enum { ROUTE_FOR_ALL, ROUTE_BY_DEVICE, ROUTE_BY_SOURCE } kind; /* the rule's condition */
+	bool before_local;    /* the rule precedes the table of local addresses */
 	uint32_t rule, table; /* rule: its priority */
 	uint32_t device;      /* index; 0: several */
 	struct ip gateway;
@@ -167,9 +168,10 @@ struct host_info_tunnel {
 /* What decides the way to backends and back. */
 struct host_info_ways {
 	VEC(struct host_info_route) routes; /* none unless a rule may keep one from IPVS */
+	VEC(struct cidr) local_first;       /* destinations that a rule of their own looks up there before such rules */
 	VEC(struct host_info_tunnel) tunnels;
 	VEC(struct ip) own;      /* the node's addresses, without those of sluice's device; only if doctor_needs_addresses() */
-	VEC(struct ip) backends; /* from the kernel's table or kube-proxy's rules, where host_info.backends is unknown */
+	VEC(struct ip) backends; /* from the kernel's table or a plan, where host_info.backends is unknown */
 };
 
 struct host_info {
@@ -183,6 +185,8 @@ struct host_info {
 	struct host_info_features features;
 	VEC(struct host_info_sysctl) sysctls;
 	uint64_t ipvs_rows, ipvs_connections; /* of the kernel's hash table; rows 0: no IPVS, or no virtual server */
+	uint64_t table_buckets;               /* its size, or its limit where it grows; 0: ip_vs is not loaded */
+	unsigned table_bits;                  /* what sluice would choose for this machine */
 	enum managed managers[MANAGER_COUNT];
 	VEC(struct vs_key) services; /* virtual servers, without firewall marks; none: unknown */
 	VEC(struct vs_key) backends; /* of some of them, on other hosts or in pods; none: unknown */

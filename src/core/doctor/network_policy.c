@@ -1,4 +1,4 @@
-/* Recognises Calico and kube-router by their chains, and says where their policy does not hold. */
+/* Recognises Calico, kube-router and Cilium by their chains, and says where their policy does not hold. */
 #include "core/doctor/network_policy.h"
 
 #include "base/text.h"
@@ -101,10 +101,27 @@ void doctor_judge_calico(const struct host_info *host_info, struct findings *ret
 	}
 }
 
+/* Its chain CILIUM_OUTPUT marks all that passes the output hook as the host's, and IPVS sends requests that way. The mark counts
+ * if the source is an address of the node (resolve_srcid_ipv4() in bpf/bpf_host.c). */
+static void judge_cilium(const struct foreign *foreign, struct findings *ret)
+{
+	const bool ahead = !foreign->own_nat[HOOK_OUTPUT] && doctor_sees_nat_mode(foreign);
+
+	if (!has_chain(foreign, "CILIUM_OUTPUT"))
+		return;
+	findings_add(ret, DOCTOR_WARNING, xstrdup("NetworkPolicy"),
+		     xstrdup("Cilium takes a masqueraded request through IPVS for the node's own, so pods of this node accept it "
+			     "in spite of their ingress policies"),
+		     xstrdup("give exposed Services externalTrafficPolicy: Local, and do not use --masquerade-all; "
+			     "or use Cilium's kubeProxyReplacement in place of sluice"));
+	findings_name(ret, ahead ? "PolicyGapsAhead" : "PolicyGap");
+}
+
 void doctor_judge_policy_switch(const struct foreign *foreign, struct findings *ret)
 {
 	const enum policy_plugin plugin = policy_plugin_find(foreign);
 
+	judge_cilium(foreign, ret);
 	if (plugin == PLUGIN_NONE || foreign->own_nat[HOOK_OUTPUT] || !doctor_sees_nat_mode(foreign))
 		return;
 	findings_add(ret, DOCTOR_WARNING, xstrdup("NetworkPolicy"),

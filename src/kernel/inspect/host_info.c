@@ -12,6 +12,7 @@
 #include "kernel/inspect/iptables_legacy.h"
 #include "kernel/inspect/ways.h"
 #include "kernel/ipvs/ipvs.h"
+#include "kernel/ipvs/table_size.h"
 #include "kernel/linux/linux.h"
 #include "kernel/module.h"
 #include "kernel/sysctl.h"
@@ -360,6 +361,8 @@ void host_info_read(const struct host_info_options *options, struct host_info *r
 		return;
 	if (ret->services.n == SERVICES_MAX ? options->whole_table || limits_connections(ret) : catch_alls)
 		read_large_ipvs(options->expected, ret);
+	ret->table_buckets = table_size_buckets();
+	ret->table_bits = table_size_bits();
 	read_foreign(ret);
 	read_legacy(SIZE_MAX, ret);
 	read_proxy_services(ret);

@@ -19,6 +19,8 @@
 /* A rule of policy routing that leads to a table. */
 struct rules {
 	VEC(struct host_info_route) rows; /* .to: the destinations that the rule is for */
+	struct host_info_ways *ways;
+	bool passed_local, any_before_local;
 };
 
 static int get_range(const struct nlattr *attr, uint8_t family, uint8_t bits, struct cidr *ret)
@@ -46,7 +48,7 @@ static int rule_row(void *ctx, const struct nlmsghdr *nlh)
 	inverted = head.flags & FIB_RULE_INVERT;
 	rule.rule = nl_u32(at[FRA_PRIORITY]);
 	rule.table = at[FRA_TABLE] ? nl_u32(at[FRA_TABLE]) : head.table;
-	if (head.action != FR_ACT_TO_TBL || !rule.table || rule.table == RT_TABLE_LOCAL || (nl_u32(at[FRA_FWMARK]) && !inverted))
+	if (head.action != FR_ACT_TO_TBL || !rule.table || (nl_u32(at[FRA_FWMARK]) && !inverted))
 		return 0;
 	if (get_range(at[FRA_DST], head.family, inverted ? 0 : head.dst_len, &rule.to) < 0)
 		return -EBADMSG;
@@ -54,6 +56,15 @@ static int rule_row(void *ctx, const struct nlmsghdr *nlh)
 		rule.kind = ROUTE_BY_DEVICE;
 	else if (!inverted && head.src_len)
 		rule.kind = ROUTE_BY_SOURCE;
+	if (rule.table == RT_TABLE_LOCAL) {
+		if (rule.kind == ROUTE_FOR_ALL && !rule.to.bits)
+			ret->passed_local = true;
+		else if (!ret->any_before_local && rule.to.bits)
+			*vec_push(&ret->ways->local_first) = rule.to;
+		return 0;
+	}
+	rule.before_local = !ret->passed_local; /* the kernel lists rules by priority */
+	ret->any_before_local = ret->any_before_local || rule.before_local;
 	for (size_t i = 0; i < ret->rows.n; i++) /* some plugins have a rule for each pod */
 		if (ret->rows.v[i].table == rule.table && ret->rows.v[i].kind == rule.kind && !ret->rows.v[i].to.bits)
 			return 0;
@@ -129,11 +140,12 @@ void ways_read_routes(struct nl_sock *nl, uint8_t family, struct host_info_ways 
 {
 	const struct fib_rule_hdr any_rule = { .family = family };
 	const struct rtmsg any_route = { .rtm_family = family };
-	struct rules rules = { 0 };
+	struct rules rules = { .ways = ret };
 	struct route_reading reading = { &rules, ret };
 
 	if (nl_dump(nl, RTM_GETRULE, &any_rule, sizeof(any_rule), rule_row, &rules, &rules.rows.n, NULL) == 0 &&
-	    (has_kind(&rules, ROUTE_BY_DEVICE) || (has_kind(&rules, ROUTE_BY_SOURCE) && !has_default_route(nl, family))))
+	    (rules.any_before_local || has_kind(&rules, ROUTE_BY_DEVICE) ||
+	     (has_kind(&rules, ROUTE_BY_SOURCE) && !has_default_route(nl, family))))
 		(void)!nl_dump(nl, RTM_GETROUTE, &any_route, sizeof(any_route), route_row, &reading, &ret->routes.n, NULL);
 	free(rules.rows.v);
 }

@@ -14,8 +14,9 @@
 #define BITS_MAX 20u             /* older kernels take no more */
 #define MEMORY_PER_BUCKET 16384u /* a bucket is a pointer, so the table takes at most a thousandth of the memory */
 
-static unsigned bits_for(uint64_t memory_bytes)
+unsigned table_size_bits(void)
 {
+	const uint64_t memory_bytes = (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE);
 	unsigned bits = BITS_MIN;
 
 	while (bits < BITS_MAX && (uint64_t)MEMORY_PER_BUCKET << bits < memory_bytes)
@@ -25,7 +26,7 @@ static unsigned bits_for(uint64_t memory_bytes)
 
 int table_size_propose(struct err *err)
 {
-	const unsigned bits = bits_for((uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE));
+	const unsigned bits = table_size_bits();
 	CLEANUP(free_p) char *text =
 		xfmt("# Written by sluice. A setting in /etc/modprobe.d wins.\noptions ip_vs conn_tab_bits=%u\n", bits);
 	CLEANUP(close_p) int fd = -1;

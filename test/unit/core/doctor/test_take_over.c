@@ -2,6 +2,7 @@
 #include "core/doctor/doctor.h"
 
 #include "base/text.h"
+#include "core/doctor/network_policy.h"
 #include "test/unit/support/unit.h"
 
 #include <string.h>
@@ -155,6 +156,66 @@ static void routes_that_ipvs_misses(void **state)
 	}
 }
 
+static void rules_that_precede_the_local_table(void **state)
+{
+	static const struct {
+		const char *name, *route, *local_first;
+		bool before_local;
+		const char *says;
+	} cases[] = {
+		{ "a default route", "0.0.0.0/0", NULL, true, "ip rule add pref 9 to SERVICE_RANGE lookup local" },
+		{ "after the local table", "0.0.0.0/0", NULL, false, NULL },
+		{ "a route that no Service takes", "172.16.0.0/12", NULL, true, NULL },
+		{ "the remedy", "0.0.0.0/0", "10.96.0.0/12", true, NULL },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct host_info s = node("MINE");
+
+		*vec_push(&s.ways.routes) = (struct host_info_route){ .to = range("0.0.0.0/0") };
+		*vec_push(&s.ways.routes) = (struct host_info_route){
+			.to = range(cases[i].route), .kind = ROUTE_BY_DEVICE, .before_local = cases[i].before_local, .rule = 10,
+		};
+		if (cases[i].local_first)
+			*vec_push(&s.ways.local_first) = range(cases[i].local_first);
+		expect(cases[i].name, &s, doctor_judge_routes, cases[i].says);
+	}
+}
+
+static size_t count_findings(const char *chain, bool serves, void (*judge)(const struct foreign *, struct findings *),
+			     const char *id)
+{
+	struct host_info s = node(chain);
+	struct findings found = { 0 };
+	size_t n;
+
+	add_chain(&s, "nat", "KUBE-SERVICES", HOOK_NONE);
+	add_chain(&s, "nat", "KUBE-SVC-A", HOOK_NONE);
+	(void)add_rule(&s, 2, FOREIGN_JUMP, NULL, 0);
+	s.foreign.own_nat[HOOK_OUTPUT] = serves;
+	judge(&s.foreign, &found);
+	n = found.rows.n;
+	if (id)
+		assert_string_equal(found.rows.v[0].id, id);
+	findings_fini(&found);
+	host_info_fini(&s);
+	return n;
+}
+
+static void cilium_needs_consent_only_before_the_move(void **state)
+{
+	assert_int_equal(count_findings("CILIUM_OUTPUT", false, doctor_judge_policy_switch, "PolicyGapsAhead"), 1);
+	assert_int_equal(count_findings("CILIUM_OUTPUT", true, doctor_judge_policy_switch, "PolicyGap"), 1);
+	assert_int_equal(count_findings("MINE", false, doctor_judge_policy_switch, NULL), 0);
+}
+
+static void localhost_matters_only_where_it_is_served(void **state)
+{
+	assert_int_equal(count_findings("MINE", false, doctor_judge_loopback, NULL), 1);
+	assert_int_equal(count_findings("MINE", true, doctor_judge_loopback, NULL), 0);
+	assert_int_equal(count_findings("KUBE-NODE-PORT", false, doctor_judge_loopback, NULL), 0);
+}
+
 static void tunnels_that_refuse_replies(void **state)
 {
 	static const struct {
@@ -194,8 +255,6 @@ static void the_rules_of_iptables_mode_name_services(void **state)
 	doctor_learn_from_proxy(&s);
 	assert_int_equal(s.services.n, 1);
 	assert_string_equal(vs_format(s.services.v, text), "10.96.0.1:443/tcp");
-	assert_int_equal(s.ways.backends.n, 1);
-	assert_string_equal(ip_format(s.ways.backends.v, text), "10.244.1.5");
 	assert_int_equal(s.foreign.rules.n, 4);
 	assert_int_equal(s.foreign.rules.v[3].chain, 3);
 	host_info_fini(&s);
@@ -208,6 +267,9 @@ int main(void)
 		cmocka_unit_test(nat_rules_that_keep_it),
 		cmocka_unit_test(jumps_in_a_circle_end),
 		cmocka_unit_test(routes_that_ipvs_misses),
+		cmocka_unit_test(rules_that_precede_the_local_table),
+		cmocka_unit_test(cilium_needs_consent_only_before_the_move),
+		cmocka_unit_test(localhost_matters_only_where_it_is_served),
 		cmocka_unit_test(tunnels_that_refuse_replies),
 		cmocka_unit_test(the_rules_of_iptables_mode_name_services),
 	};
