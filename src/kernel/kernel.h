@@ -155,7 +155,7 @@ struct kernel_vtbl {
 	 * succeeds or fails alone, except those on the filter: they are one transaction and all get the same
 	 * result. OP_UNGUARD fails with -EADDRINUSE if the address is on another proxy's device (ours,
 	 * renamed): it would expose ports of the node. OP_SERVE also deletes the conntrack entries of
-	 * older UDP flows and unanswered connections to its key, which IPVS would never translate. */
+	 * older UDP flows to its key (see also op.forget), which IPVS would never translate. */
 	void (*apply)(struct kernel *k, const struct op *ops, size_t n, struct op_result *ret);
 
 	/* Says how these addresses are used from now on; at first none is. A borrowed one stays local if its owner removes it,

@@ -289,6 +289,13 @@ static bool has_waiting_clients(const struct reconcile *r, const struct op *op)
 	return op->vs.proto == PROTO_TCP && (op->why == CAUSE_EJECTED || ejections_clients_wait(&r->detectors, &op->rs));
 }
 
+/* A client that has connected before the node knew the key repeats its SYN. IPVS takes that, but cannot change the entry in
+ * conntrack, so the backend's answer would not match it. */
+static bool may_have_early_clients(const struct reconcile *r, const struct op *op)
+{
+	return op->exposure != EXPOSURE_DIRECT && op->exposure != EXPOSURE_HOST && !observed_vs(&r->observed, &op->vs)->was_served;
+}
+
 #define CALL_US 15000 /* requests wait no longer than one call */
 #define CALL_OPS_MIN 20
 
@@ -339,6 +346,8 @@ static void send_some(struct reconcile *r)
 			chunk[n - 1].last_on_ip = plan_last_on_ip(&chunk[n - 1], &r->observed);
 		if (kind == OP_RS_ZERO)
 			chunk[n - 1].forget = has_waiting_clients(r, &chunk[n - 1]);
+		if (kind == OP_SERVE)
+			chunk[n - 1].forget = may_have_early_clients(r, &chunk[n - 1]);
 		if (creates(&chunk[n - 1]) && r->journal)
 			announce(r, &chunk[n - 1]);
 		cut = cut || cuts(r, &chunk[n - 1]);

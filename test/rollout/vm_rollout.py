@@ -6,8 +6,6 @@ Cases named measure-… or released-… only run if they are named."""
 import datetime
 import re
 import resource
-import socket
-import struct
 import sys
 import tempfile
 import threading
@@ -157,8 +155,7 @@ def drained_waits_for_connections(world):
     waiting.start()
     time.sleep(3)
     assert waiting.is_alive(), "drained with open connections: %s" % (pod.answer,)
-    for s in held:  # ended by a reset: the kernel counts a connection that was closed politely for two more minutes
-        s.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    for s in held:  # the kernel counts them for two more minutes, which is longer than the timeout
         s.close()
     waiting.join()
     assert pod.answer == (200, "%s is drained on 3 of 3 nodes\n" % pod.ip), pod.answer

@@ -103,7 +103,8 @@ bool liveness_is_ignored(const struct liveness *l, const struct flow *flow, bool
 static void go_on_in_silence(struct liveness *l, const struct liveness_settings *s, bool ignored, struct mono began,
 			     struct mono now)
 {
-	const struct mono end = mono_set(l->silent_since) && !s->only_measures ? mono_after(l->silent_since, s->limit_ms) : MONO_NEVER;
+	const struct mono end =
+		mono_set(l->silent_since) && !s->only_measures ? mono_after(l->silent_since, s->limit_ms) : MONO_NEVER;
 
 	l->due = mono_min(mono_after(began, MIN(s->limit_ms / ROUNDS_IN_LIMIT, ROUND_GAP_MAX_MS)), end);
 	if (ignored && mono_reached(end, began))

@@ -24,8 +24,8 @@ struct report {
 #define REPORT_SERVED_MS 250       /* at most one SIGN_SERVED for each backend in this time */
 #define REPORT_BACKEND_MS 120000   /* for so long after a failure, the packet filter reports clients that the backend serves */
 #define REPORT_CLIENT_MS 30000     /* and for so long, backends that serve the client */
-/* At most one SIGN_SENT for each backend in this time, and none while it answers. Patient TCP clients report themselves sooner, by
- * a repeated SYN. A lost datagram is not repeated. */
+/* At most one SIGN_SENT for each backend in this time, and none while it answers. Patient TCP clients report themselves sooner,
+ * by a repeated SYN. A lost datagram is not repeated. */
 #define SAMPLE_TCP_MS 2000
 #define SAMPLE_UDP_MS 500
 

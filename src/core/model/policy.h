@@ -42,7 +42,8 @@ struct drain_annotations {
 	uint8_t udp;   /* enum drain_udp */
 	uint64_t : 48; /* fills the padding, so that each new member changes the size, which service.c checks */
 };
-#define DRAIN_ANNOTATIONS_NONE ((struct drain_annotations){ LIMIT_NODE, LIMIT_NODE, LIMIT_NODE, LIMIT_NONE, UNTIL_CLOSED, DRAIN_UDP_NODE })
+#define DRAIN_ANNOTATIONS_NONE \
+	((struct drain_annotations){ LIMIT_NODE, LIMIT_NODE, LIMIT_NODE, LIMIT_NONE, UNTIL_CLOSED, DRAIN_UDP_NODE })
 
 struct drain_policy drain_policy(const struct drain_settings *node, const struct drain_annotations *annotations, uint8_t proto);
 /* May a backend of this port keep its UDP flows at weight 0? One that does not drain keeps them only for DRAIN_GRACE_MS. */

@@ -170,6 +170,7 @@ static void settle_served(struct observed *o, struct seen_vs *vs, const struct o
 		return;
 	}
 	vs->served = op->kind == OP_SERVE;
+	vs->was_served = vs->was_served || vs->served;
 	vs->exposure = op->exposure;
 	if (vs->served)
 		vs->addr->pinged = true;

@@ -77,6 +77,7 @@ struct seen_vs {
 	bool ours : 1;        /* we may change and delete it; only valid while present */
 	bool unsure : 1;      /* we asked for it and got no answer: if it exists now, it is ours */
 	bool served : 1;      /* the packet filter lets new connections to it pass */
+	bool was_served : 1;  /* an OP_SERVE has succeeded: since then, they were served or refused */
 	bool stale : 1;       /* read it before planning: what we know may be wrong */
 	bool known : 1;       /* its real servers were read or made by us, so a difference is another process's change */
 	bool listed : 1;       /* as in struct seen_rs */

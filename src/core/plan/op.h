@@ -62,7 +62,7 @@ struct op {
 	enum exposure exposure;     /* OP_SERVE, OP_UNSERVE: the filter's set that has the key */
 	enum exposure old_exposure; /* OP_SERVE: the set that had it before; if none had it, the same as exposure */
 	bool last_on_ip;        /* OP_UNSERVE: no other key on this address is served. Set when it is sent, from plan_last_on_ip() */
-	bool forget;            /* OP_RS_ZERO: delete its unanswered connections from conntrack. Set when it is sent */
+	bool forget;            /* OP_RS_ZERO, OP_SERVE: delete its unanswered connections from conntrack. Set when it is sent */
 	enum op_cause why;
 	enum drain_outcome outcome; /* CAUSE_DRAIN_ENDED */
 };

@@ -11,7 +11,8 @@ static bool may_delete(const struct op *op, const struct seen_vs *vs)
 		return false;
 	if ((!vs->policy.drains && !rs->drain->on) || op_moves_flows(op))
 		return true;
-	return rs->attrs.weight == 0 && rs->drain->on && (rs->drain->verdict == DRAIN_DELETE || rs->drain->verdict == DRAIN_FORCE);
+	return rs->attrs.weight == 0 && rs->drain->on &&
+	       (rs->drain->verdict == DRAIN_DELETE || rs->drain->verdict == DRAIN_FORCE);
 }
 
 static bool addr_unused(const struct seen_addr *addr)

@@ -21,18 +21,15 @@ struct forgetting {
 	struct nl_batch deletes;
 };
 
-static bool asks(const struct op *op)
-{
-	if (op->kind != OP_SERVE)
-		return op->forget;
-	return op->vs.proto == PROTO_UDP || (op->exposure != EXPOSURE_DIRECT && op->exposure != EXPOSURE_HOST);
-}
-
-/* A connection that has begun before its key was served repeats its first packet. IPVS takes that, but cannot change the entry,
- * so the backend's answer would not match it. UDP flows also leave a backend that another proxy has chosen. */
+/* UDP flows also leave a backend that another proxy has chosen. */
 static bool takes_any_flow(const struct op *op)
 {
 	return op->kind == OP_SERVE && op->vs.proto == PROTO_UDP;
+}
+
+static bool asks(const struct op *op)
+{
+	return op->forget || takes_any_flow(op);
 }
 
 static int key_order(const void *a, const void *b)

@@ -26,7 +26,7 @@ enum step_kind {
 	STEP_SERVED_BY,   /* the set has the backend of the packet's connection */
 	STEP_AT_MOST,     /* low times for this connection, which the set remembers */
 	STEP_REPORT,      /* tell sluice the sign offset: low times a second for each backend in the set, high times for all */
-	STEP_SAMPLE,      /* report SIGN_SENT, unless the backend was sampled or heard in the last number ms; high times a second */
+	STEP_SAMPLE,      /* report SIGN_SENT, unless the backend was sampled or heard within number ms; high a second */
 	STEP_HEAR,        /* note for number ms that the backend was heard, and report that once if it was sampled */
 	STEP_ORIGINAL,    /* conntrack has it as a packet of the client */
 	STEP_SPOIL_ACK,   /* clears the low 16 bits of TCP's acknowledgement number, and counts */

@@ -3,10 +3,10 @@
 
 #include <sys/param.h>
 
-#define CPU_SHARE 50                             /* walks take a fiftieth of a CPU, ... */
-#define BURST_MS 150000                          /* ... and may use the share of this much time in advance */
+#define CPU_SHARE 50                              /* walks take a fiftieth of a CPU, ... */
+#define BURST_MS 150000                           /* ... and may use the share of this much time in advance */
 #define URGENT (JOB_MARK | JOB_LIST | JOB_PROMPT) /* clients wait for these, so they are exempt */
-#define IPVS_COST_MAX_US 1000000                 /* up to Linux 6.12, reading its table takes quadratic time */
+#define IPVS_COST_MAX_US 1000000                  /* up to Linux 6.12, reading its table takes quadratic time */
 
 static void begin(struct observer *o)
 {

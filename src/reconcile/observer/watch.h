@@ -4,12 +4,12 @@
 
 /* What a walk does for a real server (bits). */
 enum job {
-	JOB_SAMPLE = 1, /* choose connections to test */
-	JOB_MARK = 2,   /* mark all connections of its backend; one that has lost its mark is a sign of life */
-	JOB_CLOSED = 4, /* are only closed connections left? */
-	JOB_LIST = 8,   /* list its clients before it is deleted */
+	JOB_SAMPLE = 1,  /* choose connections to test */
+	JOB_MARK = 2,    /* mark all connections of its backend; one that has lost its mark is a sign of life */
+	JOB_CLOSED = 4,  /* are only closed connections left? */
+	JOB_LIST = 8,    /* list its clients before it is deleted */
 	JOB_PROMPT = 16, /* prompt all its clients: another pod has its address */
-	JOB_SCAN = 32,  /* look for idle and stale connections */
+	JOB_SCAN = 32,   /* look for idle and stale connections */
 };
 
 #define SCAN_PERIOD_S 60

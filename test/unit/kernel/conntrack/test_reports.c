@@ -5,6 +5,7 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
 #include <linux/netfilter/nfnetlink_log.h>
@@ -27,6 +28,8 @@ static void put_tuple(struct nlmsghdr *nlh, uint16_t type, uint8_t proto, struct
 	mnl_attr_nest_end(nlh, nest);
 }
 
+static uint32_t status; /* of the next message's connection */
+
 /* Valid until the next call. */
 static struct nlmsghdr *message(struct vs_key vs, struct rs_key rs, const char *prefix, enum lack lack)
 {
@@ -45,6 +48,7 @@ static struct nlmsghdr *message(struct vs_key vs, struct rs_key rs, const char *
 			put_tuple(nlh, CTA_TUPLE_ORIG, vs.proto, client, (struct rs_key){ .ip = vs.ip, .port = vs.port });
 		if (lack != REPLY)
 			put_tuple(nlh, CTA_TUPLE_REPLY, vs.proto, rs, vs.proto == PROTO_UDP ? rs_of("[fd00::1]:999") : client);
+		mnl_attr_put_u32(nlh, CTA_STATUS, htonl(status));
 		mnl_attr_nest_end(nlh, nest);
 	}
 	if (lack != PREFIX)
@@ -79,6 +83,22 @@ static void names_both_servers(void **state)
 	}
 }
 
+static enum sign heard_as(const char *vs, uint32_t bits)
+{
+	struct report report;
+
+	status = IPS_CONFIRMED | bits;
+	assert_int_equal(reports_get(message(vs_of(vs), rs_of("10.1.0.5:8080"), "heard", NOTHING), &report), 0);
+	return report.sign;
+}
+
+static void only_a_handshake_is_a_success(void **state)
+{
+	assert_int_equal(heard_as("10.96.0.10:80/tcp", IPS_SEEN_REPLY), SIGN_SERVED);
+	assert_int_equal(heard_as("10.96.0.10:80/tcp", IPS_SEEN_REPLY | IPS_ASSURED), SIGN_HEARD);
+	assert_int_equal(heard_as("10.96.0.10:80/tcp", IPS_DYING), SIGN_HEARD);
+}
+
 static void refuses_what_is_incomplete(void **state)
 {
 	const struct vs_key vs = vs_of("10.96.0.10:80/tcp");
@@ -103,7 +123,8 @@ static void refuses_what_is_incomplete(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(names_both_servers), cmocka_unit_test(refuses_what_is_incomplete) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(names_both_servers),
+		cmocka_unit_test(only_a_handshake_is_a_success), cmocka_unit_test(refuses_what_is_incomplete) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
