@@ -4,7 +4,6 @@ import itertools
 import re
 import socket
 import subprocess
-import sys
 import threading
 import time
 
@@ -12,7 +11,7 @@ import world as w
 from idle_events import LAST, power
 from traffic import Client, Traffic
 
-PROGRAMS = [sys.executable, "-B", w.HERE + "/app_programs.py"]
+PROGRAMS = ["/usr/bin/python3", "-B", w.HERE + "/app_programs.py"]  # the one that finds Debian's libraries
 CLIENT = "client2"  # its node has none of these pods
 WATCHED = 110       # seconds from the power loss until a client counts as stuck
 SLOW = 0.5          # a request that takes longer has not recovered
