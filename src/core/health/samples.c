@@ -43,6 +43,7 @@ bool samples_take_unanswered(struct outliers *o, struct report *ret)
 			continue;
 		*ret = sample->sent;
 		ret->sign = SIGN_UNANSWERED;
+		ret->sampled = true;
 		drop(o, sample);
 		return true;
 	}

@@ -35,6 +35,7 @@ struct outage {
 	enum proof proof;
 	unsigned ejections;
 	bool firm;
+	bool reported;    /* one of them was no sample */
 	bool masquerades; /* one of their virtual servers does */
 };
 
@@ -166,6 +167,7 @@ static void note_failure(struct outage *outage, const struct report *report, boo
 	outage->last = now;
 	outage->vs = report->vs;
 	outage->sign = report->sign;
+	outage->reported = outage->reported || !report->sampled;
 	outage->masquerades = outage->masquerades || masquerades;
 	/* The first client had waited a second before it was reported. */
 	if (report->sign == SIGN_RESET || now.ms - outage->first.ms >= FIRM_MS - 1000)
@@ -214,6 +216,15 @@ void tcp_health_success(struct outliers *o, const struct report *report)
 	failed_clients_block(&b->clients);
 	handle(o, b, SUCCESS);
 	node_health_success(o, b->base.id.node);
+}
+
+/* Samples say only that nothing came back. A repeated SYN also counts against a backend that still serves old connections. */
+void tcp_health_heard(struct outliers *o, const struct report *report)
+{
+	const struct tcp_backend *b = outlier_find(&o->tcp, &report->rs);
+
+	if (b && mono_set(b->outage.last) && !b->outage.reported && !b->probes.answer)
+		tcp_health_success(o, report);
 }
 
 void tcp_health_probed(struct outliers *o, const struct rs_key *to, enum answer answer)

@@ -27,6 +27,7 @@
 /* masquerades: the virtual server, all its clients. False: the report is ignored, because the table is full. */
 bool tcp_health_failure(struct outliers *o, const struct report *report, bool masquerades);
 void tcp_health_success(struct outliers *o, const struct report *report);
+void tcp_health_heard(struct outliers *o, const struct report *report); /* a SUCCESS, if only samples have failed */
 void tcp_health_probed(struct outliers *o, const struct rs_key *to, enum answer answer);
 void tcp_health_run(struct outliers *o);
 struct mono tcp_health_failed_at(const struct outliers *o, const struct rs_key *at); /* MONO_NEVER: it has worked since */

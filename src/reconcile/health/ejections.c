@@ -7,6 +7,7 @@
 #include "core/health/samples.h"
 #include "core/health/tcp_health.h"
 #include "core/health/udp_health.h"
+#include "core/plan/observed.h"
 #include "core/problem/problems.h"
 #include "core/status/history.h"
 #include "core/wanted/backends.h"
@@ -57,6 +58,15 @@ static void learn_node(const struct detectors *d, const char *service, const str
 		d->find_node(d->find_node_ctx, name);
 }
 
+/* The observer's prompts pass the packet filter as packets of the backend. */
+static bool may_be_prompt(const struct detectors *d, const struct report *report)
+{
+	const struct seen_vs *vs = observed_vs(d->observed, &report->vs);
+	const struct seen_rs *rs = vs ? seen_rs_find(vs, &report->rs) : NULL;
+
+	return rs && rs->drain->on;
+}
+
 void ejections_report(struct detectors *d, const struct report *report, const struct prober *prober)
 {
 	const char *service;
@@ -74,8 +84,10 @@ void ejections_report(struct detectors *d, const struct report *report, const st
 		udp_health_reply(&d->outliers, &report->rs);
 	else if (report->sign == SIGN_SERVED)
 		tcp_health_success(&d->outliers, report);
+	else if (report->sign == SIGN_HEARD && !may_be_prompt(d, report))
+		tcp_health_heard(&d->outliers, report);
 	else if (!w || !w->second_try || report->sign == SIGN_HEARD || (udp && report->sign == SIGN_ICMP))
-		return; /* a TCP backend that is heard may send a reset, or have stopped listening */
+		return;
 	else if (report->sign == SIGN_SENT)
 		samples_add(&d->outliers, report);
 	else if (wanted_vs_find(w, &report->rs))

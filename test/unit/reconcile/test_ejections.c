@@ -81,7 +81,8 @@ static void report(struct world *w, const char *client, size_t i, enum answer me
 {
 	const enum sign signs[] = { [ANSWER_NONE] = SIGN_UNANSWERED, [ANSWER_ACCEPTED] = SIGN_SERVED,
 				    [ANSWER_REFUSED] = SIGN_RESET, [ANSWER_UNREACHABLE] = SIGN_ICMP };
-	const struct report r = { signs[met], ip_of(client), vs_of("10.96.0.10:80/tcp"), key_at("10.1.0.0:8080", i), false };
+	const struct report r = { signs[met], ip_of(client), vs_of("10.96.0.10:80/tcp"), key_at("10.1.0.0:8080", i),
+				  .sampled = false };
 
 	ejections_report(reconcile_detectors(w->r), &r, &(struct prober){ probe, has_route, w });
 }
@@ -274,7 +275,7 @@ static void working_backends_stay(void **state)
 static void a_full_table_is_a_warning(void **state)
 {
 	struct world w = { .fake = fake_kernel_new() };
-	struct report other = { SIGN_RESET, ip_of("10.1.9.9"), vs_of("10.96.0.10:80/tcp"), key_at("10.1.0.0:1", 0), false };
+	struct report other = { SIGN_RESET, ip_of("10.1.9.9"), vs_of("10.96.0.10:80/tcp"), key_at("10.1.0.0:1", 0), .sampled = false };
 
 	begin(&w);
 	report(&w, "10.1.9.9", 2, ANSWER_REFUSED);

@@ -37,8 +37,8 @@ class Cluster(Node):
     """sluice reads the objects from an API server."""
 
     def begin_to_serve(self, options, wrapper=""):
-        self.api = subprocess.Popen([API], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        port = self.api.stdout.readline().split()[1]
+        self.server = subprocess.Popen([API], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        port = self.server.stdout.readline().split()[1]
         self.publish("Service")
         self.publish("EndpointSlice")
         line = f"""{wrapper} {os.environ["SLUICE"]} run --master http://127.0.0.1:{port} --run-dir {self.directory}/run
@@ -49,8 +49,8 @@ class Cluster(Node):
         self.await_served()
 
     def order(self, line):
-        print(line, file=self.api.stdin, flush=True)
-        self.api.stdout.readline()
+        print(line, file=self.server.stdin, flush=True)
+        self.server.stdout.readline()
 
     def publish(self, kind, ready=True):
         for thing in (thing for thing in objects() if thing["kind"] == kind):
