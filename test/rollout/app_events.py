@@ -187,15 +187,18 @@ def uneven(cluster):
     return {"uneven": {"slow": round(100 * sum(a.answer != fast.name for a in attempts) / len(attempts))}}
 
 
-def check(result):
+def check(cluster, result, **most_s):
     """What docs/applications.md promises."""
-    for name, most in (("http", 12), ("short_timeout", 10), ("grpc", 57), ("redis", 55), ("grpc_advised", 18), ("primary", 3)):
+    for name, most in most_s.items() if cluster.is_default else ():
         assert result[name]["recovered"] is not None and result[name]["recovered"] <= most, (name, result)
-    assert result["udp"] == {"lost": 0, "moved": 0} and result["uneven"]["slow"] <= 35, result
-
-
-def play(cluster, grace):
-    result = {**new_primary(cluster), **terminating_udp(cluster), **uneven(cluster), **dead_node(cluster, grace)}
-    if cluster.is_default:
-        check(result)
     return result
+
+
+def apps(cluster, grace):
+    return check(cluster, dead_node(cluster, grace), http=12, short_timeout=10, grpc=57, redis=55, grpc_advised=18)
+
+
+def settings(cluster):
+    result = {**new_primary(cluster), **terminating_udp(cluster), **uneven(cluster)}
+    assert not cluster.is_default or (result["udp"] == {"lost": 0, "moved": 0} and result["uneven"]["slow"] <= 35), result
+    return check(cluster, result, primary=3)

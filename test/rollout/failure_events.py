@@ -229,10 +229,10 @@ def idle(cluster):
 
 
 def apps(cluster):
-    return app_events.play(cluster, GRACE)
+    return app_events.apps(cluster, GRACE)
 
 
-EVENTS = {event.__name__: event for event in (crash, roll_out, outage, blocked, idle, apps)}
+EVENTS = {event.__name__: event for event in (crash, roll_out, outage, blocked, idle, apps, app_events.settings)}
 
 
 def prepare(proxy):
