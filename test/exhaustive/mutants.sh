@@ -55,14 +55,14 @@ mutant "ignores a drain's own limit" plan.c 's/rs->drain->deadline = mono_min(.*
 mutant "starts the limit of a drain again" plan.c '/^static void plan_drain/,/^}/s/if (!rs->drain->on)/if (!rs->drain->on || mono_reached(rs->drain->limit_at, p->now))/' I9 own-limit-restart
 mutant "keeps a limit after its drain" drain.c '/^void drain_begin/,/^}/s/\.limit_at = limit_ms/.limit_at = mono_set(drain->limit_at) ? drain->limit_at : limit_ms/' I2 own-limit
 mutant "misses a Service that was back only during a retry" plan.c '/even if planning has to wait/s/.*/\t\t(void)w;/;s/^\tvs->policy = w->drain;$/&\n\tvs->gone_since = vs->gone_until = MONO_NEVER;/' I2 own-limit-failures
-mutant "serves a key whose last server an operator drains" plan.c '/^static bool will_serve/,/^}/s/if (!weight_wanted(/if (0 \&\& !weight_wanted(/' I6 operator
+mutant "serves a key whose last server an operator drains" plan.c '/^static bool will_serve/,/^}/s/if (weight_wanted(/if (1 || weight_wanted(/' I6 operator
 mutant "ends an operator drain at once" plan.c '/^static void plan_wanted_rs/,/^}/s/= weight_wanted(/= !rs->attrs.weight ? (struct weight){ want->weight } : weight_wanted(/' I7 operator
 mutant "takes an unreadable Service for deleted" plan.c '/^static void plan_unwanted_vs/,/^}/s/if (vs->service && wanted_unread_keys(.*/if (0)/' I2 unread-limit
 mutant "takes unreadable servers for unwanted" plan.c '/^static void plan_unwanted_rs/,/^}/s/stays = held && !rs->listed;/stays = false;/' I10 unread
 mutant "holds servers that were unwanted before" plan.c '/^static void plan_unwanted_rs/,/^}/s/stays = held && !rs->listed;/stays = held;/' I10 unread
 mutant "serves a key whose last held server an operator drains" plan.c '/^static bool is_held_in_service/,/^}/s/ && weight_unwanted(.*).value;$/;/' I6 unread-operator
 mutant "takes an ejection for a drain" plan.c 's/if (weight.why == WEIGHT_EJECTED) {/if (0) {/' I9 eject-limit
-mutant "lets a drain go on in an ejection" plan.c '/^static void plan_ejection/,/^}/s/ || rs->drain->on)/)/' I9 eject-limit
+mutant "lets a drain go on in an ejection" plan.c '/^static void plan_ejection/,/^}/{s/ || drain_is_real(rs->drain))/)/;/seen_drain_end/d}' I9 eject-limit
 mutant "ejects the last backend" weight.c 's/(weights->all_ejected && is_last_resort/(0 \&\& is_last_resort/;s/ || weights->none_works//' I4 eject
 mutant "keeps an empty backup" plan.c 's/ && weight.why != WEIGHT_STANDBY;/;/' I7 backup
 mutant "takes a drained server for settled" unsettled.c 's/why == WEIGHT_WANTED/why <= WEIGHT_LEAVING/' I3 operator
