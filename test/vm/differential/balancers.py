@@ -9,6 +9,7 @@ import errno
 import itertools
 import json
 import os
+import re
 import select
 import socket
 import struct
@@ -211,7 +212,11 @@ def large_packets_pass_a_narrow_route(w):
         expect((ask(s, bytes(20000) + b"?"), s.getsockopt(socket.IPPROTO_IP, IP_MTU)), ("there", 1300), "answer and MTU")
     w.ip("node", ["route add %s via %s mtu lock 1280" % (ADDRESS["there"][f], ADDRESS["router"][f]) for f in FAMILIES])
     w.forget_mtus(["pod"])
-    for address, (protocol, size) in itertools.product(ROUTED.values(), (("udp", 1400), ("udp", 4000), ("tcp", 20000))):
+    addresses = list(ROUTED.values())
+    if tuple(map(int, re.findall(r"\d+", os.uname().release)[:2])) >= (7, 2):  # the limit in docs/services.md
+        with w.connect("pod", addresses.pop(0), 80, "udp") as s:
+            expect(ask(s, bytes(1400)), "silence", "the limit of Linux 7.2")
+    for address, (protocol, size) in itertools.product(addresses, (("udp", 1400), ("udp", 4000), ("tcp", 20000))):
         with w.connect("pod", address, 80, protocol) as s:
             answers = [ask(s, bytes(size) + b"?") for _ in range(3)]
             expect(answers[-1], "there", f"{size} bytes of {protocol} to {address}")
