@@ -207,6 +207,7 @@ def from_ldirectord():
     d, servers = s.director, [Server(machine) for machine in s.machines]
     d.write("/etc/ha.d/ldirectord.cf", f"checkinterval=1\nvirtual={NAT}:80\n\tscheduler=rr\n"
             "\treal=192.0.2.11:80 masq\n\treal=192.0.2.12:80 masq\n\tchecktype=connect\n\tprotocol=tcp")
+    d.sh("mkdir -p /run/lock/subsys")  # for its unit: systemd-tmpfiles does not run here
     d.sh(f"ip addr add {NAT}/32 dev eth0; systemctl start ldirectord")
     until(lambda: s.weights() == [1, 1], "ldirectord does not serve")
     held = Held(s.client, [NAT] * 4)
@@ -215,7 +216,7 @@ def from_ldirectord():
         add_check(d)
         d.sh(block("2. Compare", "sh"))
         d.sh(block("From ldirectord", "sh"))
-        assert d.attempt("pgrep ldirectord").returncode == 1
+        until(lambda: d.attempt("pgrep ldirectord").returncode == 1, "ldirectord still runs")  # systemd runs its ExecStop
     for server in servers:
         server.well = False
     until(lambda: call(s.client, NAT).startswith("failed"), "servers that all fail stay in service")
