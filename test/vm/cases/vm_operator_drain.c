@@ -116,7 +116,8 @@ static void a_wait_tells_what_happens(void)
 /* Everything that sluice could have changed, as other tools show it. */
 static char *node_state(const struct world *w)
 {
-	return world_output(w, NODE, "ipvsadm -S -n; ip -o address | sort; ip -o link | cut -d: -f2 | sort; nft list ruleset; "
+	return world_output(w, NODE, "ipvsadm -S -n; ip -o address | sort; ip -o link | cut -d: -f2 | sort; "
+				     "nft list ruleset | grep -v ' expires '; " /* traffic adds those elements, and time removes them */
 				     "sysctl -a 2>/dev/null | grep -E '^net\\.(ipv4\\.(vs|ip_forward|conf\\.all\\.arp)|netfilter)' | grep -v conntrack_count");
 }
 
