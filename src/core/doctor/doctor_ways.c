@@ -89,8 +89,9 @@ static void judge_rules_before_local(const struct host_info *host_info, struct f
 		findings_add(ret, DOCTOR_PROBLEM, xfmt("%s rule %u", tool, route->rule),
 			     xfmt("precedes the table local, so its packets to Services leave by table %u and never reach IPVS",
 				  route->table),
-			     xfmt("%s rule add pref %u to SERVICE_RANGE lookup local; for EKS' security groups, which that bypasses, "
-				  "set POD_SECURITY_GROUP_ENFORCING_MODE=standard", tool, route->rule ? route->rule - 1 : 0));
+			     xfmt("%s rule add pref %u to SERVICE_RANGE lookup local; for EKS' security groups, which that "
+				  "bypasses, set POD_SECURITY_GROUP_ENFORCING_MODE=standard", tool,
+				  route->rule ? route->rule - 1 : 0));
 		findings_name(ret, "RuleBeforeLocal");
 		return;
 	}
