@@ -25,6 +25,7 @@ NOT_GIVEN = {"key": SERVE, "operator": "NotIn", "values": ["yes"]}
 HANDED_BACK = {"key": BACK, "operator": "In", "values": ["yes"]}
 EITHER = (NOT_GIVEN, HANDED_BACK)
 NAMES_AT_ONCE = 50
+NO_RESTART = {"updateStrategy": {"type": "OnDelete", "rollingUpdate": None}}  # with each change: a manifest may have undone it
 # In nftables mode, kube-proxy flushes IPVS only if its `modprobe ip_vs` succeeds (CleanupLeftovers() in pkg/proxy/ipvs). It loads
 # no other module that way, and the kernel's own requests do not get this variable.
 NO_MODPROBE = {"name": "MODPROBE_OPTIONS", "value": "--dirname=/nonexistent"}
@@ -156,15 +157,15 @@ class Binding:
         spec = (selecting if whole else avoiding)(free(spec_of(self.daemonset)))
         saved = self.saved_strategy() or json.dumps(self.daemonset["spec"]["updateStrategy"])
         self.patch({"metadata": {"annotations": {STRATEGY: saved}},
-                    "spec": {"updateStrategy": {"type": "OnDelete", "rollingUpdate": None}, "template": self.placing(spec)}})
+                    "spec": {**NO_RESTART, "template": self.placing(spec)}})
 
     def set_no_modprobe(self, wanted: bool) -> bool:
-        """Returns whether that is a change. Only while a change restarts no pod."""
+        """Returns whether that is a change. Only for a DaemonSet that take-over has changed already."""
         spec = spec_of(self.daemonset)
         containers = containers_of(spec, wanted)
-        if containers == spec["containers"] or self.daemonset["spec"]["updateStrategy"]["type"] != "OnDelete":
+        if containers == spec["containers"] or not self.saved_strategy():
             return False
-        self.patch({"spec": {"template": {"spec": {"containers": containers}}}})
+        self.patch({"spec": {**NO_RESTART, "template": {"spec": {"containers": containers}}}})
         return True
 
     def revisions(self) -> list[Json]:
@@ -183,7 +184,8 @@ class Binding:
             return pruned(dict(template, spec=spec))
 
         if self.is_bound():
-            self.patch({"spec": {"template": self.placing(free(spec_of(self.daemonset)))}})
+            strategy = NO_RESTART if self.saved_strategy() else {}
+            self.patch({"spec": {**strategy, "template": self.placing(free(spec_of(self.daemonset)))}})
         if not self.saved_strategy():
             return
         *earlier, now = wait(self.revisions, timeout)

@@ -72,6 +72,8 @@ def start_node():
         run("mount --mkdir -t tmpfs none " + folder)
     if not os.path.exists("/sbin/apparmor_parser"):  # containerd looks only there
         os.symlink(shutil.which("apparmor_parser"), "/sbin/apparmor_parser")
+        os.makedirs("/etc/apparmor", exist_ok=True)
+        write("/etc/apparmor/parser.conf", "")
     write("/run/containerd.toml", CONTAINERD)
     write("/run/kubelet.json", json.dumps(KUBELET))
     spawn("containerd --config=/run/containerd.toml")

@@ -432,11 +432,11 @@ def avoided_pool():
         plane.join("n1", labels={"pool": "a"})
         daemonset("kube-proxy", {"k8s-app": "kube-proxy"}, [], nodeSelector={"pool": "a"})
         become("k")
-        render = "helm template sluice %s -n kube-system " + f"{QUICK},apiServer={plane.url} | kubectl apply -f -"
+        render = f"helm template sluice -n kube-system {QUICK},apiServer={plane.url} CHART | kubectl apply -f -"
         plane.nodes["n1"].no_image = {"sluice"}
-        sh(render % (released(commit) + "/chart"))
+        sh(render.replace("CHART", released(commit) + "/chart"))
         until("a revision", lambda: "sluice-" in sh("kubectl -n kube-system get controllerrevisions"))
-        sh(render % "deploy/chart")
+        sh(render.replace("CHART", "deploy/chart"))
         plane.join("n2")
         if wanted == "k -":
             until("a decision", lambda: '"Avoided"' in plane.nodes["n2"].execute(["sluice", "probe", "up", "-o", "json"])[1])
