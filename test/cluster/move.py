@@ -102,8 +102,9 @@ def firewalls():
     chart.install("--wait", chart.LIMIT)
     spec = proxy_spec()
     for hook in ("input", "forward"):
-        ask_node("node1", f"nft 'table ip wall {{ chain c {{ type filter hook {hook} priority -1; "
-                          "ct original ip saddr 10.244.0.0/16 ct original proto-dst 443 ct status & dnat == 0 drop; }; }'")
+        assert not ask_node("node1", f"nft 'table ip wall {{ chain c {{ type filter hook {hook} priority -1; "
+                                     "meta l4proto tcp ct original ip saddr 10.244.0.0/16 ct original proto-dst 443 "
+                                     "ct status ! dnat drop; }; }'")
         said = plugin("take-over", code=1)
         assert "from a pod to a cluster IP with a remote backend worked before" in said and "node2: asking" not in said, said
         assert "  doctor:" not in said and len(proxy_pods()) == len(NODES) and not chart.serves(), said
