@@ -203,7 +203,8 @@ static void all_endpoints_leave(void)
 
 static char *everything(const struct world *w)
 {
-	return world_output(w, NODE, "ipvsadm -Sn; ip addr show dev kube-ipvs0; nft list table inet sluice" UNOWNED "; sysctl -a -r 'net.ipv4.vs|forward' 2>/dev/null");
+	return world_output(w, NODE, "ipvsadm -Sn; ip addr show dev kube-ipvs0; nft list table inet sluice" UNOWNED " | grep -v ' expires '; "
+				     "sysctl -a -r 'net.ipv4.vs|forward' 2>/dev/null");
 }
 
 static void sigterm_leaves_all_as_it_is(void)
