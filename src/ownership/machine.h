@@ -65,7 +65,7 @@ enum ownership_reason { OWNERSHIP_REASONS(X) };
 
 enum ownership_mode {
 	MODE_SERVES,
-	MODE_LENDS_PORT, /* the same without its metrics port, or if it has none, its health port: load balancers check that one */
+	MODE_LENDS_PORT, /* the same without its metrics port; without one, its health port, which load balancers check */
 	MODE_LEAVES,     /* the same without any port that kube-proxy needs, because it is meant to come */
 	MODE_WATCHES,    /* it follows only its Node, opens no port and changes nothing */
 };

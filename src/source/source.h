@@ -47,7 +47,8 @@ struct source_vtbl {
 	void (*mistakes)(const struct source *source, void (*each)(void *ctx, const struct source_mistake *mistake), void *ctx);
 	void (*note)(struct source *source, const struct source_note *note); /* copied; NULL: the source cannot show notes */
 	void (*stop)(struct source *source);   /* closes its handles; the sink is not called afterwards */
-	/* Does the model have this Node as it was at about since, if it exists? False until it has: ask again. NULL: it always has. */
+	/* Does the model have this Node as it was at about since, if it exists? False until it has: ask again.
+	 * NULL: it always has. */
 	bool (*find_node)(struct source *source, const char *name, struct mono since);
 	/* Does the model have this slice as it was at since, or later? False until that is known: ask again. NULL: it
 	 * always has. */

@@ -54,7 +54,8 @@ def pause_image():
               "config": {"Entrypoint": ["/busybox", "sleep", "99999"]},
               "rootfs": {"type": "layers", "diff_ids": ["sha256:" + hashlib.sha256(layer).hexdigest()]}}
     manifest = [{"Config": "config.json", "RepoTags": [PAUSE], "Layers": ["layer.tar"]}]
-    return archive({"layer.tar": layer, "config.json": json.dumps(config).encode(), "manifest.json": json.dumps(manifest).encode()})
+    return archive({"layer.tar": layer, "config.json": json.dumps(config).encode(),
+                    "manifest.json": json.dumps(manifest).encode()})
 
 
 def spawn(command):

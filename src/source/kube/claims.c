@@ -14,7 +14,8 @@
 #define BODY_BYTES_MAX (32u << 20)
 #define DAEMONSETS "/apis/apps/v1/namespaces/kube-system/daemonsets?resourceVersion=0"
 #define STATIC_POD "/api/v1/namespaces/kube-system/pods/kube-proxy-%s?resourceVersion=0"
-#define REVISIONS "/apis/apps/v1/namespaces/%s/controllerrevisions?resourceVersion=0&labelSelector=app.kubernetes.io/name%%3Dsluice"
+#define REVISIONS \
+	"/apis/apps/v1/namespaces/%s/controllerrevisions?resourceVersion=0&labelSelector=app.kubernetes.io/name%%3Dsluice"
 
 struct fetch {
 	struct claims_query *query;

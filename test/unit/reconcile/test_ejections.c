@@ -275,7 +275,8 @@ static void working_backends_stay(void **state)
 static void a_full_table_is_a_warning(void **state)
 {
 	struct world w = { .fake = fake_kernel_new() };
-	struct report other = { SIGN_RESET, ip_of("10.1.9.9"), vs_of("10.96.0.10:80/tcp"), key_at("10.1.0.0:1", 0), .sampled = false };
+	struct report other = { SIGN_RESET, ip_of("10.1.9.9"), vs_of("10.96.0.10:80/tcp"), key_at("10.1.0.0:1", 0),
+				.sampled = false };
 
 	begin(&w);
 	report(&w, "10.1.9.9", 2, ANSWER_REFUSED);
