@@ -15,7 +15,8 @@ this sluice started. Neither fails because a Service has a problem, or because t
 *sluice status --brief* tells that.
 
 *up* is like *ready*, but also succeeds while sluice watches and kube-proxy serves or avoids the node (*--serve*). _ADDR:PORT_ succeeds if a TCP
-connection from this node is accepted within 4 seconds, and *dns* if a name server of _/etc/resolv.conf_ answers a query.
+connection from this node is accepted within 4 seconds, and *dns* if a name server of _/etc/resolv.conf_ answers a query for
+_kubernetes.default.svc.cluster.local_. NXDOMAIN counts as an answer; SERVFAIL and REFUSED do not.
 
 The command asks at sluice's own socket, so it works with any *--healthz-bind-address*, and without one. It prints nothing but the
 reason of a failure, which the kubelet copies into an Event of the pod.

@@ -311,7 +311,9 @@ void trace_find(const struct trace_query *ask, struct arena *arena, struct trace
 	if (ask->wanted->role >= ROLE_STANDBY)
 		add(ret, arena, "address", xfmt("this node is the standby for %s: other machines reach the active director", ip));
 	else if (ask->wanted->steered)
-		add(ret, arena, "address", xfmt("%s is a load balancer's: this node takes the packets for this port that reach it", ip));
+		add(ret, arena, "address",
+		    xfmt("%s is a load balancer's: this node takes the packets for this port that reach it, but answers "
+			 "no ARP for it (--bind-load-balancers)", ip));
 	else
 		add(ret, arena, "address", xfmt("%s is an address of this node", ip));
 	if (ask->vs->present && !ask->vs->ours && ask->problem) {
