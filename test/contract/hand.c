@@ -174,7 +174,8 @@ void hand_stray_add(struct contract *c, const char *text)
 	if (c->fake)
 		fake_stray_add(c->fake, &ip);
 	else
-		run("ip link show stray0 >/dev/null 2>&1 || ip link add stray0 type dummy; ip addr add %s/%d dev stray0", text, (int)ip_size(&ip) * 8);
+		run("ip link show stray0 >/dev/null 2>&1 || ip link add stray0 mtu 65536 type dummy; "
+		    "ip addr add %s/%d dev stray0", text, (int)ip_size(&ip) * 8);
 }
 
 void hand_filter_flush(struct contract *c)

@@ -153,7 +153,7 @@ static void ping_ends_with_the_last_key_of_its_address(struct contract *c)
 }
 
 /* Without the guard its ports would be open, because an address is local on any device. An
- * address on a device that is not a dummy belongs to another program. */
+ * address on a device that no proxy has made belongs to another program. */
 static void an_address_on_another_dummy_stays_guarded(struct contract *c)
 {
 	struct op guards[] = { op_ip(OP_GUARD, IP), op_ip(OP_GUARD, IP6), op_ip(OP_GUARD, "10.96.0.11") };
