@@ -9,7 +9,7 @@ import socket
 import subprocess
 import sys
 import time
-from typing import Callable, Iterable, Iterator
+from typing import Any, Callable, Iterable, Iterator
 
 CLONE_NEWNET = 0x40000000
 LIBC = ctypes.CDLL(None, use_errno=True)
@@ -94,14 +94,16 @@ class Api:
     def __init__(self) -> None:
         server = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../api/server.py")
         self.process = subprocess.Popen([sys.executable, "-B", server], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        port = self.process.stdout.readline().split()[1]
+        assert self.process.stdout
+        self.answers = self.process.stdout
+        port = self.answers.readline().split()[1]
         self.options = f"--master http://127.0.0.1:{port} --kube-api-content-type application/json"
 
     def say(self, line: str) -> None:
         print(line, file=self.process.stdin, flush=True)
-        assert self.process.stdout.readline() == "ok\n", line
+        assert self.answers.readline() == "ok\n", line
 
-    def put(self, *things: dict) -> None:
+    def put(self, *things: dict[str, Any]) -> None:
         for thing in things:
             thing["apiVersion"] = "discovery.k8s.io/v1" if thing["kind"] == "EndpointSlice" else "v1"
             if thing["kind"] != "Node":
