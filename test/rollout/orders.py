@@ -1,6 +1,7 @@
 """Cases of vm_rollout: unlucky orders of events. In each, the hook protects its pod, or a warning names the cause."""
 import contextlib
 import os
+import re
 import signal
 import subprocess
 import threading
@@ -367,7 +368,7 @@ def many_questions_of_pods_do_not_stall_hooks(world):
             s = held.enter_context(w.connect("pods1", ("10.9.0.1", w.HEALTH_PORT), 30, ip))
             s.sendall(b"GET /quiet?timeout=1h HTTP/1.0\r\n\r\n")
             time.sleep(0.05)  # a round of its own
-        w.until(lambda: world.waits(1).count("not yet on n2, n3") == len(ips), "they do not all wait")
+        w.until(lambda: len(re.findall("not yet on (n2, n3|n3, n2)", world.waits(1))) == len(ips), "they do not all wait")
         world.end_pod(pod, w.ask_hook("/quiet?timeout=30s"))
     assert_quiet(pod)
 
