@@ -61,7 +61,7 @@ static int probe_dns(struct err *err)
 	_res.retry = 2;
 	n = res_mkquery(ns_o_query, DNS_NAME, ns_c_in, ns_t_a, NULL, 0, NULL, query, sizeof(query));
 	if (n < 0 || res_send(query, n, response, sizeof(response)) < 0)
-		return err_set(err, -EIO, "each name server of /etc/resolv.conf is silent, fails or refuses a query for " DNS_NAME);
+		return err_set(err, -EIO, "each name server of /etc/resolv.conf is silent, or fails a query for " DNS_NAME);
 	return 0;
 }
 
