@@ -15,6 +15,7 @@ import urllib.request
 from pathlib import Path
 
 sys.dont_write_bytecode = True  # the tree stays clean
+import rig  # noqa: E402
 from rig import Namespace, run, until  # noqa: E402
 
 SLUICE = os.environ.get("SLUICE", "sluice")
@@ -151,9 +152,9 @@ def failed_insertions_are_reported():
         until(lambda: "ConntrackInsertsFail" not in problems(), "the problem stays", 150, 55)
 
 
-CASES = {case.__name__.replace("_", "-"): case for case in (
+CASES = rig.by_name(
     only_the_daemon_loads_ipvs, prepare_sizes_the_table_for_others, an_own_size_wins_and_long_chains_are_reported,
-    systemd_sizes_the_table_at_boot, a_reloaded_module_is_sized_too, failed_insertions_are_reported)}
+    systemd_sizes_the_table_at_boot, a_reloaded_module_is_sized_too, failed_insertions_are_reported)
 
 
 def passes(name):
@@ -175,16 +176,13 @@ def passes(name):
 def main(names):
     if not set(names) <= set(CASES):
         sys.exit(__doc__ + "".join("\n    " + name for name in CASES))
-    failed = 0
+    verdicts = []
     for name in names:
         unload()
-        if os.fork() == 0:  # the namespace of a case ends with its process
-            os._exit(not passes(name))
-        failed += os.wait()[1] != 0
+        verdicts.append(rig.apart(passes, name))
     unload()
     run("modprobe ip_vs")  # for later programs
-    print(f"{len(names) - failed} passed, {failed} failed")
-    return failed != 0
+    return rig.summary(verdicts)
 
 
 sys.exit(main(sys.argv[1:] or list(CASES)))

@@ -5,7 +5,6 @@
 
 vsftpd refuses a data connection from another address than its session's, so both have to be masqueraded alike."""
 import ftplib
-import json
 import os
 import socket
 import subprocess
@@ -29,28 +28,18 @@ def write(name, text):
     os.rename(f"{folder.name}/new", f"{folder.name}/{name}")
 
 
-def service(name, address, host, annotations=None, **spec):
-    v6 = ":" in address
-    return [dict(apiVersion="v1", kind="Service", metadata=dict(name=name, annotations=annotations),
-                 spec=dict(clusterIP=address, ports=[dict(port=21)], **spec)),
-            dict(apiVersion="discovery.k8s.io/v1", kind="EndpointSlice", addressType="IPv6" if v6 else "IPv4",
-                 metadata=dict(name=name, labels={"kubernetes.io/service-name": name}), ports=[dict(port=21)],
-                 endpoints=[dict(addresses=[("2001:db8:1::%d" if v6 else "192.0.2.%d") % host])])]
-
-
 def serve(host):
-    write("all.json", json.dumps(dict(apiVersion="v1", kind="List", items=[
-        *service("plain", PLAIN, host, externalIPs=[EXTERNAL, OWN]), *service("v6", PLAIN6, host, externalIPs=[EXTERNAL6]),
-        *service("sticky", STICKY, host, sessionAffinity="ClientIP"),
-        *service("direct", DIRECT, host, {"sluice/forwarding": "route"}, sessionAffinity="ClientIP")])))
+    def service(name, address, **more):
+        return rig.service(name, address, [("2001:db8:1::%d" if ":" in address else "192.0.2.%d") % host], 21, 21, **more)
+
+    rig.write_manifest(folder.name + "/all.json", [
+        *service("plain", PLAIN, externalIPs=[EXTERNAL, OWN]), *service("v6", PLAIN6, externalIPs=[EXTERNAL6]),
+        *service("sticky", STICKY, sessionAffinity="ClientIP"),
+        *service("direct", DIRECT, annotations={"sluice/forwarding": "route"}, sessionAffinity="ClientIP")])
 
 
-def start(*options):
-    daemon = subprocess.Popen([os.environ["SLUICE"], "run", "--manifests", folder.name + "/all.json", "--run-dir",
-                               folder.name + "/run", *options], stderr=open(folder.name + "/log", "w"))
-    ready = [os.environ["SLUICE"], "probe", "ready", "--run-dir", folder.name + "/run"]
-    rig.until(lambda: subprocess.run(ready, capture_output=True).returncode == 0, log, pause_s=0.3)
-    return daemon
+def start(options=""):
+    return rig.Daemon(folder.name, f"--manifests {folder.name}/all.json {options}").process
 
 
 def log():
@@ -124,11 +113,10 @@ def a_drain():
 
 rig.run("modprobe -a ip_vs ip_vs_rr ip_vs_ftp veth")
 client, server, node = rig.Namespace.new(), rig.Namespace.new(), rig.Namespace.new()
-for name, other, v4, v6 in (("c", client, "198.51.100.", "2001:db8:3::"), ("s", server, "192.0.2.", "2001:db8:1::")):
-    node.ip(["link set lo up", f"link add {name} up type veth peer eth0 netns {other.path}", f"addr add {v4}1/24 dev {name}",
-             f"addr add {v6}1/64 dev {name} nodad"])
-    other.ip(["link set lo up", "link set eth0 up", f"addr add {v4}2/24 dev eth0", f"addr add {v6}2/64 dev eth0 nodad",
-              f"route add default via {v4}1", f"route add default via {v6}1"])
+for space in (client, server, node):
+    space.ip(["link set lo up"])
+rig.link(node, "c", client, "198.51.100.", "2001:db8:3::")
+rig.link(node, "s", server, "192.0.2.", "2001:db8:1::")
 node.ip([f"addr add {OWN}/32 dev c"])
 server.ip([f"addr add {DIRECT}/32 dev lo"])
 for key in ("ipv4/ip_forward", "ipv6/conf/all/forwarding", "ipv4/conf/all/accept_local"):  # the last for replies from DIRECT
@@ -164,5 +152,4 @@ try:
 finally:
     for child in children:
         child.kill()
-print("%d passed, %d failed" % (sum(results), len(results) - sum(results)))
-sys.exit(not all(results))
+sys.exit(rig.summary(results))

@@ -23,6 +23,7 @@ import threading
 import time
 import traceback
 
+import rig
 from rig import Namespace, run
 
 STEPS = int(os.environ.get("STEPS", 30))
@@ -353,15 +354,5 @@ def passes(seed):
         shutil.rmtree(directory)
 
 
-def main(seeds):
-    failed = 0
-    for seed in seeds:
-        if os.fork() == 0:  # the namespace and the threads of a seed end with its process
-            return not passes(seed)
-        failed += os.wait()[1] != 0
-    print("%d passed, %d failed" % (len(seeds) - failed, failed))
-    return failed != 0
-
-
 if __name__ == "__main__":
-    sys.exit(main([int(word) for word in sys.argv[1:]] or [1]))
+    sys.exit(rig.summary([rig.apart(passes, int(seed)) for seed in sys.argv[1:] or [1]]))

@@ -21,7 +21,8 @@ import traceback
 
 sys.dont_write_bytecode = True  # the tree stays clean
 from proxy_ports import ProxyPorts  # noqa: E402
-from rig import Namespace, run, sysctl, until  # noqa: E402
+import rig  # noqa: E402
+from rig import Namespace, ask, run, sysctl, until  # noqa: E402
 
 SLUICE = os.environ.get("SLUICE", "sluice")
 LEFTOVERS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../deploy/kube-proxy-leftovers")
@@ -111,14 +112,9 @@ class World:
         run("ip link set lo up")
         sysctl("ipv4/ip_forward", 1)
         for n, space in enumerate((self.client, pod)):
-            self.here.ip([f"link add p{n} type veth peer name eth0 netns {space.path}", f"address add 10.244.{n}.1/24 dev p{n}",
-                          f"link set p{n} up"])
-            space.ip([f"address add 10.244.{n}.2/24 dev eth0", "link set eth0 up", f"route add default via 10.244.{n}.1"])
+            rig.link(self.here, f"p{n}", space, f"10.244.{n}.")
         for name, port in PORTS.items():
-            listener = pod.socket()
-            listener.bind(("", port))
-            listener.listen()
-            threading.Thread(target=self.serve, args=(listener, name), daemon=True).start()
+            rig.serve(pod, port, name)
         server = http.server.ThreadingHTTPServer(("127.0.0.1", 8001), Api)
         server.world, server.handle_error = self, lambda *_: None
         threading.Thread(target=server.serve_forever, daemon=True).start()
@@ -128,19 +124,6 @@ class World:
         with open(self.folder + "/kubeconfig", "w") as f:
             json.dump({"current-context": "c", "contexts": [{"name": "c", "context": {"cluster": "c"}}],
                        "clusters": [{"name": "c", "cluster": {"server": f"http://{host}:8001"}}]}, f)
-
-    @staticmethod
-    def serve(listener, name):
-        def talk(link):
-            with link:
-                try:
-                    while link.recv(1):
-                        link.send(name.encode())
-                except OSError:
-                    pass
-
-        while True:
-            threading.Thread(target=talk, args=(listener.accept()[0],), daemon=True).start()
 
     def node(self):
         return {"kind": "Node", "apiVersion": "v1",
@@ -194,20 +177,11 @@ class World:
             return f.read()
 
     def connect(self):
-        link = self.client.socket()
-        link.settimeout(10)
-        link.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
-        link.connect(SERVICE)
-        return link
+        return rig.connect(self.client, SERVICE)
 
     def passes(self):
         with self.connect() as link:
             return ask(link)
-
-
-def ask(link):
-    link.send(b"?")
-    return link.recv(1).decode()
 
 
 def is_open(port):
@@ -523,12 +497,12 @@ def removes_tables_beside_a_newer_set(w):
     assert run(LEFTOVERS) == "nothing of kube-proxy is left\n"
 
 
-CASES = {case.__name__.replace("_", "-"): case for case in (
+CASES = rig.by_name(
     changes_nothing, hands_back, serves_again_after_kube_proxy_left, the_same_with_iptables_legacy, the_same_with_nftables,
     yields_only_to_a_proxy_that_works, stands_in_if_the_way_back_fails, leaves_a_node_that_kube_proxy_avoids,
     saved_rules_are_no_proxy, an_older_install_serves_that_node, boots_with_a_dead_name_server, boots_with_a_slow_api_server,
     boots_while_daemonsets_get_no_answer, boots_while_the_api_server_throttles_and_flaps, answers_while_all_name_servers_are_dead,
-    drops_capabilities, goes_on_after_an_upgrade, sees_a_proxy_inside_another_program, removes_tables_beside_a_newer_set)}
+    drops_capabilities, goes_on_after_an_upgrade, sees_a_proxy_inside_another_program, removes_tables_beside_a_newer_set)
 
 
 def passes(name):
@@ -547,17 +521,5 @@ def passes(name):
                 process.wait()
 
 
-def main(names):
-    if not set(names) <= set(CASES):
-        sys.exit(__doc__ + "".join("\n    " + name for name in CASES))
-    run("modprobe -a ip_vs nf_conntrack nf_tables")
-    failed = 0
-    for name in names:
-        if os.fork() == 0:  # the namespaces of a case end with its process
-            os._exit(not passes(name))
-        failed += os.wait()[1] != 0
-    print("%d passed, %d failed" % (len(names) - failed, failed))
-    return failed != 0
-
-
-sys.exit(main(sys.argv[1:] or list(CASES)))
+run("modprobe -a ip_vs nf_conntrack nf_tables")
+sys.exit(rig.main(__doc__, CASES, passes))

@@ -23,6 +23,7 @@ import traceback
 import compare
 import habits
 import network
+import rig
 from network import ADDRESS, FAMILIES, PROTOCOLS, TARGET_PORT, both
 from rig import run, until
 
@@ -439,13 +440,13 @@ def a_node_without_such_addresses_pays_nothing(w):
     assert "steer" not in run("nft list ruleset") and not any(map(is_local, ANCHOR.values()))
 
 
-CASES = {case.__name__.replace("_", "-"): case for case in (
+CASES = rig.by_name(
     the_rest_of_the_address_is_its_owners, a_backend_in_the_nodes_network_is_reached, a_backend_may_have_such_an_address,
     without_backends_a_port_refuses, source_ranges_hold, large_packets_pass_a_narrow_route, packets_without_an_entry_in_conntrack,
     connections_stay_where_they_began, clients_that_are_cut_get_a_reset, keepalives_tell_a_dead_backend_from_an_idle_one,
     no_port_of_the_node_opens, what_others_remove_comes_back, the_node_may_get_the_address_and_lose_it,
     the_option_brings_the_binding_back, from_ipvs_mode_and_back, from_nftables_mode_and_back,
-    a_refused_connection_gets_a_second_try, a_cache_may_have_the_cluster_ip, a_node_without_such_addresses_pays_nothing, upgrade)}
+    a_refused_connection_gets_a_second_try, a_cache_may_have_the_cluster_ip, a_node_without_such_addresses_pays_nothing, upgrade)
 
 
 def complaints(case):
@@ -460,17 +461,9 @@ def complaints(case):
             w.stop()
 
 
-def main(names):
-    if not set(names) <= set(CASES):
-        sys.exit(__doc__ + "\n\nThe cases:\n" + "\n".join(CASES))
-    names, failed = names or [name for name in CASES if name != "upgrade"], 0
-    for name in names:
-        if os.fork() == 0:  # the namespaces and servers of a case end with its process
-            os._exit(not compare.report(name, complaints(CASES[name])))
-        failed += os.wait()[1] != 0
-    print("%d passed, %d failed" % (len(names) - failed, failed))
-    return failed != 0
+def passes(name):
+    return compare.report(name, complaints(CASES[name]))
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:]))
+    sys.exit(rig.main(__doc__, CASES, passes, words=sys.argv[1:] or [name for name in CASES if name != "upgrade"]))

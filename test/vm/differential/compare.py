@@ -16,6 +16,7 @@ import traceback
 
 import differences
 import network
+import rig
 import talks
 from talks import Case
 
@@ -110,8 +111,7 @@ def main():
     if not set(options.names) <= set(known):
         parser.error("the talks are " + ", ".join(known))
     results = [result for mode in MODES for result in passes(mode, options.names or known, options)]
-    print("%d passed, %d failed" % (sum(results), len(results) - sum(results)))
-    return not all(results)
+    return rig.summary(results)
 
 
 if __name__ == "__main__":

@@ -19,6 +19,7 @@ import compare
 import differences
 import habits
 import network
+import rig
 import talks
 from differences import FROM_KUBE_PROXY, SHARED
 from rig import until
@@ -187,8 +188,7 @@ def main():
     if options.record and (options.quick or options.names or "KUBERNETES" not in os.environ):
         parser.error("--record needs KUBERNETES, and all cases")
     verdicts = list(passes(cases, options))
-    print("%d passed, %d failed" % (sum(verdicts), len(verdicts) - sum(verdicts)))
-    return not all(verdicts)
+    return rig.summary(verdicts)
 
 
 if __name__ == "__main__":

@@ -15,7 +15,7 @@ import sys
 import tempfile
 import time
 
-import matrix
+import rig
 from node import FAMILIES, OUTSIDE, addresses, both, new_socket
 from rig import Namespace, sysctl, until
 from waiting import Cluster, set_timeout
@@ -267,4 +267,4 @@ def expand(word):
 
 if __name__ == "__main__":
     WORDS = [name for word in sys.argv[1:] for name in expand(word)]
-    sys.exit(matrix.main(WORDS, __doc__, [*NAMED, *filter(str.isdigit, WORDS)], (), passes))
+    sys.exit(rig.main(__doc__, [*NAMED, *filter(str.isdigit, WORDS)], passes, words=WORDS))

@@ -11,6 +11,7 @@ import sys
 import time
 import traceback
 
+import rig
 import rules
 from node import BACKENDS, FAMILIES, GATEWAY, KINDS, NODE, OUTSIDE, PODS, PROTOCOLS, TARGET_PORT, TUNNEL, VXLAN_PORT
 from node import Call, Node, run, sysctl
@@ -155,23 +156,5 @@ def passes(name):
     return not wrong
 
 
-def main(words, usage, cases, quick, try_case):
-    names = [word for word in words if word not in ("-l", "-q", "-m")]
-    if not set(names) <= set(cases):
-        print(usage, file=sys.stderr)
-        return 2
-    names = names or [name for name in cases if ("-m" if name in quick else "-q") not in words]
-    if "-l" in words:
-        print("\n".join(names))
-        return 0
-    failed = 0
-    for name in names:
-        if os.fork() == 0:  # the namespaces of a case end with its process
-            return not try_case(name)
-        failed += os.wait()[1] != 0
-    print("%d passed, %d failed" % (len(names) - failed, failed))
-    return failed != 0
-
-
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:], __doc__, CASES, QUICK, passes))
+    sys.exit(rig.main(__doc__, CASES, passes, QUICK))

@@ -10,7 +10,7 @@ import sys
 import time
 import traceback
 
-import matrix
+import rig
 import rules
 from felix import Felix
 from node import BACKENDS, DIRECT_PORT, FAR, NODE, OUTSIDE, PODS, TARGET_PORT, Node, run, service_of, sysctl
@@ -203,10 +203,10 @@ def a_node_port_among_the_local_ports_is_named(node):
     assert not any("local ports" in line for line in node.complaints())
 
 
-CASES = {case.__name__.replace("_", "-"): case for case in (
+CASES = rig.by_name(
     a_rewritten_table_leaves_the_nodes_ports_open, a_withdrawn_address_keeps_its_connections, policy_holds_when_routes_move,
     policy_holds_during_a_switch, a_calico_that_does_not_restart_is_a_problem, the_gaps_of_calico_are_named,
-    the_gaps_of_kube_router_are_named, denied_clients_are_no_problem, a_node_port_among_the_local_ports_is_named)}
+    the_gaps_of_kube_router_are_named, denied_clients_are_no_problem, a_node_port_among_the_local_ports_is_named)
 
 
 def passes(name):
@@ -225,4 +225,4 @@ def passes(name):
 
 
 if __name__ == "__main__":
-    sys.exit(matrix.main(sys.argv[1:], __doc__, CASES, (), passes))
+    sys.exit(rig.main(__doc__, CASES, passes))

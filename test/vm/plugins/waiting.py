@@ -19,6 +19,7 @@ import time
 import traceback
 
 import matrix
+import rig
 import rules
 from node import ALL_PODS, BACKENDS, FAMILIES, KINDS, NODES, OUTSIDE, TARGET_PORT, Call, Node, destination, new_socket, objects
 from rig import run, sysctl, until
@@ -454,4 +455,4 @@ def passes(name):
 
 
 if __name__ == "__main__":
-    sys.exit(matrix.main(sys.argv[1:], __doc__, CASES, (), passes))
+    sys.exit(rig.main(__doc__, CASES, passes))

@@ -13,6 +13,7 @@ import traceback
 
 import judge
 import network
+import rig
 from draw import Draw
 from named import NAMED
 from play import Play
@@ -85,8 +86,7 @@ def main():
         return 0
     network.prepare()
     results = [passes(name, world, options.v) for name, world in sum(options.worlds or [worlds("named")], [])]
-    print("%d passed, %d failed" % (sum(results), len(results) - sum(results)))
-    return not all(results)
+    return rig.summary(results)
 
 
 if __name__ == "__main__":
