@@ -23,8 +23,13 @@ from results import MIB, Row
 OUT = TREE / "out/busy"
 MEMORY_MB, DEVICE = 8192, "node"
 SILENCE = 1200  # seconds after which the guest counts as hung
-ROWS = [Row("packet", "a packet, µs", 1e3),
+TITLES = {"nftables": "nftables mode", "sluice": "sluice", "sluice-small": "sluice, small table", "ipvs": "IPVS mode"}
+ROWS = [Row("switch", "from a change to the new backend, before the load, ms", 0.001),
+        Row("bare", "a packet without a proxy, µs", 1e3),
+        Row("packet", "… of an open flow", 1e3),
         Row("first_packet", "… of a new flow", 1e3),
+        Row("flows", "flows that the kernel holds, thousands", 1e3),
+        Row("flow_memory", "… their memory, MiB", MIB),
         Row("failed", "failed connections", 1),
         Row("lost", "lost queries", 1),
         Row("cpu", "CPU of the proxy, %", 0.01),
@@ -65,7 +70,7 @@ def boot(job: dict[str, Any], kernel: str, api: Api) -> dict[str, float]:
 def measure_all(args: argparse.Namespace) -> dict[str, dict[str, float]]:
     subprocess.run([TREE / "tools/install-deps", "cluster"], check=True, stdout=sys.stderr)
     os.environ["KUBERNETES"] = os.environ.get("KUBERNETES") or output(TREE / "tools/conda-get", "kubernetes")
-    programs = prepare({proxy.partition(":")[0] for proxy in args.proxies})
+    programs = prepare({proxy.partition(":")[0].removesuffix("-small") for proxy in args.proxies})
     kernel = output(TREE / "test/cluster/kernel", os.environ.get("SUITE", "sid"))
     (OUT / "logs").mkdir(parents=True, exist_ok=True)
     rig.Namespace.new().ip(["link set lo up", f"tuntap add {DEVICE} mode tap", f"address add {layout.HOST}/24 dev {DEVICE}",
@@ -77,9 +82,11 @@ def measure_all(args: argparse.Namespace) -> dict[str, dict[str, float]]:
             api.start(args.services, OUT, say, "--bind-address=0.0.0.0")  # of this private network namespace
             api.add_dns()
             for proxy in args.proxies:
-                name, _, options = proxy.partition(":")
+                column, _, options = proxy.partition(":")
+                name = column.removesuffix("-small")
                 say(version(name, programs[name]))
-                figures[proxy] = boot({**vars(args), "proxy": name, "program": programs[name], "options": options.split(),
+                figures[proxy] = boot({"proxy": name, "program": programs[name], "options": options.split(),
+                                       "small_table": name != column, "services": args.services, "api_port": api.port,
                                        "kubeconfig": api.kubeconfig, "bench": str(BUILD / "bench")}, kernel, api)
                 api.undo()
                 rig.run(f"ip neighbour flush dev {DEVICE}")
@@ -90,18 +97,17 @@ def measure_all(args: argparse.Namespace) -> dict[str, dict[str, float]]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(prog="bench/busy", description=__doc__)
-    parser.add_argument("proxies", nargs="*", metavar="PROXY[:OPTIONS]", default=list(results.TITLES),
-                        help="sluice, nftables or ipvs (default: all three)")
+    parser.add_argument("proxies", nargs="*", metavar="PROXY[:OPTIONS]", default=list(TITLES),
+                        help=f"{', '.join(TITLES)} (default: all). sluice-small finds the kernel's default connection table")
     parser.add_argument("--services", type=int, default=1000, metavar="N", help="default: 1000")
-    parser.add_argument("--flows", type=int, default=200_000, metavar="N", help="default: 200000")
     args = parser.parse_args()
-    if not {proxy.partition(":")[0] for proxy in args.proxies} <= set(results.TITLES):
-        parser.error("a proxy is sluice, nftables or ipvs")
-    if not 200 <= args.services <= layout.MOST or args.flows < 500 or args.flows % 500:
-        parser.error(f"it needs 200 to {layout.MOST} Services, and a multiple of 500 flows")
+    if not {proxy.partition(":")[0] for proxy in args.proxies} <= set(TITLES):
+        parser.error("a proxy is one of " + ", ".join(TITLES))
+    if not 200 <= args.services <= layout.MOST:
+        parser.error(f"it needs 200 to {layout.MOST} Services")
     figures = measure_all(args)
-    titles = [results.Boot(proxy, args.services, 1).title() for proxy in figures]
-    print(f"| {args.services:,} Services, {args.flows:,} flows | {' | '.join(titles)} |")
+    titles = [TITLES.get(proxy, proxy) for proxy in figures]
+    print(f"| {args.services:,} Services | {' | '.join(titles)} |")
     print("|" + " --- |" * (len(titles) + 1))
     for row in ROWS:
         print(results.line(row.title, {proxy: values[row.figure] / row.unit for proxy, values in figures.items()}))

@@ -9,6 +9,7 @@ import json
 import os
 import shutil
 import socket
+import statistics
 import subprocess
 import sys
 import time
@@ -25,13 +26,16 @@ import rig
 QUERIES, CONNECTIONS, CHANGES = 670, 50, 2  # a second
 USED_SERVICES = 100  # these have clients, and change
 LIFETIME, PATIENCE = 10, 3  # seconds: of a connection, and of its client for each step
-WARM_UP, MEASURED, WATCHED = 135, 60, 30  # seconds: the first drains end; CPU time counts; the proxy is asked for stalls
+MEASURED, WATCHED = 60, 30  # seconds: CPU time counts; then the proxy is asked for stalls
+IPVS_WARM_UP, WARM_UP = 300, 135  # seconds until the tables stop growing: IPVS keeps a UDP flow that long, all a closed connection
+OPEN_FLOWS, OPEN_PERIOD = 10_000, 15  # these flows last for the whole run, and each has a query in that many seconds
+SWITCHES = 7
 IP_PKTINFO, SO_RCVBUFFORCE = 8, 33
 
 
-def ticks(rate: int, seconds: int) -> Iterator[int]:
+def ticks(rate: float, seconds: int) -> Iterator[int]:
     began = time.monotonic()
-    for tick in range(rate * seconds):
+    for tick in range(round(rate * seconds)):
         time.sleep(max(0, began + tick / rate - time.monotonic()))
         yield tick
 
@@ -64,6 +68,8 @@ class BusyNode:
     def __init__(self, job: dict[str, Any], host: socket.socket) -> None:
         self.job, self.host = job, host
         self.node = node.Node(job["bench"] + "/packet")
+        if job["small_table"]:
+            node.run("modprobe", "ip_vs")  # as an installer does at boot, before sluice can choose
         self.proxy = proxy.named(job["proxy"], job["program"])
         rig.run(f"ip route add {layout.DNS_CLIENTS} via {node.CLIENT}")
         with self.node.client.entered():
@@ -90,12 +96,34 @@ class BusyNode:
     def start(self) -> None:
         self.tell(progress=f"Linux {os.uname().release}; the proxy starts")
         self.proxy.changes = self.job["services"]
-        # So that all proxies hold all flows until the end
-        keep = [f"--conntrack-min={max(1 << 20, 2 * self.job['flows'])}", "--conntrack-udp-timeout=1h",
-                "--conntrack-udp-timeout-stream=1h", "--ipvs-udp-timeout=1h"]
-        self.proxy.start(self.job["kubeconfig"], keep + self.job["options"])
+        self.proxy.start(self.job["kubeconfig"], self.job["options"])
         last = layout.service_address(self.job["services"] - 1)
         rig.until(lambda: self.proxy.settle(lambda: None) and self.node.reached(last), "Services do not answer", 600)
+
+    def switch(self, earlier: int, tap: node.Tap) -> float:
+        """Seconds from the first packet of a watch event until a connection reaches the new endpoint. The proxy was idle."""
+        address, wanted = layout.service_address(layout.SWITCH), layout.endpoint_address(layout.SWITCH, earlier + 1)
+        self.proxy.changes += 1
+        tap.forget()
+        self.tell(order="remove", number=layout.SWITCH)
+        tap.await_event()
+        began = time.monotonic()
+        while self.node.reached(address) != wanted:
+            if time.monotonic() - began > 60:
+                raise self.proxy.failure("the new endpoint gets no connection")
+            time.sleep(0.0005 + (time.monotonic() - began) / 50)  # leaves the processor to the proxy
+        took = time.monotonic() - began
+        self.proxy.settle(lambda: None)
+        return took
+
+    def keep_open(self, seconds: int) -> list[int]:
+        """Nanoseconds for a datagram, in each round."""
+        return [self.query(0, OPEN_FLOWS) for _ in ticks(1 / OPEN_PERIOD, seconds)]
+
+    def ask(self, warm_up: int, seconds: int) -> int:
+        """Each query is a new flow. Nanoseconds for a datagram, after the warm-up."""
+        self.query(OPEN_FLOWS, QUERIES * warm_up, QUERIES)
+        return self.query(OPEN_FLOWS + QUERIES * warm_up, QUERIES * (seconds - warm_up), QUERIES)
 
     def change(self, seconds: int) -> None:
         for tick in ticks(CHANGES, seconds):
@@ -130,28 +158,28 @@ class BusyNode:
         return {"cpu": (self.proxy.instructions() - own) / 1e9 / took, "machine_cpu": 1 - (idle_seconds() - idle) / took}
 
     def under_load(self) -> dict[str, float]:
-        seconds = WARM_UP + MEASURED + WATCHED
+        warm_up = WARM_UP if self.job["proxy"] == "nftables" else IPVS_WARM_UP
+        seconds, memory = warm_up + MEASURED + WATCHED, node.kernel_memory()
         self.tell(progress=f"{seconds} s of queries, connections and changes")
-        with ThreadPoolExecutor(4) as pool:
-            queries = pool.submit(self.query, self.job["flows"], QUERIES * seconds, QUERIES)
+        with ThreadPoolExecutor(5) as pool:
+            rounds, queries = pool.submit(self.keep_open, seconds), pool.submit(self.ask, warm_up, seconds)
             changes, failed = pool.submit(self.change, seconds), pool.submit(self.connect, seconds)
-            time.sleep(WARM_UP)
-            figures = {**self.cpu_shares(), "stall": pool.submit(slowest_answer).result(), "memory": self.proxy.memory()}
+            time.sleep(warm_up)
+            figures = {**self.cpu_shares(), "flow_memory": node.kernel_memory() - memory, "memory": self.proxy.memory(),
+                       "stall": pool.submit(slowest_answer).result(), "first_packet": queries.result(),
+                       "packet": statistics.median(rounds.result()[warm_up // OPEN_PERIOD:])}
             changes.result()
-            return {**figures, "first_packet": queries.result(), "failed": failed.result(), "connections": CONNECTIONS * seconds}
+            return {**figures, "flows": node.remembered_flows(), "failed": failed.result(), "connections": CONNECTIONS * seconds}
 
     def measure(self) -> dict[str, float]:
-        flows = self.job["flows"]
-        bare = self.query(0, flows, address=layout.DNS_ENDPOINTS[0])
+        bare = self.query(0, 10 * OPEN_FLOWS, address=layout.DNS_ENDPOINTS[0])
         self.sent = self.lost = 0
         self.start()
-        self.tell(progress=f"{flows:,} flows begin")
-        self.query(0, flows, 20_000)  # leaves the kernel time to enlarge a table
-        if node.tracked_flows() < flows:
-            raise self.proxy.failure(f"the kernel has kept only {node.tracked_flows()} of {flows} flows")
-        rounds = sorted(self.query(0, flows) for _ in range(3))
-        self.tell(progress=f"a packet takes {rounds} ns, and without a proxy {bare}")
-        return {"packet": rounds[1], **self.under_load(), "queries": self.sent, "lost": self.lost}
+        tap = node.Tap(self.job["api_port"])
+        switches = [self.switch(earlier, tap) for earlier in range(SWITCHES)]
+        tap.socket.close()
+        self.tell(progress="a change takes " + ", ".join(f"{each * 1e3:.1f}" for each in switches) + " ms")
+        return {"bare": bare, "switch": statistics.median(switches), **self.under_load(), "queries": self.sent, "lost": self.lost}
 
 
 def main() -> None:

@@ -4,7 +4,6 @@ Each line of output is JSON for main.py: the step that begins, progress, figures
 import itertools
 import json
 import os
-import subprocess
 import sys
 import time
 from typing import Any, Callable
@@ -101,36 +100,6 @@ class Steps:
 
     def change(self) -> None:
         tell(figures={"change": median_of(lambda _: self.cost("remove", next(self.plain)))})
-
-    def one_switch(self, earlier: int) -> int:
-        """Nanoseconds from the event until a connection reaches the new endpoint.
-
-        While the guest is idle its clock follows the host's, so a process of the lowest priority keeps it busy. If that
-        process has not run between two probes, the proxy had work, and the probe has only delayed it: its time is taken off."""
-        address, wanted = layout.service_address(layout.SWITCH), layout.endpoint_address(layout.SWITCH, earlier + 1)
-        with subprocess.Popen(["chrt", "--idle", "0", "sh", "-c", "while :; do :; done"]) as filler:
-            try:
-                filler_clock = ~filler.pid << 3 | 2  # as clock_getcpuclockid(3) makes it
-                time.sleep(0.01)
-                self.order("remove", layout.SWITCH)
-                began, own, delay = time.monotonic_ns(), time.thread_time_ns(), 0
-                while True:
-                    filled = time.clock_gettime_ns(filler_clock)
-                    time.sleep(0.0001 + (time.monotonic_ns() - began - delay) / 50e9)
-                    now, own_before, own = time.monotonic_ns(), own, time.thread_time_ns()
-                    if time.clock_gettime_ns(filler_clock) == filled:
-                        delay += own - own_before
-                    if self.node.reached(address) == wanted:
-                        break
-                    if now - began > 600e9:
-                        raise self.proxy.failure("the new endpoint gets no connection")
-            finally:
-                filler.kill()
-        self.settle()
-        return now - began - delay
-
-    def switch(self) -> None:
-        tell(figures={"switch": median_of(self.one_switch)})
 
     def one_burst(self, _: int) -> int:
         before, began = self.proxy.instructions(), time.monotonic()

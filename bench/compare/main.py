@@ -31,7 +31,7 @@ from results import Boot
 HERE = Path(__file__).resolve().parent
 TREE = HERE.parents[1]
 BUILD = TREE / os.environ.get("BUILD", "build")
-STEPS = ["start", "idle", "packets", "change", "switch", "burst", "endpoints", "large", "flows"]
+STEPS = ["start", "idle", "packets", "change", "burst", "endpoints", "large", "flows"]
 STEPS_BY_CPUS = ["start", "idle", "endpoints", "flows"]
 # QEMU counts each byte of a `rep movsb` as an instruction. Without these two features, programs copy in larger pieces.
 MACHINE = ["--count", "--cpu", "max,-erms,-fsrm", "--net", "--mem", "6144"]

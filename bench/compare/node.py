@@ -41,6 +41,12 @@ def tracked_flows() -> int:
     return int(Path("/proc/sys/net/netfilter/nf_conntrack_count").read_text())
 
 
+def remembered_flows() -> int:
+    """In conntrack or in IPVS, whichever has more."""
+    table = Path("/proc/net/ip_vs_conn")
+    return max(tracked_flows(), table.read_text().count("\n") - 1 if table.exists() else 0)
+
+
 def modules() -> set[str]:
     return {line.split()[0] for line in Path("/proc/modules").read_text().splitlines()}
 
