@@ -8,6 +8,7 @@
 #include "kernel/sockets.h"
 #include "kernel/inspect/ways.h"
 #include "kernel/ipvs/table_size.h"
+#include "kernel/ipvs/totals.h"
 #include "kernel/linux/linux.h"
 #include "reconcile/reconcile.h"
 #include "serve/routes.h"
@@ -87,6 +88,7 @@ static void check_tables(struct problem_sources *s)
 	uint32_t counter;
 
 	long_chains_check(&check, reconcile_connections(s->reconcile), table_size_buckets());
+	estimator_check(&check, reconcile_servers(s->reconcile), totals_cpus_in_interrupt());
 	if (s->kernel && kernel_linux_failed_inserts(s->kernel, &counter))
 		failed_inserts_check(&check, &s->inserts, counter);
 	problems_commit(&check);

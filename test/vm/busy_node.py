@@ -152,9 +152,25 @@ def failed_insertions_are_reported():
         until(lambda: "ConntrackInsertsFail" not in problems(), "the problem stays", 150, 55)
 
 
+def a_slow_estimator_is_reported():
+    """Many possible CPUs stand in for many servers."""
+    Path("possible").write_text("0-99999\n")
+    run("mount --bind possible /sys/devices/system/cpu/possible")
+    try:
+        with serving():
+            in_interrupt = not Path("/proc/sys/net/ipv4/vs/est_nice").exists()
+            assert ("2 servers for 100000 possible CPUs" in headline()) == in_interrupt, headline()
+            if Path("/proc/sys/net/ipv4/vs/run_estimation").exists():
+                rig.sysctl("ipv4/vs/run_estimation", 0)
+                until(lambda: "possible CPUs" not in headline(), headline, 20, 2)
+    finally:
+        run("umount /sys/devices/system/cpu/possible")
+
+
 CASES = rig.by_name(
     only_the_daemon_loads_ipvs, prepare_sizes_the_table_for_others, an_own_size_wins_and_long_chains_are_reported,
-    systemd_sizes_the_table_at_boot, a_reloaded_module_is_sized_too, failed_insertions_are_reported)
+    systemd_sizes_the_table_at_boot, a_reloaded_module_is_sized_too, failed_insertions_are_reported,
+    a_slow_estimator_is_reported)
 
 
 def passes(name):

@@ -1,4 +1,4 @@
-/* Decides when long hash chains and conntrack's failed insertions are problems. */
+/* Decides when long hash chains, a slow estimator and conntrack's failed insertions are problems. */
 #include "core/problem/busy_node.h"
 
 #include "base/text.h"
@@ -9,6 +9,8 @@
 #define LARGE_TABLE_BITS 20u
 #define MARK_MS 50000     /* less than two default sync periods */
 #define MANY_FAILURES 100 /* and at least one a second. A few come from races between CPUs, and their clients just send again */
+#define COUNTERS_PER_MS 25000u /* that the estimator adds up: bench/estimator */
+#define LONG_STALL_MS 5u
 
 char *long_chains_advice(uint64_t connections, uint64_t buckets)
 {
@@ -30,6 +32,21 @@ void long_chains_check(const struct problem_check *check, uint64_t connections, 
 				"IPVS has %" PRIu64 " connections in %" PRIu64 " buckets, which slows each packet", connections,
 				buckets);
 	problem_advise(problem, advice);
+}
+
+void estimator_check(const struct problem_check *check, uint64_t servers, unsigned cpus)
+{
+	const uint64_t stall_ms = servers * cpus / COUNTERS_PER_MS;
+	struct problem *problem;
+
+	if (stall_ms < LONG_STALL_MS)
+		return;
+	problem = problem_raise(check, PROBLEM_NODE_WARNING, "IPVS estimator", NULL,
+				"every 2 s, packets on one CPU may wait %" PRIu64 " ms, while the kernel adds up the counters of %" PRIu64
+				" servers for %u possible CPUs",
+				stall_ms, servers, cpus);
+	problem_advise(problem, "use Linux 6.2 or later; if fewer CPUs exist, boot with possible_cpus=N; "
+				"or set net.ipv4.vs.run_estimation=0, and lose the traffic figures and the resets of dead backends' clients");
 }
 
 void failed_inserts_check(const struct problem_check *check, struct failed_inserts *inserts, uint32_t counter)

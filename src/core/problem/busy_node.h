@@ -6,6 +6,9 @@
 char *long_chains_advice(uint64_t connections, uint64_t buckets);
 void long_chains_check(const struct problem_check *check, uint64_t connections, uint64_t buckets);
 
+/* servers: virtual and real ones. cpus: totals_cpus_in_interrupt() */
+void estimator_check(const struct problem_check *check, uint64_t servers, unsigned cpus);
+
 struct failed_inserts { /* {0}: nothing has been read yet */
 	bool known;
 	uint32_t counter; /* the kernel's, as last read */

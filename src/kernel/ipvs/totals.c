@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* Two header lines, then five hexadecimal numbers. */
@@ -30,6 +31,20 @@ bool totals_frozen(const char *proc)
 
 	/* A kernel without this sysctl always updates them. */
 	return file_read(text, sizeof(text), "%s/sys/net/ipv4/vs/run_estimation", proc) > 0 && text[0] == '0';
+}
+
+unsigned totals_cpus_in_interrupt(void)
+{
+	char text[64];
+	const char *last;
+
+	/* est_nice came with the kernel threads. Unlike the version, it also tells of a backport. */
+	if (file_read(text, sizeof(text), "/proc/sys/net/ipv4/vs/est_nice") > 0 || totals_frozen("/proc"))
+		return 0;
+	if (file_read(text, sizeof(text), "/sys/devices/system/cpu/possible") <= 0)
+		return 0;
+	last = strrchr(text, '-'); /* "0" or "0-63" */
+	return (unsigned)strtoul(last ? last + 1 : text, NULL, 10) + 1;
 }
 
 void totals_read(const char *proc, struct ipvs_totals *ret)

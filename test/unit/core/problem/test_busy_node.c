@@ -1,4 +1,4 @@
-/* When long chains and failed insertions are problems. */
+/* When long chains, the estimator and failed insertions are problems. */
 #include "core/problem/busy_node.h"
 #include "test/unit/support/unit.h"
 
@@ -15,6 +15,24 @@ static void long_chains_count_if_there_is_a_remedy(void **state)
 	assert_true(are_long(32768, 4096));
 	assert_false(are_long(32768, 0));
 	assert_false(are_long(1 << 24, 1 << 20));
+}
+
+static bool stalls(uint64_t servers, unsigned cpus)
+{
+	CLEANUP(problems_fini) struct problems problems = { 0 };
+	const struct problem_check check = problems_check(&problems, "node", (struct mono){ 0 });
+
+	estimator_check(&check, servers, cpus);
+	problems_commit(&check);
+	return problems.counts[PROBLEM_NODE_WARNING];
+}
+
+static void the_estimator_costs_servers_times_cpus(void **state)
+{
+	assert_false(stalls(11000, 8));
+	assert_true(stalls(11000, 64));
+	assert_false(stalls(1100, 64));
+	assert_false(stalls(1000000, 0));
 }
 
 static bool inserts_fail(struct failed_inserts *inserts, int64_t seconds, uint32_t counter)
@@ -54,6 +72,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(long_chains_count_if_there_is_a_remedy),
+		cmocka_unit_test(the_estimator_costs_servers_times_cpus),
 		cmocka_unit_test(only_recent_failures_count),
 		cmocka_unit_test(a_trickle_is_no_problem_with_any_sync_period),
 	};
