@@ -40,10 +40,12 @@ static void on_timer(uv_timer_t *timer);
 
 static void start_timer(struct history_saver *records, int64_t least_ms)
 {
-	int64_t wait_ms = records->paid.ms - mono_now().ms;
+	int64_t wait_ms;
 
-	if (records->history->unsaved)
-		timer_once(&records->timer, on_timer, wait_ms > least_ms ? wait_ms : least_ms);
+	if (!records->history->unsaved)
+		return;
+	wait_ms = records->paid.ms - mono_now().ms;
+	timer_once(&records->timer, on_timer, wait_ms > least_ms ? wait_ms : least_ms);
 }
 
 static void on_timer(uv_timer_t *timer)

@@ -76,9 +76,9 @@ void problem_sources_fini(struct problem_sources *s)
 	proxy_rules_reader_fini(&s->proxy_rules);
 }
 
-void problem_sources_poll(struct problem_sources *s)
+void problem_sources_poll(struct problem_sources *s, struct mono now)
 {
-	if (mono_reached(mono_after(s->polled, POLL_MS), mono_now()))
+	if (mono_reached(mono_after(s->polled, POLL_MS), now))
 		check_parts(s);
 }
 

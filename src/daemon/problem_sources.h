@@ -31,7 +31,7 @@ struct problem_sources { /* borrows its parts */
 };
 void problem_sources_fini(struct problem_sources *s);
 
-void problem_sources_poll(struct problem_sources *s); /* all but the node. Cheap: call it after each turn */
+void problem_sources_poll(struct problem_sources *s, struct mono now); /* all but the node. Cheap: call it after each turn */
 void problem_sources_check_node(struct problem_sources *s);
 /* A person may just have changed something, so look now. Call it before the view is made, and problem_sources_trace() after. */
 void problem_sources_refresh(struct problem_sources *s, const struct view_query *query);

@@ -104,7 +104,7 @@ static void turn(struct run *run)
 	const struct mono due = mono_set(waits) ? waits : reconcile_turn(run->reconcile), now = mono_now();
 
 	listeners_update(run->listeners);
-	problem_sources_poll(&run->problem_sources);
+	problem_sources_poll(&run->problem_sources, now);
 	checks_update(&run->checks);
 	second_try_update(run->second_try);
 	history_saver_update(&run->records);
@@ -202,7 +202,7 @@ static void on_period(uv_timer_t *timer)
 	node_settings_keep_sysctls(&run->settings);
 	node_settings_keep_timeouts(&run->settings);
 	connection_sync_keep(&run->sync, run->kernel, run->journal, reconcile_problems(run->reconcile));
-	problem_sources_poll(&run->problem_sources);
+	problem_sources_poll(&run->problem_sources, mono_now());
 	problem_sources_check_node(&run->problem_sources);
 	if (run->needs_nodes)
 		(void)run->source->v->follow_nodes(run->source);

@@ -25,7 +25,7 @@ static void on_timer(uv_timer_t *timer)
 	uint64_t hash;
 	bool good;
 
-	problem_sources_poll(line->sources);
+	problem_sources_poll(line->sources, mono_now());
 	view = reconcile_view(s->reconcile, &(struct view_query){ .brief = true, .no_drains = true });
 	s->source->v->state(s->source, &view->source);
 	good = summary_text(view, &summary);

@@ -317,6 +317,7 @@ static void call_kernel(struct reconcile *r, const struct op *ops, size_t n, str
 
 	r->kernel->v->apply(r->kernel, ops, n, ret);
 	took_us = mono_cost_us() - took_us + 1;
+	pass_read_clock(r); /* a drain must not begin before its weight is 0 */
 	histogram_add(&r->counters.kernel, scale_pass(), (double)took_us / 1e6);
 	if (is_one_transaction(ops[0].kind))
 		return;

@@ -7,7 +7,12 @@
 
 struct mono pass_now(const struct reconcile *r)
 {
-	return r->options.clock(r->options.clock_ctx);
+	return r->in_turn ? r->turn_time : r->options.clock(r->options.clock_ctx);
+}
+
+void pass_read_clock(struct reconcile *r)
+{
+	r->turn_time = r->options.clock(r->options.clock_ctx);
 }
 
 bool pass_in_doubt(const struct reconcile *r)

@@ -175,8 +175,10 @@ int read_vss(struct reconcile *r)
 	const struct mono began = pass_now(r);
 	int64_t count = r->kernel->v->count_vss(r->kernel); /* before the list, so that later changes are noticed */
 	int rc = list_vss(r, &vss, &err);
-	bool slow = vss.rows.n >= SLOW_LIST_ROWS && pass_now(r).ms - began.ms > SLOW_LIST_MS;
+	bool slow;
 
+	pass_read_clock(r);
+	slow = vss.rows.n >= SLOW_LIST_ROWS && pass_now(r).ms - began.ms > SLOW_LIST_MS;
 	if (rc == 0) {
 		r->reads.vs_count = count;
 		r->reads.list_next = mono_after(began, slow && count >= 0 ? SLOW_LIST_EVERY_MS : 0);
@@ -442,6 +444,7 @@ static void after_check(struct reconcile *r, struct seen_vs *vs)
 static void check(struct reconcile *r, struct seen_vs *vs)
 {
 	read_rss(r, vs, true);
+	pass_read_clock(r); /* or a backend could seem silent for longer than it is */
 	observer_check(&r->observer, vs, pass_now(r));
 	after_check(r, vs);
 }

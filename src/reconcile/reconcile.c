@@ -528,10 +528,9 @@ static struct mono step(struct reconcile *r)
 #define PROBLEMS_LATE_MS 1000
 
 /* What is wrong only between two steps of a pass is no problem, unless the pass is long. */
-struct mono reconcile_turn(struct reconcile *r)
+static void update_problems(struct reconcile *r, bool busy)
 {
-	const struct mono due = step(r), now = pass_now(r);
-	const bool busy = mono_reached(due, now);
+	const struct mono now = pass_now(r);
 
 	if (!busy || mono_reached(r->open.update_at, now)) {
 		failures_update(r);
@@ -547,5 +546,22 @@ struct mono reconcile_turn(struct reconcile *r)
 		r->open.update_at = mono_after(now, PROBLEMS_LATE_MS);
 	if (!mono_set(r->open.started_at) && mono_set(r->counters.done_at))
 		r->open.started_at = now;
-	return r->phase == PHASE_RUN ? mono_min(due, observer_step(&r->observer, pass_now(r))) : due;
+}
+
+struct mono reconcile_turn(struct reconcile *r)
+{
+	struct mono due;
+	bool busy;
+
+	r->in_turn = true;
+	pass_read_clock(r);
+	due = step(r);
+	busy = mono_reached(due, pass_now(r));
+	update_problems(r, busy);
+	if (busy)
+		pass_read_clock(r); /* the observer dates packets by it */
+	if (r->phase == PHASE_RUN)
+		due = mono_min(due, observer_step(&r->observer, pass_now(r)));
+	r->in_turn = false;
+	return due;
 }
