@@ -4,6 +4,7 @@ A rig in another folder has a link to this file.
 A thread is in one network namespace at a time. A socket, or a new process, belongs to the one in which it was made."""
 import contextlib
 import ctypes
+import fcntl
 import json
 import multiprocessing
 import os
@@ -11,12 +12,26 @@ import socket
 import struct
 import subprocess
 import sys
+import tempfile
 import threading
 import time
-from typing import Any, Callable, Collection, Iterable, Iterator, Sequence
+import traceback
+from typing import Any, Callable, Collection, Iterable, Iterator, Protocol, Sequence, TypeVar
 
-CLONE_NEWNET = 0x40000000
+CLONE_NEWNET, SIOCSIFFLAGS, IFF_UP = 0x40000000, 0x8914, 1
 LIBC = ctypes.CDLL(None, use_errno=True)
+FAMILIES = (4, 6)
+
+T = TypeVar("T")
+Object = dict[str, Any]  # of Kubernetes, or a part of one
+
+
+def both(v4: T, v6: T) -> dict[int, T]:
+    return {4: v4, 6: v6}
+
+
+def family_of(address: str) -> int:
+    return 6 if ":" in address else 4
 
 
 def run(command: str, text: str | None = None) -> str:
@@ -45,6 +60,8 @@ def checked(result: int, call: str) -> None:
     if result:
         raise OSError(ctypes.get_errno(), "%s: %s" % (call, os.strerror(ctypes.get_errno())))
 
+
+# ---- networks ----
 
 class Namespace:
     """A network namespace, which lives at least as long as this object. Without a path: the one that this thread is in."""
@@ -92,22 +109,144 @@ class Namespace:
         self.run("ip -batch -", "".join(line + "\n" for line in lines))
 
 
+def host(forwards: bool = False, limits_icmp: bool = True, name: str = "") -> Namespace:
+    """A new namespace whose addresses work at once, with lo up. The thread is in it afterwards.
+    name: for `ip netns`. Such a namespace stays until it is deleted."""
+    if name:
+        run("ip netns add " + name)
+        Namespace.named(name).enter()
+    space = Namespace() if name else Namespace.new()
+    for key in ("ipv4/conf/all/rp_filter", "ipv4/conf/default/rp_filter", "ipv6/conf/default/accept_dad",
+                "ipv6/conf/default/router_solicitations"):
+        sysctl(key, 0)
+    for key in ("ipv4/ip_forward", "ipv6/conf/all/forwarding") if forwards else ():
+        sysctl(key, 1)
+    for key in () if limits_icmp else ("ipv4/icmp_ratelimit", "ipv6/icmp/ratelimit"):
+        sysctl(key, 0)
+    with socket.socket() as s:  # a process is dear on an emulated machine
+        fcntl.ioctl(s, SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", IFF_UP))
+    return space
+
+
+def on_link(addresses: Iterable[str]) -> list[str]:
+    """Each with the length of its network: /24 or /64."""
+    return [address + ("/64" if ":" in address else "/24") for address in addresses]
+
+
+def address_lines(device: str, addresses: Iterable[str], verb: str = "add") -> list[str]:
+    """For Namespace.ip()."""
+    return [f"address {verb} {address} dev {device}" + " nodad" * (":" in address) for address in addresses]
+
+
+def add_bridge(space: Namespace, name: str, addresses: Iterable[str] = (), options: str = "") -> None:
+    space.ip([f"link add {name} up {options} type bridge mcast_snooping 0", *address_lines(name, addresses)])
+
+
+def plug(space: Namespace, device: str, leaf: Namespace, addresses: Iterable[str] = (), gateways: Iterable[str] = (),
+         bridge: str = "", leaf_options: str = "", then: Iterable[str] = ()) -> None:
+    """Joins a new device to the leaf's eth0, which gets the addresses, and default routes.
+    bridge: the device is a port of it. then: lines for space.ip(), once the device is there."""
+    master = "master " + bridge if bridge else ""
+    space.ip([f"link add {device} up {master} type veth peer name eth0 {leaf_options} netns {leaf.path}", *then])
+    addresses = list(addresses)
+    onlink = "" if any("/" in address for address in addresses) else "onlink"
+    leaf.ip(["link set eth0 up", *address_lines("eth0", addresses),
+             *(f"route add default via {gateway} dev eth0 {onlink}" for gateway in gateways)])
+
+
+def link(router: Namespace, device: str, leaf: Namespace, *prefixes: str) -> None:
+    """Joins the router's device to the leaf's eth0. In each network, such as "192.0.2." or "2001:db8::", the router is 1,
+    and the default gateway of the leaf, which is 2."""
+    gateways = [prefix + "1" for prefix in prefixes]
+    plug(router, device, leaf, on_link(prefix + "2" for prefix in prefixes), gateways,
+         then=address_lines(device, on_link(gateways)))
+
+
+def link_pod(node: Namespace, device: str, pod: Namespace, addresses: Collection[str], gateways: Collection[str],
+             route_options: str = "") -> None:
+    """As Calico does it: they share no network. The node's device has the gateways, and a route to each address."""
+    routes = [f"route add {address} dev {device} {route_options}" for address in addresses]
+    plug(node, device, pod, addresses, gateways, then=address_lines(device, gateways) + routes)
+
+
+# ---- objects, for Api.put() or write_manifest() ----
+
+def service_object(name: str, cluster_ips: Iterable[str], ports: list[Object], balancers: Iterable[str] = (),
+                   annotations: dict[str, str] | None = None, **spec: object) -> Object:
+    ips = list(cluster_ips)
+    return {"apiVersion": "v1", "kind": "Service", "metadata": {"name": name, "annotations": annotations or {}},
+            "spec": {"clusterIP": ips[0], "clusterIPs": ips, "ipFamilies": ["IPv%d" % family_of(ip) for ip in ips],
+                     "ports": ports, **spec},
+            "status": {"loadBalancer": {"ingress": [{"ip": ip} for ip in balancers]}}}
+
+
+def slice_object(owner: str, ports: list[Object], endpoints: Iterable[Object], family: int = 4, suffix: str = "",
+                 annotations: dict[str, str] | None = None) -> Object:
+    """An EndpointSlice. Its name is that of its Service, the owner, and the suffix."""
+    return {"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "addressType": "IPv%d" % family,
+            "metadata": {"name": owner + suffix, "labels": {"kubernetes.io/service-name": owner},
+                         "annotations": annotations or {}},
+            "ports": ports, "endpoints": list(endpoints)}
+
+
+def endpoint(address: str, node: str = "", **conditions: bool) -> Object:
+    made: Object = {"addresses": [address]}
+    if node:
+        made["nodeName"] = node
+    if conditions:
+        made["conditions"] = conditions
+    return made
+
+
+def node_object(name: str, addresses: Iterable[str], **spec: object) -> Object:
+    return {"apiVersion": "v1", "kind": "Node", "metadata": {"name": name}, "spec": spec,
+            "status": {"addresses": [{"type": "InternalIP", "address": address} for address in addresses]}}
+
+
+def named_ports(protocols: Iterable[str], port: int, **more: object) -> list[Object]:
+    """One for each protocol, such as "tcp", which is also its name."""
+    return [{"name": protocol, "protocol": protocol.upper(), "port": port, **more} for protocol in protocols]
+
+
+def service(name: str, address: str, backends: Iterable[str], port: int = 80, target_port: int = 8080, protocol: str = "TCP",
+            annotations: dict[str, str] | None = None, node: str = "", **spec: Any) -> list[Object]:
+    """A Service with one port, and its EndpointSlice. node: that of all backends."""
+    return [service_object(name, [address], spec.pop("ports", [{"port": port, "protocol": protocol}]),
+                           annotations=annotations, **spec),
+            slice_object(name, [{"port": target_port, "protocol": protocol}], (endpoint(ip, node) for ip in backends),
+                         family_of(address))]
+
+
+def write_manifest(path: str, things: Iterable[Object]) -> None:
+    """Replaces the file in one step."""
+    with open(path + ".new", "w") as f:
+        json.dump({"apiVersion": "v1", "kind": "List", "items": list(things)}, f)
+    os.rename(f.name, path)
+
+
+# ---- the API server and the daemon ----
+
 class Api:
-    """test/api/server.py, on the loopback address of this thread's namespace."""
+    """test/api/server.py, on the loopback address of this thread's namespace. Any thread may use it."""
 
     def __init__(self) -> None:
         server = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../api/server.py")
         self.process = subprocess.Popen([sys.executable, "-B", server], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         assert self.process.stdout
-        self.answers = self.process.stdout
-        port = self.answers.readline().split()[1]
-        self.options = f"--master http://127.0.0.1:{port} --kube-api-content-type application/json"
+        self.answers, self.lock = self.process.stdout, threading.Lock()
+        self.port = int(self.answers.readline().split()[1])
+        self.options = f"--master http://127.0.0.1:{self.port} --kube-api-content-type application/json"
+
+    def ask(self, line: str) -> str:
+        with self.lock:
+            print(line, file=self.process.stdin, flush=True)
+            return self.answers.readline().strip()
 
     def say(self, line: str) -> None:
-        print(line, file=self.process.stdin, flush=True)
-        assert self.answers.readline() == "ok\n", line
+        answer = self.ask(line)
+        assert answer == "ok", line + ": " + answer
 
-    def put(self, *things: dict[str, Any]) -> None:
+    def put(self, *things: Object) -> None:
         for thing in things:
             thing["apiVersion"] = "discovery.k8s.io/v1" if thing["kind"] == "EndpointSlice" else "v1"
             if thing["kind"] != "Node":
@@ -115,81 +254,87 @@ class Api:
             self.say("object %ss %s" % (thing["kind"].lower(), json.dumps(thing)))
 
     def put_node(self, name: str, addresses: Iterable[str]) -> None:
-        self.put({"kind": "Node", "metadata": {"name": name},
-                  "status": {"addresses": [{"type": "InternalIP", "address": address} for address in addresses]}})
+        self.put(node_object(name, addresses))
 
     def stop(self) -> None:
         self.process.terminate()
         self.process.wait()
 
 
-def host(forwards: bool = False) -> Namespace:
-    """A new namespace whose addresses work at once, with lo up. The thread is in it afterwards."""
-    space = Namespace.new()
-    for key in ("ipv4/conf/all/rp_filter", "ipv4/conf/default/rp_filter", "ipv6/conf/default/accept_dad",
-                "ipv6/conf/default/router_solicitations"):
-        sysctl(key, 0)
-    for key in ("ipv4/ip_forward", "ipv6/conf/all/forwarding") if forwards else ():
-        sysctl(key, 1)
-    space.ip(["link set lo up"])
-    return space
-
-
-def link(router: Namespace, device: str, leaf: Namespace, *prefixes: str) -> None:
-    """Joins the router's device to the leaf's eth0. In each network, such as "192.0.2." or "2001:db8::", the router is 1,
-    and the default gateway of the leaf, which is 2."""
-    router.ip([f"link add {device} up type veth peer name eth0 netns {leaf.path}"])
-    leaf.ip(["link set eth0 up"])
-    for prefix in prefixes:
-        rest = "64 nodad" if ":" in prefix else "24"
-        router.ip([f"address add dev {device} {prefix}1/{rest}"])
-        leaf.ip([f"address add dev eth0 {prefix}2/{rest}", f"route add default via {prefix}1"])
-
-
-def service(name: str, address: str, backends: Iterable[str], port: int = 80, target_port: int = 8080, protocol: str = "TCP",
-            annotations: dict[str, str] | None = None, **spec: object) -> list[dict[str, Any]]:
-    """A Service with one port, and its EndpointSlice: for Api.put() or write_manifest()."""
-    return [{"apiVersion": "v1", "kind": "Service", "metadata": {"name": name, "annotations": annotations or {}},
-             "spec": {"clusterIP": address, "ports": [{"port": port, "protocol": protocol}], **spec}},
-            {"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "addressType": "IPv6" if ":" in address else "IPv4",
-             "metadata": {"name": name, "labels": {"kubernetes.io/service-name": name}},
-             "ports": [{"port": target_port, "protocol": protocol}], "endpoints": [{"addresses": [ip]} for ip in backends]}]
-
-
-def write_manifest(path: str, things: Iterable[dict[str, Any]]) -> None:
-    """Replaces the file in one step."""
-    with open(path + ".new", "w") as f:
-        json.dump({"apiVersion": "v1", "kind": "List", "items": list(things)}, f)
-    os.rename(f.name, path)
-
-
 class Daemon:
-    """`$SLUICE run` in this thread's namespace, with its log and run directory in the folder. It is ready on return."""
+    """`$SLUICE run`, with its log and run directory in the folder. With options, it starts at once in this thread's namespace,
+    and is ready on return. Each further start adds to the log."""
 
-    def __init__(self, folder: str, options: str) -> None:
-        self.folder = folder
-        with open(folder + "/log", "w") as log:
-            self.process = subprocess.Popen(self.words("run " + options), stdout=log, stderr=log)
+    def __init__(self, folder: str, options: str | None = None) -> None:
+        self.folder, self.run_dir = folder, folder + "/run"
+        self.processes: list[subprocess.Popen[bytes]] = []
+        open(folder + "/log", "w").close()
+        if options is not None:
+            self.start(options)
+            self.await_ready()
+
+    @property
+    def process(self) -> "subprocess.Popen[bytes]":
+        """Of the last start."""
+        return self.processes[-1]
+
+    def start(self, options: str, program: str | None = None, before: Sequence[str] = ()) -> "subprocess.Popen[bytes]":
+        """Does not wait. program: another version of sluice. before: a command that runs it, such as setpriv."""
+        return self.launch([*before, *self.words("run " + options, program)])
+
+    def launch(self, words: Sequence[str]) -> "subprocess.Popen[bytes]":
+        """Any proxy."""
+        with open(self.folder + "/log", "a") as log:
+            self.processes.append(subprocess.Popen(words, stdout=log, stderr=log))
+        return self.process
+
+    def await_ready(self) -> None:
         try:
             until(lambda: self.command("probe ready").returncode == 0, self.log, pause_s=0.3)
         except AssertionError:
-            self.process.kill()
+            self.kill()
             raise
 
-    def words(self, line: str) -> list[str]:
-        return [os.environ.get("SLUICE", "sluice"), *line.split(), "--run-dir", self.folder + "/run"]
+    def is_running(self) -> bool:
+        return self.process.poll() is None
+
+    def words(self, line: str, program: str | None = None) -> list[str]:
+        sluice = os.environ.get("SLUICE", "sluice")
+        return [program or sluice, *line.split(), "--run-dir", self.run_dir]
 
     def command(self, line: str) -> "subprocess.CompletedProcess[str]":
         return subprocess.run(self.words(line), capture_output=True, text=True)
 
+    def says(self, line: str) -> str:
+        """The output of a command, and its errors."""
+        done = self.command(line)
+        return done.stdout + done.stderr
+
+    def request(self, line: str) -> Any:
+        """The JSON with which its socket answers, say, "GET /v1/status"; None if there is none. Cheaper than a command."""
+        with socket.socket(socket.AF_UNIX) as client:
+            if client.connect_ex(self.run_dir + "/sluice.sock"):
+                return None
+            client.settimeout(60)
+            status, body = http(client, line)
+        return json.loads(body) if status == 200 else None
+
     def log(self) -> str:
-        with open(self.folder + "/log") as f:
+        with open(self.folder + "/log", errors="replace") as f:
             return f.read()
 
     def stop(self) -> None:
-        self.process.terminate()
-        self.process.wait()
+        for process in self.processes:
+            process.terminate()
+            process.wait()
 
+    def kill(self) -> None:
+        for process in self.processes:
+            process.kill()
+            process.wait()
+
+
+# ---- servers and clients ----
 
 def serve(space: Namespace, port: int, name: str) -> None:
     """A TCP server on IPv4 that answers each byte with its name, until the process ends."""
@@ -211,8 +356,12 @@ def connect(space: Namespace, address: tuple[str, int]) -> socket.socket:
     """A TCP connection that closes with a reset, so that the kernel soon forgets it."""
     with space.entered():
         client = socket.create_connection(address, 10)
-    client.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    reset_on_close(client)
     return client
+
+
+def reset_on_close(s: socket.socket) -> None:
+    s.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
 
 
 def ask(client: socket.socket) -> str:
@@ -221,8 +370,55 @@ def ask(client: socket.socket) -> str:
     return client.recv(99).decode()
 
 
+def http(client: socket.socket, request: str) -> tuple[int, str]:
+    """Status and body of the answer to, say, "GET /metrics". The status is 0 if there is none. Closes the connection."""
+    with client, client.makefile("rb") as answer:
+        client.sendall(request.encode() + b" HTTP/1.0\r\n\r\n")
+        head, _, body = answer.read().partition(b"\r\n\r\n")
+    return int(head.split()[1]) if head else 0, body.decode()
+
+
+# ---- cases ----
+
 def by_name(*cases: Callable[..., Any]) -> dict[str, Callable[..., Any]]:
     return {case.__name__.replace("_", "-"): case for case in cases}
+
+
+def report(name: str, complaints: Iterable[str]) -> bool:
+    """Prints the verdict, with the time that it took to get the complaints. Returns whether there are none."""
+    began, wrong = time.monotonic(), list(complaints)
+    print("%s %s (%.1f s)" % ("FAIL" if wrong else "ok  ", name, time.monotonic() - began), *wrong, sep="\n     ", flush=True)
+    return not wrong
+
+
+def judge(name: str, case: Callable[[], object], log: Callable[[], str]) -> bool:
+    """Reports a case, which fails by an exception. The log is shown then."""
+    def complaints() -> Iterator[str]:
+        try:
+            case()
+        except Exception:
+            yield traceback.format_exc() + log()
+
+    return report(name, complaints())
+
+
+class World(Protocol):
+    sluice: Daemon
+
+    def stop(self) -> None: ...
+
+
+W = TypeVar("W", bound=World)
+
+
+def play(name: str, make: Callable[[str], W], case: Callable[[W], object]) -> bool:
+    """Judges a case in a world of its own. make: gets an empty folder."""
+    with tempfile.TemporaryDirectory() as folder:
+        world = make(folder)
+        try:
+            return judge(name, lambda: case(world), lambda: world.sluice.log()[-2000:])
+        finally:
+            world.stop()
 
 
 def summary(verdicts: Sequence[bool]) -> int:

@@ -14,17 +14,14 @@ import socket
 import struct
 import subprocess
 import sys
-import tempfile
 import threading
 import time
-import traceback
 
 sys.dont_write_bytecode = True  # the tree stays clean
 from proxy_ports import ProxyPorts  # noqa: E402
 import rig  # noqa: E402
-from rig import Namespace, ask, run, sysctl, until  # noqa: E402
+from rig import ask, run, until  # noqa: E402
 
-SLUICE = os.environ.get("SLUICE", "sluice")
 LEFTOVERS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../deploy/kube-proxy-leftovers")
 SERVICE, BACKEND = ("10.96.0.80", 80), "10.244.1.2"
 PORTS = {"s": 8080, "k": 8081, "m": 8082}  # sluice's, kube-proxy's, and sluice's after a change
@@ -108,9 +105,8 @@ class World:
         self.folder, self.labels, self.version, self.daemonsets = folder, {}, 1, [DAEMONSET]
         self.events, self.requests, self.watches, self.processes, self.revisions = [], [], {}, [], []
         self.delays, self.fault = {}, lambda kind: 0  # seconds before each answer; the status of an error
-        self.client, pod, self.here = Namespace.new(), Namespace.new(), Namespace.new()
-        run("ip link set lo up")
-        sysctl("ipv4/ip_forward", 1)
+        self.client, pod, self.here = rig.host(), rig.host(), rig.host(forwards=True)
+        self.sluice = rig.Daemon(folder)
         for n, space in enumerate((self.client, pod)):
             rig.link(self.here, f"p{n}", space, f"10.244.{n}.")
         for name, port in PORTS.items():
@@ -145,9 +141,11 @@ class World:
         for changes in self.watches.values():
             changes.put(None)
 
-    def start(self, *words, **more):
-        self.processes.append(subprocess.Popen(words, **more))
-        return self.processes[-1]
+    def stop(self):
+        self.sluice.kill()
+        for process in self.processes:
+            process.kill()
+            process.wait()
 
     def start_proxy(self, writer="iptables", **more):
         ports = ProxyPorts(**more)
@@ -155,26 +153,17 @@ class World:
         return ports
 
     def start_sluice(self, serve="if-given", before=()):
-        with open(self.folder + "/log", "a") as log:
-            return self.start(*before, SLUICE, "run", "--serve=" + serve, "--kubeconfig=" + self.folder + "/kubeconfig",
-                              "--hostname-override=n1",
-                              "--run-dir=" + self.folder + "/run", "--cluster-cidr=10.244.0.0/16", stderr=log)
-
-    def sluice(self, *words):
-        return subprocess.run([SLUICE, *words, "--run-dir=" + self.folder + "/run"], capture_output=True, text=True)
+        return self.sluice.start(f"--serve={serve} --kubeconfig={self.folder}/kubeconfig --hostname-override=n1 "
+                                 "--cluster-cidr=10.244.0.0/16", before=before)
 
     def state(self):
-        return json.loads(self.sluice("probe", "up", "--output=json").stdout)
+        return json.loads(self.sluice.command("probe up --output=json").stdout)
 
     def becomes(self, **wanted):
         until(lambda: wanted.items() <= self.state().items(), lambda: f"not {wanted}, but {self.state()}", 120, 2)
 
     def leads_to(self, proxy):
         until(lambda: self.passes() == proxy, lambda: f"connections do not pass {proxy}: {self.state()}", 120, 1)
-
-    def log(self):
-        with open(self.folder + "/log") as f:
-            return f.read()
 
     def connect(self):
         return rig.connect(self.client, SERVICE)
@@ -208,9 +197,9 @@ def take_over(w):
     proxy.close()
     w.becomes(state="serving")
     until(lambda: w.passes() == "s", "sluice gets no connection")
-    assert "kube-proxy's rules" in w.sluice("status", "--brief").stdout
+    assert "kube-proxy's rules" in w.sluice.command("status --brief").stdout
     run(LEFTOVERS + " --remove")
-    until(lambda: not w.sluice("status", "--brief").returncode, "status is not OK", pause_s=1)
+    until(lambda: not w.sluice.command("status --brief").returncode, "status is not OK", pause_s=1)
     assert is_open(HEALTH_CHECK)
     return sluice
 
@@ -222,14 +211,14 @@ def changes_nothing(w):
     proxy = ProxyPorts()
     sluice = w.start_sluice()
     w.becomes(reason="ProxyAtWork")
-    assert [w.sluice("probe", what).returncode for what in ("up", "live", "ready")] == [0, 0, 1]
-    assert "only watches" in w.sluice("status").stderr and set(w.requests) <= {"nodes"}
-    assert "answers at port 10256" in w.sluice("doctor").stdout
+    assert [w.sluice.command("probe " + what).returncode for what in ("up", "live", "ready")] == [0, 0, 1]
+    assert "only watches" in w.sluice.command("status").stderr and set(w.requests) <= {"nodes"}
+    assert "answers at port 10256" in w.sluice.command("doctor").stdout
     proxy.close()
     w.becomes(reason="ProxyExpected")
     w.daemonsets = []
     w.becomes(reason="NotGiven")
-    assert w.sluice("probe", "up").returncode == 1
+    assert w.sluice.command("probe up").returncode == 1
     until(lambda: w.events == ["NoServiceProxy"], "there is no Event", 120, 1)
     assert w.passes() == "k" and kernel() == before and end(sluice) == 0
 
@@ -285,14 +274,15 @@ def the_same_with_nftables(w):
 
 def yields_only_to_a_proxy_that_works(w):
     serve_alone(w)
-    w.start(shutil.copy("/bin/sleep", w.folder + "/kube-proxy"), "3600")
+    w.processes.append(subprocess.Popen([shutil.copy("/bin/sleep", w.folder + "/kube-proxy"), "3600"]))
     proxy = ProxyPorts(synced=False)
     time.sleep(15)
-    assert w.state()["state"] == "serving" and "yielding" not in w.log()
+    assert w.state()["state"] == "serving" and "yielding" not in w.sluice.log()
     held = w.connect()
     run(*WRITERS["iptables"])  # but the sync fails
-    until(lambda: "state=standing-in" in w.log(), "sluice does not serve again", 120, 1)
-    assert (w.passes(), ask(held)) == ("s", "s") and "it has not synced" in w.log() and "KubeProxyReturned" not in w.events
+    until(lambda: "state=standing-in" in w.sluice.log(), "sluice does not serve again", 120, 1)
+    assert (w.passes(), ask(held)) == ("s", "s")
+    assert "it has not synced" in w.sluice.log() and "KubeProxyReturned" not in w.events
     run(*WRITERS["iptables"])
     proxy.synced = True
     w.leads_to("k")
@@ -306,15 +296,15 @@ def saved_rules_are_no_proxy(w):
     serve_alone(w)
     until(lambda: is_open(HEALTH_CHECK) and "endpointslices" in w.watches, "sluice does not serve")
     run(*WRITERS["iptables"])
-    until(lambda: "state=yielding" in w.log(), "sluice does not notice the rules", pause_s=0.5)
+    until(lambda: "state=yielding" in w.sluice.log(), "sluice does not notice the rules", pause_s=0.5)
     w.move_backend(PORTS["m"])
     w.leads_to("m")
-    assert "state=standing-in" not in w.log()
-    while "state=standing-in" not in w.log():
+    assert "state=standing-in" not in w.sluice.log()
+    while "state=standing-in" not in w.sluice.log():
         assert is_open(10256) and is_open(HEALTH_CHECK) and w.state()["state"] == "serving"
         time.sleep(1)
     until(lambda: is_open(10249), "the metrics port stays closed")
-    assert w.log().count("start version=") == 1 and w.events == ["Starting"]
+    assert w.sluice.log().count("start version=") == 1 and w.events == ["Starting"]
 
 
 def stands_in_if_the_way_back_fails(w):
@@ -344,7 +334,7 @@ def leaves_a_node_that_kube_proxy_avoids(w):
     before = kernel()
     w.start_sluice()
     until(lambda: w.events == ["NoServiceProxy"], "there is no Event", 120, 1)
-    assert w.state()["reason"] == "Avoided" and not w.sluice("probe", "up").returncode and kernel() == before
+    assert w.state()["reason"] == "Avoided" and not w.sluice.command("probe up").returncode and kernel() == before
     w.label("serve")
     w.becomes(state="serving")
 
@@ -427,13 +417,13 @@ def answers_while_all_name_servers_are_dead(w):
     silent.update(("127.0.0.2", "127.0.0.3", "127.0.0.4"))
     w.end_watches()
     for n in range(60):
-        assert not w.sluice("probe", "live").returncode and w.passes() == "s"
+        assert not w.sluice.command("probe live").returncode and w.passes() == "s"
         if n == 5:
             sluice.send_signal(signal.SIGHUP)
         time.sleep(2)
-    assert "its name is not resolved" in w.sluice("status").stdout
+    assert "its name is not resolved" in w.sluice.command("status").stdout
     silent.clear()
-    until(lambda: ": back after" in w.log(), "sluice does not recover", 180, 2)
+    until(lambda: ": back after" in w.sluice.log(), "sluice does not recover", 180, 2)
     time.sleep(70)
     silent.update(("127.0.0.2", "127.0.0.3", "127.0.0.4"))
     w.end_watches()
@@ -474,7 +464,7 @@ def sees_a_proxy_inside_another_program(w):
     w.becomes(reason="NotGiven")
     w.start_proxy(ports=[10249])
     w.becomes(reason="ProxyAtWork")
-    assert w.passes() == "k" and "stop it first" in w.sluice("cleanup", "--kube-proxy-tables").stderr
+    assert w.passes() == "k" and "stop it first" in w.sluice.command("cleanup --kube-proxy-tables").stderr
 
 
 def removes_tables_beside_a_newer_set(w):
@@ -493,7 +483,7 @@ def removes_tables_beside_a_newer_set(w):
     run("nft add table ip kube-proxy")
     assert run(LEFTOVERS) == "nft table ip kube-proxy\n" and run(LEFTOVERS + " --remove").endswith("\nremoved\n")
     run("nft add table ip6 kube-proxy")
-    assert json.loads(w.sluice("cleanup", "--kube-proxy-tables", "--output=json").stdout) == {"removed": ["ip6"]}
+    assert json.loads(w.sluice.command("cleanup --kube-proxy-tables --output=json").stdout) == {"removed": ["ip6"]}
     assert run(LEFTOVERS) == "nothing of kube-proxy is left\n"
 
 
@@ -505,21 +495,5 @@ CASES = rig.by_name(
     drops_capabilities, goes_on_after_an_upgrade, sees_a_proxy_inside_another_program, removes_tables_beside_a_newer_set)
 
 
-def passes(name):
-    with tempfile.TemporaryDirectory() as folder:
-        w = World(folder)
-        try:
-            CASES[name](w)
-            print("ok   " + name, flush=True)
-            return True
-        except (AssertionError, OSError, subprocess.TimeoutExpired):
-            print(f"FAIL {name}\n{traceback.format_exc()}{subprocess.getoutput(f'tail -n 20 {folder}/log')}", flush=True)
-            return False
-        finally:
-            for process in w.processes:
-                process.kill()
-                process.wait()
-
-
 run("modprobe -a ip_vs nf_conntrack nf_tables")
-sys.exit(rig.main(__doc__, CASES, passes))
+sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name])))

@@ -13,14 +13,10 @@ import re
 import select
 import socket
 import struct
-import subprocess
 import sys
-import tempfile
 import threading
 import time
-import traceback
 
-import compare
 import habits
 import network
 import rig
@@ -64,9 +60,9 @@ class World(network.Network):
                 self.serve("owner", "router", OWNED[family], port)
 
     def open(self, place, address, protocol):
-        s = self.socket(place, 6 if ":" in address else 4, protocol)
+        s = self.socket(place, rig.family_of(address), protocol)
         if protocol == "tcp":
-            s.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+            rig.reset_on_close(s)
         return s
 
     def serve(self, name, place, address, port):
@@ -98,26 +94,17 @@ class World(network.Network):
 
     def publish(self, balancers=(ROUTED, ON_LINK, OWNED), backend="there", annotations=None, port=80, **spec):
         for family in FAMILIES:
-            self.api.put({"kind": "EndpointSlice", "addressType": "IPv%d" % family,
-                          "metadata": {"name": "web-%d" % family, "labels": {"kubernetes.io/service-name": "web"}},
-                          "ports": [{"name": p, "protocol": p.upper(), "port": TARGET_PORT} for p in PROTOCOLS],
-                          "endpoints": [{"addresses": [ADDRESS[backend][family]]}] if backend else []})
-        ports = [{"name": p, "protocol": p.upper(), "port": port, "nodePort": NODE_PORT} for p in PROTOCOLS]
-        self.api.put({"kind": "Service", "metadata": {"name": "web", "annotations": annotations or {}},
-                      "spec": {"type": "LoadBalancer", "clusterIP": CLUSTER_IP[4], "clusterIPs": list(CLUSTER_IP.values()),
-                               "ports": ports, **spec},
-                      "status": {"loadBalancer": {"ingress": [{"ip": a[f]} for a in balancers for f in FAMILIES]}}})
+            pods = [rig.endpoint(ADDRESS[backend][family])] if backend else []
+            self.api.put(rig.slice_object("web", rig.named_ports(PROTOCOLS, TARGET_PORT), pods, family, "-%d" % family))
+        self.api.put(rig.service_object("web", CLUSTER_IP.values(), rig.named_ports(PROTOCOLS, port, nodePort=NODE_PORT),
+                                        [a[f] for a in balancers for f in FAMILIES], annotations, type="LoadBalancer", **spec))
         time.sleep(1)
 
     def begin(self, options="", program=None, **service):
         self.publish(**service)
         self.launch(options, program)
-        until(lambda: " vs-add " in self.log(), "sluice does not serve", 60, 0.2)
+        until(lambda: " vs-add " in self.sluice.log(), "sluice does not serve", 60, 0.2)
         time.sleep(2)
-
-    def command(self, words):
-        line = [os.environ["SLUICE"], *words.split(), "--run-dir", self.directory + "/run"]
-        return subprocess.run(line, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
 
     def connect(self, client, address, port=80, protocol="tcp", source=""):
         s = self.open(client, address, protocol)
@@ -168,8 +155,8 @@ def the_rest_of_the_address_is_its_owners(w):
     mac = json.loads(run("ip -j link show eth0"))[0]["address"]
     w.ip("router", ["neigh replace %s lladdr %s dev eth0" % (address, mac) for address in ON_LINK.values()])
     w.expect_calls("there", ["outside"], ON_LINK)
-    assert "a load balancer's" in w.command(f"why {ROUTED[4]}:80")
-    expect(json.loads(w.command("status -o json"))["problems"], [], "problems")
+    assert "a load balancer's" in w.sluice.says(f"why {ROUTED[4]}:80")
+    expect(json.loads(w.sluice.command("status -o json").stdout)["problems"], [], "problems")
 
 
 def a_backend_in_the_nodes_network_is_reached(w):
@@ -284,7 +271,7 @@ def no_port_of_the_node_opens(w):
     w.begin()
     w.serve("the node", "node", "::", 80)
     w.expect_calls("ECONNREFUSED", ("outside", *INSIDE), ANCHOR)
-    w.end_sluice()
+    w.sluice.stop()
     run("ipvsadm -C")
     w.expect_calls("ECONNREFUSED", ["outside"], ROUTED, protocols=["tcp"])
     expect(w.call("outside", ROUTED[6], 80, "udp"), "ECONNREFUSED", "a datagram")
@@ -298,7 +285,7 @@ def what_others_remove_comes_back(w):
         run(command)
         time.sleep(1)
         expect_all(held, "there")
-    w.end_sluice()
+    w.sluice.stop()
     run("nft -f -", "flush ruleset\n" + saved)
     expect_all(held, "there")
     w.expect_calls("there", ("outside", *INSIDE), ROUTED)
@@ -342,7 +329,7 @@ def move_back_and_forth(w, options, program=None):
     w.launch(options, program)
     while not all(map(is_local, ROUTED.values())):
         expect_all(held, "there")
-        assert w.sluice.poll() is None
+        assert w.sluice.is_running()
     time.sleep(1)
     expect_all(held, "there")
     w.expect_calls("there", ("outside", *INSIDE), ROUTED)
@@ -374,14 +361,14 @@ def from_ipvs_mode_and_back(w):
     run("nft -f -", "table inet proxy { chain c { type nat hook postrouting priority 100; tcp dport 8080 masquerade; }; }")
     held = w.hold(EVERYWHERE)
     expect_move_from_binding(w, held)
-    w.end_sluice()
+    w.sluice.stop()
     bind()
     expect_all(held, "there")
     w.launch("--address-linger 2s")  # kube-proxy has left again
     until(lambda: not any(map(is_local, ROUTED.values())), "kube-proxy's address stays bound", 30, 1)
-    w.end_sluice()
+    w.sluice.stop()
     bind()
-    w.command("cleanup --hand-over --force")
+    w.sluice.says("cleanup --hand-over --force")
     assert "table inet sluice" not in run("nft list tables") and not any(map(is_local, ANCHOR.values())), "something is left"
     expect_all(held, "there")
 
@@ -396,23 +383,21 @@ def from_nftables_mode_and_back(w):
     w.begin()
     ours = w.hold(EVERYWHERE)
     expect_all(theirs, "here")
-    w.end_sluice()
-    assert "stay because they have connections" in w.command("cleanup --hand-over")
+    w.sluice.stop()
+    assert "stay because they have connections" in w.sluice.says("cleanup --hand-over")
     w.expect_calls("here", ("outside", *INSIDE), ROUTED, protocols=["tcp"])
     expect_all(ours, "there")
     for s in ours.values():
         s.close()
-    until(lambda: "sluice removed" in w.command("cleanup --hand-over"), "the hand-over does not end", 60, 12)
+    until(lambda: "sluice removed" in w.sluice.says("cleanup --hand-over"), "the hand-over does not end", 60, 12)
     assert not any(map(is_local, ANCHOR.values())), "an anchor is left"
     expect_all(theirs, "here")
 
 
 def a_refused_connection_gets_a_second_try(w):
     for family in FAMILIES:  # nothing listens at the pod
-        w.api.put({"kind": "EndpointSlice", "addressType": "IPv%d" % family,
-                   "metadata": {"name": "dead-%d" % family, "labels": {"kubernetes.io/service-name": "web"}},
-                   "ports": [{"name": "tcp", "protocol": "TCP", "port": TARGET_PORT}],
-                   "endpoints": [{"addresses": [ADDRESS["pod"][family]]}]})
+        pod = rig.endpoint(ADDRESS["pod"][family])
+        w.api.put(rig.slice_object("web", rig.named_ports(["tcp"], TARGET_PORT), [pod], family, "-dead-%d" % family))
     w.begin()
     for _ in range(2):
         w.expect_calls("there", ("outside", "here", "node"), ROUTED, protocols=["tcp"])
@@ -427,7 +412,7 @@ def a_cache_may_have_the_cluster_ip(w):
     time.sleep(2)
     w.expect_calls("cache", INSIDE, {4: CLUSTER_IP[4]})
     expect_resets(held, 5)
-    expect(json.loads(w.command("status -o json"))["problems"], [], "problems")
+    expect(json.loads(w.sluice.command("status -o json").stdout)["problems"], [], "problems")
     for line in ("link delete nodelocaldns", "link set kube-ipvs0 name renamed"):
         w.ip("node", [line])
         time.sleep(2)
@@ -449,20 +434,8 @@ CASES = rig.by_name(
     a_refused_connection_gets_a_second_try, a_cache_may_have_the_cluster_ip, a_node_without_such_addresses_pays_nothing, upgrade)
 
 
-def complaints(case):
-    with tempfile.TemporaryDirectory() as directory:
-        w = World(directory)
-        try:
-            case(w)
-        except (AssertionError, OSError):
-            yield traceback.format_exc()
-            yield w.log()[-1500:] if w.sluice else ""
-        finally:
-            w.stop()
-
-
 def passes(name):
-    return compare.report(name, complaints(CASES[name]))
+    return rig.play(name, World, CASES[name])
 
 
 if __name__ == "__main__":

@@ -11,7 +11,6 @@ import itertools
 import random
 import sys
 import tempfile
-import time
 import traceback
 
 import differences
@@ -80,12 +79,6 @@ def wrong_cases(net, cases):
             yield "%s: %s" % (describe(case), text)
 
 
-def report(name, results):
-    began, wrong = time.monotonic(), list(results)
-    print("%s %s (%.1f s)" % ("FAIL" if wrong else "ok  ", name, time.monotonic() - began), *wrong, sep="\n     ", flush=True)
-    return not wrong
-
-
 def passes(mode, names, options):
     with tempfile.TemporaryDirectory() as directory:
         net = network.Network(directory)
@@ -94,9 +87,9 @@ def passes(mode, names, options):
             for talk in TALKS:
                 if talk.__name__ in names:
                     cases = draw(talk, "%d %s" % (options.seed, mode), options.cases)
-                    yield report("%s, %s mode" % (talk.__name__, mode), wrong_cases(net, cases))
+                    yield rig.report("%s, %s mode" % (talk.__name__, mode), wrong_cases(net, cases))
         except AssertionError:
-            yield report(mode + " mode", [traceback.format_exc(), net.log()[-2000:]])
+            yield rig.report(mode + " mode", [traceback.format_exc(), net.sluice.log()[-2000:]])
         finally:
             net.stop()
 

@@ -5,14 +5,13 @@
   here 10.244.0.3 ──┘                                   MTU 1300 └── outside 198.51.100.7
 
 The namespaces have no names, and end with the process."""
-import os
 import socket
 import subprocess
 import time
 
-from rig import Api, Namespace, run, sysctl
+import rig
+from rig import FAMILIES, both, run, sysctl
 
-FAMILIES = (4, 6)
 PROTOCOLS = ("tcp", "udp", "sctp")
 CLIENTS = ("pod", "here", "node", "outside")
 BACKENDS = ("here", "there", "node")
@@ -22,11 +21,6 @@ START_S = 120  # on the slowest machine
 SPREAD_BALANCER = "203.0.113.30"  # of a Service with the policy Local, and backends on two nodes
 OPTIONS = """--hostname-override node --cluster-cidr 10.244.0.0/16,2001:db8:a::/48
              --nodeport-addresses 192.0.2.0/24,2001:db8:1::/64"""
-
-
-def both(v4, v6):
-    return {4: v4, 6: v6}
-
 
 ADDRESS = {"pod": both("10.244.0.2", "2001:db8:a::2"), "here": both("10.244.0.3", "2001:db8:a::3"),
            "there": both("10.244.1.10", "2001:db8:a:1::10"), "outside": both("198.51.100.7", "2001:db8:3::7"),
@@ -54,34 +48,25 @@ def destination(way, backend, family):
 
 
 def objects():
-    yield {"apiVersion": "v1", "kind": "Service", "metadata": {"name": "spread"},
-           "spec": {"type": "LoadBalancer", "clusterIP": "10.96.0.30", "ports": [{"port": 80, "protocol": "TCP"}],
-                    "externalTrafficPolicy": "Local"},
-           "status": {"loadBalancer": {"ingress": [{"ip": SPREAD_BALANCER}]}}}
-    yield {"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "addressType": "IPv4",
-           "metadata": {"name": "spread", "labels": {"kubernetes.io/service-name": "spread"}},
-           "ports": [{"name": "", "protocol": "TCP", "port": TARGET_PORT}],
-           "endpoints": [{"addresses": [ADDRESS["here"][4]], "nodeName": "node"},
-                         {"addresses": [ADDRESS["there"][4]], "nodeName": "far"}]}
+    yield rig.service_object("spread", ["10.96.0.30"], [{"port": 80, "protocol": "TCP"}], [SPREAD_BALANCER],
+                             type="LoadBalancer", externalTrafficPolicy="Local")
+    yield rig.slice_object("spread", [{"name": "", "protocol": "TCP", "port": TARGET_PORT}],
+                           [rig.endpoint(ADDRESS["here"][4], "node"), rig.endpoint(ADDRESS["there"][4], "far")])
     for backend, local in ((b, local) for b in BACKENDS for local in (False, True)):
         name = backend + "-local" * local
         cluster_ip, balancer, node_port = service_of(backend, local)
-        ports = [{"name": p, "protocol": p.upper(), "port": 80, "nodePort": node_port} for p in PROTOCOLS]
+        ports = rig.named_ports(PROTOCOLS, 80, nodePort=node_port)
         ports += [{"name": p + "2", "protocol": p.upper(), "port": 81} for p in PROTOCOLS]
-        yield {"apiVersion": "v1", "kind": "Service", "metadata": {"name": name},
-               "spec": {"type": "LoadBalancer", "clusterIP": cluster_ip[4], "clusterIPs": list(cluster_ip.values()),
-                        "ipFamilies": ["IPv4", "IPv6"], "ports": ports,
-                        "externalTrafficPolicy": "Local" if local else "Cluster"},
-               "status": {"loadBalancer": {"ingress": [{"ip": ip} for ip in balancer.values()]}}}
+        yield rig.service_object(name, cluster_ip.values(), ports, balancer.values(), type="LoadBalancer",
+                                 externalTrafficPolicy="Local" if local else "Cluster")
+        targets = [{"name": p["name"], "protocol": p["protocol"], "port": TARGET_PORT} for p in ports]
         for family in FAMILIES:
-            yield {"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "addressType": "IPv%d" % family,
-                   "metadata": {"name": "%s-%d" % (name, family), "labels": {"kubernetes.io/service-name": name}},
-                   "ports": [{"name": p["name"], "protocol": p["protocol"], "port": TARGET_PORT} for p in ports],
-                   "endpoints": [{"addresses": [ADDRESS[backend][family]], "nodeName": "far" if backend == "there" else "node"}]}
+            pod = rig.endpoint(ADDRESS[backend][family], "far" if backend == "there" else "node")
+            yield rig.slice_object(name, targets, [pod], family, "-%d" % family)
 
 
 def addresses(verb, device, address, bits=both(32, 128)):
-    return ["address %s %s/%d dev %s" % (verb, address[f], bits[f], device) for f in FAMILIES]
+    return rig.address_lines(device, ("%s/%d" % (address[f], bits[f]) for f in FAMILIES), verb)
 
 
 def uplink(me, other):
@@ -92,16 +77,11 @@ class Network:
     """The process stays in the node."""
 
     def __init__(self, directory):
-        self.directory, self.sluice, self.spaces, self.last_port = directory, None, {}, 11000
-        for name in ("pod", "here", "there", "outside", "router", "node"):
-            self.spaces[name] = Namespace.new()
-            for key in ("ipv4/conf/all/rp_filter", "ipv4/conf/default/rp_filter", "ipv4/icmp_ratelimit", "ipv6/icmp/ratelimit",
-                        "ipv6/conf/default/accept_dad", "ipv6/conf/default/router_solicitations"):
-                sysctl(key, 0)
-            for key in ("ipv4/ip_forward", "ipv6/conf/all/forwarding") if name in ("router", "node") else ():
-                sysctl(key, 1)
+        self.sluice, self.last_port = rig.Daemon(directory), 11000
+        self.spaces = {name: rig.host(forwards=name in ("router", "node"), limits_icmp=False)
+                       for name in ("pod", "here", "there", "outside", "router", "node")}
         self.wire()
-        self.api = Api()
+        self.api = rig.Api()
         self.api.put_node("node", ADDRESS["node"].values())
 
     def inside(self, name):
@@ -111,18 +91,11 @@ class Network:
         self.spaces[name].ip(lines)
 
     def wire(self):
-        def link(device, name):
-            return "link add %s up type veth peer name eth0 netns %s" % (device, self.spaces[name].path)
-
-        up = ["link set lo up", "link set eth0 up"]
-        self.ip("node", [link("eth0", "router"), *up, *uplink("node", "router")])
-        self.ip("router", up + uplink("router", "node"))
+        rig.plug(self.spaces["node"], "eth0", self.spaces["router"], rig.on_link(ADDRESS["router"].values()),
+                 ADDRESS["node"].values(), then=uplink("node", "router"))
         for name, gateway in GATEWAY.items():
-            owner, mtu = ("node", "") if name in ("pod", "here") else ("router", " mtu lock 1300")
-            self.ip(owner, [link("to-" + name, name), *addresses("add", "to-" + name, gateway),
-                            *("route add %s dev to-%s%s" % (ADDRESS[name][f], name, mtu) for f in FAMILIES)])
-            self.ip(name, [*up, *addresses("add", "eth0", ADDRESS[name]),
-                           *("route add default via %s dev eth0 onlink" % gateway[f] for f in FAMILIES)])
+            owner, mtu = ("node", "") if name in ("pod", "here") else ("router", "mtu lock 1300")
+            rig.link_pod(self.spaces[owner], "to-" + name, self.spaces[name], ADDRESS[name].values(), gateway.values(), mtu)
 
     def socket(self, name, family, protocol):
         with self.inside(name):
@@ -149,15 +122,8 @@ class Network:
 
     def launch(self, options, program=None):
         """Ends the sluice that runs."""
-        self.end_sluice()
-        line = f"run {self.api.options} --run-dir {self.directory}/run {OPTIONS} {options}"
-        with open(self.directory + "/log", "a") as log:
-            self.sluice = subprocess.Popen([program or os.environ["SLUICE"], *line.split()], stdout=log, stderr=log)
-
-    def end_sluice(self):
-        if self.sluice:
-            self.sluice.terminate()
-            self.sluice.wait()
+        self.sluice.stop()
+        self.sluice.start(f"{self.api.options} {OPTIONS} {options}", program)
 
     def await_served(self):
         """Until the packet filter has each way, and the pod that may reach itself."""
@@ -166,16 +132,12 @@ class Network:
         keys |= {"%s . %s" % (address, address) for address in ADDRESS["here"].values()}
         end, text = time.monotonic() + START_S, ""
         while missing := [key for key in keys if key not in text]:
-            assert self.sluice.poll() is None and time.monotonic() < end, "sluice does not serve " + missing[0]
+            assert self.sluice.is_running() and time.monotonic() < end, "sluice does not serve " + missing[0]
             time.sleep(0.2)
             text = subprocess.run("nft -p list table inet sluice".split(), text=True, capture_output=True).stdout
 
-    def log(self):
-        with open(self.directory + "/log") as f:
-            return f.read()
-
     def stop(self):
-        self.end_sluice()
+        self.sluice.stop()
         self.api.stop()
         # Linux 5.10 never frees a namespace in which IPVS has a route to a local IPv6 address that is gone. This drops the route.
         self.ip("node", ["link set lo down"])

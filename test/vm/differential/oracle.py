@@ -67,33 +67,24 @@ def all_cases():
 
 
 class KubeProxyNetwork(network.Network):
-    proxy = None
-
     def start(self, program):
         self.api.put(*network.objects())
         line = f"--proxy-mode nftables {self.api.options} --conntrack-max-per-core 0 {network.OPTIONS}"
-        with open(self.directory + "/log", "w") as log:
-            self.proxy = subprocess.Popen([program, *line.split()], stdout=log, stderr=log)
+        self.sluice.launch([program, *line.split()])
         self.await_served()
 
     def await_served(self):
         def serves():
-            assert self.proxy.poll() is None, self.log()[-2000:]
+            assert self.sluice.is_running(), self.sluice.log()[-2000:]
             text = subprocess.run("nft list ruleset".split(), text=True, capture_output=True).stdout
             return all("dnat to " + habits.endpoint(a, network.TARGET_PORT) in text for a in network.ADDRESS["there"].values())
 
-        until(serves, lambda: "kube-proxy does not serve:\n" + self.log()[-2000:], network.START_S, 1)
-
-    def stop(self):
-        for process in filter(None, (self.proxy, self.api.process)):
-            process.terminate()
-            process.wait()
+        until(serves, lambda: "kube-proxy does not serve:\n" + self.sluice.log()[-2000:], network.START_S, 1)
 
 
 def ask_doctor(net):
     time.sleep(LOOK_S)
-    command = [os.environ["SLUICE"], "doctor", "--output=json", "--run-dir=%s/run" % net.directory]
-    checks = json.loads(subprocess.run(command, text=True, stdout=subprocess.PIPE).stdout)["checks"]
+    checks = json.loads(net.sluice.command("doctor --output=json").stdout)["checks"]
     return ["%(level)s: %(subject)s: %(found)s" % check for check in checks if check["level"] != "ok"]
 
 
@@ -158,22 +149,22 @@ def wrong_results(cases, ours, theirs, mode):
 
 
 def passes(cases, options):
-    yield compare.report("the tables of the docs", differences.wrong_docs())
+    yield rig.report("the tables of the docs", differences.wrong_docs())
     if "KUBERNETES" in os.environ:
         program = os.environ["KUBERNETES"] + "/kube-proxy"
         theirs, complaints = try_out(KubeProxyNetwork, program, cases, not options.quick)
         if options.record:
             write_record(program, theirs)
-        yield compare.report("kube-proxy does as recorded", ["%s => %s" % row for row in theirs.items() - read_record().items()])
-        yield compare.report("doctor before a take-over", complaints)
+        yield rig.report("kube-proxy does as recorded", ["%s => %s" % row for row in theirs.items() - read_record().items()])
+        yield rig.report("doctor before a take-over", complaints)
     for mode in ["address"] if options.quick else compare.MODES:
         some = [case for case in cases if mode == "address" or not differences.is_excused(case, FROM_KUBE_PROXY, SHARED)]
         some = [case for case in some if mode != "route" or case not in NOT_BOUND]
         with_doctor = mode == "address" and not options.quick
         ours, complaints = try_out(network.Network, compare.MODES[mode], some, with_doctor)
-        yield compare.report("%d cases, %s mode" % (len(some), mode), wrong_results(some, ours, read_record(), mode))
+        yield rig.report("%d cases, %s mode" % (len(some), mode), wrong_results(some, ours, read_record(), mode))
         if with_doctor:
-            yield compare.report("doctor while sluice runs", complaints)
+            yield rig.report("doctor while sluice runs", complaints)
 
 
 def main():

@@ -16,8 +16,8 @@ import tempfile
 import time
 
 import rig
-from node import FAMILIES, OUTSIDE, addresses, both, new_socket
-from rig import Namespace, sysctl, until
+from node import FAMILIES, OUTSIDE, new_socket
+from rig import sysctl, until
 from waiting import Cluster, set_timeout
 
 LIMIT_S = 10
@@ -63,18 +63,9 @@ def draw(seed):
 
 
 def add_router(node):
-    def on(link, host):
-        return both("198.18.%d.%d" % (link, host), "2001:db8:f%d::%d" % (link, host))
-
-    for link, (name, upper) in enumerate((("router", "node"), ("home", "router"))):
-        space = node.spaces[name] = Namespace.new()
-        sysctl("ipv6/conf/default/accept_dad", 0)
-        sysctl("ipv4/ip_forward", 1)
-        sysctl("ipv6/conf/all/forwarding", 1)
-        node.spaces[upper].ip(["link add lower up type veth peer name eth0 netns " + space.path,
-                               *addresses("lower", on(link, 1), both(24, 64))])
-        space.ip(["link set eth0 up", *addresses("eth0", on(link, 2), both(24, 64)),
-                  *("route add default via " + a for a in on(link, 1).values())])
+    for n, (name, upper) in enumerate((("router", "node"), ("home", "router"))):
+        node.spaces[name] = rig.host(forwards=True)
+        rig.link(node.spaces[upper], "lower", node.spaces[name], "198.18.%d." % n, "2001:db8:f%d::" % n)
     node.spaces["router"].run("nft -f -", 'table inet n { chain n { type nat hook postrouting priority 100; masquerade; }; }')
     node.enter("router")
     sysctl("netfilter/nf_conntrack_tcp_timeout_established", 3)
@@ -185,7 +176,7 @@ class Play:
         for i, backend in enumerate(self.world.backends):
             self.node.offer(i, backend.family, ready=False)
         if bare:
-            until(lambda: self.node.log().count(": draining") == len(self.ports), "the backends do not drain", pause_s=0.2)
+            until(lambda: self.node.sluice.log().count(": draining") == len(self.ports), "the backends do not drain", pause_s=0.2)
             self.node.sluice.kill()
 
     def run(self, bare):
@@ -223,7 +214,7 @@ class Play:
                     seconds, micro = struct.unpack("ll", stamp)
                     for times, port in zip((sent, got), struct.unpack_from("!HH", packet, start)):
                         times[port].append(seconds + micro / 1e6)
-        for stamp, index in re.findall(r"^(\S+) .*/more-(\d+) outcome=dead", self.node.log(), re.MULTILINE):
+        for stamp, index in re.findall(r"^(\S+) .*/more-(\d+) outcome=dead", self.node.sluice.log(), re.MULTILINE):
             cut, port = datetime.datetime.fromisoformat(stamp).timestamp(), self.ports[int(index)]
             last = max((t for t in sent[port] if t < cut - 0.1), default=0)
             cuts[int(index)] = cut - last >= LIMIT_S and any(last < t < cut for t in got[port])

@@ -8,13 +8,12 @@ import os
 import random
 import re
 import sys
-import time
-import traceback
 
 import rig
 import rules
 from node import BACKENDS, FAMILIES, GATEWAY, KINDS, NODE, OUTSIDE, PODS, PROTOCOLS, TARGET_PORT, TUNNEL, VXLAN_PORT
-from node import Call, Node, run, sysctl
+from node import Call, Node
+from rig import run, sysctl
 
 Case = collections.namedtuple("Case", "plugin mode masquerade_all bit steered", defaults=[False])
 PLUGINS = {"marks": None, "calico": rules.calico, "calico-host-policy": rules.calico_host_policy, "flannel": rules.flannel,
@@ -140,20 +139,13 @@ def wrong_results(node, case):
 
 
 def passes(name):
-    began, case, directory = time.monotonic(), CASES[name], run("mktemp -d").strip()
-    node = Node(directory, bridge=case.plugin in ("flannel", "kube-router"))
-    try:
+    def check(node):
         wrong = list(wrong_results(node, case))
-    except AssertionError:
-        wrong = [traceback.format_exc(), node.log()[-2000:]]
-    finally:
-        node.stop()
-        run("rm -r " + directory)
-    print("%s %s (%.1f s)" % ("FAIL" if wrong else "ok  ", name, time.monotonic() - began))
-    for line in wrong if len(wrong) <= 40 else wrong[:30] + ["%d more" % (len(wrong) - 40)] + wrong[-10:]:
-        print("     " + line)
-    sys.stdout.flush()
-    return not wrong
+        shown = wrong if len(wrong) <= 40 else wrong[:30] + ["%d more" % (len(wrong) - 40)] + wrong[-10:]
+        assert not wrong, "\n     ".join(["", *shown])
+
+    case = CASES[name]
+    return rig.play(name, lambda folder: Node(folder, bridge=case.plugin in ("flannel", "kube-router")), check)
 
 
 if __name__ == "__main__":

@@ -5,26 +5,20 @@
 
 The namespaces have no names, and end with the process. A socket belongs to the one that the process was in when it made it."""
 import collections
-import json
 import os
 import select
 import socket
-import subprocess
 import time
 
-from rig import Api, Namespace, run, sysctl
+import rig
+from rig import FAMILIES, both, on_link, run
 
-FAMILIES = (4, 6)
 PROTOCOLS = ("tcp", "udp")
 TARGET_PORT, DIRECT_PORT, VXLAN_PORT = 8080, 8081, 4789
 START_S, ANSWER_S = 120, 30  # on the slowest machine
 SILENCE_S = 0.5  # how long forbidden calls are watched after the last allowed one was answered
 
 Call = collections.namedtuple("Call", "client kind place family protocol")
-
-
-def both(v4, v6):
-    return {4: v4, 6: v6}
 
 
 def pod_address(n):
@@ -57,20 +51,16 @@ def destination(call):
     return (cluster_ip if call.kind == "cluster-ip" else balancer)[call.family], 80
 
 
-def objects():
+def objects(**conditions):
     for place, backend in BACKENDS.items():
         for policy in ("Cluster", "Local"):
             name = place + "-" + policy.lower()
             cluster_ip, balancer, node_port = service_of(place, policy == "Local")
-            yield {"apiVersion": "v1", "kind": "Service", "metadata": {"name": name},
-                   "spec": {"type": "LoadBalancer", "clusterIPs": list(cluster_ip.values()), "externalTrafficPolicy": policy,
-                            "ports": [{"name": p, "protocol": p.upper(), "port": 80, "nodePort": node_port} for p in PROTOCOLS]},
-                   "status": {"loadBalancer": {"ingress": [{"ip": ip} for ip in balancer.values()]}}}
+            yield rig.service_object(name, cluster_ip.values(), rig.named_ports(PROTOCOLS, 80, nodePort=node_port),
+                                     balancer.values(), type="LoadBalancer", externalTrafficPolicy=policy)
             for family in FAMILIES:
-                yield {"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "addressType": "IPv%d" % family,
-                       "metadata": {"name": "%s-%d" % (name, family), "labels": {"kubernetes.io/service-name": name}},
-                       "ports": [{"name": p, "protocol": p.upper(), "port": TARGET_PORT} for p in PROTOCOLS],
-                       "endpoints": [{"addresses": [backend[family]], "nodeName": "node" if place == "here" else "far"}]}
+                pod = rig.endpoint(backend[family], "node" if place == "here" else "far", **conditions)
+                yield rig.slice_object(name, rig.named_ports(PROTOCOLS, TARGET_PORT), [pod], family, "-%d" % family)
 
 
 def new_socket(family, protocol):
@@ -78,21 +68,12 @@ def new_socket(family, protocol):
     return socket.socket(socket.AF_INET if family == 4 else socket.AF_INET6, kind | socket.SOCK_NONBLOCK)
 
 
-def addresses(device, address, lengths=both(32, 128)):
-    return ["address add %s/%d dev %s" % (address[f], lengths[f], device) + " nodad" * (f == 6) for f in FAMILIES]
-
-
 class Node:
     def __init__(self, directory, bridge):
         """bridge: the pods are behind one. Otherwise each has a route to its own device, named like Calico's."""
-        self.directory, self.sluice, self.next_port = directory, None, 11000
-        self.spaces, self.servers, self.api = {}, {}, None
-        for name in (*PODS, "far", "node"):
-            self.spaces[name] = Namespace.new()
-            sysctl("ipv4/conf/all/rp_filter", 0)
-            sysctl("ipv4/conf/default/rp_filter", 0)
-            sysctl("ipv6/conf/default/accept_dad", 0)
-            sysctl("ipv6/conf/default/router_solicitations", 0)
+        self.directory, self.sluice, self.next_port = directory, rig.Daemon(directory), 11000
+        self.servers, self.api = {}, None
+        self.spaces = {name: rig.host(forwards=name == "node") for name in (*PODS, "far", "node")}
         self.wire(bridge)
         for name in ("backend", "far"):
             self.listen(name)
@@ -102,34 +83,24 @@ class Node:
         self.spaces[name].enter()
 
     def wire(self, bridge):
-        def peer(name):
-            return "type veth peer name eth0 netns " + self.spaces[name].path
+        def tunnel(me, other, this_end, other_end, pods):
+            return ["link add vxlan up type vxlan id 1 local %s remote %s dstport %d" % (me[4], other[4], VXLAN_PORT),
+                    *rig.address_lines("vxlan", this_end.values()),
+                    *("route add %s via %s dev vxlan onlink" % (pods[f], other_end[f]) for f in FAMILIES)]
 
-        def machine(me, other, tunnel, other_end, pods):
-            return ["link set lo up", "link set eth0 up", *addresses("eth0", me, both(24, 64)),
-                    "link add vxlan up type vxlan id 1 local %s remote %s dstport %d" % (me[4], other[4], VXLAN_PORT),
-                    *addresses("vxlan", tunnel),
-                    *("route add %s via %s dev vxlan onlink" % (pods[f], other_end[f]) for f in FAMILIES),
-                    *("route add default via " + other[f] for f in FAMILIES)]
-
-        lines = {"node": ["link add eth0 " + peer("far"), *machine(NODE, FAR, TUNNEL, BACKENDS["there"], FAR_PODS)],
-                 "far": machine(FAR, NODE, BACKENDS["there"], TUNNEL, OUR_PODS) + addresses("lo", OUTSIDE)}
+        node, far = self.spaces["node"], self.spaces["far"]
+        rig.plug(node, "eth0", far, on_link(FAR.values()), NODE.values())
+        node.ip([*rig.address_lines("eth0", on_link(NODE.values())), *("route add default via " + a for a in FAR.values()),
+                 *tunnel(NODE, FAR, TUNNEL, BACKENDS["there"], FAR_PODS)])
+        far.ip(tunnel(FAR, NODE, BACKENDS["there"], TUNNEL, OUR_PODS) + rig.address_lines("lo", OUTSIDE.values()))
         if bridge:
             run("modprobe br_netfilter")
-            lines["node"] += ["link add pods up type bridge mcast_snooping 0", *addresses("pods", GATEWAY, both(24, 64))]
+            rig.add_bridge(node, "pods", on_link(GATEWAY.values()))
         for name, address in PODS.items():
-            device = ("veth" if bridge else "cali") + name
-            lines["node"].append("link add %s up %s %s" % (device, "master pods" * bridge, peer(name)))
-            if not bridge:
-                lines["node"] += addresses(device, GATEWAY) + ["route add %s dev %s" % (address[f], device) for f in FAMILIES]
-            lines[name] = ["link set lo up", "link set eth0 up",
-                           *addresses("eth0", address, both(24, 64) if bridge else both(32, 128)),
-                           *("route add default via %s dev eth0 onlink" % GATEWAY[f] for f in FAMILIES)]
-        sysctl("ipv4/ip_forward", 1)
-        sysctl("ipv6/conf/all/forwarding", 1)
-        for name, batch in lines.items():
-            self.enter(name)
-            run("ip -batch -", "\n".join(batch) + "\n")
+            if bridge:
+                rig.plug(node, "veth" + name, self.spaces[name], on_link(address.values()), GATEWAY.values(), "pods")
+            else:
+                rig.link_pod(node, "cali" + name, self.spaces[name], address.values(), GATEWAY.values())
 
     def listen(self, name):
         self.enter(name)
@@ -144,23 +115,16 @@ class Node:
     def source(self, cluster):
         """Publishes the Services, and returns the options that name their source."""
         if cluster:
-            self.api = Api()
+            self.api = rig.Api()
             self.api.put(*objects())
             return self.api.options
         os.makedirs(self.directory + "/manifests", exist_ok=True)
-        with open(self.directory + "/manifests/all.yaml", "w") as f:
-            f.write("".join("---\n%s\n" % json.dumps(thing) for thing in objects()))
+        rig.write_manifest(self.directory + "/manifests/all.json", objects())
         return f"--manifests {self.directory}/manifests"
 
-    def start(self, options, cluster=False):
-        line = f"""run {self.source(cluster)} --run-dir {self.directory}/run --hostname-override node
-                   --cluster-cidr {ALL_PODS[4]},{ALL_PODS[6]} --nodeport-addresses {NODES[4]},{NODES[6]} {options}"""
-        with open(self.directory + "/log", "w") as log:
-            self.sluice = subprocess.Popen([os.environ["SLUICE"], *line.split()], stdout=log, stderr=log)
-
-    def log(self):
-        with open(self.directory + "/log") as f:
-            return f.read()
+    def start(self, options, cluster=False, before=()):
+        self.sluice.start(f"""{self.source(cluster)} --hostname-override node --cluster-cidr {ALL_PODS[4]},{ALL_PODS[6]}
+                              --nodeport-addresses {NODES[4]},{NODES[6]} {options}""", before=before)
 
     def await_served(self):
         """Also lets all neighbours find each other, so that no later packet waits for that."""
@@ -169,17 +133,15 @@ class Node:
                             [Call("free", "direct", place, f, "tcp") for place in BACKENDS for f in FAMILIES])
         assert len(self.dial(calls, calls)) == len(calls), "the pods have no network"
         while True:
-            assert self.sluice.poll() is None and time.monotonic() < end, "the Services are not served"
-            if " serve " in self.log():
+            assert self.sluice.is_running() and time.monotonic() < end, "the Services are not served"
+            if " serve " in self.sluice.log():
                 calls = self.number(Call("free", kind, "here", f, "tcp") for kind in KINDS for f in FAMILIES)
                 if len(self.dial(calls, calls, 1)) == len(calls):
                     return
             time.sleep(0.1)
 
     def stop(self):
-        if self.sluice:
-            self.sluice.terminate()
-            self.sluice.wait()
+        self.sluice.stop()
         if self.api:
             self.api.stop()
 

@@ -5,16 +5,14 @@ import json
 import os
 import select
 import socket
-import subprocess
 import sys
 import time
-import traceback
 
 import rig
 import rules
 from felix import Felix
-from node import BACKENDS, DIRECT_PORT, FAR, NODE, OUTSIDE, PODS, TARGET_PORT, Node, run, service_of, sysctl
-from rig import until
+from node import BACKENDS, DIRECT_PORT, FAR, NODE, OUTSIDE, PODS, TARGET_PORT, Node, service_of
+from rig import run, sysctl, until
 
 CLUSTER_IPS = service_of("here", False)[0]
 HERE = BACKENDS["here"][4]
@@ -28,35 +26,24 @@ class PolicyNode(Node):
         if self.felix:
             self.felix.stop()
 
-    def ask(self, words):
-        done = subprocess.run([os.environ["SLUICE"], *words.split(), "--run-dir", self.directory + "/run"],
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-        return done.returncode, done.stdout
-
     def restart(self, options=""):
         super().stop()
         self.start(options)
-        until(lambda: self.ask("probe ready")[0] == 0, "sluice is not ready", pause_s=0.5)
+        self.sluice.await_ready()
 
     def complaints(self):
-        checks = json.loads(self.ask("doctor -o json")[1])["checks"]
+        checks = json.loads(self.sluice.command("doctor -o json").stdout)["checks"]
         return ["%(subject)s: %(found)s: %(advice)s" % check for check in checks if check["level"] in ("warning", "problem")]
 
     def write(self, name, *objects):
-        with open(self.directory + "/new", "w") as f:
-            f.write("".join("---\n%s\n" % json.dumps(thing) for thing in objects))
-        os.rename(f.name, f"{self.directory}/manifests/{name}.yaml")
+        rig.write_manifest(f"{self.directory}/manifests/{name}.json", objects)
         time.sleep(1)
 
     def publish(self, n, backend, balancer, node_port=None):
         """The Service default/sN, at 10.96.0.N, with the policy Local."""
-        self.write(n, {"apiVersion": "v1", "kind": "Service", "metadata": {"name": f"s{n}"},
-                       "spec": {"type": "LoadBalancer", "clusterIP": f"10.96.0.{n}", "externalTrafficPolicy": "Local",
-                                "ports": [{"port": 80, "nodePort": node_port or 30000 + n}]},
-                       "status": {"loadBalancer": {"ingress": [{"ip": balancer}]}}},
-                   {"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "addressType": "IPv4",
-                    "metadata": {"name": f"s{n}", "labels": {"kubernetes.io/service-name": f"s{n}"}},
-                    "ports": [{"port": TARGET_PORT}], "endpoints": [{"addresses": [backend], "nodeName": "node"}]})
+        ports = [{"port": 80, "nodePort": node_port or 30000 + n}]
+        self.write(n, *rig.service(f"s{n}", f"10.96.0.{n}", [backend], target_port=TARGET_PORT, node="node", ports=ports,
+                                   balancers=[balancer], type="LoadBalancer", externalTrafficPolicy="Local"))
 
     def connect(self, client, address, port=80):
         """The socket, or None. The server's kernel accepts the connection."""
@@ -82,7 +69,7 @@ def a_rewritten_table_leaves_the_nodes_ports_open(node):
         node.restart()
         node.publish(50, HERE, "203.0.113.50")
         with node.connect("outside", NODE[4], 30050):
-            os.remove(node.directory + "/manifests/50.yaml")
+            os.remove(node.directory + "/manifests/50.json")
             time.sleep(1)
             node.restart("--masquerade-all")
             assert node.connect("outside", NODE[4], 22), "the node refuses its own port"
@@ -132,7 +119,7 @@ def policy_holds_during_a_switch(node):
 
     def has_switched():
         node.felix.step()
-        switched = "through IPVS from now on" in node.log()
+        switched = "through IPVS from now on" in node.sluice.log()
         node.expect_policy(CLUSTER_IPS[4])
         return switched
 
@@ -143,8 +130,8 @@ def a_calico_that_does_not_restart_is_a_problem(node):
     play_kube_proxy()
     node.felix = Felix()
     node.restart()
-    code, said = node.ask("status --brief")
-    assert "has not written its rules for IPVS" in said and not said.startswith("OK"), (code, said)
+    said = node.sluice.says("status --brief")
+    assert "has not written its rules for IPVS" in said and not said.startswith("OK"), said
 
 
 def expect_gaps(node, plugin, name):
@@ -154,9 +141,7 @@ def expect_gaps(node, plugin, name):
     node.restart()
     rules.load(plugin)
     assert not any(line.startswith("NetworkPolicy") for line in node.complaints()), "a gap without a Service"
-    node.write("nodes", *({"apiVersion": "v1", "kind": "Node", "metadata": {"name": host},
-                           "status": {"addresses": [{"type": "InternalIP", "address": ip[4]}]}}
-                          for host, ip in (("node", NODE), ("far", FAR))))
+    node.write("nodes", rig.node_object("node", [NODE[4]]), rig.node_object("far", [FAR[4]]))
     node.publish(50, NODE[4], "203.0.113.50")
     node.publish(51, HERE, NODE[4])
     node.publish(52, HERE, FAR[4])
@@ -168,7 +153,7 @@ def expect_gaps(node, plugin, name):
     assert node.connect("free", FAR[4]) and other_node.accept()[1][0] == NODE[4]
     expect_line(said, name, "another node's address: default/s52:")
     play_kube_proxy()
-    expect_line(node.ask(f"plan --hostname-override node --manifests {node.directory}/manifests")[1].splitlines(),
+    expect_line(node.sluice.says(f"plan --hostname-override node --manifests {node.directory}/manifests").splitlines(),
                 "NetworkPolicy", "default/s50")
 
 
@@ -186,10 +171,11 @@ def denied_clients_are_no_problem(node):
 
     def is_noticed():
         assert not any(node.connect("stranger", CLUSTER_IPS[4]) for _ in range(5))
-        return "recent connections failed" in node.ask("status --brief")[1]
+        return "recent connections failed" in node.sluice.says("status --brief")
 
     until(is_noticed, "status does not notice the clients", pause_s=3)
-    status, why = node.ask("status --brief")[1], node.ask(f"why {CLUSTER_IPS[4]}:80/tcp --from {PODS['stranger'][4]}")[1]
+    status = node.sluice.says("status --brief")
+    why = node.sluice.says(f"why {CLUSTER_IPS[4]}:80/tcp --from {PODS['stranger'][4]}")
     assert status.startswith("OK") and "NetworkPolicy" in status, status
     assert "NetworkPolicy" in why and "masquerade-all" not in why, why
 
@@ -198,7 +184,7 @@ def a_node_port_among_the_local_ports_is_named(node):
     node.restart("--service-node-port-range 1-65535")
     node.publish(50, HERE, "203.0.113.50", node_port=40000)
     expect_line(node.complaints(), "local ports", "(40000)")
-    assert "(40000)" in node.ask("status --brief")[1]
+    assert "(40000)" in node.sluice.says("status --brief")
     sysctl("ipv4/ip_local_reserved_ports", 40000)
     assert not any("local ports" in line for line in node.complaints())
 
@@ -210,18 +196,7 @@ CASES = rig.by_name(
 
 
 def passes(name):
-    directory = run("mktemp -d").strip()
-    node = PolicyNode(directory, bridge="kube-router" in name)
-    try:
-        CASES[name](node)
-        print("ok   " + name, flush=True)
-        return True
-    except Exception:
-        print("FAIL " + name, traceback.format_exc(), node.log()[-2000:] if node.sluice else "", sep="\n", flush=True)
-        return False
-    finally:
-        node.stop()
-        run("rm -r " + directory)
+    return rig.play(name, lambda folder: PolicyNode(folder, bridge="kube-router" in name), CASES[name])
 
 
 if __name__ == "__main__":

@@ -16,15 +16,13 @@ import struct
 import subprocess
 import sys
 import time
-import traceback
 
 import matrix
 import rig
 import rules
-from node import ALL_PODS, BACKENDS, FAMILIES, KINDS, NODES, OUTSIDE, TARGET_PORT, Call, Node, destination, new_socket, objects
+from node import BACKENDS, FAMILIES, KINDS, OUTSIDE, TARGET_PORT, Call, Node, destination, new_socket, objects
 from rig import run, sysctl, until
 
-API = os.path.dirname(os.path.realpath(__file__)) + "/../../api/server.py"
 TCP_REPAIR = 19
 CT_NEW, CT_DELETE, NLM_F_CREATE, NESTED = 0x100, 0x102, 0x400, 0x8000
 # Like Calico on the backend's node with a policy that admits nobody any more: only open connections pass.
@@ -38,47 +36,26 @@ class Cluster(Node):
     """sluice reads the objects from an API server."""
 
     def begin_to_serve(self, options, wrapper=""):
-        self.server = subprocess.Popen([API], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        port = self.server.stdout.readline().split()[1]
-        self.publish("Service")
-        self.publish("EndpointSlice")
-        line = f"""{wrapper} {os.environ["SLUICE"]} run --master http://127.0.0.1:{port} --run-dir {self.directory}/run
-                   --hostname-override node --cluster-cidr {ALL_PODS[4]},{ALL_PODS[6]} --conntrack-max-per-core 0
-                   --nodeport-addresses {NODES[4]},{NODES[6]} --kube-api-content-type application/json {options}"""
-        with open(self.directory + "/log", "w") as log:
-            self.sluice = subprocess.Popen(line.split(), stdout=log, stderr=log)
+        self.start("--conntrack-max-per-core 0 " + options, cluster=True, before=wrapper.split())
         self.await_served()
 
-    def order(self, line):
-        print(line, file=self.server.stdin, flush=True)
-        self.server.stdout.readline()
-
-    def publish(self, kind, ready=True):
-        for thing in (thing for thing in objects() if thing["kind"] == kind):
-            thing["metadata"]["namespace"] = "default"
-            for endpoint in thing.get("endpoints", []):
-                endpoint["conditions"] = {"ready": ready}
-            self.order("object %ss %s" % (kind.lower(), json.dumps(thing)))
+    def publish_slices(self, ready):
+        self.api.put(*(thing for thing in objects(ready=ready) if thing["kind"] == "EndpointSlice"))
 
     def offer(self, number, family, ready=True):
         """One more Service, whose backend is a port of its own at the place "there". Returns both addresses."""
         name, address = "more-%d" % number, ("10.96.1.%d" if family == 4 else "2001:db8:5::1:%d") % (number + 1)
-        head = {"name": name, "namespace": "default", "labels": {"kubernetes.io/service-name": name}}
         backend = BACKENDS["there"][family], 1100 + number
         if ready:
-            self.order("object services " + json.dumps({
-                "apiVersion": "v1", "kind": "Service", "metadata": head,
-                "spec": {"clusterIPs": [address], "ports": [{"port": 80}]}}))
-        self.order("object endpointslices " + json.dumps({
-            "apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "metadata": head, "addressType": "IPv%d" % family,
-            "ports": [{"port": backend[1]}], "endpoints": [{"addresses": [backend[0]], "conditions": {"ready": ready}}]}))
+            self.api.put(rig.service_object(name, [address], [{"port": 80}]))
+        self.api.put(rig.slice_object(name, [{"port": backend[1]}], [rig.endpoint(backend[0], ready=ready)], family))
         return (address, 80), backend
 
     def await_offers(self, count):
-        until(lambda: len(re.findall(" serve .*/more-", self.log())) >= count, "the Services are not served", pause_s=0.5)
+        until(lambda: len(re.findall(" serve .*/more-", self.sluice.log())) >= count, "the Services are not served", pause_s=0.5)
 
     def withdraw(self):
-        self.publish("EndpointSlice", ready=False)
+        self.publish_slices(ready=False)
 
     def restore(self):
         def served():
@@ -86,16 +63,15 @@ class Cluster(Node):
             return all(server["state"] in ("serving", "failing") for server in servers) and \
                 not self.ask("drains")["drains"]
 
-        self.publish("EndpointSlice")
+        self.publish_slices(ready=True)
         until(served, "the backends do not return", polite=True)
 
     def ask(self, command):
-        return json.loads(run("%s %s -o json --run-dir %s/run" % (os.environ["SLUICE"], command, self.directory)))
+        return json.loads(run(" ".join(self.sluice.words(command + " -o json"))))
 
     def metric(self, name):
-        with socket.create_connection(("127.0.0.1", 10249)) as s:
-            s.sendall(b"GET /metrics HTTP/1.0\r\n\r\n")
-            return int(re.search(r"^%s (\d+)" % name, s.makefile().read(), re.MULTILINE)[1])
+        _, text = rig.http(socket.create_connection(("127.0.0.1", 10249)), "GET /metrics")
+        return int(re.search(r"^%s (\d+)" % name, text, re.MULTILINE)[1])
 
     def filter(self, where, text):
         """Replaces the input rules of these namespaces."""
@@ -178,14 +154,14 @@ def beside(plugin, mode, node):
     node.filter(["far", "backend"], SILENT)
     node.withdraw()
     await_resets(pairs, "client")
-    notified = re.findall(r"outcome=dead .* notified=(\d+)", node.log())
+    notified = re.findall(r"outcome=dead .* notified=(\d+)", node.sluice.log())
     assert sum(map(int, notified)) == len(pairs) == node.metric("sluice_drain_clients_notified_total"), notified
     node.filter(["far", "backend"], "")
     node.restore()
 
     pairs = node.connect_all(plugin)
     for thing in (thing for thing in objects() if thing["kind"] == "Service"):
-        node.order("del services " + thing["metadata"]["name"])
+        node.api.say("del services " + thing["metadata"]["name"])
     await_resets(pairs, "client")
     assert any(outcome["clientsNotified"] for outcome in node.ask("drains")["outcomes"])
     if not matrix.PLUGINS[plugin]:  # a plugin drops the segment to a backend as invalid
@@ -199,9 +175,9 @@ def without_notices(options, wrapper, warnings, node):
     node.begin_to_serve("--drain-limit 1s " + options, wrapper)
     pairs = [node.connect(call) for call in SOME]
     node.withdraw()
-    until(lambda: len(re.findall("outcome=limit .* cut=3 notified=0", node.log())) == 2, "the drains do not end")
+    until(lambda: len(re.findall("outcome=limit .* cut=3 notified=0", node.sluice.log())) == 2, "the drains do not end")
     assert not select.select([pair.client for pair in pairs], [], [], 2)[0], "a client was reset"
-    assert node.log().count("CAP_NET_RAW") == warnings
+    assert node.sluice.log().count("CAP_NET_RAW") == warnings
 
 
 def a_pause_cuts_nothing(node):
@@ -358,8 +334,7 @@ def a_wait_ends_under_steady_traffic(node):
         time.sleep(0.25)
     client, half_closed = visit()
     client.close()
-    wait = subprocess.Popen([os.environ["SLUICE"], "drain", "%s:%d" % backend, "--force", "--wait", "--timeout", "15s",
-                             "--run-dir", node.directory + "/run"], stdout=subprocess.DEVNULL)
+    wait = subprocess.Popen(node.sluice.words("drain %s:%d --force --wait --timeout 15s" % backend), stdout=subprocess.DEVNULL)
     time.sleep(10)
     assert wait.poll() is None, "the wait has ended although the server may still send"
     half_closed.close()
@@ -391,7 +366,7 @@ def many_clients(node):
 def many_dead_pods(node):
     """Prints when their clients are reset, and the slowest answer of sluice's loop meanwhile. Each pod has four clients."""
     def cpu_s():
-        with open("/proc/%d/schedstat" % node.sluice.pid) as f:
+        with open("/proc/%d/schedstat" % node.sluice.process.pid) as f:
             return int(f.read().split()[0]) / 1e9
 
     def answer_s():
@@ -431,27 +406,19 @@ CASES = {"%s-%s" % (plugin, mode): functools.partial(beside, plugin, mode)
          for plugin in matrix.PLUGINS for mode in ("address", "route")}
 CASES["switched-off"] = functools.partial(without_notices, "--notify-clients off", "", 0)
 CASES["without-the-capability"] = functools.partial(without_notices, "", "setpriv --bounding-set -net_raw", 1)
-CASES.update((case.__name__.replace("_", "-"), case) for case in (
+CASES.update(rig.by_name(
     a_pause_cuts_nothing, a_backend_that_answers_no_arp_is_dead, no_keepalive_proves_nothing,
     notices_follow_rules_for_their_source, a_removed_pod_resets_its_clients, vanished_clients_are_forgotten,
     an_early_connection_is_served, a_wait_ends_under_steady_traffic, many_clients, many_dead_pods))
 
 
 def passes(name):
-    began, directory, wrong = time.monotonic(), run("mktemp -d").strip(), None
-    node = Cluster(directory, bridge=name.startswith(("flannel", "kube-router")))
-    sysctl("ipv4/ip_local_port_range", "2000 9999")  # the clients' ports are above
-    try:
-        CASES[name](node)
-    except (AssertionError, OSError):
-        wrong = traceback.format_exc() + node.log()[-2000:]
-    finally:
-        node.stop()
-        run("rm -r " + directory)
-    print("%s %s (%.1f s)" % ("FAIL" if wrong else "ok  ", name, time.monotonic() - began), flush=True)
-    if wrong:
-        print(wrong, flush=True)
-    return not wrong
+    def make(folder):
+        node = Cluster(folder, bridge=name.startswith(("flannel", "kube-router")))
+        sysctl("ipv4/ip_local_port_range", "2000 9999")  # the clients' ports are above
+        return node
+
+    return rig.play(name, make, CASES[name])
 
 
 if __name__ == "__main__":

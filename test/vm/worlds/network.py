@@ -6,19 +6,17 @@
 
 The namespaces have no names, and end with the process, which stays in node 0. Nodes know each other's hardware address for
 good: entries expire at random times, which would differ between two runs."""
-import json
 import os
 import random
 import socket
-import subprocess
 
-from rig import LIBC, Namespace, run, sysctl, until
+import rig
+from rig import FAMILIES, LIBC, on_link, run, until
 from world import in_family, node_of
 
-FAMILIES = (4, 6)
 PORT, CHECK_PORT, HEALTH_PORT = 8080, 8081, 10256
 STRANGER, MEMBERS = "10.244.100.3", ["10.244.100.%d" % n for n in range(10, 40)]
-LINKS = {"pod": "10.244.100.%d", "outside": "198.51.100.%d"}
+LINKS = {"pod": ("10.244.100.", "2001:db8:244:100::"), "outside": ("198.51.100.", "2001:db8:51:100::")}
 BITS = {4: 24, 6: 64}
 VERDICTS = {"drop": "drop", "reset": "meta l4proto tcp reject with tcp reset", "icmp": "reject"}
 ADDR_NO_RANDOMIZE = 0x40000
@@ -53,24 +51,22 @@ def neighbour(node, device):
 
 def objects(world, withdrawn):
     for node in range(world.nodes + 1):
-        yield {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "n%d" % node},
-               "status": {"addresses": [{"type": "InternalIP", "address": a} for a in each("{}", node_address(node))]}}
+        yield rig.node_object("n%d" % node, each("{}", node_address(node)))
     for service in world.services:
         notes = {"sluice/scheduler": service.scheduler}
         if service.backups:
             notes["sluice/health-check"] = "http://:%d/" % CHECK_PORT
-        yield {"apiVersion": "v1", "kind": "Service", "metadata": {"name": service.name, "annotations": notes},
-               "spec": {"clusterIP": cluster_ip(world, service), "type": "NodePort" if node_port(world, service) else "ClusterIP",
-                        "ports": [{"port": 80, "protocol": service.protocol, "nodePort": node_port(world, service)}],
-                        "sessionAffinity": "ClientIP" if service.affinity else "None"}}
+        port = node_port(world, service)
+        yield rig.service_object(service.name, [cluster_ip(world, service)],
+                                 [{"port": 80, "protocol": service.protocol, "nodePort": port}], annotations=notes,
+                                 type="NodePort" if port else "ClusterIP",
+                                 sessionAffinity="ClientIP" if service.affinity else "None")
         for backup, pods in (("false", service.pods), ("true", service.backups)):
             if pods:
-                yield {"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "addressType": "IPv%d" % service.family,
-                       "metadata": {"name": service.name + "-" + backup, "annotations": {"sluice/backup": backup},
-                                    "labels": {"kubernetes.io/service-name": service.name}},
-                       "ports": [{"port": PORT, "protocol": service.protocol}],
-                       "endpoints": [{"addresses": [in_family(a, service.family)], "nodeName": "n%d" % node_of(a),
-                                      "conditions": {"ready": a not in withdrawn}} for a in pods]}
+                endpoints = [rig.endpoint(in_family(a, service.family), "n%d" % node_of(a), ready=a not in withdrawn)
+                             for a in pods]
+                yield rig.slice_object(service.name, [{"port": PORT, "protocol": service.protocol}], endpoints, service.family,
+                                       "-" + backup, {"sluice/backup": backup})
 
 
 def rules(fault, node):
@@ -96,44 +92,31 @@ def rules(fault, node):
 
 class Network:
     def __init__(self, world, directory):
-        self.world, self.directory, self.sluice = world, directory, None
+        self.world, self.directory, self.sluice = world, directory, rig.Daemon(directory)
         self.spaces, self.filters = {}, {}  # by a client's place, or the number of the node whose pods are there
         for name in (*range(world.nodes + 1), *LINKS, "node"):
-            self.spaces[name] = Namespace.new()
-            for key in ("ipv4/conf/all/rp_filter", "ipv4/conf/default/rp_filter", "ipv4/icmp_ratelimit", "ipv6/icmp/ratelimit",
-                        "ipv6/conf/default/accept_dad", "ipv6/conf/default/router_solicitations"):
-                sysctl(key, 0)
-        sysctl("ipv4/ip_forward", 1)
-        sysctl("ipv6/conf/all/forwarding", 1)
+            self.spaces[name] = rig.host(forwards=name == "node", limits_icmp=False)
         self.spaces["stranger"], self.spaces["node-port"] = self.spaces["pod"], self.spaces["outside"]
         self.wire()
 
     def wire(self):
-        def link(name, device, peer=""):
-            here.append("link add %s type veth peer name eth0 %s netns %s" % (device, peer, self.spaces[name].path))
-            there[name] = ["link set lo up", "link set eth0 up"]
+        def pods_of(node):
+            return [line for address in self.world.pods() if node_of(address) == node for line in each("{}", address)]
 
-        there, here = {}, ["link set lo up", "link add lan up address %s type bridge mcast_snooping 0" % hardware(0),
-                           *each("address add {}/{bits} dev lan", node_address(0))]
-        for name, net in LINKS.items():
-            link(name, name + " up")
-            here += each("address add {}/{bits} dev " + name, net % 1)
-            there[name] += each("address add {}/{bits} dev eth0", net % 2) + each("route add default via {}", net % 1)
-        for address in (STRANGER, *MEMBERS[:max(c.members for s in self.world.services for c in s.clients)]):
-            there["pod"] += each("address add {} dev eth0 preferred_lft 0", address)  # only for sockets that ask for it
-        link(0, "pods up")
-        here += each("address add {} dev pods", "169.254.1.1") + each("route add blackhole {}/{bits}", "10.244.0.0")
-        there[0] += each("route add default via {} dev eth0 onlink", "169.254.1.1")
+        here, own, gateways = self.spaces["node"], each("{}", node_address(0)), each("{}", "169.254.1.1")
+        rig.add_bridge(here, "lan", on_link(own), "address " + hardware(0))
+        for name, prefixes in LINKS.items():
+            rig.link(here, name, self.spaces[name], *prefixes)
+        others = (STRANGER, *MEMBERS[:max(c.members for s in self.world.services for c in s.clients)])
+        # Only for sockets that ask for them.
+        self.spaces["pod"].ip(line for address in others for line in each("address add {} dev eth0 preferred_lft 0", address))
+        rig.link_pod(here, "pods", self.spaces[0], pods_of(0), gateways)
+        here.ip(each("route add blackhole {}/{bits}", "10.244.0.0"))
         for node in range(1, self.world.nodes + 1):
-            link(node, "n%d up master lan" % node, "address " + hardware(node))
-            here += each("route add {}/{bits} via {}", "10.244.%d.0" % node, node_address(node)) + neighbour(node, "lan")
-            there[node] += each("address add {}/{bits} dev eth0", node_address(node)) + neighbour(0, "eth0")
-            there[node] += each("route add default via {}", node_address(0))
-        for address in self.world.pods():
-            there[node_of(address)] += each("address add {} dev eth0", address)
-            here += each("route add {} dev pods", address) * (node_of(address) == 0)
-        for name, lines in {"node": here, **there}.items():
-            self.spaces[name].ip(lines)
+            routes = each("route add {}/{bits} via {}", "10.244.%d.0" % node, node_address(node))
+            rig.plug(here, "n%d" % node, self.spaces[node], on_link(each("{}", node_address(node))) + pods_of(node), own,
+                     "lan", "address " + hardware(node), then=routes + neighbour(node, "lan"))
+            self.spaces[node].ip(neighbour(0, "eth0"))
 
     def socket(self, place, family, kind):
         """Cheaper than Namespace.socket(), which first has to find the way back."""
@@ -143,9 +126,7 @@ class Network:
         return made
 
     def publish(self, withdrawn):
-        with open(self.directory + "/new", "w") as f:
-            json.dump({"apiVersion": "v1", "kind": "List", "items": list(objects(self.world, withdrawn))}, f)
-        os.rename(self.directory + "/new", self.directory + "/manifests/all.json")
+        rig.write_manifest(self.directory + "/manifests/all.json", objects(self.world, withdrawn))
 
     def change(self, before, now):
         """From one set of faults to another."""
@@ -173,38 +154,20 @@ class Network:
 
     def start(self, mode):
         def serves():
-            assert self.sluice.poll() is None, "sluice has ended"
-            return self.log().count(" serve ") >= len(self.world.services)
+            assert self.sluice.is_running(), "sluice has ended"
+            return self.sluice.log().count(" serve ") >= len(self.world.services)
 
         os.mkdir(self.directory + "/manifests")
         self.publish(())
-        line = f"""run --manifests {self.directory}/manifests --run-dir {self.directory}/run --hostname-override n0
-                   --cluster-cidr 10.244.0.0/16,2001:db8:244::/48 --conntrack-max-per-core 0 --second-try {mode}"""
-        with open(self.directory + "/log", "w") as log:
-            self.sluice = subprocess.Popen([os.environ["SLUICE"], *line.split()], stdout=log, stderr=log)
+        self.sluice.start(f"""--manifests {self.directory}/manifests --hostname-override n0 --second-try {mode}
+                              --cluster-cidr 10.244.0.0/16,2001:db8:244::/48 --conntrack-max-per-core 0""")
         until(serves, "sluice does not serve", 300, 0.5)
-
-    def log(self):
-        with open(self.directory + "/log") as f:
-            return f.read()
-
-    def status(self):
-        """What `sluice status -o json` prints, without the cost of a process."""
-        with socket.socket(socket.AF_UNIX) as s:
-            s.connect(self.directory + "/run/sluice.sock")
-            s.sendall(b"GET /v1/status HTTP/1.0\r\n\r\n")
-            return json.loads(s.makefile("rb").read().partition(b"\r\n\r\n")[2])
 
     def connects(self):
         """The number of TCP connections that programs in node 0 have begun."""
         with open("/proc/self/net/snmp") as f:
             names, values = (line.split() for line in f if line.startswith("Tcp:"))
         return int(values[names.index("ActiveOpens")])
-
-    def stop(self):
-        if self.sluice:
-            self.sluice.kill()
-            self.sluice.wait()
 
 
 def prepare():

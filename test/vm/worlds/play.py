@@ -280,7 +280,7 @@ class Play:
     def ejected(self):
         """Not from node ports, where a pod that keeps the node out serves nobody."""
         services = {network.cluster_ip(self.world, service): service for service in self.world.services}
-        for virtual in (v for v in self.network.status()["virtualServers"] if v["address"] in services):
+        for virtual in (v for v in self.network.sluice.request("GET /v1/status")["virtualServers"] if v["address"] in services):
             service = services[virtual["address"]]
             for real in (real for real in virtual["realServers"] if "ejected" in real):
                 address, = (a for a in service.backends() if in_family(a, service.family) == real["address"])
@@ -313,5 +313,5 @@ class Play:
         loop.at(world.end(), self.count_probes, 1)
         callers = [Caller(self, service, index) for service in world.services for index in range(len(service.clients))]
         loop.run(world.end() + max(caller.clients.patience for caller in callers))
-        assert self.network.sluice.poll() is None, "sluice has ended"
+        assert self.network.sluice.is_running(), "sluice has ended"
         return self.record

@@ -27,13 +27,13 @@ def play(world, mode):
         try:
             net = network.Network(world, directory)
             record = Play(world, net).run(mode)
-            record.log = net.log()
+            record.log = net.sluice.log()
             return record
         except Exception:
-            return "%s: %s%s" % (mode, traceback.format_exc(), net.log()[-2000:] if net and net.sluice else "")
+            return "%s: %s%s" % (mode, traceback.format_exc(), net.sluice.log()[-2000:] if net else "")
         finally:
             if net:
-                net.stop()
+                net.sluice.kill()
 
 
 def begin(world, mode):
