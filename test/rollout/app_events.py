@@ -40,16 +40,11 @@ class App:
         self.cluster, self.kind, self.name, self.address = cluster, kind, "app-%d" % number, "10.96.0.%d" % number
         self.first, self.second = Pod(self.name, LAST, number), Pod(self.name + "-second", 1, number)
         self.port = {"name": "app", "port": port, "protocol": protocol}
-        cluster.api.put("services", {
-            "metadata": {"name": self.name, "namespace": "default", "annotations": annotations or {}},
-            "spec": {"type": "ClusterIP", "clusterIP": self.address, "clusterIPs": [self.address], "ipFamilies": ["IPv4"],
-                     "ports": [self.port]}})
+        cluster.put_service(self.name, self.address, "ClusterIP", self.port, annotations)
         self.publish(self.first)
 
     def publish(self, *pods):
-        self.cluster.api.put("endpointslices", {
-            "metadata": {"name": self.name, "namespace": "default", "labels": {"kubernetes.io/service-name": self.name}},
-            "addressType": "IPv4", "ports": [{**self.port, "port": w.PORT}], "endpoints": [pod.endpoint() for pod in pods]})
+        self.cluster.put_slice(self.name, [pod.endpoint() for pod in pods], self.port, suffix="")
 
 
 class Programs:

@@ -18,6 +18,7 @@ import time
 sys.dont_write_bytecode = True
 import app_events  # noqa: E402
 import idle_events  # noqa: E402
+import rig  # noqa: E402
 import world as w  # noqa: E402 (no __pycache__ in the tree)
 from traffic import Client, Traffic  # noqa: E402
 
@@ -32,6 +33,7 @@ NODES = range(1, w.NODES + 1)
 LAST = w.NODES               # the node that is late, or loses power
 NODE_PORT = 30080
 NAME_SERVICE = ("10.96.0.53", 53)
+DNS = {"name": "dns", "port": 53, "protocol": "UDP"}
 BLOCKED = {"dropped": ("10.2.1.3", "drop"), "rejected": ("10.2.1.4", "reject with tcp reset")}
 MODULES = ("veth bridge dummy nf_conntrack_netlink nfnetlink_log nft_log nft_limit nft_ct nft_nat nft_masq nft_chain_nat "
            "nft_fib_inet nft_reject_inet nft_reject_ipv4")
@@ -55,16 +57,14 @@ class Cluster(w.World):
         super().__init__(tempfile.mkdtemp())
         self.proxy, _, options = proxy.partition(":")
         self.is_default = proxy == "sluice"
-        w.must("ip netns add outside && ip link add outside type veth peer name eth0 netns outside && "
-               "ip link set outside master lan up && ip -n outside link set eth0 up")
+        self.add_host("outside", "outside", ["10.9.0.10%d" % i for i in NODES])
         for i in NODES:
-            w.must("ip -n outside addr add 10.9.0.10%d/24 dev eth0 && ip -n n%d link set eth0 address 02:00:00:00:00:0%d"
-                   % (i, i, i))
+            w.must("ip -n n%d link set eth0 address 02:00:00:00:00:0%d" % (i, i))
         for i in NODES:
             for j in set(NODES) - {i}:  # no ARP that fails, so no ICMP error tells of a dead node
                 w.must("ip -n n%d neigh replace 10.9.0.%d lladdr 02:00:00:00:00:0%d dev eth0 nud permanent" % (i, j, j))
-        self.put_service("web", w.VIP, "NodePort", {"name": "http", "port": 80, "protocol": "TCP", "nodePort": NODE_PORT})
-        self.put_service("names", NAME_SERVICE[0], "ClusterIP", {"name": "dns", "port": 53, "protocol": "UDP"})
+        self.put_service("web", w.VIP, "NodePort", {**w.HTTP, "nodePort": NODE_PORT})
+        self.put_service("names", NAME_SERVICE[0], "ClusterIP", DNS)
         self.name_servers = [NameServer("names-%d" % i, i, 253) for i in (1, LAST)]
         for _ in range(8):
             self.add_pod()
@@ -77,20 +77,16 @@ class Cluster(w.World):
             with open("/sys/fs/cgroup/n%d/cgroup.procs" % i, "w") as f:
                 f.write(str(self.sluices[i].pid))
 
-    def command(self, directory):
+    def command(self, daemon):
         if self.proxy == "sluice":
-            return super().command(directory)
-        return "%s/kube-proxy --proxy-mode %s" % (os.environ["KUBERNETES"], self.proxy)
+            return super().command(daemon)
+        return [os.environ["KUBERNETES"] + "/kube-proxy", "--proxy-mode", self.proxy]
 
-    def put_service(self, name, ip, kind, port):
-        self.api.put("services", {"metadata": {"name": name, "namespace": "default"}, "spec": {
-            "type": kind, "clusterIP": ip, "clusterIPs": [ip], "ipFamilies": ["IPv4"], "ports": [port]}})
+    def put_service(self, name, ip, kind, port, annotations=None):
+        self.api.put(rig.service_object(name, [ip], [port], annotations=annotations, type=kind))
 
     def publish_names(self):
-        self.api.put("endpointslices", {
-            "metadata": {"name": "names-1", "namespace": "default", "labels": {"kubernetes.io/service-name": "names"}},
-            "addressType": "IPv4", "ports": [{"name": "dns", "port": 53, "protocol": "UDP"}],
-            "endpoints": [pod.endpoint() for pod in self.name_servers]})
+        self.put_slice("names", [pod.endpoint() for pod in self.name_servers], DNS, 53)
 
     def set_ready(self, node, ready):
         for pod in self.pods + self.name_servers:
@@ -271,8 +267,7 @@ def main():
                 seconds, count = (cluster.metric(name) - old for name, old in zip(syncs, before))
                 result["sync"] = round(seconds / max(count, 1), 3)
     except BaseException:
-        for i in NODES:
-            print("log of node %d:\n%s" % (i, cluster.log(i)[-3000:]), file=sys.stderr)
+        print(cluster.last_logs(), file=sys.stderr)
         raise
     finally:
         for process in cluster.sluices.values():

@@ -25,8 +25,7 @@ class Pool:
         self.cluster, self.name, self.pairs = cluster, "pool-%d" % number, []
         self.pods = [Holder(self.name, LAST, 240 + number)]
         address, node_port = "10.96.0.%d" % (100 + number), 30100 + number
-        cluster.put_service(self.name, address, "NodePort",
-                            {"name": "http", "port": 80, "protocol": "TCP", "nodePort": node_port})
+        cluster.put_service(self.name, address, "NodePort", {**w.HTTP, "nodePort": node_port})
         self.publish()
         time.sleep(10)
         for i in range(1, LAST):
@@ -42,10 +41,7 @@ class Pool:
 
     def publish(self, ready=True):
         self.pods[0].ready = ready
-        self.cluster.api.put("endpointslices", {
-            "metadata": {"name": self.name, "namespace": "default", "labels": {"kubernetes.io/service-name": self.name}},
-            "addressType": "IPv4", "ports": [{"name": "http", "port": w.PORT, "protocol": "TCP"}],
-            "endpoints": [pod.endpoint() for pod in self.pods]})
+        self.cluster.put_slice(self.name, [pod.endpoint() for pod in self.pods], suffix="")
 
     def lost(self):
         """How many connections carry no data any more."""

@@ -7,6 +7,7 @@ import subprocess
 import threading
 import time
 
+import rig
 import world as w
 
 LATE = 4  # seconds
@@ -48,25 +49,19 @@ def warns(world, node, reason, *words):
 
 
 def doctor(world, node):
-    text = subprocess.run("ip netns exec n%d %s doctor --run-dir %s/n%d" % (node, w.SLUICE, world.directory, node), shell=True,
-                          capture_output=True, text=True).stdout
+    words = ["ip", "netns", "exec", "n%d" % node, *world.daemons[node].words("doctor")]
+    text = subprocess.run(words, capture_output=True, text=True).stdout
     return " ".join(text.split())
 
 
 @contextlib.contextmanager
 def service(world, name, ip, endpoints, port=w.PORT, **spec):
     """A second Service. Yields a function that publishes endpoints() again."""
-    family = "IPv6" if ":" in ip else "IPv4"
-
     def publish():
-        world.api.put("endpointslices", {
-            "metadata": {"name": name + "-1", "namespace": "default", "labels": {"kubernetes.io/service-name": name}},
-            "addressType": family, "ports": [{"name": "http", "port": port, "protocol": "TCP"}], "endpoints": endpoints()})
+        world.put_slice(name, endpoints(), target_port=port, family=rig.family_of(ip))
 
     seen = {i: len(world.log(i)) for i in world.sluices}
-    world.api.put("services", {"metadata": {"name": name, "namespace": "default"}, "spec": {
-        "clusterIP": ip, "clusterIPs": [ip], "ipFamilies": [family],
-        "ports": [{"name": "http", "port": 80, "protocol": "TCP", "nodePort": 30080 if "type" in spec else 0}], **spec}})
+    world.api.put(rig.service_object(name, [ip], [{**w.HTTP, "nodePort": 30080 if "type" in spec else 0}], **spec))
     publish()
     w.until(lambda: all("weight=1 service=default/" + name in world.log(i)[seen[i]:] for i in seen), name + " is not served")
     try:

@@ -10,10 +10,10 @@ import sys
 import tempfile
 import threading
 import time
-import traceback
 
 sys.dont_write_bytecode = True
 import orders  # noqa: E402 (no __pycache__ in the tree)
+import rig  # noqa: E402
 import world as w  # noqa: E402
 from world import ask_hook  # noqa: E402
 
@@ -219,12 +219,12 @@ CASES = [no_connection_fails, without_a_hook_connections_fail, a_restart_of_slui
 
 
 def main():
-    names = {case.__name__.replace("_", "-"): case for case in CASES}
+    names = rig.by_name(*CASES)
     wanted = sys.argv[1:] or [name for name in names if not name.startswith(("measure", "released"))]
     resource.setrlimit(resource.RLIMIT_NOFILE, (524288, 524288))  # as in sluice.service; a bare machine has 4,096
     directory = tempfile.mkdtemp()
     world = w.World(directory, "--second-try=off")  # it would hide what a hook misses
-    passed = failed = 0
+    verdicts = []
     for _ in range(8):
         world.add_pod()
     world.publish()
@@ -233,24 +233,14 @@ def main():
     world.await_served(START)
     world.await_reachable()
     for name in wanted:
-        began = time.time()
-        try:
-            names[name](world)
-            passed += 1
-            print("ok   %s (%.1f s)" % (name, time.time() - began), flush=True)
-        except Exception:
-            failed += 1
-            print("FAIL %s\n%s" % (name, traceback.format_exc()), flush=True)
-            for i in range(1, w.NODES + 1):
-                print("log of node %d:\n%s" % (i, world.log(i)[-1200:]))
+        verdicts.append(rig.judge(name, lambda: names[name](world), world.last_logs))
         world.api.delay.clear()
         while len(world.pods) < 8:
             world.add_pod()
         world.publish()
         world.await_served()
     world.close()
-    print("%d passed, %d failed" % (passed, failed))
-    return failed != 0
+    return rig.summary(verdicts)
 
 
 if __name__ == "__main__":

@@ -7,13 +7,11 @@
 Everything but sluice runs in this process. A socket belongs to the namespace that its thread was in when it made it."""
 import collections
 import contextlib
-import json
 import os
 import queue
 import select
 import socket
 import subprocess
-import sys
 import threading
 import time
 
@@ -21,13 +19,13 @@ import rig
 from rig import Namespace
 
 HERE = os.path.dirname(os.path.realpath(__file__))
-API_SERVER = os.path.join(HERE, "../api/server.py")
 SLUICE = os.environ["SLUICE"]
 NODES = 3
 VIP = "10.96.0.10"
 PORT = 8080
 HOOK_PORT = 10261
 HEALTH_PORT = 10256
+HTTP = {"name": "http", "port": 80, "protocol": "TCP"}
 
 
 def must(command):
@@ -53,13 +51,9 @@ def connect(ns, address, timeout, source=None):
 
 def get(ns, address, path, timeout=150, source=None):
     """Status and body of an HTTP request from this namespace."""
-    with connect(ns, address, timeout, source) as s:
-        s.sendall(b"GET %s HTTP/1.0\r\n\r\n" % path.encode())
-        answer = b""
-        while data := s.recv(4096):
-            answer += data
-    head, _, body = answer.partition(b"\r\n\r\n")
-    return int(head.split()[1]), body.decode()
+    status, body = rig.http(connect(ns, address, timeout, source), "GET " + path)
+    assert status, "%s gives no answer to %s" % (address, path)
+    return status, body
 
 
 def ask_hook(path):
@@ -80,28 +74,13 @@ def visit(ns):
         return None, e.strerror or str(e)
 
 
-class Api:
+class Api(rig.Api):
     """test/api/server.py, and a relay to it in each node that can be slow."""
 
     def __init__(self):
-        self.server = subprocess.Popen([sys.executable, API_SERVER], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        self.port = int(self.server.stdout.readline().split()[1])
-        self.lock = threading.Lock()
+        super().__init__()
         self.delay = collections.Counter()  # in seconds, by node
         self.held = set()  # nodes that hear nothing for now
-
-    def ask(self, command):
-        with self.lock:
-            self.server.stdin.write(command + "\n")
-            self.server.stdin.flush()
-            return self.server.stdout.readline().strip()
-
-    def say(self, command):
-        answer = self.ask(command)
-        assert answer == "ok", command + ": " + answer
-
-    def put(self, kind, thing):
-        self.say("object %s %s" % (kind, json.dumps(thing)))
 
     @contextlib.contextmanager
     def deaf(self, node):
@@ -206,10 +185,9 @@ class Pod:
         self.listener.close()
 
     def endpoint(self):
-        return {"addresses": [self.ip], "nodeName": "n%d" % self.node, "targetRef": {"kind": "Pod", "name": self.name, "uid": "uid-" + self.name},
-                "conditions": {"ready": self.ready and not self.terminating, "serving": self.ready,
-                               "terminating": self.terminating},
-                **self.more}
+        made = rig.endpoint(self.ip, "n%d" % self.node, ready=self.ready and not self.terminating, serving=self.ready,
+                            terminating=self.terminating)
+        return {**made, "targetRef": {"kind": "Pod", "name": self.name, "uid": "uid-" + self.name}, **self.more}
 
 
 def until(condition, complaint):
@@ -262,51 +240,53 @@ class World:
         self.directory, self.options = directory, options
         self.publishing = threading.Lock()
         self.named, self.clients = {}, None  # all pods that there were; the Clients that run
-        self.api, self.pods, self.sluices, self.number = Api(), [], {}, 10
-        must("ip link set lo up && ip link add lan type bridge && ip link set lan up")
+        self.pods, self.number = [], 10
+        self.daemons, self.sluices = {}, {}  # by node; the processes of those that run
+        self.switch = Namespace()
+        self.switch.ip(["link set lo up"])
+        rig.add_bridge(self.switch, "lan")
+        self.api = Api()
         for i in range(1, NODES + 1):
             self.add_node(i)
-        for i in range(1, NODES + 1):
-            for j in range(1, NODES + 1):
-                if i != j:
-                    must("ip -n n%d route add 10.1.%d.0/24 via 10.9.0.%d && ip -n n%d route add 10.2.%d.0/24 via 10.9.0.%d" % (i, j, j, i, j, j))
-            self.api.relay("n%d" % i)
-            self.put_node(i)
-        self.api.put("services", {"metadata": {"name": "web", "namespace": "default"},
-                                  "spec": {"clusterIP": VIP, "clusterIPs": [VIP], "ports": [{"name": "http", "port": 80, "protocol": "TCP"}]}})
+        self.api.put(rig.service_object("web", [VIP], [HTTP]))
 
     def put_node(self, i, with_address=True):
         pods = "10.1.%d.0/24" % i
-        self.api.put("nodes", {"metadata": {"name": "n%d" % i}, "spec": {"podCIDR": pods, "podCIDRs": [pods]},
-                               "status": {"addresses": [{"type": "InternalIP",
-                                                         "address": "10.9.0.%d" % i}] if with_address else []}})
+        self.api.put(rig.node_object("n%d" % i, ["10.9.0.%d" % i] if with_address else [], podCIDR=pods, podCIDRs=[pods]))
+
+    def put_slice(self, name, endpoints, port=HTTP, target_port=PORT, family=4, suffix="-1"):
+        self.api.put(rig.slice_object(name, [{**port, "port": target_port}], endpoints, family, suffix))
+
+    def add_host(self, name, device, addresses, forwards=False):
+        """On the nodes' network."""
+        with self.switch.entered():
+            space = rig.host(forwards, name=name)
+        rig.plug(self.switch, device, space, rig.on_link(addresses), bridge="lan")
+        return space
 
     def add_node(self, i):
-        for ns in ("n%d" % i, "pods%d" % i, "client%d" % i):
-            must("ip netns add %s && ip -n %s link set lo up" % (ns, ns))
-        must("ip link add lan%d type veth peer name eth0 netns n%d && ip link set lan%d master lan up" % (i, i, i))
-        must("ip -n n%d addr add 10.9.0.%d/24 dev eth0 && ip -n n%d link set eth0 up" % (i, i, i))
-        for ns, net in (("pods", 1), ("client", 2)):
-            must("ip -n n%d link add %s type veth peer name eth0 netns %s%d && ip -n n%d link set %s up" % (i, ns, ns, i, i, ns))
-            must("ip -n n%d addr add 10.%d.%d.1/24 dev %s" % (i, net, i, ns))
-            must("ip -n %s%d addr add 10.%d.%d.2/24 dev eth0 && ip -n %s%d link set eth0 up" % (ns, i, net, i, ns, i))
-            must("ip -n %s%d route add default via 10.%d.%d.1" % (ns, i, net, i))
-        must("ip netns exec n%d sysctl -qw net.ipv4.ip_forward=1" % i)
-
-    def command(self, directory):
-        return "%s run --run-dir %s" % (SLUICE, directory)
-
-    def start(self, i, options="", program=None):
-        directory = "%s/n%d" % (self.directory, i)
-        command = "%s run --run-dir %s" % (program, directory) if program else self.command(directory) + " " + self.options
-        os.makedirs(directory, exist_ok=True)
-        with open(directory + "/kubeconfig", "w") as f:
+        node = self.add_host("n%d" % i, "lan%d" % i, ["10.9.0.%d" % i], forwards=True)
+        for name, net in (("pods", 1), ("client", 2)):
+            with self.switch.entered():
+                rig.link(node, name, rig.host(name=name + str(i)), "10.%d.%d." % (net, i))
+            node.ip("route add 10.%d.%d.0/24 via 10.9.0.%d" % (net, j, j) for j in range(1, NODES + 1) if j != i)
+        self.api.relay("n%d" % i)
+        self.put_node(i)
+        folder = "%s/n%d" % (self.directory, i)
+        os.mkdir(folder)
+        with open(folder + "/kubeconfig", "w") as f:
             f.write("current-context: x\ncontexts: [{name: x, context: {cluster: c, user: u}}]\n"
                     "clusters: [{name: c, cluster: {server: \"http://127.0.0.1:6443\"}}]\nusers: [{name: u, user: {}}]\n")
-        with open(directory + "/log", "a") as log:
-            self.sluices[i] = subprocess.Popen("exec ip netns exec n%d %s --kubeconfig %s/kubeconfig --hostname-override n%d %s"
-                                               % (i, command, directory, i, options),
-                                               shell=True, stdout=log, stderr=log)
+        self.daemons[i] = rig.Daemon(folder)
+
+    def command(self, daemon):
+        return daemon.words("run " + self.options)
+
+    def start(self, i, options="", program=None):
+        daemon = self.daemons[i]
+        command = daemon.words("run", program) if program else self.command(daemon)
+        self.sluices[i] = daemon.launch(["ip", "netns", "exec", "n%d" % i, *command, "--hostname-override", "n%d" % i,
+                                         "--kubeconfig", daemon.folder + "/kubeconfig", *options.split()])
 
     def stop(self, i):
         self.sluices[i].terminate()
@@ -315,15 +295,16 @@ class World:
         assert status == 0
 
     def log(self, i):
-        with open("%s/n%d/log" % (self.directory, i)) as f:
-            return f.read()
+        return self.daemons[i].log()
+
+    def last_logs(self):
+        return "".join("log of node %d:\n%s\n" % (i, self.log(i)[-3000:]) for i in self.daemons)
 
     def waits(self, i):
         """What `sluice drains` shows, as JSON text."""
         with socket.socket(socket.AF_UNIX) as s:
-            s.connect("%s/n%d/sluice.sock" % (self.directory, i))
-            s.sendall(b"GET /v1/drains HTTP/1.0\r\n\r\n")
-            return s.makefile().read()
+            s.connect(self.daemons[i].run_dir + "/sluice.sock")
+            return rig.http(s, "GET /v1/drains")[1]
 
     def problems(self, i, reason):
         metrics = get("n%d" % i, ("127.0.0.1", 10249), "/metrics")[1]
@@ -349,9 +330,7 @@ class World:
 
     def publish(self):
         with self.publishing:  # or an older list could come last
-            self.api.put("endpointslices", {"metadata": {"name": "web-1", "namespace": "default", "labels": {"kubernetes.io/service-name": "web"}},
-                                            "addressType": "IPv4", "ports": [{"name": "http", "port": PORT, "protocol": "TCP"}],
-                                            "endpoints": [pod.endpoint() for pod in list(self.pods)]})
+            self.put_slice("web", [pod.endpoint() for pod in list(self.pods)])
 
     def add_pod(self, at=None, node=None):
         """at: a pod that has ended, whose address the new one gets."""
@@ -376,7 +355,6 @@ class World:
     def close(self):
         for i in list(self.sluices):
             self.stop(i)
-        self.api.server.stdin.close()
-        self.api.server.wait()
+        self.api.stop()
         for i in range(1, NODES + 1):
             must("ip netns del n{0} && ip netns del pods{0} && ip netns del client{0}".format(i))
