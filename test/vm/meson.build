@@ -44,6 +44,7 @@ foreach name, script : {
   'vm_demo': 'demo.sh',
   'vm_differential': 'differential/compare.py',
   'vm_drain_worlds': 'plugins/drain_worlds.py',
+  'vm_example': 'example.py',
   'vm_ftp': 'ftp.py',
   'vm_oracle': 'differential/oracle.py',
   'vm_pair': 'pair/pair.py',
