@@ -6,7 +6,6 @@ import contextlib
 import functools
 import glob
 import itertools
-import json
 import multiprocessing
 import os
 import random
@@ -24,7 +23,7 @@ import time
 import traceback
 
 import rig
-from rig import Namespace, run
+from rig import run
 
 STEPS = int(os.environ.get("STEPS", 30))
 CHECKED, BACKENDS, BULK = 12, 6, 40  # Services with checks; backends of each; backends of the Service that is replaced whole
@@ -77,19 +76,10 @@ def serve(listener):
                     pass
 
 
-def http(client, request):
-    """Status and body."""
-    with client:
-        client.settimeout(CHANGE_S)
-        client.sendall(request.encode() + b" HTTP/1.0\r\n\r\n")
-        head, _, body = client.makefile().read().partition("\n\n")
-    return int(head.split()[1]) if head else 0, body
-
-
 class Soak:
     def __init__(self, seed, directory, cgroup):
-        self.random, self.directory, self.cgroup, self.daemon = random.Random(seed), directory, cgroup, None
-        self.run_dir = directory + "/run"
+        self.random, self.directory, self.cgroup = random.Random(seed), directory, cgroup
+        self.sluice, self.daemon = rig.Daemon(directory), None
         self.addresses = ("10.1.%d.%d" % (n // 250, n % 250 + 1) for n in itertools.count())
         self.services = [self.fresh(BACKENDS) for _ in range(CHECKED)] + [self.fresh(BULK)]
         self.drained, self.broken, self.ever_broken = set(), set(), set()
@@ -104,15 +94,9 @@ class Soak:
     def write_service(self, n):
         name, protocol = "s%d" % n, "UDP" if n % 4 == 3 else "TCP"
         check = {"": "http://:%d/" % PORT if n % 2 else "tcp", "-interval": "1s", "-timeout": "2s"} if n < CHECKED else {}
-        write(self.directory + "/new", json.dumps({"apiVersion": "v1", "kind": "List", "items": [
-            {"apiVersion": "v1", "kind": "Service",
-             "metadata": {"name": name, "annotations": {"sluice/health-check" + key: check[key] for key in check}},
-             "spec": {"clusterIP": "10.96.0.%d" % (n + 1), "ports": [{"port": 80, "protocol": protocol}]}},
-            {"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "addressType": "IPv4",
-             "metadata": {"name": name, "labels": {"kubernetes.io/service-name": name}},
-             "ports": [{"port": PORT, "protocol": protocol}],
-             "endpoints": [{"addresses": [ip], "nodeName": "node"} for ip in self.services[n]]}]}))
-        os.rename(self.directory + "/new", "%s/manifests/%s.json" % (self.directory, name))
+        annotations = {"sluice/health-check" + key: check[key] for key in check}
+        rig.write_manifest("%s/manifests/%s.json" % (self.directory, name),
+                           rig.service(name, "10.96.0.%d" % (n + 1), self.services[n], 80, PORT, protocol, annotations, "node"))
 
     def watch(self):
         while True:
@@ -139,26 +123,16 @@ class Soak:
         if limit_s == CHANGE_S:
             self.slowest = max(self.slowest, took)
 
-    def control(self, request):
-        """The answer's JSON; None if there is none."""
-        client = socket.socket(socket.AF_UNIX)
-        if client.connect_ex(self.run_dir + "/sluice.sock"):
-            return client.close()
-        status, body = http(client, request)
-        return json.loads(body) if status == 200 else None
-
     def start(self):
-        with open(self.directory + "/log", "a") as log:
-            self.daemon = subprocess.Popen(
-                ["sh", "-c", 'echo $$ >"$0" && exec "$@"', self.cgroup + "/cgroup.procs", os.environ["SLUICE"], "run",
-                 "--manifests", self.directory + "/manifests", "--run-dir", self.run_dir, "--hostname-override", "node",
-                 "--ipvs-sync-period", "10s", "--conntrack-max-per-core", "0"], stdout=log, stderr=log)
+        self.daemon = self.sluice.start(
+            f"--manifests {self.directory}/manifests --hostname-override node --ipvs-sync-period 10s --conntrack-max-per-core 0",
+            before=["sh", "-c", 'echo $$ >"$0" && exec "$@"', self.cgroup + "/cgroup.procs"])
         self.starts += 1
-        self.wait(START_S, lambda: (self.control("GET /v1/status?brief=1") or {}).get("synced"), "the start")
+        self.wait(START_S, lambda: (self.sluice.request("GET /v1/status?brief=1") or {}).get("synced"), "the start")
         self.check_drains()
 
     def check_drains(self):
-        listed = {drain["backend"] for drain in self.control("GET /v1/drains")["byHand"]}
+        listed = {drain["backend"] for drain in self.sluice.request("GET /v1/drains")["byHand"]}
         assert listed == self.drained, "operator drains are %s, not %s" % (sorted(listed), sorted(self.drained))
 
     def pick(self):
@@ -186,7 +160,7 @@ class Soak:
             return
         hook = socket.create_connection(("127.0.0.1", 10256), CHANGE_S, (ip, 0))
         new = self.change(n, [ip])
-        status, text = http(hook, "GET /quiet?timeout=%ds" % (CHANGE_S - 10))
+        status, text = rig.http(hook, "GET /quiet?timeout=%ds" % (CHANGE_S - 10))
         assert status == 200 and not weights().get(ip), "the hook of %s: %d %s" % (ip, status, text)
         self.wait_for_weights(new, [ip])
 
@@ -201,7 +175,7 @@ class Soak:
     def drain(self):
         _, ip = self.pick()
         if ip:
-            self.wait(CHANGE_S, lambda: self.control("POST /v1/drain?address=" + ip), "the order to drain " + ip)
+            self.wait(CHANGE_S, lambda: self.sluice.request("POST /v1/drain?address=" + ip), "the order to drain " + ip)
             self.drained.add(ip)
             self.wait_for_weights([], [ip])
 
@@ -212,7 +186,7 @@ class Soak:
         with self.lock:
             self.out.remove(ip)
         if ip in self.drained:
-            assert self.control("POST /v1/undrain?address=" + ip), "undrain is refused"
+            assert self.sluice.request("POST /v1/undrain?address=" + ip), "undrain is refused"
         else:
             run("nft -f -", "".join("add element ip soak {0} {{ {1} }}; delete element ip soak {0} {{ {1} }}\n".format(name, ip)
                                     for name in ("refusing", "silent")))
@@ -244,9 +218,9 @@ class Soak:
         self.during_a_change(deed)
 
     def remove_run_dir(self):
-        os.rename(self.run_dir, self.directory + "/gone")
+        os.rename(self.sluice.run_dir, self.directory + "/gone")
         shutil.rmtree(self.directory + "/gone")
-        self.wait(CHANGE_S, lambda: self.control("GET /v1/drains"), "the run directory is restored")
+        self.wait(CHANGE_S, lambda: self.sluice.request("GET /v1/drains"), "the run directory is restored")
         self.restart(signal.SIGKILL)
 
     # ---- the whole ----
@@ -289,7 +263,7 @@ class Soak:
 
     def soak(self):
         # Without a source of its own, a check would look like a pod that reaches itself, and be masqueraded.
-        run("ip -b -", "link set lo up\naddress add 192.0.2.1/32 dev lo\nroute add local 10.1.0.0/16 dev lo src 192.0.2.1\n")
+        run("ip -b -", "address add 192.0.2.1/32 dev lo\nroute add local 10.1.0.0/16 dev lo src 192.0.2.1\n")
         run("nft -f -", """table ip soak { set refusing { type ipv4_addr; }; set silent { type ipv4_addr; }
             chain in { type filter hook input priority 0; ip daddr @silent drop
                        ip daddr @refusing tcp dport %d reject with tcp reset; }; }""" % PORT)
@@ -314,7 +288,7 @@ class Soak:
             memory.append(self.memory_kb())
         tcp_now, others_now = self.lasting_descriptors()
         self.check_drains()
-        healthy = set(re.findall(r"check-fails \S+ backend=([\d.]+)", read(self.directory + "/log"))) - self.ever_broken
+        healthy = set(re.findall(r"check-fails \S+ backend=([\d.]+)", self.sluice.log())) - self.ever_broken
         assert not healthy, "healthy backends have failed their checks: %s" % sorted(healthy)
         third = STEPS // 3
         before, last = statistics.median_low(memory[-2 * third:-third]), statistics.median_low(memory[-third:])
@@ -329,7 +303,7 @@ class Soak:
 
 
 def passes(seed):
-    Namespace.new()
+    rig.host()
     began, directory = time.monotonic(), tempfile.mkdtemp()
     root = directory + "/cgroups"
     soak = Soak(seed, directory, "%s/sluice-soak-%d" % (root, os.getpid()))
@@ -342,13 +316,11 @@ def passes(seed):
         print("ok   soak-%d (%.0f s): %s" % (seed, time.monotonic() - began, result))
         return True
     except (AssertionError, OSError, subprocess.TimeoutExpired):
-        log = read(directory + "/log").splitlines() if soak.daemon else []
+        log = soak.sluice.log().splitlines()
         print("FAIL soak-%d" % seed, traceback.format_exc(), *[line for line in log if not ROUTINE.search(line)][-60:], sep="\n")
         return False
     finally:
-        if soak.daemon:
-            soak.daemon.kill()
-            soak.daemon.wait()
+        soak.sluice.kill()
         os.rmdir(soak.cgroup)
         run("umount " + root)
         shutil.rmtree(directory)
