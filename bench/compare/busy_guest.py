@@ -27,7 +27,8 @@ QUERIES, CONNECTIONS, CHANGES = 670, 50, 2  # a second
 USED_SERVICES = 100  # these have clients, and change
 LIFETIME, PATIENCE = 10, 3  # seconds: of a connection, and of its client for each step
 MEASURED, WATCHED = 60, 30  # seconds: CPU time counts; then the proxy is asked for stalls
-IPVS_WARM_UP, WARM_UP = 300, 135  # seconds until the tables stop growing: IPVS keeps a UDP flow that long, all a closed connection
+# Seconds until the tables stop growing: IPVS keeps a UDP flow for 300, and conntrack a closed connection for 120.
+IPVS_WARM_UP, WARM_UP = 300, 135
 OPEN_FLOWS, OPEN_PERIOD = 10_000, 15  # these flows last for the whole run, and each has a query in that many seconds
 SWITCHES = 7
 IP_PKTINFO, SO_RCVBUFFORCE = 8, 33

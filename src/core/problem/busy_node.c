@@ -42,11 +42,12 @@ void estimator_check(const struct problem_check *check, uint64_t servers, unsign
 	if (stall_ms < LONG_STALL_MS)
 		return;
 	problem = problem_raise(check, PROBLEM_NODE_WARNING, "IPVS estimator", NULL,
-				"every 2 s, packets on one CPU may wait %" PRIu64 " ms, while the kernel adds up the counters of %" PRIu64
-				" servers for %u possible CPUs",
+				"every 2 s, packets on one CPU may wait %" PRIu64 " ms, "
+				"while the kernel adds up the counters of %" PRIu64 " servers for %u possible CPUs",
 				stall_ms, servers, cpus);
 	problem_advise(problem, "use Linux 6.2 or later; if fewer CPUs exist, boot with possible_cpus=N; "
-				"or set net.ipv4.vs.run_estimation=0, and lose the traffic figures and the resets of dead backends' clients");
+				"or set net.ipv4.vs.run_estimation=0, "
+				"and lose the traffic figures and the resets of dead backends' clients");
 }
 
 void failed_inserts_check(const struct problem_check *check, struct failed_inserts *inserts, uint32_t counter)

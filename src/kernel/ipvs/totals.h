@@ -4,6 +4,6 @@
 
 void totals_read(const char *proc, struct ipvs_totals *ret); /* proc: "/proc". If it cannot be read, ret->known is false */
 bool totals_frozen(const char *proc); /* has the kernel stopped counting? */
-/* Before Linux 6.2, one interrupt adds up each server's counters of all possible CPUs. Their number; 0: no such interrupt runs. */
+/* The number of possible CPUs, if one interrupt adds up all servers' counters for them, as before Linux 6.2. Otherwise 0. */
 unsigned totals_cpus_in_interrupt(void);
 bool totals_parse(const char *text, struct ipvs_totals *ret); /* text of /proc/net/ip_vs_stats */
