@@ -213,8 +213,8 @@ def service(name: str, address: str, backends: Iterable[str], port: int = 80, ta
     """A Service with one port, and its EndpointSlice. node: that of all backends."""
     return [service_object(name, [address], spec.pop("ports", [{"port": port, "protocol": protocol}]),
                            annotations=annotations, **spec),
-            slice_object(name, [{"port": target_port, "protocol": protocol}], (endpoint(ip, node) for ip in backends),
-                         family_of(address))]
+            slice_object(name, [{"name": "", "port": target_port, "protocol": protocol}],
+                         (endpoint(ip, node) for ip in backends), family_of(address))]
 
 
 def write_manifest(path: str, things: Iterable[Object]) -> None:
