@@ -163,7 +163,8 @@ class BusyNode:
         seconds, memory = warm_up + MEASURED + WATCHED, node.kernel_memory()
         self.tell(progress=f"{seconds} s of queries, connections and changes")
         with ThreadPoolExecutor(5) as pool:
-            rounds, queries = pool.submit(self.keep_open, seconds), pool.submit(self.ask, warm_up, seconds)
+            rounds = pool.submit(self.keep_open, warm_up + MEASURED)  # a later round would be taken for a stall of the proxy
+            queries = pool.submit(self.ask, warm_up, seconds)
             changes, failed = pool.submit(self.change, seconds), pool.submit(self.connect, seconds)
             time.sleep(warm_up)
             figures = {**self.cpu_shares(), "flow_memory": node.kernel_memory() - memory, "memory": self.proxy.memory(),
