@@ -20,9 +20,7 @@ test-long:     ; @tools/run-tests long
 test-kernels:  ; @tools/run-tests kernels
 test-arm64:    ; @tools/run-tests arm64
 test-upgrade:  ; @tools/run-tests upgrade
-test-real-api: build ; @test/real-api/run
-test-takeover: ; @tools/build src/sluice test/vm/vm_takeover && test/real-api/takeover
-test-moves: build ; @test/moves/run
+test-moves:    ; @tools/run-tests moves
 test-cluster:  ; @test/cluster/run
 test-first-run: ; @test/first-run/run
 test-packages: ; @test/first-run/packages
@@ -44,5 +42,5 @@ golden:
 	@test/golden/run $(BUILD) --rewrite
 
 .PHONY: packages test-packages
-.PHONY: all build run test test-quick test-long test-kernels test-arm64 test-upgrade test-real-api test-takeover test-cluster
+.PHONY: all build run test test-quick test-long test-kernels test-arm64 test-upgrade test-cluster
 .PHONY: test-native test-moves test-first-run lint format fuzz golden bench deb image release version install clean

@@ -2,7 +2,6 @@
 import http.client
 import json
 import os
-import re
 import secrets
 import signal
 import socket
@@ -43,10 +42,7 @@ class Cluster:
         self.port, self.etcd_port, peer_port = free_port(), free_port(), free_port()
         self.etcd_url, self.peer_url = ("http://127.0.0.1:%d" % port for port in (self.etcd_port, peer_port))
         self.token = secrets.token_hex(16)
-        version = subprocess.run([apiserver, "--version"], check=True, capture_output=True, text=True).stdout.strip()
-        self.version, self.minor = version, int(re.search(r"v1\.(\d+)", version)[1])
-        # Features that are off by default in old versions. Without the second one endpoints have no node.
-        self.gates = ["IPv6DualStack"] * (self.minor < 23) + ["EndpointSliceNodeName"] * (self.minor < 21)
+        self.version = subprocess.run([apiserver, "--version"], check=True, capture_output=True, text=True).stdout.strip()
         self.make_secrets()
         self.context = ssl.create_default_context(cafile=self.path("ca.crt"))
         self.context.load_cert_chain(self.path("admin.crt"), self.path("admin.key"))
@@ -100,8 +96,6 @@ class Cluster:
             "--token-auth-file=tokens.csv", "--authorization-mode=RBAC", "--service-cluster-ip-range=10.96.0.0/24,fd00:96::/112",
             "--service-account-issuer=https://cluster.test", "--service-account-key-file=accounts.key",
             "--service-account-signing-key-file=accounts.key"]
-        if self.gates:
-            words.append("--feature-gates=" + ",".join(gate + "=true" for gate in self.gates))
         self.api = self.run("kube-apiserver", [*words, *more])
 
     def end(self, which, how=signal.SIGKILL):

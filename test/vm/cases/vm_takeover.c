@@ -1,6 +1,6 @@
 /* A node changes from kube-proxy to sluice and back as docs/migration.md says, with an ingress
  * controller on host ports 80 and 443. Clients on the node, in pods and outside keep connections
- * open and make new ones all the time; none may fail. test/real-api/takeover runs it with a real
+ * open and make new ones all the time; none may fail. test/real-api/run runs it with a real
  * API server. */
 #include "vm/harness/client.h"
 #include "vm/harness/daemon.h"
@@ -88,7 +88,7 @@ static const char *setting(const char *name)
 {
 	const char *value = getenv(name);
 
-	need(value, "%s is not set: run test/real-api/takeover", name);
+	need(value, "%s is not set: use test/real-api/run takeover", name);
 	return value;
 }
 
@@ -165,8 +165,8 @@ static struct node *node_new(void)
 	CLEANUP(free_p) char *file = xfmt("%s/kube-proxy.conf", w->dir);
 	CLEANUP(free_p) char *config = xfmt(
 		"apiVersion: kubeproxy.config.k8s.io/v1alpha1\nkind: KubeProxyConfiguration\nmode: ipvs\nclientConnection: {kubeconfig: %s/by-certificate}\n"
-		"clusterCIDR: '192.0.2.0/24,2001:db8:1::/64'\nhostnameOverride: n1\nfeatureGates: {%s}\n"
-		"conntrack: {maxPerCore: 0, min: 0}\n", setting("CLUSTER"), setting("GATES"));
+		"clusterCIDR: '192.0.2.0/24,2001:db8:1::/64'\nhostnameOverride: n1\n"
+		"conntrack: {maxPerCore: 0, min: 0}\n", setting("CLUSTER"));
 
 	write_text(file, config);
 	world_must(w, NODE, "nsenter --net=/proc/1/ns/net ip link set eth0 netns $$ && ip addr add 10.0.2.15/24 dev eth0 && ip link set eth0 up");
