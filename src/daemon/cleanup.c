@@ -2,6 +2,7 @@
 #include "daemon/cleanup.h"
 
 #include "core/doctor/doctor.h"
+#include "core/model/node_facts.h"
 #include "core/wanted/address_rule.h"
 #include "daemon/connection_sync.h"
 #include "daemon/instance.h"
@@ -397,11 +398,52 @@ static void remove_anchors(struct cleaning *c)
 		c->kernel->v->apply(c->kernel, both, ARRAY_SIZE(both), results); /* most nodes have none */
 }
 
+static struct ips addresses_with(const struct kernel_filter *filter, enum element_kind kind)
+{
+	struct ips ips = { 0 };
+
+	for (size_t i = 0; i < filter->elements.n; i++)
+		if (filter->elements.v[i].kind == kind)
+			*vec_push(&ips.list) = filter->elements.v[i].key.ip;
+	ips_sort(&ips);
+	return ips;
+}
+
+/* Without the filter, a steered address works only if it is local. kube-proxy binds it, but sluice may have released it again since
+ * kube-proxy's last sync. One that only drains has been withdrawn, and stays with its owner. */
+static int bind_steered(struct cleaning *c, struct err *err)
+{
+	struct kernel_filter filter = { 0 };
+	int code = c->kernel->v->list_filter(c->kernel, &filter, err);
+	struct ips steered = addresses_with(&filter, ELEMENT_STEERED), wanted = addresses_with(&filter, ELEMENT_NODE_PORT);
+	char text[IP_TEXT];
+
+	for (size_t i = 0; !code && i < steered.list.n; i++) {
+		const struct op op = { .kind = OP_ADDR_ADD, .vs.ip = steered.list.v[i] };
+		struct op_result result = { 0 };
+
+		if (ips_have(&wanted, &op.vs.ip))
+			c->kernel->v->apply(c->kernel, &op, 1, &result);
+		if (result.code && result.code != -EEXIST)
+			code = err_set(err, result.code, "table inet sluice stays, because the load balancer's address %s cannot be bound: %s",
+				       ip_format(&op.vs.ip, text), strerror(-result.code));
+	}
+	free(steered.list.v);
+	free(wanted.list.v);
+	kernel_filter_fini(&filter);
+	return code;
+}
+
 /* kube-proxy takes over all the rest. */
 static void hand_over(struct cleaning *c)
 {
 	const char *device = journal_device(c->journal);
+	struct err err;
 
+	if (bind_steered(c, &err) < 0) {
+		stays(c, "packet filter", err.text);
+		return;
+	}
 	if (device && !c->director && strcmp(device, PROXY_DEVICE) != 0) /* it binds all addresses to its own device */
 		text_add(c->said, "device: %s stays, which kube-proxy does not know. When " PROXY_DEVICE " has the addresses, too: ip link delete %s\n", device, device);
 	remove_filter(c);

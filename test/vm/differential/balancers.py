@@ -366,11 +366,15 @@ def from_ipvs_mode_and_back(w):
     expect_all(held, "there")
     w.launch("--address-linger 2s")  # kube-proxy has left again
     until(lambda: not any(map(is_local, ROUTED.values())), "kube-proxy's address stays bound", 30, 1)
-    w.sluice.stop()
-    bind()
+    draining = w.hold(itertools.product(["pod"], OWNED.values()))
+    w.publish(balancers=[ROUTED])
+    expect_all(draining, "there")
+    w.sluice.stop()  # after kube-proxy's last sync, which could be half a minute before its next one
     w.sluice.says("cleanup --hand-over --force")
     assert "table inet sluice" not in run("nft list tables") and not any(map(is_local, ANCHOR.values())), "something is left"
     expect_all(held, "there")
+    w.expect_calls("there", ("outside", *INSIDE), ROUTED, protocols=["tcp"])
+    assert not any(map(is_local, OWNED.values())), "a withdrawn address is bound"
 
 
 def from_nftables_mode_and_back(w):
