@@ -171,9 +171,7 @@ static struct node *node_new(void)
 	write_text(file, config);
 	world_must(w, NODE, "nsenter --net=/proc/1/ns/net ip link set eth0 netns $$ && ip addr add 10.0.2.15/24 dev eth0 && ip link set eth0 up");
 	servers_start(w, n->servers);
-	/* The kubelet's rules: kube-proxy sends packets to this chain to drop them. */
-	world_must(w, NODE, "iptables -t nat -N KUBE-MARK-DROP && iptables -t nat -A KUBE-MARK-DROP -j MARK --or-mark 0x8000 && iptables -N KUBE-FIREWALL && "
-			    "iptables -A KUBE-FIREWALL -m mark --mark 0x8000/0x8000 -j DROP && iptables -A INPUT -j KUBE-FIREWALL");
+	world_must(w, NODE, "modprobe nf_conntrack"); /* kube-proxy ends if it cannot set its sysctls */
 	apply_objects(w);
 	return n;
 }
@@ -182,7 +180,7 @@ static struct node *node_new(void)
 
 static void kube_proxy_start(struct node *n)
 {
-	CLEANUP(free_p) char *line = xfmt("cd %s && exec %s --config=kube-proxy.conf -v=2 >>log 2>&1", n->w->dir, setting("KUBE_PROXY"));
+	CLEANUP(free_p) char *line = xfmt("cd %s && exec %s --config=kube-proxy.conf >>log 2>&1", n->w->dir, setting("KUBE_PROXY"));
 
 	n->kube_proxy = fork();
 	need(n->kube_proxy >= 0, "fork: %s", strerror(errno));
@@ -194,10 +192,15 @@ static void kube_proxy_start(struct node *n)
 }
 
 /* kube-proxy serves IPv4 first, then IPv6, and for each it writes IPVS first and these rules last. */
+static bool kube_proxy_has_rules(const struct node *n)
+{
+	need(waitpid(n->kube_proxy, NULL, WNOHANG) == 0, "kube-proxy has ended:\n%s", daemon_log(n->w));
+	return world_run(n->w, NODE, "for t in iptables ip6tables; do $t -t nat -S KUBE-SERVICES 2>/dev/null | grep -q -e -A || exit 1; done") == 0;
+}
+
 static void kube_proxy_await(const struct node *n)
 {
-	await(START_MS, world_run(n->w, NODE, "for t in iptables ip6tables; do $t -t nat -S KUBE-SERVICES 2>/dev/null | grep -q -e -A || exit 1; done") == 0,
-	      "kube-proxy writes no rules");
+	await(START_MS, kube_proxy_has_rules(n), "kube-proxy writes no rules:\n%s", daemon_log(n->w));
 }
 
 static void kube_proxy_stop(const struct node *n)
