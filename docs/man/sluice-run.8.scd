@@ -109,7 +109,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	Scheduler for Services without the annotation *sluice/scheduler* (default *rr*). A change keeps open connections, but the
 	kernel refuses new ones for some milliseconds while it changes a virtual server. With *sh* and *mh*, draining backends are
 	skipped, so no client is refused. With *dh*, one backend gets all clients of an address, and they are refused while it
-	drains: use *sh* or *mh* instead.
+	drains: use *sh* or *mh* instead. With *sed* and *nq*, one backend gets all UDP flows, so give those only to TCP Services.
 
 *--ipvs-device* _NAME_
 	Dummy device for the service addresses (default *kube-ipvs0*). It is created if it is missing. To change the name on a node
@@ -355,7 +355,7 @@ names the keys that need a restart; a restart cuts no connection. *sluice-config
 A Service can have settings of its own. A wrong value is reported, and the annotation keeps its earlier value.
 
 *sluice/scheduler*: _NAME_
-	Its scheduler. If the kernel does not have it, only this Service is not served, and the log and *sluice status* say so.
+	Its scheduler. If the kernel does not have it, the Service keeps its old one or gets a simpler one, and *sluice status* says so.
 
 *sluice/forwarding*: *masquerade*, *route* or *tunnel*
 	How packets reach the backends (default *masquerade*). With *route* (direct routing) and *tunnel*, a backend has the service address
