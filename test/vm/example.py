@@ -1,16 +1,40 @@
 #!/usr/bin/python3 -B
-"""The shortest kernel test, to copy from: a client reaches a pod through a Service. $SLUICE is the program."""
-import contextlib
+"""A whole kernel test, to copy from: how each scheduler spreads UDP flows. $SLUICE is the program."""
+import collections
 import sys
-import tempfile
 
 import rig
 
-client, pod, node = rig.host(), rig.host(), rig.host(forwards=True)
-rig.link(node, "client", client, "198.51.100.")
-rig.link(node, "pod", pod, "10.244.0.")
-rig.serve(pod, 8080, "pod")
-with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as cleanup:
-    rig.write_manifest(folder + "/web.json", rig.service("web", "10.96.0.10", ["10.244.0.2"]))
-    cleanup.callback(rig.Daemon(folder, f"--manifests {folder}/web.json").stop)
-    sys.exit(rig.summary([rig.ask(rig.connect(client, ("10.96.0.10", 80))) == "pod"]))
+SERVICE = "10.96.0.10", 53
+SHARES = {"rr": [10, 10, 10], "lc": [10, 10, 10], "sed": [30], "nq": [30]}
+
+
+class World:
+    def __init__(self, folder: str, scheduler: str) -> None:
+        self.client, node = rig.host(), rig.host(forwards=True)
+        rig.link(node, "client", self.client, "198.51.100.")
+        self.pods = [rig.host() for _ in range(3)]
+        for i, pod in enumerate(self.pods):
+            rig.link(node, f"pod{i}", pod, f"10.244.{i}.")
+            rig.serve(pod, 8080, f"pod{i}")
+        rig.write_manifest(folder + "/dns.json", rig.service("dns", SERVICE[0], [f"10.244.{i}.2" for i in range(3)], SERVICE[1],
+                                                             protocol="UDP", annotations={"sluice/scheduler": scheduler}))
+        with node.entered():
+            self.sluice = rig.Daemon(folder, f"--manifests {folder}/dns.json")
+
+    def stop(self) -> None:
+        self.sluice.stop()
+
+
+def passes(scheduler: str) -> bool:
+    def case(world: World) -> None:
+        flows = [rig.connect_udp(world.client, SERVICE) for _ in range(30)]
+        answers = collections.Counter(map(rig.ask, flows))
+        assert list(answers.values()) == SHARES[scheduler], answers
+        status = world.sluice.says("status")
+        assert ("should be rr or lc" in status) == (len(answers) == 1), status
+
+    return rig.play(scheduler, lambda folder: World(folder, scheduler), case)
+
+
+sys.exit(rig.main(__doc__, SHARES, passes))

@@ -337,7 +337,7 @@ class Daemon:
 # ---- servers and clients ----
 
 def serve(space: Namespace, port: int, name: str) -> None:
-    """A TCP server on IPv4 that answers each byte with its name, until the process ends."""
+    """A TCP and UDP server on IPv4 that answers each byte or datagram with its name, until the process ends."""
     def talk(peer: socket.socket) -> None:
         with peer, contextlib.suppress(OSError):
             while peer.recv(1):
@@ -347,9 +347,15 @@ def serve(space: Namespace, port: int, name: str) -> None:
         while True:
             threading.Thread(target=talk, args=(listener.accept()[0],), daemon=True).start()
 
+    def answer() -> None:
+        while True:
+            datagrams.sendto(name.encode(), datagrams.recvfrom(1)[1])
+
     with space.entered():
-        listener = socket.create_server(("", port))
-    threading.Thread(target=accept, daemon=True).start()
+        listener, datagrams = socket.create_server(("", port)), socket.socket(type=socket.SOCK_DGRAM)
+    datagrams.bind(("", port))
+    for loop in accept, answer:
+        threading.Thread(target=loop, daemon=True).start()
 
 
 def connect(space: Namespace, address: tuple[str, int]) -> socket.socket:
@@ -357,6 +363,13 @@ def connect(space: Namespace, address: tuple[str, int]) -> socket.socket:
     with space.entered():
         client = socket.create_connection(address, 10)
     reset_on_close(client)
+    return client
+
+
+def connect_udp(space: Namespace, address: tuple[str, int]) -> socket.socket:
+    client = space.socket(kind=socket.SOCK_DGRAM)
+    client.settimeout(10)
+    client.connect(address)
     return client
 
 
