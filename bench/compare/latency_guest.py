@@ -3,6 +3,7 @@
 It prints a line of JSON for each run."""
 import contextlib
 import json
+import random
 import subprocess
 import sys
 import tempfile
@@ -18,6 +19,7 @@ from latency_load import CASES, JOINS_AT, PODS, PORT, Case, Clients, draw, figur
 CLIENT_NETWORK, POD_NETWORK = "10.244.0.", "10.244.1."
 POD_ADDRESSES = [f"{POD_NETWORK}{11 + pod}" for pod in range(PODS)]
 SETTLE = 5  # seconds; kube-proxy syncs at most once a second
+FORGET = 12  # seconds; IPVS counts a connection for 10 after its reset
 
 # One worker that sleeps is a server that works on one request at a time. The sleep costs the shared processor nothing.
 NGINX = """load_module %(module)s;
@@ -90,6 +92,13 @@ class World:
             self.api.say(f"del services app-{number}")
             self.api.say(f"del endpointslices app-{number}")
 
+    def advance_turns(self, addresses: list[str], seed: int) -> None:
+        dice = random.Random(seed)
+        for address in addresses:
+            for _ in range(dice.randrange(PODS)):
+                assert self.accepts(address, PORT), address + " does not answer"
+        time.sleep(FORGET)
+
     def run(self, case: Case, seed: int) -> float:
         with contextlib.ExitStack() as stack:
             for address in POD_ADDRESSES[:-1]:
@@ -97,7 +106,10 @@ class World:
             stack.enter_context(self.pod(POD_ADDRESSES[-1], ODD_WORK.get(case.odd_pod, GOOD_WORK)))
             joins = case.odd_pod == "new"
             numbers = stack.enter_context(self.nodes(case.nodes, POD_ADDRESSES[:-1] if joins else POD_ADDRESSES))
-            requests = draw(case, [layout.service_address(number) for number in numbers], seed)
+            addresses = [layout.service_address(number) for number in numbers]
+            if case.under_way:
+                self.advance_turns(addresses, seed)
+            requests = draw(case, addresses, seed)
             if joins:
                 threading.Timer(JOINS_AT, self.serve, (numbers, POD_ADDRESSES)).start()
             with self.clients.entered():
