@@ -247,6 +247,7 @@ def a_node_without_sluice_is_reported(world):
 
 
 def a_time_out_is_reported(world):
+    w.until(lambda: "hooks can ask all 2" in doctor(world, 1), "n3 does not know n1")  # once it is deaf, it cannot read that Node
     pod = served_pod_on(world, 1)
     with world.api.deaf("n3"), warns(world, 1, "HookTimedOut", pod.ip, "not yet on n3"):
         world.end_pod(pod, w.ask_hook("/quiet?timeout=3s"))

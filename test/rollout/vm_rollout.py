@@ -233,7 +233,6 @@ def main():
     world.await_served(START)
     world.await_reachable()
     for name in wanted:
-        world.await_ready()
         verdicts.append(rig.judge(name, lambda: names[name](world), world.last_logs))
         world.api.delay.clear()
         while len(world.pods) < 8:

@@ -323,11 +323,6 @@ class World:
             assert time.time() < end, "not served: %s" % [self.table(i) for i in self.sluices]
             time.sleep(0.05)
 
-    def await_ready(self):
-        """The kernel's table outlives a daemon, so it does not show whether a new one has read its lists."""
-        for i in self.sluices:
-            until(lambda: self.daemons[i].request("GET /v1/ready") is not None, "n%d is not ready" % i)
-
     def await_reachable(self):
         """The packet filter opens a new Service after IPVS has its backends."""
         for i in self.sluices:
