@@ -356,6 +356,7 @@ A Service can have settings of its own. A wrong value is reported, and the annot
 
 *sluice/scheduler*: _NAME_
 	Its scheduler. If the kernel does not have it, the Service keeps its old one or gets a simpler one, and *sluice status* says so.
+	With *sed* and *nq*, one backend gets all UDP flows.
 
 *sluice/forwarding*: *masquerade*, *route* or *tunnel*
 	How packets reach the backends (default *masquerade*). With *route* (direct routing) and *tunnel*, a backend has the service address

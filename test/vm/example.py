@@ -31,8 +31,6 @@ def passes(scheduler: str) -> bool:
         flows = [rig.connect_udp(world.client, SERVICE) for _ in range(30)]
         answers = collections.Counter(map(rig.ask, flows))
         assert list(answers.values()) == SHARES[scheduler], answers
-        status = world.sluice.says("status")
-        assert ("should be rr or lc" in status) == (len(answers) == 1), status
 
     return rig.play(scheduler, lambda folder: World(folder, scheduler), case)
 

@@ -295,19 +295,6 @@ static void suspend_checks(struct service *service)
 	}
 }
 
-static void judge_scheduler(const struct field *annotations, const struct service *service, struct object_error *warning)
-{
-	const struct field f = field_key(annotations, PREFIX "scheduler");
-	bool has_udp = false;
-
-	for (size_t i = 0; i < service->n_ports; i++)
-		has_udp = has_udp || service->ports[i].proto == PROTO_UDP;
-	if (sched_flaw(service->sched))
-		object_warn(&f, warning, "should be sh or mh", sched_flaw(service->sched));
-	else if (has_udp && sched_ignores_udp(service->sched))
-		object_warn(&f, warning, "should be rr or lc", "it does not count UDP flows, so one server gets them all");
-}
-
 bool kube_service_annotations(const struct kube_meta *meta, struct service *service, struct object_error *error,
 			      struct object_error *warning)
 {
@@ -318,7 +305,10 @@ bool kube_service_annotations(const struct kube_meta *meta, struct service *serv
 	struct field f;
 
 	take_all(&r);
-	judge_scheduler(r.annotations, service, warning);
+	if (service->sched[0] && sched_flaw(service->sched)) {
+		f = field_key(r.annotations, PREFIX "scheduler");
+		object_warn(&f, warning, "should be sh or mh", sched_flaw(service->sched));
+	}
 	fit_to_check(r.annotations, &service->check, warning);
 	service->forwarding = join_way(&r, &way);
 	suspend_checks(service);

@@ -188,21 +188,6 @@ static void a_scheduler_that_refuses_clients_is_taken_with_a_warning(void **stat
 	change_fini(&o.change);
 }
 
-static void sed_gets_a_warning_only_with_a_udp_port(void **state)
-{
-	struct outcome o;
-	struct service *s = service_of(&o, "{apiVersion: v1, kind: Service, metadata: {name: dns, annotations: {sluice/scheduler: sed}}, "
-					   "spec: {clusterIP: 10.0.0.1, ports: [{name: u, port: 53, protocol: UDP}, {name: t, port: 53}]}}");
-
-	assert_string_equal(s->sched, "sed");
-	assert_string_equal(o.sentence, "metadata.annotations.sluice/scheduler should be rr or lc, is \"sed\": it does not count UDP flows, "
-					"so one server gets them all");
-	change_fini(&o.change);
-	(void)service_of(&o, ANNOTATED("sluice/scheduler: sed"));
-	assert_string_equal(o.sentence, "");
-	change_fini(&o.change);
-}
-
 /* The table only tells the defaults; service_new() sets them. */
 static void the_reference_has_the_true_defaults(void **state)
 {
@@ -238,7 +223,6 @@ int main(void)
 		cmocka_unit_test(annotations_are_wishes), cmocka_unit_test(annotations_for_health_checks),
 		cmocka_unit_test(wrong_annotations_are_warnings), cmocka_unit_test(ways_to_the_backends), cmocka_unit_test(a_wrong_way_is_an_error),
 		cmocka_unit_test(a_scheduler_that_refuses_clients_is_taken_with_a_warning),
-		cmocka_unit_test(sed_gets_a_warning_only_with_a_udp_port),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
