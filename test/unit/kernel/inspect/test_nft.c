@@ -1,124 +1,6 @@
 /* Packet filters of other programs, read from messages as the kernel sends them: native rules
  * and rules of iptables-nft. */
-#include "kernel/inspect/nft.h"
-
-#include "kernel/filter/expr.h"
-#include "test/unit/support/unit.h"
-
-#include <arpa/inet.h>
-#include <errno.h>
-#include <linux/netfilter.h>
-#include <linux/netfilter/nf_tables.h>
-#include <linux/netfilter/nf_tables_compat.h>
-#include <linux/netfilter/nfnetlink.h>
-#include <linux/netfilter/xt_conntrack.h>
-#include <linux/netfilter/xt_tcpudp.h>
-#include <string.h>
-
-/* Answers a dump of chains, rules or elements with prepared messages. */
-struct kernel_side {
-	struct nl_batch chains, rules, elements, generation;
-	unsigned dumps;
-	const struct nl_batch *answer;
-	uint32_t seq;
-	bool ended;
-	struct nl_sock nl;
-};
-
-static ssize_t side_send(void *ctx, const void *p, size_t n)
-{
-	const struct nlmsghdr *nlh = p;
-	struct kernel_side *k = ctx;
-
-	switch (nlh->nlmsg_type & 0xff) {
-	case NFT_MSG_GETCHAIN:
-		k->answer = &k->chains;
-		break;
-	case NFT_MSG_GETRULE:
-		k->answer = &k->rules;
-		break;
-	case NFT_MSG_GETSETELEM:
-		k->answer = &k->elements;
-		break;
-	case NFT_MSG_GETGEN:
-		k->answer = &k->generation;
-		break;
-	default:
-		fail_msg("an unknown question: %u", nlh->nlmsg_type);
-	}
-	k->seq = nlh->nlmsg_seq;
-	k->dumps += k->answer != &k->generation;
-	return (ssize_t)n;
-}
-
-static ssize_t side_recv(void *ctx, void *p, size_t n, bool wait, struct nl_from *ret_from)
-{
-	struct kernel_side *k = ctx;
-	struct nlmsghdr *nlh = p;
-	int left = (int)k->answer->n;
-	char *end = (char *)p + k->answer->n;
-
-	assert_true(k->answer->n + 64 < n);
-	if (k->answer->n)
-		memcpy(p, k->answer->p, k->answer->n);
-	for (; left && mnl_nlmsg_ok(nlh, left); nlh = mnl_nlmsg_next(nlh, &left))
-		nlh->nlmsg_seq = k->seq;
-	nlh = mnl_nlmsg_put_header(end);
-	nlh->nlmsg_type = NLMSG_DONE;
-	nlh->nlmsg_seq = k->seq;
-	*(int *)mnl_nlmsg_put_extra_header(nlh, sizeof(int)) = 0;
-	*ret_from = (struct nl_from){ 0 };
-	return (ssize_t)(k->answer->n + nlh->nlmsg_len);
-}
-
-static int setup(void **state)
-{
-	struct kernel_side *k = xzalloc(sizeof(*k));
-	const struct nl_io io = { side_send, side_recv, k };
-
-	nl_open_io(&k->nl, &io);
-	*state = k;
-	return 0;
-}
-
-static int teardown(void **state)
-{
-	struct kernel_side *k = *state;
-
-	nl_close(&k->nl);
-	nl_batch_fini(&k->chains);
-	nl_batch_fini(&k->rules);
-	nl_batch_fini(&k->elements);
-	nl_batch_fini(&k->generation);
-	free(k);
-	return 0;
-}
-
-static struct nlmsghdr *put(struct nl_batch *batch, uint8_t type, uint8_t family)
-{
-	struct nlmsghdr *nlh = filter_put(batch, type, 0, 2048);
-
-	((struct nfgenmsg *)mnl_nlmsg_get_payload(nlh))->nfgen_family = family;
-	return nlh;
-}
-
-/* hook < 0: not a base chain. */
-static void put_chain(struct kernel_side *k, uint8_t family, const char *table, const char *name, int hook, int policy)
-{
-	struct nlmsghdr *nlh = put(&k->chains, NFT_MSG_NEWCHAIN, family);
-
-	mnl_attr_put_strz(nlh, NFTA_CHAIN_TABLE, table);
-	mnl_attr_put_strz(nlh, NFTA_CHAIN_NAME, name);
-	if (hook >= 0) {
-		struct nlattr *nest = mnl_attr_nest_start(nlh, NFTA_CHAIN_HOOK);
-
-		nl_put_be32(nlh, NFTA_HOOK_HOOKNUM, (uint32_t)hook);
-		nl_put_be32(nlh, NFTA_HOOK_PRIORITY, (uint32_t)-5);
-		mnl_attr_nest_end(nlh, nest);
-		nl_put_be32(nlh, NFTA_CHAIN_POLICY, (uint32_t)policy);
-	}
-	nl_batch_end(&k->chains, nlh);
-}
+#include "test/unit/support/nft_dump.h"
 
 static void chains_as_they_are_told(void **state)
 {
@@ -204,16 +86,6 @@ static void drop_some_mark(struct nlmsghdr *nlh)
 	drop(nlh);
 }
 
-static void match(struct nlmsghdr *nlh, const char *name, uint32_t rev, const void *info, size_t n)
-{
-	struct expr e = expr_start(nlh, "match");
-
-	mnl_attr_put_strz(nlh, NFTA_MATCH_NAME, name);
-	nl_put_be32(nlh, NFTA_MATCH_REV, rev);
-	mnl_attr_put(nlh, NFTA_MATCH_INFO, n, info);
-	expr_end(nlh, e);
-}
-
 /* -m comment --comment x -m conntrack --ctstate INVALID -j DROP */
 static void iptables_invalid(struct nlmsghdr *nlh)
 {
@@ -272,20 +144,6 @@ static void map_of_devices(struct nlmsghdr *nlh)
 {
 	expr_meta(nlh, NFT_META_IIF, NFT_REG_1);
 	lookup(nlh, true);
-}
-
-static void put_rule(struct kernel_side *k, const char *chain, void (*expressions)(struct nlmsghdr *nlh))
-{
-	struct nlmsghdr *nlh = put(&k->rules, NFT_MSG_NEWRULE, NFPROTO_INET);
-	struct nlattr *list;
-
-	mnl_attr_put_strz(nlh, NFTA_RULE_TABLE, "t");
-	mnl_attr_put_strz(nlh, NFTA_RULE_CHAIN, chain);
-	mnl_attr_put_u64(nlh, NFTA_RULE_HANDLE, htobe64(77));
-	list = mnl_attr_nest_start(nlh, NFTA_RULE_EXPRESSIONS);
-	expressions(nlh);
-	mnl_attr_nest_end(nlh, list);
-	nl_batch_end(&k->rules, nlh);
 }
 
 /* Two states with verdicts, for a map. */
@@ -365,143 +223,6 @@ static void rules_as_they_are_told(void **state)
 	}
 }
 
-static void to_address(struct nlmsghdr *nlh, uint32_t offset, const char *address, uint32_t n)
-{
-	struct ip ip;
-
-	assert_int_equal(ip_parse(address, &ip), 0);
-	expr_payload(nlh, NFT_PAYLOAD_NETWORK_HEADER, offset, n, NFT_REG_1);
-	expr_cmp(nlh, NFT_CMP_EQ, ip.bytes, n);
-}
-
-static void to_port(struct nlmsghdr *nlh, uint32_t op, uint16_t port)
-{
-	const uint16_t port_be = htons(port);
-
-	expr_payload(nlh, NFT_PAYLOAD_TRANSPORT_HEADER, 2, sizeof(port_be), NFT_REG_1);
-	expr_cmp(nlh, op, &port_be, sizeof(port_be));
-}
-
-/* Without data, as the kernel shows them. */
-static void bare(struct nlmsghdr *nlh, const char *name)
-{
-	struct nlattr *elem = mnl_attr_nest_start(nlh, NFTA_LIST_ELEM);
-
-	mnl_attr_put_strz(nlh, NFTA_EXPR_NAME, name);
-	mnl_attr_nest_end(nlh, elem);
-}
-
-static void target(struct nlmsghdr *nlh, const char *name, uint16_t flags)
-{
-	struct expr e = expr_start(nlh, "target");
-
-	mnl_attr_put_strz(nlh, NFTA_TARGET_NAME, name);
-	mnl_attr_put(nlh, NFTA_TARGET_INFO, sizeof(flags), &flags);
-	expr_end(nlh, e);
-}
-
-static void notrack_address(struct nlmsghdr *nlh) { to_address(nlh, 16, "10.96.0.10", 4); bare(nlh, "notrack"); }
-static void notrack_short_prefix(struct nlmsghdr *nlh) { to_address(nlh, 16, "10.96.0.0", 2); bare(nlh, "notrack"); }
-static void notrack_address6(struct nlmsghdr *nlh) { to_address(nlh, 24, "fd00::a", 16); bare(nlh, "notrack"); }
-static void notrack_of_iptables(struct nlmsghdr *nlh) { to_address(nlh, 16, "10.96.0.10", 4); target(nlh, "CT", 1 /* XT_CT_NOTRACK */); }
-static void zone_of_iptables(struct nlmsghdr *nlh) { target(nlh, "CT", 0); }
-static void redirect_port(struct nlmsghdr *nlh) { to_port(nlh, NFT_CMP_EQ, 443); bare(nlh, "redir"); }
-
-static void notrack_prefix(struct nlmsghdr *nlh)
-{
-	const uint8_t mask[4] = { 0xff, 0xf0 }, address[4] = { 10, 96 };
-
-	expr_payload(nlh, NFT_PAYLOAD_NETWORK_HEADER, 16, sizeof(mask), NFT_REG_1);
-	expr_bits(nlh, NFT_REG_1, mask, NULL, sizeof(mask));
-	expr_cmp(nlh, NFT_CMP_EQ, address, sizeof(address));
-	bare(nlh, "notrack");
-}
-
-static void dnat_ports(struct nlmsghdr *nlh)
-{
-	const uint8_t tcp = PROTO_TCP;
-	struct expr e;
-
-	expr_meta(nlh, NFT_META_L4PROTO, NFT_REG_1);
-	expr_cmp(nlh, NFT_CMP_EQ, &tcp, sizeof(tcp));
-	to_port(nlh, NFT_CMP_GTE, 80);
-	to_port(nlh, NFT_CMP_LTE, 443);
-	e = expr_start(nlh, "nat");
-	nl_put_be32(nlh, NFTA_NAT_TYPE, NFT_NAT_DNAT);
-	expr_end(nlh, e);
-}
-
-static void dnat_of_iptables(struct nlmsghdr *nlh)
-{
-	const struct xt_tcp info = { .spts = { 0, 65535 }, .dpts = { 80, 443 } };
-
-	match(nlh, "tcp", 0, &info, sizeof(info));
-	target(nlh, "DNAT", 0);
-}
-
-static void not_that_port(struct nlmsghdr *nlh)
-{
-	const struct xt_tcp info = { .spts = { 0, 65535 }, .dpts = { 80, 443 }, .invflags = XT_TCP_INV_DSTPT };
-
-	match(nlh, "tcp", 0, &info, sizeof(info));
-	target(nlh, "REDIRECT", 0);
-}
-
-static void snat(struct nlmsghdr *nlh)
-{
-	struct expr e = expr_start(nlh, "nat");
-
-	nl_put_be32(nlh, NFTA_NAT_TYPE, NFT_NAT_SNAT);
-	expr_end(nlh, e);
-}
-
-static void where_the_packets_of_a_rule_go(void **state)
-{
-	static const struct {
-		const char *name;
-		void (*expressions)(struct nlmsghdr *nlh);
-		bool found;
-		enum foreign_verdict verdict;
-		const char *to;
-		uint8_t proto;
-		uint16_t port_from, port_to;
-	} cases[] = {
-		{ "an address", notrack_address, true, FOREIGN_NOTRACK, "10.96.0.10/32", 0, 0, 0 },
-		{ "a range", notrack_prefix, true, FOREIGN_NOTRACK, "10.96.0.0/12", 0, 0, 0 },
-		{ "a range of whole bytes", notrack_short_prefix, true, FOREIGN_NOTRACK, "10.96.0.0/16", 0, 0, 0 },
-		{ "IPv6", notrack_address6, true, FOREIGN_NOTRACK, "fd00::a/128", 0, 0, 0 },
-		{ "iptables -j CT --notrack", notrack_of_iptables, true, FOREIGN_NOTRACK, "10.96.0.10/32", 0, 0, 0 },
-		{ "iptables -j CT --zone", zone_of_iptables, false, 0, NULL, 0, 0, 0 },
-		{ "redirect", redirect_port, true, FOREIGN_DNAT, NULL, 0, 443, 443 },
-		{ "ports", dnat_ports, true, FOREIGN_DNAT, NULL, PROTO_TCP, 80, 443 },
-		{ "iptables -j DNAT", dnat_of_iptables, true, FOREIGN_DNAT, NULL, 0, 80, 443 },
-		{ "iptables, all ports but some", not_that_port, true, FOREIGN_DNAT, NULL, 0, 0, 0 },
-		{ "source nat", snat, false, 0, NULL, 0, 0, 0 },
-	};
-	struct kernel_side *k = *state;
-
-	put_chain(k, NFPROTO_INET, "t", "a", NF_INET_PRE_ROUTING, NF_ACCEPT);
-	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct foreign foreign = { 0 };
-		struct cidr to = { 0 };
-		const struct foreign_goal *goal;
-		struct err err = { "" };
-
-		k->rules.n = k->rules.count = 0;
-		put_rule(k, "a", cases[i].expressions);
-		if (foreign_read(&k->nl, &foreign, &err) < 0 || foreign.rules.n != cases[i].found)
-			fail_msg("%s: %zu rules %s", cases[i].name, foreign.rules.n, err.text);
-		if (cases[i].to)
-			assert_int_equal(cidr_parse(cases[i].to, &to), 0);
-		goal = cases[i].found ? &foreign.rules.v[0].goal : NULL;
-		if (cases[i].found && (foreign.rules.v[0].verdict != cases[i].verdict || memcmp(&goal->to, &to, sizeof(to)) != 0 || goal->proto != cases[i].proto ||
-				       goal->port_from != cases[i].port_from || goal->port_to != cases[i].port_to))
-			fail_msg("%s: verdict %d /%u proto %u ports %u-%u", cases[i].name, foreign.rules.v[0].verdict, goal->to.bits, goal->proto,
-				 goal->port_from, goal->port_to);
-		foreign_fini(&foreign);
-	}
-}
-
 static void a_broken_answer_is_no_answer(void **state)
 {
 	struct kernel_side *k = *state;
@@ -515,44 +236,6 @@ static void a_broken_answer_is_no_answer(void **state)
 	nl_batch_end(&k->rules, nlh);
 	assert_int_equal(foreign_read(&k->nl, &foreign, &err), -EBADMSG);
 	assert_int_equal(foreign.chains.n, 0);
-}
-
-static void on_device(struct nlmsghdr *nlh, uint32_t key, uint32_t op, const void *value, uint32_t n)
-{
-	expr_meta(nlh, key, NFT_REG_1);
-	expr_cmp(nlh, op, value, n);
-	bare(nlh, "notrack");
-}
-
-static void on_lo(struct nlmsghdr *nlh) { on_device(nlh, NFT_META_IIF, NFT_CMP_EQ, &(uint32_t){ 1 }, sizeof(uint32_t)); }
-static void on_another(struct nlmsghdr *nlh) { on_device(nlh, NFT_META_IIF, NFT_CMP_EQ, &(uint32_t){ 2 }, sizeof(uint32_t)); }
-static void not_on_lo(struct nlmsghdr *nlh) { on_device(nlh, NFT_META_IIF, NFT_CMP_NEQ, &(uint32_t){ 1 }, sizeof(uint32_t)); }
-static void by_name(struct nlmsghdr *nlh) { on_device(nlh, NFT_META_IIFNAME, NFT_CMP_EQ, (const char[16]){ "lo" }, 16); }
-static void by_beginning(struct nlmsghdr *nlh) { on_device(nlh, NFT_META_IIFNAME, NFT_CMP_EQ, "lo", 2); } /* "lo*" */
-static void leaves_by_lo(struct nlmsghdr *nlh) { on_device(nlh, NFT_META_OIF, NFT_CMP_EQ, &(uint32_t){ 1 }, sizeof(uint32_t)); }
-
-static void packets_of_the_node_itself(void **state)
-{
-	static const struct {
-		void (*expressions)(struct nlmsghdr *nlh);
-		bool local;
-	} cases[] = { { on_lo, true }, { on_another, false }, { not_on_lo, false }, { by_name, true }, { by_beginning, false }, { leaves_by_lo, true } };
-	struct kernel_side *k = *state;
-
-	put_chain(k, NFPROTO_INET, "t", "a", NF_INET_PRE_ROUTING, NF_ACCEPT);
-	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct foreign foreign = { 0 };
-		struct err err = { "" };
-
-		k->rules.n = k->rules.count = 0;
-		put_rule(k, "a", cases[i].expressions);
-		assert_int_equal(foreign_read(&k->nl, &foreign, &err), 0);
-		assert_int_equal(foreign.rules.n, 1);
-		assert_true(foreign.rules.v[0].vague);
-		if (foreign.rules.v[0].no_requests != cases[i].local)
-			fail_msg("case %zu: %d", i, foreign.rules.v[0].no_requests);
-		foreign_fini(&foreign);
-	}
 }
 
 static void set_generation(struct kernel_side *k, uint32_t generation)
@@ -586,11 +269,11 @@ static void only_a_changed_ruleset_is_read_again(void **state)
 	struct foreign_cache cache = { 0 };
 
 	put_chain(k, NFPROTO_INET, "t", "a", NF_INET_PRE_ROUTING, NF_ACCEPT);
-	put_rule(k, "a", on_lo);
+	put_rule(k, "a", drop);
 	set_generation(k, 0);
 	expect_cached(k, &cache, 1, 1, 2);
 	expect_cached(k, &cache, 1, 1, 0);
-	put_rule(k, "a", on_another);
+	put_rule(k, "a", rejects);
 	set_generation(k, 1);
 	expect_cached(k, &cache, 1, -E2BIG, 2);
 	expect_cached(k, &cache, 1, -E2BIG, 0);
@@ -603,15 +286,11 @@ static void only_a_changed_ruleset_is_read_again(void **state)
 	foreign_cache_fini(&cache);
 }
 
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(chains_as_they_are_told),
 		TEST(rules_as_they_are_told),
-		TEST(where_the_packets_of_a_rule_go),
-		TEST(packets_of_the_node_itself),
 		TEST(a_broken_answer_is_no_answer),
 		TEST(only_a_changed_ruleset_is_read_again),
 	};
