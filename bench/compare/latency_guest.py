@@ -92,7 +92,7 @@ class World:
             self.api.say(f"del services app-{number}")
             self.api.say(f"del endpointslices app-{number}")
 
-    def advance_turns(self, addresses: list[str], seed: int) -> None:
+    def warm_up(self, addresses: list[str], seed: int) -> None:
         dice = random.Random(seed)
         for address in addresses:
             for _ in range(dice.randrange(PODS)):
@@ -107,8 +107,8 @@ class World:
             joins = case.odd_pod == "new"
             numbers = stack.enter_context(self.nodes(case.nodes, POD_ADDRESSES[:-1] if joins else POD_ADDRESSES))
             addresses = [layout.service_address(number) for number in numbers]
-            if case.under_way:
-                self.advance_turns(addresses, seed)
+            if case.warmed_up:
+                self.warm_up(addresses, seed)
             requests = draw(case, addresses, seed)
             if joins:
                 threading.Timer(JOINS_AT, self.serve, (numbers, POD_ADDRESSES)).start()

@@ -20,7 +20,7 @@ class Case(NamedTuple):
     nodes: int = 1
     odd_pod: str = ""  # the last one is "slow", "failing" or "new"
     pools: bool = False
-    under_way: bool = False  # each node has had some connections; without that, nodes with few requests would move in step
+    warmed_up: bool = False  # each node has had some connections; otherwise all may begin with the same pod
 
     @property
     def counts_failures(self) -> bool:
@@ -29,7 +29,7 @@ class Case(NamedTuple):
 
 CASES = {"even": Case("80 % load: 99th percentile, ms", 0.8),
          "even-10": Case("… clients on 10 nodes", 0.8, nodes=10),
-         "even-100": Case("… on 100 nodes", 0.8, nodes=100, under_way=True),
+         "even-100": Case("… on 100 nodes", 0.8, nodes=100, warmed_up=True),
          "pools": Case("… on one node, with a pool", 0.8, pools=True),
          "low": Case("10 % load", 0.1),
          "new": Case("60 % load, after the fourth pod has joined", 0.6, odd_pod="new"),

@@ -409,8 +409,8 @@ static struct ips addresses_with(const struct kernel_filter *filter, enum elemen
 	return ips;
 }
 
-/* Without the filter, a steered address works only if it is local. kube-proxy binds it, but sluice may have released it again since
- * kube-proxy's last sync. One that only drains has been withdrawn, and stays with its owner. */
+/* Without the filter, a steered address works only if it is local. kube-proxy binds it, but sluice may have released it
+ * since kube-proxy's last sync. A withdrawn address is not bound: its next owner may have it already. */
 static int bind_steered(struct cleaning *c, struct err *err)
 {
 	struct kernel_filter filter = { 0 };
@@ -425,7 +425,7 @@ static int bind_steered(struct cleaning *c, struct err *err)
 		if (ips_have(&wanted, &op.vs.ip))
 			c->kernel->v->apply(c->kernel, &op, 1, &result);
 		if (result.code && result.code != -EEXIST)
-			code = err_set(err, result.code, "table inet sluice stays, because the load balancer's address %s cannot be bound: %s",
+			code = err_set(err, result.code, "table inet sluice stays: cannot bind load balancer address %s: %s",
 				       ip_format(&op.vs.ip, text), strerror(-result.code));
 	}
 	free(steered.list.v);

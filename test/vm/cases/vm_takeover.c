@@ -195,7 +195,8 @@ static void kube_proxy_start(struct node *n)
 static bool kube_proxy_has_rules(const struct node *n)
 {
 	need(waitpid(n->kube_proxy, NULL, WNOHANG) == 0, "kube-proxy has ended:\n%s", daemon_log(n->w));
-	return world_run(n->w, NODE, "for t in iptables ip6tables; do $t -t nat -S KUBE-SERVICES 2>/dev/null | grep -q -e -A || exit 1; done") == 0;
+	return world_run(n->w, NODE, "for t in iptables ip6tables; do "
+				     "$t -t nat -S KUBE-SERVICES 2>/dev/null | grep -q -e -A || exit 1; done") == 0;
 }
 
 static void kube_proxy_await(const struct node *n)
