@@ -36,7 +36,8 @@ static void each_text_has_its_line(void **state)
 		{ TEXT_DROP_PACKET, "3", "sysctl net/ipv4/vs/drop_packet", DOCTOR_WARNING, "3: " },
 		{ TEXT_SECURE_TCP, "2", "sysctl net/ipv4/vs/secure_tcp", DOCTOR_WARNING, "2: " },
 		{ TEXT_BACKUP_ONLY, "1", "sysctl net/ipv4/vs/backup_only", DOCTOR_WARNING, "1: " },
-		{ TEXT_RUN_ESTIMATION, "0", "sysctl net/ipv4/vs/run_estimation", DOCTOR_WARNING, "sysctl -w net/ipv4/vs/run_estimation=1" },
+		{ TEXT_RUN_ESTIMATION, "0", "sysctl net/ipv4/vs/run_estimation", DOCTOR_WARNING,
+		  "sysctl -w net/ipv4/vs/run_estimation=1" },
 		{ TEXT_CONNTRACK_COUNT, "799", "connection tracking", DOCTOR_OK, "799 of at most 1000" },
 		{ TEXT_CONNTRACK_COUNT, "800", "connection tracking", DOCTOR_WARNING, "nf_conntrack_max=2000" },
 		{ TEXT_CONN_MAX, "126", "IPVS connections", DOCTOR_OK, NULL },
@@ -98,13 +99,17 @@ static void the_daemon_names_what_breaks_connections(void **state)
 		if (strcmp(cases[i].value, "kube-proxy") == 0)
 			s.proxy_port = 10256;
 		if (strncmp(cases[i].value, "drop", 4) == 0)
-			*vec_push(&s.foreign.chains) = (struct foreign_chain){ "ip", xstrdup("filter"), xstrdup("INPUT"), HOOK_INPUT, 0, true, false, false };
+			*vec_push(&s.foreign.chains) =
+				(struct foreign_chain){ "ip", xstrdup("filter"), xstrdup("INPUT"), HOOK_INPUT, 0, true, false,
+							false };
 		if (strcmp(cases[i].value, "drop most") == 0)
 			*vec_push(&s.foreign.rules) = (struct foreign_rule){ .verdict = FOREIGN_ACCEPT, .goal.proto = PROTO_TCP };
 		doctor_judge_daemon(&s, &findings);
 		for (size_t k = 0; k < findings.rows.n; k++)
 			n += findings.rows.v[k].level >= DOCTOR_WARNING;
-		if (n != (cases[i].entry != NULL) || (cases[i].entry && (!find(&findings, cases[i].entry) || find(&findings, cases[i].entry)->level != cases[i].level)))
+		if (n != (cases[i].entry != NULL) ||
+		    (cases[i].entry &&
+		     (!find(&findings, cases[i].entry) || find(&findings, cases[i].entry)->level != cases[i].level)))
 			fail_msg("case %zu: %zu findings", i, n);
 		findings_fini(&findings);
 		host_info_fini(&s);
@@ -127,7 +132,10 @@ static void reserved_ports_are_not_taken(void **state)
 		const char *reserved;
 		enum doctor_level level;
 	} cases[] = {
-		{ "30000-32767", DOCTOR_OK }, { "8080,30000-31000,31001-40000", DOCTOR_OK }, { "30000-32766", DOCTOR_WARNING }, { "x,,-", DOCTOR_WARNING },
+		{ "30000-32767", DOCTOR_OK },
+		{ "8080,30000-31000,31001-40000", DOCTOR_OK },
+		{ "30000-32766", DOCTOR_WARNING },
+		{ "x,,-", DOCTOR_WARNING },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -148,8 +156,10 @@ static void modules_by_their_state(void **state)
 		const char *disabled, *entry;
 		enum doctor_level level;
 	} cases[] = {
-		{ 0, MODULE_LOADABLE, "0", "modules", DOCTOR_OK },          { 0, MODULE_MISSING, "0", "module ip_vs", DOCTOR_PROBLEM },
-		{ 0, MODULE_LOADABLE, "1", "module ip_vs", DOCTOR_PROBLEM }, { 0, MODULE_UNKNOWN, "0", "module ip_vs", DOCTOR_WARNING },
+		{ 0, MODULE_LOADABLE, "0", "modules", DOCTOR_OK },
+		{ 0, MODULE_MISSING, "0", "module ip_vs", DOCTOR_PROBLEM },
+		{ 0, MODULE_LOADABLE, "1", "module ip_vs", DOCTOR_PROBLEM },
+		{ 0, MODULE_UNKNOWN, "0", "module ip_vs", DOCTOR_WARNING },
 		{ 3, MODULE_MISSING, "0", "module nf_conntrack_netlink", DOCTOR_WARNING },
 		{ 5, MODULE_MISSING, "0", "module ip_vs_rr", DOCTOR_PROBLEM },
 	};
@@ -228,7 +238,8 @@ static void pods_behind_a_bridge_hang_unless_netfilter_sees_them(void **state)
 		enum doctor_level level;
 		const char *says;
 	} cases[] = {
-		{ NULL, NULL, NULL, DOCTOR_WARNING, "bridge-nf-call-iptables is missing, because module br_netfilter is not loaded" },
+		{ NULL, NULL, NULL, DOCTOR_WARNING,
+		  "bridge-nf-call-iptables is missing, because module br_netfilter is not loaded" },
 		{ "0", "1", NULL, DOCTOR_WARNING, "bridge-nf-call-iptables is 0" },
 		{ "1", "0", "1", DOCTOR_WARNING, "bridge-nf-call-ip6tables is 0" },
 		{ "1", "0", NULL, DOCTOR_OK, "pass IPVS" }, /* no IPv6 there */
@@ -245,7 +256,8 @@ static void pods_behind_a_bridge_hang_unless_netfilter_sees_them(void **state)
 		set(&s, TEXT_FORWARDING6, cases[i].forwarding6);
 		strcpy(s.bridge, "cni0");
 		text = only(&s, "bridge cni0", cases[i].level);
-		if (!strstr(text, cases[i].says) || (cases[i].level == DOCTOR_WARNING && !strstr(text, "modprobe br_netfilter; sysctl -w")))
+		if (!strstr(text, cases[i].says) ||
+		    (cases[i].level == DOCTOR_WARNING && !strstr(text, "modprobe br_netfilter; sysctl -w")))
 			fail_msg("case %zu says: %s", i, text);
 		free(text);
 	}

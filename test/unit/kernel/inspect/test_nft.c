@@ -9,7 +9,7 @@ static void chains_as_they_are_told(void **state)
 	struct err err;
 
 	put_chain(k, NFPROTO_IPV4, "filter", "FORWARD", NF_INET_FORWARD, NF_DROP);
-	put_chain(k, NFPROTO_INET, "sluice", "guard", -1, 0);         /* sluice's own */
+	put_chain(k, NFPROTO_INET, "sluice", "guard", -1, 0); /* sluice's own */
 	put_chain(k, NFPROTO_BRIDGE, "filter", "FORWARD", NF_INET_FORWARD, NF_DROP);
 	put_chain(k, NFPROTO_IPV6, "sluice", "x", NF_INET_PRE_ROUTING, NF_ACCEPT);
 	put_chain(k, NFPROTO_IPV4, "filter", "DOCKER", -1, 0);
@@ -46,12 +46,30 @@ static void ct_is(struct nlmsghdr *nlh, uint32_t states, uint32_t op)
 	expr_cmp(nlh, op, &zero, sizeof(zero));
 }
 
-static void drop(struct nlmsghdr *nlh) { expr_verdict(nlh, NF_DROP, NULL); }
-static void jump(struct nlmsghdr *nlh) { expr_verdict(nlh, NFT_JUMP, "b"); }
-static void jump_nowhere(struct nlmsghdr *nlh) { expr_verdict(nlh, NFT_GOTO, "gone"); }
-static void only_counts(struct nlmsghdr *nlh) { expr_counter(nlh); }
-static void returns(struct nlmsghdr *nlh) { expr_verdict(nlh, NFT_RETURN, NULL); }
-static void rejects(struct nlmsghdr *nlh) { expr_reject(nlh, NFT_REJECT_ICMPX_UNREACH, NFT_REJECT_ICMPX_PORT_UNREACH); }
+static void drop(struct nlmsghdr *nlh)
+{
+	expr_verdict(nlh, NF_DROP, NULL);
+}
+static void jump(struct nlmsghdr *nlh)
+{
+	expr_verdict(nlh, NFT_JUMP, "b");
+}
+static void jump_nowhere(struct nlmsghdr *nlh)
+{
+	expr_verdict(nlh, NFT_GOTO, "gone");
+}
+static void only_counts(struct nlmsghdr *nlh)
+{
+	expr_counter(nlh);
+}
+static void returns(struct nlmsghdr *nlh)
+{
+	expr_verdict(nlh, NFT_RETURN, NULL);
+}
+static void rejects(struct nlmsghdr *nlh)
+{
+	expr_reject(nlh, NFT_REJECT_ICMPX_UNREACH, NFT_REJECT_ICMPX_PORT_UNREACH);
+}
 
 static void drop_invalid(struct nlmsghdr *nlh)
 {
@@ -100,7 +118,9 @@ static void iptables_invalid(struct nlmsghdr *nlh)
 static void iptables_not_invalid(struct nlmsghdr *nlh)
 {
 	const struct xt_conntrack_mtinfo3 info = {
-		.match_flags = XT_CONNTRACK_STATE, .invert_flags = XT_CONNTRACK_STATE, .state_mask = XT_CONNTRACK_STATE_INVALID,
+		.match_flags = XT_CONNTRACK_STATE,
+		.invert_flags = XT_CONNTRACK_STATE,
+		.state_mask = XT_CONNTRACK_STATE_INVALID,
 	};
 	struct expr e;
 
@@ -212,7 +232,8 @@ static void rules_as_they_are_told(void **state)
 		rule = foreign.rules.v;
 		if (foreign.rules.n != cases[i].n)
 			fail_msg("%s: %zu rules", cases[i].name, foreign.rules.n);
-		if (cases[i].n && (rule->verdict != cases[i].verdict || rule->states != cases[i].states || rule->vague != cases[i].vague))
+		if (cases[i].n &&
+		    (rule->verdict != cases[i].verdict || rule->states != cases[i].states || rule->vague != cases[i].vague))
 			fail_msg("%s: verdict %d states %u vague %d", cases[i].name, rule->verdict, rule->states, rule->vague);
 		if (cases[i].n) {
 			assert_int_equal(rule->handle, 77);
