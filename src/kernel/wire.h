@@ -34,11 +34,13 @@ typedef void connection_fn(void *ctx, const struct connection *connection);
 
 struct wire;
 struct wire_vtbl {
-	/* Calls each() for the next slice of a table; a change of table begins anew. Returns 1 if there is more,
+	/* Calls each() for the next slice of a table; a change of table begins anew. Returns more than 0 if there is more,
 	 * 0 at its end, or a negative errno. A connection may be missing or come twice. conntrack gives those with another
 	 * server than their destination. IPVS gives TCP connections with only their addresses and state, which is
-	 * FLOW_OTHER unless they are established or closed. */
+	 * FLOW_OTHER unless they are in their handshake, established or closed. The first and the last kind have idle_s. */
 	int (*walk)(struct wire *w, enum wire_table table, connection_fn *each, void *ctx);
+	/* As a walk of WIRE_IPVS, but with a position of its own; each NULL ends it. Returns the number of rows, of any protocol. */
+	int (*read_ipvs)(struct wire *w, connection_fn *each, void *ctx);
 	/* Reads connection->flow again, with the timeouts of the last walk. False: conntrack does not have it. */
 	bool (*fetch)(struct wire *w, struct connection *connection);
 	bool (*counts_packets)(struct wire *w); /* does IPVS update the counters of real servers? */

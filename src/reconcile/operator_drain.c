@@ -313,7 +313,7 @@ static void add_vs(const struct reconcile *r, const struct seen_vs *vs, const st
 		if (!backend_is(backend, vs->service, &rs->key))
 			continue;
 		served = served || rs->attrs.weight != 0 || seen_rs_in_grace(vs, rs);
-		drains = !seen_rs_is_drained(vs, rs, true) || drains;
+		drains = seen_rs_progress(vs, rs, INTEREST_WAIT).hold != HOLD_NONE || drains;
 	}
 	ret->in_service += served;
 	ret->draining += drains && !served;

@@ -561,7 +561,7 @@ struct mono reconcile_turn(struct reconcile *r)
 	if (busy)
 		pass_read_clock(r); /* the observer dates packets by it */
 	if (r->phase == PHASE_RUN)
-		due = mono_min(due, observer_step(&r->observer, pass_now(r)));
+		due = mono_min(due, observer_step(&r->observer, busy, pass_now(r)));
 	r->in_turn = false;
 	return due;
 }

@@ -163,6 +163,16 @@ static void add_names(const struct question *question, bool missing, struct text
 	text_fini(&names.text);
 }
 
+static void describe_progress(struct drain_progress progress, struct text *ret)
+{
+	const char *obstacle = drain_progress_obstacle(progress);
+
+	text_add(ret, "; on this node, ");
+	drain_progress_text(progress, ret);
+	if (obstacle)
+		text_add(ret, ": %s", obstacle);
+}
+
 static void describe_here(const struct question *question, struct text *ret)
 {
 	const struct backend_state *now = &question->here.now;
@@ -176,8 +186,8 @@ static void describe_here(const struct question *question, struct text *ret)
 		text_add(ret, "; this node has ejected it, but it is still an endpoint and may return");
 	else if (now->served && !now->unsure)
 		text_add(ret, "; this node still sends it new connections, perhaps because no other endpoint is ready");
-	else if (now->draining && !now->unsure && question->until == CONDITION_DRAINED)
-		text_add(ret, "; this node has %u connections to it", now->connections);
+	else if (now->progress.hold != HOLD_NONE && !now->unsure && question->until == CONDITION_DRAINED)
+		describe_progress(now->progress, ret);
 	else
 		text_add(ret, "; this node does not know it yet");
 }

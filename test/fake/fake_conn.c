@@ -471,7 +471,7 @@ static int end_conn(struct fake_kernel *f, const char *name, enum conn_state sta
 	if (!c || !live(c))
 		return -ENOENT;
 	c->state = state;
-	c->expires = mono_after(f->now, life_ms(f, c));
+	conn_renew(f, c);
 	return 0;
 }
 

@@ -99,6 +99,7 @@ enum fake_trouble {
 };
 int fake_trouble(struct fake_kernel *f, const char *name, enum fake_trouble trouble);
 size_t fake_walks(const struct fake_kernel *f);          /* of conntrack */
+size_t fake_ipvs_reads(const struct fake_kernel *f); /* those that read_ipvs() has begun */
 const char *fake_notified_word(const struct fake_kernel *f, const char *name); /* "nobody", "client", "both" */
 size_t fake_segments(const struct fake_kernel *f);       /* all that were sent */
 

@@ -95,6 +95,7 @@ struct fake_kernel {
 	struct kernel port;
 	struct wire wire;
 	size_t segments, walks, walk_next;
+	size_t read_next, ipvs_reads; /* the same for read_ipvs() */
 	enum wire_table walked;
 	struct mono now;
 	struct fake_vs *vss;

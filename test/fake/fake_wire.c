@@ -22,36 +22,54 @@ static struct fake_conn *find(const struct fake_kernel *f, const struct connecti
 	abort(); /* sluice has made it up */
 }
 
-static bool in_ipvs(const struct fake_conn *c, struct flow *ret)
+static bool in_ipvs(const struct fake_kernel *f, const struct fake_conn *c, struct flow *ret)
 {
 	const bool closed = c->state == CONN_CLOSED || c->state == CONN_RESET;
 
 	if (c->state != CONN_OPEN)
-		ret->state = closed ? FLOW_TIME_WAIT : FLOW_OTHER;
+		ret->state = c->state == CONN_CLOSED ? FLOW_TIME_WAIT : closed ? FLOW_CLOSE : FLOW_OTHER;
+	if (closed)
+		ret->idle_s = (uint32_t)((f->now.ms - c->heard.ms) / 1000);
 	return c->vs.proto == PROTO_TCP && (closed || c->state == CONN_OPEN || c->state == CONN_HALF);
 }
 
 /* One connection in each slice. */
+static int read_slice(struct fake_kernel *f, enum wire_table table, size_t *next, connection_fn *each, void *ctx)
+{
+	const struct fake_conn *conn;
+	struct connection c;
+
+	if (f->dead || (table == WIRE_CONNTRACK && f->no_conntrack))
+		return -EIO;
+	if (table == WIRE_NONE || *next == f->conns.n)
+		return 0;
+	conn = &f->conns.v[(*next)++];
+	c = (struct connection){ conn->vs, rs_first(&conn->rs), { .state = FLOW_ESTABLISHED } };
+	conn_client(f, conn, &c.flow);
+	if (table == WIRE_CONNTRACK ? conn_flow(f, conn, &c.flow) : in_ipvs(f, conn, &c.flow))
+		each(ctx, &c);
+	return 1;
+}
+
 static int walk(struct wire *w, enum wire_table table, connection_fn *each, void *ctx)
 {
 	struct fake_kernel *f = self(w);
-	const struct fake_conn *conn;
-	struct connection c;
 
 	if (table != f->walked)
 		f->walk_next = 0;
 	f->walks += table != f->walked && table == WIRE_CONNTRACK;
 	f->walked = table;
-	if (f->dead || (table == WIRE_CONNTRACK && f->no_conntrack))
-		return -EIO;
-	if (table == WIRE_NONE || f->walk_next == f->conns.n)
-		return 0;
-	conn = &f->conns.v[f->walk_next++];
-	c = (struct connection){ conn->vs, rs_first(&conn->rs), { .state = FLOW_ESTABLISHED } };
-	conn_client(f, conn, &c.flow);
-	if (table == WIRE_CONNTRACK ? conn_flow(f, conn, &c.flow) : in_ipvs(conn, &c.flow))
-		each(ctx, &c);
-	return 1;
+	return read_slice(f, table, &f->walk_next, each, ctx);
+}
+
+static int read_ipvs(struct wire *w, connection_fn *each, void *ctx)
+{
+	struct fake_kernel *f = self(w);
+
+	if (!each)
+		f->read_next = 0;
+	f->ipvs_reads += each && !f->read_next;
+	return read_slice(f, each ? WIRE_IPVS : WIRE_NONE, &f->read_next, each, ctx);
 }
 
 static bool fetch(struct wire *w, struct connection *connection)
@@ -161,7 +179,8 @@ static void wire_free(struct wire *w)
 struct wire *fake_wire(struct fake_kernel *f)
 {
 	static const struct wire_vtbl vtbl = {
-		walk, fetch, counts_packets, is_blackholed, track, mark, reopen, send_segment, listen_to, keep_alive, wire_free,
+		walk, read_ipvs, fetch, counts_packets, is_blackholed, track, mark, reopen,
+		send_segment, listen_to, keep_alive, wire_free,
 	};
 
 	f->wire.v = &vtbl;
@@ -214,6 +233,11 @@ int fake_trouble(struct fake_kernel *f, const char *name, enum fake_trouble trou
 size_t fake_walks(const struct fake_kernel *f)
 {
 	return f->walks;
+}
+
+size_t fake_ipvs_reads(const struct fake_kernel *f)
+{
+	return f->ipvs_reads;
 }
 
 const char *fake_notified_word(const struct fake_kernel *f, const char *name)

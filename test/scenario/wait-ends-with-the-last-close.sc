@@ -23,7 +23,9 @@ close query
 run 10s
 expect backend 10.1.0.5 draining; hook 10.1.0.5 quiet
 close last
-run 2s
+run 4s
+expect backend 10.1.0.5 draining # without conntrack, only silence shows that all data has arrived
+run 3s
 expect backend 10.1.0.5 drained; hook 10.1.0.5 drained; hook 10.1.1.5 quiet
 remove endpoint web/http 10.1.0.5:8080
 run 1m

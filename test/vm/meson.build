@@ -50,6 +50,7 @@ foreach name, script : {
   'vm_pair': 'pair/pair.py',
   'vm_plugins': 'plugins/matrix.py',
   'vm_policy': 'plugins/policy.py',
+  'vm_promise': 'waits/promise.py',
   'vm_soak': 'soak.py',
   'vm_standby': 'standby.py',
   'vm_waiting': 'plugins/waiting.py',

@@ -1,5 +1,6 @@
 /* What this node does with a backend that is about to end. */
 #pragma once
+#include "core/drain/progress.h"
 #include "core/model/types.h"
 
 struct backend_state {
@@ -8,8 +9,7 @@ struct backend_state {
 	bool unsure;          /* it could not be read yet: the rest may be wrong */
 	bool served;          /* it gets new connections, or is about to */
 	bool ejected;         /* somewhere it only counts as served because it may return at any time */
-	bool draining;        /* it does not, but may still have connections */
-	uint32_t connections; /* as counted last */
+	struct drain_progress progress; /* of all its real servers */
 	uint64_t version;     /* all this is true of this version of the slices, or a later one; 0: they have no versions */
 };
 

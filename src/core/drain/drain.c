@@ -113,8 +113,9 @@ void drain_again(struct drain *drain, struct mono now)
 {
 	drain->zeroed_at = now;
 	drain->zero_since = MONO_NEVER;
-	drain->closed = 0;
-	drain->only_closed = false;
+	drain->closed = drain->closed_active = 0;
+	drain->only_closed = drain->has_census = false;
+	drain->progress = (struct drain_progress){ 0 };
 	drain->next_check = mono_after(now, DRAIN_TWICE_MS);
 	drain->verdict = DRAIN_SETTLE;
 }
@@ -162,8 +163,11 @@ void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct 
 	}
 	if (drain->checks < UINT8_MAX)
 		drain->checks++;
-	drain->only_closed = active == 0 && inactive <= drain->closed && (drain->closed || drain->only_closed);
-	drain->closed = drain->only_closed ? inactive : 0;
+	drain->only_closed = active <= drain->closed_active && active + inactive <= drain->closed &&
+			     (drain->closed || drain->only_closed);
+	drain->closed = drain->only_closed ? active + inactive : 0;
+	drain->closed_active = drain->only_closed ? active : 0;
+	drain->has_census = drain->has_census && !drain->only_closed;
 	if (!zero) {
 		drain->zero_since = MONO_NEVER;
 		drain->dropped_at_once = false;
@@ -173,9 +177,10 @@ void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct 
 	drain->next_check = next_check(drain, period_ms);
 }
 
-void drain_all_closed(struct drain *drain, uint32_t inactive, bool ends, struct mono now)
+void drain_all_closed(struct drain *drain, uint32_t all, uint32_t active, bool ends, struct mono now)
 {
-	drain->closed = inactive;
+	drain->closed = all;
+	drain->closed_active = active;
 	drain->ends_closed = ends;
 	drain->next_check = now;
 }

@@ -6,6 +6,7 @@
 #pragma once
 #include "base/mono.h"
 #include "core/drain/liveness.h"
+#include "core/drain/progress.h"
 
 #define DRAIN_TWICE_MS 10        /* between two counts of zero */
 #define DRAIN_PERIOD_MIN_MS 1000 /* between two checks of a server that still has connections */
@@ -62,10 +63,13 @@ struct drain {
 	struct mono deadline;    /* the first of all limits, its virtual server's too */
 	struct mono next_check;
 	uint32_t active_start, inactive_start;
-	uint32_t closed;         /* this many inactive connections are known to be closed, and no other is left */
+	uint32_t closed;         /* this many connections are known to be closed, and no other is left */
+	uint32_t closed_active;  /* those of them that IPVS counts as active: handshakes that the client has reset */
 	bool only_closed;        /* a later count has confirmed that */
 	bool ends_closed;        /* such counts are taken as zero */
-	bool awaited;            /* a command or a hook waits for its end */
+	bool has_census;         /* progress.open is known */
+	enum drain_interest interest;
+	struct drain_progress progress; /* as far as the observer knows; seen_rs_progress() has the whole answer */
 	struct mono expired_at;  /* its pod is gone, and all connections have been idle for too long; MONO_NEVER */
 	struct liveness liveness;
 	enum drain_verdict verdict; /* of the last check */
@@ -96,10 +100,9 @@ void drain_again(struct drain *drain, struct mono now);
  * then every period_ms; 10 ms after a first zero. Counts from before weight 0 are ignored. */
 void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct mono counted_at, uint32_t active_before, int64_t period_ms);
 
-/* Call this if a count had only inactive connections, and conntrack, asked after the count, showed at least as many
- * closed connections and no open one. An earlier answer from conntrack proves nothing: the closed connections may be
- * forgotten since, and the ones that were counted be alive. ends: such counts are taken as zero from now on. */
-void drain_all_closed(struct drain *drain, uint32_t inactive, bool ends, struct mono now);
+/* These connections are proved closed, and no other is known. The next count confirms that, unless it is higher.
+ * ends: such counts are taken as zero from now on, once no connection is active. */
+void drain_all_closed(struct drain *drain, uint32_t all, uint32_t active, bool ends, struct mono now);
 
 /* The cost of one check in microseconds of CPU time, smoothed. One expensive check changes it little: time that a hypervisor
  * takes away is counted as ours, and must not slow the drains down. */

@@ -1,10 +1,11 @@
 /* One connection through a real server, as conntrack shows it. conntrack's timeouts differ from
  * those of IPVS, so only the counters of IPVS decide whether a server is empty. But see
- * drain_all_closed(). */
+ * census.h. */
 #pragma once
 #include "core/model/types.h"
 
 #define IPVS_DEFAULT_IDLE_S 900
+#define IPVS_CLOSE_WAIT_S 60u /* after only the client has closed; a constant of ip_vs_proto_tcp.c */
 #define TCP_GAVE_UP_S 130 /* TCP repeats a segment after 120 s at the latest */
 
 #define FLOW_STATES_OF(X)                                                              \
@@ -26,6 +27,7 @@ struct flow {
 	bool unanswered; /* the server has not acknowledged all that the client sent */
 	bool unheard;    /* the client has not acknowledged all that the server sent */
 	bool client_ended; /* the client closed first */
+	bool never_established; /* no plain ACK has completed its handshake */
 	bool picked_up;  /* conntrack saw only the later part, so it does not know what was acknowledged: unanswered is false */
 	uint32_t left_s; /* until the kernel forgets it if no packet comes; 0: unknown (UDP, SCTP) */
 	uint32_t idle_s; /* whole seconds since its last packet; 0: unknown */
@@ -48,6 +50,13 @@ static inline bool flow_is_testable(const struct flow *flow)
 	return flow->state == FLOW_ESTABLISHED && !flow->picked_up;
 }
 
+/* As IPVS counts. */
+static inline bool flow_is_active(const struct flow *flow)
+{
+	return flow->state == FLOW_ESTABLISHED || flow->state == FLOW_SYN;
+}
+
+/* Only its state, which is no proof: see census.h. */
 static inline bool flow_is_closed(const struct flow *flow)
 {
 	return flow->state == FLOW_TIME_WAIT || flow->state == FLOW_CLOSE;

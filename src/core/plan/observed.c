@@ -237,14 +237,40 @@ void seen_rs_supersede(struct observed *o, const struct seen_vs *vs, struct seen
 	*vec_push(&o->superseded) = (struct superseded){ vs->key, rs->key };
 }
 
-bool seen_rs_is_drained(const struct seen_vs *vs, const struct seen_rs *rs, bool awaited)
+static uint32_t count_open(const struct seen_vs *vs, const struct seen_rs *rs)
 {
-	if (!drain_is_real(rs->drain))
-		return false;
-	if (rs->drain->verdict == DRAIN_DRAINED || vs->policy.until == UNTIL_EMPTY)
-		return rs->drain->verdict == DRAIN_DRAINED;
-	rs->drain->awaited = rs->drain->awaited || awaited;
-	return rs->drain->only_closed;
+	const uint32_t all = rs->active + rs->inactive;
+
+	if (vs->key.proto == PROTO_UDP)
+		return all;
+	if (!drain_is_real(rs->drain) || !rs->drain->has_census || vs->policy.until == UNTIL_EMPTY)
+		return rs->active;
+	return rs->drain->progress.open < all ? rs->drain->progress.open : all;
+}
+
+struct drain_progress seen_rs_progress(const struct seen_vs *vs, const struct seen_rs *rs, enum drain_interest interest)
+{
+	struct drain *drain = rs->drain;
+	const uint32_t open = count_open(vs, rs);
+	enum drain_hold hold = HOLD_CHECKING;
+
+	if (!drain_is_real(drain))
+		return (struct drain_progress){ HOLD_IN_SERVICE, open };
+	if (interest > drain->interest)
+		drain->interest = interest;
+	if (drain->verdict == DRAIN_DRAINED || (drain->only_closed && vs->policy.until != UNTIL_EMPTY))
+		return (struct drain_progress){ HOLD_NONE, 0 };
+	if (open)
+		hold = HOLD_OPEN;
+	else if (!drain->counted || rs->active + rs->inactive == 0)
+		hold = HOLD_CHECKING;
+	else if (vs->policy.until == UNTIL_EMPTY)
+		hold = HOLD_UNTIL_EMPTY;
+	else if (drain->progress.hold > HOLD_UNCHECKED)
+		hold = drain->progress.hold;
+	else if (drain->interest == INTEREST_NONE || (drain->interest == INTEREST_VIEW && drain->progress.hold == HOLD_UNCHECKED))
+		hold = HOLD_UNCHECKED;
+	return (struct drain_progress){ hold, open };
 }
 
 bool seen_rs_in_grace(const struct seen_vs *vs, const struct seen_rs *rs)

@@ -175,8 +175,8 @@ void seen_drain_end(struct observed *o, struct seen_vs *vs, struct seen_rs *rs);
 #define SEEN_EACH_DRAIN(vs, rs) for (struct seen_rs *const *at_ = seen_vs_drains(vs); ((rs) = *at_); at_++)
 struct seen_rs *const *seen_vs_drains(struct seen_vs *vs); /* sorted; ends with NULL */
 void seen_rs_supersede(struct observed *o, const struct seen_vs *vs, struct seen_rs *rs); /* I8. Forgets its pod */
-/* Is its drain over for those who wait? awaited: somebody does, so the observer has to look for closed connections. */
-bool seen_rs_is_drained(const struct seen_vs *vs, const struct seen_rs *rs, bool awaited);
+/* May it be stopped, as far as its connections go? A drain remembers the interest, for which the observer then seeks proof. */
+struct drain_progress seen_rs_progress(const struct seen_vs *vs, const struct seen_rs *rs, enum drain_interest interest);
 bool seen_rs_in_grace(const struct seen_vs *vs, const struct seen_rs *rs); /* of DRAIN_GRACE_MS: it may still get queries */
 enum drain_outcome seen_rs_limit(const struct seen_vs *vs, const struct seen_rs *rs); /* the outcome if its deadline ends the drain */
 bool seen_vs_by_key(const struct seen_vs *vs); /* the filter guards just its port, or it is a firewall mark */

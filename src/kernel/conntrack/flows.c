@@ -6,6 +6,7 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nf_conntrack_sctp.h>
 #include <linux/netfilter/nf_conntrack_tcp.h>
 #include <linux/netfilter/nfnetlink.h>
@@ -115,6 +116,7 @@ int flows_get_any(const struct nlmsghdr *nlh, uint8_t family, struct connection 
 		[CTA_TUPLE_ORIG] = { 4, true, true },
 		[CTA_TUPLE_REPLY] = { 4, true, true },
 		[CTA_PROTOINFO] = { 4, true, false },
+		[CTA_STATUS] = { 4, true, false },
 		[CTA_TIMEOUT] = { 4, true, false },
 	};
 	const struct nlattr *at[ARRAY_SIZE(rules)];
@@ -133,6 +135,7 @@ int flows_get_any(const struct nlmsghdr *nlh, uint8_t family, struct connection 
 		return -EBADMSG;
 	if (orig.proto != reply.proto)
 		return 1;
+	flow.never_established = !(ntohl(nl_u32(at[CTA_STATUS])) & IPS_ASSURED);
 	flow.client = orig.src;
 	flow.port = orig.src_port;
 	flow.seen_as = reply.dst;

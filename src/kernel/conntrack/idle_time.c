@@ -4,9 +4,6 @@
 #include "base/file.h"
 #include "kernel/ipvs/ipvs.h"
 
-/* A constant of IPVS (ip_vs_proto_tcp.c). */
-#define IPVS_CLOSE_WAIT_S 60u
-
 static uint32_t read_seconds(const char *dir, const char *name, uint32_t standard)
 {
 	char text[16], *end;
@@ -24,6 +21,7 @@ void idle_times_read(const char *dir, const struct ipvs_timeouts *ipvs, struct i
 			[FLOW_ESTABLISHED] = read_seconds(dir, "established", 432000),
 			[FLOW_FIN_WAIT] = read_seconds(dir, "fin_wait", 120),
 			[FLOW_CLOSE_WAIT] = read_seconds(dir, "close_wait", 60),
+			[FLOW_TIME_WAIT] = read_seconds(dir, "time_wait", 120),
 		},
 		.unacked_s = read_seconds(dir, "unacknowledged", 300),
 		.repeated_s = read_seconds(dir, "max_retrans", 300),
@@ -47,7 +45,11 @@ void idle_time(const struct idle_times *clocks, struct flow *flow)
 	uint32_t given_s = flow->state < FLOW_STATES ? clocks->given_s[flow->state] : 0, life_s = clocks->ipvs_s;
 
 	if (!given_s)
-		return; /* closed, or not open yet: both timeouts are the same */
+		return; /* closing, reset, or not open yet: both timeouts are the same */
+	if (flow->state == FLOW_TIME_WAIT) { /* in doubt, the shorter time */
+		flow->idle_s = less(at_most(given_s, clocks->repeated_s), flow->left_s);
+		return;
+	}
 	if (flow->state != FLOW_ESTABLISHED)
 		life_s = flow->client_ended ? IPVS_CLOSE_WAIT_S : clocks->ipvs_fin_s;
 	if (flow->unanswered || flow->unheard) {

@@ -27,7 +27,7 @@ struct wire_linux {
 	struct ipvs *ipvs;
 	enum wire_table table;
 	struct walk conntrack;
-	FILE *ipvs_table;
+	FILE *ipvs_walk, *ipvs_read;
 };
 
 static struct wire_linux *self(struct wire *w)
@@ -35,35 +35,58 @@ static struct wire_linux *self(struct wire *w)
 	return (struct wire_linux *)w; /* port is the first member */
 }
 
-static enum flow_state state_in_ipvs(const char *word)
+static struct flow flow_of_row(const struct ipvs_connection *row)
 {
-	if (strcmp(word, "ESTABLISHED") == 0)
-		return FLOW_ESTABLISHED;
-	if (strcmp(word, "TIME_WAIT") == 0)
-		return FLOW_TIME_WAIT;
-	return strcmp(word, "CLOSE") == 0 ? FLOW_CLOSE : FLOW_OTHER;
+	static const struct {
+		const char *word;
+		enum flow_state state;
+		uint32_t timeout_s; /* a constant of ip_vs_proto_tcp.c; 0: it can be set */
+	} states[] = {
+		{ "SYN_RECV", FLOW_SYN, 60 },
+		{ "ESTABLISHED", FLOW_ESTABLISHED, 0 },
+		{ "TIME_WAIT", FLOW_TIME_WAIT, 120 },
+		{ "CLOSE", FLOW_CLOSE, 10 },
+	};
+	struct flow flow = { .state = FLOW_OTHER };
+
+	flow.client = flow.seen_as = row->client;
+	flow.port = flow.seen_port = row->port;
+	for (size_t i = 0; i < ARRAY_SIZE(states); i++) {
+		if (strcmp(row->state, states[i].word) != 0)
+			continue;
+		flow.state = (uint8_t)states[i].state;
+		flow.idle_s = states[i].timeout_s > row->left_s ? states[i].timeout_s - row->left_s - 1 : 0;
+	}
+	return flow;
 }
 
-static int walk_ipvs(struct wire_linux *l, connection_fn *each, void *ctx)
+static int read_rows(FILE **table, connection_fn *each, void *ctx)
 {
 	struct ipvs_connection row;
 
-	if (!l->ipvs_table)
-		l->ipvs_table = fopen("/proc/thread-self/net/ip_vs_conn", "re");
-	if (!l->ipvs_table)
-		return -errno;
-	for (int i = 0; i < IPVS_SLICE; i++) {
-		struct flow flow = { 0 };
-
-		if (!ipvs_connection_next(l->ipvs_table, &row))
-			return ferror(l->ipvs_table) ? -EIO : 0;
-		flow.client = flow.seen_as = row.client;
-		flow.port = flow.seen_port = row.port;
-		flow.state = (uint8_t)state_in_ipvs(row.state);
-		if (row.vs.proto == PROTO_TCP)
-			each(ctx, &(struct connection){ row.vs, row.rs, flow });
+	if (!*table) {
+		*table = fopen("/proc/thread-self/net/ip_vs_conn", "re");
+		if (!*table)
+			return -errno;
 	}
-	return 1;
+	for (int i = 0; i < IPVS_SLICE; i++) {
+		if (!ipvs_connection_next(*table, &row))
+			return ferror(*table) ? -EIO : 0;
+		if (row.vs.proto == PROTO_TCP)
+			each(ctx, &(struct connection){ row.vs, row.rs, flow_of_row(&row) });
+	}
+	return IPVS_SLICE;
+}
+
+static int read_ipvs(struct wire *w, connection_fn *each, void *ctx)
+{
+	struct wire_linux *l = self(w);
+
+	if (each)
+		return read_rows(&l->ipvs_read, each, ctx);
+	if (l->ipvs_read)
+		(void)fclose(TAKE(l->ipvs_read));
+	return 0;
 }
 
 static int walk(struct wire *w, enum wire_table table, connection_fn *each, void *ctx)
@@ -72,13 +95,13 @@ static int walk(struct wire *w, enum wire_table table, connection_fn *each, void
 
 	if (table != l->table) {
 		walk_end(&l->conntrack);
-		if (l->ipvs_table)
-			(void)fclose(TAKE(l->ipvs_table));
+		if (l->ipvs_walk)
+			(void)fclose(TAKE(l->ipvs_walk));
 	}
 	l->table = table;
 	if (table == WIRE_CONNTRACK)
 		return walk_step(&l->conntrack, l->ipvs, each, ctx);
-	return table == WIRE_IPVS ? walk_ipvs(l, each, ctx) : 0;
+	return table == WIRE_IPVS ? read_rows(&l->ipvs_walk, each, ctx) : 0;
 }
 
 static bool fetch(struct wire *w, struct connection *connection)
@@ -218,6 +241,7 @@ static bool keep_alive(struct wire *w, struct wire_probe *const *probes, size_t 
 static void wire_free(struct wire *w)
 {
 	(void)walk(w, WIRE_NONE, NULL, NULL);
+	(void)read_ipvs(w, NULL, NULL);
 	nl_close(&self(w)->nl);
 	raw_close(&self(w)->raw);
 	free(w);
@@ -231,7 +255,8 @@ int wire_linux_open_raw(struct wire *w, struct err *err)
 int wire_linux_open(struct kernel *k, struct wire **ret, struct err *err)
 {
 	static const struct wire_vtbl vtbl = {
-		walk, fetch, counts_packets, is_blackholed, track, mark, reopen, send_segment, listen_to, keep_alive, wire_free,
+		walk, read_ipvs, fetch, counts_packets, is_blackholed, track, mark, reopen,
+		send_segment, listen_to, keep_alive, wire_free,
 	};
 	struct wire_linux *l = xmalloc(sizeof(*l));
 	int code;

@@ -46,6 +46,7 @@ static void forget_backend(struct observer *o, struct watch *first)
 
 	map_remove(&o->backends, &key, sizeof(key), first);
 	LL_FOREACH_SAFE(first, w, next) {
+		closing_forget(w);
 		free(w->idle.flows.v);
 		free(w->waiting.flows.v);
 		free(w->round.v);
@@ -128,25 +129,19 @@ const char *observer_doubt(const struct observer *o, const struct seen_vs *vs, c
 	return l->doubt == DOUBT_UNTESTED && settings_of(o, vs, rs).tests_idle ? NULL : WORD_OF(DOUBTS, l->doubt);
 }
 
-/* A walk for each drain would be too expensive. */
-static bool asks_for_closed(const struct seen_vs *vs, const struct seen_rs *rs)
-{
-	return vs->policy.until == UNTIL_IGNORE_TIME_WAIT || (rs->drain->awaited && vs->key.proto != PROTO_UDP);
-}
-
 void observer_check(struct observer *o, struct seen_vs *vs, struct mono now)
 {
 	struct seen_rs *rs;
 
+	o->now = now;
 	SEEN_EACH_DRAIN(vs, rs) {
 		const struct liveness_settings settings = settings_of(o, vs, rs);
 
+		closing_check(o, vs, rs);
 		if (!o->wire || forwarding_is_direct(&rs->attrs.forwarding))
 			continue;
 		if (needs_tests(o, vs, rs) && liveness_start(&rs->drain->liveness, &settings, now))
 			watch_want(o, &vs->key, &rs->key, JOB_SAMPLE);
-		if (asks_for_closed(vs, rs) && !rs->active && rs->inactive > rs->drain->closed)
-			watch_want(o, &vs->key, &rs->key, JOB_CLOSED);
 	}
 }
 
@@ -165,7 +160,7 @@ static void attend(struct observer *o)
 
 			if (!mono_reached(w->listed_until, o->now))
 				due = mono_min(due, w->listed_until);
-			busy = busy || mono_set(due) || w->wants || w->gets;
+			busy = busy || mono_set(due) || w->wants || w->gets || w->closing.phase != CLOSING_NONE;
 			o->due = mono_min(o->due, due);
 		}
 		if (!busy)
@@ -173,7 +168,7 @@ static void attend(struct observer *o)
 	}
 }
 
-struct mono observer_step(struct observer *o, struct mono now)
+struct mono observer_step(struct observer *o, bool busy, struct mono now)
 {
 	struct mono due;
 
@@ -185,5 +180,6 @@ struct mono observer_step(struct observer *o, struct mono now)
 		attend(o);
 	due = mono_min(due, rounds_send(o));
 	due = mono_min(due, walk_advance(o));
+	due = mono_min(due, closing_advance(o, busy));
 	return o->batch.probes.n ? due : mono_min(due, o->due);
 }

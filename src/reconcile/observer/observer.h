@@ -2,6 +2,7 @@
  * fetched by tuple. The results go into struct drain. */
 #pragma once
 #include "core/drain/notices.h"
+#include "core/drain/read_budget.h"
 #include "core/plan/observed.h"
 #include "core/plan/op.h"
 #include "core/status/counters.h"
@@ -24,7 +25,6 @@ struct observer {
 	struct {
 		enum wire_table table; /* WIRE_NONE: no walk runs */
 		unsigned wants, gets;  /* as in struct watch, for all together */
-		bool read_ipvs;        /* it has come to the end of that table too */
 		struct mono began, scan_due;
 		struct mono paid_at; /* the budget covers the earlier walks by then */
 		int64_t cost_us, ipvs_cost_us;
@@ -34,11 +34,19 @@ struct observer {
 		struct mono began;
 		bool prompted, listening;
 	} batch;
+	struct {
+		struct mono due; /* no census needs attention before */
+		struct mono fetches_paid_at;
+		enum drain_interest reads_for; /* INTEREST_NONE: no read of IPVS runs */
+		struct read_budget budget;
+		uint64_t rows, entries; /* read so far, and expected */
+		struct mono recount_at, yields_until;
+	} closing;
 };
 void observer_fini(struct observer *o);
 
-/* One bounded step. Returns when the next is due; MONO_NEVER. */
-struct mono observer_step(struct observer *o, struct mono now);
+/* One bounded step. Returns when the next is due; MONO_NEVER. busy: the caller has more urgent work. */
+struct mono observer_step(struct observer *o, bool busy, struct mono now);
 /* The connections of its drains have just been counted. */
 void observer_check(struct observer *o, struct seen_vs *vs, struct mono now);
 

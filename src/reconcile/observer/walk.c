@@ -19,8 +19,8 @@ static void begin(struct observer *o)
 		w->gets = w->wants;
 		w->wants = 0;
 		w->tally = (struct tally){ .state = l ? l->state : LIVENESS_UNKNOWN, .idle_s = UINT32_MAX };
-		if (l && w->seen_rs->drain->counted_at.ms > w->seen_rs->drain->zeroed_at.ms && !w->seen_rs->active)
-			w->tally.inactive = w->seen_rs->inactive;
+		if (w->gets & JOB_CLOSED)
+			closing_walk_begin(o, w);
 		if (w->gets & JOB_SAMPLE)
 			w->idle.flows.n = w->waiting.flows.n = 0;
 		if (w->gets & JOB_LIST) {
@@ -31,7 +31,6 @@ static void begin(struct observer *o)
 	o->walk.gets = o->walk.wants;
 	o->walk.wants = 0;
 	o->walk.table = WIRE_CONNTRACK;
-	o->walk.read_ipvs = false;
 	o->walk.began = o->now;
 	o->walk.cost_us = o->walk.ipvs_cost_us = 0;
 }
@@ -49,12 +48,14 @@ static void count(const struct observer *o, struct watch *w, const struct connec
 	const struct flow *flow = &c->flow;
 	struct sample *sample = flow->unanswered ? &w->waiting : &w->idle;
 
+	if (w->gets & JOB_CLOSED)
+		closing_walk_note(o, w, flow);
 	if (flow_is_closed(flow)) {
 		w->tally.closed++;
 		return;
 	}
 	w->tally.open++;
-	w->tally.active += flow->state == FLOW_ESTABLISHED || flow->state == FLOW_SYN;
+	w->tally.active += flow_is_active(flow);
 	w->tally.picked_up += flow->picked_up;
 	w->tally.idle_s = MIN(w->tally.idle_s, flow->idle_s);
 	if (w->gets & JOB_SAMPLE && flow_is_testable(flow) && sample->flows.n < SAMPLE_MAX)
@@ -99,8 +100,6 @@ static void take_untracked(void *ctx, const struct connection *c)
 	struct watch *w = watch_find(o, &c->vs, &c->rs);
 	struct connection tracked = *c;
 
-	if (w && !flow_is_closed(&c->flow))
-		w->tally.open_in_ipvs = true;
 	if (!w || !w->tally.incomplete || c->flow.state != FLOW_ESTABLISHED || o->wire->v->fetch(o->wire, &tracked))
 		return;
 	if (w->gets & (JOB_LIST | JOB_PROMPT))
@@ -109,13 +108,7 @@ static void take_untracked(void *ctx, const struct connection *c)
 		o->counters->vanished += o->wire->v->send(o->wire, c, WIRE_END);
 }
 
-static bool may_be_closed(const struct watch *w)
-{
-	return w->gets & JOB_CLOSED && w->tally.inactive && !w->tally.open;
-}
-
-/* Connections of another director are not ours to end. The timers of IPVS are late by seconds, so under steady traffic it always
- * counts some closed connections that conntrack has forgotten. */
+/* Connections of another director are not ours to end. */
 static bool needs_ipvs(struct observer *o)
 {
 	struct watch *w;
@@ -129,16 +122,8 @@ static bool needs_ipvs(struct observer *o)
 				      w->tally.active < w->seen_rs->active &&
 				      !forwarding_is_direct(&w->seen_rs->attrs.forwarding);
 		any = any || w->tally.incomplete;
-		any = any || (may_be_closed(w) && w->vs.proto == PROTO_TCP && w->tally.closed < w->tally.inactive);
 	}
 	return any;
-}
-
-static bool all_are_closed(const struct observer *o, const struct watch *w)
-{
-	const bool by_ipvs = o->walk.read_ipvs && w->vs.proto == PROTO_TCP && !w->tally.open_in_ipvs;
-
-	return may_be_closed(w) && (w->tally.closed >= w->tally.inactive || by_ipvs);
 }
 
 static void end_jobs(struct observer *o, struct watch *w, bool complete, bool counted)
@@ -155,11 +140,8 @@ static void end_jobs(struct observer *o, struct watch *w, bool complete, bool co
 	if (w->seen_rs->drain->zeroed_at.ms > o->walk.began.ms) /* it may have got connections behind the walk */
 		w->gets &= ~(unsigned)(JOB_CLOSED | JOB_SCAN);
 	l->untracked = w->tally.picked_up || w->tally.active < w->seen_rs->active;
-	if (complete && all_are_closed(o, w)) {
-		drain_all_closed(w->seen_rs->drain, w->tally.inactive, w->seen_vs->policy.until == UNTIL_IGNORE_TIME_WAIT,
-				 o->now);
-		observed_dirty(o->observed, w->seen_vs);
-	}
+	if (w->gets & JOB_CLOSED)
+		closing_walk_end(o, w, complete);
 	if (w->gets & JOB_SCAN)
 		scan_end(o, w, counted);
 	if (!(w->gets & (JOB_SAMPLE | JOB_MARK)) || l->state != w->tally.state)
@@ -188,7 +170,7 @@ static void end(struct observer *o, bool complete)
 	if (o->walk.gets & JOB_SCAN)
 		o->walk.scan_due.ms = MAX(o->walk.scan_due.ms, o->now.ms + cost_ms * CPU_SHARE);
 	o->walk.table = WIRE_NONE;
-	o->due = o->now;
+	o->due = o->closing.due = o->now;
 }
 
 static void read_slice(struct observer *o)
@@ -200,7 +182,6 @@ static void read_slice(struct observer *o)
 
 	o->walk.cost_us += took_us;
 	o->walk.ipvs_cost_us += ipvs ? took_us : 0;
-	o->walk.read_ipvs = ipvs && more == 0;
 	if (!ipvs && more == 0 && needs_ipvs(o))
 		o->walk.table = WIRE_IPVS;
 	else if (more <= 0 || o->walk.ipvs_cost_us > IPVS_COST_MAX_US)

@@ -1,5 +1,6 @@
 /* What the observer keeps about a real server while it has a job for it. Private to this folder. */
 #pragma once
+#include "core/drain/census.h"
 #include "reconcile/observer/observer.h"
 
 /* What a walk does for a real server (bits). */
@@ -20,6 +21,20 @@ struct sample {
 	size_t next;
 };
 
+/* The proof that only closed connections are left: closing.c */
+struct closing {
+	enum { CLOSING_NONE, CLOSING_WALK, CLOSING_IDLE, CLOSING_FETCHES } phase;
+	struct census census;
+	struct mono zeroed_at; /* these two as the census began */
+	uint32_t counted;
+	size_t fetch_at;
+	uint32_t active_at_fetch, active_at_read; /* the count when the last of these began */
+	bool in_read;                             /* the running read of IPVS began after its walk */
+	bool counted_since_read;                  /* each count allows one read */
+	bool reported;                            /* all are closed, and the next count is to confirm that */
+	bool disproved;                           /* that count was higher, so a connection is missing */
+};
+
 struct watch {
 	struct vs_key vs;
 	struct rs_key rs;
@@ -27,12 +42,13 @@ struct watch {
 	unsigned wants, gets; /* enum job: from the next walk, and from the one that runs */
 	struct tally {
 		enum liveness_state state; /* these two as the walk began */
-		uint32_t inactive;
+		uint32_t counted;
 		uint32_t open, closed, active, picked_up; /* active: as IPVS counts */
 		bool incomplete;                          /* its jobs need the connections that only IPVS has */
-		bool open_in_ipvs;                        /* one of those is not closed */
+		uint32_t proved;                          /* closed ones that need no row of IPVS */
 		uint32_t idle_s;                          /* the least of any open connection */
 	} tally;
+	struct closing closing;
 
 	struct sample idle, waiting;  /* waiting: for the backend to acknowledge data */
 	VEC(struct wire_probe) round; /* not judged yet */
@@ -62,7 +78,14 @@ struct mono walk_advance(struct observer *o);
 struct mono rounds_advance(struct observer *o, struct watch *w, struct liveness *l, size_t *fetches_left);
 struct mono rounds_send(struct observer *o);
 struct mono cuts_advance(struct observer *o);
+struct mono closing_advance(struct observer *o, bool busy);
 
+/* closing.c */
+void closing_check(struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs); /* it has just been counted */
+void closing_walk_begin(const struct observer *o, struct watch *w);
+void closing_walk_note(const struct observer *o, struct watch *w, const struct flow *flow);
+void closing_walk_end(struct observer *o, struct watch *w, bool complete); /* w is resolved, and drains */
+void closing_forget(struct watch *w);
 /* rounds.c. If the connection has lost an earlier mark, the silent drains of its backend learn that first. */
 void rounds_mark(struct observer *o, const struct connection *c);
 /* scan.c */

@@ -71,6 +71,7 @@ static size_t walks_for(bool dead)
 	tell(r, 0);
 	turns(fake, r, dead ? 40000 : 100);
 	walks = fake_walks(fake);
+	assert_int_equal(fake_ipvs_reads(fake), dead ? 0 : 1);
 	fake_each_rs(fake, count_rs, &left);
 	assert_int_equal(left, 0); /* all drains ended, long before the kernel forgets the connections */
 	reconcile_free(r);

@@ -1,0 +1,48 @@
+/* Adds up the progress of drains, and words it. */
+#include "core/drain/progress.h"
+
+#define UNTIL_FORGOTTEN "; the wait ends when the kernel forgets them, up to two minutes after their last packet"
+
+void drain_progress_add(struct drain_progress *sum, struct drain_progress part)
+{
+	sum->hold = part.hold > sum->hold ? part.hold : sum->hold;
+	sum->open += part.open;
+}
+
+void drain_progress_text(struct drain_progress progress, struct text *ret)
+{
+	if (progress.hold == HOLD_NONE)
+		text_add(ret, "no connection is open");
+	else if (progress.hold == HOLD_IN_SERVICE)
+		text_add(ret, "still in service");
+	else if (progress.hold == HOLD_OPEN)
+		text_add(ret, "%u %s open", progress.open, progress.open == 1 ? "connection is" : "connections are");
+	else if (progress.hold == HOLD_CHECKING)
+		text_add(ret, "checking that all connections have closed");
+	else
+		text_add(ret, "its connections are not proved closed");
+}
+
+const char *drain_progress_obstacle(struct drain_progress progress)
+{
+	switch (progress.hold) {
+	case HOLD_UNCHECKED:
+		return "`sluice wait drained` checks them";
+	case HOLD_LARGE_TABLE:
+		return "the IPVS table is too large to read now" UNTIL_FORGOTTEN;
+	case HOLD_UNPROVABLE:
+		return "a client closed during its handshake, and may still be reading" UNTIL_FORGOTTEN;
+	case HOLD_UNTRACKED:
+		return "connection tracking is off or cannot be read" UNTIL_FORGOTTEN;
+	case HOLD_DIRECT:
+		return "its replies bypass this node" UNTIL_FORGOTTEN " (see --ipvs-tcpfin-timeout)";
+	case HOLD_UNTIL_EMPTY:
+		return "its Service has sluice/drain-until: empty" UNTIL_FORGOTTEN;
+	case HOLD_NONE:
+	case HOLD_CHECKING:
+	case HOLD_OPEN:
+	case HOLD_IN_SERVICE:
+		break;
+	}
+	return NULL;
+}
