@@ -6,7 +6,7 @@ sluice-drain - take a backend out of service; its open connections continue
 
 # SYNOPSIS
 
-*sluice drain* _ADDR_[:_PORT_] [_OPTIONS_]
+*sluice drain* _ADDR_[:_PORT_]... [_OPTIONS_]
 
 # DESCRIPTION
 
@@ -18,6 +18,7 @@ Without *--wait*, the command returns once the kernel gives the backend no new c
 it says so and exits with 0; the drain stays in place.
 
 _ADDR_ without a port means all ports of that address. Write an IPv6 address with a port as [fd00::5]:8080.
+You can give up to 64 addresses, such as both of a dual-stack server. If one is refused, none is drained.
 
 An operator drain survives restarts of sluice, but not of the node. It applies to Services that are created later, and to another pod
 that gets the address. *sluice-drains*(8) lists all operator drains.
@@ -44,7 +45,8 @@ and all others fail. Without a health check only a refusal counts, because a pol
 
 *--wait*
 	Wait until this node has no open connection to the backend, and show the progress: as a bar on a terminal, otherwise as lines. Ctrl-C
-	ends the wait, not the drain. A restart of sluice ends neither.
+	ends the wait, not the drain. A restart of sluice ends neither. Keep-alive clients can hold the wait for ever: see "Restart a server" in
+	*docs/drain.md*.
 
 *--timeout* _TIME_
 	With *--wait*: stop waiting after this time. The drain continues.
@@ -68,9 +70,9 @@ and all others fail. Without a health check only a refusal counts, because a pol
 
 # EXAMPLES
 
-Reboot a host with many backends after five minutes at most:
+Reboot a dual-stack host once its connections have closed, and give up after five minutes:
 
-	sluice drain 10.1.0.5 --limit 5m --wait && ssh 10.1.0.5 reboot
+	sluice drain 10.1.0.5 fd00::5 --wait --timeout 5m && ssh 10.1.0.5 reboot
 
 # SEE ALSO
 

@@ -15,8 +15,11 @@ counts in a row, both after its weight became 0, find no connection.
 
 A terminal that is too narrow gets fewer columns, first without POLL and VIRTUAL SERVER; *-o wide* shows all. The columns:
 
+*OPEN*
+	Connections that are known to be open or half-closed, and UDP flows.
+
 *ACTIVE*, *INACTIVE*
-	Connections now, and in brackets when the drain began.
+	The kernel's counts, which include closed connections: now, and in brackets when the drain began.
 
 *LIMIT*
 	Time until the server is deleted anyway.
@@ -27,9 +30,12 @@ A terminal that is too narrow gets fewer columns, first without POLL and VIRTUAL
 
 *STATE*
 	*draining*; *silent*: it answers no client;
-	*drained*: empty, and it stays, because an operator drained it; *failing*: it fails its health checks.
+	*drained*: all its connections have closed; *failing*: it fails its health checks.
 
-Below the table are the operator drains (see *sluice-drain*(8)), the failing backends, and the last drains that ended. CUT is the number of connections that
+A line for each server then says whether it may be stopped, as *sluice-wait*(8) would. It covers all ports of the address, or the port
+that an operator has drained. sluice examines the connections of a drain only once a command has asked, so the first answer may be "checking".
+
+Below that are the operator drains (see *sluice-drain*(8)), the failing backends, and the last drains that ended. CUT is the number of connections that
 were cut, NOTIFIED that of the clients that are told so. With direct routing, tunnels, *--connection-tracking=off* or
 *--notify-clients=off*, CUT includes those closed in the last two minutes. OUTCOME is one of these, with the word of JSON and the log
 in brackets:
@@ -64,7 +70,7 @@ in brackets:
 
 # WHAT THE KERNEL COUNTS
 
-sluice only knows the kernel's counts. The kernel counts a TCP connection for 120 more seconds after an orderly close, 10 after a
+The kernel counts a TCP connection for 120 more seconds after an orderly close, 10 after a
 reset, and 60 to 120 after one side has closed it. It forgets a connection that was idle for *--ipvs-tcp-timeout* (*sluice-run*(8)),
 even if both ends still have it.
 
@@ -111,6 +117,9 @@ limitSecondsLeft, checkEverySeconds, verdict, byHand, silentSeconds}. limitSecon
 has connections), settle (counted zero, but not twice yet) or drained (empty, and it stays at weight 0). byHand: it is an
 operator drain. silentSeconds: for this long, the server has ignored packets and sent none; null if the server answers, as far as
 is known. livenessUnknown is present if sluice cannot tell whether the server is alive, and says why. standing is as in *sluice-status*(8).++
+Each drain has progress: {drained, openConnections, reason, text}, and with it obstacle, a sentence, if its end cannot be proved. drained is
+true if a wait would end. Otherwise reason is open, checking, unchecked, large-table, unprovable, untracked, direct or until-empty.
+server: {backend, progress} is the same for its whole server, where reason may also be in-service; *sluice-status*(8) leaves it out.++
 With *--holders*, drains that were checked also have states: {"established": 3, ...} and holders: list of {client, port, state,
 forgottenInSeconds}; the last is null if it is unknown. States are syn, established, fin-wait, close-wait, last-ack, time-wait, close
 and other.++

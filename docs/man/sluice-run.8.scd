@@ -159,7 +159,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--ipvs-tcpfin-timeout* _TIME_
 	The same if only the backend has closed the connection (2 minutes). If only the client has, the kernel's limit is always
-	1 minute.
+	1 minute. With direct routing or a tunnel, this time applies after the client's close instead, and each wait lasts that long.
 
 *--ipvs-udp-timeout* _TIME_
 	The same for UDP (5 minutes).

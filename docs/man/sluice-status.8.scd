@@ -65,8 +65,8 @@ page use the same words.
 *failing*
 	Health checks, probes or the kernel's counters show that it does not work. The cause says whether it still gets connections.
 
-*draining*
-	It gets no new connections, and is deleted when the open ones have ended.
+*draining*, *drained*
+	It gets no new connections. It is drained once none is open, and deleted once the kernel counts none.
 
 *draining by operator*, *drained by operator*
 	It is out of service until *sluice undrain*.
@@ -126,7 +126,8 @@ start multiplies the weights.++
 "silent" or "node-silent". *weightReason*: {cause, text} has a state that gives the reason for its weight. With a health check it has
 *check*: {kind, state, answer, sinceSeconds}. *standing*: {state, label, sinceSeconds, cause}, unless STATE is empty. label and cause are
 the text of STATE. state is for scripts, and differs from label in these cases: the check's kind and state (_tcp passing_, _tcp failing_,
-_tcp unknown_); _ejected_, also on trial; and _suspect_, if it fails but keeps its weight.++
+_tcp unknown_); _ejected_, also on trial; and _suspect_, if it fails but keeps its weight. While the kernel still counts closed
+connections, state stays _draining_ or _draining by operator_.++
 *drains*: as in *sluice-drains*(8).++
 *source*: {name, troubleSeconds, heardSecondsAgo, trouble, advice}: where the Services come from; how long the source has been failing (null: it is
 not); and for each kind of object, how long ago the API server last proved that it sends changes. *trouble* and *advice* say why it fails and what to

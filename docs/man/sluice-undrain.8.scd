@@ -6,7 +6,7 @@ sluice-undrain - put a drained backend back into service
 
 # SYNOPSIS
 
-*sluice undrain* _ADDR_[:_PORT_] [_OPTIONS_]
+*sluice undrain* _ADDR_[:_PORT_]... [_OPTIONS_]
 
 # DESCRIPTION
 
@@ -14,7 +14,7 @@ Ends what *sluice-drain*(8) began. If the cluster wants the backend in service, 
 continue. If not, it goes on draining like any other backend.
 
 _ADDR_ without a port ends all operator drains of that address. If the whole address was drained, you cannot undrain a single port.
-*sluice-drains*(8) lists the operator drains.
+*sluice-drains*(8) lists the operator drains. If one of several addresses has none, the others are still undrained.
 
 # OPTIONS
 
@@ -30,7 +30,7 @@ _ADDR_ without a port ends all operator drains of that address. If the whole add
 # EXIT STATUS
 
 *0*  done++
-*1*  it has no operator drain, or sluice does not run++
+*1*  an address has no operator drain, or sluice does not run++
 *2*  wrong usage
 
 # SEE ALSO

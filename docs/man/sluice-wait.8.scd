@@ -6,13 +6,15 @@ sluice-wait - wait until a backend is quiet or drained, for scripts and units
 
 # SYNOPSIS
 
-*sluice wait quiet*|*drained* _ADDR_[:_PORT_] [_OPTIONS_]
+*sluice wait quiet*|*drained* _ADDR_[:_PORT_]... [_OPTIONS_]
 
 # DESCRIPTION
 
 *quiet* waits until this node gives the backend no new connections, because its weight is 0 or it is gone from all virtual servers.
 *drained* waits until, besides, all its connections have closed. The command does not start a drain: the cluster does,
-or *sluice-drain*(8).
+or *sluice-drain*(8). With several addresses, it waits for all of them.
+
+If sluice cannot prove that the connections have closed, the command says why, and waits until the kernel forgets them.
 
 *Only this node is checked*, unless *--cluster* is given. Other nodes may still have connections to the backend.
 

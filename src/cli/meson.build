@@ -1,5 +1,5 @@
 cli = static_library('cli',
-  'client.c', 'command.c', 'deferred.c', 'doctor_text.c', 'names.c', 'plan_text.c', 'saved_history.c', 'screen.c',
+  'backends.c', 'client.c', 'command.c', 'deferred.c', 'doctor_text.c', 'names.c', 'plan_text.c', 'saved_history.c', 'screen.c',
   'draft.c', 'export_text.c', 'status_head.c', 'table.c', 'traffic_text.c', 'waiting.c', 'waiting_cluster.c', 'wrap.c',
   'export_losses.c', 'keepalived_conf.c', 'remaining.c',
   'cmd/cleanup.c', 'cmd/completion.c', 'cmd/config.c', 'cmd/doctor.c', 'cmd/drain.c', 'cmd/drains.c', 'cmd/example.c',

@@ -4,6 +4,7 @@
 #include "base/mono.h"
 #include "check/probe.h"
 #include "cli/screen.h"
+#include "core/drain/operator_drain.h"
 
 #include <jansson.h>
 #include <poll.h>
@@ -56,23 +57,25 @@ static void choose_check(struct group *g, struct arena *arena)
 		g->check.kind = CHECK_TCP;
 }
 
-static void start(struct group *g, struct plain_probes *probes, struct arena *arena)
+static void start(struct group *g, const struct backend_list *leaving, struct plain_probes *probes, struct arena *arena)
 {
 	const json_t *backends = json_object_get(g->json, "backends");
 
 	choose_check(g, arena);
-	g->n = json_array_size(backends);
-	g->targets = arena_alloc(arena, g->n * sizeof(*g->targets));
-	for (size_t i = 0; i < g->n; i++) {
+	g->targets = arena_alloc(arena, json_array_size(backends) * sizeof(*g->targets));
+	for (size_t i = 0; i < json_array_size(backends); i++) {
 		const char *address = json_string_value(json_array_get(backends, i));
-		struct target *t = &g->targets[i];
+		struct target *t = &g->targets[g->n];
 
 		*t = (struct target){ .group = g, .answer = "no probe could be sent" };
 		if (address && rs_parse(address, &t->at) == 0) {
 			const struct rs_key to = { .ip = t->at.ip, .port = g->check.port ? g->check.port : t->at.port };
 
+			if (i && backend_list_find(leaving, member_text(g->json, "service"), &t->at))
+				continue;
 			t->probe = plain_probe_new(probes, &g->check, &to, NULL, on_ended, t, NULL);
 		}
+		g->n++;
 		t->result = t->probe ? RESULT_OPEN : RESULT_UNKNOWN;
 	}
 }
@@ -146,7 +149,7 @@ static void explain(const struct group *g, enum remaining verdict, struct err *r
 			      vs, service, other, g->targets[1].answer);
 }
 
-enum remaining remaining_probe(const json_t *answer, struct err *ret_why)
+enum remaining remaining_probe(const json_t *answer, const struct backend_list *leaving, struct err *ret_why)
 {
 	const json_t *list = json_object_get(answer, "remaining");
 	const size_t n = json_array_size(list);
@@ -163,7 +166,7 @@ enum remaining remaining_probe(const json_t *answer, struct err *ret_why)
 	groups = arena_alloc(arena, n * sizeof(*groups));
 	for (size_t i = 0; i < n; i++) {
 		groups[i].json = json_array_get(list, i);
-		start(&groups[i], probes, arena);
+		start(&groups[i], leaving, probes, arena);
 	}
 	wait_for(probes, groups, n);
 	for (size_t i = 0; i < n; i++) {

@@ -2,6 +2,7 @@
 #pragma once
 #include "base/err.h"
 
+struct backend_list;
 struct json_t;
 
 enum remaining {
@@ -10,5 +11,6 @@ enum remaining {
 	REMAINING_FAIL,    /* the backend is the only one of a virtual server that passes */
 };
 
-/* Probes from this process, for up to 5 seconds. answer: of BACKEND_PATH. Unless all work, ret_why has a sentence. */
-enum remaining remaining_probe(const struct json_t *answer, struct err *ret_why);
+/* Probes from this process, for up to 5 seconds. answer: of BACKEND_PATH. leaving: all that the command drains.
+ * Unless all work, ret_why has a sentence. */
+enum remaining remaining_probe(const struct json_t *answer, const struct backend_list *leaving, struct err *ret_why);

@@ -73,6 +73,14 @@ void add_standing(const json_t *object, struct text *ret)
 		text_add(ret, "%s", member_text(json_object_get(object, "weightReason"), "cause"));
 }
 
+double open_connections(const json_t *drain)
+{
+	const json_t *progress = json_object_get(drain, "progress"), *now = json_object_get(drain, "now");
+	const bool flows = strstr(member_text(drain, "virtualServer"), "/udp");
+
+	return progress ? member_number(progress, "openConnections") : member_number(now, flows ? "inactive" : "active");
+}
+
 const char *seconds_format(const json_t *seconds, char ret[SPAN_TEXT])
 {
 	ret[0] = 0;

@@ -76,5 +76,6 @@ void keep_service(struct json_t *array, const char *service);
 void add_waits(const struct json_t *answer, struct text *ret); /* the pods that wait to end, under a title; nothing if there is none */
 /* The state of a real server or drain with its cause, as core/status/standing words it. Nothing if there is none. */
 void add_standing(const struct json_t *object, struct text *ret);
+double open_connections(const struct json_t *drain); /* for an older daemon: as the kernel counts */
 /* Seconds as "12s"; "" for null. */
 const char *seconds_format(const struct json_t *seconds, char ret[SPAN_TEXT]);

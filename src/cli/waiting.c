@@ -1,4 +1,4 @@
-/* Asks the daemon at intervals whether a backend is drained, and shows the progress. */
+/* Asks the daemon at intervals whether backends are drained, and shows the progress. */
 #include "cli/waiting.h"
 
 #include "cli/client.h"
@@ -11,33 +11,13 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <time.h>
 
 #define FIRST_MS 100
 #define PERIOD_MS 1000
 #define LINE_MS 5000 /* between two lines, if the output is not a terminal */
-#define PROOF_MS 3000 /* the daemon has found out by then that all connections are closed, if it ever does */
 #define BAR 20
-
-bool backend_take(const char *command, const char *run_dir, const char *at, const char *word, struct backend *ret)
-{
-	CLEANUP(free_p) char *service = NULL;
-
-	*ret = (struct backend){ .service = "" };
-	if (backend_parse(at, &ret->at) < 0) {
-		(void)say_usage(command, "\"%s\" is not the address of a backend, like 10.1.0.5, 10.1.0.5:8080 or [fd00::5]:8080", at);
-		return false;
-	}
-	if (screen_name(command, run_dir, NULL, word, &service) != EXIT_DONE)
-		return false;
-	if (service && !service_valid(service)) {
-		(void)say_usage(command, "option --service: \"%s\" is not NAMESPACE/NAME", service);
-		return false;
-	}
-	if (service)
-		strcpy(ret->service, service); /* service_valid() checks the length */
-	return true;
-}
 
 bool timeout_take(const char *command, const char *text, int64_t *ret_ms)
 {
@@ -48,64 +28,37 @@ bool timeout_take(const char *command, const char *text, int64_t *ret_ms)
 	return false;
 }
 
-char *backend_path(const char *path, const struct backend *backend)
-{
-	char at[BACKEND_TEXT];
-
-	return xfmt("%s?" ADDRESS_KEY "=%s%s%s", path, backend_format(&backend->at, at), *backend->service ? "&" SERVICE_KEY "=" : "", backend->service);
-}
-
-/* All drains of the backend together. */
+/* All drains of one backend together. */
 struct progress {
-	double now, most;      /* connections; most: since the wait began */
-	double age_s;          /* of the oldest drain */
-	double limit_s;        /* until the first limit; < 0: none */
-	double cut;            /* connections cut by drains that ended during the wait */
-	struct text states;
-	struct mono began, printed_at;
-	double printed;        /* connections in the last line; < 0: no line yet */
 	char name[BACKEND_TEXT];
-	bool served;           /* some virtual server still gives it new connections */
-	bool ejected;          /* some virtual server gives it none only because it fails */
-	enum condition until;
-	bool known;            /* the daemon has read its sources */
-	bool uncounted;        /* a drain has just begun: its counts are from before weight 0 */
-	struct mono closed_at; /* since when all its connections are closed; MONO_NEVER */
-	bool explained;        /* the remark about closed connections was printed */
-	bool none_healthy;     /* one of its Services has no healthy backend in service, and the warning was printed */
-	bool terminal;
-	bool failed;           /* the last request failed, and the message was printed */
+	char *path;
+	json_t *answer;         /* the last one; NULL: the daemon has not read its sources yet */
+	double open, most;      /* connections; most: since the wait began */
+	struct mono changed_at; /* of open */
+	double age_s;           /* of the oldest drain */
+	double limit_s;         /* until the first limit; < 0: none */
+	double cut;             /* connections cut by drains that ended during the wait */
+	bool served;            /* some virtual server still gives it new connections */
+	bool ejected;           /* some virtual server gives it none only because it fails */
+	bool uncounted;         /* a drain has just begun: its counts are from before weight 0 */
+	bool only_tcp;
+	bool reached;
+	double printed; /* open connections in the last line; < 0: no line yet */
+	struct mono printed_at;
+	char *obstacle;    /* the one that was printed last */
+	bool none_healthy; /* one of its Services has no healthy backend in service, and the warning was printed */
 };
 
-static void add_states(const json_t *drains, struct text *ret)
-{
-	const char *comma = "";
-
-	text_fini(ret);
-	for (int state = 0; state < FLOW_STATES; state++) {
-		const char *word = flow_state_word((enum flow_state)state);
-		const json_t *drain;
-		double n = 0;
-		size_t i;
-
-		json_array_foreach(drains, i, drain)
-			n += member_number(json_object_get(drain, "states"), word);
-		if (n > 0)
-			text_add(ret, "%s%s %.0f", comma, word, n);
-		comma = ret->n ? ", " : "";
-	}
-}
-
-/* Those that both IPVS and conntrack count as closed. */
-static double count_closed(const json_t *drain)
-{
-	const json_t *states = json_object_get(drain, "states");
-	const double inactive = member_number(json_object_get(drain, "now"), "inactive");
-	const double closed = member_number(states, flow_state_word(FLOW_TIME_WAIT)) +
-			      member_number(states, flow_state_word(FLOW_CLOSE));
-
-	return closed < inactive ? closed : inactive;
-}
+struct wait {
+	const struct waiting *options;
+	struct progress each[BACKEND_LIST_MAX];
+	size_t n;
+	struct mono began;
+	bool terminal;
+	bool contacted; /* the daemon has answered once */
+	bool failed;    /* the last request failed, and the message was printed */
+	bool hinted;    /* at the manual */
+};
 
 static bool is_uncounted(const json_t *drain)
 {
@@ -113,163 +66,271 @@ static bool is_uncounted(const json_t *drain)
 	       member_number(drain, "ageSeconds") < 1;
 }
 
-static void update(const json_t *answer, struct progress *p)
+static void update(const struct wait *w, struct progress *p)
 {
-	const json_t *drains = json_object_get(answer, "drains"), *item;
-	double waited_s = (double)(mono_now().ms - p->began.ms) / 1000, start = 0, closed = 0;
+	double waited_s = (double)(mono_now().ms - w->began.ms) / 1000, open = 0, cut = 0;
+	const json_t *item;
 	size_t i;
 
-	p->served = member_number(answer, "inService") > 0;
-	p->ejected = member_number(answer, "ejected") > 0;
-	p->now = p->age_s = p->cut = 0;
+	p->served = member_number(p->answer, "inService") > 0;
+	p->ejected = member_number(p->answer, "ejected") > 0;
+	p->reached = !p->served && (w->options->until == CONDITION_QUIET || member_number(p->answer, "draining") <= 0);
+	p->age_s = 0;
 	p->limit_s = -1;
 	p->uncounted = false;
-	json_array_foreach(drains, i, item) {
-		const json_t *now = json_object_get(item, "now"), *then = json_object_get(item, "start"), *left = json_object_get(item, "limitSecondsLeft");
+	p->only_tcp = true;
+	json_array_foreach(json_object_get(p->answer, "drains"), i, item) {
+		const json_t *left = json_object_get(item, "limitSecondsLeft");
 
-		p->now += member_number(now, "active") + member_number(now, "inactive");
-		start += member_number(then, "active") + member_number(then, "inactive");
-		closed += count_closed(item);
+		open += open_connections(item);
 		p->uncounted = p->uncounted || is_uncounted(item);
-		if (member_number(item, "ageSeconds") > p->age_s)
-			p->age_s = member_number(item, "ageSeconds");
+		p->only_tcp = p->only_tcp && (open_connections(item) < 1 || strstr(member_text(item, "virtualServer"), "/tcp"));
+		p->age_s = MAX(p->age_s, member_number(item, "ageSeconds"));
 		if (json_is_number(left) && (p->limit_s < 0 || json_number_value(left) < p->limit_s))
 			p->limit_s = json_number_value(left);
 	}
-	json_array_foreach(json_object_get(answer, "outcomes"), i, item)
+	json_array_foreach(json_object_get(p->answer, "outcomes"), i, item)
 		if (member_number(item, "endedSecondsAgo") <= waited_s)
-			p->cut += member_number(item, "connectionsCut");
-	if (p->uncounted)
-		return;
-	p->closed_at = p->now > 0 && closed >= p->now ? mono_min(p->closed_at, mono_now()) : MONO_NEVER;
-	p->most = start > p->most ? start : p->most;
-	p->most = p->now > p->most ? p->now : p->most;
-	add_states(drains, &p->states);
+			cut += member_number(item, "connectionsCut");
+	p->cut = MAX(p->cut, cut);
+	if (open != p->open || p->served || p->ejected)
+		p->changed_at = mono_now();
+	p->open = open;
+	if (!p->uncounted)
+		p->most = MAX(p->most, open);
 }
 
-/* "3 of 12 connections left after 12s, cut in 48s (established 2, time-wait 1)". The states are left out
- * if ret would exceed room. */
-static void add_words(const struct progress *p, size_t room, struct text *ret)
+/* An older daemon sends no words. */
+static void add_state(const struct progress *p, struct text *ret)
+{
+	const json_t *progress = json_object_get(p->answer, "progress");
+
+	if (p->served || p->ejected)
+		text_add(ret, "%s", p->served ? "still in service" : "ejected, but still an endpoint");
+	else if (progress)
+		text_add(ret, "%s", member_text(progress, "text"));
+	else
+		drain_progress_text((struct drain_progress){ p->open > 0 ? HOLD_OPEN : HOLD_CHECKING, (uint32_t)p->open }, ret);
+}
+
+/* "3 connections are open (12s, cut in 48s)" */
+static void add_words(const struct progress *p, struct text *ret)
 {
 	char span[SPAN_TEXT];
 
+	add_state(p, ret);
 	if (p->served || p->ejected)
-		text_add(ret, "%s%s", p->served ? "still in service" : "ejected, but still an endpoint", p->age_s > 0 ? "; " : "");
-	if ((p->served || p->ejected) && p->age_s <= 0)
 		return;
-	text_add(ret, "%.0f of %.0f connections left after %s", p->now, p->most, span_format((int64_t)p->age_s * 1000, span));
+	text_add(ret, " (%s", span_format((int64_t)p->age_s * 1000, span));
 	if (p->limit_s >= 0)
 		text_add(ret, ", cut in %s", span_format((int64_t)p->limit_s * 1000, span));
-	if (p->states.n && ret->n + p->states.n + strlen(" ()") <= room)
-		text_add(ret, " (%s)", text_str(&p->states));
+	text_add(ret, ")");
 }
 
-static void draw(const struct progress *p)
+/* The bar is never full, and gives way to the words in a narrow terminal. */
+static void draw_bar(const struct progress *p)
 {
-	size_t columns = terminal_columns(), done = p->most > 0 ? (size_t)(BAR * (p->most - p->now) / p->most) : 0;
-	const size_t room = columns > 1 ? columns - 1 : 79;
-	struct text line = { 0 };
+	const size_t columns = terminal_columns(), room = columns > 1 ? columns - 1 : 79;
+	const int done = p->most > 0 ? (int)((BAR - 1) * (p->most - p->open) / p->most) : 0;
+	CLEANUP(text_fini) struct text line = { 0 }, words = { 0 };
 	CLEANUP(free_p) char *picture = NULL;
 
-	text_add(&line, "%s [%.*s%.*s] ", p->name, (int)done, "####################", (int)(BAR - done), "....................");
-	add_words(p, room, &line);
+	add_words(p, &words);
+	if (strlen(p->name) + strlen(" [] ") + BAR + words.n <= room)
+		text_add(&line, "%s [%.*s%.*s] ", p->name, done, "####################", BAR - done, "....................");
+	else
+		text_add(&line, "%s: ", p->name);
+	text_add(&line, "%s", text_str(&words));
 	picture = xfmt("\r%.*s\033[K", (int)room, text_str(&line));
 	(void)put(picture);
-	text_fini(&line);
 }
 
-/* Redraws the bar on a terminal. Otherwise prints a line if the count has changed, at most one
- * every LINE_MS. */
-static void show(struct progress *p)
+/* Only if the count has changed, and at most one every LINE_MS. */
+static void print_line(struct progress *p)
 {
-	struct mono now = mono_now();
+	const struct mono now = mono_now();
 	struct text line = { 0 };
 
-	if (p->terminal) {
-		draw(p);
+	if (p->printed == p->open || (p->printed >= 0 && now.ms - p->printed_at.ms < LINE_MS))
 		return;
-	}
-	if (p->printed == p->now || (p->printed >= 0 && now.ms - p->printed_at.ms < LINE_MS))
-		return;
-	p->printed = p->now;
+	p->printed = p->open;
 	p->printed_at = now;
 	text_add(&line, "%s: ", p->name);
-	add_words(p, SIZE_MAX, &line);
+	add_words(p, &line);
 	text_add(&line, "\n");
 	(void)put_text(&line);
 }
 
-static void clear(const struct progress *p)
+/* A terminal shows the first backend that is not done. */
+static void show(struct wait *w)
 {
-	if (p->terminal)
+	for (struct progress *p = w->each; p < w->each + w->n; p++) {
+		if (!p->answer || p->reached || p->uncounted)
+			continue;
+		if (w->terminal) {
+			draw_bar(p);
+			return;
+		}
+		print_line(p);
+	}
+}
+
+static void clear(const struct wait *w)
+{
+	if (w->terminal)
 		(void)put("\r\033[K");
 }
 
-static void print_remarks(const json_t *answer, struct progress *p)
+static void explain_delay(struct wait *w, struct progress *p)
 {
-	const bool none_healthy = member_number(answer, "noHealthyBackend") > 0;
+	const json_t *progress = json_object_get(p->answer, "progress");
+	const char *obstacle = member_text(progress, "obstacle");
+
+	if (*obstacle && (!p->obstacle || strcmp(obstacle, p->obstacle) != 0)) {
+		CLEANUP(free_p) char *line = xfmt("%s: %s: %s.", p->name, member_text(progress, "text"), obstacle);
+
+		free(p->obstacle);
+		p->obstacle = xstrdup(obstacle);
+		p->printed = p->open;
+		clear(w);
+		(void)put_sentence(line);
+	}
+	if (!w->hinted && p->open > 0 && p->only_tcp && mono_now().ms - p->changed_at.ms >= WAIT_STALLED_MS) {
+		w->hinted = true;
+		clear(w);
+		(void)put_sentence("Keep-alive clients may never close their connections. Stop the server gracefully, or give its "
+				   "connections a maximum age: see \"Restart a server\" in docs/drain.md.");
+	}
+}
+
+static void warn_of_health(const struct wait *w, struct progress *p)
+{
+	const bool none_healthy = member_number(p->answer, "noHealthyBackend") > 0;
 
 	if (none_healthy && !p->none_healthy) {
-		clear(p);
+		clear(w);
 		say("warning: a Service of %s has no healthy backend in service: see `sluice status`", p->name);
 	}
 	p->none_healthy = none_healthy;
-	if (mono_set(p->closed_at) && mono_now().ms - p->closed_at.ms > PROOF_MS && !p->explained &&
-	    !p->served && p->until == CONDITION_DRAINED) {
-		clear(p);
-		(void)put_sentence("Only closed connections remain. The kernel counts them for up to two minutes.");
-		p->explained = true;
-	}
 }
 
-static int drained(const struct progress *p)
+static int print_reached(const struct wait *w, const struct progress *p)
 {
+	CLEANUP(text_fini) struct text line = { 0 };
 	char span[SPAN_TEXT];
-	CLEANUP(free_p) char *cut = p->cut > 0 ? xfmt("; its limit cut %.0f connection%s", p->cut, p->cut == 1 ? "" : "s") :
-				    xstrdup("");
-	CLEANUP(free_p) char *line = xfmt("%s is drained: no connection is left on this node (waited %s%s)", p->name,
-					  span_format(mono_now().ms - p->began.ms, span), cut);
 
-	clear(p);
-	return put_sentence(line);
+	if (w->options->until == CONDITION_QUIET) {
+		text_add(&line, "%s is quiet: this node gives it no new connections\n", p->name);
+		return put(text_str(&line));
+	}
+	text_add(&line, "%s is drained: no connection is left on this node (waited %s", p->name,
+		 span_format(mono_now().ms - w->began.ms, span));
+	if (p->cut > 0)
+		text_add(&line, "; its limit cut %.0f connection%s", p->cut, p->cut == 1 ? "" : "s");
+	text_add(&line, ")");
+	return put_sentence(text_str(&line));
 }
 
-static int reached(const struct progress *p)
+static void print_not_reached(const struct progress *p, const char *why)
 {
-	if (p->until == CONDITION_QUIET) {
-		CLEANUP(free_p) char *quiet = xfmt("%s is quiet: this node gives it no new connections\n", p->name);
+	CLEANUP(text_fini) struct text state = { 0 };
 
-		clear(p);
-		return put(quiet);
-	}
-	return drained(p);
+	add_state(p, &state);
+	if (!p->answer)
+		say("%s: %s; its state is unknown, because sluice is still reading the Services", p->name, why);
+	else if (p->served)
+		say("%s: %s; it is still in service", p->name, why);
+	else if (p->ejected)
+		say("%s: %s; it is ejected, and returns when it works: drain it, or remove the endpoint", p->name, why);
+	else if (p->open > 0)
+		say("%s: %s with %.0f connection%s left open; the drain continues", p->name, why, p->open, p->open == 1 ? "" : "s");
+	else
+		say("%s: %s while %s; the drain continues", p->name, why, text_str(&state));
 }
 
-/* Frees answer. Returns an enum exit_code, or -1 to go on waiting. */
-static int take(const struct waiting *w, json_t *answer, struct progress *p)
+static bool is_reached(const struct progress *p)
 {
-	int code = -1;
+	return p->answer && p->reached;
+}
 
-	p->known = json_is_true(json_object_get(answer, "ready")); /* otherwise the daemon has just started */
-	if (p->known) {
-		update(answer, p);
-		print_remarks(answer, p);
+/* Prints a line for each backend. why: for those that are not done. Returns an enum exit_code. */
+static int finish(const struct wait *w, const char *why)
+{
+	int code = EXIT_DONE;
+
+	clear(w);
+	for (const struct progress *p = w->each; p < w->each + w->n; p++) {
+		if (!is_reached(p)) {
+			print_not_reached(p, why);
+			code = EXIT_NOT_REACHED;
+		} else if (print_reached(w, p) != EXIT_DONE) {
+			return EXIT_FAILED;
+		}
 	}
-	if (p->known && !json_is_true(json_object_get(answer, "known"))) {
-		clear(p);
-		say("unknown backend %s: no virtual server has it or had it recently", p->name);
-		code = EXIT_FAILED;
-	} else if (p->known && w->by_operator && !json_is_true(json_object_get(answer, "byHand"))) {
-		clear(p);
-		say("%s is no longer drained: `sluice undrain` ended its drain", p->name);
-		code = EXIT_FAILED;
-	} else if (p->known && !p->served && (p->until == CONDITION_QUIET || member_number(answer, "draining") <= 0)) {
-		code = reached(p);
-	} else if (p->known && !p->uncounted) {
-		show(p);
-	}
-	json_decref(answer);
 	return code;
+}
+
+/* Takes answer. Returns an enum exit_code, or -1 to go on. */
+static int take(struct wait *w, struct progress *p, json_t *answer)
+{
+	json_decref(TAKE(p->answer));
+	if (!json_is_true(json_object_get(answer, "ready"))) { /* the daemon has just started */
+		json_decref(answer);
+		return -1;
+	}
+	p->answer = answer;
+	warn_of_health(w, p);
+	/* The daemon may forget one backend while the wait for another goes on. */
+	if (!p->reached && !json_is_true(json_object_get(answer, "known"))) {
+		clear(w);
+		say("unknown backend %s: no virtual server has it or had it recently", p->name);
+		return EXIT_FAILED;
+	}
+	if (w->options->by_operator && !json_is_true(json_object_get(answer, "byHand"))) {
+		clear(w);
+		say("%s is no longer drained: `sluice undrain` ended its drain", p->name);
+		return EXIT_FAILED;
+	}
+	update(w, p);
+	if (!p->reached)
+		explain_delay(w, p);
+	return -1;
+}
+
+/* Returns an enum exit_code, or -1 to go on. */
+static int poll_one(struct wait *w, struct progress *p)
+{
+	struct err err = { "" };
+	json_t *answer;
+	const int rc = client_get(w->options->run_dir, p->path, screen_interrupted, &answer, &err);
+
+	if (rc == -EINTR)
+		return finish(w, "interrupted");
+	if (rc < 0 && !w->contacted)
+		return say_failed(&err);
+	if (rc < 0 && !w->failed) {
+		clear(w);
+		say("%s; waiting until it answers again", err.text);
+	}
+	w->failed = rc < 0;
+	w->contacted = true;
+	return rc < 0 ? -1 : take(w, p, answer);
+}
+
+/* A backend that was done may be back in service, so all have to be done in the same round. */
+static int poll_all(struct wait *w)
+{
+	bool all = true;
+
+	for (struct progress *p = w->each; p < w->each + w->n; p++) {
+		const int code = poll_one(w, p);
+
+		if (code >= 0 || w->failed)
+			return code;
+		all = all && is_reached(p);
+	}
+	show(w);
+	return all ? finish(w, "") : -1;
 }
 
 /* Returns false if a signal ended the pause. */
@@ -280,61 +341,46 @@ static bool pause_for(const sigset_t *ends, int64_t ms)
 	return sigtimedwait(ends, NULL, &span) <= 0;
 }
 
-static int give_up(const struct progress *p, const char *why)
+static int poll_until_done(struct wait *w, const sigset_t *ends)
 {
-	clear(p);
-	if (!p->known)
-		say("%s: %s; its state is unknown, because sluice is still reading the Services", p->name, why);
-	else if (p->served)
-		say("%s: %s; it is still in service", p->name, why);
-	else if (p->ejected)
-		say("%s: %s; it is ejected, and returns when it works: drain it, or remove the endpoint", p->name, why);
-	else
-		say("%s: %s with %.0f connection%s left; the drain continues", p->name, why, p->now, p->now == 1 ? "" : "s");
-	return EXIT_NOT_REACHED;
-}
+	const int64_t timeout_ms = w->options->timeout_ms;
 
-static int ask_until_drained(const struct waiting *w, const char *path, const sigset_t *ends, struct progress *p)
-{
-	struct err err = { "" };
-	json_t *answer;
-	for (int64_t pause = FIRST_MS;; pause = 2 * pause < PERIOD_MS ? 2 * pause : PERIOD_MS) {
-		int64_t left = w->timeout_ms != LIMIT_NONE ? p->began.ms + w->timeout_ms - mono_now().ms : PERIOD_MS;
-		int code = client_get(w->run_dir, path, screen_interrupted, &answer, &err);
+	for (int64_t pause = FIRST_MS;; pause = MIN(2 * pause, PERIOD_MS)) {
+		const int64_t left = timeout_ms != LIMIT_NONE ? w->began.ms + timeout_ms - mono_now().ms : PERIOD_MS;
+		const int code = poll_all(w);
 
-		if (code == -EINTR)
-			return give_up(p, "interrupted");
-		if (code < 0 && pause == FIRST_MS && !w->by_operator) /* after `sluice drain` it has just answered */
-			return say_failed(&err);
-		if (code < 0 && !p->failed) {
-			clear(p);
-			say("%s; waiting until it answers again", err.text);
-		}
-		p->failed = code < 0;
-		code = code < 0 ? -1 : take(w, answer, p);
 		if (code >= 0)
 			return code;
 		if (left <= 0)
-			return give_up(p, "timed out");
-		if (!pause_for(ends, left < pause ? left : pause))
-			return give_up(p, "interrupted");
+			return finish(w, "timed out");
+		if (!pause_for(ends, MIN(left, pause)))
+			return finish(w, "interrupted");
 	}
 }
 
-int waiting_run(const struct waiting *w)
+int waiting_run(const struct waiting *options)
 {
-	CLEANUP(free_p) char *backend = backend_path(BACKEND_PATH, w->backend), *path = xfmt("%s&" HOLDERS_KEY "=1", backend);
-	struct progress p = { .until = w->until, .began = mono_now(), .closed_at = MONO_NEVER, .printed = -1, .limit_s = -1,
-			      .terminal = isatty(STDOUT_FILENO) };
+	struct wait w = { .options = options, .n = options->backends->n, .began = mono_now(), .terminal = isatty(STDOUT_FILENO),
+			  .contacted = options->by_operator };
 	sigset_t ends;
 	int code;
 
-	(void)backend_format(&w->backend->at, p.name);
+	for (size_t i = 0; i < w.n; i++) {
+		CLEANUP(free_p) char *path = backends_path(BACKEND_PATH, &options->backends->v[i], 1);
+
+		w.each[i].path = xfmt("%s&" UNTIL_KEY "=%s", path, condition_word(options->until));
+		w.each[i].printed = -1;
+		(void)backend_format(&options->backends->v[i].at, w.each[i].name);
+	}
 	(void)sigemptyset(&ends);
 	(void)sigaddset(&ends, SIGINT);
 	(void)sigaddset(&ends, SIGTERM);
 	(void)sigprocmask(SIG_BLOCK, &ends, NULL); /* pause_for() takes them */
-	code = ask_until_drained(w, path, &ends, &p);
-	text_fini(&p.states);
+	code = poll_until_done(&w, &ends);
+	for (size_t i = 0; i < w.n; i++) {
+		free(w.each[i].path);
+		free(w.each[i].obstacle);
+		json_decref(w.each[i].answer);
+	}
 	return code;
 }

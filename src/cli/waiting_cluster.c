@@ -16,9 +16,9 @@
 #define LINE_MS 5000 /* between two lines, if the output is not a terminal */
 
 struct progress {
-	struct mono began, shown;
+	struct mono began, shown, changed;
 	char *last; /* text shown last; NULL: none */
-	bool terminal;
+	bool terminal, hinted;
 };
 
 static void clear(const struct progress *p)
@@ -35,6 +35,8 @@ static void show(struct progress *p, const char *text)
 
 	if (!p->terminal && p->last && (strcmp(text, p->last) == 0 || mono_now().ms - p->shown.ms < LINE_MS))
 		return;
+	if (!p->last || strcmp(text, p->last) != 0)
+		p->changed = mono_now();
 	free(p->last);
 	p->last = xstrdup(text);
 	p->shown = mono_now();
@@ -70,9 +72,18 @@ static bool pause_until(const sigset_t *ends, struct mono end)
 	return ms <= 0 || sigtimedwait(ends, NULL, &span) <= 0;
 }
 
-static int ask(const struct waiting *w, const sigset_t *ends, struct progress *p)
+static void hint_if_stalled(struct progress *p)
 {
-	CLEANUP(free_p) char *backend = backend_path(CLUSTER_PATH, w->backend);
+	if (p->hinted || mono_now().ms - p->changed.ms < WAIT_STALLED_MS)
+		return;
+	p->hinted = true;
+	clear(p);
+	(void)put_sentence("If open connections hold this wait, see \"Restart a server\" in docs/drain.md.");
+}
+
+static int ask(const struct waiting *w, const struct backend *awaited, const sigset_t *ends, struct progress *p)
+{
+	CLEANUP(free_p) char *backend = backends_path(CLUSTER_PATH, awaited, 1);
 	char span[SPAN_TEXT];
 
 	for (;;) {
@@ -94,6 +105,8 @@ static int ask(const struct waiting *w, const sigset_t *ends, struct progress *p
 		json_decref(answer);
 		if (code >= 0)
 			return code;
+		if (w->until == CONDITION_DRAINED)
+			hint_if_stalled(p);
 		if (!pause_until(ends, end)) {
 			clear(p);
 			return EXIT_NOT_REACHED;
@@ -105,13 +118,14 @@ int waiting_cluster_run(const struct waiting *w)
 {
 	struct progress p = { .began = mono_now(), .terminal = isatty(STDOUT_FILENO) };
 	sigset_t ends;
-	int code;
+	int code = EXIT_DONE;
 
 	(void)sigemptyset(&ends);
 	(void)sigaddset(&ends, SIGINT);
 	(void)sigaddset(&ends, SIGTERM);
 	(void)sigprocmask(SIG_BLOCK, &ends, NULL); /* screen_interrupted() looks for them */
-	code = ask(w, &ends, &p);
+	for (size_t i = 0; i < w->backends->n && code == EXIT_DONE; i++)
+		code = ask(w, &w->backends->v[i], &ends, &p);
 	free(p.last);
 	return code;
 }

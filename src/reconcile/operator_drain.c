@@ -148,24 +148,33 @@ static const char *near_backend(const struct reconcile *r, const struct ip *ip, 
 	return near_ip_text(&near, ret);
 }
 
-static int check(const struct reconcile *r, const struct drain_order *order, struct err *err)
+static int check_known(const struct reconcile *r, const struct backend *backend, struct err *err)
 {
-	struct drain_effect effect = operator_drain_effect(&r->overrides, &order->backend, r->wanted);
-	char at[BACKEND_TEXT], of[SERVICE_TEXT + 16], vs[VS_TEXT], meant[NEAR_IP_TEXT];
+	char at[BACKEND_TEXT], of[SERVICE_TEXT + 16], meant[NEAR_IP_TEXT];
+	const char *hint;
+
+	if (known(r, backend))
+		return 0;
+	hint = near_backend(r, &backend->at.ip, meant);
+	return err_set(err, -ENOENT, "no virtual server%s has a backend %s%s With --force, it is drained when it appears",
+		       of_service(backend, of), backend_format(&backend->at, at), *hint ? hint : ".");
+}
+
+static int check(const struct reconcile *r, const struct backend_list *backends, struct err *err)
+{
+	const struct drain_effect effect = operator_drain_effect(&r->overrides, backends, r->wanted);
+	char at[BACKEND_TEXT], vs[VS_TEXT];
 
 	if (!r->lists.complete || r->phase != PHASE_RUN)
 		return err_set(err, -EAGAIN, "sluice has just started and does not know all backends yet: try again in a moment");
-	backend_format(&order->backend.at, at);
-	if (!known(r, &order->backend)) {
-		const char *hint = near_backend(r, &order->backend.at.ip, meant);
-
-		return err_set(err, -ENOENT, "no virtual server%s has a backend %s%s With --force, it is drained when it appears",
-			       of_service(&order->backend, of), at, *hint ? hint : ".");
-	}
+	for (size_t i = 0; i < backends->n; i++)
+		if (check_known(r, &backends->v[i], err) < 0)
+			return -ENOENT;
 	if (effect.emptied)
-		return err_set(err, -EBUSY, "%s is the last backend in service of %s (%s)%s, so new connections would fail. "
-			       "Bring another one back first (`sluice status`), or use --force", at,
-			       vs_format(&effect.first, vs), effect.service, effect.emptied > 1 ? " and of others" : "");
+		return err_set(err, -EBUSY, "%s %s the last backend in service of %s (%s)%s, so new connections would fail. "
+			       "Bring another one back first (`sluice status`), or use --force", backend_format(&effect.last->at, at),
+			       backends->n > 1 ? "would be" : "is", vs_format(&effect.first, vs), effect.service,
+			       effect.emptied > 1 ? " and of others" : "");
 	return 0;
 }
 
@@ -180,47 +189,66 @@ static void put_again(struct reconcile *r, const struct backend *backend)
 	}
 }
 
-/* On an error nothing has changed: an earlier drain of the same backend stays. */
-static int remember(struct reconcile *r, const struct operator_drain *by_operator, struct err *err)
+static struct operator_drain drain_of(const struct drain_order *order, size_t i, struct mono now)
 {
-	struct journal_entry e = entry_of(by_operator);
+	const struct mono until = order->limited && order->limit_ms != LIMIT_NONE ? mono_after(now, order->limit_ms) : MONO_NEVER;
+
+	return (struct operator_drain){ order->backends.v[i], now, order->limited, until, now };
+}
+
+/* On an error nothing has changed: earlier drains of the same backends stay. */
+static int remember(struct reconcile *r, const struct drain_order *order, struct mono now, struct err *err)
+{
 	int rc;
 
 	if (!r->journal)
 		return 0;
-	journal_put(r->journal, &e);
+	for (size_t i = 0; i < order->backends.n; i++) {
+		const struct operator_drain by_operator = drain_of(order, i, now);
+		const struct journal_entry e = entry_of(&by_operator);
+
+		journal_put(r->journal, &e);
+	}
 	rc = journal_write(r->journal, err);
-	if (rc < 0) {
+	for (size_t i = 0; rc < 0 && i < order->backends.n; i++) {
+		const struct operator_drain by_operator = drain_of(order, i, now);
+		const struct journal_entry e = entry_of(&by_operator);
+
 		journal_drop(r->journal, &e);
-		put_again(r, &by_operator->backend);
+		put_again(r, &by_operator.backend);
 	}
 	return rc;
 }
 
+/* Returns the number of its virtual servers. */
+static size_t begin(struct reconcile *r, struct operator_drain by_operator)
+{
+	char at[BACKEND_TEXT], of[SERVICE_TEXT + 16], limit[SPAN_TEXT] = "none";
+
+	(void)operator_drains_put(&r->overrides.drains, &by_operator);
+	if (mono_set(by_operator.until))
+		(void)span_format(by_operator.until.ms - by_operator.since.ms, limit);
+	log_info("drain-by-hand backend=%s%s limit=%s (an operator ran `sluice drain`%s)",
+		 backend_format(&by_operator.backend.at, at), of_service(&by_operator.backend, of),
+		 by_operator.limited ? limit : "as-usual",
+		 by_operator.limited ? "" : "; the Service's or node's time limit applies, by default none");
+	return touch(r, &by_operator.backend, "drain");
+}
+
 static int drain(struct reconcile *r, const struct drain_order *order, size_t *ret_n, struct err *err)
 {
-	struct mono now = pass_now(r);
-	struct operator_drain by_operator = { order->backend, now, order->limited, MONO_NEVER, now };
-	char at[BACKEND_TEXT], of[SERVICE_TEXT + 16], limit[SPAN_TEXT] = "none";
-	int rc = order->force ? 0 : check(r, order, err);
+	const struct mono now = pass_now(r);
+	int rc = order->force ? 0 : check(r, &order->backends, err);
 
 	if (rc < 0)
 		return rc;
-	if (order->limited && order->limit_ms != LIMIT_NONE)
-		by_operator.until = mono_after(now, order->limit_ms);
-	if (!operator_drains_fits(&r->overrides.drains, &by_operator.backend))
-		return err_set(err, -ENOSPC, "%d backends are drained already: `sluice undrain` some first", OPERATOR_DRAINS_MAX);
-	rc = remember(r, &by_operator, err);
+	if (!operator_drains_fit(&r->overrides.drains, &order->backends))
+		return err_set(err, -ENOSPC, "at most %d backends can be drained: `sluice undrain` some first", OPERATOR_DRAINS_MAX);
+	rc = remember(r, order, now, err);
 	if (rc < 0)
 		return rc;
-	(void)operator_drains_put(&r->overrides.drains, &by_operator);
-	*ret_n = touch(r, &by_operator.backend, "drain");
-	if (mono_set(by_operator.until))
-		(void)span_format(order->limit_ms, limit);
-	log_info("drain-by-hand backend=%s%s limit=%s (an operator ran `sluice drain`%s)",
-		 backend_format(&by_operator.backend.at, at), of_service(&by_operator.backend, of),
-		 order->limited ? limit : "as-usual",
-		 order->limited ? "" : "; the Service's or node's time limit applies, by default none");
+	for (size_t i = 0; i < order->backends.n; i++)
+		ret_n[i] = begin(r, drain_of(order, i, now));
 	return 0;
 }
 
@@ -235,7 +263,7 @@ static void forget(void *ctx, const struct operator_drain *by_operator)
 
 static int undrain(struct reconcile *r, const struct drain_order *order, size_t *ret_n, struct err *err)
 {
-	const struct backend *backend = &order->backend;
+	const struct backend *backend = order->backends.v;
 	char at[BACKEND_TEXT], other[BACKEND_TEXT], of[SERVICE_TEXT + 16];
 	const struct operator_drain *wider;
 	struct err trouble;
@@ -303,9 +331,11 @@ static bool none_is_healthy(const struct reconcile *r, const struct seen_vs *vs)
 	return w && (weights.all_fail || weights.all_ejected || refusal_is(&weights, &why));
 }
 
-static void add_vs(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend, struct view_backend *ret)
+static void add_vs(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend,
+		   enum drain_interest interest, struct view_backend *ret)
 {
-	bool ejected, served = is_served(r, vs, backend, &ejected), drains = false;
+	bool ejected, served = is_served(r, vs, backend, &ejected), drains;
+	struct drain_progress progress = { 0 };
 
 	for (size_t i = 0; i < vs->n_rs; i++) {
 		const struct seen_rs *rs = &vs->rs[i];
@@ -313,8 +343,10 @@ static void add_vs(const struct reconcile *r, const struct seen_vs *vs, const st
 		if (!backend_is(backend, vs->service, &rs->key))
 			continue;
 		served = served || rs->attrs.weight != 0 || seen_rs_in_grace(vs, rs);
-		drains = seen_rs_progress(vs, rs, INTEREST_WAIT).hold != HOLD_NONE || drains;
+		drain_progress_add(&progress, seen_rs_progress(vs, rs, interest));
 	}
+	drains = progress.hold != HOLD_NONE;
+	drain_progress_add(&ret->progress, progress);
 	ret->in_service += served;
 	ret->draining += drains && !served;
 	ret->ejected += drains && !served && ejected;
@@ -334,7 +366,8 @@ static bool was_known(const struct reconcile *r, const struct backend *backend)
 	return false;
 }
 
-void operator_view_backend(const struct reconcile *r, const struct backend *backend, struct view_backend *ret)
+void operator_view_backend(const struct reconcile *r, const struct backend *backend, enum drain_interest interest,
+			   struct view_backend *ret)
 {
 	struct seen_vs *vs;
 
@@ -344,5 +377,6 @@ void operator_view_backend(const struct reconcile *r, const struct backend *back
 		.by_operator = operator_drains_find(&r->overrides.drains, backend->service, &backend->at),
 	};
 	MAP_EACH(&r->observed.vss, vs)
-		add_vs(r, vs, backend, ret);
+		add_vs(r, vs, backend, interest, ret);
+	ret->progress = drain_progress_of_backend(ret->progress, ret->in_service, !ret->ready);
 }

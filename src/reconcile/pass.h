@@ -261,7 +261,11 @@ void apply_journal_lifetimes(struct reconcile *r); /* after a plan: notes new de
 void operator_load(struct reconcile *r); /* from the journal */
 void operator_note_loss(struct reconcile *r); /* at the start: is the journal of an earlier run missing? */
 void operator_view(const struct reconcile *r, struct view *view);
-void operator_view_backend(const struct reconcile *r, const struct backend *backend, struct view_backend *ret);
+void operator_view_backend(const struct reconcile *r, const struct backend *backend, enum drain_interest interest,
+			   struct view_backend *ret);
+
+/* query/backend_state.c */
+void servers_view(const struct reconcile *r, struct view *view); /* sets the server of each of its drains */
 
 /* query/remaining.c */
 void remaining_view(const struct reconcile *r, const struct backend *backend, struct view *view);

@@ -425,7 +425,8 @@ static void after_check(struct reconcile *r, struct seen_vs *vs)
 	SEEN_EACH_DRAIN(vs, rs) {
 		if (!drain_is_real(rs->drain))
 			continue;
-		drain_samples_note(&r->ended.samples, &vs->key, &rs->key, rs->active + rs->inactive, rs->drain->counted_at);
+		drain_samples_note(&r->ended.samples, &vs->key, &rs->key, seen_rs_progress(vs, rs, INTEREST_NONE).open,
+				   rs->drain->counted_at);
 		if (rs->drain->grew && !rs->drain->reported && !r->options.synced) {
 			rs->drain->reported = true;
 			tell_growth(vs, rs);

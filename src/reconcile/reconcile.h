@@ -58,7 +58,8 @@ void reconcile_synced(struct reconcile *r, bool partial);
 /* Another process has changed these areas of the kernel (enum kernel_area). */
 void reconcile_drift(struct reconcile *r, unsigned areas);
 
-/* Begins or ends an operator drain, after writing it to the journal. ret_n: how many virtual servers it affects. -ENOENT: no such backend;
+/* Begins or ends an operator drain, after writing it to the journal.
+ * ret_n: how many virtual servers each of its backends has. -ENOENT: no such backend;
  * -EBUSY: the last backend of a virtual server (both only without order->force); -EAGAIN: the first lists are not complete yet. */
 MUST_CHECK int reconcile_order(struct reconcile *r, const struct drain_order *order, size_t *ret_n, struct err *err);
 

@@ -3,6 +3,7 @@
 
 #include "base/descriptors.h"
 #include "base/text.h"
+#include "core/drain/backend_state.h"
 #include "core/model/policy.h"
 #include "core/status/view.h"
 #include "core/status/trace.h"
@@ -80,18 +81,22 @@ static const char *argument(struct MHD_Connection *connection, const char *key)
 	return value && strlen(value) != n ? "" : value;
 }
 
-/* "?address=ADDR[:PORT]&service=NAMESPACE/NAME" */
-static int wanted_backend(struct MHD_Connection *connection, struct backend *ret, struct err *err)
+/* "?address=ADDR[:PORT],…&service=NAMESPACE/NAME" */
+static int parse_backends(struct MHD_Connection *connection, size_t most, struct backend_list *ret, struct err *err)
 {
-	const char *at = argument(connection, ADDRESS_KEY), *service = argument(connection, SERVICE_KEY);
+	const char *service = argument(connection, SERVICE_KEY);
+	CLEANUP(free_p) char *list = xstrdup(argument(connection, ADDRESS_KEY));
+	char *rest = list;
 
-	*ret = (struct backend){ .service = "" };
-	if (!at || backend_parse(at, &ret->at) < 0)
-		return err_set(err, -EINVAL, ADDRESS_KEY " is not ADDR or ADDR:PORT");
 	if (service && !service_valid(service))
 		return err_set(err, -EINVAL, SERVICE_KEY " is not NAMESPACE/NAME");
-	if (service)
-		strcpy(ret->service, service); /* service_valid() checks the length */
+	for (ret->n = 0; rest || !ret->n; ret->n++) {
+		if (ret->n == most)
+			return err_set(err, -EINVAL, ADDRESS_KEY " names too many backends: at most %zu", most);
+		if (!rest || backend_parse(strsep(&rest, ","), &ret->v[ret->n].at) < 0)
+			return err_set(err, -EINVAL, ADDRESS_KEY " is not ADDR or ADDR:PORT");
+		strcpy(ret->v[ret->n].service, service ? service : ""); /* service_valid() checks the length */
+	}
 	return 0;
 }
 
@@ -110,12 +115,12 @@ static int wanted_way(struct MHD_Connection *connection, struct trace_target *re
 /* "?holders=N&service=NAMESPACE/NAME" */
 static struct view_query wanted_ask(struct MHD_Connection *connection, const struct backend *backend)
 {
-	const char *text = argument(connection, HOLDERS_KEY);
+	const char *text = argument(connection, HOLDERS_KEY), *until = argument(connection, UNTIL_KEY);
 	unsigned long n = text ? strtoul(text, NULL, 10) : 0;
 
 	return (struct view_query){
 		.holders = n < HOLDERS_MAX ? n : HOLDERS_MAX, .service = argument(connection, SERVICE_KEY), .backend = backend,
-		.brief = argument(connection, BRIEF_KEY),
+		.brief = argument(connection, BRIEF_KEY), .until_quiet = until && strcmp(until, condition_word(CONDITION_QUIET)) == 0,
 	};
 }
 
@@ -159,7 +164,7 @@ static enum MHD_Result show(struct control *control, struct MHD_Connection *conn
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, err.text);
 	if (route->history && !(ask.service && service_valid(ask.service)))
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, SERVICE_KEY " is not NAMESPACE/NAME");
-	ask.failing = route->sections == drains_sections;
+	ask.failing = ask.servers = route->sections == drains_sections;
 	ask.no_drains = ask.brief && route->sections == status_sections;
 	ask.no_problems = route->sections != status_sections && !route->trace;
 	ask.thorough = true;
@@ -186,21 +191,24 @@ static unsigned code_of(int error)
 	       error == -EAGAIN ? MHD_HTTP_SERVICE_UNAVAILABLE : MHD_HTTP_INTERNAL_SERVER_ERROR;
 }
 
-static enum MHD_Result order_drain(struct control *control, struct MHD_Connection *connection, const struct route *route, const struct backend *backend)
+static enum MHD_Result order_drain(struct control *control, struct MHD_Connection *connection, const struct route *route,
+				   const struct backend_list *backends)
 {
 	const char *limit = argument(connection, LIMIT_KEY);
-	struct drain_order order = { .backend = *backend, .limited = limit, .force = argument(connection, FORCE_KEY), .undrain = route->undrain };
+	struct drain_order order = {
+		.backends = *backends, .limited = limit, .force = argument(connection, FORCE_KEY), .undrain = route->undrain,
+	};
 	struct text body = { 0 };
 	struct err err;
-	size_t n;
+	size_t counts[BACKEND_LIST_MAX] = { 0 };
 	int rc;
 
 	if (limit && limit_parse(limit, &order.limit_ms) < 0)
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, LIMIT_KEY " is neither a duration nor \"none\"");
-	rc = control->callbacks.order(control->callbacks.ctx, &order, &n, &err);
+	rc = control->callbacks.order(control->callbacks.ctx, &order, counts, &err);
 	if (rc < 0)
 		return refuse(connection, code_of(rc), NULL, err.text);
-	done_text(n, &body);
+	done_text(counts, backends->n, &body);
 	return answer(connection, &body);
 }
 
@@ -209,7 +217,7 @@ static enum MHD_Result order_reload(const struct control *control, struct MHD_Co
 	struct text body = { 0 };
 
 	control->callbacks.reload(control->callbacks.ctx);
-	done_text(1, &body);
+	done_text(&(size_t){ 1 }, 1, &body);
 	return answer(connection, &body);
 }
 
@@ -227,16 +235,19 @@ static enum MHD_Result answer_probe(const struct control *control, struct MHD_Co
 
 static enum MHD_Result answer_route(struct control *control, struct MHD_Connection *connection, const struct route *route)
 {
-	struct backend backend;
+	const size_t most = route->order && !route->undrain ? BACKEND_LIST_MAX : 1;
+	struct backend_list backends = { 0 };
 	struct err err;
 
 	if (route->probe)
 		return answer_probe(control, connection, route->ready);
 	if (route->reload)
 		return order_reload(control, connection);
-	if (route->backend && wanted_backend(connection, &backend, &err) < 0)
+	if (route->backend && parse_backends(connection, most, &backends, &err) < 0)
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, err.text);
-	return !route->order ? show(control, connection, route, route->backend ? &backend : NULL) : order_drain(control, connection, route, &backend);
+	if (route->order)
+		return order_drain(control, connection, route, &backends);
+	return show(control, connection, route, route->backend ? backends.v : NULL);
 }
 
 static const struct route *find_route(const char *url)

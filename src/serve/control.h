@@ -17,7 +17,7 @@ struct control_callbacks {
 	void *ctx;
 	/* Owned by the caller: view_free(). */
 	struct view *(*view)(void *ctx, const struct view_query *ask);
-	/* Begins or ends an operator drain. ret_n: how many virtual servers it affects. -ENOENT,
+	/* Begins or ends an operator drain. ret_n: how many virtual servers each of its backends has. -ENOENT,
 	 * -EBUSY, -EAGAIN or another error. */
 	int (*order)(void *ctx, const struct drain_order *order, size_t *ret_n, struct err *err);
 	/* Answers other GET requests; false: it does not know this path. May be NULL. */

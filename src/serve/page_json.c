@@ -48,11 +48,13 @@ static json_t *drain_json(const struct view_drain *d, int64_t now_ms)
 
 	for (size_t i = 0; i < d->n_past; i++)
 		(void)json_array_append_new(past, json_integer(d->past[i]));
-	return json_pack("{s:s, s:s, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "vs", vs_format(&d->vs, vs), "rs", rs_format(&d->rs, rs), "service",
+	return json_pack("{s:s, s:s, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}",
+			 "vs", vs_format(&d->vs, vs), "rs", rs_format(&d->rs, rs), "service",
 			 status_word(d->service), "since", moment(now_ms - d->age_ms), "limit",
 			 d->limit_left_ms < 0 ? json_null() : moment(now_ms + d->limit_left_ms), "start",
 			 number((uint64_t)d->active_start + d->inactive_start), "active", number(d->active), "inactive", number(d->inactive), "verdict",
-			 status_word(d->verdict), "past", past, "standing", standing_json(&row, now_ms));
+			 status_word(d->verdict), "past", past, "standing", standing_json(&row, now_ms),
+			 "progress", status_progress(d->progress));
 }
 
 static int oldest_first(const void *a, const void *b)
@@ -123,7 +125,7 @@ static size_t count_draining(const struct view *view)
 	for (size_t i = 0; i < view->n_drains; i++) {
 		const enum standing_kind kind = standing_of_drain(&view->drains[i]).standing.kind;
 
-		n += kind == STANDING_DRAINS || kind == STANDING_OPERATOR_DRAINS;
+		n += kind != STANDING_FAILS && view->drains[i].progress.hold != HOLD_NONE;
 	}
 	return n;
 }

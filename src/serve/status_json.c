@@ -153,6 +153,23 @@ static json_t *holders(const struct view_drain *drain)
 	return list;
 }
 
+json_t *status_progress(struct drain_progress progress)
+{
+	CLEANUP(text_fini) struct text text = { 0 };
+
+	drain_progress_text(progress, &text);
+	return json_pack("{s:b, s:I, s:s, s:s, s:s*}", "drained", progress.hold == HOLD_NONE,
+			 "openConnections", (json_int_t)progress.open, "reason", WORD_OF(DRAIN_HOLDS, progress.hold),
+			 "text", text_str(&text), "obstacle", drain_progress_obstacle(progress));
+}
+
+static json_t *server_json(const struct view_server *server)
+{
+	char at[BACKEND_TEXT];
+
+	return json_pack("{s:s, s:o}", "backend", backend_format(&server->at, at), "progress", status_progress(server->progress));
+}
+
 static json_t *view_drain(const struct view_drain *drain)
 {
 	const struct view_rs row = standing_of_drain(drain);
@@ -171,6 +188,9 @@ static json_t *view_drain(const struct view_drain *drain)
 	if (drain->check)
 		(void)json_object_set_new(object, "check", check_json(drain->check));
 	(void)json_object_set_new(object, "standing", standing_json(&row));
+	(void)json_object_set_new(object, "progress", status_progress(drain->progress));
+	if (drain->server)
+		(void)json_object_set_new(object, "server", server_json(drain->server));
 	if (drain->asked) {
 		(void)json_object_set_new(object, "states", status_states(drain));
 		(void)json_object_set_new(object, "holders", holders(drain));
@@ -338,6 +358,8 @@ static void add_backend(const void *of, size_t i, struct text *ret)
 
 	add_members(ret, json_pack("{s:s, s:b, s:b, s:b, s:I, s:I}", "version", SLUICE_VERSION, "ready", (int)b->ready, "known", (int)b->known,
 		"byHand", (int)b->by_operator, "inService", (json_int_t)b->in_service, "draining", (json_int_t)b->draining));
+	text_add(ret, ",\"progress\":");
+	status_add_json(ret, JSON_COMPACT, status_progress(b->progress));
 	if (b->ejected)
 		text_add(ret, ",\"ejected\":%zu", b->ejected);
 	if (b->none_healthy)
@@ -520,7 +542,15 @@ void refusal_text(const char *sentence, struct text *ret)
 	status_add_json(ret, JSON_COMPACT, json_pack("{s:o}", "error", status_word(sentence)));
 }
 
-void done_text(size_t n, struct text *ret)
+void done_text(const size_t *counts, size_t n, struct text *ret)
 {
-	status_add_json(ret, JSON_COMPACT, json_pack("{s:I}", "done", (json_int_t)n));
+	json_t *each = n > 1 ? json_array() : NULL;
+	size_t sum = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		sum += counts[i];
+		if (each)
+			(void)json_array_append_new(each, json_integer((json_int_t)counts[i]));
+	}
+	status_add_json(ret, JSON_COMPACT, json_pack("{s:I, s:o*}", "done", (json_int_t)sum, "each", each));
 }

@@ -9,8 +9,8 @@ struct json_t;
 
 #define STATUS_PATH "/v1/status" /* ?brief=1 */
 #define DRAINS_PATH "/v1/drains" /* ?holders=N: with up to N clients of each drain; &service=NAME: only of this Service */
-#define BACKEND_PATH "/v1/backend" /* ?address=ADDR[:PORT]&service=NAME&holders=N: is it drained? */
-#define DRAIN_PATH "/v1/drain"     /* POST ?address=…&service=…&limit=…&force=1 */
+#define BACKEND_PATH "/v1/backend" /* ?address=ADDR[:PORT]&service=NAME&holders=N&until=quiet: is it drained? */
+#define DRAIN_PATH "/v1/drain"     /* POST ?address=…,…&service=…&limit=…&force=1 */
 #define UNDRAIN_PATH "/v1/undrain" /* POST ?address=…&service=… */
 #define RELOAD_PATH "/v1/reload"   /* POST: as SIGHUP */
 #define LIVE_PATH "/v1/live"       /* refused if sluice does not keep up with changes */
@@ -47,7 +47,7 @@ void history_text(const struct view *view, struct text *ret);  /* {"records": [�
 /* For CLUSTER_PATH: {"end": "reached", "text": "…", "otherNodes": 2} */
 void cluster_text(const char *end, const char *text, size_t other_nodes, struct text *ret);
 void refusal_text(const char *sentence, struct text *ret);     /* {"error": "…"} */
-void done_text(size_t n, struct text *ret);                    /* {"done": n} */
+void done_text(const size_t *counts, size_t n, struct text *ret); /* {"done": their sum}; of several also "each": [1, 2] */
 
 /* Parts that other JSON texts share. All owned. */
 struct json_t *status_word(const char *text);    /* a string; "" for NULL; '?' for all non-ASCII bytes if it is not UTF-8 */
@@ -59,6 +59,7 @@ void status_add_vs(struct text *text, const struct vs_key *key, const struct vs_
 /* "address":…,"port":…,"weight":…; "forwarding":… too unless it masquerades */
 void status_add_rs(struct text *text, const struct rs_key *key, const struct rs_attrs *attrs);
 struct json_t *status_states(const struct view_drain *drain); /* {"established": 3}, without states that have no connection */
+struct json_t *status_progress(struct drain_progress progress); /* {drained, openConnections, reason, text, obstacle} */
 struct json_t *status_summary(const struct view *view); /* {ok, text, refusingServices}: summary_text() */
 struct json_t *status_problem(const struct view_problem *problem);
 void status_add_json(struct text *text, size_t flags, struct json_t *json); /* takes json; flags: of json_dumps() */

@@ -35,6 +35,11 @@ static struct view *on_view(void *ctx, const struct view_query *ask)
 		scene_ways(view, ask->trace->service);
 	if (ask->holders)
 		scene_ask(view);
+	for (size_t i = 0; ask->servers && i < view->n_drains; i++) {
+		const struct view_server server = { { .ip = view->drains[i].rs.ip }, view->drains[i].progress };
+
+		view->drains[i].server = arena_dup(view->arena, &server, sizeof(server));
+	}
 	if (ask->backend)
 		view->backend = drained_backend(ask->backend->at.port);
 	return view;
@@ -46,9 +51,10 @@ static int on_order(void *ctx, const struct drain_order *order, size_t *ret_n, s
 	char at[BACKEND_TEXT];
 
 	(void)ctx;
-	*ret_n = 2;
-	if (order->backend.at.port == 9999)
-		return err_set(err, -ENOENT, "%s is not what the scene has", backend_format(&order->backend.at, at));
+	for (size_t i = 0; i < order->backends.n; i++)
+		ret_n[i] = 2;
+	if (order->backends.v->at.port == 9999)
+		return err_set(err, -ENOENT, "%s is not what the scene has", backend_format(&order->backends.v->at, at));
 	return 0;
 }
 

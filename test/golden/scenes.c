@@ -66,8 +66,10 @@ static void follow_drains(struct view *view)
 	for (const struct view_drain *d = view->drains; d < view->drains + view->n_drains; d++)
 		for (struct view_vs *server = view->vss; server < view->vss + view->n_vss; server++)
 			for (size_t i = 0; vs_cmp(&server->key, &d->vs) == 0 && i < server->n_rs; i++)
-				if (rs_cmp(&server->rs[i].key, &d->rs) == 0)
+				if (rs_cmp(&server->rs[i].key, &d->rs) == 0) {
 					server->rs[i].standing = standing_of_drain(d).standing;
+					server->rs[i].progress = d->progress;
+				}
 }
 
 static struct view *starting(void)
@@ -113,14 +115,15 @@ static struct view *busy(void)
 	add_rs(server, "192.0.2.11:8080", 1, 1, 0);
 	view->drains[view->n_drains++] = (struct view_drain){
 		vs("203.0.113.10:80/tcp"), rs("192.0.2.12:8080"), "default/web", 1240000, 3, 0, 1, 2, -1, 1000, -1,
-		"conntrack does not show all its connections", "keep", false, false, { 0 }, NULL, 0, NULL, 0, NULL };
+		"conntrack does not show all its connections", "keep", .progress = { HOLD_OPEN, 1 },
+		.past = arena_dup(view->arena, (const uint32_t[]){ 3, 3, 2, 1 }, 4 * sizeof(uint32_t)), .n_past = 4 };
 	view->drains[view->n_drains++] = (struct view_drain){
 		vs("10.96.0.77:443/tcp"), rs("10.1.0.9:8443"), "default/old", 350, 0, 2, 0, 2, 59650, 250, 12000, NULL,
 		"keep", false, false,
-		{ 0 }, NULL, 0, NULL, 0, NULL };
+		.progress.hold = HOLD_LARGE_TABLE };
 	view->drains[view->n_drains++] = (struct view_drain){
 		vs("203.0.113.10:80/tcp"), rs("192.0.2.14:8080"), "default/web", 90000, 5, 0, 0, 0, -1, 1000, -1, NULL,
-		"drained", true, false, { 0 }, NULL, 0, NULL, 0, NULL };
+		"drained", .by_operator = true };
 	view->operator_drains[view->n_operator_drains++] = (struct view_operator_drain){ { .ip = vs("192.0.2.14:80/tcp").ip }, "", 90000, false, -1 };
 	view->operator_drains[view->n_operator_drains++] = (struct view_operator_drain){ rs("10.1.0.77:8443"), "default/old", 30000, true, 12000 };
 	view->backend = (struct view_backend){ .ready = true, .known = true, .by_operator = true };
@@ -178,7 +181,7 @@ static struct view *checked(void)
 	view->drains[view->n_drains++] = (struct view_drain){
 		vs("203.0.113.10:80/tcp"), rs("192.0.2.12:8080"), "default/web", 12000, 3, 0, 1, 2, -1, 1000, -1, NULL,
 		"keep", false, false,
-		{ 0 }, NULL, 0, NULL, 0, &failing };
+		.check = &failing, .progress = { HOLD_OPEN, 1 } };
 	view->n_drains++;
 	follow_drains(view);
 	return view;
@@ -263,6 +266,7 @@ static void crowd_drains(struct view *view, int64_t seconds)
 		for (size_t k = 0; k < ARRAY_SIZE(past); k++)
 			points[k] = past[k] >> i;
 		view->drains[view->n_drains++] = (struct view_drain){
+			.progress = { HOLD_OPEN, left },
 			.vs = nth_vs(i * 100), .rs = nth_rs(i * 100, 3), .service = names[i], .age_ms = 1000 * (seconds + 900 / (i + 1)),
 			.active_start = 210u >> i, .inactive_start = 4, .active = left, .inactive = i == 1 ? 6 : 0,
 			.limit_left_ms = i % 2 ? 1000 * (1800 - seconds) : -1, .period_ms = 1000, .verdict = left ? "keep" : "settle",

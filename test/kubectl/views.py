@@ -142,7 +142,8 @@ class Views(unittest.TestCase):
 
     def test_drains_shows_a_node_that_has_some(self):
         self.expect(plugin("drains", scene("empty"), scene("empty"), scene("busy")), 0, "DIFFERENT: 1 of 3 nodes differs",
-                    "has    default/web: 192.0.2.12:8080 drains", "an operator has drained 192.0.2.14", "== n3", "INACTIVE")
+                    "has    default/web: 192.0.2.12:8080 drains: 1 connection is open", "192.0.2.14:8080 is drained",
+                    "an operator has drained 192.0.2.14", "== n3", "INACTIVE")
 
     def test_why_names_the_node_that_refuses(self):
         refused = dict(answer("busy", "why", "203.0.113.10"), node=[], problems=[])

@@ -186,15 +186,19 @@ bool st_theirs(struct play *p, char **a, size_t n)
 
 static bool order_of(struct play *p, char **a, size_t n, struct drain_order *ret, bool *ret_refused)
 {
-	if (backend_parse(a[0], &ret->backend.at) < 0)
+	size_t *named = &ret->backends.n;
+
+	while (*named < n && backend_parse(a[*named], &ret->backends.v[*named].at) == 0)
+		++*named;
+	if (!*named)
 		return play_fail(p, "'%s' is not a backend", a[0]);
-	for (size_t i = 1; i < n; i++) {
+	for (size_t i = *named; i < n; i++) {
 		if (word_is(a[i], "force"))
 			ret->force = true;
 		else if (word_is(a[i], "refused"))
 			*ret_refused = true;
 		else if (i + 1 < n && word_is(a[i], "of"))
-			(void)snprintf(ret->backend.service, sizeof(ret->backend.service), "default/%s", a[++i]);
+			(void)snprintf(ret->backends.v->service, SERVICE_TEXT, "default/%s", a[++i]);
 		else if (i + 1 < n && word_is(a[i], "limit") && limit_parse(a[i + 1], &ret->limit_ms) == 0)
 			ret->limited = i++;
 		else
@@ -205,10 +209,10 @@ static bool order_of(struct play *p, char **a, size_t n, struct drain_order *ret
 
 static int obey(struct play *p, const struct drain_order *order, struct err *err)
 {
-	size_t n;
+	size_t counts[BACKEND_LIST_MAX];
 
 	world_start(&p->w);
-	return reconcile_order(p->w.r, order, &n, err);
+	return reconcile_order(p->w.r, order, counts, err);
 }
 
 /* operator drain|undrain RS|IP [of SERVICE] [limit D|none] [force] [refused] */

@@ -4,7 +4,7 @@ unit_tests = {
   'core/model': ['lone_change', 'model', 'types'],
   'core/problem': ['busy_node', 'problems'],
   'core/wanted': ['compile', 'listing', 'local_pods', 'no_endpoints', 'pod_index', 'service_size', 'wanted'],
-  'core/drain': ['check_queue', 'drain', 'liveness', 'notices', 'operator_drain'],
+  'core/drain': ['census', 'check_queue', 'drain', 'liveness', 'notices', 'operator_drain', 'read_budget'],
   'core/health': ['passive_check', 'verdicts'],
   'core/weight': ['weight'],
   'core/plan': ['ack', 'observed'],

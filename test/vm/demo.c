@@ -6,6 +6,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <pthread.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -47,20 +48,41 @@ static void step(const char *text)
 		     bold ? "\033[0m" : "");
 }
 
-/* The command gets a terminal, so that it fits its tables. The terminal's buffer holds all its output. */
+/* A progress bar redraws its line, which only a terminal can show. */
+static void *copy_output(void *terminal)
+{
+	CLEANUP(text_fini) struct text line = { 0 };
+	char c;
+
+	while (read(*(int *)terminal, &c, 1) == 1) {
+		if (isatty(STDOUT_FILENO)) {
+			(void)putchar(c);
+			(void)fflush(stdout);
+		} else if (c == '\n') {
+			const char *erased = strrchr(text_str(&line), '\033');
+
+			(void)puts(erased ? erased + strlen("\033[K") : text_str(&line));
+			text_fini(&line);
+		} else if (c != '\r') {
+			text_add_bytes(&line, &c, 1);
+		}
+	}
+	return NULL;
+}
+
+/* The command gets a terminal, so that it fits its tables. */
 static void show(const struct world *w, const char *command)
 {
 	const struct winsize size = { .ws_col = COLUMNS };
 	CLEANUP(close_p) int terminal = posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC);
-	char c;
+	pthread_t copier;
 
 	need(terminal >= 0 && unlockpt(terminal) == 0 && ioctl(terminal, TIOCSWINSZ, &size) == 0,
 	     "terminal: %s", strerror(errno));
 	(void)printf("\n$ sluice %s\n", command);
+	need(pthread_create(&copier, NULL, copy_output, &terminal) == 0, "no thread can be started");
 	world_must(w, NODE, "NO_COLOR=1 %s %s --run-dir %s >%s", sluice_path(), command, w->run_dir, ptsname(terminal));
-	while (read(terminal, &c, 1) == 1)
-		if (c != '\r')
-			(void)putchar(c);
+	(void)pthread_join(copier, NULL);
 }
 
 static void copy_examples(const struct world *w)
@@ -192,6 +214,37 @@ static void watch_it_drain(const struct world *w)
 	show(w, "drains");
 }
 
+#define CLOSE_MS 3000
+
+static void *close_later(void *conn)
+{
+	pause_ms(CLOSE_MS);
+	conn_close(conn);
+	return NULL;
+}
+
+static void watch_it_wait(const struct world *w)
+{
+	const struct target web = target_vip(AF_INET, 10, 80);
+	struct conn held = conn_to(w, CLIENT, &web, '3');
+	int64_t closes_us, late_us;
+	pthread_t client;
+
+	step("An operator wants to restart backend 3, and drains both its addresses. "
+	     "The client has one connection to it, and closes that normally in 3 s.");
+	closes_us = now_us() + CLOSE_MS * INT64_C(1000);
+	need(pthread_create(&client, NULL, close_later, &held) == 0, "no thread can be started");
+	show(w, "drain 192.0.2.13 2001:db8:1::13 --wait --timeout 1m");
+	late_us = now_us() - closes_us;
+	need(late_us > 0, "the wait ended while the connection was open");
+	(void)pthread_join(client, NULL);
+	(void)putchar('\n');
+	say("The wait ended %.1f s after the close, although the kernel counts that connection for two more minutes.",
+	    (double)late_us / 1e6);
+	show(w, "drains");
+	show(w, "undrain 192.0.2.13 2001:db8:1::13");
+}
+
 static int first_weight(const struct world *w)
 {
 	const struct vs_key vs = vs_key_of("203.0.113.10:80/tcp");
@@ -255,6 +308,7 @@ int main(void)
 	show(w, "status");
 
 	watch_it_crash(w, servers[0]);
+	watch_it_wait(w);
 	watch_it_drain(w);
 
 	if (getenv("STAY") && *getenv("STAY"))
@@ -262,7 +316,7 @@ int main(void)
 	step("sluice is stopped. The kernel's state stays, and traffic goes on:");
 	daemon_end(daemon, SIGTERM);
 	count_new(w, &(struct target){ world_vip(AF_INET, 10), 80, VIA_TCP }, "IPv4", false);
-	(void)puts("\nOne backend crashed and another left, and no connection failed or was cut.");
+	(void)puts("\nOne backend crashed and two drained, and no connection failed or was cut.");
 	(void)world_run(w, NODE, "rm -rf %s", dir);
 	return 0;
 }

@@ -17,10 +17,9 @@ struct drain_options {
 };
 
 /* The daemon answers once it has stored the drain. The kernel gets weight 0 with its next pass. */
-static bool leaves_service(const char *run_dir, const struct backend *backend)
+static bool leaves_service(const char *run_dir, const struct backend *backend, struct mono end)
 {
-	const struct mono end = mono_after(mono_now(), CONFIRM_MS);
-	CLEANUP(free_p) char *path = backend_path(BACKEND_PATH, backend);
+	CLEANUP(free_p) char *path = backends_path(BACKEND_PATH, backend, 1);
 	struct err err;
 	json_t *answer;
 
@@ -37,16 +36,16 @@ static bool leaves_service(const char *run_dir, const struct backend *backend)
 }
 
 /* Returns false if the drain would leave a virtual server without a working backend. Other errors are left to the drain. */
-static bool others_may_work(const char *run_dir, const struct backend *backend)
+static bool others_may_work(const char *run_dir, const struct backend *backend, const struct backend_list *all)
 {
-	CLEANUP(free_p) char *path = backend_path(BACKEND_PATH, backend);
+	CLEANUP(free_p) char *path = backends_path(BACKEND_PATH, backend, 1);
 	enum remaining verdict;
 	struct err why;
 	json_t *answer;
 
 	if (client_get(run_dir, path, NULL, &answer, &why) < 0)
 		return true;
-	verdict = remaining_probe(answer, &why);
+	verdict = remaining_probe(answer, all, &why);
 	json_decref(answer);
 	if (verdict != REMAINING_WORK)
 		say("%s", why.text);
@@ -74,20 +73,34 @@ static int print_result(const struct backend *backend, bool known)
 	return put_sentence(line);
 }
 
+static int print_results(const struct drain_options *o, const struct backend_list *backends, const json_t *answer)
+{
+	const struct mono end = mono_after(mono_now(), CONFIRM_MS);
+	const json_t *each = json_object_get(answer, "each");
+	int code = EXIT_DONE;
+
+	for (size_t i = 0; i < backends->n && code == EXIT_DONE; i++) {
+		const bool known = json_integer_value(each ? json_array_get(each, i) : json_object_get(answer, "done")) > 0;
+
+		if (known && !o->wait && !leaves_service(o->run_dir, &backends->v[i], end)) /* --wait shows that as its progress */
+			code = print_unconfirmed(&backends->v[i]);
+		else
+			code = print_result(&backends->v[i], known);
+	}
+	return code;
+}
+
 static int run(void *target, const char *const *args, size_t n)
 {
 	const struct drain_options *o = target;
 	CLEANUP(free_p) char *backend_at = NULL, *path = NULL;
 	struct err err = { "" };
-	struct backend backend;
+	struct backend_list backends;
 	json_t *answer;
 	int64_t limit, timeout_ms;
-	bool known;
 	int code;
 
-	if (!n)
-		return say_usage("drain", "the address of a backend is missing");
-	if (!backend_take("drain", o->run_dir, args[0], o->service, &backend))
+	if (!backends_take("drain", o->run_dir, args, n, o->service, &backends))
 		return EXIT_USAGE;
 	if (o->limit && limit_parse(o->limit, &limit) < 0)
 		return say_usage("drain", "option --limit: \"%s\" is neither a duration like 30s or 1m30s nor \"none\"", o->limit);
@@ -95,23 +108,20 @@ static int run(void *target, const char *const *args, size_t n)
 		return EXIT_USAGE;
 	if (o->timeout && !o->wait)
 		return say_usage("drain", "option --timeout needs --wait; to end the drain itself, use --limit");
-	if (!o->force && !others_may_work(o->run_dir, &backend))
-		return EXIT_FAILED;
-	backend_at = backend_path(DRAIN_PATH, &backend);
+	for (size_t i = 0; !o->force && i < backends.n; i++)
+		if (!others_may_work(o->run_dir, &backends.v[i], &backends))
+			return EXIT_FAILED;
+	backend_at = backends_path(DRAIN_PATH, backends.v, backends.n);
 	path = xfmt("%s%s%s%s", backend_at, o->limit ? "&" LIMIT_KEY "=" : "", o->limit ? o->limit : "", o->force ? "&" FORCE_KEY "=1" : "");
 	if (client_post(o->run_dir, path, &answer, &err) < 0)
 		return say_failed(&err);
-	known = json_integer_value(json_object_get(answer, "done")) > 0;
+	code = print_results(o, &backends, answer);
 	json_decref(answer);
-	if (known && !o->wait && !leaves_service(o->run_dir, &backend)) /* --wait shows that as part of its progress */
-		code = print_unconfirmed(&backend);
-	else
-		code = print_result(&backend, known);
 	if (code == EXIT_DONE && o->force)
 		code = put_sentence("--force may have left a Service without a working backend: see `sluice status`.");
 	if (code != EXIT_DONE || !o->wait)
 		return code;
-	return waiting_run(&(struct waiting){ o->run_dir, &backend, timeout_ms, true, CONDITION_DRAINED });
+	return waiting_run(&(struct waiting){ o->run_dir, &backends, timeout_ms, true, CONDITION_DRAINED });
 }
 
 static const struct option_row rows[] = {
@@ -120,7 +130,7 @@ static const struct option_row rows[] = {
 	{ "limit", 0, OPTION_TEXT, 0, offsetof(struct drain_options, limit), "TIME|none", NULL, NULL,
 	  "cut remaining connections after this time; none: never; default: the limit of the Service or the node" },
 	{ "wait", 0, OPTION_BOOL, 0, offsetof(struct drain_options, wait), NULL, NULL, NULL,
-	  "wait until this node has no connection to it, and show progress" },
+	  "wait until this node has no open connection to it, and show progress" },
 	{ "timeout", 0, OPTION_TEXT, 0, offsetof(struct drain_options, timeout), "TIME", NULL, NULL,
 	  "with --wait: stop waiting after this time, with exit code 3; the drain continues" },
 	{ "force", 0, OPTION_BOOL, 0, offsetof(struct drain_options, force), NULL, NULL, NULL,
@@ -132,12 +142,13 @@ static const struct option_row rows[] = {
 
 const struct command command_drain = {
 	.name = "drain",
-	.args = "ADDR[:PORT]",
-	.max_args = 1,
+	.args = "ADDR[:PORT]...",
+	.max_args = SIZE_MAX,
 	.brief = "take a backend out of service; its open connections continue",
 	.text = "Takes a backend out of service on this node until `sluice undrain`, whatever its EndpointSlice says. Its weight becomes 0:\n"
 		"new connections go to other backends, open ones continue. The drain survives restarts of sluice, but not of the node,\n"
-		"and applies to Services that are created later. It affects this node only.",
+		"and applies to Services that are created later. It affects this node only.\n"
+		"Give a dual-stack server's addresses together: if one is refused, none is drained.",
 	.options.rows = rows,
 	.size = sizeof(struct drain_options),
 	.run = run,

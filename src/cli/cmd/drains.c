@@ -9,11 +9,11 @@
 #include <string.h>
 
 static const struct table_column now_columns[] = {
-	{ "SERVICE", false }, { "VIRTUAL SERVER", false }, { "BACKEND", false }, { "AGE", true },	 { "ACTIVE", true },
-	{ "INACTIVE", true }, { "LIMIT", true },	   { "POLL", true },	     { "STATE", false },
+	{ "SERVICE", false }, { "VIRTUAL SERVER", false }, { "BACKEND", false }, { "AGE", true }, { "OPEN", true },
+	{ "ACTIVE", true }, { "INACTIVE", true }, { "LIMIT", true }, { "POLL", true }, { "STATE", false },
 	{ "CONNECTIONS", false }, /* wide */
 };
-#define NARROW 9 /* columns */
+#define NARROW 10 /* columns */
 static const struct table_column operator_columns[] = {
 	{ "BACKEND", false }, { "SERVICE", false }, { "LAST REQUESTED", false },
 };
@@ -31,7 +31,7 @@ static const struct table_column holder_columns[] = {
 };
 
 /* Columns to drop if the terminal is too narrow, first one first. */
-static const char *const now_spare[] = { "POLL", "CONNECTIONS", "VIRTUAL SERVER", "STATE", "LIMIT", "AGE", NULL };
+static const char *const now_spare[] = { "POLL", "CONNECTIONS", "VIRTUAL SERVER", "INACTIVE", "ACTIVE", "LIMIT", "AGE", NULL };
 static const char *const ended_spare[] = { "NOTIFIED", "TOOK", "VIRTUAL SERVER", "CUT", NULL };
 static const char *const operator_spare[] = { "LAST REQUESTED", NULL };
 static const char *const failing_spare[] = { "VIRTUAL SERVER", NULL };
@@ -40,6 +40,7 @@ static const char *const holder_spare[] = { "EXPIRES IN", "VIRTUAL SERVER", "SER
 #define HOLDERS_TEXT "20" /* clients shown for one drain, at most */
 #define HELD_LONG_S 900   /* by then, the connections of a pod that is gone have expired */
 #define UNKNOWN_SHOWN 10
+#define SERVERS_SHOWN 20
 #define ENDED_SHOWN 10    /* in the table; JSON has all that the daemon remembers */
 
 static const char *name_of(const json_t *object)
@@ -70,9 +71,11 @@ static void list_states(const json_t *drain, struct text *ret)
 	}
 }
 
-static bool is_empty(const json_t *drain)
+/* An older daemon sends no progress. */
+static bool is_drained(const json_t *drain)
 {
-	return strcmp(member_text(drain, "verdict"), "drained") == 0;
+	return json_is_true(json_object_get(json_object_get(drain, "progress"), "drained")) ||
+	       strcmp(member_text(drain, "verdict"), "drained") == 0;
 }
 
 /* No operator has drained it: it has weight 0 because of its health checks. */
@@ -93,26 +96,19 @@ static const char *state_of(const json_t *drain)
 		return "silent";
 	if (only_fails(drain))
 		return "failing";
-	return is_empty(drain) ? "drained" : "draining";
-}
-
-static bool has_only_inactive(const json_t *drain)
-{
-	const json_t *now = json_object_get(drain, "now");
-
-	return strstr(member_text(drain, "virtualServer"), "/tcp") && !is_empty(drain) && member_number(now, "active") < 1 &&
-	       member_number(now, "inactive") > 0;
+	return is_drained(drain) ? "drained" : "draining";
 }
 
 /* A failing backend without open connections is listed only as failing. */
 static bool is_listed(const json_t *drain, const char *service)
 {
-	return is_of_service(drain, service) && !(only_fails(drain) && (is_empty(drain) || has_only_inactive(drain)));
+	return is_of_service(drain, service) && !(only_fails(drain) && open_connections(drain) < 1);
 }
 
 static void add_drain(struct table *table, const json_t *drain)
 {
 	struct text states = { 0 };
+	CLEANUP(free_p) char *open = xfmt("%.0f", open_connections(drain));
 	CLEANUP(free_p) char *active = then_now(drain, "active");
 	CLEANUP(free_p) char *inactive = then_now(drain, "inactive");
 	char age[SPAN_TEXT], limit[SPAN_TEXT], check[SPAN_TEXT];
@@ -120,7 +116,7 @@ static void add_drain(struct table *table, const json_t *drain)
 
 	list_states(drain, &states);
 	table_row(table, (const char *[]){ name_of(drain), member_text(drain, "virtualServer"), member_text(drain, "realServer"),
-					   seconds_format(json_object_get(drain, "ageSeconds"), age), active, inactive,
+					   seconds_format(json_object_get(drain, "ageSeconds"), age), open, active, inactive,
 					   json_is_number(left) ? seconds_format(left, limit) : "none",
 					   seconds_format(json_object_get(drain, "checkEverySeconds"), check),
 					   state_of(drain), text_str(&states) });
@@ -223,39 +219,69 @@ static void put_table(struct table *table, const char *title, const char *const 
 	table_fini(table);
 }
 
+static void add_server(const char *name, const json_t *progress, struct text *ret)
+{
+	const char *obstacle = member_text(progress, "obstacle");
+	const bool serves = strcmp(member_text(progress, "reason"), WORD_OF(DRAIN_HOLDS, HOLD_IN_SERVICE)) == 0;
+
+	if (json_is_true(json_object_get(progress, "drained")))
+		text_add(ret, "%s may be stopped as far as this node knows: %s\n", name, member_text(progress, "text"));
+	else if (serves)
+		text_add(ret, "%s is not drained: it still serves another port or Service\n", name);
+	else
+		text_add(ret, "%s is not drained: %s%s%s\n", name, member_text(progress, "text"), *obstacle ? ": " : "", obstacle);
+}
+
+/* A server has a row for each virtual server, and may serve others too. */
+static void draw_servers(const json_t *answer, const char *service, const struct screen_options *options, struct text *ret)
+{
+	json_t *servers = json_object(), *item;
+	const char *name;
+	size_t i, n = 0;
+
+	json_array_foreach(json_object_get(answer, "drains"), i, item) {
+		const json_t *server = json_object_get(item, "server");
+
+		if (server && is_listed(item, service) && !only_fails(item))
+			(void)json_object_set(servers, member_text(server, "backend"), json_object_get(server, "progress"));
+	}
+	text_add(ret, "%s", json_object_size(servers) ? "\n" : "");
+	json_object_foreach(servers, name, item)
+		if (screen_wide(options) || n++ < SERVERS_SHOWN)
+			add_server(name, item, ret);
+	if (n > SERVERS_SHOWN)
+		text_add(ret, "... and %zu more: -o wide\n", n - SERVERS_SHOWN);
+	json_decref(servers);
+}
+
 static void draw_now(const json_t *answer, const char *service, const struct screen_options *options, struct text *ret)
 {
 	struct table now = { .columns = now_columns, .n_columns = screen_wide(options) ? ARRAY_SIZE(now_columns) : NARROW };
 	const json_t *item;
-	size_t i, n_busy = 0, n_long = 0, n_silent = 0, n_unknown = 0, n_inactive = 0;
+	size_t i, n_long = 0, n_silent = 0, n_unknown = 0;
 	struct text unknown = { 0 };
-	bool changed = false;
+	bool any;
 
 	json_array_foreach(json_object_get(answer, "drains"), i, item) {
 		if (!is_listed(item, service))
 			continue;
 		add_drain(&now, item);
-		changed = changed || !json_equal(json_object_get(item, "start"), json_object_get(item, "now"));
-		n_busy += !is_empty(item);
-		n_inactive += has_only_inactive(item);
 		n_long += kept_long(item);
 		n_silent += is_silent(item);
 		if (doubt_matters(item) && n_unknown++ < UNKNOWN_SHOWN)
 			text_add(&unknown, "%s %s: %s\n", member_text(item, "virtualServer"), member_text(item, "realServer"),
 				 member_text(item, "livenessUnknown"));
 	}
-	if (!now.cells.n && !options->no_headers)
+	any = now.cells.n;
+	if (!any && !options->no_headers)
 		text_add(ret, "no backend%s%s is draining\n", service ? " of " : "", service ? service : "");
 	put_table(&now, "", now_spare, options, ret);
-	if (n_busy && !options->no_headers)
-		text_add(ret, "\nACTIVE connections are open%s. INACTIVE ones have closed, or are UDP. A drain waits for both, "
-			      "and cuts them only at its LIMIT.\n",
+	if (any && !options->no_headers) {
+		draw_servers(answer, service, options, ret);
+		text_add(ret, "\nOPEN connections hold a drain, and are cut only at its LIMIT%s. ACTIVE and INACTIVE are the kernel's "
+			      "counts (\"was\": at the start), which include closed connections for up to two minutes.\n",
 			 options->holders ? "" : " (--holders lists their clients)");
-	if (changed && !options->no_headers)
-		text_add(ret, "%s\"was\" gives the count when the drain began.\n", n_busy ? "" : "\n");
-	if (n_inactive && !options->no_headers)
-		text_add(ret, "\n%zu %s only for closed connections, which the kernel counts for up to two minutes.\n",
-			 n_inactive, n_inactive == 1 ? "drain waits" : "drains wait");
+	}
 	if (n_silent && !options->no_headers)
 		text_add(ret, "\n%zu silent: such a backend answers no client. Unless it does before its LIMIT runs out, "
 			      "it is deleted and its connections are reset\n", n_silent);
@@ -430,9 +456,9 @@ const struct command command_drains = {
 	.args = SCREEN_SERVICE_ARGS,
 	.max_args = 1,
 	.brief = "show draining backends, and how the last drains ended",
-	.text = "Shows the backends that drain. Each has weight 0 and gets no new connections. It is deleted as soon as the\n"
-		"kernel counts no connection on it. ACTIVE and INACTIVE show the connections when the drain began and now. LIMIT is the\n"
-		"time until it is deleted anyway. POLL is the time between two counts. Below: how the last drains ended.\n"
+	.text = "Shows the backends that drain, and whether each may be stopped. Each has weight 0 and gets no new connections. OPEN\n"
+		"are the connections that it still has to serve. It is deleted when the kernel's counts, ACTIVE and INACTIVE, are zero.\n"
+		"LIMIT is the time until it is deleted anyway. POLL is the time between two counts. Below: how the last drains ended.\n"
 		"A narrow terminal gets fewer columns; -o wide shows all.",
 	.options.rows = rows,
 	.size = sizeof(struct screen_options),

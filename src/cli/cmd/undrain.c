@@ -1,7 +1,7 @@
 /* `sluice undrain`: ends an operator drain. */
+#include "cli/backends.h"
 #include "cli/client.h"
 #include "cli/cmd/commands.h"
-#include "cli/waiting.h"
 #include "serve/status_json.h"
 
 #include <jansson.h>
@@ -10,25 +10,33 @@ struct undrain_options {
 	const char *run_dir, *service;
 };
 
-static int run(void *target, const char *const *args, size_t n)
+static int undrain(const char *run_dir, const struct backend *backend)
 {
-	const struct undrain_options *o = target;
-	CLEANUP(free_p) char *path = NULL, *line = NULL;
+	CLEANUP(free_p) char *path = backends_path(UNDRAIN_PATH, backend, 1), *line = NULL;
 	struct err err = { "" };
-	struct backend backend;
 	char at[BACKEND_TEXT];
 	json_t *answer;
 
-	if (!n)
-		return say_usage("undrain", "the address of a backend is missing");
-	if (!backend_take("undrain", o->run_dir, args[0], o->service, &backend))
-		return EXIT_USAGE;
-	path = backend_path(UNDRAIN_PATH, &backend);
-	if (client_post(o->run_dir, path, &answer, &err) < 0)
+	if (client_post(run_dir, path, &answer, &err) < 0)
 		return say_failed(&err);
 	json_decref(answer);
-	line = xfmt("%s is no longer drained: it gets new connections if it works", backend_format(&backend.at, at));
+	line = xfmt("%s is no longer drained: it gets new connections if it works", backend_format(&backend->at, at));
 	return put_sentence(line);
+}
+
+/* One that was not drained does not keep the others out of service. */
+static int run(void *target, const char *const *args, size_t n)
+{
+	const struct undrain_options *o = target;
+	struct backend_list backends;
+	int code = EXIT_DONE;
+
+	if (!backends_take("undrain", o->run_dir, args, n, o->service, &backends))
+		return EXIT_USAGE;
+	for (size_t i = 0; i < backends.n; i++)
+		if (undrain(o->run_dir, &backends.v[i]) != EXIT_DONE)
+			code = EXIT_FAILED;
+	return code;
 }
 
 static const struct option_row rows[] = {
@@ -41,8 +49,8 @@ static const struct option_row rows[] = {
 
 const struct command command_undrain = {
 	.name = "undrain",
-	.args = "ADDR[:PORT]",
-	.max_args = 1,
+	.args = "ADDR[:PORT]...",
+	.max_args = SIZE_MAX,
 	.brief = "put a drained backend back into service",
 	.text = "Ends what `sluice drain` began. The backend's weight goes up again if a Service lists it as ready; its open connections\n"
 		"continue. An address without a port ends all operator drains of that address. `sluice drains` lists them.",

@@ -12,14 +12,13 @@ struct wait_options {
 static int run(void *target, const char *const *args, size_t n)
 {
 	const struct wait_options *o = target;
-	struct backend backend;
-	struct waiting waiting = { .run_dir = o->run_dir, .backend = &backend };
+	struct backend_list backends;
+	struct waiting waiting = { .run_dir = o->run_dir, .backends = &backends };
 
 	if (!n || !condition_parse(args[0], &waiting.until))
 		return say_usage("wait", "give what to wait for: sluice wait quiet|drained ADDR[:PORT]");
-	if (n < 2)
-		return say_usage("wait", "the address of a backend is missing");
-	if (!backend_take("wait", o->run_dir, args[1], o->service, &backend) || !timeout_take("wait", o->timeout, &waiting.timeout_ms))
+	if (!backends_take("wait", o->run_dir, args + 1, n - 1, o->service, &backends) ||
+	    !timeout_take("wait", o->timeout, &waiting.timeout_ms))
 		return EXIT_USAGE;
 	if (o->cluster && o->service)
 		return say_usage("wait", "--cluster waits for all Services: leave out --service");
@@ -38,11 +37,12 @@ static const struct option_row rows[] = {
 
 const struct command command_wait = {
 	.name = "wait",
-	.args = "quiet|drained ADDR[:PORT]",
-	.max_args = 2,
+	.args = "quiet|drained ADDR[:PORT]...",
+	.max_args = SIZE_MAX,
 	.brief = "wait until a backend is quiet or drained, for scripts and units",
-	.text = "quiet: this node gives the backend no new connections. drained: and the kernel counts none on it. With --cluster, the same\n"
-		"holds for all nodes. It does not start a drain: a changed EndpointSlice does, or `sluice drain`. Exit code 0: done; 3: not before\n"
+	.text = "quiet: this node gives the backend no new connections. drained: and none is open on it. With --cluster, the same\n"
+		"holds for all nodes. With several addresses, it waits for all of them.\n"
+		"It does not start a drain: a changed EndpointSlice does, or `sluice drain`. Exit code 0: done; 3: not before\n"
 		"--timeout, or not all nodes have answered; 1: sluice does not run, or does not know this backend.",
 	.options.rows = rows,
 	.size = sizeof(struct wait_options),

@@ -34,6 +34,14 @@ bool backend_is(const struct backend *backend, const char *service, const struct
 	return !backend->service[0] || (service && strcmp(backend->service, service) == 0);
 }
 
+const struct backend *backend_list_find(const struct backend_list *backends, const char *service, const struct rs_key *rs)
+{
+	for (size_t i = 0; i < backends->n; i++)
+		if (backend_is(&backends->v[i], service, rs))
+			return &backends->v[i];
+	return NULL;
+}
+
 /* Does backend include everything that other includes? */
 static bool includes(const struct backend *backend, const struct backend *other)
 {
@@ -67,9 +75,13 @@ static size_t place_of(const struct operator_drains *drains, const struct backen
 	return i;
 }
 
-bool operator_drains_fits(const struct operator_drains *drains, const struct backend *backend)
+bool operator_drains_fit(const struct operator_drains *drains, const struct backend_list *backends)
 {
-	return place_of(drains, backend) < OPERATOR_DRAINS_MAX;
+	size_t n = drains->list.n;
+
+	for (size_t i = 0; i < backends->n; i++)
+		n += place_of(drains, &backends->v[i]) == drains->list.n;
+	return n <= OPERATOR_DRAINS_MAX;
 }
 
 bool operator_drains_put(struct operator_drains *drains, const struct operator_drain *drain)

@@ -22,6 +22,15 @@ bool service_valid(const char *text); /* could it be a Service's "namespace/name
 /* Does backend include this real server of that Service? service NULL: unknown. */
 bool backend_is(const struct backend *backend, const char *service, const struct rs_key *rs);
 
+/* What one command names, such as both addresses of a dual-stack server. */
+#define BACKEND_LIST_MAX 64
+struct backend_list {
+	struct backend v[BACKEND_LIST_MAX];
+	size_t n;
+};
+/* The first that includes this real server; NULL: none. */
+const struct backend *backend_list_find(const struct backend_list *backends, const char *service, const struct rs_key *rs);
+
 struct operator_drain {
 	struct backend backend;
 	struct mono since;
@@ -35,7 +44,7 @@ struct operator_drains {
 
 /* Adds a drain, or replaces the one for the same backend. False: there are OPERATOR_DRAINS_MAX already. */
 bool operator_drains_put(struct operator_drains *drains, const struct operator_drain *drain);
-bool operator_drains_fits(const struct operator_drains *drains, const struct backend *backend); /* would that succeed? */
+bool operator_drains_fit(const struct operator_drains *drains, const struct backend_list *backends); /* would that succeed for all? */
 /* Removes all drains that backend includes, and calls gone for each (may be NULL). Returns how many. */
 size_t operator_drains_remove(struct operator_drains *drains, const struct backend *backend,
 			      void (*gone)(void *ctx, const struct operator_drain *drain), void *ctx);
@@ -44,8 +53,8 @@ const struct operator_drain *operator_drains_find(const struct operator_drains *
 
 /* An operator's request. */
 struct drain_order {
-	struct backend backend;
-	bool undrain;     /* end the drain; the other members are ignored */
+	struct backend_list backends; /* all are drained, or none */
+	bool undrain;     /* end the drain of the only one; the other members are ignored */
 	bool limited;     /* limit_ms replaces the limit of the Service or the node */
 	int64_t limit_ms; /* LIMIT_NONE */
 	bool force;       /* even if it is the last server of a virtual server, or unknown */

@@ -9,6 +9,13 @@ void drain_progress_add(struct drain_progress *sum, struct drain_progress part)
 	sum->open += part.open;
 }
 
+struct drain_progress drain_progress_of_backend(struct drain_progress sum, bool served, bool unsure)
+{
+	if (served || unsure)
+		drain_progress_add(&sum, (struct drain_progress){ .hold = served ? HOLD_IN_SERVICE : HOLD_CHECKING });
+	return sum;
+}
+
 void drain_progress_text(struct drain_progress progress, struct text *ret)
 {
 	if (progress.hold == HOLD_NONE)

@@ -50,8 +50,8 @@ static void judge(const struct weights *weights, const struct seen_rs *seen, con
 	}
 }
 
-struct view_rs standing_row(const struct weights *weights, const struct seen_rs *seen, const struct wanted_rs *want,
-			    struct mono now)
+struct view_rs standing_row(const struct weights *weights, const struct seen_vs *vs, const struct seen_rs *seen,
+			    const struct wanted_rs *want, struct mono now)
 {
 	struct view_rs row = { 0 };
 
@@ -63,6 +63,7 @@ struct view_rs standing_row(const struct weights *weights, const struct seen_rs 
 		row.active = seen->active;
 		row.inactive = seen->inactive;
 		row.draining = drain_is_real(seen->drain);
+		row.progress = seen_rs_progress(vs, seen, INTEREST_NONE);
 	}
 	if (row.draining)
 		set(&row.standing,
@@ -79,7 +80,7 @@ struct view_rs standing_of_drain(const struct view_drain *drain)
 {
 	const bool fails = drain->check && strcmp(drain->check->state, "failing") == 0;
 	const bool over = drain->verdict && strcmp(drain->verdict, drain_verdict_word(DRAIN_DRAINED)) == 0;
-	struct view_rs row = { .key = drain->rs, .draining = true, .check = drain->check };
+	struct view_rs row = { .key = drain->rs, .draining = true, .check = drain->check, .progress = drain->progress };
 
 	row.standing = (struct standing){ .kind = fails ? STANDING_FAILS : STANDING_DRAINS, .fails_check = fails };
 	if (drain->by_operator)
@@ -130,6 +131,11 @@ static void add_failed_check(const struct view_check *check, struct text *ret)
 		text_add(ret, "%s check: %s", check->kind, check->answer);
 }
 
+static bool shows_progress(const struct view_rs *rs)
+{
+	return rs->draining && (rs->standing.kind == STANDING_DRAINS || rs->standing.kind == STANDING_OPERATOR_DRAINS);
+}
+
 /* What is wrong with it comes first, then what follows from that. */
 static void add_cause(const struct view_rs *rs, struct text *ret)
 {
@@ -151,6 +157,10 @@ static void add_cause(const struct view_rs *rs, struct text *ret)
 		text_add(ret, "%s%s", next(ret), rs->note->text);
 	if (kinds[s->kind].then)
 		text_add(ret, "%s%s", next(ret), kinds[s->kind].then);
+	if (shows_progress(rs)) {
+		text_add(ret, "%s", next(ret));
+		drain_progress_text(rs->progress, ret);
+	}
 }
 
 static const char *label_of(const struct view_rs *rs)
@@ -159,6 +169,8 @@ static const char *label_of(const struct view_rs *rs)
 
 	if (kind == STANDING_NOTED)
 		return rs->note->word;
+	if (shows_progress(rs) && rs->progress.hold == HOLD_NONE) /* its state still follows the kernel's count */
+		return kind == STANDING_DRAINS ? "drained" : kinds[STANDING_OPERATOR_DRAINED].state;
 	if (kind != STANDING_SERVES)
 		return kinds[kind].label ? kinds[kind].label : kinds[kind].state;
 	return passes(rs->check) && !rs->check->contradicted ? "check passing" : STANDING_PLAIN;

@@ -167,7 +167,8 @@ static void add_causes(const struct trace_query *ask, struct arena *arena, struc
 	struct roll ejected = { 0 }, others = { 0 };
 
 	for (size_t i = 0; i < w->n_rs; i++) {
-		const struct view_rs row = standing_row(&weights, seen_rs_find(ask->vs, &w->rs[i].key), &w->rs[i], ask->now);
+		const struct view_rs row =
+			standing_row(&weights, ask->vs, seen_rs_find(ask->vs, &w->rs[i].key), &w->rs[i], ask->now);
 
 		if (row.standing.kind != STANDING_SERVES && !row.standing.fails_check)
 			roll_add(row.standing.kind == STANDING_EJECTED ? &ejected : &others, &row);
@@ -243,7 +244,8 @@ static void find_failing(const struct trace_query *ask, const struct weights *we
 	trace->failing = arena_alloc(arena, w->n_rs * sizeof(*trace->failing));
 	for (const struct wanted_rs *rs = w->rs; rs && rs < w->rs + w->n_rs; rs++)
 		if (verdict_find(weights->verdicts, &rs->key)->check == VERDICT_FAILS)
-			trace->failing[trace->n_failing++] = standing_row(weights, seen_rs_find(ask->vs, &rs->key), rs, ask->now);
+			trace->failing[trace->n_failing++] =
+				standing_row(weights, ask->vs, seen_rs_find(ask->vs, &rs->key), rs, ask->now);
 }
 
 void trace_add_checks(struct trace *trace, struct arena *arena)

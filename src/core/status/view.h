@@ -69,6 +69,7 @@ struct view_rs {
 	enum ejection ejected;
 	const struct weight_note *note; /* static; NULL: none */
 	struct standing standing;
+	struct drain_progress progress; /* if it is draining */
 };
 struct view_vs {
 	struct vs_key key;
@@ -80,6 +81,10 @@ struct view_vs {
 	struct view_rs *rs;   /* those of the kernel, and the wanted ones that it lacks */
 	size_t n_rs;
 	unsigned weight_factor; /* a slow start multiplies all weights by it; 0: none */
+};
+struct view_server {
+	struct rs_key at; /* port 0: all ports */
+	struct drain_progress progress;
 };
 struct view_drain {
 	struct vs_key vs;
@@ -97,9 +102,12 @@ struct view_drain {
 	uint32_t by_state[FLOW_STATES];
 	struct flow *holders;  /* some of its connections */
 	size_t n_holders;
-	const uint32_t *past;  /* number of connections since it began, at equal intervals; for the page */
+	const uint32_t *past;  /* open connections since it began, at equal intervals; for the page */
 	size_t n_past;
 	const struct view_check *check; /* NULL: it is not checked */
+	struct drain_progress progress;
+	/* Its server in all Services: its address, or the port that an operator has drained. NULL without view_query.servers */
+	const struct view_server *server;
 };
 struct view_outcome {
 	struct vs_key vs;
@@ -135,6 +143,7 @@ struct view_backend {
 	size_t draining;       /* virtual servers that do not, but in which it may still have connections */
 	size_t ejected;        /* those of the draining ones that have ejected it: no drain is under way, and it may return */
 	size_t none_healthy;   /* virtual servers in which an operator drained it, and no healthy backend is in service */
+	struct drain_progress progress;
 	struct view_remaining *remaining;
 	size_t n_remaining;
 };
@@ -249,6 +258,8 @@ struct view_query {
 	bool policy_gaps;    /* only .policy_gaps */
 	bool brief;          /* leave out virtual servers and addresses */
 	bool failing;        /* with brief: keep the virtual servers that may have a failing backend */
+	bool servers;        /* fill view_drain.server */
+	bool until_quiet;    /* with backend: the client does not wait for its connections */
 	bool no_drains, no_problems;
 	bool thorough;       /* an operator has asked: first look at the node again, however large its packet filters are */
 };

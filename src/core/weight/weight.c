@@ -247,7 +247,7 @@ static bool stands_by(const struct weights *weights, const struct wanted_rs *rs,
 
 struct effect_count {
 	const struct weight_overrides *overrides;
-	const struct backend *backend;
+	const struct backend_list *backends;
 	struct drain_effect effect;
 };
 
@@ -255,14 +255,15 @@ static void add_effect(void *ctx, const struct wanted_vs *vs, const char *servic
 {
 	struct effect_count *r = ctx;
 	const struct weights weights = weights_of(r->overrides, service, vs);
-	size_t hit = 0, taken = 0, left = 0;
+	const struct backend *taken = NULL;
+	size_t hit = 0, left = 0;
 
 	for (size_t i = 0; i < vs->n_rs; i++) {
-		bool included = backend_is(r->backend, service, &vs->rs[i].key);
+		const struct backend *included = backend_list_find(r->backends, service, &vs->rs[i].key);
 		const struct weight weight = weight_wanted(&weights, &vs->rs[i]);
 
-		hit += included;
-		taken += included && weight.value;
+		hit += included != NULL;
+		taken = included && weight.value ? included : taken;
 		left += !included && (serves(weight) || stands_by(&weights, &vs->rs[i], weight));
 	}
 	r->effect.vss += hit > 0;
@@ -271,13 +272,14 @@ static void add_effect(void *ctx, const struct wanted_vs *vs, const char *servic
 	if (!r->effect.emptied++ || vs_cmp(&vs->key, &r->effect.first) < 0) {
 		r->effect.first = vs->key;
 		r->effect.service = service;
+		r->effect.last = taken;
 	}
 }
 
-struct drain_effect operator_drain_effect(const struct weight_overrides *overrides, const struct backend *backend,
+struct drain_effect operator_drain_effect(const struct weight_overrides *overrides, const struct backend_list *backends,
 					  const struct wanted *wanted)
 {
-	struct effect_count r = { overrides, backend, { 0 } };
+	struct effect_count r = { overrides, backends, { 0 } };
 
 	wanted_each(wanted, add_effect, &r);
 	return r.effect;

@@ -75,12 +75,13 @@ const struct ejected *weight_verdict(const struct weights *weights, const struct
 /* False: weight_note() is NULL for all its backends. */
 bool weights_have_notes(const struct wanted_vs *vs);
 
-/* What draining one more backend would do. */
+/* What draining some more backends would do. */
 struct drain_effect {
-	size_t vss;          /* virtual servers that want it */
+	size_t vss;          /* virtual servers that want one of them */
 	size_t emptied;      /* those that would have no server left in service, and refuse new connections */
 	struct vs_key first; /* the first of the emptied ones, by key … */
 	const char *service; /* … and its Service; borrowed until wanted changes */
+	const struct backend *last; /* one of them that serves it */
 };
-struct drain_effect operator_drain_effect(const struct weight_overrides *overrides, const struct backend *backend,
+struct drain_effect operator_drain_effect(const struct weight_overrides *overrides, const struct backend_list *backends,
 					  const struct wanted *wanted);

@@ -79,6 +79,45 @@ void reconcile_backend_states(const struct reconcile *r, struct backend_state *r
 			look_at(r, vs, &uses);
 }
 
+static int by_address_and_port(const void *a, const void *b)
+{
+	return rs_cmp(&((const struct backend_state *)a)->at, &((const struct backend_state *)b)->at);
+}
+
+static struct backend_state server_of(const struct reconcile *r, const struct view_drain *drain)
+{
+	const struct operator_drain *by_operator = operator_drains_find(&r->overrides.drains, drain->service, &drain->rs);
+
+	return (struct backend_state){ .at = { .ip = drain->rs.ip, .port = by_operator ? by_operator->backend.at.port : 0 } };
+}
+
+void servers_view(const struct reconcile *r, struct view *view)
+{
+	CLEANUP(free_p) struct backend_state *states = xreallocarray(NULL, view->n_drains + 1, sizeof(*states));
+	struct view_server *servers;
+	size_t n = 0;
+
+	for (size_t i = 0; i < view->n_drains; i++)
+		states[i] = server_of(r, &view->drains[i]);
+	sort_rows(states, view->n_drains, sizeof(*states), by_address_and_port);
+	for (size_t i = 0; i < view->n_drains; i++)
+		if (!n || by_address_and_port(&states[n - 1], &states[i]) != 0)
+			states[n++] = states[i];
+	if (!n)
+		return;
+	reconcile_backend_states(r, states, n);
+	servers = arena_alloc(view->arena, n * sizeof(*servers));
+	for (size_t i = 0; i < n; i++)
+		servers[i] = (struct view_server){
+			states[i].at, drain_progress_of_backend(states[i].progress, states[i].served, states[i].unsure),
+		};
+	for (size_t i = 0; i < view->n_drains; i++) {
+		const struct backend_state key = server_of(r, &view->drains[i]);
+
+		view->drains[i].server = &servers[sorted_place(&key, states, n, sizeof(key), by_address_and_port)];
+	}
+}
+
 bool reconcile_pod(const struct reconcile *r, const struct ip *ip, struct ips *ret)
 {
 	const struct local_pods *pods = wanted_local_pods(r->wanted);

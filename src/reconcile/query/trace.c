@@ -203,7 +203,7 @@ static void add_backend_state(struct traces *traces, const struct seen_vs *vs, c
 	const struct reconcile *r = traces->r;
 	const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, NULL);
 	const struct weights weights = weights_of(&r->overrides, vs->service, w);
-	const struct view_rs row = standing_row(&weights, rs, w ? wanted_vs_find(w, &rs->key) : NULL, pass_now(r));
+	const struct view_rs row = standing_row(&weights, vs, rs, w ? wanted_vs_find(w, &rs->key) : NULL, pass_now(r));
 
 	trace_add_backend(&traces->list.v[traces->list.n - 1], vs->service, &row, traces->arena);
 }

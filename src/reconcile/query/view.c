@@ -49,10 +49,10 @@ static void add_rows(const struct reconcile *r, const struct seen_vs *vs, const 
 
 	out->rs = arena_alloc(view->arena, (vs->n_rs + (w ? w->n_rs : 0)) * sizeof(*out->rs));
 	for (size_t i = 0; i < vs->n_rs; i++)
-		out->rs[out->n_rs++] = standing_row(&weights, &vs->rs[i], w ? wanted_vs_find(w, &vs->rs[i].key) : NULL, now);
+		out->rs[out->n_rs++] = standing_row(&weights, vs, &vs->rs[i], w ? wanted_vs_find(w, &vs->rs[i].key) : NULL, now);
 	for (size_t i = 0; w && i < w->n_rs; i++)
 		if (!seen_rs_find(vs, &w->rs[i].key))
-			out->rs[out->n_rs++] = standing_row(&weights, NULL, &w->rs[i], now);
+			out->rs[out->n_rs++] = standing_row(&weights, vs, NULL, &w->rs[i], now);
 	if (out->n_rs > vs->n_rs)
 		sort_rows(out->rs, out->n_rs, sizeof(*out->rs), view_rs_cmp);
 }
@@ -188,6 +188,7 @@ static void add_drains(const struct reconcile *r, struct view *view, const struc
 				.silent_ms = mono_set(d->liveness.silent_since) ? now.ms - d->liveness.silent_since.ms : -1,
 				.doubt = observer_doubt(&r->observer, vs, rs),
 				.verdict = drain_verdict_word(d->verdict),
+				.progress = seen_rs_progress(vs, rs, ask && !only && !d->by_checks ? INTEREST_VIEW : INTEREST_NONE),
 				.by_operator = operator_drains_find(&r->overrides.drains, vs->service, &rs->key),
 			};
 			add_past(r, view, &view->drains[view->n_drains - 1]);
@@ -320,11 +321,13 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_query *
 	}
 	if (!ask || !ask->no_drains)
 		add_drains(r, view, ask, now);
+	if (ask && ask->servers)
+		servers_view(r, view);
 	if (ask && ask->holders)
 		read_holders(r, view, ask);
 	add_outcomes(r, view, ask, now);
 	if (only) {
-		operator_view_backend(r, only, &view->backend);
+		operator_view_backend(r, only, ask->until_quiet ? INTEREST_NONE : INTEREST_WAIT, &view->backend);
 		if (view->backend.in_service)
 			remaining_view(r, only, view);
 		return view;

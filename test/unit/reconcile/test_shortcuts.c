@@ -125,7 +125,8 @@ static void step(struct world *w)
 	} else if (what < 17) {
 		(void)fake_counters(w->fake, &vs, &rs, dice(w, 2), 0);
 	} else if (what < 18) {
-		(void)!reconcile_order(w->r, &(struct drain_order){ .backend.at = rs, .undrain = dice(w, 2) }, &n, &err);
+		(void)!reconcile_order(w->r, &(struct drain_order){ .backends = { { { .at = rs } }, 1 }, .undrain = dice(w, 2) },
+				       &n, &err);
 	} else if (what < 19) {
 		fake_fault_nth(w->fake, FAKE_SILENT, 1 + dice(w, 3), 0);
 	} else if (what < 20) {

@@ -236,13 +236,14 @@ static void orders_are_taken(void **state)
 	assert_int_equal(json_integer_value(json_object_get(json, "done")), 3);
 	json_decref(json);
 	text_fini(&answer);
-	assert_int_equal(world->order.backend.at.port, 8080);
-	assert_string_equal(world->order.backend.service, "default/web");
+	assert_int_equal(world->order.backends.v->at.port, 8080);
+	assert_string_equal(world->order.backends.v->service, "default/web");
 	assert_true(world->order.limited && world->order.force && !world->order.undrain);
+	assert_int_equal(world->order.backends.n, 1);
 	assert_int_equal(world->order.limit_ms, 90000);
 	expect_status(world, POST(UNDRAIN_PATH "?address=10.1.0.5"), "200");
 	assert_true(world->order.undrain && !world->order.limited && !world->order.force);
-	assert_int_equal(world->order.backend.at.port, 0);
+	assert_int_equal(world->order.backends.v->at.port, 0);
 	world->answer = -EBUSY;
 	ask(world, POST(DRAIN_PATH "?address=10.1.0.5"), &answer);
 	assert_int_equal(strncmp(text_str(&answer), "HTTP/1.1 409", 12), 0);

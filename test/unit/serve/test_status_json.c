@@ -15,18 +15,18 @@ static struct view_address addresses[2];
 
 static struct view full(void)
 {
-	servers[0] = (struct view_rs){ rs_of("10.1.0.5:8080"), { .weight = 1 }, 3, 12, false, NULL, EJECTED_NOT, NULL, { 0 } };
+	servers[0] = (struct view_rs){ rs_of("10.1.0.5:8080"), { .weight = 1 }, 3, 12, false, NULL, .note = NULL };
 	servers[1] = (struct view_rs){ rs_of("10.1.0.6:8080"), { 0, { FORWARD_GUE, 1, 6080 } }, 4000000000u, 1, true, NULL,
-				       EJECTED_NOT, NULL, { 0 } };
+				       .note = NULL };
 	virtuals[0] = (struct view_vs){ vs_of("10.96.0.10:80/tcp"), { "wlc", VS_FLAG_PERSISTENT | VS_FLAG_HASHED, 10800 }, "default/web",
 					"http", "serving", NULL, NULL, servers, 2, 0 };
 	virtuals[1] = (struct view_vs){ vs_of("[fd00::10]:53/udp"), { "rr", VS_FLAG_HASHED, 360 }, "kube-system/dns", "", "refusing",
 					"NoEndpoint", "it has none", NULL, 0, 0 };
 	drains[0] = (struct view_drain){ vs_of("10.96.0.10:80/tcp"), rs_of("10.1.0.6:8080"), "default/web", 12345, 5, 0, 4, 1, -1, 1000, -1,
-					 NULL, "keep", true, false, { 0 }, NULL, 0, NULL, 0, NULL };
+					 NULL, "keep", true, .progress = { HOLD_OPEN, 1 } };
 	drains[1] = (struct view_drain){ vs_of("[fd00::10]:53/tcp"), rs_of("[fd00::5]:53"), "", 0, 0, 0, 0, 0,
 					 59650, 250, -1, NULL, "settle",
-					 false, false, { 0 }, NULL, 0, NULL, 0, NULL };
+					 false, .progress = { HOLD_OPEN, 1 } };
 	outcomes[0] = (struct view_outcome){ vs_of("10.96.0.10:80/tcp"), rs_of("10.1.0.7:8080"), "default/web", "limit",
 					     4000, 131250, 7, 6, false };
 	problems[0] = (struct view_problem){ .object = "default/copy", .kind = PROBLEM_CONFLICT, .text = "10.96.0.10:80/tcp belongs to default/web" };
@@ -73,6 +73,11 @@ static json_t *page_json(void (*page)(const struct view *view, struct text *ret)
 }
 
 /* The man pages promise these texts, because scripts read them. */
+#define ONE_OPEN                                                                            \
+	"\"cause\":\"1 connection is open\"},\"progress\":{\"drained\":false,\"openConnections\":1," \
+	"\"reason\":\"open\",\"text\":\"1 connection is open\"}"
+#define IN_SERVICE "\"progress\":{\"drained\":false,\"openConnections\":3,\"reason\":\"in-service\",\"text\":\"still in service\"}"
+
 static void status_has_its_promised_form(void **state)
 {
 	struct view view = full();
@@ -93,11 +98,11 @@ static void status_has_its_promised_form(void **state)
 	       "\"ageSeconds\":12.345,\"start\":{\"active\":5,\"inactive\":0},\"now\":{\"active\":4,\"inactive\":1},"
 	       "\"limitSecondsLeft\":null,\"checkEverySeconds\":1.0,\"verdict\":\"keep\",\"byHand\":true,\"silentSeconds\":null,"
 	       "\"standing\":{\"state\":\"draining by operator\",\"label\":\"draining by operator\","
-	       "\"sinceSeconds\":12.345,\"cause\":\"\"}},"
+	       "\"sinceSeconds\":12.345," ONE_OPEN "},"
 	       "{\"virtualServer\":\"[fd00::10]:53/tcp\",\"realServer\":\"[fd00::5]:53\",\"service\":\"\",\"ageSeconds\":0.0,"
 	       "\"start\":{\"active\":0,\"inactive\":0},\"now\":{\"active\":0,\"inactive\":0},\"limitSecondsLeft\":59.65,"
 	       "\"checkEverySeconds\":0.25,\"verdict\":\"settle\",\"byHand\":false,\"silentSeconds\":null,"
-	       "\"standing\":{\"state\":\"draining\",\"label\":\"draining\",\"sinceSeconds\":0.0,\"cause\":\"\"}}],"
+	       "\"standing\":{\"state\":\"draining\",\"label\":\"draining\",\"sinceSeconds\":0.0," ONE_OPEN "}],"
 	       "\"waits\":[],\"problems\":[{\"object\":\"default/copy\",\"reason\":\"AddressConflict\",\"text\":\"10.96.0.10:80/tcp belongs to default/web\"}],\"unclaimed\":[],\"unclaimedCount\":0,"
 	       "\"addresses\":[{\"address\":\"10.96.0.10\",\"bound\":true,\"guarded\":true,\"lingerSecondsLeft\":null},"
 	       "{\"address\":\"fd00::10\",\"bound\":true,\"guarded\":false,\"lingerSecondsLeft\":4.5}],"
@@ -127,13 +132,14 @@ static void one_backend_is_told_of(void **state)
 {
 	struct view view = { .backend = { .ready = true, .known = true, .by_operator = false, .in_service = 2, .draining = 1 } };
 
+	view.backend.progress = (struct drain_progress){ HOLD_IN_SERVICE, 3 };
 	expect_page(backend_text, &view,
-		    "{\"version\":\"" SLUICE_VERSION "\",\"ready\":true,\"known\":true,\"byHand\":false,\"inService\":2,\"draining\":1,\"drains\":[],"
-		    "\"outcomes\":[]}");
+		    "{\"version\":\"" SLUICE_VERSION "\",\"ready\":true,\"known\":true,\"byHand\":false,\"inService\":2,\"draining\":1,"
+		    IN_SERVICE ",\"drains\":[],\"outcomes\":[]}");
 	view.backend.ejected = 1;
 	expect_page(backend_text, &view,
 		    "{\"version\":\"" SLUICE_VERSION "\",\"ready\":true,\"known\":true,\"byHand\":false,\"inService\":2,"
-		    "\"draining\":1,\"ejected\":1,\"drains\":[],\"outcomes\":[]}");
+		    "\"draining\":1," IN_SERVICE ",\"ejected\":1,\"drains\":[],\"outcomes\":[]}");
 }
 
 static void who_holds_a_drain_is_shown_where_it_was_asked(void **state)

@@ -144,15 +144,15 @@ static void what_would_be_empty_is_known(void **state)
 	want(w, "both", "10.96.0.10", (const char *[]){ "10.1.0.5", "10.1.0.6" }, 2);
 	want(w, "lone", "10.96.0.11", (const char *[]){ "10.1.0.5" }, 1);
 	want(w, "other", "10.96.0.12", (const char *[]){ "10.1.0.7" }, 1);
-	exposure = operator_drain_effect(&overrides, &b, w);
+	exposure = operator_drain_effect(&overrides, &(struct backend_list){ { b }, 1 }, w);
 	assert_int_equal(exposure.vss, 2);
 	assert_int_equal(exposure.emptied, 1);
 	assert_string_equal(exposure.service, "default/lone");
 	assert_int_equal(exposure.first.ip.bytes[3], 11);
 	put(&overrides.drains, "10.1.0.6", "", 1);
-	assert_int_equal(operator_drain_effect(&overrides, &b, w).emptied, 2);
+	assert_int_equal(operator_drain_effect(&overrides, &(struct backend_list){ { b }, 1 }, w).emptied, 2);
 	put(&overrides.drains, "10.1.0.5", "", 1); /* the same drain again: no further virtual server is left without a server */
-	assert_int_equal(operator_drain_effect(&overrides, &b, w).emptied, 0);
+	assert_int_equal(operator_drain_effect(&overrides, &(struct backend_list){ { b }, 1 }, w).emptied, 0);
 	weight_overrides_fini(&overrides);
 	wanted_free(w);
 }

@@ -187,14 +187,14 @@ static void many_services_take_turns(void **state)
 /* Otherwise an alert on old drains would never end. */
 static void what_rests_out_of_service_by_hand_is_no_old_drain(void **state)
 {
-	struct drain_order order = { .force = true };
+	struct drain_order order = { .backends.n = 1, .force = true };
 	struct play n;
 	struct err err;
 	size_t touched;
 
 	begin(&n);
 	connects(&n, "a", "10.96.0.10:80/tcp");
-	assert_int_equal(backend_parse("10.1.0.5", &order.backend.at), 0);
+	assert_int_equal(backend_parse("10.1.0.5", &order.backends.v->at), 0);
 	assert_int_equal(reconcile_order(n.r, &order, &touched, &err), 0);
 	run(&n, 10000);
 	ask(&n, 0);
