@@ -9,7 +9,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -20,7 +20,7 @@ metadata:
   name: sluice
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -41,7 +41,7 @@ metadata:
   name: sluice
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -61,7 +61,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -80,7 +80,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -100,7 +100,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -137,7 +137,7 @@ spec:
       - operator: Exists
       initContainers:
       - name: prepare # writes one file, which gives ip_vs a large connection table when it is loaded
-        image: registry.example/sluice:0.5.0
+        image: registry.example/sluice:0.6.0
         imagePullPolicy: IfNotPresent
         args: [prepare]
         securityContext:
@@ -155,7 +155,7 @@ spec:
           mountPath: /run/modprobe.d
       containers:
       - name: sluice
-        image: registry.example/sluice:0.5.0
+        image: registry.example/sluice:0.6.0
         imagePullPolicy: IfNotPresent
         args:
         - run
@@ -236,4 +236,4 @@ spec:
       - name: modprobe
         hostPath:
           path: /run/modprobe.d
-# Checksum of the chart and the lines above: 884542c9230067bba529c11afac69bb9f2fb580c32de4f1b9e2bd77406601272
+# Checksum of the chart and the lines above: 44ae5ff574cc5fa1d11d27539622e27af250a1b5b70411ca7bc06e46bda5462a

@@ -342,7 +342,18 @@ def the_option_brings_the_binding_back(w):
 
 
 def upgrade(w):
-    move_back_and_forth(w, "", os.environ["RELEASED"])
+    released = os.environ["RELEASED"]
+    if "--bind-load-balancers" not in rig.run(released + " help run"):  # it always binds
+        move_back_and_forth(w, "", released)
+        return
+    w.begin("", released)
+    held = w.hold(EVERYWHERE)
+    for program in None, released:
+        w.launch("", program)
+        for _ in range(5):
+            time.sleep(1)
+            expect_all(held, "there")
+        w.expect_calls("there", ("outside", *INSIDE), ROUTED)
 
 
 def from_ipvs_mode_and_back(w):
