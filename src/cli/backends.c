@@ -64,3 +64,10 @@ char *backends_path(const char *path, const struct backend *backends, size_t n)
 		text_add(&text, "&" SERVICE_KEY "=%s", backends->service);
 	return text.s;
 }
+
+char *backend_state_path(const struct backend *backend, enum condition until)
+{
+	CLEANUP(free_p) char *path = backends_path(BACKEND_PATH, backend, 1);
+
+	return xfmt("%s&" UNTIL_KEY "=%s", path, condition_word(until));
+}

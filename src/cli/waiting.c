@@ -198,8 +198,8 @@ static void explain_delay(struct wait *w, struct progress *p)
 	if (!w->hinted && p->open > 0 && p->only_tcp && mono_now().ms - p->changed_at.ms >= WAIT_STALLED_MS) {
 		w->hinted = true;
 		clear(w);
-		(void)put_sentence("Keep-alive clients may never close their connections. Stop the server gracefully, or give its "
-				   "connections a maximum age: see \"Restart a server\" in docs/drain.md.");
+		(void)put_sentence("Keep-alive clients may never close their connections. Stop the server gracefully, "
+				   "or give its connections a maximum age: see \"Restart a server\" in docs/drain.md.");
 	}
 }
 
@@ -243,7 +243,8 @@ static void print_not_reached(const struct progress *p, const char *why)
 	else if (p->ejected)
 		say("%s: %s; it is ejected, and returns when it works: drain it, or remove the endpoint", p->name, why);
 	else if (p->open > 0)
-		say("%s: %s with %.0f connection%s left open; the drain continues", p->name, why, p->open, p->open == 1 ? "" : "s");
+		say("%s: %s with %.0f connection%s left open; the drain continues",
+		    p->name, why, p->open, p->open == 1 ? "" : "s");
 	else
 		say("%s: %s while %s; the drain continues", p->name, why, text_str(&state));
 }
@@ -366,9 +367,7 @@ int waiting_run(const struct waiting *options)
 	int code;
 
 	for (size_t i = 0; i < w.n; i++) {
-		CLEANUP(free_p) char *path = backends_path(BACKEND_PATH, &options->backends->v[i], 1);
-
-		w.each[i].path = xfmt("%s&" UNTIL_KEY "=%s", path, condition_word(options->until));
+		w.each[i].path = backend_state_path(&options->backends->v[i], options->until);
 		w.each[i].printed = -1;
 		(void)backend_format(&options->backends->v[i].at, w.each[i].name);
 	}

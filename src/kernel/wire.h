@@ -39,7 +39,7 @@ struct wire_vtbl {
 	 * server than their destination. IPVS gives TCP connections with only their addresses and state, which is
 	 * FLOW_OTHER unless they are in their handshake, established or closed. The first and the last kind have idle_s. */
 	int (*walk)(struct wire *w, enum wire_table table, connection_fn *each, void *ctx);
-	/* As a walk of WIRE_IPVS, but with a position of its own; each NULL ends it. Returns the number of rows, of any protocol. */
+	/* As a walk of WIRE_IPVS, but with its own position; each NULL ends it. Returns the number of rows, of any protocol. */
 	int (*read_ipvs)(struct wire *w, connection_fn *each, void *ctx);
 	/* Reads connection->flow again, with the timeouts of the last walk. False: conntrack does not have it. */
 	bool (*fetch)(struct wire *w, struct connection *connection);

@@ -172,7 +172,8 @@ static int check(const struct reconcile *r, const struct backend_list *backends,
 			return -ENOENT;
 	if (effect.emptied)
 		return err_set(err, -EBUSY, "%s %s the last backend in service of %s (%s)%s, so new connections would fail. "
-			       "Bring another one back first (`sluice status`), or use --force", backend_format(&effect.last->at, at),
+			       "Bring another one back first (`sluice status`), or use --force",
+			       backend_format(&effect.last->at, at),
 			       backends->n > 1 ? "would be" : "is", vs_format(&effect.first, vs), effect.service,
 			       effect.emptied > 1 ? " and of others" : "");
 	return 0;
@@ -243,7 +244,8 @@ static int drain(struct reconcile *r, const struct drain_order *order, size_t *r
 	if (rc < 0)
 		return rc;
 	if (!operator_drains_fit(&r->overrides.drains, &order->backends))
-		return err_set(err, -ENOSPC, "at most %d backends can be drained: `sluice undrain` some first", OPERATOR_DRAINS_MAX);
+		return err_set(err, -ENOSPC, "at most %d backends can be drained: `sluice undrain` some first",
+			       OPERATOR_DRAINS_MAX);
 	rc = remember(r, order, now, err);
 	if (rc < 0)
 		return rc;

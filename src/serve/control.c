@@ -120,7 +120,8 @@ static struct view_query wanted_ask(struct MHD_Connection *connection, const str
 
 	return (struct view_query){
 		.holders = n < HOLDERS_MAX ? n : HOLDERS_MAX, .service = argument(connection, SERVICE_KEY), .backend = backend,
-		.brief = argument(connection, BRIEF_KEY), .until_quiet = until && strcmp(until, condition_word(CONDITION_QUIET)) == 0,
+		.brief = argument(connection, BRIEF_KEY),
+		.until_quiet = until && strcmp(until, condition_word(CONDITION_QUIET)) == 0,
 	};
 }
 

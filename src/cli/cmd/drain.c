@@ -7,6 +7,7 @@
 #include "serve/status_json.h"
 
 #include <jansson.h>
+#include <string.h>
 
 #define CONFIRM_MS 5000
 #define LOOK_US 50000
@@ -19,7 +20,7 @@ struct drain_options {
 /* The daemon answers once it has stored the drain. The kernel gets weight 0 with its next pass. */
 static bool leaves_service(const char *run_dir, const struct backend *backend, struct mono end)
 {
-	CLEANUP(free_p) char *path = backends_path(BACKEND_PATH, backend, 1);
+	CLEANUP(free_p) char *path = backend_state_path(backend, CONDITION_QUIET);
 	struct err err;
 	json_t *answer;
 
@@ -38,7 +39,7 @@ static bool leaves_service(const char *run_dir, const struct backend *backend, s
 /* Returns false if the drain would leave a virtual server without a working backend. Other errors are left to the drain. */
 static bool others_may_work(const char *run_dir, const struct backend *backend, const struct backend_list *all)
 {
-	CLEANUP(free_p) char *path = backends_path(BACKEND_PATH, backend, 1);
+	CLEANUP(free_p) char *path = backend_state_path(backend, CONDITION_QUIET);
 	enum remaining verdict;
 	struct err why;
 	json_t *answer;
@@ -82,7 +83,7 @@ static int print_results(const struct drain_options *o, const struct backend_lis
 	for (size_t i = 0; i < backends->n && code == EXIT_DONE; i++) {
 		const bool known = json_integer_value(each ? json_array_get(each, i) : json_object_get(answer, "done")) > 0;
 
-		if (known && !o->wait && !leaves_service(o->run_dir, &backends->v[i], end)) /* --wait shows that as its progress */
+		if (known && !o->wait && !leaves_service(o->run_dir, &backends->v[i], end)) /* --wait shows that itself */
 			code = print_unconfirmed(&backends->v[i]);
 		else
 			code = print_result(&backends->v[i], known);
@@ -113,8 +114,11 @@ static int run(void *target, const char *const *args, size_t n)
 			return EXIT_FAILED;
 	backend_at = backends_path(DRAIN_PATH, backends.v, backends.n);
 	path = xfmt("%s%s%s%s", backend_at, o->limit ? "&" LIMIT_KEY "=" : "", o->limit ? o->limit : "", o->force ? "&" FORCE_KEY "=1" : "");
-	if (client_post(o->run_dir, path, &answer, &err) < 0)
+	if (client_post(o->run_dir, path, &answer, &err) < 0) {
+		if (backends.n > 1 && strstr(err.text, ADDRESS_KEY " is not"))
+			(void)err_set(&err, -1, "the running daemon is older, and takes one address at a time: restart it");
 		return say_failed(&err);
+	}
 	code = print_results(o, &backends, answer);
 	json_decref(answer);
 	if (code == EXIT_DONE && o->force)

@@ -229,7 +229,8 @@ static void add_server(const char *name, const json_t *progress, struct text *re
 	else if (serves)
 		text_add(ret, "%s is not drained: it still serves another port or Service\n", name);
 	else
-		text_add(ret, "%s is not drained: %s%s%s\n", name, member_text(progress, "text"), *obstacle ? ": " : "", obstacle);
+		text_add(ret, "%s is not drained: %s%s%s\n", name, member_text(progress, "text"),
+			 *obstacle ? ": " : "", obstacle);
 }
 
 /* A server has a row for each virtual server, and may serve others too. */
@@ -278,8 +279,9 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 	put_table(&now, "", now_spare, options, ret);
 	if (any && !options->no_headers) {
 		draw_servers(answer, service, options, ret);
-		text_add(ret, "\nOPEN connections hold a drain, and are cut only at its LIMIT%s. ACTIVE and INACTIVE are the kernel's "
-			      "counts (\"was\": at the start), which include closed connections for up to two minutes.\n",
+		text_add(ret, "\nOPEN connections hold a drain, and are cut only at its LIMIT%s. "
+			      "ACTIVE and INACTIVE are the kernel's counts (\"was\": at the start), "
+			      "which include closed connections for up to two minutes.\n",
 			 options->holders ? "" : " (--holders lists their clients)");
 	}
 	if (n_silent && !options->no_headers)
@@ -456,10 +458,10 @@ const struct command command_drains = {
 	.args = SCREEN_SERVICE_ARGS,
 	.max_args = 1,
 	.brief = "show draining backends, and how the last drains ended",
-	.text = "Shows the backends that drain, and whether each may be stopped. Each has weight 0 and gets no new connections. OPEN\n"
-		"are the connections that it still has to serve. It is deleted when the kernel's counts, ACTIVE and INACTIVE, are zero.\n"
-		"LIMIT is the time until it is deleted anyway. POLL is the time between two counts. Below: how the last drains ended.\n"
-		"A narrow terminal gets fewer columns; -o wide shows all.",
+	.text = "Shows the backends that drain, and whether each may be stopped. Each has weight 0 and gets no new\n"
+		"connections. OPEN are the connections that it still has to serve. It is deleted when the kernel's counts,\n"
+		"ACTIVE and INACTIVE, are zero. LIMIT is the time until it is deleted anyway. POLL is the time between two\n"
+		"counts. Below: how the last drains ended. A narrow terminal gets fewer columns; -o wide shows all.",
 	.options.rows = rows,
 	.size = sizeof(struct screen_options),
 	.run = run,

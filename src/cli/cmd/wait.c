@@ -40,8 +40,8 @@ const struct command command_wait = {
 	.args = "quiet|drained ADDR[:PORT]...",
 	.max_args = SIZE_MAX,
 	.brief = "wait until a backend is quiet or drained, for scripts and units",
-	.text = "quiet: this node gives the backend no new connections. drained: and none is open on it. With --cluster, the same\n"
-		"holds for all nodes. With several addresses, it waits for all of them.\n"
+	.text = "quiet: this node gives the backend no new connections. drained: and none is open on it.\n"
+		"With --cluster, the same holds for all nodes. With several addresses, it waits for all of them.\n"
 		"It does not start a drain: a changed EndpointSlice does, or `sluice drain`. Exit code 0: done; 3: not before\n"
 		"--timeout, or not all nodes have answered; 1: sluice does not run, or does not know this backend.",
 	.options.rows = rows,

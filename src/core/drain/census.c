@@ -80,6 +80,8 @@ static enum census_state judge_row(struct entry *entry, const struct flow *track
 		return CENSUS_OPEN_IN_IPVS;
 	if (tracked && !tracked->picked_up)
 		return tracked->state == FLOW_CLOSE || row->state == FLOW_TIME_WAIT ? CENSUS_CLOSED : CENSUS_OPEN_IN_IPVS;
+	if (!tracked && row->state == FLOW_CLOSE) /* conntrack deletes a refused connection at once */
+		return CENSUS_CLOSED;
 	return has_fallen_silent(entry, row, now) ? CENSUS_CLOSED : CENSUS_UNCONFIRMED;
 }
 
@@ -107,11 +109,11 @@ void census_note(struct census *census, const struct flow *client, const struct 
 		state = row ? judge_row(entry, tracked, row, now) : judge_without_row(census, entry, tracked);
 	census->n[entry->state]--;
 	census->active[entry->state] -= entry->active;
+	if (tracked && state == CENSUS_OPEN)
+		entry->active = tracked->state == FLOW_ESTABLISHED;
+	else if (row || state != entry->state)
+		entry->active = row && flow_is_active(row);
 	entry->state = (uint8_t)state;
-	if (row)
-		entry->active = flow_is_active(row);
-	else if (state != CENSUS_OPEN_IN_IPVS && state != CENSUS_CLOSED)
-		entry->active = false;
 	census->n[state]++;
 	census->active[state] += entry->active;
 }

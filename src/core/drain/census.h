@@ -26,7 +26,7 @@ enum census_state {
 struct census { /* {0} is empty */
 	struct map entries;
 	uint32_t n[CENSUS_STATES];
-	uint32_t active[CENSUS_STATES]; /* those that IPVS is known to count as active */
+	uint32_t active[CENSUS_STATES]; /* those that are established, or active by their row */
 	uint32_t reads;                 /* complete reads of IPVS; the caller counts them */
 };
 void census_fini(struct census *census); /* leaves {0} */

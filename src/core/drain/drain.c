@@ -163,6 +163,8 @@ void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct 
 	}
 	if (drain->checks < UINT8_MAX)
 		drain->checks++;
+	if (drain->awaited_checks && --drain->awaited_checks == 0)
+		drain->interest = INTEREST_VIEW;
 	drain->only_closed = active <= drain->closed_active && active + inactive <= drain->closed &&
 			     (drain->closed || drain->only_closed);
 	drain->closed = drain->only_closed ? active + inactive : 0;
@@ -175,6 +177,16 @@ void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct 
 		drain->zero_since = counted_at;
 	}
 	drain->next_check = next_check(drain, period_ms);
+}
+
+#define AWAITED_CHECKS 20
+
+void drain_take_interest(struct drain *drain, enum drain_interest interest)
+{
+	if (interest > drain->interest)
+		drain->interest = interest;
+	if (interest == INTEREST_WAIT)
+		drain->awaited_checks = AWAITED_CHECKS;
 }
 
 void drain_all_closed(struct drain *drain, uint32_t all, uint32_t active, bool ends, struct mono now)

@@ -68,6 +68,7 @@ struct drain {
 	bool only_closed;        /* a later count has confirmed that */
 	bool ends_closed;        /* such counts are taken as zero */
 	bool has_census;         /* progress.open is known */
+	uint8_t awaited_checks;  /* INTEREST_WAIT lasts for this many more */
 	enum drain_interest interest;
 	struct drain_progress progress; /* as far as the observer knows; seen_rs_progress() has the whole answer */
 	struct mono expired_at;  /* its pod is gone, and all connections have been idle for too long; MONO_NEVER */
@@ -100,6 +101,8 @@ void drain_again(struct drain *drain, struct mono now);
  * then every period_ms; 10 ms after a first zero. Counts from before weight 0 are ignored. */
 void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct mono counted_at, uint32_t active_before, int64_t period_ms);
 
+/* A wait has to ask again and again, or its interest declines to that of a view. */
+void drain_take_interest(struct drain *drain, enum drain_interest interest);
 /* These connections are proved closed, and no other is known. The next count confirms that, unless it is higher.
  * ends: such counts are taken as zero from now on, once no connection is active. */
 void drain_all_closed(struct drain *drain, uint32_t all, uint32_t active, bool ends, struct mono now);

@@ -44,7 +44,7 @@ struct operator_drains {
 
 /* Adds a drain, or replaces the one for the same backend. False: there are OPERATOR_DRAINS_MAX already. */
 bool operator_drains_put(struct operator_drains *drains, const struct operator_drain *drain);
-bool operator_drains_fit(const struct operator_drains *drains, const struct backend_list *backends); /* would that succeed for all? */
+bool operator_drains_fit(const struct operator_drains *drains, const struct backend_list *backends); /* is there room? */
 /* Removes all drains that backend includes, and calls gone for each (may be NULL). Returns how many. */
 size_t operator_drains_remove(struct operator_drains *drains, const struct backend *backend,
 			      void (*gone)(void *ctx, const struct operator_drain *drain), void *ctx);

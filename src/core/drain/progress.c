@@ -38,7 +38,7 @@ const char *drain_progress_obstacle(struct drain_progress progress)
 	case HOLD_LARGE_TABLE:
 		return "the IPVS table is too large to read now" UNTIL_FORGOTTEN;
 	case HOLD_UNPROVABLE:
-		return "a client closed during its handshake, and may still be reading" UNTIL_FORGOTTEN;
+		return "a client or a health check closed during its handshake, and may still be reading" UNTIL_FORGOTTEN;
 	case HOLD_UNTRACKED:
 		return "connection tracking is off or cannot be read" UNTIL_FORGOTTEN;
 	case HOLD_DIRECT:

@@ -256,8 +256,7 @@ struct drain_progress seen_rs_progress(const struct seen_vs *vs, const struct se
 
 	if (!drain_is_real(drain))
 		return (struct drain_progress){ HOLD_IN_SERVICE, open };
-	if (interest > drain->interest)
-		drain->interest = interest;
+	drain_take_interest(drain, interest);
 	if (drain->verdict == DRAIN_DRAINED || (drain->only_closed && vs->policy.until != UNTIL_EMPTY))
 		return (struct drain_progress){ HOLD_NONE, 0 };
 	if (open)

@@ -47,16 +47,25 @@ static void begin_fetches(struct watch *w)
 	w->closing.active_at_fetch = w->seen_rs->active;
 }
 
-/* A halving of the active connections is worth fetches beyond the budget: all of those together cost twice the first. */
+/* An established connection cannot close without a change of the count. A halving of that is worth fetches beyond the budget:
+ * all of those together cost twice the first. */
+static bool needs_fetches(const struct observer *o, const struct closing *c, uint32_t active)
+{
+	const uint32_t open = c->census.n[CENSUS_OPEN];
+
+	if (active == c->active_at_fetch && open && open <= active && open == c->census.active[CENSUS_OPEN])
+		return false;
+	if (active < c->active_at_fetch && active <= c->active_at_fetch / 2)
+		return true;
+	return o->closing.fetches_paid_at.ms - FETCH_BURST_MS <= o->now.ms;
+}
+
 static void after_count(struct observer *o, struct watch *w)
 {
-	const uint32_t active = w->seen_rs->active;
-	const bool halved = active < w->closing.active_at_fetch && active <= w->closing.active_at_fetch / 2;
-
 	w->closing.counted_since_read = true;
 	w->closing.disproved = w->closing.disproved || w->closing.reported; /* or the count would have ended the census */
 	w->closing.reported = false;
-	if (w->closing.phase == CLOSING_IDLE && (halved || o->closing.fetches_paid_at.ms - FETCH_BURST_MS <= o->now.ms))
+	if (w->closing.phase == CLOSING_IDLE && needs_fetches(o, &w->closing, w->seen_rs->active))
 		begin_fetches(w);
 	o->closing.due = o->now;
 }
@@ -106,6 +115,7 @@ void closing_walk_begin(const struct observer *o, struct watch *w)
 	w->closing.phase = CLOSING_WALK;
 	w->closing.zeroed_at = w->seen_rs->drain->zeroed_at;
 	w->closing.counted = w->tally.counted;
+	w->closing.active_at_fetch = w->seen_rs->active;
 }
 
 void closing_walk_note(const struct observer *o, struct watch *w, const struct flow *flow)
@@ -126,7 +136,6 @@ void closing_walk_end(struct observer *o, struct watch *w, bool complete)
 		drain->has_census = false;
 	} else if (w->closing.phase == CLOSING_WALK) {
 		w->closing.phase = CLOSING_IDLE;
-		w->closing.active_at_fetch = w->seen_rs->active;
 		w->closing.counted_since_read = true;
 	} else if (w->vs.proto != PROTO_TCP || drain->progress.hold == HOLD_LARGE_TABLE) {
 		if (t->counted && t->proved >= t->counted && t->proved == t->open + t->closed && !census_open(&w->closing.census))
@@ -242,7 +251,7 @@ static void continue_read(struct observer *o)
 	end_read(o, rows == 0);
 }
 
-/* Could a read end the wait? An established connection cannot close without a change of the count. */
+/* Could a read end the wait? */
 static bool needs_read(const struct observer *o, const struct watch *w)
 {
 	const struct closing *c = &w->closing;

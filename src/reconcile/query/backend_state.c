@@ -55,9 +55,10 @@ static void look_at(const struct reconcile *r, const struct seen_vs *vs, const s
 	for (size_t i = 0; i < vs->n_rs; i++)
 		for (use = next_use(uses, &vs->rs[i].key, NULL); use; use = next_use(uses, &vs->rs[i].key, use)) {
 			const struct seen_rs *rs = &vs->rs[i];
+			const enum drain_interest interest = use->awaited ? INTEREST_WAIT : INTEREST_NONE;
 
 			use->served = use->served || rs->attrs.weight || seen_rs_in_grace(vs, rs);
-			drain_progress_add(&use->progress, seen_rs_progress(vs, rs, use->awaited ? INTEREST_WAIT : INTEREST_NONE));
+			drain_progress_add(&use->progress, seen_rs_progress(vs, rs, interest));
 			use->unsure = use->unsure || vs->stale;
 		}
 }

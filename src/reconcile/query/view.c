@@ -160,6 +160,7 @@ static void add_past(const struct reconcile *r, struct view *view, struct view_d
 static void add_drains(const struct reconcile *r, struct view *view, const struct view_query *ask, struct mono now)
 {
 	const struct backend *only = ask ? ask->backend : NULL;
+	const enum drain_interest interest = ask ? INTEREST_VIEW : INTEREST_NONE;
 	const struct seen_vs *vs;
 	size_t n = 0;
 
@@ -188,7 +189,7 @@ static void add_drains(const struct reconcile *r, struct view *view, const struc
 				.silent_ms = mono_set(d->liveness.silent_since) ? now.ms - d->liveness.silent_since.ms : -1,
 				.doubt = observer_doubt(&r->observer, vs, rs),
 				.verdict = drain_verdict_word(d->verdict),
-				.progress = seen_rs_progress(vs, rs, ask && !only && !d->by_checks ? INTEREST_VIEW : INTEREST_NONE),
+				.progress = seen_rs_progress(vs, rs, d->by_checks ? INTEREST_NONE : interest),
 				.by_operator = operator_drains_find(&r->overrides.drains, vs->service, &rs->key),
 			};
 			add_past(r, view, &view->drains[view->n_drains - 1]);
@@ -327,7 +328,7 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_query *
 		read_holders(r, view, ask);
 	add_outcomes(r, view, ask, now);
 	if (only) {
-		operator_view_backend(r, only, ask->until_quiet ? INTEREST_NONE : INTEREST_WAIT, &view->backend);
+		operator_view_backend(r, only, ask->until_quiet ? INTEREST_VIEW : INTEREST_WAIT, &view->backend);
 		if (view->backend.in_service)
 			remaining_view(r, only, view);
 		return view;

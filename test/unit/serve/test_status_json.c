@@ -76,7 +76,8 @@ static json_t *page_json(void (*page)(const struct view *view, struct text *ret)
 #define ONE_OPEN                                                                            \
 	"\"cause\":\"1 connection is open\"},\"progress\":{\"drained\":false,\"openConnections\":1," \
 	"\"reason\":\"open\",\"text\":\"1 connection is open\"}"
-#define IN_SERVICE "\"progress\":{\"drained\":false,\"openConnections\":3,\"reason\":\"in-service\",\"text\":\"still in service\"}"
+#define IN_SERVICE \
+	"\"progress\":{\"drained\":false,\"openConnections\":3,\"reason\":\"in-service\",\"text\":\"still in service\"}"
 
 static void status_has_its_promised_form(void **state)
 {
@@ -134,8 +135,8 @@ static void one_backend_is_told_of(void **state)
 
 	view.backend.progress = (struct drain_progress){ HOLD_IN_SERVICE, 3 };
 	expect_page(backend_text, &view,
-		    "{\"version\":\"" SLUICE_VERSION "\",\"ready\":true,\"known\":true,\"byHand\":false,\"inService\":2,\"draining\":1,"
-		    IN_SERVICE ",\"drains\":[],\"outcomes\":[]}");
+		    "{\"version\":\"" SLUICE_VERSION "\",\"ready\":true,\"known\":true,\"byHand\":false,\"inService\":2,"
+		    "\"draining\":1," IN_SERVICE ",\"drains\":[],\"outcomes\":[]}");
 	view.backend.ejected = 1;
 	expect_page(backend_text, &view,
 		    "{\"version\":\"" SLUICE_VERSION "\",\"ready\":true,\"known\":true,\"byHand\":false,\"inService\":2,"

@@ -148,9 +148,23 @@ static void many_checks_take_one_percent(void **state)
 	assert_int_equal(drain_period_ms(5000, 200), 150000);
 }
 
+static void an_abandoned_wait_pays_for_no_more_reads(void **state)
+{
+	struct drain d;
+
+	drain_begin(&d, (struct mono){ 0 }, (struct mono){ 0 }, LIMIT_NONE);
+	for (int64_t s = 1; s <= 90; s++) {
+		drain_take_interest(&d, s <= 60 ? INTEREST_WAIT : INTEREST_VIEW);
+		drain_note(&d, 0, 1, (struct mono){ s * 1000 }, 0, 1000);
+		assert_true(s > 70 || d.interest == INTEREST_WAIT);
+	}
+	assert_int_equal(d.interest, INTEREST_VIEW);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(an_abandoned_wait_pays_for_no_more_reads),
 		cmocka_unit_test(verdicts), cmocka_unit_test(kept_when_it_is_empty), cmocka_unit_test(checks_are_fast_then_slow), cmocka_unit_test(a_connection_breaks_the_row_of_zeros),
 		cmocka_unit_test(idle_expiry_is_told_from_emptiness), cmocka_unit_test(an_old_reading_is_not_taken),
 		cmocka_unit_test(one_dear_check_does_not_slow_the_rest), cmocka_unit_test(many_checks_take_one_percent),
