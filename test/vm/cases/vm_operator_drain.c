@@ -103,9 +103,8 @@ static void a_wait_tells_what_happens(void)
 		conn_close(&c);
 	}
 	sluice_begins(s->w, "drain", "drain 192.0.2.11 --wait --timeout 1m");
-	await(START_MS, strstr(output_of(s->w, "drain"), ": 4 of 4 "), "no count: %s", output_of(s->w, "drain"));
-	need(!strstr(output_of(s->w, "drain"), ": 0 of "), "a count from before the drain: %s", output_of(s->w, "drain"));
-	await(2 * CHANGE_MS, strstr(output_of(s->w, "drain"), "Only closed"), "no reason: %s", output_of(s->w, "drain"));
+	await(START_MS, strstr(output_of(s->w, "drain"), "drain-until: empty"), "no reason: %s", output_of(s->w, "drain"));
+	need(!strstr(output_of(s->w, "drain"), " open"), "closed connections count as open: %s", output_of(s->w, "drain"));
 	need(!strstr(output_of(s->w, "drain"), "warning"), "a false warning: %s", output_of(s->w, "drain"));
 	server_close(s->servers[1]);
 	await(3 * CHANGE_MS, strstr(output_of(s->w, "drain"), "no healthy backend"), "no warning: %s", output_of(s->w, "drain"));

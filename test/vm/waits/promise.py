@@ -21,6 +21,7 @@ from rig import both
 
 AT_ONCE = 20
 LATE_S = 5  # from the last segment to the end of the wait
+RESET_S = 10  # a late segment may draw a reset that only IPVS believes; the wait then lasts until its entry expires
 FIRST_PORT = 30000
 NETS = {"pod": both("10.244.0.", "2001:db8:a::"), "server": both("10.244.1.", "2001:db8:a:1::"),
         "outside": both("192.0.2.", "2001:db8:1::")}
@@ -131,7 +132,7 @@ def complaints(world, talk):
     if any(play.missing()):
         cause = "even with a server that stays" if any(world.play(talk, vanishes=False).missing()) else "the wait ended early"
         return ["%s: the client misses %d bytes, the server %d: %s" % (cause, *play.missing(), said)]
-    if play.late_s > LATE_S and talk.is_provable():
+    if play.late_s > LATE_S + RESET_S * bool(talk.troubles) and talk.is_provable():
         return [f"the wait ended {play.late_s:.0f} s after the last segment: {said}"]
     return []
 
