@@ -34,7 +34,7 @@ typedef void connection_fn(void *ctx, const struct connection *connection);
 
 struct wire;
 struct wire_vtbl {
-	/* Calls each() for the next slice of a table; a change of table begins anew. Returns more than 0 if there is more,
+	/* Calls each() for the next slice of a table; a change of table starts over. Returns more than 0 if there is more,
 	 * 0 at its end, or a negative errno. A connection may be missing or come twice. conntrack gives those with another
 	 * server than their destination. IPVS gives TCP connections with only their addresses and state, which is
 	 * FLOW_OTHER unless they are in their handshake, established or closed. The first and the last kind have idle_s. */

@@ -9,7 +9,7 @@ static void note(struct census *census, const struct flow *tracked, const struct
 	census_note(census, &(struct flow){ .port = 40000 }, tracked, row, (struct mono){ (1000 + now_s) * 1000 });
 }
 
-/* A complete read lacks the row. Returns whether that ends the wait. */
+/* A complete read skips the row. Returns whether that ends the wait. */
 static bool miss(struct census *census, const struct flow *tracked)
 {
 	struct flow client;
