@@ -1,41 +1,56 @@
 #!/usr/bin/env python3
-"""An API server for tests: Services, EndpointSlices and Nodes, with lists and watches like Kubernetes, and faults on request.
+"""The stand-in API server of all tests and benchmarks: lists and watches like Kubernetes, and faults on request.
 
-server.py [--tls DIR]   listens on a free port of 127.0.0.1 and prints "port N". Each line on standard input is a command,
-answered by one line on standard output. The server ends when its standard input does. With --tls it writes server.crt (self-signed, for
-127.0.0.1 and kube.test), client.crt and client.key to DIR, and refuses clients without that certificate or the token in DIR/token.
+server.py [--tls DIR] listens on a free port of 127.0.0.1, and prints "port N". Each line on standard input is a command, answered
+by one line on standard output. The server ends when its standard input does. With --tls it writes server.crt (self-signed, for
+127.0.0.1 and kube.test), client.crt and client.key to DIR, and refuses clients without that certificate or the token in
+DIR/token.
 
-KIND is services, endpointslices or nodes; WHAT is list, page (the second and later ones), check (asks whether a version has
-been reached) or watch. Events are "events post".
+KIND is a resource of store.py, such as services. WHAT is list, page (the second and later ones), check (asks whether a version
+has been reached), watch, or get (a pod by its name). Events are "events post".
+
+Objects
   put KIND NAME VALUE     a Service's address, a slice's number of endpoints, a node's address
-  object KIND JSON                           the whole object
+  object KIND JSON        the whole object
   bad KIND NAME           an object with invalid contents
   many KIND N             N objects at once: name-0 …
-  fill N M                                   N Services with a slice each, of M endpoints
-  shrink I M                                 changes the slice of the I-th of them to M endpoints
+  fill N M                N Services with a slice each, of M endpoints
+  shrink I M              changes the slice of the I-th of them to M endpoints
   del KIND NAME
   lose KIND               deletes all objects of a kind without an event
-  back N                  restores the data from a backup: versions continue from N. Like the real server it accepts watches from later
+  load KIND FILE          replaces them by the items of a list in JSON, without an event
+  back N                  restores a backup: versions continue from N. Like the real server it accepts watches from later
                           versions, and sends them nothing until it reaches that version
-  next KIND WHAT STATUS [N [RETRY-AFTER]]   answers the next N requests with an error; STATUS "event-410": as an event of a watch
-  relent                                     cancels the errors of "next"
-  event KIND TEXT         sends a line to the present watches
-  bookmark KIND
   expire                  makes all earlier versions too old
+Watches
+  event KIND TEXT         sends a line to the present ones
+  bookmark KIND
+  end [KIND]              ends them normally
+  freeze                  they stay open, but get nothing any more
+Faults
+  next KIND WHAT STATUS [N [RETRY-AFTER]]
+                          answers the next N requests with an error; STATUS "event-410": as an event of a watch
+  relent                  cancels the errors of "next"
+  delay KIND|all SECONDS  before each answer
   cut                     breaks all connections
-  end [KIND]              ends watches normally
-  freeze                  the present watches stay open but get nothing any more
-  die                     the same for all present connections, as behind a TCP proxy whose server has died
+  die                     the present connections stay open and carry nothing, as behind a TCP proxy whose server has died
   down, up                closes the port, opens it again
-  set page N | gzip on | slow on | fields off | html on | protobuf on
+  set starting on         answers everything with 403, as a real server does until it has read its roles
+  set flaky on            answers two requests of three with 429 or 503, by a fixed seed
   set old on              Events for objects without a namespace must be in kube-system, as before 1.23
+  set page N              of a list with a limit; 0: each list is one answer, as from a real server's cache
+  set gzip on | slow on | fields off | html on | protobuf on
+Questions
   watching                number of kinds with a working watch
   posted                  the Events so far: "Service/web:AddressConflict:Warning …"
   asked                   requests since the last "asked": "services:list services:watch …"
+  sent KIND               number of objects in lists and events since the last "sent KIND"
 """
+import collections
 import gzip
 import json
 import os
+import random
 import socket
 import ssl
 import subprocess
@@ -43,113 +58,85 @@ import sys
 import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from urllib.parse import parse_qs, urlsplit
+from urllib.parse import parse_qsl, urlsplit
 
 sys.dont_write_bytecode = True  # the tree stays clean
 import protobuf  # noqa: E402
+from store import KINDS, Store, lock, numbered_service, numbered_slice, sample, with_kind  # noqa: E402
 
-KINDS = {"services": ("Service", "v1"), "endpointslices": ("EndpointSlice", "discovery.k8s.io/v1"), "nodes": ("Node", "v1"),
-         "servicecidrs": ("ServiceCIDR", "networking.k8s.io/v1")}  # only kube-proxy asks for these
+JSON, PROTOBUF = "application/json", "application/vnd.kubernetes.protobuf"
 REASONS = {400: "BadRequest", 401: "Unauthorized", 403: "Forbidden", 404: "NotFound", 410: "Expired", 429: "TooManyRequests",
            500: "InternalError", 503: "ServiceUnavailable", 504: "Timeout"}
-lock = threading.Condition()
+NEVER = 1 << 60  # as a version
+
+store = Store()
 
 
 class World:
-    """State that all handlers share; use it only with lock."""
-    version = 100
-    oldest = 0             # watches from before it are too old
-    objects = {kind: {} for kind in KINDS}
-    events = []            # (version, kind, line, last watch that gets it, name; None: for all)
-    planned = []           # [kind, what, status, times, retry_after]
+    """What the commands set and ask for, besides the store. Change it only with the lock held."""
+    planned = []  # [kind, what, status, times, retry_after]
+    delays = {"all": 0}
+    chance = random.Random(1)
+    settings = {"page": "500", "gzip": "off", "slow": "off", "fields": "on", "html": "off", "protobuf": "off", "old": "off",
+                "starting": "off", "flaky": "off"}
     asked = []
-    posted = []            # events
-    settings = {"page": "500", "gzip": "off", "slow": "off", "fields": "on", "html": "off",
-                "protobuf": "off", "old": "off"}
-    generation = 0         # of the connections: older ones are cut
-    ended = dict.fromkeys(KINDS, 0)  # watches up to this one end
-    frozen = 0             # and those are mute
-    watches = 0
-    watching = {}          # number: kind
-    tls = None
+    posted = []
+    sent = collections.Counter()
+    tls = None  # the folder
+
+
+def is_on(setting):
+    return World.settings[setting] == "on"
 
 
 def status(code, message, more=None):
-    meta = {"continue": more} if more else {}
-    return {"kind": "Status", "apiVersion": "v1", "metadata": meta, "status": "Failure", "message": message, "reason": REASONS.get(code, "Unknown"),
-            "code": code}
+    return {"kind": "Status", "apiVersion": "v1", "metadata": {"continue": more} if more else {}, "status": "Failure",
+            "message": message, "reason": REASONS.get(code, "Unknown"), "code": code}
 
 
-def make(kind, name, value):
-    meta = {"name": name, "uid": "uid-" + name}
-    if kind != "nodes":
-        meta["namespace"] = "default"
-    if kind == "services":
-        return {"metadata": meta, "spec": {"clusterIP": value,
-                                          "ports": [{"port": 80, "protocol": "TCP"}]}}
-    if kind == "endpointslices":
-        meta["labels"] = {"kubernetes.io/service-name": "web"}
-        ends = [{"addresses": ["10.1.0.%d" % (i + 1)]} for i in range(0 if value == "bad" else int(value))]
-        return {"metadata": meta, "addressType": "bad" if value == "bad" else "IPv4", "endpoints": ends, "ports": [{"port": 80}]}
-    return {"metadata": meta, "spec": {"podCIDRs": ["bad"] if value == "bad" else []},
-            "status": {"addresses": [{"type": "InternalIP", "address": value}]}}
+def fault_for(kind, what):
+    """The status of the error that this request gets, or None, and its Retry-After."""
+    if is_on("starting"):
+        return "403", None
+    for plan in World.planned:
+        if plan[:2] == [kind, what]:
+            plan[3] -= 1
+            if plan[3] == 0:
+                World.planned.remove(plan)
+            return plan[2], plan[4]
+    return World.chance.choice((None, "429", "503")) if is_on("flaky") else None, None
 
 
-def full(kind, obj):
-    return {"kind": KINDS[kind][0], "apiVersion": KINDS[kind][1], **obj}
+def resource_of(path, query):
+    """KIND and WHAT of a GET."""
+    folder, _, last = path.rpartition("/")
+    if folder.endswith("/pods"):
+        return "pods", "get"
+    for parameter, what in ("watch", "watch"), ("continue", "page"), ("resourceVersionMatch", "check"):
+        if parameter in query:
+            return last, what
+    return last, "list"
 
 
-def selected(kind, name, query):
-    """Applies the field selectors that are used for Nodes and slices."""
-    selector = query.get("fieldSelector", "") if kind != "services" else ""
-    if not selector or name is None:
-        return True
-    if "!=" in selector:
-        return name != selector.partition("!=")[2]
-    return name == selector.partition("=")[2]
+def list_reply(kind, query):
+    """The status and the body."""
+    asked = int(query.get("resourceVersion") or 0)
+    if asked > store.version:
+        return 504, status(504, f"Timeout: Too large resource version: {asked}, current: {store.version}")
+    start, version = map(int, query.get("continue", f"0.{store.version}").split("."))
+    if version < store.oldest:
+        return 410, status(410, "The provided continue parameter is too old", f"0.{store.version}")
+    items = store.select(kind, query.get("fieldSelector"))
+    end = start + (min(int(query.get("limit", 0)), int(World.settings["page"])) or len(items))
+    meta = {"resourceVersion": str(version), **({"continue": f"{end}.{version}"} if end < len(items) else {})}
+    World.sent[kind] += len(items[start:end])
+    head = json.dumps({"kind": KINDS[kind][0] + "List", "apiVersion": KINDS[kind][1], "metadata": meta})
+    return 200, f'{head[:-1]}, "items": [{", ".join(items[start:end])}]}}'.encode()
 
 
-def tell(kind, what, obj):
-    World.events.append((World.version, kind, json.dumps({"type": what, "object": full(kind, obj)}), 1 << 60, obj["metadata"]["name"]))
-
-
-def tell_now(kind, line):
-    """Sends a line to all present watches, whatever their version."""
-    World.events.append((1 << 60, kind, line, World.watches, None))
-
-
-def put_whole(kind, obj):
-    World.version += 1
-    known = obj["metadata"]["name"] in World.objects[kind]
-    obj["metadata"]["resourceVersion"] = str(World.version)
-    World.objects[kind][obj["metadata"]["name"]] = obj
-    tell(kind, "MODIFIED" if known else "ADDED", obj)
-
-
-def put(kind, name, value):
-    put_whole(kind, make(kind, name, value))
-
-
-def put_web(i, endpoints):
-    """The slice of the i-th of many Services."""
-    ends = [{"addresses": ["10.%d.%d.%d" % (i >> 8 & 63, i & 255, n + 1)], "conditions": {"ready": True}} for n in range(endpoints)]
-    put_whole("endpointslices", {"metadata": {"name": "web-%d-x" % i, "namespace": "default", "labels": {"kubernetes.io/service-name": "web-%d" % i}},
-                                 "addressType": "IPv4", "endpoints": ends, "ports": [{"name": "http", "port": 8080, "protocol": "TCP"}]})
-
-
-def fill(services, endpoints):
-    for i in range(services):
-        put_whole("services", {"metadata": {"name": "web-%d" % i, "namespace": "default"},
-                               "spec": {"clusterIP": "10.96.%d.%d" % (i >> 8, i & 255), "ports": [{"name": "http", "port": 80, "protocol": "TCP"}]}})
-        put_web(i, endpoints)
-    World.events.clear()  # those who come later list them
-
-
-def delete(kind, name):
-    World.version += 1
-    obj = World.objects[kind].pop(name)
-    obj["metadata"]["resourceVersion"] = str(World.version)
-    tell(kind, "DELETED", obj)
+def pod_reply(name):
+    text = store.objects["pods"].get(name)
+    return (200, with_kind("pods", json.loads(text))) if text else (404, status(404, f'pods "{name}" not found'))
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -159,47 +146,35 @@ class Handler(BaseHTTPRequestHandler):
         pass
 
     def wants_protobuf(self):
-        return World.settings["protobuf"] == "on" and "application/vnd.kubernetes.protobuf" in self.headers.get("Accept", "")
+        return is_on("protobuf") and PROTOBUF in self.headers.get("Accept", "")
 
-    def answer(self, code, body, retry_after=None, content="application/json"):
+    def answer(self, code, body, retry_after=None, content=JSON):
         data = body if isinstance(body, bytes) else json.dumps(body).encode()
-        if self.wants_protobuf() and content == "application/json":
-            data = protobuf.body(json.loads(data))
-            content = "application/vnd.kubernetes.protobuf"
+        if self.wants_protobuf() and content == JSON:
+            data, content = protobuf.body(json.loads(data)), PROTOBUF
         self.send_response(code)
         self.send_header("Content-Type", content)
         if retry_after:
             self.send_header("Retry-After", retry_after)
-        if World.settings["gzip"] == "on" and "gzip" in self.headers.get("Accept-Encoding", ""):
+        if is_on("gzip") and "gzip" in self.headers.get("Accept-Encoding", ""):
             data = gzip.compress(data)
             self.send_header("Content-Encoding", "gzip")
         self.send_header("Content-Length", str(len(data)))
         self.end_headers()
-        step = 40 if World.settings["slow"] == "on" else len(data) or 1
+        step = 40 if is_on("slow") else len(data) or 1
         for i in range(0, len(data), step):
             self.wfile.write(data[i:i + step])
-            self.wfile.flush()
             if step < len(data):
                 time.sleep(0.002)
 
     def chunk(self, line):
         data = protobuf.event(json.loads(line)) if self.wants_protobuf() else (line + "\n").encode()
-        step = 7 if World.settings["slow"] == "on" else len(data)
+        step = 7 if is_on("slow") else len(data)
         for i in range(0, len(data), step):
             part = data[i:i + step]
             self.wfile.write(b"%x\r\n%s\r\n" % (len(part), part))
-            self.wfile.flush()
 
-    def planned(self, kind, what):
-        for plan in World.planned:
-            if plan[0] == kind and plan[1] == what:
-                plan[3] -= 1
-                if plan[3] == 0:
-                    World.planned.remove(plan)
-                return plan[2], plan[4]
-        return None, None
-
-    def allowed(self):
+    def is_authenticated(self):
         if not World.tls:
             return True
         with open(os.path.join(World.tls, "token")) as f:
@@ -207,108 +182,81 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_GET(self):
         url = urlsplit(self.path)
-        kind = url.path.rsplit("/", 1)[1]
-        query = {key: values[0] for key, values in parse_qs(url.query).items()}
-        watch = "watch" in query
-        what = "watch" if watch else "page" if "continue" in query else \
-            "check" if "resourceVersionMatch" in query else "list"
+        query = dict(parse_qsl(url.query))
+        kind, what = resource_of(url.path, query)
         with lock:
             World.asked.append(kind + ":" + what)
-            self.generation = World.generation
-            planned, retry_after = self.planned(kind, what)
+            fault, retry_after = fault_for(kind, what)
+        time.sleep(World.delays.get(kind, World.delays["all"]))
         if self.request in Server.dead:
             self.rfile.read()
-        elif not self.allowed():
+        elif not self.is_authenticated():
             self.answer(401, status(401, "Unauthorized"))
-        elif World.settings["html"] == "on":
+        elif is_on("html"):
             self.answer(200, b"<html>please log in</html>", content="text/html")
-        elif "fieldSelector" in query and World.settings["fields"] == "off":
-            self.answer(400, status(400, '"spec.clusterIP" is not a known field selector: only "metadata.name", "metadata.namespace"'))
-        elif planned and not planned.startswith("event-"):
-            texts = {"403": 'User "me" cannot list resource "%s"' % kind, "504": "Too large resource version: 9, current: 1"}
-            self.answer(int(planned), status(int(planned), texts.get(planned, "as planned"), "again"), retry_after)
-        elif watch:
-            self.watch(kind, query, planned)
+        elif "fieldSelector" in query and not is_on("fields"):
+            self.answer(400, status(400, '"spec.clusterIP" is not a known field selector: only "metadata.name"'))
+        elif fault and not fault.startswith("event-"):
+            texts = {"403": f'User "me" cannot list resource "{kind}"', "504": "Too large resource version: 9, current: 1"}
+            self.answer(int(fault), status(int(fault), texts.get(fault, "as planned"), "again"), retry_after)
+        elif kind not in KINDS:
+            self.answer(404, status(404, "the server could not find the requested resource"))
+        elif what == "watch":
+            self.watch(kind, query, fault)
         else:
-            self.list(kind, query)
+            with lock:
+                reply = pod_reply(url.path.rpartition("/")[2]) if what == "get" else list_reply(kind, query)
+            self.answer(*reply)
 
     def do_POST(self):
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         with lock:
-            planned, retry_after = self.planned("events", "post")
-            if not planned and World.settings["old"] == "on" and "namespace" not in body["regarding"] and body["metadata"]["namespace"] != "kube-system":
-                planned = "422"
-            if not planned:
+            fault, retry_after = fault_for("events", "post")
+            misplaced = "namespace" not in body["regarding"] and body["metadata"]["namespace"] != "kube-system"
+            if not fault and is_on("old") and misplaced:
+                fault = "422"
+            if not fault:
                 World.posted.append(body)
-        if planned or not self.allowed():
-            self.answer(int(planned or 401), status(int(planned or 401), "as planned"), retry_after)
+        if fault or not self.is_authenticated():
+            self.answer(int(fault or 401), status(int(fault or 401), "as planned"), retry_after)
         else:
             self.answer(201, body)
 
-    def list(self, kind, query):
+    def watch(self, kind, query, fault):
         with lock:
-            asked = int(query.get("resourceVersion") or 0)
-            if asked > World.version:
-                reply = None
-            else:
-                start, version = (int(n) for n in query.get("continue", "0.%d" % World.version).split("."))
-                items = sorted(item for item in World.objects[kind].items() if selected(kind, item[0], query))
-                page = min(int(query.get("limit", len(items) or 1)), int(World.settings["page"])) if "limit" in query else len(items)
-                more = "%d.%d" % (start + page, version) if start + page < len(items) else None
-                meta = {"resourceVersion": str(version), **({"continue": more} if more else {})}
-                reply = {"kind": KINDS[kind][0] + "List", "apiVersion": KINDS[kind][1], "metadata": meta,
-                         "items": [obj for _, obj in items[start:start + page]]}
-                reply = json.dumps(reply).encode()
-                expired = version < World.oldest
-        if reply is None:
-            self.answer(504, status(504, "Timeout: Too large resource version: %d, current: %d" % (asked, World.version)))
-        elif expired:
-            self.answer(410, status(410, "The provided continue parameter is too old", "0.%d" % World.version))
-        else:
-            self.answer(200, reply)
-
-    def watch(self, kind, query, planned):
-        with lock:
-            World.watches += 1
-            number = World.watches
-            at = int(query.get("resourceVersion") or World.version)
-            expired = at < World.oldest
-        self.send_response(200)
-        self.send_header("Content-Type", "application/vnd.kubernetes.protobuf;stream=watch" if self.wants_protobuf() else "application/json")
-        self.send_header("Transfer-Encoding", "chunked")
-        self.end_headers()
-        if expired or planned:
-            code = int(planned[6:]) if planned else 410
-            self.chunk(json.dumps({"type": "ERROR", "object": status(code, "too old resource version")}))
-            if kind == "services":  # the real one leaves this open, often
-                self.follow(kind, 1 << 61, number, query)
-        else:
+            version = int(query.get("resourceVersion") or store.version)
+            code = int(fault.removeprefix("event-")) if fault else 410 * (version < store.oldest)
+            watch = store.watch(kind, query.get("fieldSelector"), NEVER if code else version)
+            watch.frozen = bool(code)
+            watch.ended = bool(code) and kind != "services"  # a real server often leaves it open after an error
+        try:
+            self.send_response(200)
+            self.send_header("Content-Type", PROTOBUF + ";stream=watch" if self.wants_protobuf() else JSON)
+            self.send_header("Transfer-Encoding", "chunked")
+            self.end_headers()
+            if code:
+                self.chunk(json.dumps({"type": "ERROR", "object": status(code, "too old resource version")}))
+            self.follow(watch, time.monotonic() + int(query.get("timeoutSeconds", 3600)))
+            self.wfile.write(b"0\r\n\r\n")
+        finally:
             with lock:
-                World.watching[number] = kind
-            try:
-                self.follow(kind, at, number, query)
-            finally:
-                with lock:
-                    del World.watching[number]
-        self.wfile.write(b"0\r\n\r\n")
+                store.watches.remove(watch)
 
-    def follow(self, kind, at, number, query):
-        sent = set()
+    def follow(self, watch, deadline):
         while True:
             with lock:
-                new = [(i, e) for i, e in enumerate(World.events) if e[0] > at and e[1] == kind and number <= e[3] and i not in sent]
-                if self.generation < World.generation:
-                    self.close_connection = True
+                if watch.cut:
                     raise ConnectionAbortedError
-                if number <= World.ended[kind]:
+                if watch.ended or (time.monotonic() >= deadline and not watch.frozen):
                     return
-                if not new or number <= World.frozen:
-                    lock.wait(0.5)
+                if watch.frozen or not watch.lines:
+                    lock.wait(None if watch.frozen else deadline - time.monotonic())
                     continue
-            for i, event in new:
-                sent.add(i)
-                if selected(kind, event[4], query):
-                    self.chunk(event[2])
+                lines, watch.lines = watch.lines, []
+            for line in lines:
+                self.chunk(line)
+                with lock:
+                    World.sent[watch.kind] += 1
 
 
 class Server(ThreadingHTTPServer):
@@ -326,22 +274,6 @@ class Server(ThreadingHTTPServer):
             super().handle_error(request, client_address)
 
 
-def cut():
-    World.generation += 1
-    lock.notify_all()
-    for connection in Server.sockets:
-        try:
-            connection.shutdown(socket.SHUT_RDWR)
-        except OSError:
-            pass
-    Server.sockets.clear()
-
-
-def openssl(folder, name, extra):
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "2",
-                    "-subj", "/CN=" + name, "-keyout", "%s/%s.key" % (folder, name), "-out", "%s/%s.crt" % (folder, name), *extra], check=True, stderr=subprocess.DEVNULL)
-
-
 def listen(port):
     server = Server(("127.0.0.1", port), Handler)
     if World.tls:
@@ -354,83 +286,140 @@ def listen(port):
     return server
 
 
-def command(server, words, line):
-    """Runs one command; returns the server (a new one after "up") and the answer."""
-    port = server.server_address[1]
-    answer = "ok"
-    if words[0] == "down":
-        server.shutdown()
-        server.server_close()
-    elif words[0] == "up":
-        return listen(port), answer
-    with lock:
-        if words[0] in ("put", "bad"):
-            put(words[1], words[2], words[3] if words[0] == "put" else "bad")
-        elif words[0] == "object":
-            put_whole(words[1], json.loads(line.split(" ", 2)[2]))
-        elif words[0] == "many":
-            for i in range(int(words[2])):
-                put(words[1], "name-%d" % i, "10.2.0.%d" % (i + 1) if words[1] != "endpointslices" else "1")
-        elif words[0] == "fill":
-            fill(int(words[1]), int(words[2]))
-        elif words[0] == "shrink":
-            put_web(int(words[1]), int(words[2]))
-        elif words[0] == "del":
-            delete(words[1], words[2])
-        elif words[0] == "lose":
-            World.version += 1
-            World.objects[words[1]].clear()
-        elif words[0] == "back":
-            World.version = int(words[1])
-            World.events.clear()
-        elif words[0] == "next":
-            World.planned.append([words[1], words[2], words[3], int(words[4]) if len(words) > 4 else 1, words[5] if len(words) > 5 else None])
-        elif words[0] == "posted":
-            answer = " ".join("%s/%s:%s:%s" % (e["regarding"]["kind"], e["regarding"]["name"], e["reason"], e["type"]) for e in World.posted)
-        elif words[0] == "relent":
-            World.planned.clear()
-        elif words[0] == "event":
-            tell_now(words[1], line.split(" ", 2)[2])
-        elif words[0] == "bookmark":
-            tell_now(words[1], json.dumps({"type": "BOOKMARK", "object": full(words[1], {"metadata": {"resourceVersion": str(World.version)}})}))
-        elif words[0] == "expire":
-            World.version += 1
-            World.oldest = World.version
-        elif words[0] in ("cut", "down"):
-            cut()
-        elif words[0] == "end":
-            World.ended.update(dict.fromkeys(words[1:] or KINDS, World.watches))
-        elif words[0] == "freeze":
-            World.frozen = World.watches
-        elif words[0] == "die":
-            World.frozen, Server.dead = World.watches, list(Server.sockets)
-        elif words[0] == "set":
-            World.settings[words[1]] = words[2]
-        elif words[0] == "watching":
-            live = [kind for number, kind in World.watching.items() if number > max(World.ended[kind], World.frozen)]
-            answer = str(len(set(live)))
-        elif words[0] == "asked":
-            answer = " ".join(World.asked)
-            World.asked.clear()
-        else:
-            answer = "unknown command"
-        lock.notify_all()
-    return server, answer
+class Commands:
+    """A method for each command, which runs with the lock held. One that returns nothing is answered with "ok"."""
+
+    def __init__(self, port):
+        self.server = listen(port)
+
+    def do_put(self, kind, name, value):
+        store.put(kind, sample(kind, name, value))
+
+    def do_object(self, kind, text):
+        store.put(kind, json.loads(text))
+
+    def do_bad(self, kind, name):
+        self.do_put(kind, name, "bad")
+
+    def do_many(self, kind, n):
+        for i in range(int(n)):
+            self.do_put(kind, f"name-{i}", "1" if kind == "endpointslices" else f"10.2.{i // 250}.{i % 250 + 1}")
+
+    def do_fill(self, n, n_endpoints):
+        for i in range(int(n)):
+            store.put("services", numbered_service(i))
+            self.do_shrink(i, n_endpoints)
+        store.history.clear()  # later clients list them
+
+    def do_shrink(self, i, n_endpoints):
+        store.put("endpointslices", numbered_slice(int(i), int(n_endpoints)))
+
+    def do_del(self, kind, name):
+        store.delete(kind, name)
+
+    def do_lose(self, kind):
+        store.replace(kind, [])
+
+    def do_load(self, kind, path):
+        with open(path) as f:
+            store.replace(kind, json.load(f)["items"])
+
+    def do_back(self, version):
+        store.version = int(version)
+        store.history.clear()
+
+    def do_expire(self):
+        store.version += 1
+        store.oldest = store.version
+
+    def do_event(self, kind, text):
+        store.broadcast(kind, text)
+
+    def do_bookmark(self, kind):
+        mark = with_kind(kind, {"metadata": {"resourceVersion": str(store.version)}})
+        store.broadcast(kind, json.dumps({"type": "BOOKMARK", "object": mark}))
+
+    def do_end(self, kind=None):
+        for watch in store.watches:
+            watch.ended |= kind in (None, watch.kind)
+
+    def do_freeze(self):
+        for watch in store.watches:
+            watch.frozen = True
+
+    def do_next(self, kind, what, fault, times="1", retry_after=None):
+        World.planned.append([kind, what, fault, int(times), retry_after])
+
+    def do_relent(self):
+        World.planned.clear()
+
+    def do_delay(self, kind, seconds):
+        World.delays[kind] = float(seconds)
+
+    def do_cut(self):
+        for watch in store.watches:
+            watch.cut = True
+        while Server.sockets:
+            try:
+                Server.sockets.pop().shutdown(socket.SHUT_RDWR)
+            except OSError:
+                pass
+
+    def do_die(self):
+        self.do_freeze()
+        Server.dead = list(Server.sockets)
+
+    def do_down(self):
+        self.server.shutdown()
+        self.server.server_close()
+        self.do_cut()
+
+    def do_up(self):
+        self.server = listen(self.server.server_address[1])
+
+    def do_set(self, setting, value):
+        World.settings[setting] = value
+
+    def do_watching(self):
+        return len({watch.kind for watch in store.watches if not (watch.ended or watch.frozen or watch.cut)})
+
+    def do_posted(self):
+        return " ".join("{regarding[kind]}/{regarding[name]}:{reason}:{type}".format(**event) for event in World.posted)
+
+    def do_asked(self):
+        asked, World.asked = World.asked, []
+        return " ".join(asked)
+
+    def do_sent(self, kind):
+        return World.sent.pop(kind, 0)
+
+    def run(self, line):
+        name, *words = line.split(" ", 2) if line.startswith(("object ", "event ")) else line.split()
+        with lock:
+            answer = getattr(self, "do_" + name, lambda *_: "unknown command")(*words)
+            lock.notify_all()
+        return "ok" if answer is None else answer
+
+
+def make_certificate(name, extension):
+    path = f"{World.tls}/{name}"
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes",
+                    "-days", "2", "-subj", "/CN=" + name, "-keyout", path + ".key", "-out", path + ".crt", "-addext", extension],
+                   check=True, stderr=subprocess.DEVNULL)
 
 
 def main():
     if len(sys.argv) == 3 and sys.argv[1] == "--tls":
         World.tls = sys.argv[2]
-        openssl(World.tls, "server", ["-addext", "subjectAltName=IP:127.0.0.1,DNS:kube.test"])
-        openssl(World.tls, "client", ["-addext", "extendedKeyUsage=clientAuth"])
+        make_certificate("server", "subjectAltName=IP:127.0.0.1,DNS:kube.test")
+        make_certificate("client", "extendedKeyUsage=clientAuth")
     reserved = socket.socket()  # so that no other program gets the port between "down" and "up"
     reserved.bind(("127.0.0.1", 0))
     reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-    server = listen(reserved.getsockname()[1])
-    print("port", server.server_address[1], flush=True)
+    commands = Commands(reserved.getsockname()[1])
+    print("port", reserved.getsockname()[1], flush=True)
     for line in sys.stdin:
-        server, answer = command(server, line.split(), line.rstrip("\n"))
-        print(answer, flush=True)
+        print(commands.run(line.rstrip("\n")), flush=True)
 
 
 main()

@@ -21,6 +21,7 @@ from typing import Any, Callable, Collection, Iterable, Iterator, Protocol, Sequ
 CLONE_NEWNET, SIOCSIFFLAGS, IFF_UP = 0x40000000, 0x8914, 1
 LIBC = ctypes.CDLL(None, use_errno=True)
 FAMILIES = (4, 6)
+API_VERSIONS = {"EndpointSlice": "discovery.k8s.io/v1", "DaemonSet": "apps/v1", "ControllerRevision": "apps/v1"}
 
 T = TypeVar("T")
 Object = dict[str, Any]  # of Kubernetes, or a part of one
@@ -248,7 +249,7 @@ class Api:
 
     def put(self, *things: Object) -> None:
         for thing in things:
-            thing["apiVersion"] = "discovery.k8s.io/v1" if thing["kind"] == "EndpointSlice" else "v1"
+            thing["apiVersion"] = API_VERSIONS.get(thing["kind"], "v1")
             if thing["kind"] != "Node":
                 thing["metadata"]["namespace"] = "default"
             self.say("object %ss %s" % (thing["kind"].lower(), json.dumps(thing)))

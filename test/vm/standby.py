@@ -3,11 +3,8 @@
 
 kube-proxy is a stand-in: its two ports, and rules as in its iptables mode. They lead to another backend than sluice's
 Service does, so each connection tells which proxy it has passed. The API server is a stand-in too."""
-import http.server
 import json
 import os
-import queue
-import random
 import shutil
 import signal
 import socket
@@ -51,98 +48,56 @@ mount --bind -o ro /proc/sys /proc/sys
 SLUICE_SYSCTL_ROOT=/mnt exec setpriv --bounding-set=-all,+net_admin,+net_raw,+net_bind_service --no-new-privs "$@"
 """
 IN_POD = ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-ec", POD, "sh")
-KINDS = {"services": "Service", "endpointslices": "EndpointSlice", "nodes": "Node", "daemonsets": "DaemonSet",
-         "controllerrevisions": "ControllerRevision"}
-OBJECTS = {
-    "services": [{"metadata": {"name": "web", "namespace": "default"},
-                  "spec": {"type": "LoadBalancer", "clusterIP": SERVICE[0], "ports": [{"port": 80, "nodePort": 30080}],
-                           "externalTrafficPolicy": "Local", "healthCheckNodePort": HEALTH_CHECK}}],
-    "endpointslices": [{"metadata": {"name": "web", "namespace": "default", "labels": {"kubernetes.io/service-name": "web"}},
-                        "addressType": "IPv4", "endpoints": [{"addresses": [BACKEND]}], "ports": [{"port": PORTS["s"]}]}],
-}
-DAEMONSET = {"metadata": {"name": "kube-proxy"},
-             "spec": {"template": {"spec": {"hostNetwork": True, "containers": [{"name": "kube-proxy"}]}}}}
 
 
-class Api(http.server.BaseHTTPRequestHandler):
-    def log_message(self, *_):
-        pass
+def web(port):
+    return rig.service("web", SERVICE[0], [BACKEND], target_port=port, type="LoadBalancer", externalTrafficPolicy="Local",
+                       ports=[{"port": 80, "nodePort": 30080}], healthCheckNodePort=HEALTH_CHECK)
 
-    def answer(self, status):
-        self.send_response(status)
-        self.send_header("Content-Type", "application/json")
-        self.end_headers()
 
-    def do_POST(self):
-        self.server.world.events.append(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["reason"])
-        self.answer(201)
-
-    def do_GET(self):
-        world, kind = self.server.world, self.path.partition("?")[0].rpartition("/")[2]
-        world.requests.append(kind)
-        time.sleep(world.delays.get(kind, world.delays.get("all", 0)))
-        if status := world.fault(kind):
-            return self.answer(status)
-        if kind not in KINDS:
-            return self.answer(404)
-        self.answer(200)
-        if "watch=" in self.path:
-            changes = world.watches[kind] = queue.Queue()
-            if kind == "nodes":
-                changes.put(world.node())
-            while change := changes.get():
-                self.wfile.write(json.dumps({"type": "MODIFIED", "object": change}).encode() + b"\n")
-            return
-        items = {**OBJECTS, "daemonsets": world.daemonsets, "controllerrevisions": world.revisions,
-                 "nodes": [] if "!" in self.path or "%21" in self.path else [world.node()]}[kind]
-        self.wfile.write(json.dumps({"kind": KINDS[kind] + "List",
-                                     "apiVersion": "discovery.k8s.io/v1" if "slices" in kind else "v1",
-                                     "metadata": {"resourceVersion": str(world.version)}, "items": items}).encode())
+def proxy_daemonset(**spec):
+    return {"kind": "DaemonSet", "metadata": {"name": "kube-proxy"},
+            "spec": {"template": {"spec": {"hostNetwork": True, "containers": [{"name": "kube-proxy"}], **spec}}}}
 
 
 class World:
     def __init__(self, folder):
-        self.folder, self.labels, self.version, self.daemonsets = folder, {}, 1, [DAEMONSET]
-        self.events, self.requests, self.watches, self.processes, self.revisions = [], [], {}, [], []
-        self.delays, self.fault = {}, lambda kind: 0  # seconds before each answer; the status of an error
+        self.folder, self.processes = folder, []
         self.client, pod, self.here = rig.host(), rig.host(), rig.host(forwards=True)
         self.sluice = rig.Daemon(folder)
         for n, space in enumerate((self.client, pod)):
             rig.link(self.here, f"p{n}", space, f"10.244.{n}.")
         for name, port in PORTS.items():
             rig.serve(pod, port, name)
-        server = http.server.ThreadingHTTPServer(("127.0.0.1", 8001), Api)
-        server.world, server.handle_error = self, lambda *_: None
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.api = rig.Api()
+        self.api.put(*web(PORTS["s"]), rig.node_object("n1", []), proxy_daemonset())
         self.set_host("127.0.0.1")
 
     def set_host(self, host):
         with open(self.folder + "/kubeconfig", "w") as f:
             json.dump({"current-context": "c", "contexts": [{"name": "c", "context": {"cluster": "c"}}],
-                       "clusters": [{"name": "c", "cluster": {"server": f"http://{host}:8001"}}]}, f)
-
-    def node(self):
-        return {"kind": "Node", "apiVersion": "v1",
-                "metadata": {"name": "n1", "labels": self.labels, "resourceVersion": str(self.version)}}
+                       "clusters": [{"name": "c", "cluster": {"server": f"http://{host}:{self.api.port}"}}]}, f)
 
     def label(self, name):
-        self.labels, self.version = {"sluice/" + name: "yes"}, self.version + 1
-        if "nodes" in self.watches:
-            self.watches["nodes"].put(self.node())
+        self.api.put({"kind": "Node", "metadata": {"name": "n1", "labels": {"sluice/" + name: "yes"}}})
 
     def move_backend(self, port):
-        self.version += 1
-        item = OBJECTS["endpointslices"][0]
-        item.update(kind="EndpointSlice", apiVersion="discovery.k8s.io/v1", ports=[{"port": port}])
-        item["metadata"]["resourceVersion"] = str(self.version)
-        self.watches["endpointslices"].put(item)
+        self.api.put(web(port)[1])
 
-    def end_watches(self):
-        for changes in self.watches.values():
-            changes.put(None)
+    def delete_daemonset(self):
+        self.api.say("del daemonsets kube-proxy")
+
+    @property
+    def events(self):
+        """Their reasons."""
+        return [event.split(":")[1] for event in self.api.ask("posted").split()]
+
+    def follows_services(self):
+        return self.api.ask("watching") == "3"
 
     def stop(self):
         self.sluice.kill()
+        self.api.stop()
         for process in self.processes:
             process.kill()
             process.wait()
@@ -192,7 +147,7 @@ def take_over(w):
     proxy = w.start_proxy()
     sluice = w.start_sluice(before=IN_POD)
     w.becomes(reason="ProxyAtWork")
-    w.daemonsets = []
+    w.delete_daemonset()
     w.label("serve")
     proxy.close()
     w.becomes(state="serving")
@@ -212,11 +167,12 @@ def changes_nothing(w):
     sluice = w.start_sluice()
     w.becomes(reason="ProxyAtWork")
     assert [w.sluice.command("probe " + what).returncode for what in ("up", "live", "ready")] == [0, 0, 1]
-    assert "only watches" in w.sluice.command("status").stderr and set(w.requests) <= {"nodes"}
+    assert "only watches" in w.sluice.command("status").stderr
+    assert set(w.api.ask("asked").split()) <= {"nodes:list", "nodes:watch"}
     assert "answers at port 10256" in w.sluice.command("doctor").stdout
     proxy.close()
     w.becomes(reason="ProxyExpected")
-    w.daemonsets = []
+    w.delete_daemonset()
     w.becomes(reason="NotGiven")
     assert w.sluice.command("probe up").returncode == 1
     until(lambda: w.events == ["NoServiceProxy"], "there is no Event", 120, 1)
@@ -241,10 +197,10 @@ def hands_back(w):
 
 
 def serve_alone(w):
-    w.daemonsets = []
+    w.delete_daemonset()
     sluice = w.start_sluice()
     w.becomes(state="serving")
-    w.daemonsets = [DAEMONSET]
+    w.api.put(proxy_daemonset())
     return sluice
 
 
@@ -294,7 +250,7 @@ def yields_only_to_a_proxy_that_works(w):
 def saved_rules_are_no_proxy(w):
     """A firewall is reloaded from a file of kube-proxy's time. Load balancers notice nothing, and changes are followed."""
     serve_alone(w)
-    until(lambda: is_open(HEALTH_CHECK) and "endpointslices" in w.watches, "sluice does not serve")
+    until(lambda: is_open(HEALTH_CHECK) and w.follows_services(), "sluice does not serve")
     run(*WRITERS["iptables"])
     until(lambda: "state=yielding" in w.sluice.log(), "sluice does not notice the rules", pause_s=0.5)
     w.move_backend(PORTS["m"])
@@ -311,7 +267,7 @@ def stands_in_if_the_way_back_fails(w):
     """Old rules and another user's ports are no proxy."""
     run(*WRITERS["iptables"])
     serve_alone(w)
-    until(lambda: "endpointslices" in w.watches, "sluice does not watch")
+    until(w.follows_services, "sluice does not watch")
     w.label("back")
     w.becomes(reason="HandedBack")
     os.seteuid(65534)
@@ -325,8 +281,9 @@ def stands_in_if_the_way_back_fails(w):
 
 
 def avoid_this_node(w, variable):
-    DAEMONSET["spec"]["template"]["spec"]["nodeSelector"] = {"pool": "other"}
-    w.revisions = [{"data": {"spec": {"template": {"spec": {"containers": [{"env": [{"name": variable}]}]}}}}}]
+    w.api.put(proxy_daemonset(nodeSelector={"pool": "other"}),
+              {"kind": "ControllerRevision", "metadata": {"name": "sluice-1"},
+               "data": {"spec": {"template": {"spec": {"containers": [{"env": [{"name": variable}]}]}}}}})
 
 
 def leaves_a_node_that_kube_proxy_avoids(w):
@@ -367,7 +324,7 @@ def name_servers(w, *addresses):
 
 
 def boot_given(w, before=()):
-    w.daemonsets = []
+    w.delete_daemonset()
     w.label("serve")
     sluice = w.start_sluice(before=before)
     w.becomes(state="serving")
@@ -385,24 +342,24 @@ def boots_with_a_dead_name_server(w):
 
 
 def boots_with_a_slow_api_server(w):
-    w.delays["all"] = 6
+    w.api.say("delay all 6")
     boot_given(w)
 
 
 def boots_while_daemonsets_get_no_answer(w):
-    w.delays["daemonsets"] = 3600
+    w.api.say("delay daemonsets 3600")
     boot_given(w)
 
 
 def boots_while_the_api_server_throttles_and_flaps(w):
     """Without the label, it waits for the DaemonSets."""
-    chance = random.Random(1)
-    w.fault = lambda kind: 429 if kind == "daemonsets" else chance.choice((0, 429, 503))
-    w.daemonsets = []
+    w.api.say("set flaky on")
+    w.api.say("next daemonsets list 429 1000")
+    w.delete_daemonset()
     w.start_sluice()
     time.sleep(45)
     assert w.state()["reason"] == "NoAnswer"
-    w.fault = lambda kind: chance.choice((0, 429, 503))
+    w.api.say("relent")
     w.label("serve")
     w.becomes(state="serving")
 
@@ -415,7 +372,7 @@ def answers_while_all_name_servers_are_dead(w):
     sluice = boot_given(w, with_names(w))
     time.sleep(70)  # libcurl keeps an address for a minute
     silent.update(("127.0.0.2", "127.0.0.3", "127.0.0.4"))
-    w.end_watches()
+    w.api.say("cut")
     for n in range(60):
         assert not w.sluice.command("probe live").returncode and w.passes() == "s"
         if n == 5:
@@ -426,7 +383,7 @@ def answers_while_all_name_servers_are_dead(w):
     until(lambda: ": back after" in w.sluice.log(), "sluice does not recover", 180, 2)
     time.sleep(70)
     silent.update(("127.0.0.2", "127.0.0.3", "127.0.0.4"))
-    w.end_watches()
+    w.api.say("cut")
     time.sleep(3)
     sluice.terminate()
     assert sluice.wait(20) == 0
@@ -456,7 +413,7 @@ def goes_on_after_an_upgrade(w):
 
 def sees_a_proxy_inside_another_program(w):
     """As in K3s, where the API server knows of none. Either port is enough."""
-    w.daemonsets = []
+    w.delete_daemonset()
     proxy = w.start_proxy(ports=[10256])
     w.start_sluice()
     w.becomes(reason="ProxyAtWork")
