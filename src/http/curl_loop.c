@@ -10,9 +10,10 @@ struct curl_loop {
 	uv_loop_t *loop;
 	CURLM *multi;
 	uv_timer_t timer; /* set by libcurl */
+	uv_timer_t soon;  /* for work that is due at once; libcurl cannot withdraw it */
 	struct curl_sock *socks;
 	curl_ended_fn *ended;
-	bool stopped;
+	bool rereads, stopped;
 };
 
 /* A socket of libcurl that the loop polls. */
@@ -57,14 +58,31 @@ static void act(struct curl_loop *loop, curl_socket_t fd, int events)
 static void on_sock(uv_poll_t *poll, int status, int events)
 {
 	struct curl_sock *sock = poll->data;
+	const int ready = ((events & UV_READABLE) ? CURL_CSELECT_IN : 0) | ((events & UV_WRITABLE) ? CURL_CSELECT_OUT : 0);
 
-	act(sock->loop, sock->fd,
-	    status < 0 ? CURL_CSELECT_ERR : ((events & UV_READABLE) ? CURL_CSELECT_IN : 0) | ((events & UV_WRITABLE) ? CURL_CSELECT_OUT : 0));
+	act(sock->loop, sock->fd, status < 0 ? CURL_CSELECT_ERR : ready);
 }
 
 static void on_timer(uv_timer_t *timer)
 {
 	act(timer->data, CURL_SOCKET_TIMEOUT, 0);
+}
+
+/* With HTTP/2, one request reads for all. If that fills another's buffer, libcurl 7.88 stops in the middle of a TLS record, and
+ * asks to run the other at once. That one takes its data, or is removed, and nothing asks for the rest of the record
+ * (lib/http2.c: cf_h2_recv() sets no timer after pausedata, and cf_h2_data_pending() has its comparison reversed).
+ * When libcurl has no more urgent work, all buffers are empty, so one more read takes that rest. */
+static void on_soon(uv_timer_t *timer)
+{
+	struct curl_loop *loop = timer->data;
+	const struct curl_sock *sock;
+
+	act(loop, CURL_SOCKET_TIMEOUT, 0);
+	if (uv_is_active((uv_handle_t *)timer))
+		return;
+	DL_FOREACH(loop->socks, sock) /* a socket that is closed meanwhile keeps its memory and its next until free_sock() */
+		if (!loop->stopped)
+			act(loop, sock->fd, CURL_CSELECT_IN);
 }
 
 static struct curl_sock *open_sock(struct curl_loop *loop, curl_socket_t fd)
@@ -86,6 +104,7 @@ static int on_want_sock(CURL *easy, curl_socket_t fd, int what, void *ctx, void 
 {
 	struct curl_loop *loop = ctx;
 	struct curl_sock *sock = known;
+	const int events = ((what & CURL_POLL_IN) ? UV_READABLE : 0) | ((what & CURL_POLL_OUT) ? UV_WRITABLE : 0);
 
 	if (loop->stopped)
 		return 0;
@@ -100,7 +119,7 @@ static int on_want_sock(CURL *easy, curl_socket_t fd, int what, void *ctx, void 
 		(void)libcurl.multi_assign(loop->multi, fd, sock);
 	}
 	if (sock)
-		(void)uv_poll_start(&sock->poll, ((what & CURL_POLL_IN) ? UV_READABLE : 0) | ((what & CURL_POLL_OUT) ? UV_WRITABLE : 0), on_sock);
+		(void)uv_poll_start(&sock->poll, events, on_sock);
 	return 0;
 }
 
@@ -112,6 +131,8 @@ static int on_want_timer(CURLM *multi, long ms, void *ctx)
 		return 0;
 	if (ms < 0)
 		(void)uv_timer_stop(&loop->timer);
+	else if (ms == 0 && loop->rereads)
+		timer_once(&loop->soon, on_soon, 0);
 	else
 		timer_once(&loop->timer, on_timer, ms);
 	return 0;
@@ -133,13 +154,19 @@ int curl_loop_new(struct uv_loop_s *loop, curl_ended_fn *ended, struct curl_loop
 	if (!l->multi)
 		abort();
 	(void)uv_timer_init(loop, &l->timer);
-	l->timer.data = l;
+	(void)uv_timer_init(loop, &l->soon);
+	l->timer.data = l->soon.data = l;
 	(void)libcurl.multi_setopt(l->multi, CURLMOPT_SOCKETFUNCTION, on_want_sock);
 	(void)libcurl.multi_setopt(l->multi, CURLMOPT_SOCKETDATA, l);
 	(void)libcurl.multi_setopt(l->multi, CURLMOPT_TIMERFUNCTION, on_want_timer);
 	(void)libcurl.multi_setopt(l->multi, CURLMOPT_TIMERDATA, l);
 	*ret = l;
 	return 0;
+}
+
+void curl_loop_expect_http2(struct curl_loop *loop)
+{
+	loop->rereads = true;
 }
 
 void curl_loop_add(struct curl_loop *loop, CURL *easy)
@@ -177,6 +204,7 @@ void curl_loop_stop(struct curl_loop *loop)
 	while (loop->socks)
 		close_sock(loop, loop->socks);
 	uv_close((uv_handle_t *)&loop->timer, NULL);
+	uv_close((uv_handle_t *)&loop->soon, NULL);
 }
 
 bool curl_loop_stopped(const struct curl_loop *loop)

@@ -10,6 +10,8 @@ typedef void curl_ended_fn(CURL *easy, CURLcode code);
 
 /* Loads libcurl. owned: curl_loop_stop(), then curl_loop_free(). */
 MUST_CHECK int curl_loop_new(struct uv_loop_s *loop, curl_ended_fn *ended, struct curl_loop **ret, struct err *err);
+/* Call it before requests share a connection. From then on, all sockets are read once more after libcurl's urgent work. */
+void curl_loop_expect_http2(struct curl_loop *loop);
 void curl_loop_add(struct curl_loop *loop, CURL *easy);
 void curl_loop_remove(struct curl_loop *loop, CURL *easy);
 int curl_loop_socket(const struct curl_loop *loop, CURL *easy); /* of a running request; borrowed. -1: it has none */

@@ -4,3 +4,9 @@ foreach name : ['api', 'access']
     dependencies: [cmocka, libuv, jansson, yaml])
   test(name, exe, suite: 'api', protocol: 'exitcode', timeout: 240, env: ['API_SERVER=' + meson.current_source_dir() / 'server.py'])
 endforeach
+
+# Its transport against single frames of HTTP/2.
+exe = executable('http2', 'http2.c', 'world.c', include_directories: test_inc, link_with: [source, decode, http, core, base],
+  dependencies: [cmocka, libuv, jansson, yaml])
+test('http2', exe, suite: 'api', protocol: 'exitcode', timeout: 240,
+  env: ['API_SERVER=' + meson.current_source_dir() / 'frames.py'])

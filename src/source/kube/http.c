@@ -20,6 +20,7 @@
 #define CONNECT_MS 10000
 #define SYN_RETRIES 2 /* 7 s, which leaves time for a name's next address */
 #define PING "/livez?exclude=etcd" /* the server neither queues nor throttles this path. Any answer will do */
+#define STUCK_MS 1000 /* see on_stuck() */
 #define IDLE_S 118    /* by default, libcurl reuses no connection that was idle for longer */
 #define DEAD_MS 30000 /* the connection ends if the peer acknowledges nothing for this long */
 
@@ -159,6 +160,7 @@ int kube_http_new(struct uv_loop_s *loop, struct kube_access *access, struct kub
 		kube_access_fini(access);
 		return r;
 	}
+	curl_loop_expect_http2(curl);
 	http = xzalloc(sizeof(*http));
 	http->loop = loop;
 	http->curl = curl;
@@ -246,7 +248,9 @@ static int64_t connection_silence_ms(int fd)
 {
 	struct tcp_info info;
 
-	return getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){ sizeof(info) }) < 0 ? INT64_MAX : info.tcpi_last_data_recv;
+	if (getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){ sizeof(info) }) < 0)
+		return INT64_MAX;
+	return info.tcpi_last_data_recv;
 }
 
 static void on_silence(uv_timer_t *timer)
@@ -278,6 +282,17 @@ static void on_silence(uv_timer_t *timer)
 	call->silent = true;
 	call->http->silent_ms = now;
 	end_call(call, CURLE_OPERATION_TIMEDOUT);
+}
+
+/* libcurl 7.88 misses the end of a response whose last frame has filled the buffer, until the connection receives more
+ * (lib/http2.c: h2_process_pending_input() does not resume nghttp2 without input). The answer to a ping provides that.
+ * A watch needs none: the API server ends it with an empty frame. */
+static void on_stuck(uv_timer_t *timer)
+{
+	struct kube_call *call = timer->data;
+
+	ping(call->http, call->request.silence_ms);
+	on_silence(timer);
 }
 
 static int on_resolving(void *resolver, void *reserved, void *ctx)
@@ -315,9 +330,12 @@ static size_t on_body(char *bytes, size_t size, size_t n, void *ctx)
 {
 	struct kube_call *call = ctx;
 
+	if (curl_loop_stopped(call->http->curl))
+		return size * n;
 	note_activity(call);
-	if (curl_loop_stopped(call->http->curl) || !call->request.body ||
-	    call->request.body(call->request.ctx, bytes, size * n, &call->err) == 0)
+	if (!call->request.lasts_ms && call->request.silence_ms > STUCK_MS)
+		timer_once(&call->silence, on_stuck, STUCK_MS);
+	if (!call->request.body || call->request.body(call->request.ctx, bytes, size * n, &call->err) == 0)
 		return size * n;
 	if (!*call->err.text)
 		(void)err_set(&call->err, -1, "the answer is invalid");
@@ -377,7 +395,7 @@ static void set_tls(CURL *easy, struct kube_http *http)
 	set_secret(easy, CURLOPT_SSLKEY_BLOB, &access->key);
 	(void)libcurl.easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, access->insecure ? 0L : 1L);
 	(void)libcurl.easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, access->insecure ? 0L : 2L);
-	(void)libcurl.easy_setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L); /* a resumed session would not be checked with a new CA */
+	(void)libcurl.easy_setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L); /* a resumed session would skip a new CA */
 }
 
 /* libcurl expects the name in the URL to be in the certificate. If the certificate has another

@@ -17,9 +17,9 @@ struct kube_request {
 	int64_t lasts_ms;    /* of a watch: until then, anything that its connection receives counts */
 	void *ctx;
 	/* Only ended may begin or cancel requests. The other two may be NULL. */
-	void (*begun)(void *ctx, int status, const char *type, const char *peer); /* before the body: status, media type and address of the server */
+	void (*begun)(void *ctx, int status, const char *type, const char *peer); /* before the body; peer: server's address */
 	int (*body)(void *ctx, const void *bytes, size_t n, struct err *err); /* a piece of the body; an error ends the request */
-	void (*ended)(void *ctx, const struct kube_answer *answer);           /* once, unless cancelled; the call is no longer valid */
+	void (*ended)(void *ctx, const struct kube_answer *answer);           /* once, unless cancelled; the call is gone */
 };
 
 /* Takes the content of access, also on failure. Fails only if libcurl cannot be loaded. owned:
