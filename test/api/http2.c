@@ -173,6 +173,16 @@ static void a_ping_keeps_quiet_watches(void **state)
 	assert_false(replies[0].ended || replies[1].ended);
 }
 
+/* The ping takes a new connection, and says nothing about the old one. */
+static void a_quiet_watch_after_a_goaway_is_not_called_silent(void **state)
+{
+	begin(2, true, 2000);
+	say(world, "send G1");
+	AWAIT(replies[0].ended && replies[1].ended);
+	assert_false(replies[0].silent || replies[1].silent);
+	assert_false(replies[0].failed && replies[1].failed); /* the first takes the connection with it */
+}
+
 static void a_watch_of_a_dead_server_is_called_silent(void **state)
 {
 	begin(1, true, 1000);
@@ -232,6 +242,7 @@ int main(int argc, char **argv)
 		CASE(an_event_follows_the_data_of_a_request_that_gives_up),
 		CASE(quiet_watches_leave_the_loop_asleep),
 		CASE(a_ping_keeps_quiet_watches),
+		CASE(a_quiet_watch_after_a_goaway_is_not_called_silent),
 		CASE(a_watch_of_a_dead_server_is_called_silent),
 		CASE(a_server_that_dies_after_its_goaway_is_called_silent),
 		CASE(a_request_that_crosses_a_goaway_does_not_hang),

@@ -32,6 +32,7 @@ struct kube_http {
 	bool multiplexes;
 	const char *direct; /* the entry of access.direct for new requests */
 	uint64_t silent_ms; /* when the last request ended in silence, on the loop's clock; 0: none has */
+	uint64_t pong_ms;   /* when the last ping was answered */
 	struct requests requests;
 	int ca_file; /* for libcurl_set_ca() */
 };
@@ -231,7 +232,11 @@ static void note_activity(struct kube_call *call)
 
 static void on_pong(void *ctx, const struct kube_answer *answer)
 {
-	((struct kube_http *)ctx)->ping = NULL;
+	struct kube_http *http = ctx;
+
+	http->ping = NULL;
+	if (answer->status)
+		http->pong_ms = uv_now(http->loop);
 }
 
 /* libcurl cannot send HTTP/2's PING on a connection that is in use. */
@@ -279,9 +284,10 @@ static void on_silence(uv_timer_t *timer)
 	}
 	if (call->http->multiplexes && fd >= 0 && shared_ms >= limit_ms - AWAKE_SLACK_MS)
 		(void)shutdown(fd, SHUT_RDWR); /* or libcurl would send the next request there */
-	call->silent = true;
 	call->http->silent_ms = now;
-	end_call(call, CURLE_OPERATION_TIMEDOUT);
+	/* After a GOAWAY, the ping takes a new connection. If it was answered there, the watch just moves over. */
+	call->silent = !watches || call->http->pong_ms + (uint64_t)limit_ms / 2 < now;
+	end_call(call, call->silent ? CURLE_OPERATION_TIMEDOUT : CURLE_OK);
 }
 
 /* libcurl 7.88 misses the end of a response whose last frame has filled the buffer, until the connection receives more
