@@ -1,4 +1,4 @@
-/* Hooks come to the loopback address: the packet filter leads them there (src/kernel/filter/rules.c). */
+/* Hooks come to the loopback address: the packet filter leads them there (src/kernel/filter/pod_hooks.c). */
 #include "daemon/rollouts.h"
 
 #include "base/descriptors.h"

@@ -1,5 +1,5 @@
 /* The packet filter. Each change is one transaction of nf_tables, so the table is never half written. The
- * rules are in rules.c; read.c compares them with those in the kernel. */
+ * rules begin in rules.c; read.c compares them with those in the kernel. */
 #include "kernel/filter/filter.h"
 
 #include "kernel/filter/nft_tool.h"

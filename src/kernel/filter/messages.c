@@ -1,4 +1,4 @@
-/* Turns the chains and rules of rules.c into messages. Sends and reads nothing. */
+/* Turns the chains and rules of rules.h into messages. Sends and reads nothing. */
 #include "kernel/filter/messages.h"
 
 #include "kernel/filter/rules.h"
@@ -11,6 +11,9 @@
 #include <string.h>
 
 #define ROOM 2048
+
+/* For the tables in which no packet meets a rule. */
+static const struct rule_variant plain_v4 = { &kernel_traffic_standard, AF_INET, 0 };
 
 static void put_message(struct nl_batch *batch, uint16_t type)
 {
@@ -104,7 +107,7 @@ static size_t chain_of(const struct filter_rule *rule)
 }
 
 static void put_rule(struct nl_batch *batch, const char *table, const struct filter_rule *rule,
-		     const struct kernel_traffic *traffic, size_t nth)
+		     const struct rule_variant *variant)
 {
 	struct nlmsghdr *nlh = filter_put(batch, NFT_MSG_NEWRULE, NLM_F_CREATE | NLM_F_APPEND, ROOM);
 	struct nlattr *nest;
@@ -113,7 +116,7 @@ static void put_rule(struct nl_batch *batch, const char *table, const struct fil
 	mnl_attr_put_strz(nlh, NFTA_RULE_CHAIN, rule->chain);
 	nest = mnl_attr_nest_start(nlh, NFTA_RULE_EXPRESSIONS);
 	for (const struct step *step = rule->steps; step->kind != STEP_END; step++)
-		filter_put_step(nlh, step, traffic, nth);
+		filter_put_step(nlh, step, variant);
 	mnl_attr_nest_end(nlh, nest);
 	if (*rule->comment)
 		put_comment(nlh, NFTA_RULE_USERDATA, rule->comment);
@@ -130,7 +133,7 @@ void filter_put_tracker(struct nl_batch *batch)
 	for (size_t i = 0; i < filter_n_chains; i++)
 		if (strcmp(filter_chains[i].name, CHAIN_GUARD) == 0 || strcmp(filter_chains[i].name, CHAIN_POST) == 0)
 			put_chain(batch, FILTER_TRACKER, i);
-	put_rule(batch, FILTER_TRACKER, &state, &kernel_traffic_standard, 0);
+	put_rule(batch, FILTER_TRACKER, &state, &plain_v4);
 }
 
 const char *filter_put_sample(struct nl_batch *batch, size_t i)
@@ -141,7 +144,7 @@ const char *filter_put_sample(struct nl_batch *batch, size_t i)
 	} samples[] = {
 		{ "nft_ct", { CHAIN_GUARD, "", { CT(CT_KNOWN) }, 0 } },
 		{ "nft_reject_inet", { CHAIN_GUARD, "", { REJECT }, 0 } },
-		{ "nft_nat", { CHAIN_KEEP, "", { KEEP(NFPROTO_IPV4) }, 0 } },
+		{ "nft_nat", { CHAIN_KEEP, "", { KEEP }, 0 } },
 		{ "nft_masq", { CHAIN_MASQUERADE, "", { STEP(STEP_MASQUERADE) }, 0 } },
 	};
 
@@ -149,21 +152,21 @@ const char *filter_put_sample(struct nl_batch *batch, size_t i)
 		return NULL;
 	put_table(batch, FILTER_TABLE "-trial", 0);
 	put_chain(batch, FILTER_TABLE "-trial", chain_of(&samples[i].rule));
-	put_rule(batch, FILTER_TABLE "-trial", &samples[i].rule, &kernel_traffic_standard, 0);
+	put_rule(batch, FILTER_TABLE "-trial", &samples[i].rule, &plain_v4);
 	return samples[i].module;
 }
 
 void filter_put_second_try_trial(struct nl_batch *batch)
 {
 	static const struct filter_rule report = {
-		CHAIN_HOLD, "", { SERVED_BY(SET_FAILED4), REPORT(SIGN_RESET, SET_REPORTED4, 1, 1) }, 0
+		CHAIN_HOLD, "", { SERVED_BY(SET_FAILED), REPORT(SIGN_RESET, SET_REPORTED, 1, 1) }, 0
 	};
 
 	put_table(batch, FILTER_TABLE "-trial", 0);
 	for (int id = SET_HELD4; id <= SET_REPORTED4; id += 2)
 		filter_put_set_in(batch, FILTER_TABLE "-trial", (enum filter_set_id)id);
 	put_chain(batch, FILTER_TABLE "-trial", chain_of(&report));
-	put_rule(batch, FILTER_TABLE "-trial", &report, &kernel_traffic_standard, 0);
+	put_rule(batch, FILTER_TABLE "-trial", &report, &plain_v4);
 }
 
 void filter_put_hooks_trial(struct nl_batch *batch)
@@ -172,29 +175,39 @@ void filter_put_hooks_trial(struct nl_batch *batch)
 
 	put_table(batch, FILTER_TABLE "-trial", 0);
 	put_chain(batch, FILTER_TABLE "-trial", chain_of(&redirect));
-	put_rule(batch, FILTER_TABLE "-trial", &redirect, &kernel_traffic_standard, 0);
+	put_rule(batch, FILTER_TABLE "-trial", &redirect, &plain_v4);
 }
 
-static bool knows_pods(const struct kernel_traffic *traffic, uint32_t nfproto)
+static bool knows_pods(const struct kernel_traffic *traffic, uint8_t family)
 {
 	for (size_t i = 0; i < traffic->n_pod_cidrs; i++)
-		if (traffic->pod_cidrs[i].ip.family == (nfproto == NFPROTO_IPV6 ? AF_INET6 : AF_INET))
+		if (traffic->pod_cidrs[i].ip.family == family)
 			return true;
 	return *traffic->pod_device;
+}
+
+static bool has_step(const struct filter_rule *rule, enum step_kind kind)
+{
+	for (const struct step *step = rule->steps; step->kind != STEP_END; step++)
+		if (step->kind == kind)
+			return true;
+	return false;
 }
 
 /* Each of these steps makes the kernel track all connections of the node. */
 static bool needs_tracking(const struct filter_rule *rule)
 {
-	for (const struct step *step = rule->steps; step->kind != STEP_END; step++)
-		if (step->kind == STEP_CT || step->kind == STEP_STATUS || step->kind == STEP_KEEP ||
-		    step->kind == STEP_REPLY || step->kind == STEP_MASQUERADE)
-			return true;
-	return false;
+	return has_step(rule, STEP_CT) || has_step(rule, STEP_STATUS) || has_step(rule, STEP_KEEP) ||
+	       has_step(rule, STEP_REPLY) || has_step(rule, STEP_MASQUERADE);
 }
 
-/* The number of rules that this row makes now. */
-static size_t count_rules(const struct filter_rule *rule, const struct kernel_traffic *traffic)
+static bool is_for_service_ranges(const struct filter_rule *rule)
+{
+	return has_step(rule, STEP_TO_RANGE) || has_step(rule, STEP_FROM_RANGE);
+}
+
+/* The number of rules that this row makes now for one family. */
+static size_t count_rules(const struct filter_rule *rule, const struct kernel_traffic *traffic, uint8_t family)
 {
 	size_t pods = *traffic->pod_device ? 1 : traffic->n_pod_cidrs;
 
@@ -202,11 +215,11 @@ static size_t count_rules(const struct filter_rule *rule, const struct kernel_tr
 		return 0;
 	if ((rule->when == WHEN_MASQUERADE_SOME && traffic->masquerade_all) ||
 	    (rule->when == WHEN_5_10 && traffic->before_5_10) ||
-	    (rule->when == WHEN_PODS_KNOWN && !traffic->masquerade_all && !knows_pods(traffic, rule->steps[0].number)))
+	    (rule->when == WHEN_PODS_KNOWN && !traffic->masquerade_all && !knows_pods(traffic, family)))
 		return 0;
-	if (rule->steps[0].kind == STEP_TO_RANGE || rule->steps[0].kind == STEP_FROM_RANGE)
+	if (is_for_service_ranges(rule))
 		return traffic->binding.n_ranges;
-	return rule->steps[0].kind == STEP_FROM_POD ? pods : 1;
+	return has_step(rule, STEP_FROM_POD) ? pods : 1;
 }
 
 void filter_put_flush_chain(struct nl_batch *batch, const char *chain)
@@ -235,17 +248,34 @@ bool filter_has_chain(const char *chain)
 	return false;
 }
 
-static void put_rules(struct nl_batch *batch, const struct filter_rule *rule, const struct kernel_traffic *traffic,
-		      const bool sets[SET_COUNT])
+static void put_row_for(struct nl_batch *batch, const struct filter_rule *rule, const struct kernel_traffic *traffic,
+			uint8_t family)
 {
-	if (rule->steps[0].kind == STEP_FROM_SOURCE) {
+	const size_t n = count_rules(rule, traffic, family);
+
+	for (struct rule_variant variant = { traffic, family, 0 }; variant.nth < n; variant.nth++) {
+		if (is_for_service_ranges(rule))
+			variant.family = traffic->binding.ranges[variant.nth].ip.family;
+		put_rule(batch, FILTER_TABLE, rule, &variant);
+	}
+}
+
+/* All rules that this row makes. */
+static void put_row(struct nl_batch *batch, const struct filter_rule *rule, const struct kernel_traffic *traffic,
+		    const bool sets[SET_COUNT])
+{
+	if (has_step(rule, STEP_FROM_SOURCE)) {
 		for (size_t id = SET_SOURCES; id < SET_COUNT; id++)
 			if (sets[id])
-				put_rule(batch, FILTER_TABLE, rule, traffic, id);
-		return;
+				put_rule(batch, FILTER_TABLE, rule, &(struct rule_variant){ traffic, AF_UNSPEC, id });
+	} else if (has_step(rule, STEP_BOTH) || has_step(rule, STEP_BOTH_UNTESTED)) {
+		put_row_for(batch, rule, traffic, AF_INET);
+		put_row_for(batch, rule, traffic, AF_INET6);
+	} else if (has_step(rule, STEP_V4)) {
+		put_row_for(batch, rule, traffic, AF_INET);
+	} else {
+		put_row_for(batch, rule, traffic, has_step(rule, STEP_V6) ? AF_INET6 : AF_UNSPEC);
 	}
-	for (size_t nth = 0; nth < count_rules(rule, traffic); nth++)
-		put_rule(batch, FILTER_TABLE, rule, traffic, nth);
 }
 
 static bool applies(enum when when, const bool sets[SET_COUNT])
@@ -257,6 +287,15 @@ static bool applies(enum when when, const bool sets[SET_COUNT])
 	if (when == WHEN_SECOND_TRY)
 		return sets[SET_SECOND_TRY4];
 	return when == WHEN_RANGES ? sets[SET_FIREWALL4] : when != WHEN_HOOKS || sets[SET_HOOK4];
+}
+
+static void put_rules_of(struct nl_batch *batch, const char *chain, const struct kernel_traffic *traffic,
+			 const bool sets[SET_COUNT])
+{
+	for (size_t i = 0; i < filter_n_rule_lists; i++)
+		for (const struct filter_rule *rule = filter_rule_lists[i]; rule->chain; rule++)
+			if (strcmp(rule->chain, chain) == 0 && applies(rule->when, sets))
+				put_row(batch, rule, traffic, sets);
 }
 
 static bool has_set(const bool sets[SET_COUNT], enum filter_set_id id)
@@ -298,9 +337,8 @@ void filter_put_content(struct nl_batch *batch, const struct kernel_traffic *tra
 	}
 	/* Chain by chain, as the kernel lists them: the digest counts a rule's place from the last change of chain. */
 	for (size_t i = 0; i < filter_n_chains; i++)
-		for (const struct filter_rule *rule = filter_rules; there[i] && rule < filter_rules + filter_n_rules; rule++)
-			if (strcmp(rule->chain, filter_chains[i].name) == 0 && applies(rule->when, sets))
-				put_rules(batch, rule, traffic, sets);
+		if (there[i])
+			put_rules_of(batch, filter_chains[i].name, traffic, sets);
 }
 
 void filter_put_delete_unused(struct nl_batch *batch, const bool sets[SET_COUNT])

@@ -1,43 +1,52 @@
-/* The chains and rules of the filter's table, as data. messages.c sends them. Private to the filter. */
+/* The chains and rules of the filter's table, as data. Start reading at rules.c. messages.c sends
+ * them. Private to the filter. */
 #pragma once
 #include "kernel/filter/step.h"
 
+/* Base chains: rules.c */
+#define CHAIN_PRE "prerouting"
+#define CHAIN_STEER_PRE "steer-prerouting"
 #define CHAIN_INPUT "ipvs-filter"
+#define CHAIN_BEHIND "behind-ipvs"
 #define CHAIN_OUTPUT "ipvs-filter-out"
+#define CHAIN_OUT "output"
+#define CHAIN_HIDE_OUT "hide-output"
+#define CHAIN_STEER_OUT "steer-output"
+#define CHAIN_REROUTE "reroute"
+#define CHAIN_POST "nat-postrouting"
+#define CHAIN_LEAVING "filter-postrouting" /* released versions have a nat chain "postrouting", which cannot change its type */
+/* guarding.c */
+#define CHAIN_KEEP "keep-destination"
+#define CHAIN_RANGES "source-ranges-firewall"
 #define CHAIN_RESETS "resets"
 #define CHAIN_GUARD "guard"
-#define CHAIN_GUARD_OUT "guard-out"
-#define CHAIN_CLUSTER "cluster-ip"
-#define CHAIN_RANGES "source-ranges-firewall"
-#define CHAIN_BEHIND "behind-ipvs"
-#define CHAIN_LEFT "left-by-ipvs"
 #define CHAIN_POD "from-pod"
+#define CHAIN_FTP "ftp-data"
+#define CHAIN_GUARD_OUT "guard-out"
+#define CHAIN_LEFT "left-by-ipvs"
+/* masquerading.c */
+#define CHAIN_CLUSTER "cluster-ip"
 #define CHAIN_MARK "mark-for-masquerade"
-#define CHAIN_PRE "prerouting"
-#define CHAIN_OUT "output"
-#define CHAIN_KEEP "keep-destination"
-#define CHAIN_HOOKS "pod-hooks"
-#define CHAIN_LEAVING "filter-postrouting" /* released versions have a nat chain "postrouting", which cannot change its type */
+#define CHAIN_MASQUERADE "masquerading" /* no name may be a keyword of nft, or a saved ruleset does not load */
+/* replies.c */
 #define CHAIN_REPLIES "replies"
 #define CHAIN_RESTORE "restore-source"
-#define CHAIN_UNANSWERED "unanswered"
+/* second_try.c */
 #define CHAIN_SAMPLES "samples"
+#define CHAIN_UNANSWERED "unanswered"
 #define CHAIN_REFUSALS "refusals"
 #define CHAIN_SERVED "served"
 #define CHAIN_HOLD "hold-back" /* its counters count the refusals that were held back */
-#define CHAIN_FTP "ftp-data"
-#define CHAIN_STEER_PRE "steer-prerouting"
+/* steering.c */
 #define CHAIN_STEER "steer"
 #define CHAIN_STEER_NEW "steer-untranslated"
 #define CHAIN_ANCHOR "to-anchor"
 #define CHAIN_STRAYS "steered-strays"
-#define CHAIN_HIDE_OUT "hide-output"
 #define CHAIN_HIDE "hide-from-ipvs"
-#define CHAIN_STEER_OUT "steer-output"
 #define CHAIN_STEER_AGAIN "steer-behind-ipvs"
-#define CHAIN_REROUTE "reroute"
-#define CHAIN_POST "nat-postrouting"
-#define CHAIN_MASQUERADE "masquerading" /* no name may be a keyword of nft, or a saved ruleset does not load */
+/* pod_hooks.c */
+#define CHAIN_HOOKS "pod-hooks"
+
 /* After conntrack (-200); before the host's firewalls (0), which may still drop what we accept; and before
  * IPVS (98). */
 #define PRIORITY_INPUT (-10)
@@ -66,7 +75,7 @@ enum when {
 	WHEN_TRACKED,         /* untracked is off */
 	WHEN_UNTRACKED,
 	WHEN_5_10,            /* before_5_10 is off */
-	WHEN_PODS_KNOWN,      /* masquerade_all, or we can tell pods of the family in the first step from other clients */
+	WHEN_PODS_KNOWN,      /* masquerade_all, or we can tell pods of the rule's family from other clients */
 };
 
 #define FILTER_CHAINS_MAX 40
@@ -75,11 +84,17 @@ struct filter_chain {
 	int hook, priority;
 	enum when when;
 };
+extern const struct filter_chain filter_chains[];
+extern const size_t filter_n_chains;
+
+/* A row of a list. It may make several rules, or none (step.h). */
 struct filter_rule {
-	const char *chain, *comment;
-	struct step steps[7];
+	const char *chain, *comment; /* nft shows the comment */
+	struct step steps[8];        /* the last one must stay STEP_END */
 	enum when when;
 };
-extern const struct filter_chain filter_chains[];
-extern const struct filter_rule filter_rules[];
-extern const size_t filter_n_chains, filter_n_rules;
+/* Each list ends with a row without a chain. All rows of a chain are in one list, in their order. */
+extern const struct filter_rule filter_guarding[], filter_masquerading[], filter_replies[], filter_second_try[],
+	filter_steering[], filter_pod_hooks[];
+extern const struct filter_rule *const filter_rule_lists[]; /* those, and that of the base chains */
+extern const size_t filter_n_rule_lists;

@@ -5,10 +5,23 @@
 #include "kernel/filter/expr.h"
 
 #include <arpa/inet.h>
+#include <assert.h>
 #include <linux/icmp.h>
 #include <linux/netfilter/nf_nat.h>
 #include <linux/netfilter/nf_tables.h>
 #include <string.h>
+
+static bool is_v6(const struct rule_variant *variant)
+{
+	assert(variant->family != AF_UNSPEC); /* the row needs V4, V6 or BOTH */
+	return variant->family == AF_INET6;
+}
+
+static enum filter_set_id set_of(const struct step *step, const struct rule_variant *variant)
+{
+	assert(step->number % 2 == 0);
+	return (enum filter_set_id)(step->number + is_v6(variant));
+}
 
 static void step_meta(struct nlmsghdr *nlh, uint32_t key, uint32_t number)
 {
@@ -16,6 +29,11 @@ static void step_meta(struct nlmsghdr *nlh, uint32_t key, uint32_t number)
 
 	expr_meta(nlh, key, NFT_REG_1);
 	expr_cmp(nlh, NFT_CMP_EQ, &value, 1);
+}
+
+static void step_family(struct nlmsghdr *nlh, bool v6)
+{
+	step_meta(nlh, NFT_META_NFPROTO, v6 ? NFPROTO_IPV6 : NFPROTO_IPV4);
 }
 
 static void step_byte(struct nlmsghdr *nlh, const struct step *step)
@@ -33,6 +51,12 @@ static void step_byte(struct nlmsghdr *nlh, const struct step *step)
 	}
 }
 
+static void step_icmp_byte(struct nlmsghdr *nlh, const struct step *step, bool v6)
+{
+	expr_payload(nlh, NFT_PAYLOAD_TRANSPORT_HEADER, step->offset, 1, NFT_REG_1);
+	expr_cmp(nlh, NFT_CMP_EQ, v6 ? &step->high : &step->low, 1);
+}
+
 /* op: how (key & mask) compares with value. */
 static void step_ct(struct nlmsghdr *nlh, uint32_t key, uint32_t mask, uint32_t op, uint32_t value)
 {
@@ -42,9 +66,9 @@ static void step_ct(struct nlmsghdr *nlh, uint32_t key, uint32_t mask, uint32_t 
 }
 
 /* A failure also makes the filter remember its backend and its client, for the reports of successes. */
-static void step_report(struct nlmsghdr *nlh, const struct step *step)
+static void step_report(struct nlmsghdr *nlh, const struct step *step, enum filter_set_id set)
 {
-	const enum filter_set_id set = (enum filter_set_id)step->number, v6 = set % 2;
+	const enum filter_set_id v6 = set % 2;
 	const bool failure = set == SET_REPORTED4 + v6;
 
 	load_tracked_key(nlh, set, true);
@@ -66,10 +90,8 @@ static void step_backend_in(struct nlmsghdr *nlh, enum filter_set_id set, bool n
 }
 
 /* Most packets end at the first look-up, which takes no lock. */
-static void step_sample(struct nlmsghdr *nlh, const struct step *step)
+static void step_sample(struct nlmsghdr *nlh, const struct step *step, bool v6)
 {
-	const enum filter_set_id v6 = step->offset == NFPROTO_IPV6;
-
 	step_backend_in(nlh, SET_HEARD4 + v6, true);
 	step_backend_in(nlh, SET_SAMPLED4 + v6, true);
 	expr_limit(nlh, (struct limit){ step->high, 1, step->high });
@@ -78,10 +100,8 @@ static void step_sample(struct nlmsghdr *nlh, const struct step *step)
 	expr_log(nlh, REPORT_GROUP, WORD_OF(SIGNS, SIGN_SENT));
 }
 
-static void step_hear(struct nlmsghdr *nlh, const struct step *step)
+static void step_hear(struct nlmsghdr *nlh, const struct step *step, bool v6)
 {
-	const enum filter_set_id v6 = step->offset == NFPROTO_IPV6;
-
 	step_backend_in(nlh, SET_HEARD4 + v6, true);
 	load_tracked_key(nlh, SET_HEARD4 + v6, true);
 	expr_remember_for(nlh, SET_HEARD4 + v6, step->number);
@@ -124,11 +144,6 @@ static void step_masquerade(struct nlmsghdr *nlh)
 	expr_end(nlh, e);
 }
 
-static uint32_t nfproto_of(const struct cidr *range)
-{
-	return range->ip.family == AF_INET6 ? NFPROTO_IPV6 : NFPROTO_IPV4;
-}
-
 /* Matches if the packet's source, or its destination, is in the range. */
 static void step_range(struct nlmsghdr *nlh, const struct cidr *range, bool source)
 {
@@ -137,7 +152,7 @@ static void step_range(struct nlmsghdr *nlh, const struct cidr *range, bool sour
 	uint8_t mask[16];
 
 	prefix_mask(range->bits, mask);
-	step_meta(nlh, NFT_META_NFPROTO, nfproto_of(range));
+	step_family(nlh, v6);
 	expr_payload(nlh, NFT_PAYLOAD_NETWORK_HEADER, offset, v6 ? 16 : 4, NFT_REG_1);
 	expr_bits(nlh, NFT_REG_1, mask, NULL, v6 ? 16 : 4);
 	expr_cmp(nlh, NFT_CMP_EQ, range->ip.bytes, v6 ? 16 : 4);
@@ -156,7 +171,7 @@ static void step_from_pod(struct nlmsghdr *nlh, const struct kernel_traffic *tra
 
 static void step_from_source(struct nlmsghdr *nlh, enum filter_set_id set)
 {
-	step_meta(nlh, NFT_META_NFPROTO, set % 2 ? NFPROTO_IPV6 : NFPROTO_IPV4);
+	step_family(nlh, set % 2);
 	load_key(nlh, set);
 	expr_lookup(nlh, set, false);
 }
@@ -191,9 +206,8 @@ static void step_restore_address(struct nlmsghdr *nlh, bool v6, uint8_t from, ui
 	expr_set_header(nlh, v6, address_at(v6, to), v6 ? 16 : 4);
 }
 
-static void step_anchor(struct nlmsghdr *nlh, const struct step *step)
+static void step_anchor(struct nlmsghdr *nlh, const struct step *step, bool v6)
 {
-	const bool v6 = step->number == NFPROTO_IPV6;
 	const uint8_t *anchor = anchor_of(v6 ? AF_INET6 : AF_INET)->bytes;
 	const uint32_t offset = address_at(v6, step->offset), n = v6 ? 16 : 4;
 
@@ -218,28 +232,39 @@ static void step_swap_flags(struct nlmsghdr *nlh, uint16_t flag)
 	expr_set_header(nlh, false, FRAGMENT, 2);
 }
 
-void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct kernel_traffic *traffic, size_t nth)
+void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct rule_variant *variant)
 {
+	const struct kernel_traffic *traffic = variant->traffic;
+
 	switch (step->kind) {
 	case STEP_END:
+	case STEP_BOTH_UNTESTED:
 		return;
-	case STEP_NFPROTO:
-		step_meta(nlh, NFT_META_NFPROTO, step->number);
+	case STEP_V4:
+	case STEP_V6:
+	case STEP_BOTH:
+		step_family(nlh, is_v6(variant));
 		return;
 	case STEP_L4PROTO:
 		step_meta(nlh, NFT_META_L4PROTO, step->number);
 		return;
+	case STEP_ICMP:
+		step_meta(nlh, NFT_META_L4PROTO, is_v6(variant) ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
+		return;
+	case STEP_ICMP_BYTE:
+		step_icmp_byte(nlh, step, is_v6(variant));
+		return;
 	case STEP_IN:
 	case STEP_NOT_IN:
-		load_key(nlh, (enum filter_set_id)step->number);
-		expr_lookup(nlh, step->number, step->kind == STEP_NOT_IN);
+		load_key(nlh, set_of(step, variant));
+		expr_lookup(nlh, set_of(step, variant), step->kind == STEP_NOT_IN);
 		return;
 	case STEP_FTP_IN:
-		step_ftp_in(nlh, (enum filter_set_id)step->number);
+		step_ftp_in(nlh, set_of(step, variant));
 		return;
 	case STEP_SOURCE_IN:
-		load_source_key(nlh, (enum filter_set_id)step->number);
-		expr_lookup(nlh, step->number, false);
+		load_source_key(nlh, set_of(step, variant));
+		expr_lookup(nlh, set_of(step, variant), false);
 		return;
 	case STEP_REPLY:
 		step_direction(nlh, IP_CT_DIR_REPLY);
@@ -248,15 +273,15 @@ void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct
 		step_direction(nlh, IP_CT_DIR_ORIGINAL);
 		return;
 	case STEP_RESTORE_ADDRESS:
-		step_restore_address(nlh, step->number == NFPROTO_IPV6, DESTINATION, SOURCE);
+		step_restore_address(nlh, is_v6(variant), DESTINATION, SOURCE);
 		return;
 	case STEP_AT_ANCHOR:
 	case STEP_TO_ANCHOR:
-		step_anchor(nlh, step);
+		step_anchor(nlh, step, is_v6(variant));
 		return;
 	case STEP_FROM_ANCHOR:
 		step_direction(nlh, IP_CT_DIR_ORIGINAL); /* the anchor's own refusals stay as they are */
-		step_restore_address(nlh, step->number == NFPROTO_IPV6, step->offset, step->offset);
+		step_restore_address(nlh, is_v6(variant), step->offset, step->offset);
 		return;
 	case STEP_SWAP_FLAGS:
 		step_swap_flags(nlh, (uint16_t)step->number);
@@ -283,38 +308,38 @@ void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct
 		return;
 	case STEP_SENT_TO:
 	case STEP_SERVED_BY:
-		load_tracked_key(nlh, (enum filter_set_id)step->number, step->kind == STEP_SERVED_BY);
-		expr_lookup(nlh, step->number, false);
+		load_tracked_key(nlh, set_of(step, variant), step->kind == STEP_SERVED_BY);
+		expr_lookup(nlh, set_of(step, variant), false);
 		return;
 	case STEP_AT_MOST:
-		load_tracked_key(nlh, (enum filter_set_id)step->number, false);
-		expr_limit_each(nlh, (enum filter_set_id)step->number, (struct limit){ 1, 3600, step->low });
+		load_tracked_key(nlh, set_of(step, variant), false);
+		expr_limit_each(nlh, set_of(step, variant), (struct limit){ 1, 3600, step->low });
 		return;
 	case STEP_SPOIL_ACK:
 		expr_counter(nlh);
 		expr_mask_ack(nlh, (const uint8_t[]){ 0xff, 0xff, 0, 0 });
 		return;
 	case STEP_REPORT:
-		step_report(nlh, step);
+		step_report(nlh, step, set_of(step, variant));
 		return;
 	case STEP_SAMPLE:
-		step_sample(nlh, step);
+		step_sample(nlh, step, is_v6(variant));
 		return;
 	case STEP_HEAR:
-		step_hear(nlh, step);
+		step_hear(nlh, step, is_v6(variant));
 		return;
 	case STEP_FROM_POD:
-		step_from_pod(nlh, traffic, nth);
+		step_from_pod(nlh, traffic, variant->nth);
 		return;
 	case STEP_TO_RANGE:
 	case STEP_FROM_RANGE:
-		step_range(nlh, &traffic->binding.ranges[nth], step->kind == STEP_FROM_RANGE);
+		step_range(nlh, &traffic->binding.ranges[variant->nth], step->kind == STEP_FROM_RANGE);
 		return;
 	case STEP_FROM_SOURCE:
-		step_from_source(nlh, (enum filter_set_id)nth);
+		step_from_source(nlh, (enum filter_set_id)variant->nth);
 		return;
 	case STEP_KEEP:
-		expr_keep_destination(nlh, (step->number ? step->number : nfproto_of(&traffic->binding.ranges[nth])) == NFPROTO_IPV6);
+		expr_keep_destination(nlh, is_v6(variant));
 		return;
 	case STEP_MASQ_IS_SET:
 		step_marked(nlh, traffic->mark);

@@ -1,4 +1,12 @@
-/* The vocabulary of the rules in rules.c: each rule is a row of steps. Private to the filter. */
+/* The vocabulary of the rules: each is a row of steps. A packet takes them from left to right, and
+ * goes on to the next rule at the first test that fails. Private to the filter.
+ *
+ * Sets, addresses and ICMP differ between IPv4 and IPv6, so a row that uses one names its family:
+ *
+ *   V4, V6          one rule, which tests the packet's family here
+ *   BOTH            two rules: first that for IPv4, then that for IPv6
+ *   BOTH_UNTESTED   the same without the test, for a row that needs an address from conntrack
+ *                   before it acts: that fails for the other family (nft_ct_get_eval()) */
 #pragma once
 #include "core/health/evidence.h"
 #include "kernel/filter/sets.h"
@@ -10,8 +18,13 @@
 
 enum step_kind {
 	STEP_END,
-	STEP_NFPROTO,     /* number */
+	STEP_V4,
+	STEP_V6,
+	STEP_BOTH,
+	STEP_BOTH_UNTESTED,
 	STEP_L4PROTO,     /* number */
+	STEP_ICMP,        /* the protocol is the family's ICMP */
+	STEP_ICMP_BYTE,   /* the byte at offset of its header is low with IPv4, high with IPv6 */
 	STEP_IN,          /* the set has the packet's key */
 	STEP_NOT_IN,
 	STEP_FTP_IN,      /* the same with FTP_PORT in place of the packet's port */
@@ -42,10 +55,10 @@ enum step_kind {
 	STEP_RETURN,
 	STEP_JUMP,        /* chain */
 	STEP_GOTO,
-	STEP_KEEP,        /* the destination stays, whatever later nat rules say; number: NFPROTO_*, 0: that of the range */
-	STEP_RESTORE_ADDRESS, /* the source becomes the address that the connection was made to; number: NFPROTO_* */
+	STEP_KEEP,        /* the destination stays, whatever later nat rules say */
+	STEP_RESTORE_ADDRESS, /* the source becomes the address that the connection was made to */
 	STEP_RESTORE_PORT,    /* the same for the port; number: IPPROTO_* */
-	STEP_AT_ANCHOR,   /* number: NFPROTO_*; offset: SOURCE or DESTINATION. That address of the packet is the anchor */
+	STEP_AT_ANCHOR,   /* offset: SOURCE or DESTINATION. That address of the packet is the anchor */
 	STEP_TO_ANCHOR,   /* it becomes the anchor */
 	STEP_FROM_ANCHOR, /* it becomes that of the connection's first packet again */
 	STEP_SWAP_FLAGS,  /* if IPv4 has only this one of IP_DF and IP_RF, it gets the other instead */
@@ -62,35 +75,50 @@ struct step {
 	uint8_t offset, low, high;
 	const char *chain;
 };
+/* Steps name a set without its family: SET_CLUSTER is SET_CLUSTER4 or SET_CLUSTER6, as the rule needs. */
+enum {
+#define X(id, name, shape) SET_##id = SET_##id##4,
+	FILTER_SETS(X)
+#undef X
+};
 #define STEP(kind) { kind, 0, 0, 0, 0, NULL }
 #define NUMBER(kind, number) { kind, number, 0, 0, 0, NULL }
-#define V4 NUMBER(STEP_NFPROTO, NFPROTO_IPV4)
-#define V6 NUMBER(STEP_NFPROTO, NFPROTO_IPV6)
+#define V4 STEP(STEP_V4)
+#define V6 STEP(STEP_V6)
+#define BOTH STEP(STEP_BOTH)
+#define BOTH_UNTESTED STEP(STEP_BOTH_UNTESTED)
 #define L4PROTO(p) NUMBER(STEP_L4PROTO, p)
+#define TCP L4PROTO(IPPROTO_TCP)
+#define UDP L4PROTO(IPPROTO_UDP)
+#define SCTP L4PROTO(IPPROTO_SCTP)
+#define ICMP STEP(STEP_ICMP)
+#define TYPE(v4, v6) { STEP_ICMP_BYTE, 0, 0, v4, v6, NULL }
+#define CODE(v4, v6) { STEP_ICMP_BYTE, 0, 1, v4, v6, NULL }
 #define IN(set) NUMBER(STEP_IN, set)
 #define NOT_IN(set) NUMBER(STEP_NOT_IN, set)
 #define FTP_IN(set) NUMBER(STEP_FTP_IN, set)
 #define SOURCE_IN(set) NUMBER(STEP_SOURCE_IN, set)
+#define ORIGINAL STEP(STEP_ORIGINAL)
 #define REPLY STEP(STEP_REPLY)
 #define BYTE(offset, mask, low, high) { STEP_BYTE, mask, offset, low, high, NULL }
 #define CT(bits) NUMBER(STEP_CT, bits)
 #define STATUS(mask, bits) { STEP_STATUS, mask, 0, bits, 0, NULL }
 #define FIRST STATUS(IPS_CONFIRMED, 0) /* the first packet of its connection: the only one that nat chains see */
+#define UNASSURED STATUS(IPS_ASSURED, 0) /* conntrack has seen no whole handshake, or no stream of datagrams */
 #define SENT_TO(set) NUMBER(STEP_SENT_TO, set)
 #define SERVED_BY(set) NUMBER(STEP_SERVED_BY, set)
 #define AT_MOST(n, set) { STEP_AT_MOST, set, 0, n, 0, NULL }
 #define REPORT(sign, set, each, all) { STEP_REPORT, set, sign, each, all, NULL }
-#define SAMPLE(nfproto, ms, all) { STEP_SAMPLE, ms, nfproto, 0, all, NULL }
-#define HEAR(nfproto, ms) { STEP_HEAR, ms, nfproto, 0, 0, NULL }
+#define SAMPLE(ms, all) { STEP_SAMPLE, ms, 0, 0, all, NULL }
+#define HEAR(ms) NUMBER(STEP_HEAR, ms)
 #define FROM_POD STEP(STEP_FROM_POD)
 #define TO_RANGE STEP(STEP_TO_RANGE)
 #define FROM_RANGE STEP(STEP_FROM_RANGE)
 #define FROM_SOURCE STEP(STEP_FROM_SOURCE)
-#define KEEP(nfproto) NUMBER(STEP_KEEP, nfproto)
+#define KEEP STEP(STEP_KEEP)
 enum { DESTINATION, SOURCE };
-#define AT_ANCHOR(nfproto, end) NUMBER(STEP_NFPROTO, nfproto), { STEP_AT_ANCHOR, nfproto, end, 0, 0, NULL }
-#define TO_ANCHOR(nfproto, end) { STEP_TO_ANCHOR, nfproto, end, 0, 0, NULL }
-#define FROM_ANCHOR(nfproto, end) AT_ANCHOR(nfproto, end), { STEP_FROM_ANCHOR, nfproto, end, 0, 0, NULL }
+#define TO_ANCHOR(end) { STEP_TO_ANCHOR, 0, end, 0, 0, NULL }
+#define FROM_ANCHOR(end) { STEP_AT_ANCHOR, 0, end, 0, 0, NULL }, { STEP_FROM_ANCHOR, 0, end, 0, 0, NULL }
 #define MASQ_SET STEP(STEP_MASQ_SET)
 #define ACCEPT STEP(STEP_ACCEPT)
 #define DROP STEP(STEP_DROP)
@@ -110,14 +138,20 @@ enum { DESTINATION, SOURCE };
 #define TCP_SYN_ACK 0x12
 #define TCP_SYN_RST_ACK 0x16
 #define TCP_RST_ACK 0x14
-#define NEW_TCP L4PROTO(IPPROTO_TCP), BYTE(TCP_FLAGS, TCP_SYN_RST_ACK, TCP_SYN, TCP_SYN)
+#define FLAGS(mask, bits) BYTE(TCP_FLAGS, mask, bits, bits) /* of the TCP flags in mask, exactly these are set */
+#define NEW_TCP TCP, FLAGS(TCP_SYN_RST_ACK, TCP_SYN)
+#define NO_SYN TCP, FLAGS(TCP_SYN, 0)
 #define TO_HIGH_PORT BYTE(2, 0xff, 1024 >> 8, 0xff)
 #define SCTP_CHUNK 12 /* offset of the first chunk's type */
 #define SCTP_INIT 1
-#define ICMP4 L4PROTO(IPPROTO_ICMP)
-#define ICMP6 L4PROTO(IPPROTO_ICMPV6)
+#define NEW_SCTP SCTP, BYTE(SCTP_CHUNK, 0xff, SCTP_INIT, SCTP_INIT)
 #define CT_KNOWN (NF_CT_STATE_BIT(IP_CT_ESTABLISHED) | NF_CT_STATE_BIT(IP_CT_RELATED))
 
-/* Appends the step to the current rule. nth: the number of this rule among those that its row makes; with
- * STEP_FROM_SOURCE the set. */
-void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct kernel_traffic *traffic, size_t nth);
+/* One of the rules that a row makes. */
+struct rule_variant {
+	const struct kernel_traffic *traffic;
+	uint8_t family; /* AF_INET or AF_INET6; AF_UNSPEC: no step may need one */
+	size_t nth;     /* which range of pods or Services; with STEP_FROM_SOURCE the set */
+};
+/* Appends the step to the current rule. */
+void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct rule_variant *variant);

@@ -184,6 +184,28 @@ static void chains_without_a_use_do_not_exist(void **state)
 	assert_int_equal(chains_on_the_way(ranges), 4);
 }
 
+static const struct filter_rule *first_list_with(const char *chain)
+{
+	for (size_t i = 0; i < filter_n_rule_lists; i++)
+		for (const struct filter_rule *rule = filter_rule_lists[i]; rule->chain; rule++)
+			if (strcmp(rule->chain, chain) == 0)
+				return filter_rule_lists[i];
+	return NULL;
+}
+
+/* A row of an unlisted chain would never be sent, and a chain in two files would hide its order. */
+static void each_chain_has_its_rules_in_one_list(void **state)
+{
+	for (size_t i = 0; i < filter_n_chains; i++)
+		assert_non_null(first_list_with(filter_chains[i].name));
+	for (size_t i = 0; i < filter_n_rule_lists; i++)
+		for (const struct filter_rule *rule = filter_rule_lists[i]; rule->chain; rule++) {
+			assert_true(filter_has_chain(rule->chain));
+			assert_ptr_equal(first_list_with(rule->chain), filter_rule_lists[i]);
+			assert_int_equal(rule->steps[ARRAY_SIZE(rule->steps) - 1].kind, STEP_END);
+		}
+}
+
 /* Does a rule or chain have this word? Each stands in an attribute of number 1 (expressions) or 7 (types of chains). */
 static bool has_word(const struct nl_batch *batch, uint8_t attribute, const char *word)
 {
@@ -413,6 +435,7 @@ int main(void)
 		cmocka_unit_test(chains_without_a_use_do_not_exist),
 		cmocka_unit_test(without_connection_tracking_no_rule_needs_it), cmocka_unit_test(a_range_has_five_rules),
 		cmocka_unit_test(pods_of_one_family_say_nothing_of_the_other),
+		cmocka_unit_test(each_chain_has_its_rules_in_one_list),
 		cmocka_unit_test(digest_sees_every_message),
 		cmocka_unit_test(digest_sees_two_rules_swapped),
 		cmocka_unit_test(digest_is_of_a_normal_form),

@@ -1,0 +1,59 @@
+/* The second try. If a backend refuses a new TCP connection, the filter hides the refusal from the
+ * client, once, and reports it to sluice. The client repeats its SYN, and IPVS schedules that again
+ * if the backend has refused the first, or has weight 0 now.
+ *
+ * A silent backend sends no refusal, so repeated SYNs are reported too. Most clients repeat none,
+ * so sluice also gets samples of requests (core/health/samples.h), and CHAIN_RESTORE (replies.c)
+ * reports the replies to them. All these chains come after IPVS, and learn the Service and the
+ * backend from conntrack. Only CHAIN_HOLD changes or drops packets. */
+#include "kernel/filter/rules.h"
+
+#define REPEATED_SYN STATUS(IPS_CONFIRMED | IPS_SEEN_REPLY, IPS_CONFIRMED), NEW_TCP
+#define SYN_ACK TCP, FLAGS(TCP_SYN_RST_ACK, TCP_SYN_ACK)
+/* conntrack deletes an entry if its first answer is a reset. Only a reset in answer to a SYN has the flag ACK. */
+#define REFUSAL STEP(STEP_DYING), TCP, FLAGS(TCP_RST_ACK, TCP_RST_ACK)
+/* ICMP errors: any "destination unreachable" for a SYN, and "port unreachable" for a datagram. */
+#define UNREACHABLE STATUS(IPS_SEEN_REPLY, 0), NUMBER(STEP_TRACKS, IPPROTO_TCP), ICMP, TYPE(3, 1)
+#define CLOSED ICMP, NUMBER(STEP_TRACKS, IPPROTO_UDP), TYPE(3, 1), CODE(3, 4)
+#define ACK_ENDS_IN_0 TCP, BYTE(10, 0xff, 0, 0), BYTE(11, 0xff, 0, 0)
+/* Reports in a second: of one backend, so that a blocked client cannot crowd out others, and of all. */
+#define REPORT_FAILURE(sign) REPORT(sign, SET_REPORTED, 2, 200)
+#define REPORT_ANSWER(sign) REPORT(sign, SET_ANSWERS, 1000 / REPORT_SERVED_MS, 200)
+
+const struct filter_rule filter_second_try[] = {
+	/* Packets of clients. A node that uses more backends than these rates allow samples each of them
+	 * less often. */
+	{ CHAIN_SAMPLES, "needs no answer", { TCP, FLAGS(TCP_SYN | TCP_PSH, 0), RETURN }, 0 },
+	{ CHAIN_SAMPLES, "", { BOTH, TCP, SENT_TO(SET_SECOND_TRY), SAMPLE(SAMPLE_TCP_MS, 50) }, 0 },
+	{ CHAIN_SAMPLES, "", { BOTH, UDP, SENT_TO(SET_SECOND_TRY), SAMPLE(SAMPLE_UDP_MS, 20) }, 0 },
+
+	/* Packets of connections that are not yet established, in both directions. */
+	{ CHAIN_UNANSWERED,
+	  "repeated SYN",
+	  { BOTH_UNTESTED, REPEATED_SYN, SENT_TO(SET_SECOND_TRY), REPORT_FAILURE(SIGN_UNANSWERED) },
+	  0 },
+	{ CHAIN_UNANSWERED, "", { GOTO(CHAIN_REFUSALS) }, 0 },
+
+	/* Finds a backend's first reply, good or bad. */
+	{ CHAIN_REFUSALS, "", { SYN_ACK, GOTO(CHAIN_SERVED) }, 0 },
+	{ CHAIN_REFUSALS, "reset", { BOTH_UNTESTED, REFUSAL, SENT_TO(SET_SECOND_TRY), GOTO(CHAIN_HOLD) }, 0 },
+	{ CHAIN_REFUSALS, "unreachable", { BOTH_UNTESTED, UNREACHABLE, SENT_TO(SET_SECOND_TRY), GOTO(CHAIN_HOLD) }, 0 },
+	{ CHAIN_REFUSALS, "", { BOTH_UNTESTED, CLOSED, SENT_TO(SET_SECOND_TRY), REPORT_ANSWER(SIGN_ICMP) }, 0 },
+
+	/* A success is reported only if its backend or its client has failed recently. nft loads a saved
+	 * rule with ports of conntrack only if it names a protocol. */
+	{ CHAIN_SERVED, "", { BOTH, TCP, SERVED_BY(SET_FAILED), REPORT_ANSWER(SIGN_SERVED) }, 0 },
+	{ CHAIN_SERVED, "", { BOTH, TCP, SENT_TO(SET_CLIENTS), REPORT_ANSWER(SIGN_SERVED) }, 0 },
+
+	/* Refusals of a SYN: report them, and hold back the first of each connection. */
+	{ CHAIN_HOLD, "", { BOTH_UNTESTED, TCP, REPORT_FAILURE(SIGN_RESET) }, 0 },
+	{ CHAIN_HOLD, "", { BOTH_UNTESTED, ICMP, REPORT_FAILURE(SIGN_ICMP) }, 0 },
+	/* TCP ignores a reset with a wrong acknowledgement number, and Linux repeats its first SYN at once
+	 * then (tcp_rcv_synsent_state_process()). The number has to be only a little too low, or a client's
+	 * conntrack finds the reset invalid. A further try would take seconds, so the second reset passes.
+	 * It is known by its number, because a NAT on the way may give each try another port. */
+	{ CHAIN_HOLD, "", { BOTH, ACK_ENDS_IN_0, AT_MOST(1, SET_RESETS), DROP }, 0 },
+	{ CHAIN_HOLD, "", { BOTH, TCP, AT_MOST(1, SET_RESETS), STEP(STEP_SPOIL_ACK), RETURN }, 0 },
+	{ CHAIN_HOLD, "", { BOTH_UNTESTED, ICMP, AT_MOST(1, SET_HELD), DROP }, 0 },
+	{ 0 },
+};

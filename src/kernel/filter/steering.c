@@ -1,0 +1,70 @@
+/* Steering. A steered key has a load balancer's address that is not local. Its packets would be
+ * routed to the address's owner, but IPVS gets other machines' packets only at the input hook. So
+ * their destination becomes a local address, the anchor, until they are routed. Only conntrack
+ * remembers their real destination meanwhile, and CHAIN_INPUT (rules.c) restores it before the
+ * guard and IPVS see them. A packet that is accepted without the anchor goes to the owner.
+ *
+ * IPVS takes the node's own packets at the output hook, wherever they go. There the anchor has two
+ * other uses: as the destination it hides a packet from IPVS, and as the source it gets the packet
+ * a new route. CHAIN_REROUTE (rules.c) undoes both. */
+#include "kernel/filter/rules.h"
+
+/* The connection's server is the steered key itself: IPVS has not given it a backend. nft loads a
+ * saved rule with ports of conntrack only if it names a protocol, so each protocol has its row. */
+#define UNTRANSLATED SERVED_BY(SET_STEERED)
+
+const struct filter_rule filter_steering[] = {
+	/* ---- Packets of pods and other machines */
+
+	/* Before routing: packets for a steered key, and ICMP errors about its connections. */
+	{ CHAIN_STEER, "the owner would reset it", { CT(NF_CT_STATE_INVALID_BIT), DROP }, 0 },
+	{ CHAIN_STEER, "", { TCP, BOTH, UNTRANSLATED, GOTO(CHAIN_STEER_NEW) }, 0 },
+	{ CHAIN_STEER, "", { UDP, BOTH, UNTRANSLATED, GOTO(CHAIN_STEER_NEW) }, 0 },
+	{ CHAIN_STEER, "", { SCTP, BOTH, UNTRANSLATED, GOTO(CHAIN_STEER_NEW) }, 0 },
+	{ CHAIN_STEER, "", { ICMP, BOTH, UNTRANSLATED, GOTO(CHAIN_STEER_NEW) }, 0 },
+	{ CHAIN_STEER, "tracked, and no nat rule took it", { STATUS(IPS_DST_NAT, 0), GOTO(CHAIN_ANCHOR) }, 0 },
+
+	/* Connections that the address's owner has got stay with it, and it gets the new ones once the
+	 * key is unwanted. */
+	{ CHAIN_STEER_NEW, "lost by conntrack, or a stray", { NO_SYN, UNASSURED, GOTO(CHAIN_ANCHOR) }, 0 },
+	{ CHAIN_STEER_NEW, "the owner's", { STATUS(IPS_CONFIRMED, IPS_CONFIRMED), ACCEPT }, 0 },
+	{ CHAIN_STEER_NEW, "the owner's", { BOTH, NOT_IN(SET_NODE_PORT), ACCEPT }, 0 },
+	/* After routing, Linux would send ICMP from the packet's destination, which IPv4 can only do if
+	 * that is local. So these rows refuse in place of the guard. */
+	{ CHAIN_STEER_NEW, "", { V4, IN(SET_FIREWALL), JUMP(CHAIN_RANGES) }, WHEN_RANGES },
+	{ CHAIN_STEER_NEW, "", { V4, IN(SET_EXTERNAL), GOTO(CHAIN_ANCHOR) }, 0 },
+	{ CHAIN_STEER_NEW, "", { V4, IN(SET_LOCAL), GOTO(CHAIN_ANCHOR) }, 0 },
+	{ CHAIN_STEER_NEW, "", { V4, IN(SET_NO_LOCAL), GOTO(CHAIN_ANCHOR) }, 0 },
+	{ CHAIN_STEER_NEW, "new, not served", { V4, NEW_SCTP, REJECT_PROTOCOL }, WHEN_5_10 },
+	{ CHAIN_STEER_NEW, "not served", { V4, UDP, REJECT }, WHEN_5_10 },
+	{ CHAIN_STEER_NEW, "", { GOTO(CHAIN_ANCHOR) }, 0 },
+
+	/* For the same reason IPVS cannot say that an IPv4 packet is too large for its route. It must
+	 * fragment it, so "don't fragment" is hidden from it until CHAIN_STEER_AGAIN. */
+	{ CHAIN_ANCHOR, "", { V6, TO_ANCHOR(DESTINATION), ACCEPT }, 0 },
+	{ CHAIN_ANCHOR, "", { V4, TO_ANCHOR(DESTINATION), ICMP, ACCEPT }, 0 },
+	{ CHAIN_ANCHOR, "hide don't fragment", { V4, NUMBER(STEP_SWAP_FLAGS, IP_DF) }, 0 },
+
+	/* No port of the node may get what IPVS leaves, and its TCP could not reset it. */
+	{ CHAIN_STRAYS, "", { TCP, RESET }, 0 },
+	{ CHAIN_STRAYS, "", { REJECT }, 0 },
+
+	/* ---- Packets of the node itself, and those that IPVS sends on */
+
+	/* Before IPVS, for a key that is unwanted: IPVS must not see the packets for the owner. */
+	{ CHAIN_HIDE, "", { NO_SYN, ACCEPT }, 0 },
+	{ CHAIN_HIDE, "", { REPLY, ACCEPT }, 0 },
+	{ CHAIN_HIDE, "", { TCP, BOTH, UNTRANSLATED, GOTO(CHAIN_ANCHOR) }, 0 },
+	{ CHAIN_HIDE, "", { UDP, BOTH, UNTRANSLATED, GOTO(CHAIN_ANCHOR) }, 0 },
+	{ CHAIN_HIDE, "", { SCTP, BOTH, UNTRANSLATED, GOTO(CHAIN_ANCHOR) }, 0 },
+
+	/* After IPVS. */
+	{ CHAIN_STEER_AGAIN, "", { REPLY, ACCEPT }, 0 },
+	{ CHAIN_STEER_AGAIN, "restore don't fragment", { V4, NUMBER(STEP_SWAP_FLAGS, IP_RF), ACCEPT }, 0 },
+	{ CHAIN_STEER_AGAIN, "a stray", { NO_SYN, BOTH, UNASSURED, UNTRANSLATED, RESET }, 0 },
+	/* For a backend at one of the node's addresses, IPVS keeps the packet's route, which leads to the
+	 * owner. The kernel routes a packet again if a chain of the type route changes it, so
+	 * CHAIN_REROUTE gets a source to correct. */
+	{ CHAIN_STEER_AGAIN, "", { BOTH, TO_ANCHOR(SOURCE) }, 0 },
+	{ 0 },
+};
