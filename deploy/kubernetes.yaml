@@ -136,10 +136,10 @@ spec:
       tolerations:
       - operator: Exists
       initContainers:
-      - name: prepare # writes one file, which gives ip_vs a large connection table when it is loaded
+      - name: prepare
         image: registry.example/sluice:0.6.0
         imagePullPolicy: IfNotPresent
-        args: [prepare]
+        args: [prepare] # writes one file, which gives ip_vs a large connection table when it is loaded
         securityContext:
           allowPrivilegeEscalation: false
           capabilities: {drop: [ALL]}
@@ -236,4 +236,4 @@ spec:
       - name: modprobe
         hostPath:
           path: /run/modprobe.d
-# Checksum of the chart and the lines above: 44ae5ff574cc5fa1d11d27539622e27af250a1b5b70411ca7bc06e46bda5462a
+# Checksum of the chart and the lines above: a6d79cd9676c20fade6d88cd964d7da107bfdc7a07658ad95dfd29328ddd3501

@@ -5,8 +5,8 @@ image:
   repository: registry.example/sluice
   # Empty: the chart's appVersion.
   tag: ""
-  # sha256:...; if it is set, it decides which image runs. Set the tag to that image's version too. Otherwise `helm template`
-  # must assume 0.3, which needs a privileged pod.
+  # sha256:...; if it is set, it decides which image runs. With a digest of 0.3, set the tag to that version too: it needs a
+  # privileged pod.
   digest: ""
   pullPolicy: IfNotPresent
 
@@ -52,6 +52,7 @@ priorityClassName: system-node-critical
 priorityFrom: auto
 
 # true: leaves out the init container that sizes IPVS's connection table, and its mount of /run/modprobe.d; see sluice-prepare(8).
+# If the image's tag names no version, the container stays, without the mount, and only checks that the image is 0.4.0 or later.
 keepKernelTableSize: false
 
 # For files that `options` or the configuration name, such as a kubeconfig. As in a pod, and in its container.

@@ -11,11 +11,13 @@ import tempfile
 import time
 import traceback
 
+from kubelet import DIGEST_0_3
 from plane import HOST, TREE, Plane
+from values import capabilities, released_values
 
 SYSTEM = "/api/v1/namespaces/kube-system"
 DAEMONSETS = "/apis/apps/v1/namespaces/kube-system/daemonsets"
-V0_2, V0_3, V0_4 = "e7d7a104", "2ea25ab6", "ce761c50"
+V0_2, V0_3, V0_4, V0_5 = "e7d7a104", "2ea25ab6", "ce761c50", "57a7997d"
 QUICK = "--set minReadySeconds=0,updateStrategy.rollingUpdate.maxUnavailable=100%"
 RENDER = f"helm template sluice deploy/chart -n kube-system {QUICK},priorityFrom=take-over"
 SYNC = "kubectl apply --server-side --force-conflicts --field-manager=gitops -f"
@@ -391,19 +393,8 @@ def moved_by_hand():
     plane.call("PATCH", DAEMONSETS + "/kube-proxy", {"spec": {"template": {"spec": {"nodeSelector": {"sluice/back": "yes"}}}}})
 
 
-def capabilities():
-    """Values that worked with the privileged pod get what they need, and no more."""
-    for values, added in (("minReadySeconds=10", "NET_ADMIN NET_RAW NET_BIND_SERVICE"),
-                          ("securityContext.capabilities.add={NET_BIND_SERVICE}", "NET_ADMIN NET_RAW NET_BIND_SERVICE"),
-                          ("securityContext.capabilities.add={NET_ADMIN}", "NET_ADMIN NET_BIND_SERVICE"),
-                          ("extraVolumes[0].name=a,extraVolumes[0].hostPath.path=/etc/a",
-                           "NET_ADMIN NET_RAW DAC_OVERRIDE NET_BIND_SERVICE")):
-        sh(f"helm template sluice deploy/chart -n kube-system --set '{values}' | tr -d '\\n -'",
-           f"add:{added.replace(' ', '')}drop:")
-
-
 def pinned_image():
-    """An image that the values pin keeps the pod that it can run."""
+    """An image that ran with the chart of 0.3.0 keeps its pod. No other does, whatever 0.5.0 has guessed."""
     def is_old():
         spec = spec_of("sluice")["template"]["spec"]
         privileged = spec["containers"][0]["securityContext"].get("privileged", False)
@@ -411,18 +402,46 @@ def pinned_image():
         return privileged
 
     old, new = (f"--set image.digest=sha256:{digit * 64}" for digit in "12")
-    upgrade = "helm upgrade sluice deploy/chart -n kube-system --reset-then-reuse-values "
-    for commit, pinned, was_old in ((V0_3, old, True), (V0_3, "--set image.tag=ours", True), (V0_4, old, False)):
+    upgrade = "helm upgrade sluice {} -n kube-system --reset-then-reuse-values {}".format
+    ours = "--set image.tag=ours"
+    for commits, pinned, was_old, changed in (([V0_3], old, True, new), ([V0_3, V0_5], old, True, "--set image.tag=0.4.0"),
+                                              ([V0_3], ours, True, "--set image.repository=other"), ([V0_4], old, False, new)):
         plane.reset()
         kubeadm()
-        install(pinned, chart=released(commit) + "/chart")
-        for _ in range(2):
-            sh(upgrade)
+        install(pinned, chart=released(commits[0]) + "/chart")
+        until("a revision", lambda: "sluice-" in sh("kubectl -n kube-system get controllerrevisions"))
+        for chart in [released(commit) + "/chart" for commit in commits[1:]] + ["deploy/chart"] * 2:
+            sh(upgrade(chart, ""))
             assert is_old() == was_old
-        sh(upgrade + new)
+        sh(upgrade("deploy/chart", changed))
         assert not is_old()
-    assert "initContainers" not in sh(f"{RENDER} {old}", "privileged: true")
-    assert "privileged: true" not in sh(f"{RENDER} {new},image.tag=0.4.0", "initContainers")
+    plane.reset()
+    kubeadm()
+    for commit, pinned in ((V0_3, old), (V0_5, new)):  # by GitOps; then Helm adopts the install
+        sh(f"helm template sluice {released(commit)}/chart -n kube-system --no-hooks {pinned} | kubectl apply -f -")
+    install(new + " --take-ownership --server-side=false", chart=released(V0_5) + "/chart")
+    assert is_old()
+    sh(upgrade("deploy/chart", ""))
+    assert not is_old()
+
+
+def old_digest():
+    """Nothing shows that the digest is 0.3.0's. The roll-out stops at one node, before that program runs; the tag cures it."""
+    for more in ("", ",keepKernelTableSize=true"):
+        plane.reset()
+        nodes = [plane.join(name) for name in ("n1", "n2", "n3")]
+        values = f"-n kube-system --no-hooks --set minReadySeconds=0,apiServer={plane.url},image.digest={DIGEST_0_3}"
+        sh(f"helm template sluice {released(V0_3)}/chart {values} | {SYNC} -")
+        become("s s s")
+        pods = [node.sluice_pod for node in nodes]
+        sh(f"helm template sluice deploy/chart {values}{more} | {SYNC} -")
+        sh("kubectl -n kube-system rollout status daemonset/sluice --timeout=15s", "1 out of 3 new pods", code=1)
+        stopped = [node for node in nodes if node.sluice_pod not in pods]
+        assert [(node.sluice_pod, "prepare" in node.init_error) for node in stopped] == [(None, True)], states()
+        sh(f"helm template sluice deploy/chart {values}{more},image.tag=0.3.0 | {SYNC} -")
+        sh("kubectl -n kube-system rollout status daemonset/sluice")
+        become("s s s")
+        assert not plane.faults
 
 
 def avoided_pool():
@@ -545,8 +564,8 @@ def disturbed():
 
 CASES = {case.__name__: case for case in (
     inert, there_and_back, way_back, kubeadm_upgrade, flags, other_configmap, not_movable, alone,
-    packed, gitops, odd_nodes, pod_security, monitoring,
-    capabilities, pinned_image, avoided_pool, upgrade_chart, upgrade_manifest, upgrade_after_kubeadm, disturbed)}
+    packed, gitops, odd_nodes, pod_security, monitoring, capabilities, released_values,
+    pinned_image, old_digest, avoided_pool, upgrade_chart, upgrade_manifest, upgrade_after_kubeadm, disturbed)}
 
 
 def passes(name):

@@ -1,17 +1,26 @@
+{{/* Not empty if the values say which version the image has. */}}
+{{- define "sluice.versionIsKnown" -}}
+{{- $image := .Values.image }}
+{{- if or (regexMatch `^v?\d+\.\d+\.\d+` $image.tag) (not (or $image.tag $image.digest)) }}known{{ end }}
+{{- end }}
+
 {{/*
-Not empty if the image may be that of 0.3, which has no command `prepare`, looks for kube-proxy among the node's processes, and
-writes /proc/sys. Unless the tag names a version, an image that already runs keeps its kind of pod. A digest counts as old
-without a cluster to ask, because the older pod suits every image.
+Not empty for an image of 0.3, which has no command `prepare`, looks for kube-proxy among the node's processes, and writes
+/proc/sys. Only two things show that: the tag, or that the install still runs an image which the chart of 0.3 has run. hostPID
+alone does not, because the chart of 0.5.0 gave it to any digest. Each chart after 0.3 sets SLUICE_SYSCTL_ROOT.
 */}}
 {{- define "sluice.needsPrivileges" -}}
-{{- $image := .Values.image }}
-{{- if regexMatch `^v?\d+\.\d+\.\d+` $image.tag }}
-{{- regexFind `^v?0\.3\.` $image.tag }}
-{{- else if or $image.digest $image.tag }}
-{{- $old := dig "spec" "template" "spec" dict (lookup "apps/v1" "DaemonSet" .Release.Namespace "sluice") }}
-{{- $runs := dig "image" "" (first ($old.containers | default (list dict))) }}
-{{- $same := hasSuffix (ternary (print "@" $image.digest) (print ":" $image.tag) (not (empty $image.digest))) $runs }}
-{{- if or (and $same $old.hostPID) (and $image.digest (not (lookup "v1" "Namespace" "" "kube-system"))) }}old{{ end }}
+{{- if include "sluice.versionIsKnown" . }}
+{{- regexFind `^v?0\.3\.` .Values.image.tag }}
+{{- else }}
+{{- $image := .Values.image.digest | default (include "sluice.image" . | quote) }}
+{{- $runs := dig "spec" "template" "spec" dict (lookup "apps/v1" "DaemonSet" .Release.Namespace "sluice") }}
+{{- if and $runs.hostPID (contains $image (toJson $runs.containers)) }}
+{{- range (lookup "apps/v1" "ControllerRevision" .Release.Namespace "").items }}
+{{- $ran := dig "data" "spec" "template" "spec" "containers" list . | toJson }}
+{{- if and (hasPrefix "sluice-" .metadata.name) (contains $image $ran) (not (contains `"SLUICE_SYSCTL_ROOT"` $ran)) }}old{{ end }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}
 

@@ -1,6 +1,9 @@
 {{- $key := include "sluice.configKey" . }}
 {{- $later := include "sluice.laterPriority" . }}
-{{- $prepare := not (or .Values.keepKernelTableSize (include "sluice.needsPrivileges" .)) }}
+{{- $old := include "sluice.needsPrivileges" . }}
+{{- $prepare := not (or $old .Values.keepKernelTableSize) }}
+{{- /* An unprivileged 0.3 gets Ready where it has served, but fails after a reboot. The init container stops it first. */}}
+{{- $init := or $prepare (not (or $old (include "sluice.versionIsKnown" .))) }}
 {{- if and (regexMatch "^v?0\\.[012]\\.[0-9]+$" .Values.image.tag) (ne .Values.image.tag .Chart.AppVersion) }}
 {{- fail (printf "image.tag %s is too old for this chart, which needs the option --serve: set image.tag=\"\"" .Values.image.tag) }}
 {{- end -}}
@@ -36,7 +39,7 @@ spec:
     spec:
       serviceAccountName: sluice
       hostNetwork: true
-      {{- if include "sluice.needsPrivileges" . }}
+      {{- if $old }}
       hostPID: true
       {{- end }}
       {{- if and .Values.priorityClassName (not $later) }}
@@ -65,12 +68,16 @@ spec:
       tolerations:
       {{- toYaml . | nindent 6 }}
       {{- end }}
-      {{- if $prepare }}
+      {{- if $init }}
       initContainers:
-      - name: prepare # writes one file, which gives ip_vs a large connection table when it is loaded
+      - name: prepare
         image: {{ include "sluice.image" . }}
         imagePullPolicy: {{ .Values.image.pullPolicy }}
-        args: [prepare]
+        {{- if $prepare }}
+        args: [prepare] # writes one file, which gives ip_vs a large connection table when it is loaded
+        {{- else }}
+        args: [prepare, --help] # changes nothing, and fails with an image older than 0.4.0
+        {{- end }}
         securityContext:
           allowPrivilegeEscalation: false
           capabilities: {drop: [ALL]}
@@ -84,9 +91,11 @@ spec:
         resources:
           {{- toYaml . | nindent 10 }}
         {{- end }}
+        {{- if $prepare }}
         volumeMounts:
         - name: modprobe
           mountPath: /run/modprobe.d
+        {{- end }}
       {{- end }}
       containers:
       - name: sluice

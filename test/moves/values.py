@@ -1,0 +1,150 @@
+"""The cases of test/moves/run that only render the chart, without a cluster, as Argo CD does."""
+import json
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+
+from plane import TREE
+
+CHART = TREE + "/deploy/chart"
+DIGEST = "sha256:" + "1" * 64
+# Every pod may have these, whatever its release gave. The release notes of 0.3.0 and 0.5.0 announce them.
+ANNOUNCED = {"NET_ADMIN", "NET_RAW", "NET_BIND_SERVICE", "list daemonsets", "list controllerrevisions"}
+API_SERVER = {"apiServer": "https://192.0.2.10:6443"}
+# By the first release whose manual or values.yaml described them. VERSION stands for the release under test.
+VARIATIONS = {
+    "0.2.0": [
+        {},
+        {"image": {"digest": DIGEST}},
+        {"image": {"tag": "VERSION"}},
+        {"image": {"tag": "VERSION", "digest": DIGEST}},
+        {"image": {"repository": "example.test:5000/sluice", "tag": "ours"}, "imagePullSecrets": [{"name": "ours"}]},
+        {"image": {"tag": "ours", "digest": DIGEST}},
+        {**API_SERVER, "kubeProxy": {"antiAffinity": False}},
+        {"options": ["--cluster-cidr=10.244.0.0/16,fd00:244::/48"], "dashboard": {"enabled": True},
+         "podMonitor": {"enabled": True, "labels": {"release": "monitoring"}},
+         "prometheusRule": {"enabled": True, "labels": {"release": "monitoring"}, "without": ["SluiceDrainOld"]}},
+        {"updateStrategy": {"type": "OnDelete"}, "priorityClassName": "", "resources": {"limits": {"memory": "1Gi"}},
+         "nodeSelector": {"pool": "a"}, "podLabels": {"a": "b"}, "podAnnotations": {"a": "b"}}],
+    "0.3.0": [
+        {**API_SERVER, "kubeProxy": {"configMap": "kube-proxy-config", "configKey": "config"}},
+        {"extraVolumes": [{"name": "a", "hostPath": {"path": "/etc/a"}}],
+         "extraVolumeMounts": [{"name": "a", "mountPath": "/a"}]}],
+    "0.4.0": [
+        {"priorityFrom": "take-over", "podMonitor": {"enabled": True, "job": "kube-proxy"}},
+        {"keepKernelTableSize": True},
+        {"keepKernelTableSize": True, "image": {"digest": DIGEST}},
+        {"securityContext": {"seLinuxOptions": {"type": "my_t"}}},
+        {"securityContext": {"capabilities": {"add": ["NET_ADMIN", "NET_RAW", "NET_BIND_SERVICE"]}}},
+        {"image": {"tag": "0.3.0", "digest": DIGEST}}],
+    "0.5.0": [
+        {"securityContext": {"capabilities": {"add": ["DAC_OVERRIDE"]}}}],
+}
+
+
+def run(words, text=None):
+    done = subprocess.run(words, input=text, text=True, capture_output=True, cwd=TREE)
+    assert done.returncode == 0, done.stderr
+    return done.stdout
+
+
+def render(chart, values, *flags):
+    text = run(["helm", "template", "sluice", chart, "--namespace=kube-system", *flags, "--values=-"], json.dumps(values))
+    text = run(["kubectl", "label", "--local", "--filename=-", "--output=json", "a=b"], text)
+    return json.loads("[" + text.replace("\n}\n{", "\n},{") + "]")
+
+
+def pod_of(objects):
+    return next(item for item in objects if item["kind"] == "DaemonSet")["spec"]["template"]["spec"]
+
+
+def rights(objects):
+    """In the API server. Who may list objects can read each."""
+    found = {f"{verb} {resource}" for item in objects for rule in item.get("rules", [])
+             for verb in rule["verbs"] for resource in rule["resources"]}
+    return found | {right.replace("list ", "get ") for right in found}
+
+
+def powers(spec):
+    """On the node, of all containers."""
+    found = {key for key in ("hostNetwork", "hostPID", "hostIPC") if spec.get(key)}
+    paths = {volume["name"]: volume["hostPath"]["path"] for volume in spec["volumes"] if "hostPath" in volume}
+    for container in spec.get("initContainers", []) + spec["containers"]:
+        context = container["securityContext"]
+        capabilities = context.get("capabilities", {})
+        found |= {*capabilities.get("add", []), "SELinux type " + context.get("seLinuxOptions", {}).get("type", "")}
+        found |= {name for name, holds in (("privileged", context.get("privileged")),
+                                           ("escalation", context.get("allowPrivilegeEscalation", True)),
+                                           ("default capabilities", capabilities.get("drop") != ["ALL"]),
+                                           ("no seccomp", "seccompProfile" not in context)) if holds}
+        found |= {("reads " if mount.get("readOnly") else "writes ") + paths[mount["name"]]
+                  for mount in container.get("volumeMounts", []) if mount["name"] in paths}
+    return found
+
+
+def gains(before, now):
+    had, has = powers(pod_of(before)), powers(pod_of(now))
+    if "privileged" in had:  # that includes all but the host's namespaces
+        has = {power for power in has if power.startswith("host")}
+    allowed = had | rights(before) | ANNOUNCED | {right.replace("list ", "get ") for right in ANNOUNCED}
+    if "list daemonsets" not in rights(before):  # 0.3.0 began to read Pods
+        allowed.add("get pods")
+    return (has | rights(now)) - allowed
+
+
+def complaint(old_chart, values, chart, *flags):
+    """Empty if the chart does with these values what it must."""
+    before, tag = render(old_chart, values), values.get("image", {}).get("tag", "")
+    try:
+        now = render(chart, values, *flags)
+    except AssertionError as refusal:
+        return "" if tag == "0.2.0" and "image.tag 0.2.0 is too old" in str(refusal) else f"refused: {refusal}"
+    if tag == "0.3.0":
+        needed = {"privileged", "hostPID", "list pods"} <= powers(pod_of(now)) | rights(now)
+        return "" if needed and "initContainers" not in pod_of(now) else "0.3.0 cannot run in this pod"
+    if "privileged" in powers(pod_of(now)) or "hostPID" in powers(pod_of(now)):
+        return "privileged, or with hostPID, although nothing shows an old image"
+    return ", ".join("gains " + gain for gain in sorted(gains(before, now)))
+
+
+def released_charts(folder):
+    """By version."""
+    charts = {}
+    for commit in run(["tools/released", "--list"]).split():
+        if run(["git", "ls-tree", commit, "deploy/chart"]):
+            run(["sh", "-c", f"mkdir {folder}/{commit} && git archive {commit}:deploy/chart | tar -x -C {folder}/{commit}"])
+            with open(f"{folder}/{commit}/Chart.yaml") as f:
+                charts[re.search(r"^version: (.*)", f.read(), re.M)[1]] = f"{folder}/{commit}"
+    return charts
+
+
+def released_values():
+    """Each release's values work with this chart, and gain no privilege, unless the tag shows an old image."""
+    complaints, variations = [], []
+    with tempfile.TemporaryDirectory() as folder:
+        charts = released_charts(folder)
+        assert set(VARIATIONS) <= set(charts), charts
+        reused = shutil.copytree(CHART, os.path.join(folder, "reused"))
+        for version, old_chart in charts.items():
+            variations += VARIATIONS.get(version, [])
+            shutil.copy(old_chart + "/values.yaml", reused)
+            for variation in variations:
+                values = json.loads(json.dumps(variation).replace("VERSION", version))
+                # An edited copy of the old values.yaml; and the old defaults in place of the new, as with --reuse-values.
+                for how, *chart in (("copied", CHART, f"--values={old_chart}/values.yaml"), ("reused", reused)):
+                    if text := complaint(old_chart, values, *chart):
+                        complaints.append(f"{version}, {how}, {json.dumps(values)}: {text}")
+    assert not complaints, "\n".join(complaints)
+
+
+def capabilities():
+    """Values that worked with the privileged pod get what they need, and no more."""
+    for values, added in (("minReadySeconds=10", "NET_ADMIN NET_RAW NET_BIND_SERVICE"),
+                          ("securityContext.capabilities.add={NET_BIND_SERVICE}", "NET_ADMIN NET_RAW NET_BIND_SERVICE"),
+                          ("securityContext.capabilities.add={NET_ADMIN}", "NET_ADMIN NET_BIND_SERVICE"),
+                          ("extraVolumes[0].name=a,extraVolumes[0].hostPath.path=/etc/a",
+                           "NET_ADMIN NET_RAW DAC_OVERRIDE NET_BIND_SERVICE")):
+        found = pod_of(render(CHART, {}, "--set=" + values))["containers"][0]["securityContext"]["capabilities"]
+        assert found == {"add": added.split(), "drop": ["ALL"]}, (values, found)
