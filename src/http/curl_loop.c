@@ -13,7 +13,7 @@ struct curl_loop {
 	uv_timer_t soon;  /* for work that is due at once; libcurl cannot withdraw it */
 	struct curl_sock *socks;
 	curl_ended_fn *ended;
-	bool rereads, stopped;
+	bool rereads, runs_all, stopped;
 };
 
 /* A socket of libcurl that the loop polls. */
@@ -68,6 +68,14 @@ static void on_timer(uv_timer_t *timer)
 	act(timer->data, CURL_SOCKET_TIMEOUT, 0);
 }
 
+static void run_all(struct curl_loop *loop)
+{
+	int running;
+
+	loop->runs_all = false;
+	(void)libcurl.multi_socket_all(loop->multi, &running);
+}
+
 /* With HTTP/2, one request reads for all. If that fills another's buffer, libcurl 7.88 stops in the middle of a TLS record, and
  * asks to run the other at once. That one takes its data, or is removed, and nothing asks for the rest of the record
  * (lib/http2.c: cf_h2_recv() sets no timer after pausedata, and cf_h2_data_pending() has its comparison reversed).
@@ -77,6 +85,8 @@ static void on_soon(uv_timer_t *timer)
 	struct curl_loop *loop = timer->data;
 	const struct curl_sock *sock;
 
+	if (loop->runs_all)
+		run_all(loop);
 	act(loop, CURL_SOCKET_TIMEOUT, 0);
 	if (uv_is_active((uv_handle_t *)timer))
 		return;
@@ -177,6 +187,13 @@ void curl_loop_add(struct curl_loop *loop, CURL *easy)
 void curl_loop_remove(struct curl_loop *loop, CURL *easy)
 {
 	(void)libcurl.multi_remove_handle(loop->multi, easy);
+}
+
+void curl_loop_run_all(struct curl_loop *loop)
+{
+	loop->runs_all = true;
+	if (!loop->stopped)
+		timer_once(&loop->soon, on_soon, 0);
 }
 
 /* CURLINFO_ACTIVESOCKET works only after a request. */

@@ -14,6 +14,7 @@ MUST_CHECK int curl_loop_new(struct uv_loop_s *loop, curl_ended_fn *ended, struc
 void curl_loop_expect_http2(struct curl_loop *loop);
 void curl_loop_add(struct curl_loop *loop, CURL *easy);
 void curl_loop_remove(struct curl_loop *loop, CURL *easy);
+void curl_loop_run_all(struct curl_loop *loop); /* soon, whether or not libcurl asks; also inside its callbacks */
 int curl_loop_socket(const struct curl_loop *loop, CURL *easy); /* of a running request; borrowed. -1: it has none */
 /* Closes the handles in libuv's loop. May be called inside a callback of libcurl, so requests stay until they are removed. */
 void curl_loop_stop(struct curl_loop *loop);

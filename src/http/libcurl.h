@@ -2,13 +2,14 @@
 #pragma once
 #include "base/err.h"
 
+#define CURL_DISABLE_DEPRECATION /* nothing replaces curl_multi_socket_all() */
 #include <curl/curl.h>
 
 #define LIBCURL_FUNCTIONS(X) \
 	X(global_init) X(global_cleanup) X(slist_append) X(slist_free_all) \
 	X(easy_init) X(easy_cleanup) X(easy_setopt) X(easy_getinfo) X(easy_perform) X(easy_strerror) \
 	X(multi_init) X(multi_cleanup) X(multi_setopt) X(multi_add_handle) X(multi_remove_handle) \
-	X(multi_assign) X(multi_socket_action) X(multi_info_read)
+	X(multi_assign) X(multi_socket_action) X(multi_socket_all) X(multi_info_read)
 #define LIBCURL_POINTER(name) __typeof__(curl_##name) *name;
 
 /* Write libcurl.easy_init() for curl_easy_init(), and so on. The pointers are NULL before libcurl_load(). */

@@ -17,8 +17,10 @@ import select
 import socket
 import ssl
 import struct
-import subprocess
 import sys
+
+sys.dont_write_bytecode = True  # the tree stays clean
+from front import make_certificates  # noqa: E402
 
 DATA, HEADERS, SETTINGS, GOAWAY = 0, 1, 4, 7
 END_STREAM, ACK, END_HEADERS = 1, 1, 4
@@ -31,11 +33,9 @@ def frame(kind, flags, stream, payload=b""):
 
 
 def tls_context(folder):
-    key, certificate = folder + "/frames.key", folder + "/frames.crt"
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes",
-                    "-subj", "/CN=frames", "-keyout", key, "-out", certificate], check=True, stderr=subprocess.DEVNULL)
+    make_certificates(folder)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(certificate, key)
+    context.load_cert_chain(folder + "/server.crt", folder + "/server.key")
     context.set_alpn_protocols(["h2"])
     return context
 

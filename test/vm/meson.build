@@ -39,6 +39,7 @@ executable('vm_replies', 'cases/vm_replies.c', include_directories: test_inc, li
   dependencies: threads)
 # Links, because test/vm/list names programs of the build directory.
 foreach name, script : {
+  'vm_api_addresses': 'api_addresses.py',
   'vm_balancers': 'differential/balancers.py',
   'vm_busy_node': 'busy_node.py',
   'vm_demo': 'demo.sh',

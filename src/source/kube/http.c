@@ -6,6 +6,7 @@
 
 #include "http/curl_loop.h"
 #include "base/awake.h"
+#include "base/file.h"
 #include "base/ip.h"
 #include "base/text.h"
 #include "base/timer.h"
@@ -17,8 +18,7 @@
 #include <utlist.h>
 #include <uv.h>
 
-#define CONNECT_MS 10000
-#define SYN_RETRIES 2 /* 7 s, which leaves time for a name's next address */
+#define CONNECT_MS 10000 /* for each address of the server's name */
 #define PING "/livez?exclude=etcd" /* the server neither queues nor throttles this path. Any answer will do */
 #define STUCK_MS 1000 /* see on_stuck() */
 #define IDLE_S 118    /* by default, libcurl reuses no connection that was idle for longer */
@@ -348,6 +348,15 @@ static size_t on_body(char *bytes, size_t size, size_t n, void *ctx)
 	return size * n + 1; /* ends the request */
 }
 
+/* The kernel must give up before CONNECT_MS, or libcurl never tries a name's next address. Two retries take 7 s. Linux 6.5 adds
+ * four, a second apart (net/ipv4/tcp_timer.c: tcp_write_timeout()); then two take 11 s, and one takes 7. */
+static int syn_retries(void)
+{
+	char linear[8];
+
+	return file_read(linear, sizeof(linear), "/proc/sys/net/ipv4/tcp_syn_linear_timeouts") > 0 && atoi(linear) > 2 ? 1 : 2;
+}
+
 /* Lets the kernel detect a peer that disappeared without closing the connection. */
 static int on_connecting(void *ctx, curl_socket_t fd, curlsocktype purpose)
 {
@@ -358,8 +367,16 @@ static int on_connecting(void *ctx, curl_socket_t fd, curlsocktype purpose)
 		return CURL_SOCKOPT_ERROR;
 	note_activity(call);
 	(void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &(unsigned){ DEAD_MS }, sizeof(unsigned));
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_SYNCNT, &(int){ SYN_RETRIES }, sizeof(int));
+	(void)setsockopt(fd, IPPROTO_TCP, TCP_SYNCNT, &(int){ syn_retries() }, sizeof(int));
 	return CURL_SOCKOPT_OK;
+}
+
+/* After an address has failed, libcurl 7.88 opens a socket for the next one only when the request runs again, and sets no
+ * timer for that (lib/connect.c: is_connected()). */
+static int on_closing(void *ctx, curl_socket_t fd)
+{
+	curl_loop_run_all(ctx);
+	return close(fd);
 }
 
 /* Takes line. */
@@ -459,6 +476,8 @@ static void set_callbacks(struct kube_call *call)
 	(void)libcurl.easy_setopt(call->easy, CURLOPT_WRITEDATA, call);
 	(void)libcurl.easy_setopt(call->easy, CURLOPT_SOCKOPTFUNCTION, on_connecting);
 	(void)libcurl.easy_setopt(call->easy, CURLOPT_SOCKOPTDATA, call);
+	(void)libcurl.easy_setopt(call->easy, CURLOPT_CLOSESOCKETFUNCTION, on_closing);
+	(void)libcurl.easy_setopt(call->easy, CURLOPT_CLOSESOCKETDATA, call->http->curl); /* a connection outlives its request */
 	(void)libcurl.easy_setopt(call->easy, CURLOPT_RESOLVER_START_FUNCTION, on_resolving);
 	(void)libcurl.easy_setopt(call->easy, CURLOPT_RESOLVER_START_DATA, call);
 }
