@@ -31,9 +31,11 @@ static void a_role_that_lacks_something(void **state)
 static void direct_servers_are_tried_in_turn(void **state)
 {
 	struct api *w = *state;
-	CLEANUP(free_p) char *direct = xfmt("127.0.0.3,127.0.0.1:%d,127.0.0.4", w->port), *url = xfmt("http://127.0.0.2:%d", w->port);
+	CLEANUP(free_p) char *direct = xfmt("127.0.0.3,127.0.0.1:%d,127.0.0.4", w->port);
+	CLEANUP(free_p) char *url = xfmt("%s://127.0.0.2:%d", w->tls ? "https" : "http", w->port);
 	char text[IP_TEXT];
 
+	config_for(w, w->tls ? ", tls-server-name: kube.test" : "");
 	w->options.master = url;
 	w->options.direct = direct;
 	follow_three(w);
@@ -123,18 +125,19 @@ static void whom_we_do_not_trust(void **state)
 static void proxies(void **state)
 {
 	struct api *w = *state;
+	const char *variable = w->tls ? "https_proxy" : "http_proxy";
 
 	put_three(w);
-	config(w, "http://127.0.0.1", ", proxy-url: \"http://127.0.0.1:1\"", "");
+	config_for(w, ", proxy-url: \"http://127.0.0.1:1\"");
 	start(w);
 	await_report(w, "does not answer: Failed to connect to 127.0.0.1 port 1");
 	stop(w);
-	(void)setenv("http_proxy", "http://127.0.0.1:1", 1);
+	(void)setenv(variable, "http://127.0.0.1:1", 1);
 	(void)unsetenv("no_proxy");
-	config(w, "http://127.0.0.1", "", "");
+	config_for(w, "");
 	start(w);
 	await_known(w, THREE);
-	(void)unsetenv("http_proxy");
+	(void)unsetenv(variable);
 	(void)setenv("no_proxy", "*", 1);
 }
 

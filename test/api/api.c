@@ -175,7 +175,7 @@ static void a_watch_that_falls_silent(void **state)
 
 	w->options.silence_ms = 300;
 	follow_three(w);
-	say(w, "freeze");
+	say(w, w->http2 ? "die" : "freeze"); /* on a shared connection that lives, a watch keeps its time: see http2.c */
 	say(w, "put services b 10.0.0.2");
 	await_known(w, "a=10.0.0.1 b=10.0.0.2 n@10.9.0.1 s/2 ");
 	no_warning(w);

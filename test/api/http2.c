@@ -10,6 +10,8 @@
 #define REQUESTS 6
 #define LIMIT_MS 20000
 #define PATIENT_MS 60000 /* such a request notices no silence within the limit */
+#define LIST 0           /* as lasts_ms */
+#define WATCH 600000
 
 struct reply {
 	struct kube_call *call;
@@ -61,13 +63,13 @@ static void on_ended(void *ctx, const struct kube_answer *answer)
 }
 
 /* Returns when the server holds the request, as number i. */
-static void request(int i, bool watch, int64_t silence_ms)
+static void request(int i, int64_t lasts_ms, int64_t silence_ms)
 {
 	const struct kube_request get = {
 		.target = "/",
 		.accept = "*/*",
 		.silence_ms = silence_ms,
-		.lasts_ms = watch ? 600000 : 0,
+		.lasts_ms = lasts_ms,
 		.ctx = &replies[i],
 		.begun = on_begun,
 		.body = on_body,
@@ -79,10 +81,10 @@ static void request(int i, bool watch, int64_t silence_ms)
 	AWAIT(ask_number("held") == i + 1);
 }
 
-static void begin(int n, bool watch, int64_t silence_ms)
+static void begin(int n, int64_t lasts_ms, int64_t silence_ms)
 {
 	for (int i = 0; i < n; i++) {
-		request(i, watch, silence_ms);
+		request(i, lasts_ms, silence_ms);
 		say(world, "send H%d", i);
 		AWAIT(replies[i].begun);
 	}
@@ -98,7 +100,7 @@ static void settle(void)
 /* The request that libcurl runs first reads for all. That depends on addresses in memory, so in these tests each has its turn. */
 static void the_end_of_a_list_follows_much_data(void **state)
 {
-	begin(REQUESTS, true, PATIENT_MS); /* as watches, which get no help from a ping */
+	begin(REQUESTS, WATCH, PATIENT_MS); /* as watches, which get no help from a ping */
 	for (int i = 0; i < REQUESTS; i++) {
 		settle();
 		say(world, "send D%d:10000 | D%d:10000 E%d:0", i, i, i);
@@ -111,7 +113,7 @@ static void the_end_of_a_list_follows_much_data(void **state)
 
 static void a_list_ends_with_much_data(void **state)
 {
-	begin(REQUESTS, false, PATIENT_MS);
+	begin(REQUESTS, LIST, PATIENT_MS);
 	for (int i = 0; i < REQUESTS && !ask_number("answered"); i++) {
 		settle();
 		say(world, "send D%d:10000 | E%d:10000", i, i);
@@ -125,7 +127,7 @@ static void an_event_follows_a_large_one(void **state)
 {
 	size_t sent[REQUESTS] = { 0 };
 
-	begin(REQUESTS, true, PATIENT_MS);
+	begin(REQUESTS, WATCH, PATIENT_MS);
 	for (int large = 0; large < REQUESTS; large++) {
 		for (int small = 0; small < REQUESTS; small++) {
 			settle();
@@ -140,7 +142,7 @@ static void an_event_follows_a_large_one(void **state)
 
 static void an_event_follows_the_data_of_a_request_that_gives_up(void **state)
 {
-	begin(REQUESTS, true, PATIENT_MS);
+	begin(REQUESTS, WATCH, PATIENT_MS);
 	for (int i = 1; i < REQUESTS; i++) {
 		settle();
 		replies[i].refuses = true;
@@ -157,7 +159,7 @@ static void quiet_watches_leave_the_loop_asleep(void **state)
 	struct mono end;
 	int turns = 0;
 
-	begin(3, true, PATIENT_MS);
+	begin(3, WATCH, PATIENT_MS);
 	say(world, "send D0:10000 | D0:10000 D1:100 D2:100");
 	AWAIT(replies[2].bytes == 100);
 	for (end = mono_after(mono_now(), 1200); !mono_reached(end, mono_now()); turns++)
@@ -168,15 +170,22 @@ static void quiet_watches_leave_the_loop_asleep(void **state)
 
 static void a_ping_keeps_quiet_watches(void **state)
 {
-	begin(2, true, 2000);
+	begin(2, WATCH, 2000);
 	AWAIT(ask_number("answered") >= 2);
 	assert_false(replies[0].ended || replies[1].ended);
+}
+
+static void a_watch_that_outlasts_its_time_is_given_up(void **state)
+{
+	begin(1, 1500, 1000);
+	AWAIT(replies[0].ended);
+	assert_true(replies[0].silent);
 }
 
 /* The ping takes a new connection, and says nothing about the old one. */
 static void a_quiet_watch_after_a_goaway_is_not_called_silent(void **state)
 {
-	begin(2, true, 2000);
+	begin(2, WATCH, 2000);
 	say(world, "send G1");
 	AWAIT(replies[0].ended && replies[1].ended);
 	assert_false(replies[0].silent || replies[1].silent);
@@ -185,7 +194,7 @@ static void a_quiet_watch_after_a_goaway_is_not_called_silent(void **state)
 
 static void a_watch_of_a_dead_server_is_called_silent(void **state)
 {
-	begin(1, true, 1000);
+	begin(1, WATCH, 1000);
 	say(world, "die");
 	AWAIT(replies[0].ended);
 	assert_true(replies[0].silent);
@@ -193,7 +202,7 @@ static void a_watch_of_a_dead_server_is_called_silent(void **state)
 
 static void a_server_that_dies_after_its_goaway_is_called_silent(void **state)
 {
-	begin(1, true, 1000);
+	begin(1, WATCH, 1000);
 	say(world, "send G0");
 	say(world, "deaf");
 	AWAIT(replies[0].ended);
@@ -203,8 +212,8 @@ static void a_server_that_dies_after_its_goaway_is_called_silent(void **state)
 /* libcurl sends it again. Version 8.1 fails it, which leaves that to the caller. */
 static void a_request_that_crosses_a_goaway_does_not_hang(void **state)
 {
-	begin(1, true, PATIENT_MS);
-	request(1, false, PATIENT_MS);
+	begin(1, WATCH, PATIENT_MS);
+	request(1, LIST, PATIENT_MS);
 	say(world, "send G0");
 	AWAIT(replies[1].ended);
 	say(world, "send D0:100");
@@ -242,6 +251,7 @@ int main(int argc, char **argv)
 		CASE(an_event_follows_the_data_of_a_request_that_gives_up),
 		CASE(quiet_watches_leave_the_loop_asleep),
 		CASE(a_ping_keeps_quiet_watches),
+		CASE(a_watch_that_outlasts_its_time_is_given_up),
 		CASE(a_quiet_watch_after_a_goaway_is_not_called_silent),
 		CASE(a_watch_of_a_dead_server_is_called_silent),
 		CASE(a_server_that_dies_after_its_goaway_is_called_silent),

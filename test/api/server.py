@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 """The stand-in API server of all tests and benchmarks: lists and watches like Kubernetes, and faults on request.
 
-server.py [--tls DIR] listens on a free port of 127.0.0.1, and prints "port N". Each line on standard input is a command, answered
-by one line on standard output. The server ends when its standard input does. With --tls it writes server.crt (self-signed, for
-127.0.0.1 and kube.test), client.crt and client.key to DIR, and refuses clients without that certificate or the token in
-DIR/token.
+server.py [--tls DIR | --http2 DIR] listens on a free port of 127.0.0.1, and prints "port N". Each line on standard input is a
+command, answered by one line on standard output. The server ends when its standard input does. With --tls it writes server.crt
+(self-signed, for 127.0.0.1 and kube.test), client.crt and client.key to DIR, and refuses clients without that certificate or the
+token in DIR/token. --http2 does the same through nginx; if that is missing, the server prints "skipped: …" and ends.
 
 KIND is a resource of store.py, such as services. WHAT is list, page (the second and later ones), check (asks whether a version
 has been reached), watch, or get (a pod by its name). Events are "events post".
@@ -45,22 +45,25 @@ Questions
   posted                  the Events so far: "Service/web:AddressConflict:Warning …"
   asked                   requests since the last "asked": "services:list services:watch …"
   sent KIND               number of objects in lists and events since the last "sent KIND"
+  protocols               of all requests so far, as the clients sent them: "HTTP/1.1 HTTP/2.0"
 """
 import collections
 import gzip
 import json
 import os
 import random
+import select
 import socket
 import ssl
-import subprocess
 import sys
 import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from socketserver import BaseRequestHandler
 from urllib.parse import parse_qsl, urlsplit
 
 sys.dont_write_bytecode = True  # the tree stays clean
+import front  # noqa: E402
 import protobuf  # noqa: E402
 from store import KINDS, Store, lock, numbered_service, numbered_slice, sample, with_kind  # noqa: E402
 
@@ -82,7 +85,9 @@ class World:
     asked = []
     posted = []
     sent = collections.Counter()
+    protocols = set()
     tls = None  # the folder
+    nginx = None
 
 
 def is_on(setting):
@@ -145,6 +150,12 @@ class Handler(BaseHTTPRequestHandler):
     def log_message(self, *args):
         pass
 
+    def parse_request(self):
+        if parsed := super().parse_request():
+            with lock:
+                World.protocols.add(self.headers.get("X-Protocol", self.request_version))
+        return parsed
+
     def wants_protobuf(self):
         return is_on("protobuf") and PROTOBUF in self.headers.get("Accept", "")
 
@@ -178,7 +189,9 @@ class Handler(BaseHTTPRequestHandler):
         if not World.tls:
             return True
         with open(os.path.join(World.tls, "token")) as f:
-            return self.headers.get("Authorization") == "Bearer " + f.read().strip() or bool(self.connection.getpeercert())
+            if self.headers.get("Authorization") == "Bearer " + f.read().strip():
+                return True
+        return self.headers["X-Certificate"] == "SUCCESS" if World.nginx else bool(self.connection.getpeercert())
 
     def do_GET(self):
         url = urlsplit(self.path)
@@ -234,6 +247,8 @@ class Handler(BaseHTTPRequestHandler):
             self.send_header("Content-Type", PROTOBUF + ";stream=watch" if self.wants_protobuf() else JSON)
             self.send_header("Transfer-Encoding", "chunked")
             self.end_headers()
+            if "X-Protocol" in self.headers and not self.wants_protobuf():
+                self.chunk("")  # nginx 1.22 keeps HTTP/2's headers in its TLS buffer until some of the body follows
             if code:
                 self.chunk(json.dumps({"type": "ERROR", "object": status(code, "too old resource version")}))
             self.follow(watch, time.monotonic() + int(query.get("timeoutSeconds", 3600)))
@@ -259,9 +274,36 @@ class Handler(BaseHTTPRequestHandler):
                     World.sent[watch.kind] += 1
 
 
-class Server(ThreadingHTTPServer):
+class Relay(BaseRequestHandler):
+    """Stands before nginx, so that the faults of connections reach the client as they are."""
+
+    def handle(self):
+        self.request.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        with front.connect(World.tls) as nginx:
+            other = {self.request: nginx, nginx: self.request}
+            while (end := select.select(list(other), [], [])[0][0]) and self.request not in Server.dead:
+                if not (data := end.recv(65536)):
+                    return
+                other[end].sendall(data)
+        while self.request.recv(65536):
+            pass
+
+
+class Backend(ThreadingHTTPServer):
     daemon_threads = True
     request_queue_size = 64
+
+    def start(self, poll_s):
+        threading.Thread(target=self.serve_forever, args=(poll_s,), daemon=True).start()
+        return self
+
+    def handle_error(self, request, client_address):
+        if not isinstance(sys.exc_info()[1], OSError):  # connections end all the time
+            super().handle_error(request, client_address)
+
+
+class Server(Backend):
+    """The one that clients connect to."""
     sockets, dead = [], []
 
     def get_request(self):
@@ -269,21 +311,16 @@ class Server(ThreadingHTTPServer):
         Server.sockets.append(connection)
         return connection, address
 
-    def handle_error(self, request, client_address):
-        if not isinstance(sys.exc_info()[1], OSError):  # connections end all the time
-            super().handle_error(request, client_address)
-
 
 def listen(port):
-    server = Server(("127.0.0.1", port), Handler)
-    if World.tls:
+    server = Server(("127.0.0.1", port), Relay if World.nginx else Handler)
+    if World.tls and not World.nginx:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(World.tls + "/server.crt", World.tls + "/server.key")
         context.load_verify_locations(World.tls + "/client.crt")
         context.verify_mode = ssl.CERT_OPTIONAL
         server.socket = context.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
-    threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True).start()
-    return server
+    return server.start(0.05)
 
 
 class Commands:
@@ -393,6 +430,9 @@ class Commands:
     def do_sent(self, kind):
         return World.sent.pop(kind, 0)
 
+    def do_protocols(self):
+        return " ".join(sorted(World.protocols))
+
     def run(self, line):
         name, *words = line.split(" ", 2) if line.startswith(("object ", "event ")) else line.split()
         with lock:
@@ -401,18 +441,15 @@ class Commands:
         return "ok" if answer is None else answer
 
 
-def make_certificate(name, extension):
-    path = f"{World.tls}/{name}"
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes",
-                    "-days", "2", "-subj", "/CN=" + name, "-keyout", path + ".key", "-out", path + ".crt", "-addext", extension],
-                   check=True, stderr=subprocess.DEVNULL)
-
-
 def main():
-    if len(sys.argv) == 3 and sys.argv[1] == "--tls":
+    if sys.argv[1:2] in (["--tls"], ["--http2"]):
         World.tls = sys.argv[2]
-        make_certificate("server", "subjectAltName=IP:127.0.0.1,DNS:kube.test")
-        make_certificate("client", "extendedKeyUsage=clientAuth")
+        front.make_certificates(World.tls)
+    if sys.argv[1:2] == ["--http2"]:
+        if not front.find_nginx():
+            print("skipped: the API tests through HTTP/2, which need nginx (tools/install-deps test)")
+            return
+        World.nginx = front.start(World.tls, Backend(("127.0.0.1", 0), Handler).start(None).server_port)
     reserved = socket.socket()  # so that no other program gets the port between "down" and "up"
     reserved.bind(("127.0.0.1", 0))
     reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
@@ -420,6 +457,9 @@ def main():
     print("port", reserved.getsockname()[1], flush=True)
     for line in sys.stdin:
         print(commands.run(line.rstrip("\n")), flush=True)
+    if World.nginx:
+        World.nginx.kill()
+        World.nginx.wait()
 
 
 main()

@@ -32,8 +32,16 @@ const char *say(struct api *w, const char *fmt, ...)
 	return hear(w);
 }
 
-static void start_server(struct api *w, bool tls)
+static void remove_folder(const struct api *w)
 {
+	CLEANUP(free_p) char *remove = xfmt("rm -rf %s", w->dir);
+
+	assert_int_equal(system(remove), 0);
+}
+
+static void start_server(struct api *w)
+{
+	const char *mode = w->http2 ? "--http2" : w->tls ? "--tls" : NULL;
 	const char *server = getenv("API_SERVER") ? getenv("API_SERVER") : "test/api/server.py";
 	int to[2], from[2];
 
@@ -43,14 +51,19 @@ static void start_server(struct api *w, bool tls)
 	if (w->pid == 0) {
 		(void)dup2(to[0], 0);
 		(void)dup2(from[1], 1);
-		(void)execlp("python3", "python3", server, tls ? "--tls" : NULL, w->dir, NULL);
+		(void)execlp("python3", "python3", server, mode, w->dir, NULL);
 		_exit(127);
 	}
 	(void)close(to[0]);
 	(void)close(from[1]);
 	w->to = fdopen(to[1], "w");
 	w->from = fdopen(from[0], "r");
-	assert_int_equal(sscanf(hear(w), "port %d", &w->port), 1);
+	if (strncmp(hear(w), "skipped: ", 9) == 0) {
+		(void)puts(answer);
+		remove_folder(w);
+		exit(77); /* meson's status for that */
+	}
+	assert_int_equal(sscanf(answer, "port %d", &w->port), 1);
 }
 
 static void write_file(const struct api *w, const char *name, const char *text)
@@ -71,6 +84,16 @@ void config(struct api *w, const char *server, const char *cluster, const char *
 	write_file(w, "config", text);
 }
 
+void config_for(struct api *w, const char *cluster)
+{
+	CLEANUP(free_p) char *with_ca = xfmt(", certificate-authority: server.crt%s", cluster);
+
+	if (w->tls)
+		config(w, "https://127.0.0.1", with_ca, "tokenFile: token");
+	else
+		config(w, "http://127.0.0.1", cluster, "");
+}
+
 static void on_tick(uv_timer_t *timer)
 {
 }
@@ -84,8 +107,10 @@ static int setup(void **state, bool tls)
 	(void)snprintf(w->config, sizeof(w->config), "%s/config", w->dir);
 	write_file(w, "token", "first\n");
 	(void)signal(SIGPIPE, SIG_IGN);
-	start_server(w, tls);
-	config(w, tls ? "https://127.0.0.1" : "http://127.0.0.1", "", "");
+	w->http2 = getenv("API_HTTP2") != NULL;
+	w->tls = tls || w->http2;
+	start_server(w);
+	config_for(w, "");
 	w->options = kube_api_defaults;
 	w->options.format = KUBE_JSON;
 	w->options.kubeconfig = w->config;
@@ -208,8 +233,10 @@ void stop(struct api *w)
 int world_teardown(void **state)
 {
 	struct api *w = *state;
-	CLEANUP(free_p) char *remove = xfmt("rm -rf %s", w->dir);
+	const bool other_protocol = w->http2 && strcmp(say(w, "protocols"), "HTTP/2.0") != 0;
 
+	if (other_protocol)
+		print_error("the requests came by \"%s\"\n", answer);
 	stop(w);
 	uv_close((uv_handle_t *)&w->tick, NULL);
 	(void)uv_run(&w->loop, UV_RUN_DEFAULT);
@@ -217,11 +244,11 @@ int world_teardown(void **state)
 	(void)fclose(w->to);
 	(void)fclose(w->from);
 	(void)waitpid(w->pid, NULL, 0);
-	assert_int_equal(system(remove), 0);
+	remove_folder(w);
 	free(w->known.v);
 	text_fini(&w->reports);
 	free(w);
-	return 0;
+	return other_protocol ? -1 : 0;
 }
 
 static void show(const struct api *w, struct text *text)

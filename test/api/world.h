@@ -19,6 +19,7 @@ struct api {
 	pid_t pid;
 	FILE *to, *from;            /* pipes to the server */
 	int port;
+	bool tls, http2;
 	uv_loop_t loop;
 	uv_timer_t tick;
 	struct source *source;
@@ -30,6 +31,7 @@ struct api {
 	int n_synced, partial;      /* partial: of the last sync, -1 = none yet */
 };
 
+/* With API_HTTP2=1 in the environment, both use TLS and HTTP/2, and the teardown fails if a request did not. */
 int world_setup(void **state);     /* starts the server without TLS, but not the source */
 int world_setup_tls(void **state);
 int world_teardown(void **state);
@@ -40,6 +42,7 @@ const char *say(struct api *w, const char *fmt, ...) PRINTF(2, 3);
 /* Writes a kubeconfig. cluster: text after "clusters: [{name: c, cluster: {server: …"; user:
  * text of its user. */
 void config(struct api *w, const char *server, const char *cluster, const char *user);
+void config_for(struct api *w, const char *cluster); /* one that the server accepts, with TLS if it has that */
 void start(struct api *w);         /* fails the test if the source cannot start */
 void stop(struct api *w);          /* stops the source and forgets what it reported */
 
