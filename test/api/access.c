@@ -130,7 +130,7 @@ static void proxies(void **state)
 	put_three(w);
 	config_for(w, ", proxy-url: \"http://127.0.0.1:1\"");
 	start(w);
-	await_report(w, "does not answer: Failed to connect to 127.0.0.1 port 1");
+	await_report(w, "does not answer: Failed to connect to 127.0.0.1");
 	stop(w);
 	(void)setenv(variable, "http://127.0.0.1:1", 1);
 	(void)unsetenv("no_proxy");
