@@ -54,7 +54,7 @@ static struct next from_watching(enum ownership_state state, const struct owners
 		return (struct next){ state, REASON_NOT_GIVEN };
 	if (claims->avoided)
 		return (struct next){ state, REASON_AVOIDED };
-	if ((f->rules || claims->unsure) && waited_ms < OWNERSHIP_UNSURE_MS)
+	if ((f->rules && waited_ms < OWNERSHIP_UNSURE_MS) || (claims->unsure && f->unsure_ms < OWNERSHIP_UNSURE_MS))
 		return (struct next){ state, REASON_UNSURE };
 	return (struct next){ STATE_SERVING, REASON_ALONE };
 }

@@ -85,6 +85,7 @@ struct ownership_facts {
 	bool shadowed;                    /* sluice's rules still take the new connections */
 	bool if_alone;                    /* --serve=if-alone */
 	const struct kube_claims *claims; /* NULL: the API server does not answer */
+	int64_t unsure_ms;                /* from the first to the last of its answers in a row with claims->unsure */
 };
 
 /* Makes at most one transition. */

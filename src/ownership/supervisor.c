@@ -39,6 +39,7 @@ struct supervisor {
 	struct watch_file file;
 	struct mono changed;           /* the state, kube-proxy's health, or the Node's labels */
 	struct mono asked, ask_again;  /* the API server; ask_again is MONO_NEVER while it has not answered */
+	struct mono unsure_since;      /* its answers, without an error between them; MONO_NEVER: the last one was not */
 	const char *hand_over;         /* the word of the last try; NULL: sluice has left nothing */
 	char *hand_over_text, *logged; /* owned */
 	bool returned, alarmed, save_failed;
@@ -117,6 +118,23 @@ static void use_labels_alone(struct supervisor *s)
 	s->facts.claims = s->self ? &s->claims : NULL;
 }
 
+/* Only a new answer can show that the doubt has lasted, so one is requested as soon as it would be enough. */
+static void note_answer(struct supervisor *s, bool succeeded, struct mono now)
+{
+	s->has_claims = succeeded;
+	s->ask_again = mono_after(now, jitter_add(pause_ms(s, API_PAUSE_SHARE, API_PAUSE_MAX_MS)));
+	if (!succeeded || !s->claims.unsure) {
+		s->unsure_since = MONO_NEVER;
+		s->facts.unsure_ms = 0;
+		return;
+	}
+	if (!mono_set(s->unsure_since))
+		s->unsure_since = now;
+	s->facts.unsure_ms = s->asked.ms - s->unsure_since.ms;
+	if (s->facts.unsure_ms < OWNERSHIP_UNSURE_MS)
+		s->ask_again = mono_min(s->ask_again, mono_after(s->unsure_since, OWNERSHIP_UNSURE_MS));
+}
+
 /* Returns false if an answer is worth waiting for. */
 static bool read_cluster(struct supervisor *s)
 {
@@ -131,11 +149,9 @@ static bool read_cluster(struct supervisor *s)
 		s->asked = now;
 		s->ask_again = MONO_NEVER;
 	}
-	r = kube_api_claims(s->daemon.source, s->asked, &s->claims, &s->no_answer);
-	if (r != -EINPROGRESS && !mono_set(s->ask_again)) {
-		s->has_claims = r == 0;
-		s->ask_again = mono_after(now, jitter_add(pause_ms(s, API_PAUSE_SHARE, API_PAUSE_MAX_MS)));
-	}
+	r = kube_api_claims(s->daemon.source, s->self, s->asked, &s->claims, &s->no_answer);
+	if (r != -EINPROGRESS && !mono_set(s->ask_again))
+		note_answer(s, r == 0, now);
 	s->facts.claims = &s->claims;
 	if (s->has_claims)
 		return true;
@@ -346,6 +362,7 @@ struct supervisor *supervisor_new(const struct config *config, const char *node)
 		.facts = { .if_alone = strcmp(config->serve, "if-alone") == 0, .shadowed = true },
 		.probe = { .health_port = config->healthz_at.port, .metrics_port = config->metrics_at.port },
 		.file = { .run_dir = config->run_dir, .fd = -1 },
+		.unsure_since = MONO_NEVER,
 		.no_answer = { "the API server has not answered yet" },
 	};
 	s->machine = (struct ownership){ .state = has_journal(s) ? STATE_RESTARTED : STATE_NEW, .since = mono_now() };

@@ -296,6 +296,73 @@ def leaves_a_node_that_kube_proxy_avoids(w):
     w.becomes(state="serving")
 
 
+def keeps_watching(w, reason):
+    """For longer than sluice doubts."""
+    w.becomes(reason=reason)
+    time.sleep(45)
+    assert w.state()["reason"] == reason and "ownership state=serving" not in w.sluice.log()
+
+
+def forbid_everything(w, seconds):
+    """As a server does that has just started."""
+    for line in "down", "set starting on", "up":
+        w.api.say(line)
+    time.sleep(seconds)
+    w.api.say("set starting off")
+
+
+def a_restart_of_the_api_server_gives_no_node_away(w):
+    avoid_this_node(w, "SLUICE_SYSCTL_ROOT")
+    w.start_sluice()
+    keeps_watching(w, "Avoided")
+    forbid_everything(w, 60)
+    keeps_watching(w, "Avoided")
+
+
+def starts_while_the_api_server_does(w):
+    """The server allows the Node before the DaemonSets, because it reads ClusterRoles and Roles separately."""
+    w.api.say("set starting on")
+    w.start_sluice()
+    time.sleep(25)
+    assert w.state()["reason"] == "NoAnswer" and "403" in w.state()["text"]
+    w.api.say("next daemonsets list 403 2")
+    w.api.say("set starting off")
+    w.becomes(reason="ProxyExpected")
+    assert "ownership state=serving" not in w.sluice.log()
+
+
+def a_static_pod_is_not_overlooked(w):
+    """The server begins to allow requests while the first ones are under way."""
+    w.delete_daemonset()
+    w.api.put({"kind": "Pod", "metadata": {"name": "kube-proxy-n1", "annotations": {"kubernetes.io/config.mirror": "x"}},
+               "spec": proxy_daemonset()["spec"]["template"]["spec"]})
+    w.api.say("delay daemonsets 3")
+    w.api.say("next pods get 403 1000")
+    w.start_sluice()
+    until(lambda: "daemonsets" in w.api.ask("asked"), "sluice does not ask", pause_s=0.1)
+    time.sleep(1)
+    w.api.say("relent")
+    keeps_watching(w, "ProxyExpected")
+    w.api.say("next pods get 403 1000")
+    keeps_watching(w, "NoAnswer")
+
+
+def a_deleted_node_is_not_given_away(w):
+    avoid_this_node(w, "SLUICE_SYSCTL_ROOT")
+    w.start_sluice()
+    w.becomes(reason="Avoided")
+    w.api.say("del nodes n1")
+    keeps_watching(w, "Avoided")
+
+
+def serves_with_only_the_permissions_of_kube_proxy(w):
+    w.api.say("next daemonsets list 403 1000")
+    w.api.say("next pods get 403 1000")
+    w.start_sluice()
+    w.becomes(reason="Unsure")
+    w.becomes(state="serving")
+
+
 def an_older_install_serves_that_node(w):
     avoid_this_node(w, "NODE_NAME")
     w.start_sluice()
@@ -449,7 +516,9 @@ CASES = rig.by_name(
     yields_only_to_a_proxy_that_works, stands_in_if_the_way_back_fails, leaves_a_node_that_kube_proxy_avoids,
     saved_rules_are_no_proxy, an_older_install_serves_that_node, boots_with_a_dead_name_server, boots_with_a_slow_api_server,
     boots_while_daemonsets_get_no_answer, boots_while_the_api_server_throttles_and_flaps, answers_while_all_name_servers_are_dead,
-    drops_capabilities, goes_on_after_an_upgrade, sees_a_proxy_inside_another_program, removes_tables_beside_a_newer_set)
+    drops_capabilities, goes_on_after_an_upgrade, sees_a_proxy_inside_another_program, removes_tables_beside_a_newer_set,
+    a_restart_of_the_api_server_gives_no_node_away, starts_while_the_api_server_does, a_static_pod_is_not_overlooked,
+    a_deleted_node_is_not_given_away, serves_with_only_the_permissions_of_kube_proxy)
 
 
 run("modprobe -a ip_vs nf_conntrack nf_tables")

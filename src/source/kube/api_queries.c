@@ -1,11 +1,13 @@
 /* Answers questions that the permanent watches do not: about other Nodes, the latest slice, and kube-proxy. */
 #include "source/kube/api_parts.h"
 
+#include "base/text.h"
 #include "base/timer.h"
 #include "core/model/slice_index.h"
 #include "source/kube/claims.h"
 #include "source/kube/http.h"
 #include "source/kube/lookup.h"
+#include "source/kube/messages.h"
 
 #include <errno.h>
 #include <string.h>
@@ -78,20 +80,27 @@ enum nodes_known api_follow_nodes(struct source *source)
 	return now.ms - api->others_since.ms < api->options.nodes_ms ? NODES_COMING : NODES_LATER;
 }
 
-int kube_api_claims(struct source *source, struct mono since, struct kube_claims *ret, struct err *err)
+/* A server that has just started forbids everything. So a missing Node or a missing permission counts only while the Node,
+ * which sluice may always read, can be followed. */
+int kube_api_claims(struct source *source, const struct node *self, struct mono since, struct kube_claims *ret, struct err *err)
 {
 	struct kube_api *api = (struct kube_api *)source;
 	const struct kube_follow *own = &api->watchers[NODES].follow;
-	const bool known = (own->list.complete && !burst_is_pending(&api->burst)) || own->trouble.code == 403;
 	struct kube_claims claims;
 	int r;
 
 	if (!api->claims)
 		api->claims = claims_query_new(api->http, api->options.node);
-	r = claims_query_get(api->claims, model_node(api->sink.model, api->options.node), since, &claims, err);
-	if (r == 0 && !known)
+	r = claims_query_get(api->claims, self, since, &claims, err);
+	if (r < 0)
+		return r;
+	if (claims.unsure && own->trouble.tries) {
+		CLEANUP(free_p) char *line = kube_trouble_line(kube_http_server(api->http), own->kind, &own->trouble);
+
+		return err_set(err, -EAGAIN, "%s", line);
+	}
+	if (!own->list.complete || burst_is_pending(&api->burst))
 		return -EINPROGRESS;
-	if (r == 0)
-		*ret = claims;
-	return r;
+	*ret = claims;
+	return 0;
 }

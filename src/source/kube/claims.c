@@ -23,6 +23,7 @@ struct fetch {
 	struct text body;
 	struct mono began;
 	bool running;
+	bool was_allowed; /* so a later refusal is an error, as from a server that has just started */
 	struct err error; /* "": none */
 };
 
@@ -46,19 +47,24 @@ static void on_ended(void *ctx, const struct kube_answer *answer)
 {
 	struct fetch *fetch = ctx;
 	const char *server = kube_http_server(fetch->query->http);
-	json_t **object = &fetch->query->objects[fetch - fetch->query->fetches];
+	const ptrdiff_t kind = fetch - fetch->query->fetches;
+	json_t **object = &fetch->query->objects[kind];
 
 	json_decref(*object);
 	*object = answer->status == 200 ? json_loadb(text_str(&fetch->body), fetch->body.n, 0, NULL) : NULL;
 	text_fini(&fetch->body);
 	fetch->running = false;
-	if (*object || answer->status == 403 || answer->status == 404)
+	if (*object || (answer->status == 404 && kind == CLAIM_POD)) {
 		fetch->error.text[0] = 0;
-	else if (answer->error)
+		fetch->was_allowed = true;
+	} else if ((answer->status == 403 || answer->status == 404) && !fetch->was_allowed) {
+		fetch->error.text[0] = 0; /* not every install has these permissions */
+	} else if (answer->error) {
 		(void)err_set(&fetch->error, -EAGAIN, "API server %s: %s", server, answer->error);
-	else
+	} else {
 		(void)err_set(&fetch->error, -EAGAIN, "API server %s: no object in its answer, with HTTP status %d", server,
 			      answer->status);
+	}
 }
 
 static int fetch_since(struct fetch *fetch, struct mono since, struct err *err)
@@ -79,12 +85,14 @@ static int fetch_since(struct fetch *fetch, struct mono since, struct err *err)
 int claims_query_get(struct claims_query *query, const struct node *self, struct mono since, struct kube_claims *ret,
 		     struct err *err)
 {
-	const int pod = fetch_since(&query->fetches[CLAIM_POD], since, err);
 	int r = fetch_since(&query->fetches[CLAIM_DAEMONSETS], since, err);
 	struct kube_claims claims;
 
-	if (r < 0 || pod < 0)
-		return r < 0 ? r : pod;
+	/* One role has both permissions. Once the server has allowed the first request, a refusal of the second one is meant. */
+	if (r == 0)
+		r = fetch_since(&query->fetches[CLAIM_POD], since, err);
+	if (r < 0)
+		return r;
 	kube_claims_read(self, query->objects, &claims);
 	if (claims.avoided && !query->objects[CLAIM_REVISIONS]) /* the past does not change */
 		r = fetch_since(&query->fetches[CLAIM_REVISIONS], since, err);

@@ -11,7 +11,7 @@ struct kube_claims {
 	bool given, back;   /* the Node has the label sluice/serve, or sluice/back */
 	bool left_out;      /* only the lack of sluice/back keeps kube-proxy off this node, as after a move */
 	bool avoided;       /* a DaemonSet of kube-proxy keeps off this node for a reason of its own, and so does this install */
-	bool unsure;        /* there is no such Node, or the server refuses to list it or the DaemonSets */
+	bool unsure;        /* there is no such Node, or sluice has no permission to list the DaemonSets */
 	char claimant[300]; /* what gives the node a kube-proxy: "the DaemonSet kube-proxy"; "": nothing does */
 };
 

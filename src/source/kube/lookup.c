@@ -100,6 +100,21 @@ static int on_body(void *ctx, const void *bytes, size_t n, struct err *err)
 	return lookups->stream ? kube_stream_feed(lookups->stream, bytes, n, err) : 0;
 }
 
+static struct lookup take_first(struct kube_lookups *lookups)
+{
+	const struct lookup first = lookups->waiting[0];
+
+	memmove(lookups->waiting, lookups->waiting + 1, --lookups->n * sizeof(first));
+	return first;
+}
+
+/* Also after a refusal: a server that has just started forbids everything. It goes last, in case only this object is at fault. */
+static void retry_later(struct kube_lookups *lookups, const struct lookup *failed, int64_t retry_after_ms)
+{
+	lookups->waiting[lookups->n++] = (struct lookup){ .ns = failed->ns, .name = failed->name };
+	timer_once(&lookups->pause, on_pause, jitter_add(retry_after_ms > RETRY_MS ? retry_after_ms : RETRY_MS));
+}
+
 static void on_ended(void *ctx, const struct kube_answer *answer)
 {
 	struct kube_lookups *lookups = ctx;
@@ -107,23 +122,21 @@ static void on_ended(void *ctx, const struct kube_answer *answer)
 	struct kube_list list = { 0 };
 	struct err ignored;
 	const bool whole = lookups->stream && !answer->error && kube_stream_end(lookups->stream, &list, &ignored) == 0;
-	const bool gone = whole && !lookups->waiting[0].found && list.version && *list.version && !(list.more && *list.more);
+	const bool is_list = whole && list.version && *list.version && !(list.more && *list.more);
+	const struct lookup lookup = take_first(lookups);
 
 	lookups->call = NULL;
 	kube_stream_free(TAKE(lookups->stream));
-	if (!answer->status || answer->status == 429 || answer->status >= 500) {
-		const int64_t pause_ms = jitter_add(answer->retry_after_ms > RETRY_MS ? answer->retry_after_ms : RETRY_MS);
-
-		timer_once(&lookups->pause, on_pause, pause_ms);
+	if (!whole || !(lookup.found || is_list)) {
+		retry_later(lookups, &lookup, answer->retry_after_ms);
 		return;
 	}
-	if (gone)
-		tell_gone(lookups, &lookups->waiting[0]);
 	lookup_fini(done);
-	*done = lookups->waiting[0];
+	*done = lookup;
 	done->ended = mono_now();
 	lookups->n_done++;
-	memmove(lookups->waiting, lookups->waiting + 1, --lookups->n * sizeof(lookups->waiting[0]));
+	if (!lookup.found)
+		tell_gone(lookups, done);
 	read_next(lookups);
 }
 

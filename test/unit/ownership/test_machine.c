@@ -243,10 +243,20 @@ static void each_situation_has_its_reason(void **state)
 			struct ownership o = { .state = cases[i].from, .reason = REASON_PROXY_WORKS };
 
 			facts.claims = &cases[i].claims;
+			facts.unsure_ms = late ? OWNERSHIP_UNSURE_MS : 0;
 			ownership_step(&o, &facts, (struct mono){ late ? OWNERSHIP_GRACE_MS : 0 });
 			if (strcmp(ownership_reason_word(o.reason), late ? cases[i].later : cases[i].at_once) != 0)
 				fail_msg("%s: %s", cases[i].name, ownership_reason_word(o.reason));
 		}
+}
+
+static void a_late_refusal_is_doubted_too(void **state)
+{
+	const struct ownership_facts facts = { .claims = &(struct kube_claims){ .unsure = true } };
+	struct ownership o = { .state = STATE_NEW };
+
+	ownership_step(&o, &facts, (struct mono){ NOW_MS });
+	assert_int_equal(o.reason, REASON_UNSURE);
 }
 
 /* Its rules come a moment before its metrics tell of the sync. */
@@ -269,6 +279,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_situation_has_its_reason),
+		cmocka_unit_test(a_late_refusal_is_doubted_too),
 		cmocka_unit_test(a_proxy_that_was_just_too_late_gets_another_chance),
 		cmocka_unit_test(every_order_of_events_leaves_one_proxy),
 	};
