@@ -2,10 +2,7 @@
 #include "kernel/filter/rules.h"
 
 /* Each packet costs time in each filter chain with a hook. The kernel asks nat chains only about
- * the first packet of a connection.
- *
- * Chains whose condition has ended are deleted in this order, so each of those must come before
- * the chains that it leads to. */
+ * the first packet of a connection. */
 const struct filter_chain filter_chains[] = {
 	{ CHAIN_GUARD, NULL, 0, 0, 0 },
 	{ CHAIN_GUARD_OUT, NULL, 0, 0, 0 },

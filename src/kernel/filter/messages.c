@@ -346,9 +346,11 @@ void filter_put_delete_unused(struct nl_batch *batch, const bool sets[SET_COUNT]
 	for (size_t i = 0; i < filter_n_chains; i++)
 		if (!applies(filter_chains[i].when, sets)) {
 			put_chain(batch, FILTER_TABLE, i); /* deleting a missing one would fail */
-			filter_put_flush_chain(batch, filter_chains[i].name);
-			filter_put_delete_chain(batch, filter_chains[i].name);
+			filter_put_flush_chain(batch, filter_chains[i].name); /* all first: they lead to each other */
 		}
+	for (size_t i = 0; i < filter_n_chains; i++)
+		if (!applies(filter_chains[i].when, sets))
+			filter_put_delete_chain(batch, filter_chains[i].name);
 	for (int id = 0; id < SET_SOURCES; id++)
 		if (!has_set(sets, (enum filter_set_id)id)) {
 			char name[FILTER_SET_NAME];

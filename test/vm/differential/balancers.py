@@ -440,13 +440,29 @@ def a_node_without_such_addresses_pays_nothing(w):
     assert "steer" not in run("nft list ruleset") and not any(map(is_local, ANCHOR.values()))
 
 
+def the_end_of_steering_keeps_the_table(w):
+    """While a table is replaced, a packet can pass unfiltered."""
+    def handle():
+        return re.search(r"table inet sluice \{ # handle (\d+)", run("nft --handle list table inet sluice"))[1]
+
+    w.begin()
+    before = handle()
+    w.publish(balancers=())
+    until(lambda: "elements" not in run("nft list set inet sluice steered"), "the addresses are still steered", 120, 2)
+    w.sluice.stop()
+    w.launch("--masquerade-all", None)
+    until(lambda: "steer" not in run("nft list ruleset"), "the chains for steering stay", 60, 1)
+    expect(handle(), before, "the table's handle")
+
+
 CASES = rig.by_name(
     the_rest_of_the_address_is_its_owners, a_backend_in_the_nodes_network_is_reached, a_backend_may_have_such_an_address,
     without_backends_a_port_refuses, source_ranges_hold, large_packets_pass_a_narrow_route, packets_without_an_entry_in_conntrack,
     connections_stay_where_they_began, clients_that_are_cut_get_a_reset, keepalives_tell_a_dead_backend_from_an_idle_one,
     no_port_of_the_node_opens, what_others_remove_comes_back, the_node_may_get_the_address_and_lose_it,
     the_option_brings_the_binding_back, from_ipvs_mode_and_back, from_nftables_mode_and_back,
-    a_refused_connection_gets_a_second_try, a_cache_may_have_the_cluster_ip, a_node_without_such_addresses_pays_nothing, upgrade)
+    a_refused_connection_gets_a_second_try, a_cache_may_have_the_cluster_ip, a_node_without_such_addresses_pays_nothing,
+    the_end_of_steering_keeps_the_table, upgrade)
 
 
 def passes(name):
