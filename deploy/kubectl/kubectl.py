@@ -79,8 +79,17 @@ class Kubectl:
         except ValueError:
             raise Failure(f"`kubectl get {words[0]}` printed no JSON: is `kubectl` the real program?") from None
 
+    def permitted(self, *words: str) -> list[Json]:
+        """A list that is empty if the user may not read it. Any other failure is raised."""
+        try:
+            return list(self.get(*words)["items"])
+        except Failure as failure:
+            if "(Forbidden)" in str(failure):
+                return []
+            raise
+
     def visible(self, *words: str, namespace: str = "") -> list[Json]:
-        """A list that only improves the answer: it is empty if the user may not read it."""
+        """A list that only improves a message: it is empty if it cannot be read, for whatever reason."""
         try:
             return list(self.get(*words, namespace=namespace)["items"])
         except Failure:

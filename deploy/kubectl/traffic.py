@@ -36,12 +36,12 @@ class Port(NamedTuple):
 def find_ports(kubectl: Kubectl) -> list[Port]:
     """The API server's first, then DNS."""
     places: dict[tuple[str, str], list[str]] = {}
-    for item in kubectl.visible("endpointslices", "--all-namespaces"):
+    for item in kubectl.permitted("endpointslices", "--all-namespaces"):
         key = item["metadata"]["namespace"], item["metadata"].get("labels", {}).get("kubernetes.io/service-name", "")
         places.setdefault(key, []).extend(one.get("nodeName") or one["addresses"][0] for one in item.get("endpoints") or []
                                           if one.get("conditions", {}).get("ready", True))
     found = []
-    for service in kubectl.visible("services", "--all-namespaces"):
+    for service in kubectl.permitted("services", "--all-namespaces"):
         key, spec = (service["metadata"]["namespace"], service["metadata"]["name"]), service["spec"]
         is_api = key == ("default", "kubernetes")
         addresses = [one for one in spec.get("clusterIPs", []) if one != "None" and (is_api or key[0] == SYSTEM)]

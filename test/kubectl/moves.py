@@ -6,6 +6,7 @@ import io
 import itertools
 import os
 import runpy
+import subprocess
 import sys
 import threading
 import unittest
@@ -336,6 +337,16 @@ class Moves(unittest.TestCase):
         self.expect("take-over", 0, "s s s")
         self.n2.hand_over = "failed"
         self.assertNotIn("helm", self.expect("hand-back", 1, "k k s", "could not be removed: no room"))
+
+    def test_a_list_that_fails_is_not_empty(self):
+        def run(command, **more):
+            return subprocess.CompletedProcess(command, 1, "", error) if "endpointslices" in command else works(command, **more)
+
+        works, self.cluster.run = self.cluster.run, run
+        error = "Error from server (ServiceUnavailable): the server is currently unable to handle the request"
+        self.expect("take-over", 1, "k k k", "`kubectl get endpointslices` failed")
+        error = "Error from server (Forbidden): endpointslices.discovery.k8s.io is forbidden"
+        self.expect("take-over", 0, "s s s", "untested")
 
     def test_a_move_by_hand_is_finished_and_undone(self):
         self.cluster.proxy["spec"]["template"]["spec"]["nodeSelector"]["sluice/back"] = "yes"
