@@ -72,7 +72,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--kubeconfig* _FILE_
 	Read Services, EndpointSlices and Nodes from the API server in _FILE_'s current context, and follow their changes.
-	Changes of other Nodes arrive about once a minute, in large clusters once an hour. Client certificates, tokens and token
+	Other Nodes are read only when sluice needs them; see *docs/performance.md*. Client certificates, tokens and token
 	files are used; credential plugins (_exec_) are not. _proxy-url_ is always used if it is set. Otherwise _HTTPS_PROXY_ and
 	_NO_PROXY_ apply, except to a server on this node.
 	Without *--kubeconfig*, *--master* and *--manifests*, sluice in a pod uses the pod's ServiceAccount and its API server. That
@@ -126,8 +126,8 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--bind-load-balancers*
 	In a cluster, make load balancer addresses local too, as kube-proxy's IPVS mode does. Each node then answers ARP for them, unless
-	*--ipvs-strict-arp* is set, and reaches no other port there. Do not use it with a load balancer that lists nodes, as K3s does:
-	a joining node would be cut off until the Nodes are listed again.
+	*--ipvs-strict-arp* is set, and reaches no other port there. A node's address is not bound; in a large cluster,
+	each new address therefore makes all nodes list the Nodes.
 
 *--connection-sync* _DEVICE_[*:*_ID_]
 	Run the kernel's sync daemons on this device, so that connections survive a fail-over to another director with the

@@ -2,7 +2,6 @@
 #include "daemon/rollouts.h"
 
 #include "base/descriptors.h"
-#include "base/jitter.h"
 #include "base/log.h"
 #include "core/model/model.h"
 #include "reconcile/reconcile.h"
@@ -16,8 +15,6 @@
 #include <uv.h>
 
 #define CONNECTIONS ROLLOUT_CLIENTS /* that do not wait yet: no hook may be refused because others come at the same time */
-#define LOOKUP_MS 2000 /* a Node that was read this recently is not read again for a peer */
-#define LOOKUPS 40     /* of peers by name, which cost the API server as much as a list of some hundred Nodes */
 
 struct rollouts {
 	struct reconcile *reconcile;
@@ -30,7 +27,6 @@ struct rollouts {
 	struct peer_client_options others;
 	struct missed_nodes *missed;
 	struct hook_problems *problems;
-	int64_t lookups_left; /* of peers by name */
 };
 
 static void look(void *ctx, struct backend_state *uses, size_t n)
@@ -59,7 +55,7 @@ static bool has_nodes(void *ctx)
 {
 	struct source *source = ((struct rollouts *)ctx)->source;
 
-	return !source->v->follow_nodes || source->v->follow_nodes(source) == NODES_CURRENT;
+	return !source->v->has_nodes || source->v->has_nodes(source, mono_now());
 }
 
 static uint64_t last_change(void *ctx)
@@ -95,8 +91,8 @@ static void doubt_node(void *ctx, const char *name)
 {
 	struct source *source = ((struct rollouts *)ctx)->source;
 
-	if (source->v->find_node)
-		(void)source->v->find_node(source, name, mono_now());
+	if (source->v->has_node)
+		(void)source->v->has_node(source, name, mono_now());
 }
 
 static void tell_node(void *ctx, const struct node *node)
@@ -132,25 +128,15 @@ static bool is_node(const struct rollouts *r, const struct ip *ip)
 	return finding.found;
 }
 
-/* A rare hook must not make all nodes list the Nodes, nor a large roll-out make them read each one. The limit differs, so that
- * they do not list at once. Nodes of 0.2.0 send no name. */
+/* Nodes of 0.2.0 send no name. */
 static enum peer_kind identify(void *ctx, const char *name, const struct ip *ip)
 {
-	struct rollouts *r = ctx;
+	const struct rollouts *r = ctx;
 	struct source *source = r->source;
-	bool pending;
 
 	if (is_node(r, ip))
 		return PEER_NODE;
-	if (!source->v->find_node)
-		return PEER_OTHER;
-	if (name && r->lookups_left-- > 0) {
-		pending = !source->v->find_node(source, name, mono_after(mono_now(), -LOOKUP_MS));
-	} else {
-		pending = source->v->follow_nodes(source) == NODES_COMING;
-		r->lookups_left = jitter_add(LOOKUPS);
-	}
-	return pending ? PEER_PENDING : PEER_OTHER;
+	return !source->v->has_peer || source->v->has_peer(source, name) ? PEER_OTHER : PEER_PENDING;
 }
 
 static bool is_ready(void *ctx)
@@ -172,7 +158,7 @@ static bool knows_nodes(void *ctx)
 	if (!is_ready(ctx))
 		return false;
 	model_each_node(reconcile_model(r->reconcile), count_node, &n);
-	return n || !r->source->v->find_node;
+	return n || !r->source->v->has_node;
 }
 
 /* ---- requests ---- */
@@ -236,7 +222,6 @@ struct rollouts *rollouts_open(struct uv_loop_s *loop, const struct config *conf
 	r->reconcile = reconcile;
 	r->node = node;
 	r->source = source;
-	r->lookups_left = jitter_add(LOOKUPS);
 	r->others = (struct peer_client_options){ config->healthz_at.port, list_nodes, r, knows_nodes, node, find_node,
 						  doubt_node, last_change };
 	r->missed = missed_nodes_new(loop, &r->others);

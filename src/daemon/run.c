@@ -83,7 +83,6 @@ struct run {
 	struct supervisor *supervisor; /* NULL: it always serves */
 	struct model *watched;         /* in place of the reconciler's, while it only watches */
 	bool reopens;                  /* it stops because it begins or ceases to watch */
-	bool needs_nodes;              /* the reconciler has asked for all of them */
 };
 
 static void on_turn_now(uv_idle_t *idle);
@@ -204,8 +203,6 @@ static void on_period(uv_timer_t *timer)
 	connection_sync_keep(&run->sync, run->kernel, run->journal, reconcile_problems(run->reconcile));
 	problem_sources_poll(&run->problem_sources, mono_now());
 	problem_sources_check_node(&run->problem_sources);
-	if (run->needs_nodes)
-		(void)run->source->v->follow_nodes(run->source);
 	kube_events_update(&run->kube_events, mono_now());
 	history_saver_update(&run->records);
 }
@@ -321,12 +318,18 @@ static void tell_start(const struct run *run, const struct err warnings[2])
 		log_warn("%s: left unchanged (--oom-score-adj)", warning.text);
 }
 
-static enum nodes_known list_nodes(void *ctx)
+static bool has_nodes(void *ctx, struct mono since)
 {
-	struct run *run = ctx;
+	struct source *source = ctx;
 
-	run->needs_nodes = run->source->v->follow_nodes != NULL;
-	return run->needs_nodes ? run->source->v->follow_nodes(run->source) : NODES_CURRENT;
+	return source->v->has_nodes(source, since);
+}
+
+static void keep_nodes(void *ctx, bool keep)
+{
+	struct source *source = ctx;
+
+	source->v->keep_nodes(source, keep);
 }
 
 static void open_reconcile(struct run *run)
@@ -335,8 +338,11 @@ static void open_reconcile(struct run *run)
 
 	options.before_cut = node_settings_keep_sysctls;
 	options.before_cut_ctx = &run->settings;
-	options.list_nodes = list_nodes;
-	options.list_nodes_ctx = run;
+	if (run->source && run->source->v->has_nodes) {
+		options.has_nodes = has_nodes;
+		options.keep_nodes = keep_nodes;
+		options.nodes_ctx = run->source;
+	}
 	run->reconcile = optional_features_open(run->config, &options, run->kernel, run->journal, &run->second_try, &run->calico);
 }
 

@@ -160,7 +160,7 @@ static void find_node(void *ctx, const char *name)
 {
 	struct source *source = ctx;
 
-	(void)source->v->find_node(source, name, mono_after(mono_now(), -NODE_FRESH_MS));
+	(void)source->v->has_node(source, name, mono_after(mono_now(), -NODE_FRESH_MS));
 }
 
 void second_try_start(struct second_try *t, uv_loop_t *loop, struct checks *checks, struct source *source)
@@ -168,7 +168,7 @@ void second_try_start(struct second_try *t, uv_loop_t *loop, struct checks *chec
 	if (!t)
 		return;
 	t->checks = checks;
-	checks->detectors->find_node = source->v->find_node ? find_node : NULL;
+	checks->detectors->find_node = source->v->has_node ? find_node : NULL;
 	checks->detectors->find_node_ctx = source;
 	t->prober = (struct prober){ probe, has_route, t };
 	(void)uv_timer_init(loop, &t->timer);

@@ -1,5 +1,6 @@
-/* Binding another node's address would cut that node off. Only addresses that are bound and are no cluster IPs can be such, so
- * the source need not list the Nodes before the first of them. Until it has, they wait. */
+/* Binding another node's address would cut that node off. So a new external IP or load balancer address is bound only when the
+ * source has all Nodes as they were when it appeared, and the source keeps them up to date while a Service has such an address.
+ * Cluster IPs and steered addresses need neither. */
 #include "reconcile/pass.h"
 
 #include "core/model/model.h"
@@ -8,42 +9,113 @@
 #define LATE_MS 5000 /* many times what a list of 1,000 Nodes takes */
 #define LATE_POLL_MS 1000
 
-void node_list_ask(struct reconcile *r, const struct compiled *compiled)
+void node_list_fini(struct node_list *list)
 {
-	if (r->facts.now.nodes_unknown && compiled->needs_nodes && !node_list_is_awaited(r))
-		r->nodes_asked_at = pass_now(r);
+	free(list->unverified.list.v);
+	free(list->verified.list.v);
+}
+
+static void count_service(struct reconcile *r, const struct compiled *before, const struct compiled *compiled)
+{
+	r->node_list.n_services += compiled->needs_nodes;
+	r->node_list.n_services -= before && before->needs_nodes;
+	r->options.keep_nodes(r->options.nodes_ctx, r->node_list.n_services > 0);
+}
+
+/* An address that was served in place must not wait when its owner removes it from this node, or its connections would be cut. */
+static bool needs_verifying(const struct reconcile *r, const struct compiled *before, const struct wanted_vs *vs)
+{
+	const struct seen_addr *seen;
+	const struct wanted_vs *earlier;
+
+	if (vs->by_key || (vs->claim != CLAIM_EXTERNAL && vs->claim != CLAIM_BALANCER))
+		return false;
+	seen = observed_addr(&r->observed, &vs->key.ip);
+	earlier = compiled_find(before, &vs->key);
+	return !(seen && seen->bound) && !(earlier && !earlier->steered) && !ips_have(&r->node_list.verified, &vs->key.ip);
+}
+
+/* Returns false if the source has all Nodes already. */
+static bool hold_back(struct reconcile *r, const struct ip *ip)
+{
+	struct node_list *list = &r->node_list;
+	const bool is_first = !node_list_is_awaited(r);
+
+	if (is_first)
+		list->waiting_since = pass_now(r);
+	if (is_first || r->phase == PHASE_RUN) /* one list is enough for all addresses of the start */
+		list->last_appeared = pass_now(r);
+	if (is_first && r->options.has_nodes(r->options.nodes_ctx, list->last_appeared))
+		return false;
+	ips_set(&list->unverified, ip, true);
+	return true;
+}
+
+bool node_list_holds_back(struct reconcile *r, const struct compiled *before, const struct compiled *compiled)
+{
+	bool held = false;
+
+	if (!r->options.has_nodes)
+		return false;
+	count_service(r, before, compiled);
+	for (size_t i = 0; compiled->needs_nodes && i < compiled->n_vss; i++)
+		if (needs_verifying(r, before, &compiled->vss[i]))
+			held = hold_back(r, &compiled->vss[i].key.ip) || held;
+	return held;
 }
 
 bool node_list_is_awaited(const struct reconcile *r)
 {
-	return mono_set(r->nodes_asked_at);
+	return r->node_list.unverified.list.n > 0;
 }
 
 static bool is_late(const struct reconcile *r)
 {
-	return pass_now(r).ms - r->nodes_asked_at.ms >= LATE_MS;
+	return pass_now(r).ms - r->node_list.waiting_since.ms >= LATE_MS;
 }
 
-static bool has_outside_address(void *ctx, const struct service_entry *entry)
+static bool has_any(const struct ips *wanted, const struct ip *ips, size_t n)
 {
-	return entry->service && (entry->service->n_external_ips || entry->service->n_lb_ips);
+	for (size_t i = 0; i < n; i++)
+		if (ips_have(wanted, &ips[i]))
+			return true;
+	return false;
+}
+
+static bool has_verified_address(void *verified, const struct service_entry *entry)
+{
+	const struct service *s = entry->service;
+
+	return s && (has_any(verified, s->external_ips, s->n_external_ips) || has_any(verified, s->lb_ips, s->n_lb_ips));
+}
+
+static void release(struct reconcile *r)
+{
+	struct node_list *list = &r->node_list;
+
+	for (size_t i = 0; i < list->unverified.list.n; i++)
+		*vec_push(&list->verified.list) = list->unverified.list.v[i];
+	ips_sort(&list->verified);
+	list->unverified.list.n = 0;
+	model_touch(r->model, has_verified_address, &list->verified);
 }
 
 void node_list_update(struct reconcile *r)
 {
 	struct problem_check check;
 
+	if (!model_has_dirty(r->model))
+		r->node_list.verified.list.n = 0;
 	if (!node_list_is_awaited(r))
 		return;
 	check = problems_check(&r->problems, "list of Nodes", pass_now(r));
-	if (r->options.list_nodes(r->options.list_nodes_ctx) == NODES_CURRENT) {
-		r->facts.now.nodes_unknown = false;
-		r->nodes_asked_at = MONO_NEVER;
-		model_touch(r->model, has_outside_address, NULL);
-	} else if (is_late(r)) {
+	if (!r->node_list.n_services)
+		r->node_list.unverified.list.n = 0;
+	else if (r->options.has_nodes(r->options.nodes_ctx, r->node_list.last_appeared))
+		release(r);
+	else if (is_late(r))
 		(void)problem_raise(&check, PROBLEM_ADDRESS_UNVERIFIED, "node", NULL,
-				    "external IPs may be addresses of nodes, and wait for the first list of Nodes");
-	}
+				    "new external addresses may be those of nodes, and wait for a list of Nodes");
 	problems_commit(&check);
 }
 

@@ -123,6 +123,15 @@ struct open_problems {
 	struct mono started_at; /* when the first pass was done; MONO_NEVER */
 };
 
+/* node_list.c: the addresses that must not be another node's. */
+struct node_list {
+	size_t n_services;         /* with such an address */
+	struct ips unverified;     /* they wait for a list of Nodes … */
+	struct mono waiting_since; /* … the first one since then … */
+	struct mono last_appeared; /* … and the list must not be older than this */
+	struct ips verified;       /* the list has come, and their Services have yet to be compiled again */
+};
+
 struct reconcile {
 	struct reconcile_options options;
 	struct kernel *kernel;
@@ -136,7 +145,7 @@ struct reconcile {
 	struct wanted *wanted;   /* what follows from it */
 	struct observed observed; /* what the kernel has */
 	struct facts facts;      /* about nodes */
-	struct mono nodes_asked_at; /* node_list.c; MONO_NEVER: no list is awaited */
+	struct node_list node_list;
 	struct weight_overrides overrides; /* operator_drain.c, the detectors, core/plan/ramp.c */
 	struct detectors detectors; /* of backends that fail */
 	struct elements elements; /* what the filter needs for the node as a whole */
@@ -239,10 +248,12 @@ void start_adopt(struct reconcile *r, struct seen_vs *vs); /* a wanted virtual s
 void start_adopt_address(struct reconcile *r, struct seen_addr *addr);
 
 /* node_list.c */
-void node_list_ask(struct reconcile *r, const struct compiled *compiled); /* if this Service needs the Nodes */
+/* Call it once for each change of a Service. before: NULL if it is new. True: an address has to wait, so compile it again. */
+bool node_list_holds_back(struct reconcile *r, const struct compiled *before, const struct compiled *compiled);
 bool node_list_is_awaited(const struct reconcile *r);
 void node_list_update(struct reconcile *r);
 struct mono node_list_due(const struct reconcile *r);
+void node_list_fini(struct node_list *list);
 
 /* bound_balancers.c: decides which of the dirty addresses have to linger on. */
 void bound_balancers_before_plan(struct reconcile *r);

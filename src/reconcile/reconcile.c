@@ -35,8 +35,7 @@ struct reconcile *reconcile_new(const struct reconcile_options *options, struct 
 	r->overrides.refuse = options->refuse_if_all_fail;
 	facts_init(&r->facts, &r->options.facts);
 	r->observed.facts = &r->facts.now;
-	r->facts.now.nodes_unknown = options->list_nodes != NULL;
-	r->nodes_asked_at = MONO_NEVER;
+	r->facts.now.unverified = &r->node_list.unverified;
 	r->facts.now.verdicts = &r->overrides.verdicts;
 	r->facts.now.drains = &r->overrides.drains;
 	r->facts.now.second_try = options->second_try;
@@ -77,6 +76,7 @@ void reconcile_free(struct reconcile *r)
 	observed_fini(&r->observed);
 	wanted_free(r->wanted);
 	facts_fini(&r->facts);
+	node_list_fini(&r->node_list);
 	free(r->elements.list.v);
 	model_free(r->model);
 	free(r->pass.plan.ops.v);
@@ -354,7 +354,10 @@ bool reconcile_compile(struct reconcile *r)
 
 		detectors_before_compile(&r->detectors, s);
 		compiled = compile(s, &r->facts.now);
-		node_list_ask(r, compiled);
+		if (node_list_holds_back(r, before, compiled)) {
+			compiled_free(compiled);
+			compiled = compile(s, &r->facts.now);
+		}
 		r->facts.stale = r->facts.stale || has_more_lent(r, compiled, before) || has_more_lent(r, before, compiled);
 		unread = compiled->unread;
 		service_problems_recheck(r, s->name);

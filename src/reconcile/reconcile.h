@@ -41,8 +41,10 @@ struct reconcile_options {
 	 * may have connections; may be NULL. */
 	void (*before_cut)(void *ctx);
 	void *before_cut_ctx;
-	enum nodes_known (*list_nodes)(void *ctx); /* as a source's follow_nodes(), for good; NULL: the model always has all Nodes */
-	void *list_nodes_ctx;
+	/* As in struct source_vtbl. NULL: the model always has all Nodes. */
+	bool (*has_nodes)(void *ctx, struct mono since);
+	void (*keep_nodes)(void *ctx, bool keep);
+	void *nodes_ctx;
 	struct mono (*clock)(void *ctx);
 	void *clock_ctx;
 };

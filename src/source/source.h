@@ -47,15 +47,20 @@ struct source_vtbl {
 	void (*mistakes)(const struct source *source, void (*each)(void *ctx, const struct source_mistake *mistake), void *ctx);
 	void (*note)(struct source *source, const struct source_note *note); /* copied; NULL: the source cannot show notes */
 	void (*stop)(struct source *source);   /* closes its handles; the sink is not called afterwards */
-	/* Does the model have this Node as it was at about since, if it exists? False until it has: ask again.
-	 * NULL: it always has. */
-	bool (*find_node)(struct source *source, const char *name, struct mono since);
-	/* Does the model have this slice as it was at since, or later? False until that is known: ask again. NULL: it
-	 * always has. */
-	bool (*is_current)(struct source *source, const struct slice *slice, struct mono since);
-	/* Keeps all Nodes up to date for the next five minutes. That is expensive in a large cluster. NULL: NODES_CURRENT. */
-	enum nodes_known (*follow_nodes)(struct source *source);
 	void (*free)(struct source *source);   /* after stop and after the loop has run its closing callbacks */
+
+	/* A source may lack objects, or lag behind. Each question makes it fetch what is missing, and is false until the model has
+	 * that: ask again. All are NULL if the model is always complete. */
+	/* This Node as it was at about since, if it exists? */
+	bool (*has_node)(struct source *source, const char *name, struct mono since);
+	/* The Node of a client that claims to be a node? name: NULL if it sends none. Also true when it is no use waiting. */
+	bool (*has_peer)(struct source *source, const char *name);
+	/* All Nodes as they were at since, or later? That is expensive in a large cluster. */
+	bool (*has_nodes)(struct source *source, struct mono since);
+	/* This slice as it was at since, or later? */
+	bool (*is_current)(struct source *source, const struct slice *slice, struct mono since);
+	/* Begins or ceases to keep all Nodes in the model, as up to date as the cluster's size allows. */
+	void (*keep_nodes)(struct source *source, bool keep);
 };
 struct source {
 	const struct source_vtbl *v;

@@ -53,9 +53,10 @@ static void nothing_waits_long_for_other_nodes_that_cannot_be_listed(void **stat
 	w->options.nodes_ms = 1000;
 	follow_three(w);
 	say(w, "next nodes list 500 1000");
-	assert_int_equal(w->source->v->follow_nodes(w->source), NODES_COMING);
+	assert_false(w->source->v->has_peer(w->source, NULL));
 	run_for(w, 1100);
-	assert_int_equal(w->source->v->follow_nodes(w->source), NODES_LATER);
+	assert_true(w->source->v->has_peer(w->source, NULL));
+	assert_false(w->source->v->has_nodes(w->source, mono_now()));
 }
 
 static void nodes_that_we_may_not_see(void **state)
@@ -73,6 +74,22 @@ static void nodes_that_we_may_not_see(void **state)
 	say(w, "relent");
 	await_known(w, THREE);
 	await_synced(w, false);
+}
+
+/* Each list is repeated after its own pause, so the Services may come before the Node. */
+static void an_outage_does_not_count_against_the_node(void **state)
+{
+	struct api *w = *state;
+
+	put_three(w);
+	w->options.nodes_ms = 1000;
+	say(w, "set starting on");
+	start(w);
+	run_for(w, 1100);
+	say(w, "delay nodes 3600");
+	say(w, "set starting off");
+	await_known(w, "a=10.0.0.1 s/2 ");
+	assert_int_equal(w->n_synced, 0);
 }
 
 static void tokens_and_certificates(void **state)
@@ -206,6 +223,7 @@ int main(int argc, char **argv)
 	const struct CMUnitTest tests[] = {
 		CLEAR(a_role_that_lacks_something),
 		CLEAR(nodes_that_we_may_not_see),
+		CLEAR(an_outage_does_not_count_against_the_node),
 		CLEAR(direct_servers_are_tried_in_turn),
 		CLEAR(nothing_waits_long_for_other_nodes_that_cannot_be_listed),
 		TLS(tokens_and_certificates),

@@ -185,7 +185,7 @@ static void await_node(struct api *w, const char *name)
 {
 	const struct mono since = mono_now();
 
-	while (!w->source->v->find_node(w->source, name, since)) {
+	while (!w->source->v->has_node(w->source, name, since)) {
 		assert_true(mono_now().ms - since.ms < 20000);
 		run_for(w, 10);
 	}
@@ -343,7 +343,7 @@ static void many_greetings_are_read_slowly(void **state)
 	for (size_t i = 0; i < 300; i++) {
 		CLEANUP(free_p) char *name = xfmt("x%zu", i);
 
-		(void)w->source->v->find_node(w->source, name, mono_now());
+		(void)w->source->v->has_node(w->source, name, mono_now());
 		run_for(w, 20);
 	}
 	for (const char *at = say(w, "asked"); (at = strstr(at, "nodes:list")); at++)
@@ -360,9 +360,9 @@ static void other_nodes_are_followed_only_on_request(void **state)
 	say(w, "put nodes m 10.9.0.2");
 	follow_three(w);
 	assert_null(strstr(strstr(say(w, "asked"), "nodes:list") + 1, "nodes:list"));
-	assert_int_equal(w->source->v->follow_nodes(w->source), NODES_COMING);
+	assert_false(w->source->v->has_nodes(w->source, mono_now()));
 	await_known(w, "a=10.0.0.1 m@10.9.0.2 n@10.9.0.1 s/2 ");
-	assert_int_equal(w->source->v->follow_nodes(w->source), NODES_CURRENT);
+	assert_true(w->source->v->has_nodes(w->source, mono_now()));
 	say(w, "put nodes m 10.9.0.3");
 	say(w, "put nodes n 10.9.0.4");
 	await_known(w, "a=10.0.0.1 m@10.9.0.3 n@10.9.0.4 s/2 ");
@@ -379,7 +379,8 @@ static void another_node_is_read_by_its_name(void **state)
 	say(w, "put nodes m 10.9.0.2");
 	say(w, "put nodes o 10.9.0.3");
 	follow_three(w);
-	say(w, "next nodes list 500 1"); /* it is asked again */
+	say(w, "next nodes list 500 1"); /* it is asked again … */
+	say(w, "next nodes list 403 1"); /* … also after a refusal */
 	await_node(w, "m");
 	await_node(w, "nobody");
 	await_node(w, "not a name&limit=0");

@@ -48,6 +48,7 @@ foreach name, script : {
   'vm_example': 'example.py',
   'vm_ftp': 'ftp.py',
   'vm_oracle': 'differential/oracle.py',
+  'vm_other_nodes': 'other_nodes.py',
   'vm_pair': 'pair/pair.py',
   'vm_plugins': 'plugins/matrix.py',
   'vm_policy': 'plugins/policy.py',

@@ -25,13 +25,6 @@ struct node *node_copy(const struct node *node); /* owned: node_free() */
 void node_free(struct node *node);
 bool node_equal(const struct node *a, const struct node *b); /* ignores arena */
 
-/* Does the model have all Nodes? */
-enum nodes_known {
-	NODES_CURRENT,
-	NODES_COMING, /* the source lists them for that */
-	NODES_LATER,  /* that has taken half a minute */
-};
-
 /* Where the API server is. An address of family 0 is unknown. */
 struct api_server {
 	struct ip peer;  /* of sluice's connections */

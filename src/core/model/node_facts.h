@@ -42,7 +42,7 @@ struct node_facts {
 	struct ip primary[2];               /* this node's main address, IPv4 and IPv6; family 0: unknown */
 	const struct taken *taken;          /* sorted */
 	size_t n_taken;
-	bool nodes_unknown;                 /* taken lacks the other nodes, so only cluster IPs may be bound */
+	const struct ips *unverified;       /* may belong to a Node that taken lacks, so they are not bound; NULL: none */
 	bool binds_balancers;               /* --bind-load-balancers */
 	struct api_server api;
 	const char *api_service;            /* "namespace/name" of the Service that may serve api.front; NULL: none */

@@ -81,7 +81,7 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 		"An address is not served: it belongs to another machine, or a setting forbids it.",
 		"give the Service another address, or change the setting that forbids this one" },
 	[PROBLEM_ADDRESS_UNVERIFIED] = { "AddressUnverified", SEVERITY_WARNING, TRAIT_COMMON,
-		"An external IP may be a node's address. It is not bound until the Nodes have been listed.",
+		"A new external address may be a node's. It is not bound until the Nodes have been listed.",
 		"see in the log why the API server does not list the Nodes" },
 	[PROBLEM_FOREIGN] = { "ForeignVirtualServer", ERROR, 0, "Another program has a virtual server that the Service needs.",
 		"if no other program needs it: ipvsadm -D" },

@@ -86,7 +86,8 @@ static void serve_or_refuse(struct sorting *s, const struct ip *ip, enum address
 	const struct node_facts *facts = s->facts;
 	const enum address_rule rule =
 		claim == CLAIM_BALANCER ? balancer_rule(facts, ip, s->service) : address_rule(facts, ip, claim);
-	const bool needs_nodes = claim == CLAIM_EXTERNAL || (claim == CLAIM_BALANCER && rule == ADDRESS_BIND);
+	const bool needs_nodes =
+		claim == CLAIM_EXTERNAL ? !external_refusal(s, ip) : claim == CLAIM_BALANCER && rule == ADDRESS_BIND;
 
 	if (cidrs_have(facts->skipped, ip))
 		return;
@@ -103,7 +104,7 @@ static void serve_or_refuse(struct sorting *s, const struct ip *ip, enum address
 		refuse(s, ip, xstrdup("sluice uses it to steer packets"), NULL);
 	else if (claim == CLAIM_EXTERNAL && external_refusal(s, ip))
 		refuse(s, ip, xstrdup(external_refusal(s, ip)), NULL);
-	else if (!(needs_nodes && facts->nodes_unknown && rule == ADDRESS_BIND))
+	else if (!(needs_nodes && rule == ADDRESS_BIND && ips_have(facts->unverified, ip)))
 		*vec_push(&s->served.list) = (struct claimed_ip){ *ip, claim, rule };
 }
 

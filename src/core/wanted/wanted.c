@@ -250,7 +250,8 @@ void wanted_set(struct wanted *wanted, const char *service, int64_t created, str
 	compiled_free(old);
 	if (!compiled->unread_keys)
 		unreserve(&wanted->reserved, service);
-	if (compiled->n_vss == 0 && compiled->n_refused == 0 && compiled->n_gaps == 0 && compiled->n_pods == 0 && !compiled->unread) {
+	if (compiled->n_vss == 0 && compiled->n_refused == 0 && compiled->n_gaps == 0 && compiled->n_pods == 0 &&
+	    !compiled->unread && !compiled->needs_nodes) {
 		map_remove(&wanted->claimants, service, strlen(service), c);
 		claimant_free(c);
 	}

@@ -1,5 +1,17 @@
-/* Sends the requests of each kind, decodes the answers, and passes changes to the sink in bursts.
- * kube_follow decides what to request. */
+/* Sends the requests of each kind, decodes the answers, and passes changes to the sink in bursts. The files of this folder:
+ *
+ *   api.c                  one *watcher* for each kind; it owns all the parts below, and is the only one to call the sink
+ *     list_watch.c         decides a watcher's next request, which query.c writes; messages.c words its errors
+ *     burst.c              gathers changes that come together
+ *     events.c             posts Events
+ *   api_queries.c          questions from the daemon, which it passes to:
+ *     other_nodes.c        decides when the other Nodes are read, listed or watched; it steers the last watcher
+ *     lookup.c             reads one object by its name
+ *     claims.c             asks whether this node is meant to have kube-proxy; claims_read.c understands the answers
+ *   http.c                 sends all requests, over one connection if it can
+ *     access.c             keeps the server's address and the credentials, which discover.c and kubeconfig.c find
+ *
+ * A request that fails changes nothing. In particular, it is never taken for an empty list. */
 #include "source/kube/api_parts.h"
 
 #include "base/text.h"
@@ -42,8 +54,8 @@ static void report(const struct kube_api *api, enum log_level level, char *line)
 
 static void report_connected(const struct kube_api *api)
 {
-	report(api, LOG_INFO, xfmt("API server %s: connected, services=%zu endpointslices=%zu nodes=%zu", kube_http_server(api->http),
-				   api->watchers[0].follow.list.n, api->watchers[1].follow.list.n,
+	report(api, LOG_INFO, xfmt("%s: connected, services=%zu endpointslices=%zu nodes=%zu", api->name,
+				   api->watchers[SERVICES].follow.list.n, api->watchers[SLICES].follow.list.n,
 				   api->watchers[NODES].follow.list.n));
 }
 
@@ -52,10 +64,11 @@ static bool is_of_nodes(const struct kube_watcher *w)
 	return w >= &w->api->watchers[NODES];
 }
 
-/* Nodes may be missing after a while, because all Services can be served without them. */
+/* Nodes may be missing after a while, because all Services can be served without them. That time begins when the server has sent
+ * the other lists: after an outage, it only has yet to be asked again. */
 static bool is_optional(const struct kube_api *api, const struct kube_watcher *w)
 {
-	return is_of_nodes(w) && mono_now().ms - api->started.ms >= api->options.nodes_ms;
+	return is_of_nodes(w) && mono_now().ms - api->services_listed.ms >= api->options.nodes_ms;
 }
 
 /* Tells the sink when it has everything that can be read, and later when nothing is unreadable any more. */
@@ -65,11 +78,14 @@ static void tell_synced(struct kube_api *api)
 
 	for (size_t i = 0; i < SOURCE_KINDS; i++) {
 		const struct kube_watcher *w = &api->watchers[i];
+		const struct model_list *list = &w->follow.list;
 
-		if (!w->follow.list.complete && !is_optional(api, w))
+		if (is_of_nodes(w) && !mono_set(api->services_listed))
+			api->services_listed = mono_now();
+		if (!list->complete && !is_optional(api, w))
 			return;
 		/* An unreadable Node hides no Service or endpoint. */
-		partial = partial || !w->follow.list.complete || w->follow.list.braking || (!is_of_nodes(w) && w->follow.list.unnamed);
+		partial = partial || !list->complete || list->braking || (!is_of_nodes(w) && list->unnamed);
 	}
 	if (api->sync == SYNC_DONE || (api->sync == SYNC_PARTIAL && partial))
 		return;
@@ -88,13 +104,6 @@ static bool has_new_version(const struct kube_api *api)
 	return !f->list.open && f->version && kube_version(f->version) != model_versions(api->sink.model).heard;
 }
 
-static bool has_listed_others(const struct kube_api *api)
-{
-	const struct kube_follow *f = &api->watchers[OTHERS].follow;
-
-	return !api->has_others && !f->relist && f->stage != KUBE_LISTS;
-}
-
 static bool pass_on(void *ctx)
 {
 	struct kube_api *api = ctx;
@@ -102,7 +111,7 @@ static bool pass_on(void *ctx)
 	const struct model_list *own = &api->watchers[NODES].follow.list;
 	const bool differs = model_update(api->sink.model, NULL, NULL), further = has_new_version(api);
 
-	api->has_others = api->has_others || has_listed_others(api);
+	other_nodes_see_update(&api->other_nodes);
 	if (further)
 		model_set_versions(api->sink.model, (struct slice_versions){ kube_version(slices->version), slices->changed });
 	if ((differs || further) && api->sink.changed)
@@ -110,7 +119,7 @@ static bool pass_on(void *ctx)
 	if (api->running)
 		tell_synced(api);
 	if (own->complete && !own->n && !api->options.only_node && !api->watchers[OTHERS].follow.list.complete)
-		(void)api_follow_nodes(&api->source); /* if there are others, this node's name is wrong */
+		(void)api_has_nodes(&api->source, api->started); /* if there are others, this node's name is wrong */
 	return differs;
 }
 
@@ -133,18 +142,19 @@ static void report_trouble(struct kube_watcher *w)
 {
 	const struct kube_trouble *trouble = &w->follow.trouble;
 	struct kube_api *api = w->api;
+	const bool denied = kube_trouble_is_denial(trouble);
 	CLEANUP(free_p) char *line = NULL;
 
-	if (kube_trouble_is_denial(trouble) ? w->reported_code == trouble->code : api->lost)
+	if (denied ? w->reported_code == trouble->code : api->lost)
 		return;
-	if (kube_trouble_is_denial(trouble))
+	if (denied)
 		w->reported_code = trouble->code;
 	else
 		api->lost = true;
 	if (!mono_set(api->trouble_since))
 		api->trouble_since = mono_now();
 	line = kube_trouble_line(kube_http_server(api->http), w->follow.kind, trouble);
-	report(api, LOG_WARN, xfmt("%s%s", line, api->options.once || kube_trouble_is_denial(trouble) ? "" : "; keeping the known Services, trying again"));
+	report(api, LOG_WARN, xfmt("%s%s", line, api->options.once || denied ? "" : "; keeping the known Services, trying again"));
 }
 
 /* Does not report the first failures, because servers restart and connections end. */
@@ -198,26 +208,19 @@ void watcher_schedule(struct kube_watcher *w)
 		timer_once(&w->due, on_due, due.ms - now.ms);
 }
 
-/* Call it after every call of kube_follow: passes on what is new, and schedules the next request. */
-static void proceed(struct kube_watcher *w)
+void watcher_proceed(struct kube_watcher *w)
 {
 	struct kube_api *api = w->api;
+	const bool has_listed_others = w == &api->watchers[OTHERS] && other_nodes_list_is_pending(&api->other_nodes);
 
 	report_brake(w);
 	check_troubles(api);
 	if (!api->running)
 		return;
-	if (model_has_news(api->sink.model) || has_new_version(api) || api->sync != SYNC_DONE || has_listed_others(api))
+	if (model_has_news(api->sink.model) || has_new_version(api) || api->sync != SYNC_DONE || has_listed_others)
 		burst_add(&api->burst, api->sync != SYNC_NONE);
-	watcher_schedule(w);
-}
-
-void api_take_node(void *ctx, struct change *change)
-{
-	struct kube_watcher *others = &((struct kube_api *)ctx)->watchers[OTHERS];
-
-	(void)model_tell(others->api->sink.model, &others->follow.list, change);
-	proceed(others);
+	if (!has_listed_others)
+		watcher_schedule(w);
 }
 
 static void report_object(struct kube_watcher *w, enum kube_event_kind kind, const struct object_error *error, bool kept)
@@ -260,14 +263,15 @@ static void on_begun(void *ctx, int status, const char *type, const char *peer)
 	w->status = status;
 	w->api->answered = true;
 	if (protobuf || json)
-		w->stream = kube_stream_new(protobuf ? KUBE_PROTOBUF : KUBE_JSON, w->watch && status == 200, w->follow.kind->kind, on_event, w);
+		w->stream = kube_stream_new(protobuf ? KUBE_PROTOBUF : KUBE_JSON, w->watch && status == 200,
+					    w->follow.kind->kind, on_event, w);
 	if (status != 200 || !w->stream)
 		return;
 	tell_peer(w->api, peer);
 	if (w->watch)
 		w->heard = mono_now();
 	kube_follow_accepted(&w->follow);
-	proceed(w);
+	watcher_proceed(w);
 }
 
 static int on_body(void *ctx, const void *bytes, size_t n, struct err *err)
@@ -276,8 +280,10 @@ static int on_body(void *ctx, const void *bytes, size_t n, struct err *err)
 	struct err ignored;
 	int r;
 
+	if (!w->stream && w->status == 200)
+		return err_set(err, -EPROTO, "the answer is neither JSON nor protobuf: this is not an API server");
 	if (!w->stream)
-		return w->status == 200 ? err_set(err, -EPROTO, "the answer is neither JSON nor protobuf: this is not an API server") : 0;
+		return 0;
 	r = kube_stream_feed(w->stream, bytes, n, w->status == 200 ? err : &ignored);
 	if (w->status != 200 && r < 0) {
 		kube_stream_free(w->stream);
@@ -286,7 +292,7 @@ static int on_body(void *ctx, const void *bytes, size_t n, struct err *err)
 	}
 	if (w->watch && w->status == 200)
 		w->heard = mono_now();
-	proceed(w);
+	watcher_proceed(w);
 	/* A watch sends nothing after an error, but some servers leave it open. */
 	return r == 0 && w->watch && w->follow.code ? err_set(err, -EPROTO, "%s", w->follow.message) : r;
 }
@@ -324,7 +330,7 @@ static void on_ended(void *ctx, const struct kube_answer *http_answer)
 	if (!w->watch && answer.status == 200 && !answer.error)
 		w->heard = mono_now();
 	drop_stream(w);
-	proceed(w);
+	watcher_proceed(w);
 }
 
 static void report_stale(struct kube_api *api, const struct err *stale)
@@ -358,7 +364,7 @@ static void on_due(uv_timer_t *timer)
 	}, &stale);
 	free(ask.target);
 	report_stale(w->api, &stale);
-	proceed(w);
+	watcher_proceed(w);
 }
 
 static void start_watcher(struct kube_api *api, size_t i, uint64_t seed)
@@ -416,10 +422,8 @@ static int api_start(struct source *source, struct uv_loop_s *loop, const struct
 	api->burst = (struct burst){ .model = sink->model, .pass_on = pass_on, .ctx = api };
 	burst_start(&api->burst, loop);
 	(void)uv_timer_init(loop, &api->calm);
-	(void)uv_timer_init(loop, &api->others_unused);
-	api->calm.data = api->others_unused.data = api;
+	api->calm.data = api;
 	api->events = event_queue_new(loop, api->http, api_report, api);
-	api->nodes = kube_lookups_new(loop, api->http, &kinds[NODES], api_take_node, api);
 	api->slices = kube_lookups_new(loop, api->http, &kinds[SLICES], NULL, NULL);
 	api->running = true;
 	api->started = mono_now();
@@ -427,6 +431,7 @@ static int api_start(struct source *source, struct uv_loop_s *loop, const struct
 		seed = (uint64_t)mono_cost_us();
 	for (size_t i = 0; i < WATCHERS; i++)
 		start_watcher(api, i, seed);
+	other_nodes_start(&api->other_nodes, &api->watchers[OTHERS]);
 	return 0;
 }
 
@@ -434,7 +439,10 @@ static void api_rescan(struct source *source)
 {
 	struct kube_api *api = (struct kube_api *)source;
 
-	for (size_t i = 0; api->running && i < WATCHERS; i++) {
+	if (!api->running)
+		return;
+	other_nodes_rescan(&api->other_nodes);
+	for (size_t i = 0; i < WATCHERS; i++) {
 		if (mono_set(api->watchers[i].follow.next))
 			kube_follow_relist(&api->watchers[i].follow, mono_now());
 		watcher_schedule(&api->watchers[i]);
@@ -449,12 +457,11 @@ static void api_stop(struct source *source)
 		return;
 	api->running = false;
 	event_queue_stop(api->events);
-	kube_lookups_stop(api->nodes);
+	other_nodes_stop(&api->other_nodes);
 	kube_lookups_stop(api->slices);
 	kube_http_stop(api->http);
 	burst_stop(&api->burst);
 	uv_close((uv_handle_t *)&api->calm, NULL);
-	uv_close((uv_handle_t *)&api->others_unused, NULL);
 	for (size_t i = 0; i < WATCHERS; i++)
 		uv_close((uv_handle_t *)&api->watchers[i].due, NULL);
 }
@@ -466,7 +473,7 @@ static void api_free(struct source *source)
 	if (!api)
 		return;
 	event_queue_free(api->events);
-	kube_lookups_free(api->nodes);
+	other_nodes_fini(&api->other_nodes);
 	kube_lookups_free(api->slices);
 	claims_query_free(api->claims);
 	kube_http_free(api->http);
@@ -491,16 +498,18 @@ static void api_state(const struct source *source, struct view_source *ret)
 	const struct kube_api *api = (const struct kube_api *)source;
 	struct mono now = mono_now();
 
-	*ret = (struct view_source){ api->name, mono_set(api->trouble_since) ? now.ms - api->trouble_since.ms : -1, .n_kinds = SOURCE_KINDS,
-				     .requests = api->http ? kube_http_requests(api->http) : NULL, .trouble = api->trouble,
-				     .advice = kube_trouble_advice(api->trouble_code) };
+	*ret = (struct view_source){ api->name, mono_set(api->trouble_since) ? now.ms - api->trouble_since.ms : -1,
+				     .n_kinds = SOURCE_KINDS, .requests = api->http ? kube_http_requests(api->http) : NULL,
+				     .trouble = api->trouble, .advice = kube_trouble_advice(api->trouble_code) };
 	if (api->running && !api->answered && ret->trouble_ms < 0 && now.ms - api->started.ms >= FIRST_ANSWER_MS) {
 		ret->trouble_ms = now.ms - api->started.ms;
 		ret->trouble = api->silence;
 	}
 	for (size_t i = 0; i < SOURCE_KINDS; i++) {
+		const struct mono heard = api->watchers[i].heard;
+
 		ret->kinds[i].kind = kinds[i].kind;
-		ret->kinds[i].heard_ms = api->running && mono_set(api->watchers[i].heard) ? now.ms - api->watchers[i].heard.ms : -1;
+		ret->kinds[i].heard_ms = api->running && mono_set(heard) ? now.ms - heard.ms : -1;
 	}
 }
 
@@ -513,8 +522,9 @@ static void api_note(struct source *source, const struct source_note *note)
 }
 
 static const struct source_vtbl kube_api_vtbl = {
-	.start = api_start, .rescan = api_rescan, .state = api_state, .note = api_note, .find_node = api_find_node,
-	.is_current = api_is_current, .follow_nodes = api_follow_nodes, .stop = api_stop, .free = api_free,
+	.start = api_start, .rescan = api_rescan, .state = api_state, .note = api_note, .stop = api_stop, .free = api_free,
+	.has_node = api_has_node, .has_peer = api_has_peer, .has_nodes = api_has_nodes, .keep_nodes = api_keep_nodes,
+	.is_current = api_is_current,
 };
 
 static void choose_kinds(struct kube_api *api, const char *node)
@@ -538,7 +548,7 @@ struct source *kube_api_new(const struct kube_api_options *options)
 	api->name = xstrdup("API server");
 	api->kubeconfig = xstrdup(options->kubeconfig);
 	api->master = xstrdup(options->master);
-	api->trouble_since = api->others_since = MONO_NEVER;
+	api->trouble_since = api->services_listed = MONO_NEVER;
 	choose_kinds(api, options->node);
 	return &api->source;
 }

@@ -1,12 +1,14 @@
-/* The state of the API server as a source. Only for api.c and api_queries.c. */
+/* The state of the API server as a source. Only for api.c, api_queries.c and other_nodes.c. */
 #pragma once
 #include "source/kube/api.h"
 #include "source/kube/burst.h"
 #include "source/kube/list_watch.h"
+#include "source/kube/other_nodes.h"
 
 #include <uv.h>
 
 /* Indexes of the watchers. */
+#define SERVICES 0
 #define SLICES 1
 #define NODES 2             /* this Node, or all */
 #define OTHERS SOURCE_KINDS /* the other Nodes */
@@ -39,21 +41,18 @@ struct kube_api {
 	struct source_sink sink;
 	struct kube_http *http;
 	struct event_queue *events;
-	struct kube_lookups *nodes, *slices;
+	struct kube_lookups *slices;
 	struct claims_query *claims; /* NULL: never needed */
-	/* A copy of kinds, with the other Nodes at the end. They are watched only on request, because n nodes that watch n Nodes
-	 * cost the server n². */
 	struct kube_kind kinds[WATCHERS];
 	struct kube_watcher watchers[WATCHERS];
-	struct mono others_since; /* MONO_NEVER: they are not followed */
-	bool has_others;          /* the model has got them since then */
-	uv_timer_t others_unused;
+	struct other_nodes other_nodes;
 	struct burst burst;
 	uv_timer_t calm;
 	bool running;
 	enum sync_state sync;
 	struct mono started, trouble_since;
-	char *trouble; /* the present one; NULL: none */
+	struct mono services_listed; /* and their slices, for the first time; MONO_NEVER: not yet */
+	char *trouble;               /* the present one; NULL: none */
 	int trouble_code;
 	char *silence;            /* the sentence for a server that has sent nothing since the start */
 	bool answered;            /* it has, if only with an error */
@@ -61,10 +60,13 @@ struct kube_api {
 	char stale[ERR_TEXT_MAX]; /* the reported error of the credentials' files */
 };
 
-void watcher_schedule(struct kube_watcher *w);        /* sets its timer for the next request */
-void api_take_node(void *ctx, struct change *change); /* another one, which was read by name or is not needed any more */
+void watcher_schedule(struct kube_watcher *w); /* sets its timer for the next request */
+/* Call it after every call of kube_follow: passes on what is new, and schedules the next request. */
+void watcher_proceed(struct kube_watcher *w);
 
 /* api_queries.c: as in struct source_vtbl. */
-bool api_find_node(struct source *source, const char *name, struct mono since);
+bool api_has_node(struct source *source, const char *name, struct mono since);
+bool api_has_peer(struct source *source, const char *name);
+bool api_has_nodes(struct source *source, struct mono since);
+void api_keep_nodes(struct source *source, bool keep);
 bool api_is_current(struct source *source, const struct slice *slice, struct mono since);
-enum nodes_known api_follow_nodes(struct source *source);

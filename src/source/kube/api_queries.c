@@ -1,57 +1,49 @@
-/* Answers questions that the permanent watches do not: about other Nodes, the latest slice, and kube-proxy. */
+/* Passes on the questions that the permanent watches do not answer: about other Nodes, the latest slice, and kube-proxy. */
 #include "source/kube/api_parts.h"
 
 #include "base/text.h"
-#include "base/timer.h"
-#include "core/model/slice_index.h"
 #include "source/kube/claims.h"
 #include "source/kube/http.h"
 #include "source/kube/lookup.h"
 #include "source/kube/messages.h"
 
 #include <errno.h>
-#include <string.h>
 
-/* A kubelet rewrites its Node this often, so watching for this long costs the server as many objects as a new list. */
-#define OTHERS_KEEP_MS 300000
-
-static void forget_if_unused(void *ctx, const struct node *node)
-{
-	struct kube_api *api = ctx;
-	const size_t bucket = slice_bucket(slice_number(node->name), &(struct ip){ 0 });
-
-	if (strcmp(node->name, api->options.node) != 0 && !model_slices_in(api->sink.model, bucket)->n)
-		api_take_node(api, &(struct change){ .kind = CHANGE_NODE, .gone = true, .name = xstrdup(node->name) });
-}
-
-/* The model keeps the Nodes with endpoints, as they were last seen. */
-static void on_others_unused(uv_timer_t *timer)
-{
-	struct kube_api *api = timer->data;
-	struct kube_watcher *others = &api->watchers[OTHERS];
-
-	timer_once(timer, on_others_unused, OTHERS_KEEP_MS);
-	if (others->follow.list.open) /* an unfinished list would hide the Nodes that are read by name */
-		return;
-	api->has_others = false;
-	api->others_since = MONO_NEVER;
-	kube_call_cancel(TAKE(others->call));
-	kube_follow_pause(&others->follow);
-	watcher_schedule(others);
-	model_each_node(api->sink.model, forget_if_unused, api);
-}
-
-bool api_find_node(struct source *source, const char *name, struct mono since)
+/* NULL: there is nothing to wait for, because the source has stopped, or watches all Nodes. */
+static struct other_nodes *other_nodes_of(struct source *source)
 {
 	struct kube_api *api = (struct kube_api *)source;
-	uint64_t version;
 
-	if (!api->running || !api->options.node || api->has_others)
-		return true;
-	if (!uv_is_active((uv_handle_t *)&api->others_unused))
-		timer_once(&api->others_unused, on_others_unused, OTHERS_KEEP_MS);
-	return kube_lookups_read(api->nodes, NULL, name, since, &version) && !api->watchers[OTHERS].follow.list.open &&
-	       !burst_is_pending(&api->burst);
+	return api->running && api->options.node ? &api->other_nodes : NULL;
+}
+
+bool api_has_node(struct source *source, const char *name, struct mono since)
+{
+	struct other_nodes *nodes = other_nodes_of(source);
+
+	return !nodes || other_nodes_have(nodes, name, since);
+}
+
+bool api_has_peer(struct source *source, const char *name)
+{
+	struct other_nodes *nodes = other_nodes_of(source);
+
+	return !nodes || other_nodes_have_peer(nodes, name);
+}
+
+bool api_has_nodes(struct source *source, struct mono since)
+{
+	struct other_nodes *nodes = other_nodes_of(source);
+
+	return nodes ? other_nodes_have_all(nodes, since) : ((struct kube_api *)source)->running;
+}
+
+void api_keep_nodes(struct source *source, bool keep)
+{
+	struct other_nodes *nodes = other_nodes_of(source);
+
+	if (nodes)
+		other_nodes_keep(nodes, keep);
 }
 
 bool api_is_current(struct source *source, const struct slice *slice, struct mono since)
@@ -61,23 +53,6 @@ bool api_is_current(struct source *source, const struct slice *slice, struct mon
 
 	return api->running && kube_lookups_read(api->slices, slice->ns, slice->name, since, &version) && version &&
 	       version <= model_versions(api->sink.model).heard;
-}
-
-enum nodes_known api_follow_nodes(struct source *source)
-{
-	struct kube_api *api = (struct kube_api *)source;
-	const struct mono now = mono_now();
-
-	if (!api->running || !api->options.node)
-		return api->running ? NODES_CURRENT : NODES_LATER;
-	timer_once(&api->others_unused, on_others_unused, OTHERS_KEEP_MS);
-	if (!mono_set(api->others_since)) {
-		api->others_since = api->watchers[OTHERS].follow.next = now;
-		watcher_schedule(&api->watchers[OTHERS]);
-	}
-	if (api->has_others)
-		return NODES_CURRENT;
-	return now.ms - api->others_since.ms < api->options.nodes_ms ? NODES_COMING : NODES_LATER;
 }
 
 /* A server that has just started forbids everything. So a missing Node or a missing permission counts only while the Node,

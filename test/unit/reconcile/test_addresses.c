@@ -12,17 +12,21 @@
 
 static struct fake_kernel *fake;
 static struct reconcile *r;
-static enum nodes_known nodes_known;
-static bool asked;
+static bool has_all_nodes, asked, kept;
 
 static void no_log(void *ctx, enum log_level level, const char *line)
 {
 }
 
-static enum nodes_known list_nodes(void *ctx)
+static bool has_nodes(void *ctx, struct mono since)
 {
 	asked = true;
-	return nodes_known;
+	return has_all_nodes;
+}
+
+static void keep_nodes(void *ctx, bool keep)
+{
+	kept = keep;
 }
 
 static void tell_node(const char *name, const char *address)
@@ -36,18 +40,19 @@ static void tell_node(const char *name, const char *address)
 	tell_change(r, &(struct change){ .kind = CHANGE_NODE, .node = node });
 }
 
-static void start(enum nodes_known known, const char *api_service)
+static void start(bool has_all, const char *api_service)
 {
 	struct reconcile_options options = {
 		.facts = { .node = "n1", .sched = "rr", .traffic = kernel_traffic_standard, .api_service = api_service },
 		.sync_period_ms = 30000,
 		.clock = turns_clock,
-		.list_nodes = list_nodes,
+		.has_nodes = has_nodes,
+		.keep_nodes = keep_nodes,
 	};
 
 	log_sink(no_log, NULL);
-	nodes_known = known;
-	asked = false;
+	has_all_nodes = has_all;
+	asked = kept = false;
 	options.clock_ctx = fake = fake_kernel_new();
 	r = reconcile_new(&options, fake_port(fake), NULL);
 	tell_node("n1", OWN);
@@ -85,24 +90,24 @@ static bool is_served_after(int64_t ms)
 
 static void a_balancer_needs_no_list_of_nodes(void **state)
 {
-	start(NODES_COMING, NULL);
+	start(false, NULL);
 	tell_service(false);
 	assert_true(is_served_after(0));
-	assert_false(asked);
+	assert_false(asked || kept);
 }
 
 static void an_external_ip_of_a_node_is_never_bound(void **state)
 {
 	const struct ip ip = ip_of(NEW);
 
-	start(NODES_COMING, NULL);
+	start(false, NULL);
 	turns(fake, r, 0);
 	tell_service(true);
 	assert_false(is_served_after(6000));
 	assert_int_equal(fake_n_served(fake), 1); /* the cluster IP does not wait */
 	assert_int_equal(reconcile_problems(r)->open->kind, PROBLEM_ADDRESS_UNVERIFIED);
 	tell_node("n2", NEW);
-	nodes_known = NODES_CURRENT;
+	has_all_nodes = true;
 	assert_false(is_served_after(2000));
 	assert_false(fake_bound(fake, &ip) || fake_guarded(fake, &ip));
 	assert_int_equal(reconcile_problems(r)->open->kind, PROBLEM_ADDRESS_REFUSED);
@@ -110,17 +115,48 @@ static void an_external_ip_of_a_node_is_never_bound(void **state)
 
 static void a_start_with_an_external_ip_waits_for_the_list(void **state)
 {
-	start(NODES_COMING, NULL);
+	start(false, NULL);
 	tell_service(true);
 	turns(fake, r, 1000);
 	assert_int_equal(fake_n_served(fake), 0);
-	nodes_known = NODES_CURRENT;
+	has_all_nodes = true;
 	assert_true(is_served_after(50));
+}
+
+static void only_a_new_address_needs_a_new_list(void **state)
+{
+	start(true, NULL);
+	tell_service(true);
+	assert_true(is_served_after(0) && kept);
+	has_all_nodes = asked = false;
+	tell_node("n2", "203.0.113.3"); /* the Service is compiled again */
+	assert_true(is_served_after(0));
+	assert_false(asked);
+	tell_service(false);
+	turns(fake, r, 120000);
+	assert_false(kept);
+	tell_service(true);
+	turns(fake, r, 1000);
+	assert_false(fake_bound(fake, (struct ip[]){ ip_of(NEW) }));
+	assert_true(asked && kept);
+}
+
+static void an_address_that_leaves_this_node_does_not_wait(void **state)
+{
+	const struct ip ip = ip_of(NEW);
+
+	start(false, NULL);
+	assert_int_equal(fake_node_ip(fake, &ip, true), 0);
+	tell_service(true);
+	assert_true(is_served_after(0) && kept);
+	assert_int_equal(fake_node_ip(fake, &ip, false), 0);
+	reconcile_drift(r, KERNEL_NODE);
+	assert_true(is_served_after(0) && fake_bound(fake, &ip));
 }
 
 static void start_behind(const char *api_service, struct api_server server)
 {
-	start(NODES_CURRENT, api_service);
+	start(true, api_service);
 	tell_change(r, &(struct change){ .kind = CHANGE_API_SERVER, .api_server = server });
 	tell_service(false);
 }
@@ -166,6 +202,8 @@ int main(void)
 		cmocka_unit_test_teardown(a_balancer_needs_no_list_of_nodes, stop),
 		cmocka_unit_test_teardown(an_external_ip_of_a_node_is_never_bound, stop),
 		cmocka_unit_test_teardown(a_start_with_an_external_ip_waits_for_the_list, stop),
+		cmocka_unit_test_teardown(only_a_new_address_needs_a_new_list, stop),
+		cmocka_unit_test_teardown(an_address_that_leaves_this_node_does_not_wait, stop),
 		cmocka_unit_test_teardown(the_api_servers_balancer_needs_the_option, stop),
 		cmocka_unit_test_teardown(the_chosen_service_serves_the_api_server, stop),
 		cmocka_unit_test_teardown(no_other_service_does_even_on_the_node_that_has_the_address, stop),

@@ -1,0 +1,40 @@
+/* The one owner of the Nodes other than this one. It decides when they are read by name, listed, watched and forgotten.
+ * Private to api.c and api_queries.c; source.h has the meaning of the questions. */
+#pragma once
+#include "base/mono.h"
+
+#include <uv.h>
+
+struct kube_watcher;
+
+enum other_nodes_state {
+	OTHER_NODES_IDLE,
+	OTHER_NODES_LISTING, /* until the model has the list */
+	OTHER_NODES_WATCHING,
+};
+
+struct other_nodes {
+	struct kube_watcher *watcher; /* borrowed */
+	struct kube_lookups *by_name;
+	enum other_nodes_state state;
+	struct mono list_began;
+	struct mono complete_at; /* the model has all Nodes as they were then; MONO_NEVER: it lacks some */
+	bool in_demand;          /* a recent question was about the present */
+	bool kept;               /* other_nodes_keep() */
+	int64_t peers_left;      /* to read by name, before a list is cheaper */
+	uv_timer_t timer;        /* for the end of the demand, or for the next list */
+};
+
+void other_nodes_start(struct other_nodes *nodes, struct kube_watcher *watcher); /* the watcher is paused */
+void other_nodes_stop(struct other_nodes *nodes);
+void other_nodes_fini(struct other_nodes *nodes); /* after the loop has run its closing callbacks; {0} is fine */
+
+bool other_nodes_have(struct other_nodes *nodes, const char *name, struct mono since);
+bool other_nodes_have_all(struct other_nodes *nodes, struct mono since);
+bool other_nodes_have_peer(struct other_nodes *nodes, const char *name);
+void other_nodes_keep(struct other_nodes *nodes, bool keep);
+void other_nodes_rescan(struct other_nodes *nodes);
+
+/* A list has ended, and the model does not show it yet. The watcher must not send its next request meanwhile. */
+bool other_nodes_list_is_pending(const struct other_nodes *nodes);
+void other_nodes_see_update(struct other_nodes *nodes); /* call it after model_update() */

@@ -1,0 +1,127 @@
+#!/usr/bin/python3 -B
+"""other_nodes.py [CASE...]: sluice binds no other node's address, at little cost to the API server. $SLUICE is the program.
+
+A peer node has the address PEER, and a server there. This node reaches that server as long as it has not bound the address."""
+import re
+import sys
+import time
+
+import rig
+from rig import until
+
+PEER, EXTERNAL, BACKEND = "192.0.2.2", "203.0.113.1", "10.244.1.2"
+SMALL, LARGE = 20, 400
+KUBELET_S = 300  # between two writes of a Node
+LIST_INTERVAL_S = 720  # at most, for LARGE
+
+
+class World:
+    def __init__(self, folder):
+        peer, pod, self.node = rig.host(), rig.host(), rig.host(forwards=True)
+        for device, space, prefix in ("peer", peer, "192.0.2."), ("pod", pod, "10.244.1."):
+            rig.link(self.node, device, space, prefix)
+            rig.serve(space, 8080, device)
+        self.api, self.sluice, self.size = rig.Api(), rig.Daemon(folder), 0
+        self.api.put_node("n1", ["192.0.2.1"])
+
+    def start(self, size, *addresses, options=""):
+        self.size = size
+        self.api.say(f"many nodes {size}")
+        self.expose(*addresses)
+        self.sluice.start(f"{self.api.options} --hostname-override=n1 {options}")
+        self.sluice.await_ready()
+
+    def expose(self, *addresses):
+        self.api.put(*rig.service("web", "10.96.0.80", [BACKEND], externalIPs=addresses))
+
+    def answers(self, address, port):
+        try:
+            with rig.connect(self.node, (address, port)) as link:
+                return rig.ask(link)
+        except OSError:
+            return None
+
+    def serves(self, address):
+        return self.answers(address, 80) == "pod"
+
+    def reaches_peer(self):
+        return self.answers(PEER, 8080) == "peer"
+
+    def nodes_sent(self, periods=0):
+        """Since the last call, and in this many further periods of the kubelets."""
+        for _ in range(periods):
+            self.api.say(f"many nodes {self.size}")
+            time.sleep(KUBELET_S)
+        return int(self.api.ask("sent nodes"))
+
+    def stop(self):
+        self.sluice.stop()
+        self.api.stop()
+
+
+def a_large_cluster_is_not_watched(w):
+    """One list at the start, and the next after its interval."""
+    w.start(LARGE, EXTERNAL)
+    assert w.serves(EXTERNAL) and w.nodes_sent(1) == 1 + LARGE
+    assert w.nodes_sent(2) == LARGE
+
+
+def a_removed_address_costs_nothing(w):
+    w.start(SMALL, EXTERNAL)
+    w.expose()
+    w.nodes_sent(1)
+    time.sleep(10)
+    assert w.nodes_sent(2) <= 2  # a write or two, until the server notices that the watch is closed
+
+
+def a_new_node_keeps_its_address(w, options="", expose=World.expose):
+    """The last list is older than the Node. While the new list fails, only the new address waits."""
+    w.start(LARGE, EXTERNAL, options=options)
+    w.api.put_node("peer", [PEER])
+    w.api.say("next nodes list 403 1000")
+    expose(w, EXTERNAL, PEER, "203.0.113.2")
+    until(lambda: "wait for a list of Nodes" in w.sluice.says("status"), "status hides the wait", pause_s=1)
+    assert w.reaches_peer() and w.serves(EXTERNAL)
+    w.api.say("relent")
+    until(lambda: w.serves("203.0.113.2"), "the other new address is not served", pause_s=1)
+    bound = re.findall(r"addr-add address=(\S+)", w.sluice.log())
+    assert w.reaches_peer() and PEER not in bound and EXTERNAL in bound
+
+
+def the_same_with_a_bound_load_balancer(w):
+    def expose(w, external, *balancers):
+        w.api.put(*rig.service("web", "10.96.0.80", [BACKEND], type="LoadBalancer", externalIPs=[external], balancers=balancers))
+
+    a_new_node_keeps_its_address(w, "--bind-load-balancers", expose)
+
+
+def join_at_a_bound_address(w, size):
+    w.start(size, PEER)
+    time.sleep(KUBELET_S + 10)
+    assert w.serves(PEER) and not w.reaches_peer()
+    w.api.put_node("peer", [PEER])
+
+
+def a_small_cluster_releases_an_address_at_once(w):
+    join_at_a_bound_address(w, SMALL)
+    until(w.reaches_peer, "the address stays bound", 10, 1)
+
+
+def a_large_cluster_releases_it_with_the_next_list(w):
+    join_at_a_bound_address(w, LARGE)
+    until(w.reaches_peer, "the address stays bound", LIST_INTERVAL_S - KUBELET_S, 10)
+
+
+def reload_lists_the_nodes(w):
+    w.start(LARGE, PEER)
+    w.api.put_node("peer", [PEER])
+    assert not w.reaches_peer() and not w.sluice.command("reload").returncode
+    until(w.reaches_peer, "the address stays bound", 30, 1)
+
+
+CASES = rig.by_name(a_large_cluster_is_not_watched, a_removed_address_costs_nothing, a_new_node_keeps_its_address,
+                    the_same_with_a_bound_load_balancer, a_small_cluster_releases_an_address_at_once,
+                    a_large_cluster_releases_it_with_the_next_list, reload_lists_the_nodes)
+
+rig.run("modprobe -a ip_vs nf_conntrack nf_tables")
+sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), ["a-new-node-keeps-its-address"]))
