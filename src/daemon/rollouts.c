@@ -172,7 +172,8 @@ static enum MHD_Result answer_hook(void *ctx, struct MHD_Connection *connection,
 	return result;
 }
 
-bool rollouts_answer(struct rollouts *r, struct MHD_Connection *connection, const char *path, enum listener_kind origin, enum MHD_Result *ret)
+bool rollouts_answer(struct rollouts *r, struct MHD_Connection *connection, const char *path, enum listener_kind origin,
+		     enum MHD_Result *ret)
 {
 	return rollout_routes_take(r->answers, connection, path, origin, ret);
 }
@@ -200,8 +201,8 @@ void rollouts_view(const struct rollouts *r, struct view *view)
 static void open_hook_port(struct rollouts *r, struct uv_loop_s *loop, uint16_t port, int v6)
 {
 	struct http_port_options options = {
-		.name = "the port for hooks", .at = { { .family = AF_INET, .bytes = { 127, [3] = 1 } }, 0, port }, .hard_fail = true,
-		.connections = CONNECTIONS, .held = ROLLOUT_CLIENTS, .ctx = r, .answer = answer_hook,
+		.name = "the port for hooks", .at = { { .family = AF_INET, .bytes = { 127, [3] = 1 } }, 0, port },
+		.hard_fail = true, .connections = CONNECTIONS, .held = ROLLOUT_CLIENTS, .ctx = r, .answer = answer_hook,
 		.descriptors = descriptors_of(v6 ? DESCRIPTORS_HOOKS_6 : DESCRIPTORS_HOOKS_4),
 	};
 	struct err err;
@@ -211,11 +212,13 @@ static void open_hook_port(struct rollouts *r, struct uv_loop_s *loop, uint16_t 
 		options.at.ip = (struct ip){ .family = AF_INET6, .bytes = { [15] = 1 } };
 	code = http_port_open(loop, &options, &r->hooks[v6], &err);
 	options.hard_fail = false; /* say why, and try again */
-	if (code < 0 && code != -EADDRNOTAVAIL && code != -EAFNOSUPPORT /* IPv6 is off */ && http_port_open(loop, &options, &r->hooks[v6], &err) < 0)
+	if (code < 0 && code != -EADDRNOTAVAIL && code != -EAFNOSUPPORT /* IPv6 is off */ &&
+	    http_port_open(loop, &options, &r->hooks[v6], &err) < 0)
 		log_warn("%s", err.text);
 }
 
-struct rollouts *rollouts_open(struct uv_loop_s *loop, const struct config *config, const char *node, struct reconcile *reconcile, struct source *source)
+struct rollouts *rollouts_open(struct uv_loop_s *loop, const struct config *config, const char *node,
+			       struct reconcile *reconcile, struct source *source)
 {
 	struct rollouts *r = xzalloc(sizeof(*r));
 
@@ -229,7 +232,8 @@ struct rollouts *rollouts_open(struct uv_loop_s *loop, const struct config *conf
 	r->here = local_new(loop, look, r);
 	r->rollout = rollout_new(loop, &(struct rollout_options){ r->here, r->others, r, is_ready, on_pod, on_listing,
 								  is_current, has_nodes });
-	r->answers = rollout_routes_new(&(struct rollout_routes_options){ r, r->rollout, r->here, r->problems, identify, is_ready });
+	r->answers = rollout_routes_new(
+		&(struct rollout_routes_options){ r, r->rollout, r->here, r->problems, identify, is_ready });
 	for (int v6 = 0; v6 < 2 && config->cluster.traffic.hook_port; v6++)
 		open_hook_port(r, loop, config->cluster.traffic.hook_port, v6);
 	return r;

@@ -49,8 +49,8 @@ struct source_vtbl {
 	void (*stop)(struct source *source);   /* closes its handles; the sink is not called afterwards */
 	void (*free)(struct source *source);   /* after stop and after the loop has run its closing callbacks */
 
-	/* A source may lack objects, or lag behind. Each question makes it fetch what is missing, and is false until the model has
-	 * that: ask again. All are NULL if the model is always complete. */
+	/* A source may lack objects, or lag behind. Each question makes it fetch what is missing, and is false until the model
+	 * has that: ask again. All are NULL if the model is always complete. */
 	/* This Node as it was at about since, if it exists? */
 	bool (*has_node)(struct source *source, const char *name, struct mono since);
 	/* The Node of a client that claims to be a node? name: NULL if it sends none. Also true when it is no use waiting. */

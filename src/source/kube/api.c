@@ -154,7 +154,8 @@ static void report_trouble(struct kube_watcher *w)
 	if (!mono_set(api->trouble_since))
 		api->trouble_since = mono_now();
 	line = kube_trouble_line(kube_http_server(api->http), w->follow.kind, trouble);
-	report(api, LOG_WARN, xfmt("%s%s", line, api->options.once || denied ? "" : "; keeping the known Services, trying again"));
+	report(api, LOG_WARN,
+	       xfmt("%s%s", line, api->options.once || denied ? "" : "; keeping the known Services, trying again"));
 }
 
 /* Does not report the first failures, because servers restart and connections end. */
@@ -239,7 +240,8 @@ static void on_event(void *ctx, struct kube_event *event)
 	enum told told;
 
 	if (kind == KUBE_UNKNOWN)
-		report(w->api, LOG_DEBUG, xfmt("the API server's watch of %s sent an event of unknown type", w->follow.kind->plural));
+		report(w->api, LOG_DEBUG,
+		       xfmt("the API server's watch of %s sent an event of unknown type", w->follow.kind->plural));
 	told = kube_follow_event(&w->follow, event);
 	if (told != TOLD_KNOWN && error && *error->reason)
 		report_object(w, kind, error, told == TOLD_KEPT);
