@@ -22,7 +22,9 @@
 #define PING "/livez?exclude=etcd" /* the server neither queues nor throttles this path. Any answer will do */
 #define STUCK_MS 1000 /* see on_stuck() */
 #define IDLE_S 118    /* by default, libcurl reuses no connection that was idle for longer */
-#define DEAD_MS 30000 /* the connection ends if the peer acknowledges nothing for this long */
+/* The connection ends if the peer acknowledges nothing for this long: three keepalives. That must come before a watch's ping,
+ * because the kernel counts from the start again when it has data to send (net/ipv4/tcp_timer.c). */
+#define DEAD_MS 24000
 
 struct kube_http {
 	uv_loop_t *loop;
@@ -502,7 +504,7 @@ static void set_options(struct kube_call *call, const struct kube_access *access
 	(void)libcurl.easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, 86400L); /* 0 would mean five minutes */
 	(void)libcurl.easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
 	(void)libcurl.easy_setopt(easy, CURLOPT_TCP_KEEPIDLE, 15L);
-	(void)libcurl.easy_setopt(easy, CURLOPT_TCP_KEEPINTVL, 5L);
+	(void)libcurl.easy_setopt(easy, CURLOPT_TCP_KEEPINTVL, 3L);
 	(void)libcurl.easy_setopt(easy, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
 	(void)libcurl.easy_setopt(easy, CURLOPT_USERAGENT, "sluice/" SLUICE_VERSION);
 	avoid_old_connections(call);
