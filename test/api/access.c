@@ -59,6 +59,22 @@ static void nothing_waits_long_for_other_nodes_that_cannot_be_listed(void **stat
 	assert_false(w->source->v->has_nodes(w->source, mono_now()));
 }
 
+/* A server that starts would have allowed it by then. */
+static void a_node_that_stays_forbidden_is_given_up(void **state)
+{
+	struct api *w = *state;
+	const struct mono since = mono_now();
+
+	w->options.node = "n";
+	w->options.nodes_ms = 1000;
+	follow_three(w);
+	say(w, "next nodes list 403 1000");
+	while (!w->source->v->has_node(w->source, "m", since)) {
+		assert_true(mono_now().ms - since.ms < 20000);
+		run_for(w, 10);
+	}
+}
+
 static void nodes_that_we_may_not_see(void **state)
 {
 	struct api *w = *state;
@@ -222,6 +238,7 @@ int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
 		CLEAR(a_role_that_lacks_something),
+		CLEAR(a_node_that_stays_forbidden_is_given_up),
 		CLEAR(nodes_that_we_may_not_see),
 		CLEAR(an_outage_does_not_count_against_the_node),
 		CLEAR(direct_servers_are_tried_in_turn),

@@ -426,7 +426,7 @@ static int api_start(struct source *source, struct uv_loop_s *loop, const struct
 	(void)uv_timer_init(loop, &api->calm);
 	api->calm.data = api;
 	api->events = event_queue_new(loop, api->http, api_report, api);
-	api->slices = kube_lookups_new(loop, api->http, &kinds[SLICES], NULL, NULL);
+	api->slices = kube_lookups_new(loop, api->http, &kinds[SLICES], api->options.nodes_ms, NULL, NULL);
 	api->running = true;
 	api->started = mono_now();
 	if (getrandom(&seed, sizeof(seed), GRND_NONBLOCK) < 0)

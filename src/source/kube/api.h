@@ -11,7 +11,7 @@ struct kube_api_options {
 	enum kube_format format;         /* to ask for; the server may answer in the other one */
 	int64_t brake_ms;                /* as in struct kube_follow_options */
 	int64_t silence_ms;              /* repeat the request for a watch that has sent nothing for this long */
-	int64_t nodes_ms;                /* how long anything waits for a list of Nodes */
+	int64_t nodes_ms;                /* how long anything waits for a list of Nodes, or for the end of a refusal */
 	const char *node;                /* watch the other Nodes only on request; borrowed for good. NULL: watch all */
 	bool only_node;                  /* watch nothing but that Node */
 	bool once;                       /* the caller stops after the first lists or an error */

@@ -39,6 +39,8 @@ struct kube_lookups {
 	struct lookup waiting[WAITING_MAX]; /* the first one is being read */
 	size_t n;
 	struct mono used;           /* each read moves it by EACH_MS; it may be AT_ONCE reads ahead of the clock */
+	int64_t patience_ms;
+	struct mono refused_since; /* MONO_NEVER: the last read was not refused */
 	bool stopped;
 	struct kube_call *call;
 	struct kube_stream *stream; /* of the answer; NULL: none, or in an unknown format */
@@ -108,7 +110,18 @@ static struct lookup take_first(struct kube_lookups *lookups)
 	return first;
 }
 
-/* Also after a refusal: a server that has just started forbids everything. It goes last, in case only this object is at fault. */
+/* A server that has just started forbids everything, so only a refusal that lasts is meant. */
+static bool is_refused_for_good(struct kube_lookups *lookups, int status)
+{
+	if (status != 401 && status != 403) {
+		lookups->refused_since = MONO_NEVER;
+		return false;
+	}
+	lookups->refused_since = mono_min(lookups->refused_since, mono_now());
+	return mono_now().ms - lookups->refused_since.ms >= lookups->patience_ms;
+}
+
+/* It goes last, in case only this object is at fault. */
 static void retry_later(struct kube_lookups *lookups, const struct lookup *failed, int64_t retry_after_ms)
 {
 	lookups->waiting[lookups->n++] = (struct lookup){ .ns = failed->ns, .name = failed->name };
@@ -123,11 +136,12 @@ static void on_ended(void *ctx, const struct kube_answer *answer)
 	struct err ignored;
 	const bool whole = lookups->stream && !answer->error && kube_stream_end(lookups->stream, &list, &ignored) == 0;
 	const bool is_list = whole && list.version && *list.version && !(list.more && *list.more);
+	const bool given_up = is_refused_for_good(lookups, answer->status);
 	const struct lookup lookup = take_first(lookups);
 
 	lookups->call = NULL;
 	kube_stream_free(TAKE(lookups->stream));
-	if (!whole || !(lookup.found || is_list)) {
+	if (!(whole && lookup.found) && !is_list && !given_up) {
 		retry_later(lookups, &lookup, answer->retry_after_ms);
 		return;
 	}
@@ -135,7 +149,7 @@ static void on_ended(void *ctx, const struct kube_answer *answer)
 	*done = lookup;
 	done->ended = mono_now();
 	lookups->n_done++;
-	if (!lookup.found)
+	if (is_list && !lookup.found)
 		tell_gone(lookups, done);
 	read_next(lookups);
 }
@@ -195,12 +209,14 @@ bool kube_lookups_read(struct kube_lookups *lookups, const char *ns, const char 
 }
 
 struct kube_lookups *kube_lookups_new(struct uv_loop_s *loop, struct kube_http *http, const struct kube_kind *kind,
-				      void (*found)(void *ctx, struct change *change), void *ctx)
+				      int64_t patience_ms, void (*found)(void *ctx, struct change *change), void *ctx)
 {
 	struct kube_lookups *lookups = xzalloc(sizeof(*lookups));
 
 	lookups->http = http;
 	lookups->kind = kind;
+	lookups->patience_ms = patience_ms;
+	lookups->refused_since = MONO_NEVER;
 	lookups->found = found;
 	lookups->ctx = ctx;
 	(void)uv_timer_init(loop, &lookups->pause);
