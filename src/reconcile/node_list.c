@@ -12,6 +12,7 @@
 void node_list_fini(struct node_list *list)
 {
 	free(list->unverified.list.v);
+	free(list->still_steered.list.v);
 	free(list->verified.list.v);
 }
 
@@ -22,17 +23,11 @@ static void count_service(struct reconcile *r, const struct compiled *before, co
 	r->options.keep_nodes(r->options.nodes_ctx, r->node_list.n_services > 0);
 }
 
-/* An address that was served in place must not wait when its owner removes it from this node, or its connections would be cut. */
-static bool needs_verifying(const struct reconcile *r, const struct compiled *before, const struct wanted_vs *vs)
+static bool is_bound_or_verified(const struct reconcile *r, const struct ip *ip)
 {
-	const struct seen_addr *seen;
-	const struct wanted_vs *earlier;
+	const struct seen_addr *seen = observed_addr(&r->observed, ip);
 
-	if (vs->by_key || (vs->claim != CLAIM_EXTERNAL && vs->claim != CLAIM_BALANCER))
-		return false;
-	seen = observed_addr(&r->observed, &vs->key.ip);
-	earlier = compiled_find(before, &vs->key);
-	return !(seen && seen->bound) && !(earlier && !earlier->steered) && !ips_have(&r->node_list.verified, &vs->key.ip);
+	return (seen && seen->bound) || ips_have(&r->node_list.verified, ip);
 }
 
 /* Returns false if the source has all Nodes already. */
@@ -51,6 +46,42 @@ static bool hold_back(struct reconcile *r, const struct ip *ip)
 	return true;
 }
 
+/* earlier: the same virtual server before this change; NULL: none. Returns true if its address has to wait. */
+static bool check_binding(struct reconcile *r, const struct wanted_vs *vs, const struct wanted_vs *earlier)
+{
+	const struct ip *ip = &vs->key.ip;
+
+	if (vs->by_key || (vs->claim != CLAIM_EXTERNAL && vs->claim != CLAIM_BALANCER) || (earlier && !earlier->by_key))
+		return false;
+	if (earlier && !earlier->steered) {
+		/* Its owner has removed it from this node. Waiting would cut connections, but another Node may soon list it. */
+		(void)r->options.has_nodes(r->options.nodes_ctx, pass_now(r));
+		return false;
+	}
+	if (is_bound_or_verified(r, ip) || !hold_back(r, ip))
+		return false;
+	if (earlier)
+		ips_set(&r->node_list.still_steered, ip, true);
+	return true;
+}
+
+static bool was_refused(const struct compiled *before, const struct ip *ip)
+{
+	for (size_t i = 0; before && i < before->n_refused; i++)
+		if (ip_equal(&before->refused[i].ip, ip))
+			return true;
+	return false;
+}
+
+/* The Node that seems to have a new address may be gone. */
+static void check_refusal(struct reconcile *r, const struct ip *ip, const struct compiled *before)
+{
+	const struct taken *taken = taken_find(r->facts.now.taken, r->facts.now.n_taken, ip);
+
+	if (taken && taken->node && !was_refused(before, ip) && !is_bound_or_verified(r, ip))
+		(void)hold_back(r, ip);
+}
+
 bool node_list_holds_back(struct reconcile *r, const struct compiled *before, const struct compiled *compiled)
 {
 	bool held = false;
@@ -58,9 +89,12 @@ bool node_list_holds_back(struct reconcile *r, const struct compiled *before, co
 	if (!r->options.has_nodes)
 		return false;
 	count_service(r, before, compiled);
-	for (size_t i = 0; compiled->needs_nodes && i < compiled->n_vss; i++)
-		if (needs_verifying(r, before, &compiled->vss[i]))
-			held = hold_back(r, &compiled->vss[i].key.ip) || held;
+	if (!compiled->needs_nodes)
+		return false;
+	for (size_t i = 0; i < compiled->n_refused; i++)
+		check_refusal(r, &compiled->refused[i].ip, before);
+	for (size_t i = 0; i < compiled->n_vss; i++)
+		held = check_binding(r, &compiled->vss[i], compiled_find(before, &compiled->vss[i].key)) || held;
 	return held;
 }
 
@@ -96,7 +130,7 @@ static void release(struct reconcile *r)
 	for (size_t i = 0; i < list->unverified.list.n; i++)
 		*vec_push(&list->verified.list) = list->unverified.list.v[i];
 	ips_sort(&list->verified);
-	list->unverified.list.n = 0;
+	list->unverified.list.n = list->still_steered.list.n = 0;
 	model_touch(r->model, has_verified_address, &list->verified);
 }
 
@@ -110,7 +144,7 @@ void node_list_update(struct reconcile *r)
 		return;
 	check = problems_check(&r->problems, "list of Nodes", pass_now(r));
 	if (!r->node_list.n_services)
-		r->node_list.unverified.list.n = 0;
+		r->node_list.unverified.list.n = r->node_list.still_steered.list.n = 0;
 	else if (r->options.has_nodes(r->options.nodes_ctx, r->node_list.last_appeared))
 		release(r);
 	else if (is_late(r))

@@ -129,6 +129,7 @@ struct node_list {
 	struct ips unverified;     /* they wait for a list of Nodes … */
 	struct mono waiting_since; /* … the first one since then … */
 	struct mono last_appeared; /* … and the list must not be older than this */
+	struct ips still_steered;  /* as in struct node_facts */
 	struct ips verified;       /* the list has come, and their Services have yet to be compiled again */
 };
 

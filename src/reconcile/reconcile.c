@@ -36,6 +36,7 @@ struct reconcile *reconcile_new(const struct reconcile_options *options, struct 
 	facts_init(&r->facts, &r->options.facts);
 	r->observed.facts = &r->facts.now;
 	r->facts.now.unverified = &r->node_list.unverified;
+	r->facts.now.still_steered = &r->node_list.still_steered;
 	r->facts.now.verdicts = &r->overrides.verdicts;
 	r->facts.now.drains = &r->overrides.drains;
 	r->facts.now.second_try = options->second_try;

@@ -34,6 +34,9 @@ class World:
     def expose(self, *addresses):
         self.api.put(*rig.service("web", "10.96.0.80", [BACKEND], externalIPs=addresses))
 
+    def publish(self, external, balancers):
+        self.api.put(*rig.service("web", "10.96.0.80", [BACKEND], type="LoadBalancer", externalIPs=external, balancers=balancers))
+
     def answers(self, address, port):
         try:
             with rig.connect(self.node, (address, port)) as link:
@@ -89,10 +92,7 @@ def a_new_node_keeps_its_address(w, options="", expose=World.expose):
 
 
 def the_same_with_a_bound_load_balancer(w):
-    def expose(w, external, *balancers):
-        w.api.put(*rig.service("web", "10.96.0.80", [BACKEND], type="LoadBalancer", externalIPs=[external], balancers=balancers))
-
-    a_new_node_keeps_its_address(w, "--bind-load-balancers", expose)
+    a_new_node_keeps_its_address(w, "--bind-load-balancers", lambda w, external, *balancers: w.publish([external], balancers))
 
 
 def join_at_a_bound_address(w, size):
@@ -119,9 +119,55 @@ def reload_lists_the_nodes(w):
     until(w.reaches_peer, "the address stays bound", 30, 1)
 
 
+def a_balancer_at_a_node_stays_in_service(w):
+    """As with K3s. Only the knowledge of that Node keeps sluice from binding the address."""
+    w.api.put_node("peer", [PEER])
+    w.start(SMALL, options="--bind-load-balancers")
+    w.publish([], [PEER])
+    until(lambda: w.serves(PEER), "the address is not served", pause_s=1)
+    w.nodes_sent()
+    time.sleep(KUBELET_S + 10)
+    assert w.serves(PEER) and w.reaches_peer() and "unserve" not in w.sluice.log() and not w.nodes_sent()
+
+
+def an_address_stays_steered_until_it_is_bound(w):
+    w.start(LARGE)
+    w.publish([], [PEER])
+    until(lambda: w.serves(PEER), "the address is not served", pause_s=1)
+    w.api.say("next nodes list 503 1000")
+    w.publish([PEER], [PEER])
+    time.sleep(10)
+    assert w.serves(PEER) and w.reaches_peer()
+    w.api.say("relent")
+    until(lambda: not w.reaches_peer(), "the address is not bound", pause_s=1)
+    assert w.serves(PEER)
+
+
+def the_address_of_a_deleted_node_is_free(w):
+    w.api.put_node("gone", ["203.0.113.2"])
+    w.start(LARGE, EXTERNAL)
+    w.api.say("del nodes gone")
+    w.expose(EXTERNAL, "203.0.113.2")
+    until(lambda: w.serves("203.0.113.2"), "the address is not served", 30, 1)
+
+
+def a_floating_address_moves_to_another_node(w):
+    """Its kubelet reports it a little later."""
+    w.node.run(f"ip address add {PEER} dev pod")
+    w.start(LARGE, PEER)
+    time.sleep(10)
+    w.node.run(f"ip address delete {PEER}/32 dev pod")
+    time.sleep(10)
+    assert w.serves(PEER)
+    w.api.put_node("peer", [PEER])
+    until(w.reaches_peer, "the address stays bound", 30, 1)
+
+
 CASES = rig.by_name(a_large_cluster_is_not_watched, a_removed_address_costs_nothing, a_new_node_keeps_its_address,
                     the_same_with_a_bound_load_balancer, a_small_cluster_releases_an_address_at_once,
-                    a_large_cluster_releases_it_with_the_next_list, reload_lists_the_nodes)
+                    a_large_cluster_releases_it_with_the_next_list, reload_lists_the_nodes, a_balancer_at_a_node_stays_in_service,
+                    an_address_stays_steered_until_it_is_bound, the_address_of_a_deleted_node_is_free,
+                    a_floating_address_moves_to_another_node)
 
 rig.run("modprobe -a ip_vs nf_conntrack nf_tables")
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), ["a-new-node-keeps-its-address"]))

@@ -43,6 +43,7 @@ struct node_facts {
 	const struct taken *taken;          /* sorted */
 	size_t n_taken;
 	const struct ips *unverified;       /* may belong to a Node that taken lacks, so they are not bound; NULL: none */
+	const struct ips *still_steered;    /* those of them that were steered before; NULL: none */
 	bool binds_balancers;               /* --bind-load-balancers */
 	struct api_server api;
 	const char *api_service;            /* "namespace/name" of the Service that may serve api.front; NULL: none */

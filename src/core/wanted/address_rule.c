@@ -59,6 +59,8 @@ enum address_rule balancer_rule(const struct node_facts *facts, const struct ip 
 	const bool can_steer = !facts->from_files && !facts->untracked && !forwarding_is_direct(&service->forwarding);
 	const struct ips external = { { service->external_ips, service->n_external_ips, 0 } };
 
+	if (rule == ADDRESS_BIND && can_steer && ips_have(facts->still_steered, ip))
+		return ADDRESS_STEERED;
 	if (rule == ADDRESS_IN_PLACE ||
 	    (rule == ADDRESS_BIND && (!can_steer || facts->binds_balancers || ips_have(&external, ip))))
 		return rule;
@@ -67,6 +69,15 @@ enum address_rule balancer_rule(const struct node_facts *facts, const struct ip 
 	if (service->n_lb_ips > STEERED_MAX)
 		return ADDRESS_ELSEWHERE;
 	return rule == ADDRESS_BIND && has_ftp(service) ? ADDRESS_BIND : ADDRESS_STEERED;
+}
+
+bool balancer_binds_if_free(const struct node_facts *facts, const struct ip *ip, const struct service *service)
+{
+	struct node_facts without_owners = *facts;
+
+	without_owners.n_taken = 0;
+	without_owners.own = without_owners.still_steered = NULL;
+	return balancer_rule(&without_owners, ip, service) == ADDRESS_BIND;
 }
 
 /* No packet on a wire has these: one is unassigned in the block for protocols (RFC 6890), the other is for discarding (RFC 6666).

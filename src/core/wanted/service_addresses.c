@@ -81,13 +81,20 @@ static char *api_advice(const struct sorting *s, enum address_claim claim)
 		s->entry->name);
 }
 
+/* Also while a Node is known to have the address: if that Node were forgotten, the address would seem free. */
+static bool depends_on_nodes(const struct sorting *s, const struct ip *ip, enum address_claim claim)
+{
+	if (claim == CLAIM_EXTERNAL)
+		return !external_refusal(s, ip);
+	return claim == CLAIM_BALANCER && balancer_binds_if_free(s->facts, ip, s->service);
+}
+
 static void serve_or_refuse(struct sorting *s, const struct ip *ip, enum address_claim claim)
 {
 	const struct node_facts *facts = s->facts;
 	const enum address_rule rule =
 		claim == CLAIM_BALANCER ? balancer_rule(facts, ip, s->service) : address_rule(facts, ip, claim);
-	const bool needs_nodes =
-		claim == CLAIM_EXTERNAL ? !external_refusal(s, ip) : claim == CLAIM_BALANCER && rule == ADDRESS_BIND;
+	const bool needs_nodes = depends_on_nodes(s, ip, claim);
 
 	if (cidrs_have(facts->skipped, ip))
 		return;
