@@ -19,6 +19,7 @@
 #define NODE_PAUSE_MAX_MS 2000
 #define API_PAUSE_SHARE 3
 #define API_PAUSE_MAX_MS 20000
+#define DOUBT_PAUSE_MS 1000
 #define CLAIMS_MS 5000 /* then the Node's labels must do. Leaves three quarters of the 20 s that kube-proxy needs on a bad day */
 #define ALARM_MS 60000 /* without any proxy */
 
@@ -118,7 +119,7 @@ static void use_labels_alone(struct supervisor *s)
 	s->facts.claims = s->self ? &s->claims : NULL;
 }
 
-/* Only a new answer can show that the doubt has lasted, so one is requested as soon as it would be enough. */
+/* Only new answers can show that a doubt lasts, and two would not do: each may come from a server that has just started. */
 static void note_answer(struct supervisor *s, bool succeeded, struct mono now)
 {
 	s->has_claims = succeeded;
@@ -132,7 +133,7 @@ static void note_answer(struct supervisor *s, bool succeeded, struct mono now)
 		s->unsure_since = now;
 	s->facts.unsure_ms = s->asked.ms - s->unsure_since.ms;
 	if (s->facts.unsure_ms < OWNERSHIP_UNSURE_MS)
-		s->ask_again = mono_min(s->ask_again, mono_after(s->unsure_since, OWNERSHIP_UNSURE_MS));
+		s->ask_again = mono_min(s->ask_again, mono_after(now, DOUBT_PAUSE_MS));
 }
 
 /* Returns false if an answer is worth waiting for. */

@@ -323,9 +323,9 @@ def starts_while_the_api_server_does(w):
     """The server allows the Node before the DaemonSets, because it reads ClusterRoles and Roles separately."""
     w.api.say("set starting on")
     w.start_sluice()
-    time.sleep(25)
+    time.sleep(65)  # by then, sluice has slowed down to a request in 20 s
     assert w.state()["reason"] == "NoAnswer" and "403" in w.state()["text"]
-    w.api.say("next daemonsets list 403 2")
+    w.api.say("next daemonsets list 403 4")
     w.api.say("set starting off")
     w.becomes(reason="ProxyExpected")
     assert "ownership state=serving" not in w.sluice.log()
