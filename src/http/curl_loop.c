@@ -90,7 +90,7 @@ static void on_soon(uv_timer_t *timer)
 	act(loop, CURL_SOCKET_TIMEOUT, 0);
 	if (uv_is_active((uv_handle_t *)timer))
 		return;
-	DL_FOREACH(loop->socks, sock) /* a socket that is closed meanwhile keeps its memory and its next until free_sock() */
+	DL_FOREACH(loop->socks, sock) /* act() may close a socket, but sock->next stays valid until free_sock() */
 		if (!loop->stopped)
 			act(loop, sock->fd, CURL_CSELECT_IN);
 }

@@ -42,7 +42,7 @@ struct node_facts {
 	struct ip primary[2];               /* this node's main address, IPv4 and IPv6; family 0: unknown */
 	const struct taken *taken;          /* sorted */
 	size_t n_taken;
-	const struct ips *unverified;       /* may belong to a Node that taken lacks, so they are not bound; NULL: none */
+	const struct ips *unverified;       /* not bound yet, because an unknown Node may have them; NULL: none */
 	const struct ips *still_steered;    /* those of them that were steered before; NULL: none */
 	bool binds_balancers;               /* --bind-load-balancers */
 	struct api_server api;

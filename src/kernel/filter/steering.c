@@ -1,7 +1,7 @@
 /* Steering. A steered key has a load balancer's address that is not local. Its packets would be
  * routed to the address's owner, but IPVS gets other machines' packets only at the input hook. So
  * their destination becomes a local address, the anchor, until they are routed. Only conntrack
- * remembers their real destination meanwhile, and CHAIN_INPUT (rules.c) restores it before the
+ * remembers their real destination, and CHAIN_INPUT (rules.c) restores it before the
  * guard and IPVS see them. A packet that is accepted without the anchor goes to the owner.
  *
  * IPVS takes the node's own packets at the output hook, wherever they go. There the anchor has two

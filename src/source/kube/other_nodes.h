@@ -18,7 +18,7 @@ struct other_nodes {
 	struct kube_lookups *by_name;
 	enum other_nodes_state state;
 	struct mono list_began;
-	struct mono complete_at; /* the model has all Nodes as they were then; MONO_NEVER: it lacks some */
+	struct mono complete_at; /* the model has all Nodes as they were then; MONO_NEVER: some may be missing */
 	bool in_demand;          /* a recent question was about the present */
 	bool kept;               /* other_nodes_keep() */
 	int64_t peers_left;      /* to read by name, before a list is cheaper */
@@ -35,6 +35,6 @@ bool other_nodes_have_peer(struct other_nodes *nodes, const char *name);
 void other_nodes_keep(struct other_nodes *nodes, bool keep);
 void other_nodes_rescan(struct other_nodes *nodes);
 
-/* A list has ended, and the model does not show it yet. The watcher must not send its next request meanwhile. */
+/* A list has ended, and the model does not show it yet. The watcher sends no request until it does. */
 bool other_nodes_list_is_pending(const struct other_nodes *nodes);
 void other_nodes_see_update(struct other_nodes *nodes); /* call it after model_update() */
