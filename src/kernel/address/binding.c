@@ -211,29 +211,55 @@ static void put_deletion_notice(struct nl_batch *batch, const struct route *move
 	route_put(batch, ROUTE_DEL, &on_lo);
 }
 
-/* Moves the routes that are not on the device with this index. Returns true if all are there now. */
-static bool move_routes(struct binding *b, int index)
+/* Returns true if all requests succeeded. */
+static bool send_all(struct binding *b, const struct nl_batch *batch)
+{
+	CLEANUP(free_p) int *codes = xreallocarray(NULL, batch->count, sizeof(*codes));
+	bool done = true;
+
+	nl_apply(&b->address->nl, batch, PER_SEND, codes);
+	for (size_t i = 0; i < batch->count; i++)
+		done = done && !codes[i];
+	return done;
+}
+
+static void set_parking(struct binding *b, int index)
 {
 	CLEANUP(nl_batch_fini) struct nl_batch batch = { 0 };
-	CLEANUP(free_p) int *codes = NULL;
-	struct routes routes = { 0 };
-	bool moved = route_list(&b->address->nl, &routes, NULL) == 0;
 
-	for (size_t i = 0; moved && i < routes.rows.n; i++)
-		if (routes.rows.v[i].role == ROUTE_BINDING && routes.rows.v[i].device != index) {
-			routes.rows.v[i].device = index;
-			route_put(&batch, ROUTE_SET, &routes.rows.v[i]);
-			if (index)
-				put_deletion_notice(&batch, &routes.rows.v[i]);
-		}
+	route_put_parking(&batch, index);
+	(void)send_all(b, &batch); /* without it, parking a route fails */
+}
+
+/* Moves the routes to b->route_device. park: the IPv4 ones by way of the next hop. Returns true if all are there now. */
+static bool move_routes(struct binding *b, bool park)
+{
+	CLEANUP(nl_batch_fini) struct nl_batch batch = { 0 };
+	struct routes routes = { 0 };
+	const bool listed = route_list(&b->address->nl, &routes, NULL) == 0;
+
+	for (size_t i = 0; listed && i < routes.rows.n; i++) {
+		const struct route *was = &routes.rows.v[i];
+		struct route route = *was;
+
+		route.device = b->route_device;
+		route.parked = park && route.to.ip.family == AF_INET;
+		if (route.role != ROUTE_BINDING || (route.device == was->device && route.parked == was->parked))
+			continue;
+		route_put(&batch, ROUTE_SET, &route);
+		if (!was->device && !was->parked)
+			put_deletion_notice(&batch, &route);
+	}
 	free(routes.rows.v);
-	if (!batch.count)
-		return moved;
-	codes = xreallocarray(NULL, batch.count, sizeof(*codes));
-	nl_apply(&b->address->nl, &batch, PER_SEND, codes);
-	for (size_t i = 0; i < batch.count; i++)
-		moved = moved && !codes[i];
-	return moved;
+	return listed && send_all(b, &batch);
+}
+
+/* Also after a process that was killed while its routes were parked. */
+static void settle_routes(struct binding *b)
+{
+	b->routes_moved = move_routes(b, false);
+	if (b->routes_moved)
+		set_parking(b, 0);
 }
 
 void binding_route_by(struct binding *b, int index)
@@ -241,7 +267,7 @@ void binding_route_by(struct binding *b, int index)
 	if (!b->want.routes || (b->routes_moved && b->route_device == index))
 		return;
 	b->route_device = index;
-	b->routes_moved = move_routes(b, index);
+	settle_routes(b);
 }
 
 /* Would these deletions leave the device without an IPv4 address? */
@@ -257,16 +283,19 @@ static bool takes_last_ipv4(const struct binding *b, const struct op *ops, size_
 	return gone && left <= gone;
 }
 
-/* The kernel drops the IPv4 routes of a device with its last address, so they wait on lo meanwhile. */
+/* The kernel drops the IPv4 routes of a device with its last address, unless they use a next hop object
+ * (fib_sync_down_dev()). They cannot wait on lo: Calico would take the addresses for the node's own. */
 static void apply_device(struct binding *b, const struct op *ops, size_t n, struct op_result *ret)
 {
 	const bool detour = ops[0].kind == OP_ADDR_DEL && b->route_device == b->address->index && takes_last_ipv4(b, ops, n);
 
-	if (detour)
-		(void)move_routes(b, 0); /* a route that is lost comes back with the next read */
+	if (detour) {
+		set_parking(b, b->route_device);
+		(void)move_routes(b, true); /* a route that is lost comes back with the next read */
+	}
 	address_apply(b->address, ops, n, ret);
 	if (detour)
-		b->routes_moved = move_routes(b, b->route_device);
+		settle_routes(b);
 }
 
 static int apply_range(struct binding *b, const struct op *op)

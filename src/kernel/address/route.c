@@ -3,6 +3,7 @@
 #include "kernel/address/route.h"
 
 #include <errno.h>
+#include <linux/nexthop.h>
 #include <linux/rtnetlink.h>
 #include <string.h>
 
@@ -11,13 +12,14 @@
 /* Lower in priority than the route that the kernel makes for an address (0). So both can exist, and either
  * can go without a gap. */
 #define METRIC 83
+#define PARKING 0x83838383u /* the id of our next hop. The kernel and routing daemons count theirs up from far below */
 static const uint32_t metrics[] = { [ROUTE_BINDING] = METRIC, [ROUTE_FRONT] = 0, [ROUTE_STANDBY] = METRIC + 1 };
 
 int route_get(const struct nlmsghdr *nlh, struct route *ret)
 {
 	static const struct nl_rule rules[] = {
 		[RTA_DST] = { 4, true, false }, [RTA_OIF] = { 4, true, false }, [RTA_PREFSRC] = { 4, true, false },
-		[RTA_PRIORITY] = { 4, true, false },
+		[RTA_PRIORITY] = { 4, true, false }, [RTA_NH_ID] = { 4, true, false },
 	};
 	const struct nlattr *at[ARRAY_SIZE(rules)];
 	struct route route = { 0 };
@@ -34,6 +36,7 @@ int route_get(const struct nlmsghdr *nlh, struct route *ret)
 	route.to.bits = head.rtm_dst_len;
 	if (at[RTA_OIF] && nl_u32(at[RTA_OIF]) != LOOPBACK)
 		route.device = (int)nl_u32(at[RTA_OIF]);
+	route.parked = at[RTA_NH_ID] != NULL;
 	for (size_t role = 0; role < ARRAY_SIZE(metrics); role++)
 		if (metrics[role] == (at[RTA_PRIORITY] ? nl_u32(at[RTA_PRIORITY]) : 0))
 			route.role = (enum route_role)role;
@@ -94,11 +97,25 @@ void route_put(struct nl_batch *batch, enum route_act act, const struct route *r
 	struct nlmsghdr *nlh = nl_batch_put(batch, act == ROUTE_DEL ? RTM_DELROUTE : RTM_NEWROUTE, how, &head, sizeof(head), ROOM);
 
 	mnl_attr_put(nlh, RTA_DST, ip_size(ip), ip->bytes);
-	if (act != ROUTE_DEL)
+	if (act != ROUTE_DEL && route->parked)
+		mnl_attr_put_u32(nlh, RTA_NH_ID, PARKING);
+	else if (act != ROUTE_DEL)
 		mnl_attr_put_u32(nlh, RTA_OIF, route->device ? (uint32_t)route->device : LOOPBACK);
 	mnl_attr_put_u32(nlh, RTA_PRIORITY, metrics[route->role]);
 	if (act != ROUTE_DEL && route->source.family)
 		mnl_attr_put(nlh, RTA_PREFSRC, ip_size(&route->source), route->source.bytes);
+	nl_batch_end(batch, nlh);
+}
+
+void route_put_parking(struct nl_batch *batch, int index)
+{
+	const struct nhmsg head = { .nh_family = AF_INET, .nh_protocol = index ? ROUTE_PROTOCOL : 0 };
+	const uint16_t flags = index ? NLM_F_CREATE | NLM_F_REPLACE : 0;
+	struct nlmsghdr *nlh = nl_batch_put(batch, index ? RTM_NEWNEXTHOP : RTM_DELNEXTHOP, flags, &head, sizeof(head), ROOM);
+
+	mnl_attr_put_u32(nlh, NHA_ID, PARKING);
+	if (index)
+		mnl_attr_put_u32(nlh, NHA_OIF, (uint32_t)index);
 	nl_batch_end(batch, nlh);
 }
 

@@ -17,6 +17,7 @@ struct route {
 	struct ip source; /* of the node's own connections; family 0: the address that they go to */
 	int device;       /* its index; 0: lo */
 	enum route_role role;
+	bool parked;      /* IPv4 only: it reaches its device through the next hop of route_put_parking() */
 };
 struct routes {
 	VEC(struct route) rows;
@@ -34,6 +35,9 @@ enum route_act {
 	ROUTE_DEL, /* on any device. -ESRCH: it does not exist */
 };
 void route_put(struct nl_batch *batch, enum route_act act, const struct route *route);
+/* Creates a next hop object on the device with this index. Routes that use it outlive the device's last address. The
+ * kernel deletes it together with the device. index 0: deletes it, and all routes that are still parked. */
+void route_put_parking(struct nl_batch *batch, int index);
 
 /* Does this notification of rtnetlink say that a route of ours was changed, but not by the socket nl? */
 bool route_foreign(const struct nl_sock *nl, const struct nlmsghdr *nlh);

@@ -185,6 +185,26 @@ static bool only_by_its_device(const struct world *w)
 			 "awk '/dev kube-ipvs0 / { good++ } END { exit !(NR == 2 && good == 2) }'") == 0;
 }
 
+/* It also believes each announcement of such a route, for seconds. Appends them to DIR/routes, until the test ends. */
+static void listen_like_calico(const struct world *w)
+{
+	world_must(w, NODE, "ip monitor route >%s/routes 2>&1 &", w->dir);
+	await(CHANGE_MS, world_run(w, NODE, "ip route add blackhole 198.18.0.1; ip route del 198.18.0.1; test -s %s/routes",
+				   w->dir) == 0, "ip monitor does not listen");
+}
+
+static void need_calico_not_misled(const struct world *w, const char *options)
+{
+	await(CHANGE_MS, only_by_its_device(w), "Calico is misled with %s", options);
+	need(world_run(w, NODE, "grep '^local \\(203.0.113\\.\\|2001:db8:2::\\)' %s/routes | grep -v 'dev kube-ipvs0 ' >&2",
+		       w->dir) != 0, "Calico was misled during the change to %s", options);
+}
+
+static bool has_next_hop(const struct world *w)
+{
+	return world_run(w, NODE, "ip nexthop | grep -q .") == 0;
+}
+
 static void live_through_each_change(bool calico)
 {
 	struct scene *s = scene_with_host_port();
@@ -192,8 +212,10 @@ static void live_through_each_change(bool calico)
 	struct prober *probers[ARRAY_SIZE(places) * 2];
 	size_t n = 0;
 
-	if (calico)
+	if (calico) {
 		world_must(s->w, NODE, CALICO_DEVICE);
+		listen_like_calico(s->w);
+	}
 	s->daemon = daemon_start(s->w, BY_DEVICE PODS);
 	scene_await_served(s);
 	for (size_t p = 0; p < ARRAY_SIZE(places); p++)
@@ -203,7 +225,9 @@ static void live_through_each_change(bool calico)
 		}
 	for (size_t i = 0; i < ARRAY_SIZE(ways); i++) {
 		change_way(s, &ways[i], i % 2 ? SIGKILL : SIGTERM);
-		await(CHANGE_MS, !calico || only_by_its_device(s->w), "Calico is misled with %s", ways[i].options);
+		if (calico)
+			need_calico_not_misled(s->w, ways[i].options);
+		await(CHANGE_MS, !has_next_hop(s->w), "a next hop remains with %s", ways[i].options);
 		for (size_t j = 0; j < n; j++) {
 			stream_check(streams[j], ways[i].options);
 			prober_turn(probers[j]);
@@ -216,6 +240,33 @@ static void live_through_each_change(bool calico)
 
 static void a_connection_lives_through_each_change(void) { live_through_each_change(false); }
 static void each_change_beside_calico(void) { live_through_each_change(true); }
+
+/* What a process leaves that is killed while it removes the device's last address. The next hop is that of route.c. */
+static void killed_during_the_change(void)
+{
+	static const char *const next[] = { BY_ROUTES PODS, BY_DEVICE PODS };
+	struct scene *s = scene_with_host_port();
+	struct stream *stream;
+
+	world_must(s->w, NODE, CALICO_DEVICE);
+	listen_like_calico(s->w);
+	s->daemon = daemon_start(s->w, BY_ROUTES PODS);
+	scene_await_served(s);
+	stream = stream_start(conn_must(s->w, BACKEND2, &s->web[0]), 20);
+	for (size_t i = 0; i < ARRAY_SIZE(next); i++) {
+		daemon_end(s->daemon, SIGKILL);
+		world_must(s->w, NODE, "ip nexthop add id 0x83838383 dev kube-ipvs0 proto 83 && "
+			   "ip route replace local 203.0.113.10 nhid 0x83838383 proto 83 metric 83 src 198.51.100.1");
+		free(s->daemon->options);
+		s->daemon->options = xstrdup(next[i]);
+		daemon_restart(s->daemon);
+		await(START_MS, i ? holds(s->w, 2, 0, 0) : !has_next_hop(s->w), "the route stays parked with %s", next[i]);
+		need_calico_not_misled(s->w, next[i]);
+		stream_check(stream, next[i]);
+	}
+	clean_up(s);
+	need(!has_next_hop(s->w) && holds(s->w, 0, 0, 0), "the next hop or a route remains after cleanup");
+}
 
 #define HIDDEN (ARRAY_SIZE(places) * 2 * 2 * 2)
 /* Connects to the node's own port through a served address and through one that never is: before
@@ -393,6 +444,7 @@ static const struct check_test tests[] = {
 	{ "served-and-refused-by-ranges", by_ranges, 0, false },
 	{ "a-connection-lives-through-each-change", a_connection_lives_through_each_change, 300, false },
 	{ "each-change-beside-calico", each_change_beside_calico, 300, false },
+	{ "killed-during-the-change", killed_during_the_change, 0, false },
 	{ "the-host-port-is-never-reached", the_host_port_is_never_reached, 400, false },
 	{ "the-source-goes-by-routes", the_source_goes_by_routes, 0, false },
 	{ "the-source-goes-by-ranges", the_source_goes_by_ranges, 0, false },
