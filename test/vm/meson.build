@@ -53,6 +53,7 @@ foreach name, script : {
   'vm_plugins': 'plugins/matrix.py',
   'vm_policy': 'plugins/policy.py',
   'vm_promise': 'waits/promise.py',
+  'vm_promises_kept': 'promises_kept.py',
   'vm_server_restarts': 'waits/restarts.py',
   'vm_soak': 'soak.py',
   'vm_standby': 'standby.py',
