@@ -2,12 +2,39 @@
 import collections
 import concurrent.futures
 import contextlib
+import errno
 import http.client
 import socket
 import threading
 import time
 
 TIMEOUT = 5  # seconds
+
+
+class Ports:
+    """Client ports in turn. After a hand-back, a connection is cut if it has the port of one that IPVS remembers, for two minutes
+    (docs/migration.md), and the kernel picks ports by chance. These follow the clock, so the next process continues the row."""
+
+    def __init__(self, ports, per_second):
+        self.ports, self.per_second, self.turn, self.lock = ports, per_second, 0, threading.Lock()
+
+    def take(self, source):
+        """One that is free at this address."""
+        while True:
+            with self.lock:
+                self.turn = max(self.turn + 1, int(time.time() * self.per_second))
+                port = self.ports[self.turn % len(self.ports)]
+            with socket.socket() as trial:
+                try:
+                    trial.bind((source, port))
+                    return port
+                except OSError as e:
+                    if e.errno != errno.EADDRINUSE:
+                        raise
+
+
+# Outside the kernel's own range. Neither row repeats within 200 seconds, unless clients are faster than this.
+SHORT_PORTS, KEPT_PORTS = Ports(range(11000, 32768), 100), Ports(range(61000, 65536), 5)
 
 
 def ask(connection):
@@ -46,7 +73,8 @@ class Clients:
 
     def connect(self, target, keep=False):
         address, port, source = target
-        connection, began = http.client.HTTPConnection(address, port, TIMEOUT, (source, 0)), time.time()
+        own_port = (KEPT_PORTS if keep else SHORT_PORTS).take(source)
+        connection, began = http.client.HTTPConnection(address, port, TIMEOUT, (source, own_port)), time.time()
         while not (failure := ask(connection)) and keep and not self.over.wait(1):
             began = time.time()
         connection.close()
