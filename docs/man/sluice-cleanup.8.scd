@@ -78,7 +78,8 @@ In iptables and nftables mode, kube-proxy takes over nothing. The command gives 
 each virtual server and address that has no connection. While others stay, the exit status is 1: run it again later, or use *--wait*.
 The run that finds no connection removes the rest; the sysctls stay. IPVS counts a closed connection for two more minutes. UDP flows
 are moved to kube-proxy by the second run. In nftables mode, kube-proxy itself flushes IPVS when it starts, which cuts the connections,
-unless its environment has *MODPROBE_OPTIONS=--dirname=/nonexistent*.
+unless its environment has *MODPROBE_OPTIONS=--dirname=/nonexistent*. In both modes, a new connection can be cut if it reuses the
+client port of a closed one that IPVS still counts (*docs/migration.md*).
 
 # EXIT STATUS
 
