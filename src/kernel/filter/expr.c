@@ -251,6 +251,20 @@ void expr_ct(struct nlmsghdr *nlh, uint32_t key, int direction, uint32_t reg)
 	expr_end(nlh, e);
 }
 
+static void load_tracked_end(struct nlmsghdr *nlh, bool v6, int direction, bool source)
+{
+	const uint32_t n = v6 ? 16 : 4, src = v6 ? NFT_CT_SRC_IP6 : NFT_CT_SRC_IP, dst = v6 ? NFT_CT_DST_IP6 : NFT_CT_DST_IP;
+
+	expr_ct(nlh, source ? src : dst, direction, NFT_REG_1);
+	expr_ct(nlh, NFT_CT_PROTOCOL, NO_DIRECTION, reg_at(n));
+	expr_ct(nlh, source ? NFT_CT_PROTO_SRC : NFT_CT_PROTO_DST, direction, reg_at(n + 4));
+}
+
+void load_beginner_key(struct nlmsghdr *nlh, bool v6, bool in_replies)
+{
+	load_tracked_end(nlh, v6, in_replies ? IP_CT_DIR_REPLY : IP_CT_DIR_ORIGINAL, !in_replies);
+}
+
 void load_tracked_key(struct nlmsghdr *nlh, enum filter_set_id set, bool backend)
 {
 	const bool v6 = set % 2;
@@ -268,9 +282,7 @@ void load_tracked_key(struct nlmsghdr *nlh, enum filter_set_id set, bool backend
 		expr_ct(nlh, NFT_CT_PROTO_DST, direction, reg_at(2 * n + 4));
 		return;
 	}
-	expr_ct(nlh, backend ? src : dst, direction, NFT_REG_1);
-	expr_ct(nlh, NFT_CT_PROTOCOL, NO_DIRECTION, reg_at(n));
-	expr_ct(nlh, backend ? NFT_CT_PROTO_SRC : NFT_CT_PROTO_DST, direction, reg_at(n + 4));
+	load_tracked_end(nlh, v6, direction, backend);
 	if (filter_set_shape(set) == SHAPE_CLIENT)
 		expr_ct(nlh, src, direction, reg_at(n + 8));
 	if (filter_set_shape(set) == SHAPE_TWICE)

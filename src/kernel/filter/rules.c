@@ -23,12 +23,11 @@ static const struct filter_rule base_chains[] = {
 	{ CHAIN_PRE, "", { GOTO(CHAIN_KEEP) }, 0 },
 
 	/* ---- prerouting, after all nat */
-	{ CHAIN_STEER_PRE, "", { REPLY, ACCEPT }, 0 },
 	{ CHAIN_STEER_PRE, "", { BOTH, IN(SET_STEERED), GOTO(CHAIN_STEER) }, 0 },
-	{ CHAIN_STEER_PRE, "", { ICMP, BOTH, SENT_TO(SET_STEERED), GOTO(CHAIN_STEER) }, 0 },
+	{ CHAIN_STEER_PRE, "", { ICMP, BOTH, GOTO(CHAIN_STEER_ERRORS) }, 0 },
 
 	/* ---- input, before IPVS */
-	{ CHAIN_INPUT, "steered", { BOTH, FROM_ANCHOR(DESTINATION) }, WHEN_STEERED },
+	{ CHAIN_INPUT, "steered", { BOTH, AT_ANCHOR(DESTINATION), JUMP(CHAIN_FROM_ANCHOR) }, WHEN_STEERED },
 	/* Clients outside the ranges must lose their open connections too if the ranges change. */
 	{ CHAIN_INPUT, "", { BOTH, IN(SET_FIREWALL), JUMP(CHAIN_RANGES) }, WHEN_RANGES },
 	/* Most packets end here. A SYN is no part of an open connection, even if conntrack says so. */
@@ -67,14 +66,16 @@ static const struct filter_rule base_chains[] = {
 	{ CHAIN_HIDE_OUT, "", { BOTH, IN(SET_STEERED), NOT_IN(SET_NODE_PORT), GOTO(CHAIN_HIDE) }, 0 },
 
 	/* ---- output, after IPVS */
+	{ CHAIN_STEER_OUT, "restore don't fragment", { V4, NUMBER(STEP_SWAP_FLAGS, IP_RF), ACCEPT }, 0 },
 	/* nft loads a saved rule with ports of conntrack only if it names a protocol. */
 	{ CHAIN_STEER_OUT, "", { TCP, BOTH, SENT_TO(SET_STEERED), GOTO(CHAIN_STEER_AGAIN) }, 0 },
 	{ CHAIN_STEER_OUT, "", { UDP, BOTH, SENT_TO(SET_STEERED), GOTO(CHAIN_STEER_AGAIN) }, 0 },
 	{ CHAIN_STEER_OUT, "", { SCTP, BOTH, SENT_TO(SET_STEERED), GOTO(CHAIN_STEER_AGAIN) }, 0 },
 
 	/* ---- output, last: the kernel routes a packet again if this chain changes it */
-	{ CHAIN_REROUTE, "", { BOTH, FROM_ANCHOR(SOURCE) }, 0 },
-	{ CHAIN_REROUTE, "was hidden", { BOTH, FROM_ANCHOR(DESTINATION) }, 0 },
+	/* The anchor's own refusals are replies, and stay as they are. */
+	{ CHAIN_REROUTE, "", { BOTH, AT_ANCHOR(SOURCE), ORIGINAL, FROM_ANCHOR(SOURCE) }, 0 },
+	{ CHAIN_REROUTE, "was hidden", { BOTH, AT_ANCHOR(DESTINATION), ORIGINAL, FROM_ANCHOR(DESTINATION) }, 0 },
 
 	/* ---- postrouting, nat: the first packet of a connection */
 	/* Clear the bit: the packet may pass here again, inside another packet. */

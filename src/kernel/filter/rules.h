@@ -39,8 +39,11 @@
 #define CHAIN_HOLD "hold-back" /* its counters count the refusals that were held back */
 /* steering.c */
 #define CHAIN_STEER "steer"
+#define CHAIN_STEER_ERRORS "steer-errors"
+#define CHAIN_STEER_REPLY "steer-reversed"
 #define CHAIN_STEER_NEW "steer-untranslated"
-#define CHAIN_ANCHOR "to-anchor"
+#define CHAIN_ANCHOR "to-anchor" /* its counter counts the packets that have kept "don't fragment" */
+#define CHAIN_FROM_ANCHOR "from-anchor"
 #define CHAIN_STRAYS "steered-strays"
 #define CHAIN_HIDE "hide-from-ipvs"
 #define CHAIN_STEER_AGAIN "steer-behind-ipvs"
@@ -78,7 +81,7 @@ enum when {
 	WHEN_PODS_KNOWN,      /* masquerade_all, or we can tell pods of the rule's family from other clients */
 };
 
-#define FILTER_CHAINS_MAX 40
+#define FILTER_CHAINS_MAX 48
 struct filter_chain {
 	const char *name, *type; /* type NULL: no hook, only other chains lead here */
 	int hook, priority;

@@ -1,7 +1,7 @@
 /* Steering. A steered key has a load balancer's address that is not local. Its packets would be
  * routed to the address's owner, but IPVS gets other machines' packets only at the input hook. So
  * their destination becomes a local address, the anchor, until they are routed. Only conntrack
- * remembers their real destination, and CHAIN_INPUT (rules.c) restores it before the
+ * remembers their real destination, and CHAIN_FROM_ANCHOR restores it before the
  * guard and IPVS see them. A packet that is accepted without the anchor goes to the owner.
  *
  * IPVS takes the node's own packets at the output hook, wherever they go. There the anchor has two
@@ -17,12 +17,23 @@ const struct filter_rule filter_steering[] = {
 	/* ---- Packets of pods and other machines */
 
 	/* Before routing: packets for a steered key, and ICMP errors about its connections. */
+	{ CHAIN_STEER_ERRORS, "", { ICMP, BOTH, ORIGINAL, SENT_TO(SET_STEERED), GOTO(CHAIN_STEER) }, 0 },
+	{ CHAIN_STEER_ERRORS, "", { ICMP, BOTH, REPLY, REPLIES_GO_TO(SET_STEERED), GOTO(CHAIN_STEER_REPLY) }, 0 },
+	{ CHAIN_STEER, "", { REPLY, GOTO(CHAIN_STEER_REPLY) }, 0 },
 	{ CHAIN_STEER, "the owner would reset it", { CT(NF_CT_STATE_INVALID_BIT), DROP }, 0 },
 	{ CHAIN_STEER, "", { TCP, BOTH, UNTRANSLATED, GOTO(CHAIN_STEER_NEW) }, 0 },
 	{ CHAIN_STEER, "", { UDP, BOTH, UNTRANSLATED, GOTO(CHAIN_STEER_NEW) }, 0 },
 	{ CHAIN_STEER, "", { SCTP, BOTH, UNTRANSLATED, GOTO(CHAIN_STEER_NEW) }, 0 },
 	{ CHAIN_STEER, "", { ICMP, BOTH, UNTRANSLATED, GOTO(CHAIN_STEER_NEW) }, 0 },
 	{ CHAIN_STEER, "tracked, and no nat rule took it", { STATUS(IPS_DST_NAT, 0), GOTO(CHAIN_ANCHOR) }, 0 },
+
+	/* conntrack may forget a connection that IPVS still knows. If the backend speaks first then,
+	 * conntrack takes the client's packets for the replies. */
+	{ CHAIN_STEER_REPLY, "the owner began", { TCP, BOTH, SENT_FROM(SET_STEERED), ACCEPT }, 0 },
+	{ CHAIN_STEER_REPLY, "the owner began", { UDP, BOTH, SENT_FROM(SET_STEERED), ACCEPT }, 0 },
+	{ CHAIN_STEER_REPLY, "the owner began", { SCTP, BOTH, SENT_FROM(SET_STEERED), ACCEPT }, 0 },
+	{ CHAIN_STEER_REPLY, "the owner began", { ICMP, BOTH, SENT_FROM(SET_STEERED), ACCEPT }, 0 },
+	{ CHAIN_STEER_REPLY, "a backend began", { GOTO(CHAIN_ANCHOR) }, 0 },
 
 	/* Connections that the address's owner has got stay with it, and it gets the new ones once the
 	 * key is unwanted. */
@@ -40,10 +51,17 @@ const struct filter_rule filter_steering[] = {
 	{ CHAIN_STEER_NEW, "", { GOTO(CHAIN_ANCHOR) }, 0 },
 
 	/* For the same reason IPVS cannot say that an IPv4 packet is too large for its route. It must
-	 * fragment it, so "don't fragment" is hidden from it until CHAIN_STEER_AGAIN. */
+	 * fragment it, so "don't fragment" is hidden from it until CHAIN_STEER_OUT (rules.c).
+	 * Linux 7.2 skips that change, and the counter shows it. docs/dev/design.md says why the address
+	 * is not put on a device instead. */
 	{ CHAIN_ANCHOR, "", { V6, TO_ANCHOR(DESTINATION), ACCEPT }, 0 },
 	{ CHAIN_ANCHOR, "", { V4, TO_ANCHOR(DESTINATION), ICMP, ACCEPT }, 0 },
-	{ CHAIN_ANCHOR, "hide don't fragment", { V4, NUMBER(STEP_SWAP_FLAGS, IP_DF) }, 0 },
+	{ CHAIN_ANCHOR, "hide don't fragment", { V4, NUMBER(STEP_SWAP_FLAGS, IP_DF), ACCEPT }, 0 },
+	{ CHAIN_ANCHOR, "kept don't fragment", { V4, NUMBER(STEP_HAS_FLAG, IP_DF), STEP(STEP_COUNT) }, 0 },
+
+	/* After routing. */
+	{ CHAIN_FROM_ANCHOR, "", { ORIGINAL, BOTH_UNTESTED, FROM_ANCHOR(DESTINATION), RETURN }, 0 },
+	{ CHAIN_FROM_ANCHOR, "a backend began", { BOTH_UNTESTED, STEP(STEP_REPLY_FROM_ANCHOR) }, 0 },
 
 	/* No port of the node may get what IPVS leaves, and its TCP could not reset it. */
 	{ CHAIN_STRAYS, "", { TCP, RESET }, 0 },
@@ -60,7 +78,6 @@ const struct filter_rule filter_steering[] = {
 
 	/* After IPVS. */
 	{ CHAIN_STEER_AGAIN, "", { REPLY, ACCEPT }, 0 },
-	{ CHAIN_STEER_AGAIN, "restore don't fragment", { V4, NUMBER(STEP_SWAP_FLAGS, IP_RF), ACCEPT }, 0 },
 	{ CHAIN_STEER_AGAIN, "a stray", { NO_SYN, BOTH, UNASSURED, UNTRANSLATED, RESET }, 0 },
 	/* For a backend at one of the node's addresses, IPVS keeps the packet's route, which leads to the
 	 * owner. The kernel routes a packet again if a chain of the type route changes it, so

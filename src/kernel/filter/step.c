@@ -197,12 +197,12 @@ static uint32_t address_at(bool v6, uint8_t end)
 	return end == SOURCE ? (v6 ? SADDR6 : SADDR) : v6 ? DADDR6 : DADDR;
 }
 
-/* The packet's address at the end `to` becomes that of the connection's first packet at the end `from`. */
-static void step_restore_address(struct nlmsghdr *nlh, bool v6, uint8_t from, uint8_t to)
+/* The packet's address at the end `to` becomes the one that conntrack has at the end `from` of this direction. */
+static void step_restore_address(struct nlmsghdr *nlh, bool v6, int direction, uint8_t from, uint8_t to)
 {
 	const uint32_t src = v6 ? NFT_CT_SRC_IP6 : NFT_CT_SRC_IP, dst = v6 ? NFT_CT_DST_IP6 : NFT_CT_DST_IP;
 
-	expr_ct(nlh, from == SOURCE ? src : dst, IP_CT_DIR_ORIGINAL, NFT_REG_1);
+	expr_ct(nlh, from == SOURCE ? src : dst, direction, NFT_REG_1);
 	expr_set_header(nlh, v6, address_at(v6, to), v6 ? 16 : 4);
 }
 
@@ -220,13 +220,20 @@ static void step_anchor(struct nlmsghdr *nlh, const struct step *step, bool v6)
 	}
 }
 
-static void step_swap_flags(struct nlmsghdr *nlh, uint16_t flag)
+static void step_has_flag(struct nlmsghdr *nlh, uint16_t flag)
 {
-	const uint16_t all = 0xffff, both_be = htons(IP_RF | IP_DF), flag_be = htons(flag);
+	const uint16_t both_be = htons(IP_RF | IP_DF), flag_be = htons(flag);
 
 	expr_payload(nlh, NFT_PAYLOAD_NETWORK_HEADER, FRAGMENT, 2, NFT_REG_1);
 	expr_bits(nlh, NFT_REG_1, &both_be, NULL, 2);
 	expr_cmp(nlh, NFT_CMP_EQ, &flag_be, 2);
+}
+
+static void step_swap_flags(struct nlmsghdr *nlh, uint16_t flag)
+{
+	const uint16_t all = 0xffff, both_be = htons(IP_RF | IP_DF);
+
+	step_has_flag(nlh, flag);
 	expr_payload(nlh, NFT_PAYLOAD_NETWORK_HEADER, FRAGMENT, 2, NFT_REG_1);
 	expr_bits(nlh, NFT_REG_1, &all, &both_be, 2);
 	expr_set_header(nlh, false, FRAGMENT, 2);
@@ -273,15 +280,23 @@ void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct
 		step_direction(nlh, IP_CT_DIR_ORIGINAL);
 		return;
 	case STEP_RESTORE_ADDRESS:
-		step_restore_address(nlh, is_v6(variant), DESTINATION, SOURCE);
+		step_restore_address(nlh, is_v6(variant), IP_CT_DIR_ORIGINAL, DESTINATION, SOURCE);
 		return;
 	case STEP_AT_ANCHOR:
 	case STEP_TO_ANCHOR:
 		step_anchor(nlh, step, is_v6(variant));
 		return;
 	case STEP_FROM_ANCHOR:
-		step_direction(nlh, IP_CT_DIR_ORIGINAL); /* the anchor's own refusals stay as they are */
-		step_restore_address(nlh, is_v6(variant), step->offset, step->offset);
+		step_restore_address(nlh, is_v6(variant), IP_CT_DIR_ORIGINAL, step->offset, step->offset);
+		return;
+	case STEP_REPLY_FROM_ANCHOR:
+		step_restore_address(nlh, is_v6(variant), IP_CT_DIR_REPLY, DESTINATION, DESTINATION);
+		return;
+	case STEP_HAS_FLAG:
+		step_has_flag(nlh, (uint16_t)step->number);
+		return;
+	case STEP_COUNT:
+		expr_counter(nlh);
 		return;
 	case STEP_SWAP_FLAGS:
 		step_swap_flags(nlh, (uint16_t)step->number);
@@ -309,6 +324,11 @@ void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct
 	case STEP_SENT_TO:
 	case STEP_SERVED_BY:
 		load_tracked_key(nlh, set_of(step, variant), step->kind == STEP_SERVED_BY);
+		expr_lookup(nlh, set_of(step, variant), false);
+		return;
+	case STEP_SENT_FROM:
+	case STEP_REPLIES_GO_TO:
+		load_beginner_key(nlh, is_v6(variant), step->kind == STEP_REPLIES_GO_TO);
 		expr_lookup(nlh, set_of(step, variant), false);
 		return;
 	case STEP_AT_MOST:

@@ -37,6 +37,8 @@ enum step_kind {
 	STEP_TRACKS,      /* the packet belongs to a connection of the protocol number; an ICMP error does too */
 	STEP_SENT_TO,     /* the set has the key that the packet's connection was made to, with its client if the set has those */
 	STEP_SERVED_BY,   /* the set has the backend of the packet's connection */
+	STEP_SENT_FROM,   /* the set has the address and port that began it */
+	STEP_REPLIES_GO_TO, /* the set has the destination of its replies */
 	STEP_AT_MOST,     /* low times for this connection, which the set remembers */
 	STEP_REPORT,      /* tell sluice the sign offset: low times a second for each backend in the set, high times for all */
 	STEP_SAMPLE,      /* report SIGN_SENT, unless the backend was sampled or heard within number ms; high a second */
@@ -61,7 +63,10 @@ enum step_kind {
 	STEP_AT_ANCHOR,   /* offset: SOURCE or DESTINATION. That address of the packet is the anchor */
 	STEP_TO_ANCHOR,   /* it becomes the anchor */
 	STEP_FROM_ANCHOR, /* it becomes that of the connection's first packet again */
-	STEP_SWAP_FLAGS,  /* if IPv4 has only this one of IP_DF and IP_RF, it gets the other instead */
+	STEP_REPLY_FROM_ANCHOR, /* the destination becomes that of the connection's replies again */
+	STEP_HAS_FLAG,    /* IPv4 has only this one of IP_DF and IP_RF */
+	STEP_SWAP_FLAGS,  /* the same, and it gets the other instead */
+	STEP_COUNT,
 	STEP_TO_HOOK_PORT,
 	STEP_REDIRECT,         /* to this port of the node's loopback address */
 	STEP_MASQUERADE,       /* from a port that the kernel chooses: a low one stays low */
@@ -107,6 +112,8 @@ enum {
 #define UNASSURED STATUS(IPS_ASSURED, 0) /* conntrack has seen no whole handshake, or no stream of datagrams */
 #define SENT_TO(set) NUMBER(STEP_SENT_TO, set)
 #define SERVED_BY(set) NUMBER(STEP_SERVED_BY, set)
+#define SENT_FROM(set) NUMBER(STEP_SENT_FROM, set)
+#define REPLIES_GO_TO(set) NUMBER(STEP_REPLIES_GO_TO, set)
 #define AT_MOST(n, set) { STEP_AT_MOST, set, 0, n, 0, NULL }
 #define REPORT(sign, set, each, all) { STEP_REPORT, set, sign, each, all, NULL }
 #define SAMPLE(ms, all) { STEP_SAMPLE, ms, 0, 0, all, NULL }
@@ -118,7 +125,8 @@ enum {
 #define KEEP STEP(STEP_KEEP)
 enum { DESTINATION, SOURCE };
 #define TO_ANCHOR(end) { STEP_TO_ANCHOR, 0, end, 0, 0, NULL }
-#define FROM_ANCHOR(end) { STEP_AT_ANCHOR, 0, end, 0, 0, NULL }, { STEP_FROM_ANCHOR, 0, end, 0, 0, NULL }
+#define AT_ANCHOR(end) { STEP_AT_ANCHOR, 0, end, 0, 0, NULL }
+#define FROM_ANCHOR(end) { STEP_FROM_ANCHOR, 0, end, 0, 0, NULL }
 #define MASQ_SET STEP(STEP_MASQ_SET)
 #define ACCEPT STEP(STEP_ACCEPT)
 #define DROP STEP(STEP_DROP)
