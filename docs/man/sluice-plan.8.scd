@@ -76,7 +76,7 @@ and mean the same as for the daemon, whose man page describes them in full:
 	the other way now is shown as *addr-add*. With *vrrp*, no address is bound.
 
 *--bind-load-balancers*
-	In a cluster, make load balancer addresses local too.
+	In a cluster, make load balancer addresses local too. This is the default if *--proxy-mode* or the file of *--config* says *ipvs*.
 
 *--service-cidr* _CIDR,..._
 	Ranges of the cluster IPs. With *--bind-mode=route* one route makes a whole range local.
@@ -159,7 +159,8 @@ and mean the same as for the daemon, whose man page describes them in full:
 	Let flags override the file of *--config*. By default the file overrides them, as in kube-proxy.
 
 *--proxy-mode* *ipvs*|*iptables*|*nftables*
-	The mode that kube-proxy had; sluice always uses IPVS. With *nftables*, *--nodeport-addresses* is *primary* by default, and
+	The mode that kube-proxy had; sluice always uses IPVS. If you give *ipvs*, *--bind-load-balancers* is on by default.
+	With *nftables*, *--nodeport-addresses* is *primary* by default, and
 	_masqueradeAll_ and _masqueradeBit_ come from the section _nftables_ of the file instead of _iptables_.
 
 *--brief*

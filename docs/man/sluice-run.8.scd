@@ -126,8 +126,9 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--bind-load-balancers*
 	In a cluster, make load balancer addresses local too, as kube-proxy's IPVS mode does. Each node then answers ARP for them, unless
-	*--ipvs-strict-arp* is set, and reaches no other port there. A node's address is not bound; in a large cluster,
-	each new address therefore makes all nodes list the Nodes.
+	*--ipvs-strict-arp* is set, and reaches no other port there. This is the default if *--proxy-mode* or the file of *--config* says
+	*ipvs*; *--bind-load-balancers=false* steers them all the same. A node's address is not bound. So if you give this option
+	in a large cluster, each new address makes all nodes list the Nodes. See *docs/services.md*.
 
 *--connection-sync* _DEVICE_[*:*_ID_]
 	Run the kernel's sync daemons on this device, so that connections survive a fail-over to another director with the
@@ -280,7 +281,8 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	Let flags override the file of *--config*. By default the file overrides them, as in kube-proxy.
 
 *--proxy-mode* *ipvs*|*iptables*|*nftables*
-	The mode that kube-proxy had; sluice always uses IPVS. With *nftables*, *--nodeport-addresses* is *primary* by default, and
+	The mode that kube-proxy had; sluice always uses IPVS. If you give *ipvs*, *--bind-load-balancers* is on by default.
+	With *nftables*, *--nodeport-addresses* is *primary* by default, and
 	_masqueradeAll_ and _masqueradeBit_ come from the section _nftables_ of the file instead of _iptables_.
 
 *--logging-format* *text*|*json*

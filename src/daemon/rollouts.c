@@ -55,7 +55,7 @@ static bool has_nodes(void *ctx)
 {
 	struct source *source = ((struct rollouts *)ctx)->source;
 
-	return !source->v->has_nodes || source->v->has_nodes(source, mono_now());
+	return !source->v->has_nodes || source->v->has_nodes(source, mono_now(), false);
 }
 
 static uint64_t last_change(void *ctx)

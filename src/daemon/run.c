@@ -318,18 +318,18 @@ static void tell_start(const struct run *run, const struct err warnings[2])
 		log_warn("%s: left unchanged (--oom-score-adj)", warning.text);
 }
 
-static bool has_nodes(void *ctx, struct mono since)
+static bool has_nodes(void *ctx, struct mono since, bool can_wait)
 {
 	struct source *source = ctx;
 
-	return source->v->has_nodes(source, since);
+	return source->v->has_nodes(source, since, can_wait);
 }
 
-static void keep_nodes(void *ctx, bool keep)
+static void keep_nodes(void *ctx, enum node_need need)
 {
 	struct source *source = ctx;
 
-	source->v->keep_nodes(source, keep);
+	source->v->keep_nodes(source, need);
 }
 
 static void open_reconcile(struct run *run)

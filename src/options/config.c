@@ -46,7 +46,8 @@ const struct option_row config_rows[] = {
 	  "make service addresses local as addresses of --ipvs-device, or by one route each, which is faster with "
 	  "thousands of them; vrrp: leave them to keepalived, which moves them between directors" },
 	{ "bind-load-balancers", 0, OPTION_BOOL, 0, MEMBER(binds_balancers), NULL, NULL, NULL,
-	  "in a cluster, make load balancer addresses local too, as kube-proxy's IPVS mode does: each node then answers ARP for them" },
+	  "in a cluster, make load balancer addresses local too, as kube-proxy's IPVS mode does: each node then answers ARP for them "
+	  "(default: only if --proxy-mode or the file of --config says ipvs)" },
 	{ "service-cidr", 0, OPTION_TEXT, 0, MEMBER(service_cidr), "CIDR,...", NULL, NULL,
 	  "ranges of the cluster IPs; with --bind-mode=route each range needs only one route, and unused addresses in it refuse connections" },
 	{ "ipvs-exclude-cidrs", 0, OPTION_TEXT, 0, MEMBER(exclude_text), "CIDR,...", NULL, NULL,
@@ -144,8 +145,8 @@ const struct option_row config_rows[] = {
 	  "read a KubeProxyConfiguration (v1alpha1); its keys override kube-proxy's flags of the same meaning" },
 	{ "prefer-flags", 0, OPTION_BOOL, 0, MEMBER(prefer_flags), NULL, NULL, NULL, "let flags override the file of --config instead" },
 	{ "proxy-mode", 0, OPTION_TEXT, 0, MEMBER(proxy_mode), "MODE", "ipvs", "ipvs|iptables|nftables",
-	  "the mode that kube-proxy had: ipvs, iptables or nftables, which makes \"primary\" the default of --nodeport-addresses; "
-	  "sluice always uses IPVS" },
+	  "the mode that kube-proxy had; sluice always uses IPVS. If you give ipvs, it binds load balancer addresses; "
+	  "nftables makes \"primary\" the default of --nodeport-addresses" },
 	{ "brief", 0, OPTION_BOOL, CONFIG_PLAN, MEMBER(brief), NULL, NULL, NULL,
 	  "with -o json: only the problems, and how many connections would be cut" },
 	{ "strict", 0, OPTION_BOOL, CONFIG_PLAN, MEMBER(strict), NULL, NULL, NULL,
@@ -240,6 +241,20 @@ static int parse_address(const struct config *config, const char *what, const ch
 	return config_refuse(config, err, address_option, "\"%s\" is no address like 127.0.0.1:%d or [::1]:%d", text, port, port);
 }
 
+static bool is_given(const struct config *config, const char *option)
+{
+	return config->origins[config_row_of(option) - config_rows].from != FROM_STANDARD;
+}
+
+/* What worked with kube-proxy's mode must go on working, and nothing more may open. */
+static void follow_proxy_mode(struct config *config)
+{
+	if (strcmp(config->proxy_mode, "nftables") == 0)
+		config->node_port_addresses = or_standard(config->node_port_addresses, "primary");
+	if (!is_given(config, "bind-load-balancers")) /* ARP, firewalls and routing rules may rely on a local address */
+		config->binds_balancers = is_given(config, "proxy-mode") && strcmp(config->proxy_mode, "ipvs") == 0;
+}
+
 static int check_values(struct config *config, enum config_command command, struct err *err)
 {
 	struct sockaddr_un address;
@@ -253,8 +268,7 @@ static int check_values(struct config *config, enum config_command command, stru
 	if (config->manifests && config->serve && strcmp(config->serve, "always") != 0)
 		return config_refuse(config, err, "serve", "%s needs a cluster: leave it out with --manifests", config->serve);
 	config->hostname_override = or_standard(config->hostname_override, NULL);
-	if (strcmp(config->proxy_mode, "nftables") == 0) /* its default: the change to sluice must not open node ports elsewhere */
-		config->node_port_addresses = or_standard(config->node_port_addresses, "primary");
+	follow_proxy_mode(config);
 	config->sched = or_standard(config->sched, "rr");
 	config->device = or_standard(config->device, "kube-ipvs0");
 	config->run_dir = or_standard(config->run_dir, "/run/sluice");
@@ -412,6 +426,7 @@ struct reconcile_options config_reconcile(const struct config *config, const cha
 			.vrrp = strcmp(config->bind_mode, "vrrp") == 0,
 			.strict_arp = config->strict_arp,
 			.binds_balancers = config->binds_balancers,
+			.binds_unasked = config->binds_balancers && !is_given(config, "bind-load-balancers"),
 		},
 		.sync_period_ms = config->sync_period_ms,
 		.address_linger_ms = config->address_linger_ms,

@@ -349,6 +349,7 @@ static void send_some(struct reconcile *r)
 			chunk[n - 1].forget = has_waiting_clients(r, &chunk[n - 1]);
 		if (kind == OP_SERVE)
 			chunk[n - 1].forget = may_have_early_clients(r, &chunk[n - 1]);
+		gaps_before_op(r, &chunk[n - 1]);
 		if (creates(&chunk[n - 1]) && r->journal)
 			announce(r, &chunk[n - 1]);
 		cut = cut || cuts(r, &chunk[n - 1]);

@@ -1,8 +1,34 @@
-/* Load balancer addresses that are steered now, but that kube-proxy or an earlier version has bound. The plan unbinds them like
- * any unused address. That would cut this node's own connections to one, because it is their source address too. */
+/* Load balancer addresses that change between bound and steered.
+ *
+ * If kube-proxy or an earlier run has bound one that is steered now, the plan unbinds it like any unused address. That would cut
+ * this node's own connections to it, because it is their source address too. */
 #include "reconcile/pass.h"
 
 #include "base/log.h"
+
+static bool awaits_binding(const struct reconcile *r, const struct ip *ip)
+{
+	return ips_have(&r->node_list.still_steered, ip);
+}
+
+void bound_balancers_at_start(const struct reconcile *r)
+{
+	const struct seen_vs *vs;
+	char ip[IP_TEXT];
+
+	if (r->dry || !r->options.facts.binds_unasked)
+		return;
+	MAP_EACH(&r->observed.vss, vs) {
+		const struct wanted_vs *w = seen_vs_steered(vs) ? wanted_find(r->wanted, &vs->key, NULL) : NULL;
+
+		if (!w || (w->by_key && !awaits_binding(r, &vs->key.ip)))
+			continue;
+		log_warn("load balancer addresses such as %s are no longer steered but bound, because kube-proxy's mode was "
+			 "ipvs: this node takes all their ports%s. --bind-load-balancers=false keeps steering them",
+			 ip_format(&vs->key.ip, ip), r->options.facts.strict_arp ? "" : ", and answers ARP for them");
+		return;
+	}
+}
 
 static bool is_steered(const struct reconcile *r, const struct seen_addr *addr)
 {
@@ -43,6 +69,8 @@ void bound_balancers_before_plan(struct reconcile *r)
 			continue;
 		if (!addr->ours) /* kube-proxy has run in between */
 			start_adopt_address(r, addr);
+		if (awaits_binding(r, &addr->ip))
+			addr->linger_until = mono_after(pass_now(r), r->options.sync_period_ms);
 		if (!is_due(r, addr) || !r->kernel->v->list_sources)
 			continue;
 		if (!read)

@@ -20,6 +20,7 @@ struct facts_options {
 	struct kernel_traffic traffic;        /* without pod ranges from Node objects */
 	bool from_files;                       /* as in struct node_facts */
 	bool vrrp, strict_arp, binds_balancers; /* the same */
+	bool binds_unasked;                   /* binds_balancers follows only from kube-proxy's mode */
 	bool pods_by_node;                    /* recognise pods by this node's spec.podCIDRs */
 };
 

@@ -1,26 +1,52 @@
 /* Binding another node's address would cut that node off. So a new external IP or load balancer address is bound only when the
  * source has all Nodes as they were when it appeared, and the source keeps them up to date while a Service has such an address.
- * Cluster IPs and steered addresses need neither. */
+ * Cluster IPs and steered addresses need neither, so a load balancer's address is steered if the list takes long. */
 #include "reconcile/pass.h"
 
+#include "base/log.h"
 #include "core/model/model.h"
 
 #define POLL_MS 20
-#define LATE_MS 5000 /* many times what a list of 1,000 Nodes takes */
+#define STEER_MS 1000 /* to begin and end steering costs two rewrites of the packet filter */
+#define LATE_MS 5000  /* many times what a list of 1,000 Nodes takes */
 #define LATE_POLL_MS 1000
 
 void node_list_fini(struct node_list *list)
 {
 	free(list->unverified.list.v);
+	free(list->steerable.list.v);
 	free(list->still_steered.list.v);
 	free(list->verified.list.v);
 }
 
+static bool is_awaited(const struct reconcile *r)
+{
+	return r->node_list.unverified.list.n > 0;
+}
+
+static enum node_need need_of_all(const struct node_list *list)
+{
+	return list->n_services[NODES_CURRENT] ? NODES_CURRENT : list->n_services[NODES_LISTED] ? NODES_LISTED : NODES_UNUSED;
+}
+
 static void count_service(struct reconcile *r, const struct compiled *before, const struct compiled *compiled)
 {
-	r->node_list.n_services += compiled->needs_nodes;
-	r->node_list.n_services -= before && before->needs_nodes;
-	r->options.keep_nodes(r->options.nodes_ctx, r->node_list.n_services > 0);
+	if (compiled->needs_nodes)
+		r->node_list.n_services[compiled->needs_nodes]++;
+	if (before && before->needs_nodes)
+		r->node_list.n_services[before->needs_nodes]--;
+	r->options.keep_nodes(r->options.nodes_ctx, need_of_all(&r->node_list));
+}
+
+/* Whoever asks for --bind-load-balancers has a reason, and steering may not work there. */
+static bool can_wait(const struct reconcile *r)
+{
+	return r->node_list.need == NODES_LISTED && r->options.facts.binds_unasked;
+}
+
+static bool has_list(const struct reconcile *r)
+{
+	return r->options.has_nodes(r->options.nodes_ctx, r->node_list.last_appeared, can_wait(r));
 }
 
 static bool is_bound_or_verified(const struct reconcile *r, const struct ip *ip)
@@ -31,23 +57,27 @@ static bool is_bound_or_verified(const struct reconcile *r, const struct ip *ip)
 }
 
 /* Returns false if the source has all Nodes already. */
-static bool hold_back(struct reconcile *r, const struct ip *ip)
+static bool hold_back(struct reconcile *r, const struct ip *ip, enum node_need need)
 {
 	struct node_list *list = &r->node_list;
-	const bool is_first = !node_list_is_awaited(r);
+	const bool is_first = !is_awaited(r);
 
 	if (is_first)
 		list->waiting_since = pass_now(r);
 	if (is_first || r->phase == PHASE_RUN) /* one list is enough for all addresses of the start */
 		list->last_appeared = pass_now(r);
-	if (is_first && r->options.has_nodes(r->options.nodes_ctx, list->last_appeared))
+	if (is_first || need > list->need)
+		list->need = need;
+	if (is_first && has_list(r))
 		return false;
 	ips_set(&list->unverified, ip, true);
+	if (need == NODES_LISTED)
+		ips_set(&list->steerable, ip, true);
 	return true;
 }
 
 /* earlier: the same virtual server before this change; NULL: none. Returns true if its address has to wait. */
-static bool check_binding(struct reconcile *r, const struct wanted_vs *vs, const struct wanted_vs *earlier)
+static bool check_binding(struct reconcile *r, const struct wanted_vs *vs, const struct wanted_vs *earlier, enum node_need need)
 {
 	const struct ip *ip = &vs->key.ip;
 
@@ -55,10 +85,10 @@ static bool check_binding(struct reconcile *r, const struct wanted_vs *vs, const
 		return false;
 	if (earlier && !earlier->steered) {
 		/* Its owner has removed it from this node. Waiting would cut connections, but another Node may soon list it. */
-		(void)r->options.has_nodes(r->options.nodes_ctx, pass_now(r));
+		(void)r->options.has_nodes(r->options.nodes_ctx, pass_now(r), need == NODES_LISTED);
 		return false;
 	}
-	if (is_bound_or_verified(r, ip) || !hold_back(r, ip))
+	if (is_bound_or_verified(r, ip) || !hold_back(r, ip, need))
 		return false;
 	if (earlier)
 		ips_set(&r->node_list.still_steered, ip, true);
@@ -79,7 +109,7 @@ static void check_refusal(struct reconcile *r, const struct ip *ip, const struct
 	const struct taken *taken = taken_find(r->facts.now.taken, r->facts.now.n_taken, ip);
 
 	if (taken && taken->node && !was_refused(before, ip) && !is_bound_or_verified(r, ip))
-		(void)hold_back(r, ip);
+		(void)hold_back(r, ip, NODES_CURRENT);
 }
 
 bool node_list_holds_back(struct reconcile *r, const struct compiled *before, const struct compiled *compiled)
@@ -93,19 +123,22 @@ bool node_list_holds_back(struct reconcile *r, const struct compiled *before, co
 		return false;
 	for (size_t i = 0; i < compiled->n_refused; i++)
 		check_refusal(r, &compiled->refused[i].ip, before);
-	for (size_t i = 0; i < compiled->n_vss; i++)
-		held = check_binding(r, &compiled->vss[i], compiled_find(before, &compiled->vss[i].key)) || held;
+	for (size_t i = 0; i < compiled->n_vss; i++) {
+		const struct wanted_vs *vs = &compiled->vss[i];
+
+		held = check_binding(r, vs, compiled_find(before, &vs->key), compiled->needs_nodes) || held;
+	}
 	return held;
 }
 
-bool node_list_is_awaited(const struct reconcile *r)
+bool node_list_holds_start(const struct reconcile *r)
 {
-	return r->node_list.unverified.list.n > 0;
+	return is_awaited(r) && (r->node_list.need == NODES_CURRENT || r->node_list.steerable.list.n);
 }
 
-static bool is_late(const struct reconcile *r)
+static bool has_waited(const struct reconcile *r, int64_t ms)
 {
-	return pass_now(r).ms - r->node_list.waiting_since.ms >= LATE_MS;
+	return pass_now(r).ms - r->node_list.waiting_since.ms >= ms;
 }
 
 static bool has_any(const struct ips *wanted, const struct ip *ips, size_t n)
@@ -116,22 +149,46 @@ static bool has_any(const struct ips *wanted, const struct ip *ips, size_t n)
 	return false;
 }
 
-static bool has_verified_address(void *verified, const struct service_entry *entry)
+static bool has_address(void *ips, const struct service_entry *entry)
 {
 	const struct service *s = entry->service;
 
-	return s && (has_any(verified, s->external_ips, s->n_external_ips) || has_any(verified, s->lb_ips, s->n_lb_ips));
+	return s && (has_any(ips, s->external_ips, s->n_external_ips) || has_any(ips, s->lb_ips, s->n_lb_ips));
+}
+
+static void add_all(struct ips *to, const struct ips *more)
+{
+	for (size_t i = 0; i < more->list.n; i++)
+		*vec_push(&to->list) = more->list.v[i];
+	ips_sort(to);
+}
+
+static void end_wait(struct node_list *list)
+{
+	list->unverified.list.n = list->steerable.list.n = list->still_steered.list.n = 0;
 }
 
 static void release(struct reconcile *r)
 {
 	struct node_list *list = &r->node_list;
 
-	for (size_t i = 0; i < list->unverified.list.n; i++)
-		*vec_push(&list->verified.list) = list->unverified.list.v[i];
-	ips_sort(&list->verified);
-	list->unverified.list.n = list->still_steered.list.n = 0;
-	model_touch(r->model, has_verified_address, &list->verified);
+	add_all(&list->verified, &list->unverified);
+	end_wait(list);
+	model_touch(r->model, has_address, &list->verified);
+}
+
+static void steer_for_now(struct reconcile *r)
+{
+	struct node_list *list = &r->node_list;
+	char ip[IP_TEXT];
+
+	if (!list->steerable.list.n)
+		return;
+	log_info("address=%s%s: steered until a list of Nodes shows that no node has it; `sluice reload` lists them now",
+		 ip_format(&list->steerable.list.v[0], ip), list->steerable.list.n > 1 ? " and others" : "");
+	add_all(&list->still_steered, &list->steerable);
+	model_touch(r->model, has_address, &list->steerable);
+	list->steerable.list.n = 0;
 }
 
 void node_list_update(struct reconcile *r)
@@ -140,14 +197,16 @@ void node_list_update(struct reconcile *r)
 
 	if (!model_has_dirty(r->model))
 		r->node_list.verified.list.n = 0;
-	if (!node_list_is_awaited(r))
+	if (!is_awaited(r))
 		return;
 	check = problems_check(&r->problems, "list of Nodes", pass_now(r));
-	if (!r->node_list.n_services)
-		r->node_list.unverified.list.n = r->node_list.still_steered.list.n = 0;
-	else if (r->options.has_nodes(r->options.nodes_ctx, r->node_list.last_appeared))
+	if (!need_of_all(&r->node_list))
+		end_wait(&r->node_list);
+	else if (has_list(r))
 		release(r);
-	else if (is_late(r))
+	else if (has_waited(r, STEER_MS))
+		steer_for_now(r);
+	if (is_awaited(r) && has_waited(r, LATE_MS) && !can_wait(r))
 		(void)problem_raise(&check, PROBLEM_ADDRESS_UNVERIFIED, "node", NULL,
 				    "new external addresses may be those of nodes, and wait for a list of Nodes");
 	problems_commit(&check);
@@ -155,5 +214,5 @@ void node_list_update(struct reconcile *r)
 
 struct mono node_list_due(const struct reconcile *r)
 {
-	return node_list_is_awaited(r) ? mono_after(pass_now(r), is_late(r) ? LATE_POLL_MS : POLL_MS) : MONO_NEVER;
+	return is_awaited(r) ? mono_after(pass_now(r), has_waited(r, LATE_MS) ? LATE_POLL_MS : POLL_MS) : MONO_NEVER;
 }

@@ -123,12 +123,19 @@ struct open_problems {
 	struct mono started_at; /* when the first pass was done; MONO_NEVER */
 };
 
+/* gaps.c: what was missing in the kernel, and is back when the pass ends. */
+struct gaps {
+	bool address, filter;
+};
+
 /* node_list.c: the addresses that must not be another node's. */
 struct node_list {
-	size_t n_services;         /* with such an address */
+	size_t n_services[NODES_CURRENT + 1]; /* by their need; those without one are not counted */
 	struct ips unverified;     /* they wait for a list of Nodes … */
 	struct mono waiting_since; /* … the first one since then … */
 	struct mono last_appeared; /* … and the list must not be older than this */
+	enum node_need need;       /* the greatest of their Services */
+	struct ips steerable;      /* those of them that will be steered if the list takes long */
 	struct ips still_steered;  /* as in struct node_facts */
 	struct ips verified;       /* the list has come, and their Services have yet to be compiled again */
 };
@@ -146,6 +153,7 @@ struct reconcile {
 	struct wanted *wanted;   /* what follows from it */
 	struct observed observed; /* what the kernel has */
 	struct facts facts;      /* about nodes */
+	struct gaps gaps;
 	struct node_list node_list;
 	struct weight_overrides overrides; /* operator_drain.c, the detectors, core/plan/ramp.c */
 	struct detectors detectors; /* of backends that fail */
@@ -251,13 +259,19 @@ void start_adopt_address(struct reconcile *r, struct seen_addr *addr);
 /* node_list.c */
 /* Call it once for each change of a Service. before: NULL if it is new. True: an address has to wait, so compile it again. */
 bool node_list_holds_back(struct reconcile *r, const struct compiled *before, const struct compiled *compiled);
-bool node_list_is_awaited(const struct reconcile *r);
+bool node_list_holds_start(const struct reconcile *r); /* an address that may be in service cannot be served yet */
 void node_list_update(struct reconcile *r);
 struct mono node_list_due(const struct reconcile *r);
 void node_list_fini(struct node_list *list);
 
-/* bound_balancers.c: decides which of the dirty addresses have to linger on. */
-void bound_balancers_before_plan(struct reconcile *r);
+/* gaps.c */
+void gaps_at_start(struct reconcile *r);                       /* before the filter is written */
+void gaps_before_op(struct reconcile *r, const struct op *op);
+void gaps_close(struct reconcile *r);                          /* all is repaired */
+
+/* bound_balancers.c */
+void bound_balancers_at_start(const struct reconcile *r); /* says so if this run binds what the last one has steered */
+void bound_balancers_before_plan(struct reconcile *r);    /* decides which of the dirty addresses have to linger on */
 
 /* address_use.c: tells the kernel how addresses are used: the dirty ones, and those of operations that were just recorded. */
 void address_use_before_plan(const struct reconcile *r);

@@ -200,6 +200,7 @@ static int list_addrs(struct reconcile *r, struct kernel_ips *ret, struct err *e
 	if (rc < 0 || !ret->range_missing || r->phase != PHASE_RUN || r->dry)
 		return rc;
 	kernel_ips_fini(ret);
+	r->gaps.address = true;
 	rc = r->kernel->v->prepare(r->kernel, NULL, err);
 	return rc < 0 ? rc : r->kernel->v->list_addrs(r->kernel, ret, err);
 }
@@ -324,12 +325,14 @@ int read_filter(struct reconcile *r)
 		r->counters.drift_repairs++;
 		log_warn("drift what=filter: the table was changed by another process, restoring it");
 		rc = restore_filter(r, false);
+		r->gaps.filter = true;
 	} else {
 		rows = kernel_filter_rows(&f);
 		differ = observed_take_filter(&r->observed, &rows);
 		r->reads.filter_intact = f.intact;
 		retry_done(&r->reads.retry);
 		if (differ && r->phase == PHASE_RUN) {
+			r->gaps.filter = true;
 			r->counters.drift_repairs += differ;
 			log_warn("drift what=filter-sets: %zu entries were " CHANGED "; correcting them", differ);
 		}

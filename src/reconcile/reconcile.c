@@ -94,6 +94,11 @@ void reconcile_free(struct reconcile *r)
 	free(r);
 }
 
+const struct wanted *reconcile_wanted(const struct reconcile *r)
+{
+	return r->wanted;
+}
+
 struct model *reconcile_model(struct reconcile *r)
 {
 	return r->model;
@@ -498,7 +503,7 @@ static struct mono step(struct reconcile *r)
 	node_list_update(r);
 	if (reconcile_compile(r))
 		return now;
-	if (r->phase != PHASE_RUN && node_list_is_awaited(r))
+	if (r->phase != PHASE_RUN && node_list_holds_start(r))
 		return node_list_due(r); /* or external IPs that are in service would drain */
 	if (r->phase != PHASE_RUN)
 		return start_step(r) ? now : r->start.retry.at;
@@ -521,6 +526,7 @@ static struct mono step(struct reconcile *r)
 		apply_journal_lifetimes(r);
 		return now;
 	}
+	gaps_close(r);
 	if (r->journal && journal_adopting(r->journal) && !pass_in_doubt(r))
 		start_adopted(r);
 	if (start_lead(r) || checked || read_audit(r))

@@ -42,8 +42,8 @@ struct reconcile_options {
 	void (*before_cut)(void *ctx);
 	void *before_cut_ctx;
 	/* As in struct source_vtbl. NULL: the model always has all Nodes. */
-	bool (*has_nodes)(void *ctx, struct mono since);
-	void (*keep_nodes)(void *ctx, bool keep);
+	bool (*has_nodes)(void *ctx, struct mono since, bool can_wait);
+	void (*keep_nodes)(void *ctx, enum node_need need);
 	void *nodes_ctx;
 	struct mono (*clock)(void *ctx);
 	void *clock_ctx;
@@ -109,6 +109,7 @@ void reconcile_host_info(const struct reconcile *r, uint8_t family, struct host_
 void reconcile_node_ports(const struct reconcile *r, struct host_info *ret); /* adds to ret->node_ports */
 void reconcile_set_plugin(struct reconcile *r, enum policy_plugin plugin); /* it enforces NetworkPolicy on this node */
 const struct catch_alls *reconcile_catch_alls(const struct reconcile *r); /* borrowed until the next turn */
+const struct wanted *reconcile_wanted(const struct reconcile *r); /* the same */
 size_t reconcile_servers(const struct reconcile *r); /* number of virtual and real servers in the kernel */
 uint64_t reconcile_connections(const struct reconcile *r); /* of all real servers, active and inactive, as last read */
 struct history *reconcile_history(struct reconcile *r); /* the last changes of each Service. Borrowed */

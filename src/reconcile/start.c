@@ -305,11 +305,13 @@ bool start_step(struct reconcile *r)
 		r->phase = PHASE_FILTER;
 		return true;
 	case PHASE_FILTER:
+		gaps_at_start(r);
 		if (!r->dry && !r->reads.filter_intact && restore_filter(r, true) < 0)
 			return failed(r);
 		if (!r->dry && r->reads.filter_intact && prepare_device(r) < 0)
 			return failed(r);
 		advise_routes(r);
+		bound_balancers_at_start(r);
 		r->phase = PHASE_RUN;
 		detectors_start(&r->detectors, r->dry);
 		r->reads.audit_next = mono_after(pass_now(r), r->options.sync_period_ms);

@@ -56,7 +56,7 @@ static void nothing_waits_long_for_other_nodes_that_cannot_be_listed(void **stat
 	assert_false(w->source->v->has_peer(w->source, NULL));
 	run_for(w, 1100);
 	assert_true(w->source->v->has_peer(w->source, NULL));
-	assert_false(w->source->v->has_nodes(w->source, mono_now()));
+	assert_false(w->source->v->has_nodes(w->source, mono_now(), false));
 }
 
 /* A server that starts would have allowed it by then. */

@@ -360,9 +360,9 @@ static void other_nodes_are_followed_only_on_request(void **state)
 	say(w, "put nodes m 10.9.0.2");
 	follow_three(w);
 	assert_null(strstr(strstr(say(w, "asked"), "nodes:list") + 1, "nodes:list"));
-	assert_false(w->source->v->has_nodes(w->source, mono_now()));
+	assert_false(w->source->v->has_nodes(w->source, mono_now(), false));
 	await_known(w, "a=10.0.0.1 m@10.9.0.2 n@10.9.0.1 s/2 ");
-	assert_true(w->source->v->has_nodes(w->source, mono_now()));
+	assert_true(w->source->v->has_nodes(w->source, mono_now(), false));
 	say(w, "put nodes m 10.9.0.3");
 	say(w, "put nodes n 10.9.0.4");
 	await_known(w, "a=10.0.0.1 m@10.9.0.3 n@10.9.0.4 s/2 ");

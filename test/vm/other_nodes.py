@@ -24,10 +24,11 @@ class World:
         self.api, self.sluice, self.size = rig.Api(), rig.Daemon(folder), 0
         self.api.put_node("n1", ["192.0.2.1"])
 
-    def start(self, size, *addresses, options=""):
+    def start(self, size, *addresses, options="", exposes=True):
         self.size = size
         self.api.say(f"many nodes {size}")
-        self.expose(*addresses)
+        if exposes:
+            self.expose(*addresses)
         self.sluice.start(f"{self.api.options} --hostname-override=n1 {options}")
         self.sluice.await_ready()
 
@@ -46,6 +47,9 @@ class World:
 
     def serves(self, address):
         return self.answers(address, 80) == "pod"
+
+    def has_bound(self, address):
+        return address in re.findall(r"addr-add address=(\S+)", self.sluice.log())
 
     def reaches_peer(self):
         return self.answers(PEER, 8080) == "peer"
@@ -87,12 +91,35 @@ def a_new_node_keeps_its_address(w, options="", expose=World.expose):
     assert w.reaches_peer() and w.serves(EXTERNAL)
     w.api.say("relent")
     until(lambda: w.serves("203.0.113.2"), "the other new address is not served", pause_s=1)
-    bound = re.findall(r"addr-add address=(\S+)", w.sluice.log())
-    assert w.reaches_peer() and PEER not in bound and EXTERNAL in bound
+    assert w.reaches_peer() and not w.has_bound(PEER) and w.has_bound(EXTERNAL)
 
 
 def the_same_with_a_bound_load_balancer(w):
     a_new_node_keeps_its_address(w, "--bind-load-balancers", lambda w, external, *balancers: w.publish([external], balancers))
+
+
+def a_load_balancer_makes_no_node_watch(w):
+    w.publish([], [EXTERNAL])
+    w.start(SMALL, options="--proxy-mode=ipvs", exposes=False)
+    time.sleep(10)
+    assert w.has_bound(EXTERNAL) and w.nodes_sent() == 1 + SMALL
+    w.api.say(f"many nodes {SMALL}")
+    time.sleep(10)
+    assert not w.nodes_sent()
+
+
+def a_large_cluster_steers_a_new_load_balancer_until_the_next_list(w):
+    """Its nodes must not all list the Nodes at once."""
+    w.publish([], [EXTERNAL])
+    w.start(LARGE, options="--proxy-mode=ipvs", exposes=False)
+    until(lambda: w.has_bound(EXTERNAL), "the first address is not bound", pause_s=1)
+    w.nodes_sent()
+    w.api.put_node("peer", [PEER])
+    w.publish([], [EXTERNAL, PEER, "203.0.113.2"])
+    time.sleep(3)
+    assert w.serves(PEER) and w.serves("203.0.113.2") and not w.has_bound("203.0.113.2") and not w.nodes_sent()
+    until(lambda: w.has_bound("203.0.113.2"), "the new address is not bound", LIST_INTERVAL_S, 10)
+    assert w.serves(PEER) and w.serves("203.0.113.2") and w.reaches_peer() and not w.has_bound(PEER)
 
 
 def join_at_a_bound_address(w, size):
@@ -167,7 +194,8 @@ CASES = rig.by_name(a_large_cluster_is_not_watched, a_removed_address_costs_noth
                     the_same_with_a_bound_load_balancer, a_small_cluster_releases_an_address_at_once,
                     a_large_cluster_releases_it_with_the_next_list, reload_lists_the_nodes, a_balancer_at_a_node_stays_in_service,
                     an_address_stays_steered_until_it_is_bound, the_address_of_a_deleted_node_is_free,
-                    a_floating_address_moves_to_another_node)
+                    a_floating_address_moves_to_another_node, a_load_balancer_makes_no_node_watch,
+                    a_large_cluster_steers_a_new_load_balancer_until_the_next_list)
 
 rig.run("modprobe -a ip_vs nf_conntrack nf_tables")
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), ["a-new-node-keeps-its-address"]))

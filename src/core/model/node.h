@@ -32,3 +32,10 @@ struct api_server {
 	uint16_t port;   /* of its URL */
 };
 bool api_server_equal(const struct api_server *a, const struct api_server *b);
+
+/* How well the other Nodes must be known, so that no address of theirs is bound. */
+enum node_need {
+	NODES_UNUSED,
+	NODES_LISTED,  /* from time to time: a load balancer's address can be steered until the next list */
+	NODES_CURRENT, /* as well as the cluster's size allows */
+};

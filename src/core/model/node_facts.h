@@ -43,7 +43,7 @@ struct node_facts {
 	const struct taken *taken;          /* sorted */
 	size_t n_taken;
 	const struct ips *unverified;       /* not bound yet, because an unknown Node may have them; NULL: none */
-	const struct ips *still_steered;    /* those of them that were steered before; NULL: none */
+	const struct ips *still_steered;    /* those of them that are steered until then; NULL: none */
 	bool binds_balancers;               /* --bind-load-balancers */
 	struct api_server api;
 	const char *api_service;            /* "namespace/name" of the Service that may serve api.front; NULL: none */

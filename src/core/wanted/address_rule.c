@@ -71,13 +71,16 @@ enum address_rule balancer_rule(const struct node_facts *facts, const struct ip 
 	return rule == ADDRESS_BIND && has_ftp(service) ? ADDRESS_BIND : ADDRESS_STEERED;
 }
 
-bool balancer_binds_if_free(const struct node_facts *facts, const struct ip *ip, const struct service *service)
+enum node_need balancer_node_need(const struct node_facts *facts, const struct ip *ip, const struct service *service)
 {
 	struct node_facts without_owners = *facts;
 
 	without_owners.n_taken = 0;
 	without_owners.own = without_owners.still_steered = NULL;
-	return balancer_rule(&without_owners, ip, service) == ADDRESS_BIND;
+	if (balancer_rule(&without_owners, ip, service) != ADDRESS_BIND)
+		return NODES_UNUSED;
+	without_owners.binds_balancers = false;
+	return balancer_rule(&without_owners, ip, service) == ADDRESS_STEERED ? NODES_LISTED : NODES_CURRENT;
 }
 
 /* No packet on a wire has these: one is unassigned in the block for protocols (RFC 6890), the other is for discarding (RFC 6666).

@@ -24,8 +24,8 @@ enum address_rule address_rule(const struct node_facts *facts, const struct ip *
 struct service;
 /* For a load balancer's address of this Service. */
 enum address_rule balancer_rule(const struct node_facts *facts, const struct ip *ip, const struct service *service);
-/* Would it be bound if no machine had it? */
-bool balancer_binds_if_free(const struct node_facts *facts, const struct ip *ip, const struct service *service);
+/* NODES_UNUSED: it would not be bound even if no machine had it. */
+enum node_need balancer_node_need(const struct node_facts *facts, const struct ip *ip, const struct service *service);
 
 /* A steered packet has this destination while it is routed. It is bound and guarded like a service address, as long as
  * a key of its family is steered. */

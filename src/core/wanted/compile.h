@@ -77,7 +77,7 @@ struct compiled {
 	uint32_t n_balancers;
 	struct ip *balancers;  /* load balancer addresses: some load balancers check health_port there */
 	bool at_other_nodes;   /* its load balancer lists an address that only another node serves */
-	bool needs_nodes;      /* it has an address that may not be bound if it is another node's */
+	enum node_need needs_nodes; /* for its addresses that may not be bound if they are another node's */
 	bool no_local[2];      /* the traffic policy (internal, external) is Local, and all endpoints are on other nodes */
 };
 

@@ -82,11 +82,11 @@ static char *api_advice(const struct sorting *s, enum address_claim claim)
 }
 
 /* Also while a Node is known to have the address: if that Node were forgotten, the address would seem free. */
-static bool depends_on_nodes(const struct sorting *s, const struct ip *ip, enum address_claim claim)
+static enum node_need node_need_of(const struct sorting *s, const struct ip *ip, enum address_claim claim)
 {
 	if (claim == CLAIM_EXTERNAL)
-		return !external_refusal(s, ip);
-	return claim == CLAIM_BALANCER && balancer_binds_if_free(s->facts, ip, s->service);
+		return external_refusal(s, ip) ? NODES_UNUSED : NODES_CURRENT;
+	return claim == CLAIM_BALANCER ? balancer_node_need(s->facts, ip, s->service) : NODES_UNUSED;
 }
 
 static void serve_or_refuse(struct sorting *s, const struct ip *ip, enum address_claim claim)
@@ -94,11 +94,12 @@ static void serve_or_refuse(struct sorting *s, const struct ip *ip, enum address
 	const struct node_facts *facts = s->facts;
 	const enum address_rule rule =
 		claim == CLAIM_BALANCER ? balancer_rule(facts, ip, s->service) : address_rule(facts, ip, claim);
-	const bool needs_nodes = depends_on_nodes(s, ip, claim);
+	const enum node_need needs_nodes = node_need_of(s, ip, claim);
 
 	if (cidrs_have(facts->skipped, ip))
 		return;
-	s->out->needs_nodes = s->out->needs_nodes || needs_nodes;
+	if (needs_nodes > s->out->needs_nodes)
+		s->out->needs_nodes = needs_nodes;
 	if (rule == ADDRESS_ELSEWHERE)
 		s->out->at_other_nodes = s->out->at_other_nodes || claim == CLAIM_BALANCER;
 	else if (facts->no_ipv6 && ip->family == AF_INET6)

@@ -22,9 +22,9 @@ MUST_CHECK int flows_list(struct flows *flows, const struct vs_key *vs, const st
  * OP_SERVE: the UDP flows that IPVS has not translated. They began before there was a virtual server, and would bypass it.
  * OP_RS_ZERO with forget: connections that the server has not answered. IPVS would drop their next SYN. */
 size_t flows_forget(struct flows *flows, const struct op *ops, size_t n);
-/* Unanswered connections to these virtual servers that are not masqueraded. Netfilter decides that at the first packet, so
- * those that began while the packet filter was missing would hang. Their next packet begins anew. */
-void flows_forget_unmasqueraded(struct flows *flows, const struct served *served, size_t n);
+/* As forget_gap() in kernel.h. IPVS and nat rules can change an entry only at its first packet. So this deletes the UDP flows and
+ * unanswered connections that have no backend, and with unfiltered the unanswered ones that are not masqueraded. */
+void flows_forget_gap(struct flows *flows, const struct served *served, size_t n, bool unfiltered);
 
 /* For tests: the request, and one row of the answer. */
 void flows_put(struct nl_batch *batch, const struct vs_key *vs, const struct rs_key *rs);

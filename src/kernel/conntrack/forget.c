@@ -15,9 +15,10 @@
 #define ROOM 256 /* bytes of attributes in a request */
 
 struct forgetting {
-	const struct op *ops;     /* NULL: the connections without masquerading to … */
-	const struct vs_key *vss; /* … these */
+	const struct op *ops;     /* NULL: as in flows_forget_gap(), for … */
+	const struct vs_key *vss; /* … these, which are sorted */
 	size_t n;
+	bool unfiltered;
 	struct nl_batch deletes;
 };
 
@@ -37,12 +38,21 @@ static int key_order(const void *a, const void *b)
 	return vs_cmp(a, b);
 }
 
+static bool began_in_gap(const struct forgetting *f, const struct tuple *orig, const struct tuple *reply, uint32_t status)
+{
+	const bool answered = status & IPS_SEEN_REPLY;
+
+	if (!bsearch(&(struct vs_key){ orig->dst, orig->proto, orig->dst_port }, f->vss, f->n, sizeof(*f->vss), key_order))
+		return false;
+	if (reply->src_port == orig->dst_port && ip_equal(&reply->src, &orig->dst))
+		return !answered || orig->proto == PROTO_UDP;
+	return f->unfiltered && !answered && !(status & IPS_NAT_MASK);
+}
+
 static bool is_asked(const struct forgetting *f, const struct tuple *orig, const struct tuple *reply, uint32_t status)
 {
 	if (!f->ops)
-		return !(status & (IPS_SEEN_REPLY | IPS_NAT_MASK)) &&
-		       bsearch(&(struct vs_key){ orig->dst, orig->proto, orig->dst_port }, f->vss, f->n,
-			       sizeof(*f->vss), key_order);
+		return began_in_gap(f, orig, reply, status);
 	if (orig->proto != f->ops->vs.proto || (!takes_any_flow(f->ops) && status & IPS_SEEN_REPLY))
 		return false;
 	for (const struct op *op = f->ops; op < f->ops + f->n; op++) {
@@ -146,17 +156,23 @@ static size_t forget(struct flows *flows, const struct op *ops, size_t n)
 	return delete_asked(flows, &ask, &(struct forgetting){ .ops = ops, .n = n });
 }
 
-void flows_forget_unmasqueraded(struct flows *flows, const struct served *served, size_t n)
+void flows_forget_gap(struct flows *flows, const struct served *served, size_t n, bool unfiltered)
 {
 	CLEANUP(free_p) struct vs_key *vss = xreallocarray(NULL, n + 1, sizeof(*vss));
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
+	struct forgetting f = { .vss = vss, .unfiltered = unfiltered };
+	bool has_udp = false;
 
-	for (size_t i = 0; i < n; i++)
-		vss[i] = served[i].key;
-	qsort(vss, n, sizeof(*vss), key_order);
-	nl_batch_end(&ask, put_dump(&ask, AF_UNSPEC, true));
-	if (n)
-		(void)delete_asked(flows, &ask, &(struct forgetting){ .vss = vss, .n = n });
+	for (size_t i = 0; i < n; i++) {
+		if (served[i].exposure == EXPOSURE_HOST || served[i].exposure == EXPOSURE_DIRECT)
+			continue; /* these are never translated */
+		vss[f.n++] = served[i].key;
+		has_udp = has_udp || served[i].key.proto == PROTO_UDP;
+	}
+	qsort(vss, f.n, sizeof(*vss), key_order);
+	nl_batch_end(&ask, put_dump(&ask, AF_UNSPEC, !has_udp));
+	if (f.n)
+		(void)delete_asked(flows, &ask, &f);
 }
 
 size_t flows_forget(struct flows *flows, const struct op *ops, size_t n)

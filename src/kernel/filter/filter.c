@@ -137,6 +137,15 @@ uint64_t filter_count_held(struct filter *f)
 	return f->held;
 }
 
+bool filter_keeps_dont_fragment(struct filter *f)
+{
+	uint64_t packets;
+
+	if (!f->keeps_df && f->there[SET_STEERED4] && filter_read_counters(&f->nl, CHAIN_ANCHOR, &packets) == 0)
+		f->keeps_df = packets > 0;
+	return f->keeps_df;
+}
+
 void filter_load(struct filter *f)
 {
 	const char *module = "";
@@ -407,6 +416,18 @@ int filter_prepare(struct filter *f, const struct filter_rows *want, struct err 
 	if (!code && tracks && !f->tracker && !f->owned)
 		keep_tracking(f);
 	return code;
+}
+
+void filter_end_steering(struct filter *f)
+{
+	CLEANUP(filter_sets_fini) struct filter_sets sets = { 0 }, none = { 0 };
+	struct filter_reading reading = { 0 };
+
+	if (!f->there[SET_STEERED4] || read_table(f, &reading, NULL) < 0 || !intact(f, &reading) ||
+	    read_all(f, &reading, &sets, NULL) < 0 || sets.of[SET_STEERED4].rows.n || sets.of[SET_STEERED6].rows.n)
+		return;
+	filter_sets_tidy(&sets);
+	(void)rewrite_in_place(f, &reading, &sets, &none);
 }
 
 int filter_remove(struct filter *f, struct err *err)

@@ -12,6 +12,7 @@ struct filter {
 	bool own;         /* ask the kernel to keep other processes from changing the table (Linux 6.9) */
 	bool tracker;     /* we have another table, which keeps conntrack on if somebody deletes the first */
 	bool owned;       /* nobody else can change the table */
+	bool keeps_df;    /* filter_keeps_dont_fragment() was true */
 	bool absent;      /* nf_tables is not loaded, and we may not load it: read as "no table" */
 	bool there[SET_COUNT]; /* the sets that the table had when we last read or wrote it */
 	uint64_t last_digest;  /* of the table as the kernel showed it after our last write; 0: not written yet */
@@ -34,6 +35,8 @@ MUST_CHECK int filter_generation(struct nl_sock *nl, uint32_t *ret, struct err *
 /* As in kernel.h. */
 MUST_CHECK int filter_list(struct filter *f, struct kernel_filter *ret, struct err *err);
 MUST_CHECK int filter_prepare(struct filter *f, const struct filter_rows *want, struct err *err);
+/* If no key is steered, deletes the chains for that, which cost each packet time. After a failure they stay, and do no harm. */
+void filter_end_steering(struct filter *f);
 /* Deletes the table. 1: deleted; 0: there was none. */
 MUST_CHECK int filter_remove(struct filter *f, struct err *err);
 /* Makes an existing table as with kernel_traffic.yields. 1: done; 0: it was so, or there is no table. */
@@ -47,4 +50,5 @@ bool filter_foreign(const struct filter *f, const struct nlmsghdr *nlh);
 
 MUST_CHECK int filter_try_second_try(struct filter *f, struct err *err); /* like filter_try(), for the rules of the second try */
 MUST_CHECK int filter_try_hooks(struct filter *f, struct err *err);      /* the same for those of hooks */
+bool filter_keeps_dont_fragment(struct filter *f); /* has the kernel refused to hide that flag of a steered packet? */
 uint64_t filter_count_held(struct filter *f); /* refusals that were held back; it never falls */

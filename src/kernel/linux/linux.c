@@ -2,6 +2,7 @@
  * one of them. */
 #include "kernel/linux/linux.h"
 
+#include "core/wanted/address_rule.h"
 #include "kernel/address/binding.h"
 #include "kernel/linux/monitor.h"
 #include "kernel/filter/filter.h"
@@ -33,8 +34,6 @@ struct kernel_linux {
 	uint64_t forgotten; /* unanswered connections that were let go */
 	bool read_only, removes;
 	bool yielded;  /* the filter was last written with traffic.yields */
-	bool filled;   /* the filter has been written, with these rules and its elements … */
-	bool damaged;  /* … and another program has changed it since */
 	bool prepared; /* prepare() has been called */
 };
 
@@ -71,10 +70,8 @@ static void set_rules(struct kernel_linux *l)
 
 	traffic.before_5_10 = uname(&host) == 0 && strverscmp(host.release, "5.10") < 0;
 	binding_ranges(&l->binding, &traffic.binding);
-	if (kernel_traffic_equal(&traffic, &l->filter.traffic))
-		return;
-	filter_set_traffic(&l->filter, &traffic);
-	l->filled = false;
+	if (!kernel_traffic_equal(&traffic, &l->filter.traffic))
+		filter_set_traffic(&l->filter, &traffic);
 }
 
 /* No route says which addresses of a range are bound, so take those that an earlier run has guarded. */
@@ -126,11 +123,7 @@ static int list_addrs(struct kernel *k, struct kernel_ips *ret, struct err *err)
 
 static int list_filter(struct kernel *k, struct kernel_filter *ret, struct err *err)
 {
-	struct kernel_linux *l = self(k);
-	const int code = filter_list(&l->filter, ret, err);
-
-	l->damaged = l->damaged || (!code && l->filled && !ret->intact);
-	return code;
+	return filter_list(&self(k)->filter, ret, err);
 }
 
 static int list_flows(struct kernel *k, const struct vs_key *vs, const struct rs_key *rs, size_t max, struct kernel_flows *ret, struct err *err)
@@ -195,11 +188,7 @@ static int prepare(struct kernel *k, const struct filter_rows *want, struct err 
 		binding_take_guarded(&l->binding, want->guarded, want->n_guarded);
 		if (l->yielded && !l->traffic.yields)
 			take_flows(l, want);
-		if (l->damaged && !l->traffic.untracked)
-			flows_forget_unmasqueraded(&l->flows, want->served, want->n_served);
 		l->yielded = l->traffic.yields;
-		l->filled = true;
-		l->damaged = false;
 	}
 	if (!code)
 		code = binding_prepare(&l->binding, err);
@@ -234,8 +223,11 @@ static void unguard(struct kernel_linux *l, const struct op *ops, size_t n, stru
 			allowed[n_allowed++] = ops[i];
 	if (n_allowed)
 		write_filter(l, allowed, n_allowed, results);
-	for (size_t i = 0; i < n_allowed; i++)
+	for (size_t i = 0; i < n_allowed; i++) {
 		binding_unguarded(&l->binding, &allowed[i].vs.ip);
+		if (is_anchor(&allowed[i].vs.ip))
+			filter_end_steering(&l->filter);
+	}
 	for (size_t i = 0; i < n; i++)
 		ret[i] = code ? (struct op_result){ code } : stray[i] ? (struct op_result){ -EADDRINUSE } : results[at++];
 	free(allowed);
@@ -290,6 +282,16 @@ static void use_addrs(struct kernel *k, const struct kernel_use *uses, size_t n)
 	support_use(&self(k)->binding.support, uses, n, self(k)->prepared);
 }
 
+static void forget_gap(struct kernel *k, bool unfiltered)
+{
+	struct kernel_linux *l = self(k);
+	struct kernel_filter filter = { 0 };
+
+	if (!l->traffic.untracked && !l->traffic.yields && filter_list(&l->filter, &filter, NULL) == 0)
+		flows_forget_gap(&l->flows, filter.served.v, filter.served.n, unfiltered);
+	kernel_filter_fini(&filter);
+}
+
 static void list_sources(struct kernel *k, struct ips *ret)
 {
 	socket_sources_read(ret);
@@ -339,6 +341,7 @@ static const struct kernel_vtbl vtbl = {
 	.prepare = prepare,
 	.apply = apply,
 	.use_addrs = use_addrs,
+	.forget_gap = forget_gap,
 	.list_sources = list_sources,
 	.event_fd = event_fd,
 	.events = events,
@@ -509,6 +512,11 @@ int kernel_linux_try_second_try(struct kernel *k, struct err *err)
 uint64_t kernel_linux_second_tries(struct kernel *k)
 {
 	return self(k)->forgotten + filter_count_held(&self(k)->filter);
+}
+
+bool kernel_linux_keeps_dont_fragment(struct kernel *k)
+{
+	return filter_keeps_dont_fragment(&self(k)->filter);
 }
 
 bool kernel_linux_failed_inserts(struct kernel *k, uint32_t *ret)

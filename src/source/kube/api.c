@@ -119,7 +119,7 @@ static bool pass_on(void *ctx)
 	if (api->running)
 		tell_synced(api);
 	if (own->complete && !own->n && !api->options.only_node && !api->watchers[OTHERS].follow.list.complete)
-		(void)api_has_nodes(&api->source, api->started); /* if there are others, this node's name is wrong */
+		(void)api_has_nodes(&api->source, api->started, false); /* if there are others, this node's name is wrong */
 	return differs;
 }
 

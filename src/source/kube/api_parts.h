@@ -67,6 +67,6 @@ void watcher_proceed(struct kube_watcher *w);
 /* api_queries.c: as in struct source_vtbl. */
 bool api_has_node(struct source *source, const char *name, struct mono since);
 bool api_has_peer(struct source *source, const char *name);
-bool api_has_nodes(struct source *source, struct mono since);
-void api_keep_nodes(struct source *source, bool keep);
+bool api_has_nodes(struct source *source, struct mono since, bool can_wait);
+void api_keep_nodes(struct source *source, enum node_need need);
 bool api_is_current(struct source *source, const struct slice *slice, struct mono since);

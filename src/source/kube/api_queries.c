@@ -31,19 +31,19 @@ bool api_has_peer(struct source *source, const char *name)
 	return !nodes || other_nodes_have_peer(nodes, name);
 }
 
-bool api_has_nodes(struct source *source, struct mono since)
+bool api_has_nodes(struct source *source, struct mono since, bool can_wait)
 {
 	struct other_nodes *nodes = other_nodes_of(source);
 
-	return nodes ? other_nodes_have_all(nodes, since) : ((struct kube_api *)source)->running;
+	return nodes ? other_nodes_have_all(nodes, since, can_wait) : ((struct kube_api *)source)->running;
 }
 
-void api_keep_nodes(struct source *source, bool keep)
+void api_keep_nodes(struct source *source, enum node_need need)
 {
 	struct other_nodes *nodes = other_nodes_of(source);
 
 	if (nodes)
-		other_nodes_keep(nodes, keep);
+		other_nodes_keep(nodes, need);
 }
 
 bool api_is_current(struct source *source, const struct slice *slice, struct mono since)

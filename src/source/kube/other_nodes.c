@@ -4,7 +4,8 @@
  *   it needs                            it does
  *   one Node                            read it by name
  *   all Nodes, now                      list them, and watch them until no such question has come for five minutes
- *   all Nodes, for a bound address      in a small cluster watch them; in a large one list them at long intervals
+ *   all Nodes, for an external IP       in a small cluster watch them; in a large one list them at long intervals
+ *   all Nodes, for a load balancer      list them at long intervals
  *   nothing for five minutes            forget those without endpoints
  */
 #include "source/kube/other_nodes.h"
@@ -35,7 +36,7 @@ static int64_t count(const struct other_nodes *nodes)
 
 static bool wants_watch(const struct other_nodes *nodes)
 {
-	return nodes->in_demand || (nodes->kept && count(nodes) <= SMALL_CLUSTER);
+	return nodes->in_demand || (nodes->kept == NODES_CURRENT && count(nodes) <= SMALL_CLUSTER);
 }
 
 static int64_t list_interval_ms(const struct other_nodes *nodes)
@@ -125,12 +126,14 @@ bool other_nodes_have(struct other_nodes *nodes, const char *name, struct mono s
 	       !burst_is_pending(&nodes->watcher->api->burst);
 }
 
-bool other_nodes_have_all(struct other_nodes *nodes, struct mono since)
+bool other_nodes_have_all(struct other_nodes *nodes, struct mono since, bool can_wait)
 {
 	if (was_complete_since(nodes, since))
 		return true;
 	if (nodes->state == OTHER_NODES_LISTING && nodes->list_began.ms >= since.ms)
 		return false;
+	if (can_wait && nodes->kept && nodes->state != OTHER_NODES_WATCHING && count(nodes) > SMALL_CLUSTER)
+		return false; /* all nodes ask at the same moment */
 	nodes->in_demand = true;
 	timer_once(&nodes->timer, on_timer, DEMAND_MS);
 	if (nodes->state == OTHER_NODES_IDLE)
@@ -147,16 +150,19 @@ bool other_nodes_have_peer(struct other_nodes *nodes, const char *name)
 	if (name && nodes->peers_left-- > 0)
 		return other_nodes_have(nodes, name, mono_after(now, -PEER_FRESH_MS));
 	nodes->peers_left = jitter_add(PEERS_BY_NAME);
-	return other_nodes_have_all(nodes, now) || now.ms - nodes->list_began.ms >= nodes->watcher->api->options.nodes_ms;
+	return other_nodes_have_all(nodes, now, false) || now.ms - nodes->list_began.ms >= nodes->watcher->api->options.nodes_ms;
 }
 
-void other_nodes_keep(struct other_nodes *nodes, bool keep)
+void other_nodes_keep(struct other_nodes *nodes, enum node_need need)
 {
-	if (keep == nodes->kept)
+	const bool grows = need > nodes->kept;
+
+	if (need == nodes->kept)
 		return;
-	nodes->kept = keep;
+	nodes->kept = need;
 	timer_once(&nodes->timer, on_timer, DEMAND_MS);
-	other_nodes_rescan(nodes);
+	if (grows)
+		other_nodes_rescan(nodes);
 }
 
 void other_nodes_rescan(struct other_nodes *nodes)

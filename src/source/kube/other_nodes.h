@@ -2,6 +2,7 @@
  * Private to api.c and api_queries.c; source.h has the meaning of the questions. */
 #pragma once
 #include "base/mono.h"
+#include "core/model/node.h"
 
 #include <uv.h>
 
@@ -20,7 +21,7 @@ struct other_nodes {
 	struct mono list_began;
 	struct mono complete_at; /* the model has all Nodes as they were then; MONO_NEVER: some may be missing */
 	bool in_demand;          /* a recent question was about the present */
-	bool kept;               /* other_nodes_keep() */
+	enum node_need kept;     /* other_nodes_keep() */
 	int64_t peers_left;      /* to read by name, before a list is cheaper */
 	uv_timer_t timer;        /* for the end of the demand, or for the next list */
 };
@@ -30,9 +31,9 @@ void other_nodes_stop(struct other_nodes *nodes);
 void other_nodes_fini(struct other_nodes *nodes); /* after the loop has run its closing callbacks; {0} is fine */
 
 bool other_nodes_have(struct other_nodes *nodes, const char *name, struct mono since);
-bool other_nodes_have_all(struct other_nodes *nodes, struct mono since);
+bool other_nodes_have_all(struct other_nodes *nodes, struct mono since, bool can_wait);
 bool other_nodes_have_peer(struct other_nodes *nodes, const char *name);
-void other_nodes_keep(struct other_nodes *nodes, bool keep);
+void other_nodes_keep(struct other_nodes *nodes, enum node_need need);
 void other_nodes_rescan(struct other_nodes *nodes);
 
 /* A list has ended, and the model does not show it yet. The watcher sends no request until it does. */

@@ -3,6 +3,7 @@
 
 #include "base/log.h"
 #include "core/problem/problems.h"
+#include "core/wanted/address_rule.h"
 #include "test/unit/support/turns.h"
 
 #include <sys/socket.h>
@@ -12,21 +13,23 @@
 
 static struct fake_kernel *fake;
 static struct reconcile *r;
-static bool has_all_nodes, asked, kept;
+static bool has_all_nodes, asked, could_wait;
+static enum node_need kept;
 
 static void no_log(void *ctx, enum log_level level, const char *line)
 {
 }
 
-static bool has_nodes(void *ctx, struct mono since)
+static bool has_nodes(void *ctx, struct mono since, bool can_wait)
 {
 	asked = true;
+	could_wait = can_wait;
 	return has_all_nodes;
 }
 
-static void keep_nodes(void *ctx, bool keep)
+static void keep_nodes(void *ctx, enum node_need need)
 {
-	kept = keep;
+	kept = need;
 }
 
 static void tell_node(const char *name, const char *address)
@@ -40,10 +43,10 @@ static void tell_node(const char *name, const char *address)
 	tell_change(r, &(struct change){ .kind = CHANGE_NODE, .node = node });
 }
 
-static void start(bool has_all, const char *api_service)
+static void start_with(bool has_all, struct facts_options facts)
 {
 	struct reconcile_options options = {
-		.facts = { .node = "n1", .sched = "rr", .traffic = kernel_traffic_standard, .api_service = api_service },
+		.facts = facts,
 		.sync_period_ms = 30000,
 		.clock = turns_clock,
 		.has_nodes = has_nodes,
@@ -52,11 +55,20 @@ static void start(bool has_all, const char *api_service)
 
 	log_sink(no_log, NULL);
 	has_all_nodes = has_all;
-	asked = kept = false;
+	asked = false;
+	kept = NODES_UNUSED;
+	options.facts.node = "n1";
+	options.facts.sched = "rr";
+	options.facts.traffic = kernel_traffic_standard;
 	options.clock_ctx = fake = fake_kernel_new();
 	r = reconcile_new(&options, fake_port(fake), NULL);
 	tell_node("n1", OWN);
 	reconcile_synced(r, false);
+}
+
+static void start(bool has_all, const char *api_service)
+{
+	start_with(has_all, (struct facts_options){ .api_service = api_service });
 }
 
 static int stop(void **state)
@@ -94,6 +106,37 @@ static void a_balancer_needs_no_list_of_nodes(void **state)
 	tell_service(false);
 	assert_true(is_served_after(0));
 	assert_false(asked || kept);
+}
+
+static void a_start_steers_a_balancer_until_the_list_comes(void **state)
+{
+	const struct ip ip = ip_of(NEW);
+
+	start_with(false, (struct facts_options){ .binds_balancers = true, .binds_unasked = true });
+	tell_service(false);
+	assert_true(is_served_after(1100) && kept == NODES_LISTED && could_wait);
+	assert_true(is_served_after(60000) && !fake_bound(fake, &ip));
+	assert_null(reconcile_problems(r)->open);
+	has_all_nodes = true;
+	assert_true(is_served_after(1100) && fake_bound(fake, &ip));
+}
+
+static void a_prompt_list_spares_the_steering(void **state)
+{
+	start_with(false, (struct facts_options){ .binds_balancers = true, .binds_unasked = true });
+	tell_service(false);
+	turns(fake, r, 500);
+	has_all_nodes = true;
+	assert_true(is_served_after(50) && fake_bound(fake, (struct ip[]){ ip_of(NEW) }));
+	assert_false(fake_bound(fake, anchor_of(AF_INET)));
+}
+
+static void a_binding_that_was_asked_for_is_urgent(void **state)
+{
+	start_with(false, (struct facts_options){ .binds_balancers = true });
+	tell_service(false);
+	assert_true(is_served_after(6000) && !could_wait);
+	assert_int_equal(reconcile_problems(r)->open->kind, PROBLEM_ADDRESS_UNVERIFIED);
 }
 
 static void an_external_ip_of_a_node_is_never_bound(void **state)
@@ -200,6 +243,9 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_teardown(a_balancer_needs_no_list_of_nodes, stop),
+		cmocka_unit_test_teardown(a_start_steers_a_balancer_until_the_list_comes, stop),
+		cmocka_unit_test_teardown(a_prompt_list_spares_the_steering, stop),
+		cmocka_unit_test_teardown(a_binding_that_was_asked_for_is_urgent, stop),
 		cmocka_unit_test_teardown(an_external_ip_of_a_node_is_never_bound, stop),
 		cmocka_unit_test_teardown(a_start_with_an_external_ip_waits_for_the_list, stop),
 		cmocka_unit_test_teardown(only_a_new_address_needs_a_new_list, stop),

@@ -1,0 +1,53 @@
+/* A route has an MTU of its own if somebody has set one, or a router has reported one. Otherwise that of its device counts. */
+#include "kernel/inspect/route_mtu.h"
+
+#include <errno.h>
+#include <linux/rtnetlink.h>
+#include <net/if.h>
+#include <string.h>
+#include <sys/ioctl.h>
+
+#define ROOM 64
+
+struct reading {
+	uint32_t mtu, device;
+};
+
+static int route_row(void *ctx, const struct nlmsghdr *nlh)
+{
+	static const struct nl_rule rules[] = { [RTA_OIF] = { 4, true, false }, [RTA_METRICS] = { 0, true, false } };
+	static const struct nl_rule metric_rules[] = { [RTAX_MTU] = { 4, true, false } };
+	const struct nlattr *at[ARRAY_SIZE(rules)], *metrics[ARRAY_SIZE(metric_rules)] = { NULL };
+	struct reading *ret = ctx;
+	struct rtmsg head;
+
+	if (nl_attrs_of(nlh, sizeof(head), rules, ARRAY_SIZE(rules), at) < 0 ||
+	    (at[RTA_METRICS] && nl_attrs_in(at[RTA_METRICS], metric_rules, ARRAY_SIZE(metric_rules), metrics) < 0))
+		return -EBADMSG;
+	memcpy(&head, mnl_nlmsg_get_payload(nlh), sizeof(head));
+	if (head.rtm_type == RTN_UNICAST)
+		*ret = (struct reading){ nl_u32(metrics[RTAX_MTU]), nl_u32(at[RTA_OIF]) };
+	return 0;
+}
+
+/* Any socket serves for these requests. */
+static uint32_t device_mtu(int fd, uint32_t index)
+{
+	struct ifreq device = { .ifr_ifindex = (int)index };
+
+	return ioctl(fd, SIOCGIFNAME, &device) == 0 && ioctl(fd, SIOCGIFMTU, &device) == 0 ? (uint32_t)device.ifr_mtu : 0;
+}
+
+uint32_t route_mtu(struct nl_sock *nl, const struct ip *to)
+{
+	const struct rtmsg head = { .rtm_family = AF_INET, .rtm_dst_len = 32 };
+	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
+	struct nlmsghdr *nlh = nl_batch_put(&ask, RTM_GETROUTE, NLM_F_ACK, &head, sizeof(head), ROOM);
+	struct reading route = { 0 };
+
+	mnl_attr_put(nlh, RTA_DST, ip_size(to), to->bytes);
+	nl_batch_end(&ask, nlh);
+	if (nl_read(nl, &ask, &(struct nl_reader){ route_row, NULL, &route }, NULL) < 0)
+		return 0;
+	return route.mtu ? route.mtu : device_mtu(nl->fd, route.device);
+}

@@ -1,0 +1,6 @@
+/* The largest IPv4 packet that the node can send to an address. */
+#pragma once
+#include "kernel/netlink.h"
+
+/* nl: of NETLINK_ROUTE. 0: the address is local, or has no route. */
+uint32_t route_mtu(struct nl_sock *nl, const struct ip *to);
