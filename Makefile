@@ -20,6 +20,7 @@ test-long:     ; @tools/run-tests long
 test-kernels:  ; @tools/run-tests kernels
 test-arm64:    ; @tools/run-tests arm64
 test-upgrade:  ; @tools/run-tests upgrade
+test-switch:   ; @tools/run-tests switch
 test-moves:    ; @tools/run-tests moves
 test-cluster:  ; @test/cluster/run
 test-first-run: ; @test/first-run/run
@@ -43,4 +44,4 @@ golden:
 
 .PHONY: packages test-packages
 .PHONY: all build run test test-quick test-long test-kernels test-arm64 test-upgrade test-cluster
-.PHONY: test-native test-moves test-first-run lint format fuzz golden bench deb image release version install clean
+.PHONY: test-native test-switch test-moves test-first-run lint format fuzz golden bench deb image release version install clean

@@ -57,6 +57,7 @@ foreach name, script : {
   'vm_server_restarts': 'waits/restarts.py',
   'vm_soak': 'soak.py',
   'vm_standby': 'standby.py',
+  'vm_switch': 'differential/switch.py',
   'vm_waiting': 'plugins/waiting.py',
   'vm_worlds': 'worlds/worlds.py',
 }

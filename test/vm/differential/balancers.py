@@ -1,22 +1,22 @@
 #!/usr/bin/python3 -B
 """A load balancer's address stays its owner's: sluice takes the Service's ports there, and nothing else. The network is that of
-network.py, in a cluster. compare.py and oracle.py show that those ports work.
+network.py, in a cluster. compare.py, oracle.py and switch.py show that those ports work.
 
-    balancers.py [CASE…]    as root on a kernel with IPVS; SLUICE names the program
-    balancers.py upgrade    only this one needs RELEASED, the program of a released version"""
+    balancers.py [CASE…]    as root on a kernel with IPVS; SLUICE names the program"""
 import contextlib
 import errno
 import itertools
 import json
-import os
 import re
 import select
+import signal
 import socket
 import struct
 import sys
 import threading
 import time
 
+import differences
 import habits
 import network
 import rig
@@ -100,9 +100,9 @@ class World(network.Network):
                                         [a[f] for a in balancers for f in FAMILIES], annotations, type="LoadBalancer", **spec))
         time.sleep(1)
 
-    def begin(self, options="", program=None, **service):
+    def begin(self, options="", **service):
         self.publish(**service)
-        self.launch(options, program)
+        self.launch(options)
         until(lambda: " vs-add " in self.sluice.log(), "sluice does not serve", 60, 0.2)
         time.sleep(2)
 
@@ -123,6 +123,9 @@ class World(network.Network):
     def expect_calls(self, answer, clients, addresses, port=80, protocols=("tcp", "udp")):
         for client, address, protocol in itertools.product(clients, addresses.values(), protocols):
             expect(self.call(client, address, port, protocol), answer, f"{client} to {address} {port}/{protocol}")
+
+    def problems(self):
+        return [problem["reason"] for problem in json.loads(self.sluice.command("status -o json").stdout)["problems"]]
 
     def hold(self, ways, answer="there"):
         held = {way: self.connect(*way) for way in ways}
@@ -156,7 +159,7 @@ def the_rest_of_the_address_is_its_owners(w):
     w.ip("router", ["neigh replace %s lladdr %s dev eth0" % (address, mac) for address in ON_LINK.values()])
     w.expect_calls("there", ["outside"], ON_LINK)
     assert "a load balancer's" in w.sluice.says(f"why {ROUTED[4]}:80")
-    expect(json.loads(w.sluice.command("status -o json").stdout)["problems"], [], "problems")
+    expect(w.problems(), [], "problems")
 
 
 def a_backend_in_the_nodes_network_is_reached(w):
@@ -193,21 +196,83 @@ def source_ranges_hold(w):
     w.expect_calls("silence", ["outside"], ROUTED)
 
 
-def large_packets_pass_a_narrow_route(w):
-    """Beyond the node a router reports the MTU. The node's own route is narrow with an overlay network."""
+def status_names_the_loss_of_large_requests(w):
+    """Where the kernel has it. A router beyond the node reports its MTU, as for any address."""
     w.begin()
+    w.expect_calls("there", ["pod"], ROUTED)
+    time.sleep(3)
+    expect(w.problems(), [], "problems without a narrow route")
     with w.connect("pod", ROUTED[4]) as s:
         expect((ask(s, bytes(20000) + b"?"), s.getsockopt(socket.IPPROTO_IP, IP_MTU)), ("there", 1300), "answer and MTU")
-    w.ip("node", ["route add %s via %s mtu lock 1280" % (ADDRESS["there"][f], ADDRESS["router"][f]) for f in FAMILIES])
-    w.forget_mtus(["pod"])
-    addresses = list(ROUTED.values())
-    if tuple(map(int, re.findall(r"\d+", os.uname().release)[:2])) >= (7, 2):  # the limit in docs/services.md
-        with w.connect("pod", addresses.pop(0), 80, "udp") as s:
-            expect(ask(s, bytes(1400)), "silence", "the limit of Linux 7.2")
-    for address, (protocol, size) in itertools.product(addresses, (("udp", 1400), ("udp", 4000), ("tcp", 20000))):
-        with w.connect("pod", address, 80, protocol) as s:
-            answers = [ask(s, bytes(size) + b"?") for _ in range(3)]
-            expect(answers[-1], "there", f"{size} bytes of {protocol} to {address}")
+    w.narrow_route()
+    for options, is_lost in ("", differences.keeps_dont_fragment()), ("--bind-load-balancers", False):
+        w.launch(options)
+        time.sleep(5)
+        w.forget_mtus(["pod"])
+        for protocol, size in ("udp", 1400), ("tcp", 20000):
+            with w.connect("pod", ROUTED[4], 80, protocol) as s:
+                expect([ask(s, bytes(size) + b"?") for _ in range(3)][-1], "silence" if is_lost else "there", protocol)
+        expect(w.problems(), ["LargeRequestsLost"] * is_lost, "problems")
+
+
+def a_backend_speaks_first_after_conntrack_has_forgotten(w):
+    """conntrack then takes the client's packets, and errors about the backend's, for replies."""
+    w.begin(backend=None)
+    for family in FAMILIES:
+        w.api.put(rig.slice_object("web", rig.named_ports(["udp"], 5060), [rig.endpoint(ADDRESS["here"][family], "node")],
+                                   family, "-%d" % family))
+    w.api.put(rig.service_object("web", CLUSTER_IP.values(), rig.named_ports(["udp"], 80, nodePort=NODE_PORT), ROUTED.values(),
+                                 type="LoadBalancer", externalTrafficPolicy="Local"))
+    w.ip("node", ["route replace %s dev to-here mtu lock 1280" % ADDRESS["here"][4]])
+    time.sleep(1)
+    for family, size in (4, 1000 if differences.keeps_dont_fragment() else 1270), (6, 1000):
+        with w.open("here", ROUTED[family], "udp") as server, w.connect("outside", ROUTED[family], 80, "udp") as client:
+            server.bind((ADDRESS["here"][family], 5060))
+            server.settimeout(2)
+            client.send(b"?")
+            server.connect(server.recvfrom(9)[1])
+            run("conntrack -F")
+            server.send(b"!")
+            client.send(client.recv(9) * size)
+            expect(len(server.recv(2000)), size, "the client's answer")
+            client.close()
+            expect(ask(server), "ECONNREFUSED", "the error about a closed port")
+
+
+def the_owner_may_speak_first_from_the_port(w):
+    w.begin(port=81)
+    for family in FAMILIES:
+        with w.open("router", OWNED[family], "udp") as s:
+            s.bind((OWNED[family], 81))
+            s.connect((ADDRESS["here"][family], TARGET_PORT))
+            s.settimeout(2)
+            expect([ask(s), ask(s)], ["here", "here"], "the pod's answers")
+
+
+def flows_that_began_in_a_gap_recover(w):
+    """Their clients never pause for long enough that conntrack would forget them."""
+    def flush_routes():
+        for family in FAMILIES:
+            run(f"ip -{family} route flush table local proto 83")
+        w.ip("node", ["address flush dev kube-ipvs0"])
+
+    w.masquerade_pods()
+    w.begin("--shared-filter")
+    for remove, restarts in itertools.product((lambda: run("nft delete table inet sluice"), flush_routes), (False, True)):
+        w.sluice.stop() if restarts else w.sluice.process.send_signal(signal.SIGSTOP)
+        remove()
+        ways = itertools.product(("outside", "pod"), [*ROUTED.values(), *OWNED.values(), *CLUSTER_IP.values()], [80], ["udp"])
+        flows = {way: w.connect(*way) for way in ways if way[0] == "pod" or way[1] not in OWNED.values()}
+        for s in flows.values():
+            s.send(b"?")
+        time.sleep(1)
+        w.launch("--shared-filter") if restarts else w.sluice.process.send_signal(signal.SIGCONT)
+        time.sleep(3)
+        for s in flows.values():
+            while select.select([s], [], [], 0)[0]:  # the owner's answer, or an error
+                with contextlib.suppress(OSError):
+                    s.recv(99)
+        expect_all(flows, "there")
 
 
 def packets_without_an_entry_in_conntrack(w):
@@ -322,11 +387,20 @@ def expect_move_from_binding(w, held):
     expect_all(held, "there")
 
 
-def move_back_and_forth(w, options, program=None):
-    w.begin(options, program)
+def the_mode_of_kube_proxy_decides(w):
+    """Unless the option does. The node moves back and forth with its connections."""
+    def complains():
+        return "--bind-load-balancers=false keeps steering" in w.sluice.log()
+
+    w.begin("--proxy-mode nftables --bind-load-balancers")
     held = w.hold(EVERYWHERE)
     expect_move_from_binding(w, held)
-    w.launch(options, program)
+    w.launch("--proxy-mode ipvs --bind-load-balancers=false")
+    time.sleep(5)
+    assert not any(map(is_local, ROUTED.values())) and not complains()
+    with open(w.folder + "/config", "w") as f:
+        f.write("apiVersion: kubeproxy.config.k8s.io/v1alpha1\nkind: KubeProxyConfiguration\nmode: ipvs\n")
+    w.launch(f"--config {f.name} --prefer-flags")
     while not all(map(is_local, ROUTED.values())):
         expect_all(held, "there")
         assert w.sluice.is_running()
@@ -335,25 +409,7 @@ def move_back_and_forth(w, options, program=None):
     w.expect_calls("there", ("outside", *INSIDE), ROUTED)
     until(lambda: not any(map(is_local, ANCHOR.values())), "the anchor stays", 60, 5)
     expect_all(held, "there")
-
-
-def the_option_brings_the_binding_back(w):
-    move_back_and_forth(w, "--bind-load-balancers")
-
-
-def upgrade(w):
-    released = os.environ["RELEASED"]
-    if "--bind-load-balancers" not in rig.run(released + " help run"):  # it always binds
-        move_back_and_forth(w, "", released)
-        return
-    w.begin("", released)
-    held = w.hold(EVERYWHERE)
-    for program in None, released:
-        w.launch("", program)
-        for _ in range(5):
-            time.sleep(1)
-            expect_all(held, "there")
-        w.expect_calls("there", ("outside", *INSIDE), ROUTED)
+    assert complains() and "steer" not in run("nft list ruleset")
 
 
 def from_ipvs_mode_and_back(w):
@@ -427,7 +483,7 @@ def a_cache_may_have_the_cluster_ip(w):
     time.sleep(2)
     w.expect_calls("cache", INSIDE, {4: CLUSTER_IP[4]})
     expect_resets(held, 5)
-    expect(json.loads(w.sluice.command("status -o json").stdout)["problems"], [], "problems")
+    expect(w.problems(), [], "problems")
     for line in ("link delete nodelocaldns", "link set kube-ipvs0 name renamed"):
         w.ip("node", [line])
         time.sleep(2)
@@ -448,21 +504,19 @@ def the_end_of_steering_keeps_the_table(w):
     w.begin()
     before = handle()
     w.publish(balancers=())
-    until(lambda: "elements" not in run("nft list set inet sluice steered"), "the addresses are still steered", 120, 2)
-    w.sluice.stop()
-    w.launch("--masquerade-all", None)
-    until(lambda: "steer" not in run("nft list ruleset"), "the chains for steering stay", 60, 1)
+    until(lambda: "steer" not in run("nft list ruleset"), "the chains for steering stay", 120, 2)
     expect(handle(), before, "the table's handle")
 
 
 CASES = rig.by_name(
     the_rest_of_the_address_is_its_owners, a_backend_in_the_nodes_network_is_reached, a_backend_may_have_such_an_address,
-    without_backends_a_port_refuses, source_ranges_hold, large_packets_pass_a_narrow_route, packets_without_an_entry_in_conntrack,
-    connections_stay_where_they_began, clients_that_are_cut_get_a_reset, keepalives_tell_a_dead_backend_from_an_idle_one,
-    no_port_of_the_node_opens, what_others_remove_comes_back, the_node_may_get_the_address_and_lose_it,
-    the_option_brings_the_binding_back, from_ipvs_mode_and_back, from_nftables_mode_and_back,
-    a_refused_connection_gets_a_second_try, a_cache_may_have_the_cluster_ip, a_node_without_such_addresses_pays_nothing,
-    the_end_of_steering_keeps_the_table, upgrade)
+    without_backends_a_port_refuses, source_ranges_hold, status_names_the_loss_of_large_requests,
+    a_backend_speaks_first_after_conntrack_has_forgotten, the_owner_may_speak_first_from_the_port,
+    flows_that_began_in_a_gap_recover, packets_without_an_entry_in_conntrack, connections_stay_where_they_began,
+    clients_that_are_cut_get_a_reset, keepalives_tell_a_dead_backend_from_an_idle_one, no_port_of_the_node_opens,
+    what_others_remove_comes_back, the_node_may_get_the_address_and_lose_it, the_mode_of_kube_proxy_decides,
+    from_ipvs_mode_and_back, from_nftables_mode_and_back, a_refused_connection_gets_a_second_try,
+    a_cache_may_have_the_cluster_ip, a_node_without_such_addresses_pays_nothing, the_end_of_steering_keeps_the_table)
 
 
 def passes(name):
@@ -470,4 +524,4 @@ def passes(name):
 
 
 if __name__ == "__main__":
-    sys.exit(rig.main(__doc__, CASES, passes, words=sys.argv[1:] or [name for name in CASES if name != "upgrade"]))
+    sys.exit(rig.main(__doc__, CASES, passes))

@@ -17,7 +17,7 @@ import differences
 import network
 import rig
 import talks
-from talks import Case
+from talks import Case, describe, is_possible
 
 MODES = {"address": "", "route": "--bind-mode route --bind-load-balancers --service-cidr 10.96.0.0/24,2001:db8:5::/112"}
 ALL, STREAMS = network.PROTOCOLS, ("tcp", "sctp")
@@ -43,14 +43,6 @@ TALKS = {
 }
 
 
-def is_possible(case):
-    ways = [case.way]
-    if case.talk in (talks.two_ways, talks.two_ways_idle):
-        ways.append(case.detail[0] if case.talk is talks.two_ways else case.detail)
-    dropped = case.client == "outside" and case.backend == "there" and any(way.endswith("local") for way in ways)
-    return len(set(ways)) == len(ways) and not dropped
-
-
 def draw(talk, seed, n):
     protocols, details, share = TALKS[talk]
     choices = (details, network.WAYS, protocols, network.FAMILIES, network.CLIENTS, network.BACKENDS)
@@ -58,11 +50,6 @@ def draw(talk, seed, n):
     cases = (Case(talk, *map(dice.choice, choices)) for _ in itertools.count())
     wanted = (c for c in cases if is_possible(c) and not differences.is_excused(c, *differences.TABLES.values()))
     return itertools.islice(wanted, max(1, round(n * share)))
-
-
-def describe(case):
-    return "%s %s: %s/IPv%d from %s by %s to %s" % (
-        case.talk.__name__, case.detail, case.protocol, case.family, case.client, case.way, case.backend)
 
 
 def difference(net, case):

@@ -1,9 +1,10 @@
-"""The rows of the tables under "Limits" in docs/services.md."""
+"""The rows of the tables under "Limits" in docs/services.md, and what each excuses."""
 import collections
 import os
 import re
 
 import habits
+import pauses
 import talks
 from talks import Case
 
@@ -50,7 +51,8 @@ FROM_KUBE_PROXY = {
     "Ping": only(Case(habits.ping, None, "cluster-ip", "udp", 4, "pod", "here")),
     "Policy Local, from inside": only(Case(habits.spread, None, "balancer-local", "tcp", 4, "pod", "here")),
     "Idle connection": Row(
-        lambda c: c.talk is talks.idle and c.detail > 1,
+        lambda c: c.talk is talks.idle and c.detail > 1 or
+        c.talk is pauses.pause and c.protocol == "tcp" and c.detail[0] > pauses.IPVS_TCP_S,
         [Case(talks.idle, 1.5, "cluster-ip", "tcp", 4, "pod", "here")]),
     "Half-closed connection": Row(
         lambda c: c.talk is talks.half_close and c.detail[0] == "client" and c.detail[1] > 60,
@@ -86,6 +88,33 @@ SHARED = {
 }
 TABLES = {"How sluice differs from kube-proxy": FROM_KUBE_PROXY, "Limits of both": SHARED}
 
+# What else switch.py may lose, with one oracle and set-up. status: what `sluice status` says then. applies: on this kernel.
+Change = collections.namedtuple("Change", "oracle setup excuses status applies", defaults=[None, lambda: True])
+
+
+def keeps_dont_fragment():
+    return tuple(map(int, re.findall(r"\d+", os.uname().release)[:2])) >= (7, 2)
+
+
+def is_ipv4_balancer(case):
+    return case.way.startswith("balancer") and case.family == 4
+
+
+CHANGES = {
+    "Firewall for local addresses": Change("nftables", "ufw", is_ipv4_balancer, "is not local"),
+    "Large IPv4 request": Change("nftables", "overlay", is_ipv4_balancer, "does not tell", keeps_dont_fragment),
+    "Host port": Change("ipvs", "plain", lambda c: c.talk is habits.nat_rule and c.detail[1] == -100),
+    "The node as a client": Change(
+        "ipvs", "plain", lambda c: c.talk is habits.seen and (c.client, c.way) == ("node", "balancer-local")),
+    "The rest of the address": Change(
+        "release-ipvs", "plain",
+        lambda c: c.way == "balancer" and c.talk in (habits.other_port, habits.from_the_address, habits.nat_rule)),
+}
+
+
+def changes(oracle, setup):
+    return {title: row for title, row in CHANGES.items() if (row.oracle, row.setup) == (oracle, setup) and row.applies()}
+
 
 def is_excused(case, *tables):
     return any(row.excuses(case) for table in tables for row in table.values())
@@ -94,11 +123,11 @@ def is_excused(case, *tables):
 def wrong_docs():
     with open(DOCS) as f:
         text = f.read()
-    for title, table in TABLES.items():
+    for title, table in {**TABLES, "What else a switch changes": CHANGES}.items():
         section = text.partition("\n### %s\n" % title)[2].split("\n#")[0]
         rows = dict(re.findall(r"^\| \*\*(.*?)\.\*\*(.*)", section, re.M))
         if set(rows) != set(table):
             yield "%s: the docs and this test differ in %s" % (title, sorted(set(rows) ^ set(table)))
-        for name in set(rows) & set(table):
+        for name in set(rows) & set(table) - set(CHANGES):
             if ("`doctor`" in rows[name]) != bool(table[name].doctor):
                 yield "%s: the docs and this test differ in whether doctor names it" % name

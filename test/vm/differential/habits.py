@@ -106,15 +106,28 @@ def flowtable(t, _):
         t.exchange(*ends)
 
 
-def other_port(t, _):
-    """The load balancer itself, which is outside the node, has a port that no Service has."""
+def owned_address(t):
+    """The router plays the load balancer itself, and has its address."""
     address = goal(t)[0]
     t.net.ip("router", ["address add %s dev lo" % address])
     t.callback(t.net.ip, "router", ["address delete %s/%d dev lo" % (address, 32 if t.case.family == 4 else 128)])
+    return address
+
+
+def other_port(t, _):
+    """The load balancer has a port that no Service has."""
+    address = owned_address(t)
     server = t.socket("router")
     server.bind((address, 2222))
     server.listen()
     return who_answers(t, (address, 2222), {"the load balancer answers": server})
+
+
+def from_the_address(t, _):
+    """The load balancer checks a node port, from the address that it has."""
+    client = t.socket("router")
+    client.bind((owned_address(t), t.net.new_port()))
+    client.connect(network.destination("node-port", t.case.backend, t.case.family))
 
 
 def spread(t, _):

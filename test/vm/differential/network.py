@@ -38,10 +38,13 @@ def service_of(backend, local):
 
 
 def destination(way, backend, family):
-    """Besides WAYS: "direct" is the port that the Services lead to, and "spare" another port of the backend."""
+    """Besides WAYS: "direct" is the port that the Services lead to, and "spare" another port of the backend.
+    "forwarded" is a port of the node that only a set-up's nat rule leads anywhere."""
     if way in ("direct", "spare"):
         return ADDRESS[backend][family], TARGET_PORT if way == "direct" else SPARE_PORT
     cluster_ip, balancer, node_port = service_of(backend, way.endswith("local"))
+    if way == "forwarded":
+        return ADDRESS["node"][family], 2000 + BACKENDS.index(backend)
     if way.startswith("node-port"):
         return ADDRESS["node"][family], node_port
     return (balancer if way.startswith("balancer") else cluster_ip)[family], 81 if way == "other-port" else 80
@@ -77,7 +80,7 @@ class Network:
     """The process stays in the node."""
 
     def __init__(self, directory):
-        self.sluice, self.last_port = rig.Daemon(directory), 11000
+        self.folder, self.sluice, self.last_port = directory, rig.Daemon(directory), 11000
         self.spaces = {name: rig.host(forwards=name in ("router", "node"), limits_icmp=False)
                        for name in ("pod", "here", "there", "outside", "router", "node")}
         self.wire()
@@ -109,6 +112,15 @@ class Network:
         self.last_port += 1
         return self.last_port
 
+    def narrow_route(self):
+        """To the pod of another node, as with an overlay network."""
+        self.ip("node", ["route add %s via %s mtu lock 1280" % (ADDRESS["there"][f], ADDRESS["router"][f]) for f in FAMILIES])
+
+    def masquerade_pods(self):
+        """As network plugins do with what pods send to the outside."""
+        for tool, pods in ("iptables", "10.244.0.0/16"), ("ip6tables", "2001:db8:a::/48"):
+            run(f"{tool} -t nat -A POSTROUTING -s {pods} ! -d {pods} -j MASQUERADE")
+
     def forget_mtus(self, names):
         for name in names:
             with self.inside(name):
@@ -124,6 +136,16 @@ class Network:
         """Ends the sluice that runs."""
         self.sluice.stop()
         self.sluice.start(f"{self.api.options} {OPTIONS} {options}", program)
+
+    def launch_kube_proxy(self, program, options):
+        """Returns when it has written the rules of both families."""
+        def has_synced():
+            assert self.sluice.is_running(), self.sluice.log()[-2000:]
+            return self.sluice.log().count("yncProxyRules complete") >= 2
+
+        run("modprobe nf_conntrack")
+        self.sluice.launch([program, *f"{self.api.options} {OPTIONS} --conntrack-max-per-core 0 -v 4 {options}".split()])
+        rig.until(has_synced, lambda: "kube-proxy does not serve:\n" + self.sluice.log()[-2000:], START_S, 1)
 
     def await_served(self):
         """Until the packet filter has each way, and the pod that may reach itself."""

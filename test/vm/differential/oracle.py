@@ -7,10 +7,8 @@ to be a difference, and `sluice doctor` has to name it where the row says so.
 kube-proxy's results come from kube-proxy.txt. With KUBERNETES=FOLDER, the kube-proxy there runs first, and has to give the same
 results; --record writes them instead. doctor is then also asked beside it, as before a take-over."""
 import argparse
-import itertools
 import json
 import os
-import subprocess
 import sys
 import tempfile
 import time
@@ -22,43 +20,11 @@ import network
 import rig
 import talks
 from differences import FROM_KUBE_PROXY, SHARED
-from rig import until
-from talks import Case
+from table import HARMLESS, NOT_BOUND, sources
 
 FOLDER = os.path.dirname(os.path.realpath(__file__))
 RECORD = os.path.join(FOLDER, "kube-proxy.txt")
 LOOK_S = 2.1  # the daemon looks at the node again if it is asked after that time
-
-# The same with both proxies only because a load balancer's address is not local.
-NOT_BOUND = [
-    Case(habits.nat_rule, ("other port", -100), "balancer", "tcp", 4, "outside", "here"),
-    Case(habits.other_port, None, "balancer", "tcp", 4, "pod", "here"),
-]
-# Other programs' settings, and remedies of the docs, with which both proxies do the same. doctor must find no problem.
-HARMLESS = [
-    Case(habits.nat_rule, ("any local address", -100), "cluster-ip", "tcp", 4, "pod", "here"),
-    Case(habits.nat_rule, ("any local address", -100), "balancer", "udp", 6, "outside", "here"),
-    Case(habits.nat_rule, ("other port", -100), "node-port", "tcp", 4, "outside", "here"),
-    Case(habits.nat_rule, ("address", -110), "cluster-ip", "udp", 4, "pod", "here"),
-    Case(habits.nat_rule, ("address", -110), "cluster-ip", "tcp", 6, "node", "here"),
-    Case(habits.nat_rule, ("other port", -110), "balancer", "tcp", 4, "outside", "here"),
-    Case(habits.source_nat, None, "cluster-ip", "tcp", 4, "pod", "there"),
-    Case(habits.source_nat, None, "cluster-ip", "udp", 6, "pod", "here"),
-    Case(habits.policy_routing, ("source", "default route"), "cluster-ip", "tcp", 4, "pod", "there"),
-    Case(habits.policy_routing, ("iif, and lo", "none"), "cluster-ip", "tcp", 4, "pod", "there"),
-    Case(habits.policy_routing, ("iif, and lo", "default route"), "cluster-ip", "tcp", 6, "pod", "there"),
-    Case(habits.ftp, None, "balancer", "tcp", 4, "outside", "here"),
-    Case(habits.ipsec, True, "cluster-ip", "tcp", 4, "node", "there"),
-    Case(habits.ipsec, True, "node-port", "udp", 4, "node", "there"),
-]
-
-
-def sources():
-    """Each way, client and backend from a low and a high port. Protocols and families take turns."""
-    turns = itertools.cycle([*itertools.product(network.PROTOCOLS, network.FAMILIES), ("udp", 4)])
-    places = itertools.product(network.WAYS, network.CLIENTS, network.BACKENDS, ("low", "high"))
-    cases = (Case(habits.seen, kind, way, *next(turns), client, backend) for way, client, backend, kind in places)
-    return [case for case in cases if compare.is_possible(case)]
 
 
 def all_cases():
@@ -69,17 +35,7 @@ def all_cases():
 class KubeProxyNetwork(network.Network):
     def start(self, program):
         self.api.put(*network.objects())
-        line = f"--proxy-mode nftables {self.api.options} --conntrack-max-per-core 0 {network.OPTIONS}"
-        self.sluice.launch([program, *line.split()])
-        self.await_served()
-
-    def await_served(self):
-        def serves():
-            assert self.sluice.is_running(), self.sluice.log()[-2000:]
-            text = subprocess.run("nft list ruleset".split(), text=True, capture_output=True).stdout
-            return all("dnat to " + habits.endpoint(a, network.TARGET_PORT) in text for a in network.ADDRESS["there"].values())
-
-        until(serves, lambda: "kube-proxy does not serve:\n" + self.sluice.log()[-2000:], network.START_S, 1)
+        self.launch_kube_proxy(program, "--proxy-mode nftables")
 
 
 def ask_doctor(net):
@@ -108,8 +64,8 @@ def results(net, cases, with_doctor, complaints):
         with talks.Talk(net, case, False) as t:
             result = t.result()
             if with_doctor and (text := wrong_doctor(net, case, usual)):
-                complaints.append("%s: %s" % (compare.describe(case), text))
-        yield compare.describe(case), "fails" if result.startswith("fails") else result
+                complaints.append("%s: %s" % (talks.describe(case), text))
+        yield talks.describe(case), "fails" if result.startswith("fails") else result
 
 
 def try_out(kind, argument, cases, with_doctor):
@@ -137,13 +93,13 @@ def write_record(program, theirs):
 
 def wrong_results(cases, ours, theirs, mode):
     for case in cases:
-        name = compare.describe(case)
+        name = talks.describe(case)
         if ours[name] != theirs.get(name) and not differences.is_excused(case, FROM_KUBE_PROXY):
             yield "%s: with sluice \"%s\", with kube-proxy \"%s\"" % (name, ours[name], theirs.get(name, "not recorded"))
         elif case in HARMLESS and ours[name] in ("fails", "refused"):
             yield "%s: with both \"%s\"" % (name, ours[name])
     for title, row in {**FROM_KUBE_PROXY, **SHARED}.items() if mode == "address" else ():
-        for name in filter(ours.get, map(compare.describe, row.examples)):
+        for name in filter(ours.get, map(talks.describe, row.examples)):
             if ours[name] != "fails" if title in SHARED else ours[name] == theirs.get(name):
                 yield "the row \"%s\" is out of date: %s: with both \"%s\"" % (title, name, ours[name])
 

@@ -84,7 +84,7 @@ class Peer:
     """The server's end of a UDP flow."""
 
     def __init__(self, server, client):
-        self.fileno, self.recv = server.fileno, server.recv
+        self.fileno, self.recv, self.client = server.fileno, server.recv, client
         self.send = lambda data: server.sendto(data, client)
 
 
@@ -247,6 +247,19 @@ def renewal(t, _):
     time.sleep(1)
     t.net.await_served()
     t.exchange(*ends)
+
+
+def is_possible(case):
+    ways = [case.way]
+    if case.talk in (two_ways, two_ways_idle):
+        ways.append(case.detail[0] if case.talk is two_ways else case.detail)
+    dropped = case.client == "outside" and case.backend == "there" and any(way.endswith("local") for way in ways)
+    return len(set(ways)) == len(ways) and not dropped
+
+
+def describe(case):
+    return "%s %s: %s/IPv%d from %s by %s to %s" % (
+        case.talk.__name__, case.detail, case.protocol, case.family, case.client, case.way, case.backend)
 
 
 def result(net, case, direct):
