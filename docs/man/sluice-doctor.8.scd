@@ -171,6 +171,10 @@ A chain is a *problem* if it drops the connection either way, or if it accepts n
 Service, for *ufw*, *firewalld*, *iptables* or *nft*; with the last two, it lasts only until the firewall is loaded again. In a cluster,
 accept the whole range of service addresses instead. Connections of the node itself and node ports (30000-32767) do not count.
 
+A steered load balancer address is not local. For it, the doctor also understands _addrtype --dst-type_ and _fib daddr type_, unless they name
+a device. A rule that drops its connections for that reason is a *problem*, or a *warning* if that depends on other conditions.
+Before a take-over, it is a *note*: only *sluice-plan*(8) knows which addresses will be steered.
+
 Any other chain that drops what it does not accept is a *warning*, unless it certainly accepts all Services. A running sluice follows
 connections at the hook *output* too: to 20,000 backends, and beyond them to one of each virtual server. Rules of *iptables-legacy* are identified by number, because they have
 no handles.

@@ -118,6 +118,7 @@ static void check_node(struct problem_sources *s, bool all_rules)
 		reconcile_host_info(s->reconcile, 0, &host);
 	else if (!host_info_number(&host, TEXT_FORWARDING6))
 		reconcile_host_info(s->reconcile, AF_INET6, &host);
+	ways_find_not_local(&host.steered, &host);
 	if (!reconcile_ready(s->reconcile))
 		*host.calico = 0; /* the device is yet to be made */
 	reconcile_node_ports(s->reconcile, &host);
@@ -165,12 +166,18 @@ void problem_sources_refresh(struct problem_sources *s, const struct view_query 
 
 void problem_sources_trace(const struct problem_sources *s, const struct ip *client, struct view *view)
 {
+	struct ips steered = { 0 };
 	struct host_info host;
 
 	host_info_read_running(true, NULL, &host);
 	ways_read(s->device, &host);
 	host_info_set_client(client, &host);
 	catch_alls_copy(reconcile_catch_alls(s->reconcile), &host.catch_alls);
+	for (size_t i = 0; i < view->n_traces; i++)
+		if (view->traces[i].steered.family)
+			ips_set(&steered, &view->traces[i].steered, true);
+	ways_find_not_local(&steered, &host);
+	free(steered.list.v);
 	for (size_t i = 0; i < view->n_traces; i++)
 		trace_end_at_node(&view->traces[i], &host, view->arena);
 	host_info_fini(&host);

@@ -47,6 +47,7 @@ foreach name, script : {
   'vm_drain_worlds': 'plugins/drain_worlds.py',
   'vm_example': 'example.py',
   'vm_ftp': 'ftp.py',
+  'vm_not_local': 'not_local.py',
   'vm_oracle': 'differential/oracle.py',
   'vm_other_nodes': 'other_nodes.py',
   'vm_pair': 'pair/pair.py',

@@ -259,7 +259,10 @@ static void check_node(const struct config *config, struct dry_run_result *plan)
 			ips_set(&host.steered, &plan->vss[i].key.ip, true);
 		else if (plan->vss[i].by_key)
 			*vec_push(&host.node_ports) = plan->vss[i].key.port;
+		if (plan->vss[i].releases)
+			ips_set(&host.not_local, &plan->vss[i].key.ip, true);
 	}
+	ways_find_not_local(&host.steered, &host);
 	if (doctor_sees_nat_mode(&host.foreign)) {
 		doctor_judge_policy_gaps(policy_plugin_find(&host.foreign), &plan->policy_gaps, &found);
 		add_findings(plan, &found, PROBLEM_POLICY_GAP);
@@ -268,6 +271,7 @@ static void check_node(const struct config *config, struct dry_run_result *plan)
 	}
 	if (config->cluster.node_ports_loopback)
 		doctor_judge_loopback(&host.foreign, &found);
+	doctor_judge_steered(&host, &found);
 	doctor_judge_catch_alls(&host, &found);
 	add_findings(plan, &found, PROBLEM_NODE_WARNING);
 	host_info_fini(&host);

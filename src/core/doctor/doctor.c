@@ -461,6 +461,7 @@ void doctor_judge_daemon(const struct host_info *host_info, struct findings *ret
 	doctor_judge_foreign(host_info, &packets); /* many firewalls cause a warning, and most are fine */
 	doctor_judge_lost_nat(host_info, &packets);
 	findings_take(&packets, DOCTOR_PROBLEM, ret);
+	doctor_judge_steered(host_info, &packets);
 	doctor_judge_replies(host_info, &packets);
 	findings_take(&packets, DOCTOR_WARNING, ret);
 	judge_forwarding4(host_info, ret);

@@ -44,7 +44,10 @@ void findings_take(struct findings *all, enum doctor_level level, struct finding
 void doctor_judge_foreign(const struct host_info *host_info, struct findings *ret);
 /* Only those that certainly block one of survey->services or survey->backends. */
 void doctor_judge_closed(const struct host_info *host_info, struct findings *ret);
-/* Do they need to know these two? */
+/* Only those that drop, or may drop, packets to host_info->not_local because these addresses are not local. */
+void doctor_judge_steered(const struct host_info *host_info, struct findings *ret);
+bool doctor_asks_for_local(const struct foreign *foreign); /* false: there is none, whatever the addresses are */
+/* Do they need to know Services and backends? */
 bool doctor_needs_services(const struct foreign *foreign);
 /* Only other programs that make the kernel track connections. */
 void doctor_judge_tracking(const struct foreign *foreign, struct findings *ret);

@@ -9,6 +9,9 @@
 
 /* IPVS takes requests out of the input hook at this priority, so later chains never see them. */
 #define IPVS_INPUT_PRIORITY 98
+/* From this priority at prerouting to that at input, a steered packet has the anchor as its destination, which is local. */
+#define ANCHOR_FROM 300
+#define ANCHOR_UNTIL (-10)
 
 /* The packets of Services that pass each hook. */
 static const struct {
@@ -114,8 +117,85 @@ static void add_closed(const struct foreign *foreign, size_t base, const struct 
 			     firewall_opening(foreign, base, closed->first));
 }
 
+/* Does this base chain see a steered address, drop anything, and have a rule that tells local addresses from others? */
+static bool asks_for_local(const struct foreign *foreign, size_t base)
+{
+	const struct foreign_chain *chain = &foreign->chains.v[base];
+	CLEANUP(free_p) bool *marks = NULL;
+	bool asks = false, drops = chain->drops;
+
+	if (!(chain->hook == HOOK_PREROUTING && chain->priority < ANCHOR_FROM) &&
+	    !(chain->hook == HOOK_INPUT && chain->priority > ANCHOR_UNTIL && is_passed(chain)))
+		return false;
+	marks = xzalloc(foreign->chains.n);
+	marks[base] = true;
+	foreign_follow(foreign, marks, takes_requests, NULL);
+	for (size_t i = 0; i < foreign->rules.n; i++) {
+		const struct foreign_rule *rule = &foreign->rules.v[i];
+
+		asks = asks || (marks[rule->chain] && (rule->not_types == TYPE_LOCAL || rule->not_types == TYPE_NOT_LOCAL));
+		drops = drops || (marks[rule->chain] && rule->verdict == FOREIGN_DROP);
+	}
+	return asks && drops;
+}
+
+bool doctor_asks_for_local(const struct foreign *foreign)
+{
+	for (size_t i = 0; i < foreign->chains.n; i++)
+		if (asks_for_local(foreign, i))
+			return true;
+	return false;
+}
+
+static char *dropper_name(const struct foreign *foreign, size_t base, const struct not_local *found)
+{
+	return found->rule ? foreign_rule_name(foreign, found->rule) : foreign_chain_name(&foreign->chains.v[base]);
+}
+
+void doctor_judge_steered(const struct host_info *host_info, struct findings *ret)
+{
+	const struct foreign *foreign = &host_info->foreign;
+
+	for (size_t i = 0; i < foreign->chains.n && host_info->not_local.list.n; i++) {
+		CLEANUP(free_p) char *exception = NULL;
+		struct not_local found = { .first = NULL };
+		char vs[VS_TEXT];
+
+		if (asks_for_local(foreign, i))
+			found = firewall_find_not_local(host_info, i, &host_info->not_local);
+		if (!found.first)
+			continue;
+		exception = firewall_exception(foreign, i, &found);
+		findings_add(ret, found.certain ? DOCTOR_PROBLEM : DOCTOR_WARNING, dropper_name(foreign, i, &found),
+			     xfmt("%s new connections to %s%s, because a load balancer's address is not local",
+				  found.certain ? "drops" : "may drop", vs_format(found.first, vs),
+				  found.more ? " and others" : ""),
+			     xfmt("%s; or, unless the address is a node's: sluice run --bind-load-balancers", exception));
+	}
+}
+
+/* Before a take-over. Only a plan knows which addresses sluice will steer, from its options and the Services. */
+static void note_steering_ahead(const struct host_info *host_info, struct findings *ret)
+{
+	const struct foreign *foreign = &host_info->foreign;
+
+	if (foreign->own_nat[HOOK_OUTPUT] || !doctor_sees_nat_mode(foreign))
+		return;
+	for (size_t i = 0; i < foreign->chains.n; i++) {
+		struct not_local found = { .first = NULL };
+
+		if (asks_for_local(foreign, i))
+			found = firewall_find_not_local(host_info, i, NULL);
+		if (found.first)
+			findings_add(ret, DOCTOR_NOTE, dropper_name(foreign, i, &found),
+				     xstrdup("drops packets to addresses that are not local, such as a steered load balancer's"),
+				     xstrdup("`sluice plan`, with the options of `run`, tells whether that blocks a Service"));
+	}
+}
+
 void doctor_judge_closed(const struct host_info *host_info, struct findings *ret)
 {
+	doctor_judge_steered(host_info, ret);
 	for (size_t i = 0; i < host_info->foreign.chains.n; i++) {
 		struct closed closed = { .first = NULL };
 
@@ -142,7 +222,7 @@ bool doctor_needs_services(const struct foreign *foreign)
 	for (size_t i = 0; i < foreign->chains.n; i++)
 		if (is_passed(&foreign->chains.v[i]) && (is_serious(foreign, i) || firewall_may_close(foreign, i)))
 			return true;
-	return false;
+	return doctor_asks_for_local(foreign);
 }
 
 /* Returns whether packets may be lost. */
@@ -276,8 +356,11 @@ void doctor_judge_foreign(const struct host_info *host_info, struct findings *re
 {
 	const struct foreign *foreign = &host_info->foreign;
 	CLEANUP(free_p) bool *forwarded = xzalloc(foreign->chains.n + 1);
-	size_t n = 0;
+	const size_t before = ret->rows.n;
+	size_t n;
 
+	doctor_judge_steered(host_info, ret);
+	n = ret->rows.n - before;
 	for (size_t i = 0; i < foreign->chains.n; i++) {
 		forwarded[i] = foreign->chains.v[i].hook == HOOK_FORWARD;
 		if (is_passed(&foreign->chains.v[i]))
@@ -288,6 +371,7 @@ void doctor_judge_foreign(const struct host_info *host_info, struct findings *re
 	n += judge_invalid(host_info, forwarded, ret);
 	if (!n)
 		findings_add(ret, DOCTOR_OK, xstrdup("packet filters"), xstrdup("no firewall blocks all Services"), NULL);
+	note_steering_ahead(host_info, ret);
 	judge_policy(foreign, forwarded, ret);
 }
 

@@ -64,6 +64,7 @@ struct walk {
 	const struct vs_key *vs; /* NULL: the destination that fares worst */
 	struct ip client;        /* family 0: any */
 	bool strict;             /* only rules that certainly match accept the packet */
+	enum address_type type;  /* of vs; 0: unknown */
 	size_t steps;
 	const struct foreign_rule *dropped_by;
 };
@@ -81,7 +82,10 @@ static enum match match_of(const struct walk *w, const struct foreign_rule *rule
 		return NEVER;
 	if (rule->from.ip.family && w->client.family && !cidr_has(&rule->from, &w->client))
 		return NEVER;
-	if (!rule->vague && (!rule->states || rule->states & CT_NEW) && (!rule->from.ip.family || w->client.family))
+	if (rule->not_types & w->type)
+		return NEVER;
+	if ((!rule->vague || (w->type && rule->only_type)) &&
+	    (!rule->states || rule->states & CT_NEW) && (!rule->from.ip.family || w->client.family))
 		return CERTAINLY;
 	return w->strict && (rule->verdict == FOREIGN_ACCEPT || rule->verdict == FOREIGN_JUMP) ? NEVER : PERHAPS;
 }
@@ -207,6 +211,108 @@ struct closed firewall_find_closed(const struct host_info *host_info, size_t bas
 	return closed;
 }
 
+/* The rules that a packet can reach, whichever way the vague ones go. */
+struct reach {
+	struct walk *w;
+	enum { UNSEEN, ENDS, MAY_RETURN } *chains;
+	bool *drops; /* for each rule */
+};
+
+/* An exception that names the destination is taken at its word, although it may be only for some devices or clients. */
+static bool is_exception(const struct foreign_rule *rule)
+{
+	return rule->goal.to.bits && (rule->verdict == FOREIGN_ACCEPT || rule->verdict == FOREIGN_RETURN);
+}
+
+/* Returns whether the packet can come back from the chain. */
+static bool reach_chain(struct reach *r, size_t chain, unsigned depth)
+{
+	const struct foreign *foreign = r->w->foreign;
+	bool returns = false, goes_on = true;
+
+	if (r->chains[chain] != UNSEEN || depth > DEPTH_MAX)
+		return r->chains[chain] == MAY_RETURN;
+	r->chains[chain] = ENDS;
+	for (size_t i = r->w->starts[chain]; goes_on && i < foreign->rules.n && foreign->rules.v[i].chain == chain; i++) {
+		const struct foreign_rule *rule = &foreign->rules.v[i];
+		const enum match match = match_of(r->w, rule);
+		bool comes_back;
+
+		r->w->steps++;
+		if (match == NEVER)
+			continue;
+		comes_back = rule->verdict == FOREIGN_JUMP && reach_chain(r, rule->to, depth + 1);
+		r->drops[i] = rule->verdict == FOREIGN_DROP;
+		returns = returns || rule->verdict == FOREIGN_RETURN || (comes_back && rule->is_goto);
+		goes_on = (match == PERHAPS && !is_exception(rule)) || (comes_back && !rule->is_goto);
+	}
+	if (returns || goes_on)
+		r->chains[chain] = MAY_RETURN;
+	return returns || goes_on;
+}
+
+/* For each rule, and then for the policy: can it drop the packet? owned: free(). */
+static bool *find_drops(struct walk *w, size_t base, enum address_type type)
+{
+	const struct foreign *foreign = w->foreign;
+	struct reach r = { .w = w, .drops = xzalloc(foreign->rules.n + 1) };
+
+	r.chains = xzalloc(foreign->chains.n * sizeof(*r.chains));
+	w->type = type;
+	w->steps += foreign->rules.n / 100; /* for clearing and comparing the result */
+	r.drops[foreign->rules.n] = reach_chain(&r, base, 0) && foreign->chains.v[base].drops;
+	free(r.chains);
+	return r.drops;
+}
+
+/* Compares the fate of a packet to w->vs with the one that it would have at a local address. */
+static struct not_local compare_types(struct walk *w, size_t base)
+{
+	const struct foreign *foreign = w->foreign;
+	CLEANUP(free_p) bool *local = find_drops(w, base, TYPE_LOCAL), *other = find_drops(w, base, TYPE_NOT_LOCAL);
+	struct not_local found = { .first = w->vs };
+	size_t i = 0;
+
+	w->type = TYPE_NOT_LOCAL;
+	found.certain = is_dropped(w, base);
+	found.rule = w->dropped_by;
+	while (i <= foreign->rules.n && (!other[i] || local[i]))
+		i++;
+	w->type = TYPE_LOCAL;
+	if (i <= foreign->rules.n && (found.certain || is_for_others(w->vs)))
+		found.rule = i < foreign->rules.n ? &foreign->rules.v[i] : NULL;
+	else if (!found.certain || is_dropped(w, base) || w->steps > STEPS_MAX)
+		found = (struct not_local){ .first = NULL };
+	return found;
+}
+
+struct not_local firewall_find_not_local(const struct host_info *host_info, size_t base, const struct ips *addresses)
+{
+	const struct foreign *foreign = &host_info->foreign;
+	CLEANUP(free_p) size_t *starts = foreign_find_starts(foreign);
+	struct walk w = { .foreign = foreign, .starts = starts, .client = host_info->client };
+	struct not_local worst = { .first = NULL };
+	const struct vs_key *goals;
+	const size_t n = list_goals(host_info, base, &goals);
+
+	for (size_t i = 0; i < n && w.steps < STEPS_MAX; i++) {
+		struct not_local found;
+
+		w.vs = &goals[i];
+		if ((addresses && !ips_have(addresses, &w.vs->ip)) ||
+		    !foreign_is_of_family(&foreign->chains.v[base], w.vs->ip.family))
+			continue;
+		found = compare_types(&w, base);
+		if (!found.first || found.certain < worst.certain)
+			continue;
+		found.more = worst.first && found.certain == worst.certain;
+		if (!found.more || vs_cmp(found.first, worst.first) < 0)
+			worst = found;
+		worst.more = found.more;
+	}
+	return worst;
+}
+
 static bool jumps_to_ufw(const struct foreign *foreign, size_t base)
 {
 	for (size_t i = 0; i < foreign->rules.n; i++) {
@@ -242,11 +348,22 @@ static char *firewalld_opening(const char *ip, const struct vs_key *vs)
 	return xfmt("firewall-cmd %s && firewall-cmd --permanent %s", rule, rule);
 }
 
+/* A rule before all others of the base chain. */
+static char *first_rule(const struct foreign_chain *chain, const char *ip, const struct vs_key *vs)
+{
+	const char *proto = proto_name(vs->proto), *family = vs->ip.family == AF_INET ? "ip" : "ip6";
+
+	if (is_of_iptables(chain, chain->hook == HOOK_OUTPUT ? "OUTPUT" : "INPUT"))
+		return xfmt("%stables-%s -t %s -I %s -d %s -p %s --dport %u -j ACCEPT", family, chain->legacy ? "legacy" : "nft",
+			    chain->table, chain->name, ip, proto, vs->port);
+	return xfmt("nft insert rule %s %s %s %s daddr %s %s dport %u accept", chain->family, chain->table, chain->name, family,
+		    ip, proto, vs->port);
+}
+
 /* The program that owns the chain has to make the rule: it would remove another one's, or fail to read it. */
 char *firewall_opening(const struct foreign *foreign, size_t base, const struct vs_key *vs)
 {
 	const struct foreign_chain *chain = &foreign->chains.v[base];
-	const char *proto = proto_name(vs->proto), *family = vs->ip.family == AF_INET ? "ip" : "ip6";
 	const bool out = chain->hook == HOOK_OUTPUT;
 	char ip[IP_TEXT];
 
@@ -254,9 +371,18 @@ char *firewall_opening(const struct foreign *foreign, size_t base, const struct 
 	if (strcmp(chain->table, "firewalld") == 0 && !out)
 		return firewalld_opening(ip, vs);
 	if (jumps_to_ufw(foreign, base) && vs->proto != PROTO_SCTP)
-		return xfmt("ufw prepend allow %sto %s port %u proto %s", out ? "out " : "", ip, vs->port, proto);
-	if (is_of_iptables(chain, out ? "OUTPUT" : "INPUT"))
-		return xfmt("%stables-%s -t %s -I %s -d %s -p %s --dport %u -j ACCEPT", family, chain->legacy ? "legacy" : "nft", chain->table, chain->name, ip,
-			    proto, vs->port);
-	return xfmt("nft insert rule %s %s %s %s daddr %s %s dport %u accept", chain->family, chain->table, chain->name, family, ip, proto, vs->port);
+		return xfmt("ufw prepend allow %sto %s port %u proto %s", out ? "out " : "", ip, vs->port, proto_name(vs->proto));
+	return first_rule(chain, ip, vs);
+}
+
+/* The rules of "ufw allow" come too late. */
+char *firewall_exception(const struct foreign *foreign, size_t base, const struct not_local *found)
+{
+	char ip[IP_TEXT];
+
+	(void)ip_format(&found->first->ip, ip);
+	if (found->rule && strcmp(foreign->chains.v[found->rule->chain].name, "ufw-not-local") == 0)
+		return xfmt("add `-I ufw-not-local -d %s -j RETURN` below \"# End required lines\" in /etc/ufw/before.rules, "
+			    "then: ufw reload", ip);
+	return first_rule(&foreign->chains.v[base], ip, found->first);
 }

@@ -33,6 +33,19 @@ struct closed firewall_find_closed(const struct host_info *host_info, size_t bas
 bool firewall_may_close(const struct foreign *foreign, size_t base);
 /* Does a rule that sluice understands accept the connections to each of them? */
 bool firewall_is_open(const struct host_info *host_info, size_t base);
+
+/* Services that a base chain at input or prerouting closes because their address is not local. */
+struct not_local {
+	const struct vs_key *first;      /* NULL: none */
+	const struct foreign_rule *rule; /* drops its packets; NULL: the chain's policy does */
+	bool certain;                    /* otherwise that depends on vague rules */
+	bool more;                       /* there are others that are as certain */
+};
+/* addresses: those that are not local; NULL: all. */
+struct not_local firewall_find_not_local(const struct host_info *host_info, size_t base, const struct ips *addresses);
+/* How to let the packets to found->first pass that rule. Owned: free(). */
+char *firewall_exception(const struct foreign *foreign, size_t base, const struct not_local *found);
+
 /* The command that lets clients connect to vs through this base chain. Owned: free(). */
 char *firewall_opening(const struct foreign *foreign, size_t base, const struct vs_key *vs);
 /* The same for replies of backends, at the hook forward. */

@@ -83,6 +83,7 @@ void host_info_fini(struct host_info *host_info)
 	free(host_info->sysctls.v);
 	free(host_info->services.v);
 	free(host_info->steered.list.v);
+	free(host_info->not_local.list.v);
 	free(host_info->backends.v);
 	free(host_info->node_ports.v);
 	free(host_info->catch_alls.list.v);

@@ -115,6 +115,8 @@ enum foreign_verdict {
 	FOREIGN_MARK,    /* sets the packet's mark, and goes on */
 };
 enum ct_state { CT_INVALID = 1, CT_ESTABLISHED = 2, CT_RELATED = 4, CT_NEW = 8 };
+/* How the node's routes see a destination. A steered address is not local. */
+enum address_type { TYPE_LOCAL = 1, TYPE_NOT_LOCAL = 2 };
 /* The destination that a rule matches, as far as sluice understands the rule. {0}: any. */
 struct foreign_goal {
 	struct cidr to;               /* .ip.family 0: any address */
@@ -134,6 +136,8 @@ struct foreign_rule {
 	bool no_requests;    /* matches only packets on lo, or only those that a nat rule has redirected */
 	bool no_replies;     /* matches only packets in the direction of a connection's first one */
 	bool by_route;       /* asks whether an address is local, as the rules for host ports do */
+	uint8_t not_types;   /* never matches destinations of these types (bits of enum address_type) */
+	bool only_type;      /* it is vague only because it asks for that type */
 	bool is_goto;        /* FOREIGN_JUMP: packets do not come back to this chain */
 };
 struct foreign {
@@ -191,6 +195,7 @@ struct host_info {
 	VEC(struct vs_key) services; /* virtual servers, without firewall marks; none: unknown */
 	VEC(struct vs_key) backends; /* of some of them, on other hosts or in pods; none: unknown */
 	struct ips steered;          /* their addresses at which sluice takes only single ports, though they are not local */
+	struct ips not_local;        /* those that no other program makes local either; only if a firewall asks for that */
 	VEC(uint16_t) node_ports;    /* of those at the node's own addresses; one may come more than once */
 	struct catch_alls catch_alls;
 	struct ip client;            /* whose connections are followed through firewalls; family 0: anybody's */

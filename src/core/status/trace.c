@@ -301,6 +301,8 @@ void trace_find(const struct trace_query *ask, struct arena *arena, struct trace
 	(void)vs_format(&vs->key, text);
 	(void)ip_format(&vs->key.ip, ip);
 	*ret = (struct trace){ .to = arena_strdup(arena, text), .service = arena_strdup(arena, ask->service), .port_name = arena_strdup(arena, ask->wanted->port_name) };
+	if (ask->wanted->steered)
+		ret->steered = vs->key.ip;
 	find_failing(ask, &weights, arena, ret);
 	if (!vs->addr->bound && (ask->wanted->steered ? !seen_vs_steered(vs) : !ask->wanted->by_key)) {
 		add(ret, arena, "address", xfmt("%s is not an address of this node yet, so packets leave it", ip));

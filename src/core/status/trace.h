@@ -31,6 +31,7 @@ struct trace {
 	const char *to;        /* "10.96.0.10:80/tcp", or what was asked for */
 	const char *service, *port_name; /* "": none */
 	const char *backend_of; /* the address is no Service's, but a backend's of this one; NULL: it is not */
+	struct ip steered;      /* its address, if that is steered; otherwise family 0 */
 	struct trace_step steps[TRACE_STEPS];
 	size_t n_steps;
 	enum trace_end end;

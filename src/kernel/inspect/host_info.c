@@ -367,6 +367,7 @@ void host_info_read(const struct host_info_options *options, struct host_info *r
 	read_legacy(SIZE_MAX, ret);
 	read_proxy_services(ret);
 	read_steered(ret);
+	ways_find_not_local(&ret->steered, ret);
 	ret->lacks_ftp_helper = lacks_ftp_helper(ret);
 	ways_read(options->device, ret);
 	ways_find_node_ports(options->device, ret);

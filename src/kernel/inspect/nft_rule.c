@@ -28,8 +28,10 @@ enum content {
 	HAS_OTHER,
 	HAS_STATE, HAS_STATUS, HAS_DIRECTION,         /* of conntrack */
 	HAS_FAMILY, HAS_ADDRESS, HAS_PROTO, HAS_PORT, /* the port is the destination's */
+	HAS_PORTS,                                    /* of both ends, in one load */
 	HAS_NUMBER,                                   /* a constant, or what becomes of the mark 0 */
 	HAS_DEVICE, HAS_DEVICE_NAME,                  /* where the packet comes in or leaves */
+	HAS_TYPE,                                     /* of the destination, by the node's routes */
 };
 struct reading {
 	struct rule_reading *ret;
@@ -43,6 +45,8 @@ struct reading {
 
 static void load(struct reading *r, enum content content)
 {
+	if (r->loads && (r->content == HAS_TYPE || content == HAS_TYPE)) /* a part of a longer key */
+		r->ret->rule.vague = true;
 	r->content = content;
 	r->loads++;
 	r->number = 0;
@@ -171,6 +175,8 @@ static int see_payload(struct reading *r, const struct nlattr *data)
 	load(r, HAS_OTHER);
 	if (base == NFT_PAYLOAD_TRANSPORT_HEADER && offset == DPORT && len == sizeof(uint16_t))
 		r->content = HAS_PORT;
+	if (base == NFT_PAYLOAD_TRANSPORT_HEADER && offset == 0 && len == 2 * sizeof(uint16_t))
+		r->content = HAS_PORTS;
 	if (base != NFT_PAYLOAD_NETWORK_HEADER)
 		return 0;
 	if (((offset == SADDR || offset == DADDR) && len <= 4) || (offset == DADDR6 && len <= 16) ||
@@ -204,6 +210,24 @@ static int see_meta(struct reading *r, const struct nlattr *data)
 	for (size_t i = 0; i < ARRAY_SIZE(known) && at[NFTA_META_KEY]; i++)
 		if (ntohl(nl_u32(at[NFTA_META_KEY])) == known[i].key)
 			r->content = known[i].content;
+	return 0;
+}
+
+/* "fib daddr type". With a device in the key, even a bound address is not local. */
+static int see_fib(struct reading *r, const struct nlattr *data)
+{
+	static const struct nl_rule rules[] = { [NFTA_FIB_RESULT] = { 4, true, false }, [NFTA_FIB_FLAGS] = { 4, true, false } };
+	const struct nlattr *at[ARRAY_SIZE(rules)];
+	bool type;
+
+	if (nl_attrs_in(data, rules, ARRAY_SIZE(rules), at) < 0)
+		return -EBADMSG;
+	type = ntohl(nl_u32(at[NFTA_FIB_RESULT])) == NFT_FIB_RESULT_ADDRTYPE &&
+	       ntohl(nl_u32(at[NFTA_FIB_FLAGS])) == NFTA_FIB_F_DADDR;
+	r->ret->rule.by_route = true;
+	r->ret->rule.vague |= !type;
+	r->ret->typed |= type;
+	load(r, type ? HAS_TYPE : HAS_OTHER);
 	return 0;
 }
 
@@ -241,6 +265,12 @@ static bool see_goal(const struct reading *r, uint32_t op, const struct nlattr *
 	if (!n)
 		return false;
 	memcpy(mask, r->mask, n);
+	if (r->content == HAS_PORTS && op == NFT_CMP_EQ && n == 2 * sizeof(uint16_t)) { /* as in ufw's rule for DHCP */
+		const uint16_t to = (uint16_t)(value.bytes[DPORT] << 8 | value.bytes[DPORT + 1]);
+
+		foreign_limit_ports(rule, to, to);
+		return false; /* the source port is a further condition */
+	}
 	if (r->content == HAS_PORT && (op == NFT_CMP_EQ || op == NFT_CMP_GTE || op == NFT_CMP_LTE))
 		foreign_limit_ports(rule, op == NFT_CMP_LTE ? 0 : port, op == NFT_CMP_GTE ? UINT16_MAX : port);
 	else if (r->content == HAS_ADDRESS && op == NFT_CMP_EQ)
@@ -260,7 +290,7 @@ static int see_cmp(struct reading *r, const struct nlattr *data)
 	const struct nlattr *at[ARRAY_SIZE(rules)];
 	struct foreign_rule *rule = &r->ret->rule;
 	uint8_t reply;
-	uint32_t op;
+	uint32_t op, type;
 
 	if (nl_attrs_in(data, rules, ARRAY_SIZE(rules), at) < 0)
 		return -EBADMSG;
@@ -268,6 +298,9 @@ static int see_cmp(struct reading *r, const struct nlattr *data)
 	r->loads = 0;
 	if (r->content == HAS_STATE)
 		foreign_limit_states(rule, bits_of(r, op, at[NFTA_CMP_DATA]));
+	else if (r->content == HAS_TYPE && (op == NFT_CMP_EQ || op == NFT_CMP_NEQ) &&
+		 filter_get_value(at[NFTA_CMP_DATA], &type, sizeof(type)) == 0)
+		foreign_limit_types(r->ret, foreign_type_bit(type), op == NFT_CMP_NEQ);
 	else if (!see_goal(r, op, at[NFTA_CMP_DATA]))
 		rule->vague = true;
 	if (op == NFT_CMP_EQ && is_lo(r->content, at[NFTA_CMP_DATA]))
@@ -311,6 +344,16 @@ static int see_lookup(struct reading *r, const struct nlattr *data)
 	verdict = at[NFTA_LOOKUP_DREG] && ntohl(nl_u32(at[NFTA_LOOKUP_DREG])) == NFT_REG_VERDICT;
 	r->content = HAS_OTHER;
 	r->loads = 0;
+	if (*r->ret->set && r->ret->keys == KEYS_TYPES) { /* only one set is read, and any other tells more */
+		*r->ret->set = 0;
+		r->ret->rule.vague = true;
+	}
+	if (key == HAS_TYPE && (verdict || !at[NFTA_LOOKUP_DREG]) && !*r->ret->set) {
+		r->ret->keys = KEYS_TYPES;
+		r->ret->map = verdict;
+		r->ret->inverted = ntohl(nl_u32(at[NFTA_LOOKUP_FLAGS])) & NFT_LOOKUP_F_INV;
+		return nl_str(at[NFTA_LOOKUP_SET], r->ret->set, sizeof(r->ret->set));
+	}
 	if ((key == HAS_STATE || key == HAS_PORT || key == HAS_PROTO) && (verdict || !at[NFTA_LOOKUP_DREG]) && !nl_u32(at[NFTA_LOOKUP_FLAGS]) &&
 	    !*r->ret->set) {
 		r->ret->keys = key == HAS_STATE ? KEYS_STATES : key == HAS_PORT ? KEYS_PORTS : KEYS_PROTOS;
@@ -391,6 +434,7 @@ static int see_expression(void *ctx, const struct nlattr *elem)
 		{ "immediate", see_immediate }, { "ct", see_ct },       { "bitwise", see_bitwise }, { "cmp", see_cmp },     { "lookup", see_lookup },
 		{ "match", see_match },         { "target", see_target }, { "payload", see_payload }, { "meta", see_meta }, { "nat", see_nat },
 		{ "range", see_range },         { "queue", see_queue }, { "synproxy", see_queue }, { "counter", NULL },    { "log", NULL },
+		{ "fib", see_fib },
 	};
 	static const struct {
 		const char *name;
@@ -414,7 +458,6 @@ static int see_expression(void *ctx, const struct nlattr *elem)
 			return 0;
 		}
 	r->ret->rule.vague = true;
-	r->ret->rule.by_route |= nl_is(at[NFTA_EXPR_NAME], "fib");
 	load(r, HAS_OTHER);
 	return 0;
 }

@@ -30,7 +30,7 @@ static bool read_key(enum set_keys keys, const struct nlattr *data, uint32_t *re
 
 	if (!data) /* the catch-all element */
 		return false;
-	if (keys == KEYS_STATES)
+	if (keys == KEYS_STATES || keys == KEYS_TYPES)
 		return filter_get_value(data, ret, sizeof(*ret)) == 0;
 	if (filter_get_value(data, bytes, keys == KEYS_PORTS ? 2 : 1) < 0)
 		return false;
@@ -89,6 +89,20 @@ static uint16_t last_port(const struct reading *r, uint32_t first)
 	return (uint16_t)last;
 }
 
+/* A set of types becomes one rule, because it may be inverted. */
+static void join_types(struct reading *r)
+{
+	uint32_t types = 0;
+
+	for (size_t i = 0; i < r->members.n; i++)
+		types |= foreign_type_bit(r->members.v[i].key);
+	r->members.n = 0;
+	if (r->vague)
+		return;
+	*vec_push(&r->members) = (struct member){ .rule = *r->rule };
+	foreign_limit_types(&r->members.v[0].rule, types, r->rule->inverted);
+}
+
 /* Makes the key of each member a condition of its rule. */
 static void apply_keys(struct reading *r)
 {
@@ -100,6 +114,10 @@ static void apply_keys(struct reading *r)
 		r->members.n = 0;
 		r->vague = true;
 	}
+	if (r->rule->keys == KEYS_TYPES && !r->rule->map) {
+		join_types(r);
+		return;
+	}
 	while (r->rule->keys == KEYS_STATES && !r->rule->map && r->members.n > 1) /* one rule can have many states */
 		r->members.v[0].key |= r->members.v[--r->members.n].key;
 	for (size_t i = 0; i < r->members.n; i++) {
@@ -107,6 +125,8 @@ static void apply_keys(struct reading *r)
 
 		if (r->rule->keys == KEYS_STATES)
 			foreign_limit_states(&m->rule.rule, m->key);
+		else if (r->rule->keys == KEYS_TYPES)
+			foreign_limit_types(&m->rule, foreign_type_bit(m->key), false);
 		else if (r->rule->keys == KEYS_PROTOS)
 			foreign_limit_proto(&m->rule.rule, (uint8_t)m->key);
 		else

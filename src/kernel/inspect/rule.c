@@ -1,6 +1,8 @@
 /* Collects the conditions and the verdict of another program's rule, in whichever format the kernel has it. */
 #include "kernel/inspect/rule.h"
 
+#include <linux/rtnetlink.h>
+
 void foreign_set_verdict(struct rule_reading *ret, enum foreign_verdict verdict)
 {
 	ret->has_verdict = true;
@@ -60,15 +62,46 @@ void foreign_limit_address(struct foreign_rule *rule, bool source, const struct 
 		*place = range;
 }
 
+uint32_t foreign_type_bit(uint32_t rtn)
+{
+	return 1u << (rtn <= RTN_MAX ? rtn : RTN_UNSPEC);
+}
+
+void foreign_limit_types(struct rule_reading *ret, uint32_t types, bool inverted)
+{
+	const uint32_t known = 1u << RTN_UNICAST | 1u << RTN_LOCAL | 1u << RTN_BROADCAST | 1u << RTN_ANYCAST |
+			       1u << RTN_MULTICAST;
+
+	ret->typed = true;
+	if (types & ~known) { /* "unreachable" and the like depend on the route to the address */
+		ret->rule.vague = true;
+		return;
+	}
+	if (inverted)
+		types = ~types;
+	if (!(types & 1u << RTN_LOCAL))
+		ret->rule.not_types |= TYPE_LOCAL;
+	if (!(types & 1u << RTN_UNICAST))
+		ret->rule.not_types |= TYPE_NOT_LOCAL;
+}
+
+/* Most checks do not know the type of an address, so for them it is a vague condition. */
+static void push(struct foreign *foreign, struct foreign_rule rule, bool typed)
+{
+	rule.only_type = typed && !rule.vague;
+	rule.vague |= typed;
+	*vec_push(&foreign->rules) = rule;
+}
+
 static void add_ranges(struct foreign *foreign, const struct rule_reading *reading)
 {
 	if (!reading->n_ranges)
-		*vec_push(&foreign->rules) = reading->rule;
+		push(foreign, reading->rule, reading->typed);
 	for (size_t i = 0; i < reading->n_ranges; i++) {
 		struct foreign_rule rule = reading->rule;
 
 		foreign_limit_ports(&rule, reading->ranges[i][0], reading->ranges[i][1]);
-		*vec_push(&foreign->rules) = rule;
+		push(foreign, rule, reading->typed);
 	}
 }
 

@@ -5,7 +5,7 @@
 #define FOREIGN_NAME 256  /* of tables, chains and sets, with NUL */
 #define FOREIGN_RANGES 15 /* in a multiport match of iptables */
 
-enum set_keys { KEYS_STATES, KEYS_PORTS, KEYS_PROTOS, KEYS_DEVICES /* only of a verdict map */ };
+enum set_keys { KEYS_STATES, KEYS_PORTS, KEYS_PROTOS, KEYS_TYPES, KEYS_DEVICES /* only of a verdict map */ };
 struct rule_reading {
 	struct foreign_rule rule;
 	bool has_verdict;
@@ -14,6 +14,8 @@ struct rule_reading {
 	char to[FOREIGN_NAME];  /* FOREIGN_JUMP of nf_tables: the chain */
 	char set[FOREIGN_NAME]; /* the rule is only for the elements of this set; "": none */
 	enum set_keys keys;
+	bool inverted;          /* KEYS_TYPES: the rule is for all others */
+	bool typed;             /* it asks for the type of the destination */
 	bool map;               /* the set has a verdict for each element */
 	uint16_t ranges[FOREIGN_RANGES][2]; /* the rule is only for these ports: first and last */
 	size_t n_ranges;
@@ -26,6 +28,9 @@ void foreign_limit_ports(struct foreign_rule *rule, uint16_t first, uint16_t las
 void foreign_limit_proto(struct foreign_rule *rule, uint8_t proto);
 void foreign_limit_states(struct foreign_rule *rule, unsigned states);
 void foreign_limit_address(struct foreign_rule *rule, bool source, const struct ip *address, const uint8_t mask[16]);
+/* types: a bit for each RTN_ value, as in xt_addrtype. */
+void foreign_limit_types(struct rule_reading *ret, uint32_t types, bool inverted);
+uint32_t foreign_type_bit(uint32_t rtn);
 
 /* Appends the rule if it has a verdict, after one for its mark: once for each range of ports. */
 void foreign_add(struct foreign *foreign, const struct rule_reading *reading);

@@ -252,6 +252,42 @@ void ways_read(const char *device, struct host_info *ret)
 		read_own(device, &ret->ways);
 }
 
+static int type_row(void *ctx, const struct nlmsghdr *nlh)
+{
+	struct rtmsg head;
+
+	if (mnl_nlmsg_get_payload_len(nlh) < sizeof(head))
+		return -EBADMSG;
+	memcpy(&head, mnl_nlmsg_get_payload(nlh), sizeof(head));
+	*(bool *)ctx = head.rtm_type == RTN_LOCAL;
+	return 0;
+}
+
+/* A cloud's agent may add a local route for a load balancer's address. */
+static bool has_local_route(struct nl_sock *nl, const struct ip *ip)
+{
+	const struct rtmsg head = { .rtm_family = ip->family, .rtm_dst_len = (uint8_t)(8 * ip_size(ip)) };
+	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
+	struct nlmsghdr *nlh = nl_batch_put(&ask, RTM_GETROUTE, NLM_F_ACK, &head, sizeof(head), ROOM);
+	bool local = false;
+
+	mnl_attr_put(nlh, RTA_DST, ip_size(ip), ip->bytes);
+	nl_batch_end(&ask, nlh);
+	return nl_read(nl, &ask, &(struct nl_reader){ type_row, NULL, &local }, NULL) == 0 && local;
+}
+
+void ways_find_not_local(const struct ips *steered, struct host_info *ret)
+{
+	struct nl_sock nl = { .fd = -1 };
+	struct err err;
+
+	if (steered->list.n && doctor_asks_for_local(&ret->foreign) && nl_open(&nl, NETLINK_ROUTE, &err) == 0)
+		for (size_t i = 0; i < steered->list.n; i++)
+			if (!has_local_route(&nl, &steered->list.v[i]))
+				ips_set(&ret->not_local, &steered->list.v[i], true);
+	nl_close(&nl);
+}
+
 void ways_find_node_ports(const char *device, struct host_info *ret)
 {
 	if (ret->services.n && !ret->ways.own.n)

@@ -4,6 +4,7 @@
 
 #include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/xt_CT.h>
+#include <linux/netfilter/xt_addrtype.h>
 #include <linux/netfilter/xt_conntrack.h>
 #include <linux/netfilter/xt_multiport.h>
 #include <linux/netfilter/xt_sctp.h>
@@ -89,6 +90,20 @@ static void read_states(const struct xt_part *match, struct rule_reading *ret)
 		ret->rule.vague = true;
 }
 
+/* "-m addrtype --dst-type LOCAL". With a device, even a bound address is not local. */
+static void read_types(const struct xt_part *match, struct rule_reading *ret)
+{
+	struct xt_addrtype_info_v1 info = { .dest = 0 };
+
+	copy_info(match, &info, sizeof(info));
+	if (match->revision == 1 && info.dest && !(info.flags & (XT_ADDRTYPE_LIMIT_IFACE_IN | XT_ADDRTYPE_LIMIT_IFACE_OUT)))
+		foreign_limit_types(ret, info.dest, info.flags & XT_ADDRTYPE_INVERT_DEST);
+	else
+		ret->rule.vague = true;
+	if (info.source)
+		ret->rule.vague = true;
+}
+
 void foreign_match_read(const struct xt_part *match, struct rule_reading *ret)
 {
 	if (is_named(match, "comment"))
@@ -100,6 +115,8 @@ void foreign_match_read(const struct xt_part *match, struct rule_reading *ret)
 		read_states(match, ret);
 	else if (is_named(match, "multiport"))
 		read_ranges(match, ret);
+	else if (is_named(match, "addrtype"))
+		read_types(match, ret);
 	else if (!read_ports(match, ret))
 		ret->rule.vague = true;
 }

@@ -98,8 +98,10 @@ static void take_wanted(struct reconcile *r, struct dry_run_result *ret)
 	if (ret->n_vss)
 		qsort(ret->vss, ret->n_vss, sizeof(*ret->vss), vs_order);
 	for (size_t i = 0; i < ret->n_vss; i++) {
-		const struct dry_run_vs *vs = &ret->vss[i];
+		struct dry_run_vs *vs = &ret->vss[i];
+		const struct seen_addr *addr = vs->steered ? observed_addr(&r->observed, &vs->key.ip) : NULL;
 
+		vs->releases = addr && addr->bound;
 		if (!vs->by_key && (!ret->n_addrs || !ip_equal(&ret->addrs[ret->n_addrs - 1], &vs->key.ip)))
 			ret->addrs[ret->n_addrs++] = vs->key.ip;
 		if (vs->n_rs)

@@ -166,10 +166,117 @@ static void one_finding_for_all_rules_that_drop_what_is_invalid(void **state)
 	host_info_fini(&s);
 }
 
+/* As verdict_of(), for a destination of this type. */
+static bool is_dropped_as(struct foreign *foreign, enum address_type type, unsigned matches)
+{
+	enum foreign_verdict verdict;
+
+	for (size_t i = 0; i < foreign->rules.n; i++)
+		if (foreign->rules.v[i].not_types & type)
+			matches &= ~(1u << i);
+		else if (foreign->rules.v[i].only_type)
+			matches |= 1u << i;
+	verdict = verdict_of(foreign, 0, matches);
+	return verdict == FOREIGN_DROP || (verdict == FOREIGN_RETURN && foreign->chains.v[0].drops);
+}
+
+/* A certain finding is true. If all rules are understood, there is one whenever only a local address is reached. */
+static void random_rules_with_types(void **state)
+{
+	for (unsigned round = 0; round < 20000; round++) {
+		const bool vague = round & 2;
+		struct host_info s = host_info_of(round & 1, "203.0.113.1:1/tcp");
+		unsigned seed = round;
+		struct not_local found;
+
+		for (uint32_t chain = 0; chain < CHAINS; chain++)
+			for (int n = rand_r(&seed) % 5; n > 0; n--)
+				add_random_rule(&s.foreign, chain, vague, &seed);
+		for (size_t i = 0; i < s.foreign.rules.n; i++) {
+			struct foreign_rule *rule = &s.foreign.rules.v[i];
+
+			rule->not_types = (uint8_t)(rand_r(&seed) % 3);
+			rule->only_type = rule->not_types && !rule->vague;
+			rule->vague = rule->vague || rule->not_types;
+		}
+		found = firewall_find_not_local(&s, 0, NULL);
+		for (int i = 0; i < 16; i++) {
+			const unsigned matches = (unsigned)rand_r(&seed);
+			const bool dropped = is_dropped_as(&s.foreign, TYPE_NOT_LOCAL, matches);
+
+			if (found.first && (found.certain ? !dropped : !vague))
+				fail_msg("round %u: a false finding", round);
+			if (!found.first && !vague && dropped && !is_dropped_as(&s.foreign, TYPE_LOCAL, matches))
+				fail_msg("round %u: no finding", round);
+		}
+		host_info_fini(&s);
+	}
+}
+
+/* Finishes the survey. */
+static void expect_steered(struct host_info *s, enum doctor_level level)
+{
+	struct findings found = { 0 };
+
+	doctor_judge_steered(s, &found);
+	assert_int_equal(found.rows.n, level != DOCTOR_OK);
+	if (found.rows.n) {
+		assert_int_equal(found.rows.v[0].level, level);
+		assert_string_equal(found.rows.v[0].entry, "ip fw ufw-not-local handle 7");
+		assert_non_null(strstr(found.rows.v[0].found, "203.0.113.1:80/tcp, because"));
+		assert_non_null(strstr(found.rows.v[0].advice, "`-I ufw-not-local -d 203.0.113.1 -j RETURN`"));
+	}
+	findings_fini(&found);
+	host_info_fini(s);
+}
+
+/* first: a rule of the base chain. */
+static struct host_info like_ufw(struct foreign_rule first)
+{
+	struct host_info s = host_info_of(false, "10.96.0.1:80/tcp");
+
+	*vec_push(&s.services) = vs_of("203.0.113.1:80/tcp");
+	ips_set(&s.not_local, &s.services.v[1].ip, true);
+	rename_chain(&s, 1, "ufw-not-local");
+	*vec_push(&s.foreign.rules) = first;
+	*vec_push(&s.foreign.rules) = (struct foreign_rule){ .to = 1, .verdict = FOREIGN_JUMP };
+	*vec_push(&s.foreign.rules) = (struct foreign_rule){
+		.chain = 1, .verdict = FOREIGN_RETURN, .vague = true, .only_type = true, .not_types = TYPE_NOT_LOCAL,
+	};
+	*vec_push(&s.foreign.rules) = (struct foreign_rule){ .chain = 1, .handle = 7, .verdict = FOREIGN_DROP };
+	return s;
+}
+
+static void a_firewall_drops_what_is_not_local(void **state)
+{
+	const struct foreign_rule known = { .verdict = FOREIGN_ACCEPT, .states = CT_ESTABLISHED };
+	struct foreign_rule some = { .verdict = FOREIGN_ACCEPT, .vague = true };
+	struct host_info s = like_ufw(known);
+
+	assert_true(doctor_needs_services(&s.foreign));
+	expect_steered(&s, DOCTOR_PROBLEM);
+	s = like_ufw(known);
+	s.not_local.list.n = 0;
+	expect_steered(&s, DOCTOR_OK);
+	s = like_ufw(known);
+	s.client_here = true;
+	expect_steered(&s, DOCTOR_OK);
+	s = like_ufw(known);
+	s.foreign.chains.v[0].priority = -150; /* it sees the anchor */
+	expect_steered(&s, DOCTOR_OK);
+	s = like_ufw(some);
+	expect_steered(&s, DOCTOR_WARNING);
+	assert_int_equal(cidr_parse("203.0.113.0/24", &some.goal.to), 0);
+	s = like_ufw(some);
+	expect_steered(&s, DOCTOR_OK);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(random_rules),
+		cmocka_unit_test(random_rules_with_types),
+		cmocka_unit_test(a_firewall_drops_what_is_not_local),
 		cmocka_unit_test(which_service_is_named),
 		cmocka_unit_test(jumps_in_a_circle),
 		cmocka_unit_test(what_kube_proxy_accepts_opens_nothing),

@@ -1,6 +1,9 @@
 /* Which packets a rule of another program matches: addresses, ports and devices. */
 #include "test/unit/support/nft_dump.h"
 
+#include <linux/netfilter/xt_addrtype.h>
+#include <linux/rtnetlink.h>
+
 static void to_address(struct nlmsghdr *nlh, uint32_t offset, const char *address, uint32_t n)
 {
 	struct ip ip;
@@ -106,6 +109,12 @@ static void not_that_port(struct nlmsghdr *nlh)
 	target(nlh, "REDIRECT", 0);
 }
 
+static void both_ports(struct nlmsghdr *nlh)
+{
+	expr_payload(nlh, NFT_PAYLOAD_TRANSPORT_HEADER, 0, 4, NFT_REG_1);
+	expr_cmp(nlh, NFT_CMP_EQ, (const uint8_t[]){ 0, 67, 0, 68 }, 4);
+	expr_verdict(nlh, NF_ACCEPT, NULL);
+}
 static void snat(struct nlmsghdr *nlh)
 {
 	struct expr e = expr_start(nlh, "nat");
@@ -135,6 +144,7 @@ static void where_the_packets_of_a_rule_go(void **state)
 		{ "ports", dnat_ports, true, FOREIGN_DNAT, NULL, PROTO_TCP, 80, 443 },
 		{ "iptables -j DNAT", dnat_of_iptables, true, FOREIGN_DNAT, NULL, 0, 80, 443 },
 		{ "iptables, all ports but some", not_that_port, true, FOREIGN_DNAT, NULL, 0, 0, 0 },
+		{ "both ports at once", both_ports, true, FOREIGN_ACCEPT, NULL, 0, 68, 68 },
 		{ "source nat", snat, false, 0, NULL, 0, 0, 0 },
 	};
 	struct kernel_side *k = *state;
@@ -219,11 +229,95 @@ static void packets_of_the_node_itself(void **state)
 	}
 }
 
+static void fib(struct nlmsghdr *nlh, uint32_t flags, uint32_t op, uint32_t type)
+{
+	struct expr e = expr_start(nlh, "fib");
+
+	nl_put_be32(nlh, NFTA_FIB_RESULT, NFT_FIB_RESULT_ADDRTYPE);
+	nl_put_be32(nlh, NFTA_FIB_FLAGS, flags);
+	expr_end(nlh, e);
+	expr_cmp(nlh, op, &type, sizeof(type));
+	expr_verdict(nlh, NF_DROP, NULL);
+}
+static void addrtype(struct nlmsghdr *nlh, struct xt_addrtype_info_v1 info)
+{
+	match(nlh, "addrtype", 1, &info, sizeof(info));
+	expr_verdict(nlh, NF_DROP, NULL);
+}
+static void fib_local(struct nlmsghdr *nlh)
+{
+	fib(nlh, NFTA_FIB_F_DADDR, NFT_CMP_EQ, RTN_LOCAL);
+}
+static void fib_not_local(struct nlmsghdr *nlh)
+{
+	fib(nlh, NFTA_FIB_F_DADDR, NFT_CMP_NEQ, RTN_LOCAL);
+}
+static void fib_source(struct nlmsghdr *nlh)
+{
+	fib(nlh, NFTA_FIB_F_SADDR, NFT_CMP_NEQ, RTN_LOCAL);
+}
+static void fib_unreachable(struct nlmsghdr *nlh)
+{
+	fib(nlh, NFTA_FIB_F_DADDR, NFT_CMP_EQ, RTN_UNREACHABLE);
+}
+static void xt_not_local(struct nlmsghdr *nlh)
+{
+	addrtype(nlh, (struct xt_addrtype_info_v1){ .dest = XT_ADDRTYPE_LOCAL, .flags = XT_ADDRTYPE_INVERT_DEST });
+}
+static void xt_broadcast(struct nlmsghdr *nlh)
+{
+	addrtype(nlh, (struct xt_addrtype_info_v1){ .dest = XT_ADDRTYPE_BROADCAST });
+}
+static void xt_both_ends(struct nlmsghdr *nlh)
+{
+	addrtype(nlh, (struct xt_addrtype_info_v1){ .source = XT_ADDRTYPE_LOCAL, .dest = XT_ADDRTYPE_LOCAL });
+}
+static void xt_on_device(struct nlmsghdr *nlh)
+{
+	addrtype(nlh, (struct xt_addrtype_info_v1){ .dest = XT_ADDRTYPE_LOCAL, .flags = XT_ADDRTYPE_LIMIT_IFACE_IN });
+}
+
+static void types_of_the_destination(void **state)
+{
+	static const struct {
+		void (*expressions)(struct nlmsghdr *nlh);
+		uint8_t not_types;
+		bool only_type;
+	} cases[] = {
+		{ fib_local, TYPE_NOT_LOCAL, true },
+		{ fib_not_local, TYPE_LOCAL, true },
+		{ fib_source, 0, false },
+		{ fib_unreachable, 0, false },
+		{ xt_not_local, TYPE_LOCAL, true },
+		{ xt_broadcast, TYPE_LOCAL | TYPE_NOT_LOCAL, true },
+		{ xt_both_ends, TYPE_NOT_LOCAL, false },
+		{ xt_on_device, 0, false },
+	};
+	struct kernel_side *k = *state;
+
+	put_chain(k, NFPROTO_INET, "t", "a", NF_INET_LOCAL_IN, NF_ACCEPT);
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct foreign foreign = { 0 };
+		const struct foreign_rule *rule;
+
+		k->rules.n = k->rules.count = 0;
+		put_rule(k, "a", cases[i].expressions);
+		assert_int_equal(foreign_read(&k->nl, &foreign, NULL), 0);
+		assert_int_equal(foreign.rules.n, 1);
+		rule = foreign.rules.v;
+		assert_true(rule->vague && rule->by_route);
+		if (rule->not_types != cases[i].not_types || rule->only_type != cases[i].only_type)
+			fail_msg("case %zu: %u %d", i, rule->not_types, rule->only_type);
+		foreign_fini(&foreign);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(where_the_packets_of_a_rule_go),
 		TEST(packets_of_the_node_itself),
+		TEST(types_of_the_destination),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
