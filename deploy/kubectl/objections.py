@@ -5,7 +5,7 @@ import re
 
 import settings
 from facts import RUN_OPTION
-from kubectl import Failure
+from kubectl import Failure, Json
 from leftovers import REPLIES
 from sluice_pod import SluicePod, some_options
 from terminal import count
@@ -30,14 +30,18 @@ class Verdict:
         self.policy_gaps: list[str] = []  # that come with the move, and need consent
         self.forward_drops = False  # and only kube-proxy accepts replies there
 
+    def advice(self, finding: Json) -> str:
+        """As a further line. An option of `sluice run` becomes the change of the install."""
+        advice = re.sub(RUN_OPTION, lambda found: settings.cure(self.pod, [found[1]]), finding.get("advice") or "")
+        return f"\n  -> {advice}" if advice else ""
+
     def hear_doctor(self) -> None:
         result = self.pod.ask("doctor", *some_options(self.pod.spec, *DOCTORS_OPTIONS))
         if result.json() is None:
             self.objections.append("doctor failed: " + result.err)
             return
         for check in result.json()["checks"]:
-            advice = re.sub(RUN_OPTION, lambda found: settings.cure(self.pod, [found[1]]), check.get("advice") or "")
-            line = f"{check['subject']}: {check['found']}" + (f"\n  -> {advice}" if advice else "")
+            line = f"{check['subject']}: {check['found']}" + self.advice(check)
             if check.get("id") in SETTLED_BY_THE_MOVE or PROXYS_CHAINS & set(check["subject"].split()[1:-1]):
                 continue
             if check.get("id") == "PolicyGapsAhead":
@@ -57,7 +61,7 @@ class Verdict:
         if plan["connectionsCut"]:
             self.objections.append(f"plan: it would cut {count(plan['connectionsCut'], 'connection')}\n"
                                    "  -> try again later: IPVS also counts those that were closed in the last two minutes")
-        self.objections += ["plan: " + line + f"\n  -> {problem.get('advice')}" * bool(problem.get("advice"))
+        self.objections += ["plan: " + line + self.advice(problem)
                             for line, problem in problems.items() if not re.fullmatch(NO_OBJECTION, problem["reason"])]
         self.policy_gaps += [problem["text"] for problem in plan["problems"] if problem["reason"] == "PolicyGap"]
         self.warnings += ["plan: " + line for line in said if line not in problems and "/proc/net/ip_vs" not in line]

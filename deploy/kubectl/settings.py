@@ -3,16 +3,18 @@ from __future__ import annotations
 
 import json
 import shlex
-from functools import partial
+from functools import lru_cache, partial
 
 import proxy_config
+import traffic
 from errand import main_container, wait
-from kubectl import Failure, Json
+from kubectl import Failure, Json, Kubectl
 from sluice_pod import SluicePod, run_options
 
 # Of the options that kube-proxy has too, these change nothing for clients, load balancers or monitoring.
-HARMLESS = ("hostname-override", "kubeconfig", "kube-api-content-type", "v", "logging-format", "oom-score-adj", "proxy-mode",
+HARMLESS = ("hostname-override", "kubeconfig", "kube-api-content-type", "v", "logging-format", "oom-score-adj",
             "bind-address-hard-fail", "ipvs-sync-period")
+MODE, BINDS = "proxy-mode", "bind-load-balancers"  # the first counts by what it does to the default of the second
 WITHOUT_KEY = ("healthz-port", "metrics-port")
 GATE = "AllowServiceExternalIPs=false"  # the only one that sluice obeys
 
@@ -50,6 +52,17 @@ def of_kube_proxy(pod: SluicePod) -> dict[str, str]:
     return {row["option"]: text_of(row) for row in answer.json()}
 
 
+@lru_cache
+def has_balancers(kubectl: Kubectl) -> bool:
+    return any(map(traffic.balancer_addresses, kubectl.permitted("services", "--all-namespaces")))
+
+
+def misses_ipvs_mode(ours: Json, theirs: dict[str, str]) -> bool:
+    """Would sluice steer the addresses that kube-proxy binds, although no option of the user asks for that?"""
+    rows = {row["option"]: row for row in ours}
+    return theirs.get(BINDS) == "true" and not rows[BINDS]["value"] and "flag" not in (rows[BINDS]["from"], rows[MODE]["from"])
+
+
 def compare(pod: SluicePod, ours: Json) -> tuple[list[str], list[str]]:
     """Objections and warnings. A difference that the user has asked for, by an option, is only a warning."""
     try:
@@ -59,7 +72,7 @@ def compare(pod: SluicePod, ours: Json) -> tuple[list[str], list[str]]:
     lost, more, warnings = [], [], []
     for row in ours:
         name, value = row["option"], theirs[row["option"]]
-        matters = (row["key"] or name in WITHOUT_KEY) and name not in HARMLESS
+        matters = (row["key"] or name in WITHOUT_KEY) and name not in (*HARMLESS, MODE)
         if matters and sorted(text_of(row).split(",")) != sorted(value.split(",")):
             line = f"--{name} is {value or 'empty'} for kube-proxy, and {text_of(row) or 'empty'} for sluice"
             if row["from"] == "flag":
@@ -68,4 +81,11 @@ def compare(pod: SluicePod, ours: Json) -> tuple[list[str], list[str]]:
             lost.append(line)
             own = pod.address and pod.address in (value, value.rpartition(":")[0])
             more.append(f"--{name}=" + (value.replace(pod.address, "$(NODE_IP)") if own else value))
+    if misses_ipvs_mode(ours, theirs):
+        line = f"--{MODE} is ipvs for kube-proxy, but not for sluice, which would not make load balancer addresses local"
+        if lost or has_balancers(pod.proxies.kubectl):
+            lost.append(line)
+            more.append(f"--{MODE}=ipvs")
+        else:
+            warnings.append(f"{line}. No Service has one yet\n  -> " + cure(pod, [f"--{MODE}=ipvs"]))
     return ["\n  ".join(["settings would be lost:", *lost, "-> " + cure(pod, more)])] if lost else [], warnings

@@ -20,6 +20,8 @@ UNPRIVILEGED = {"runAsNonRoot": True, "runAsUser": 65534, "allowPrivilegeEscalat
                 "readOnlyRootFilesystem": True, "seccompProfile": {"type": "RuntimeDefault"}}
 NODE, POD, DNS, NODE_PORT = ("from this node to a cluster IP", "from a pod to a cluster IP with a remote backend",
                              "from a pod to the name server", "from another node to a node port")
+BALANCER = "from a pod to a load balancer's address"
+SOURCE_RANGES = "service.beta.kubernetes.io/load-balancer-source-ranges"
 
 
 class Port(NamedTuple):
@@ -28,9 +30,25 @@ class Port(NamedTuple):
     node_port: int  # 0: none
     is_local: bool  # by its external traffic policy
     places: list[str]  # of each endpoint: its node, or else its address
+    balancers: list[str]  # load balancer addresses with the port
+    is_restricted: bool  # source ranges or a NetworkPolicy may refuse the pod, depending on the proxy or the backend
 
     def remote_share(self, here: set[str]) -> float:
         return sum(place not in here for place in self.places) / len(self.places)
+
+
+def balancer_addresses(service: Json) -> list[str]:
+    """Those that a proxy serves."""
+    families = {":" in one for one in service["spec"].get("clusterIPs", [])}
+    return [one["ip"] for one in service.get("status", {}).get("loadBalancer", {}).get("ingress", [])
+            if one.get("ip") and one.get("ipMode") != "Proxy" and (":" in one["ip"]) in families]
+
+
+def is_restricted(service: Json, policies: list[Json], clients_namespace: str) -> bool:
+    if service["spec"].get("loadBalancerSourceRanges") or service["metadata"].get("annotations", {}).get(SOURCE_RANGES):
+        return True
+    sides = {(service["metadata"]["namespace"], "Ingress"), (clients_namespace, "Egress")}
+    return any((policy["metadata"]["namespace"], side) in sides for policy in policies for side in policy["spec"]["policyTypes"])
 
 
 def find_ports(kubectl: Kubectl) -> list[Port]:
@@ -41,13 +59,18 @@ def find_ports(kubectl: Kubectl) -> list[Port]:
         places.setdefault(key, []).extend(one.get("nodeName") or one["addresses"][0] for one in item.get("endpoints") or []
                                           if one.get("conditions", {}).get("ready", True))
     found = []
-    for service in kubectl.permitted("services", "--all-namespaces"):
+    services = kubectl.permitted("services", "--all-namespaces")
+    policies = kubectl.permitted("networkpolicies", "--all-namespaces") if any(map(balancer_addresses, services)) else []
+    for service in services:
         key, spec = (service["metadata"]["namespace"], service["metadata"]["name"]), service["spec"]
         is_api = key == ("default", "kubernetes")
         addresses = [one for one in spec.get("clusterIPs", []) if one != "None" and (is_api or key[0] == SYSTEM)]
+        balancers = balancer_addresses(service)
         found += [((not is_api, port["port"] != 53, key),
                    Port([join(address, port["port"]) for address in addresses], port.get("nodePort", 0),
-                        spec.get("externalTrafficPolicy") == "Local", places[key]))
+                        spec.get("externalTrafficPolicy") == "Local", places[key],
+                        [join(address, port["port"]) for address in balancers],
+                        bool(balancers) and is_restricted(service, policies, kubectl.namespace)))
                   for port in spec.get("ports", []) if port["protocol"] == "TCP" and places.get(key)]
     return [port for _, port in sorted(found)]
 
@@ -67,6 +90,10 @@ class Path(NamedTuple):
             if said == "" or INTERRUPTED.is_set():
                 break
         return said
+
+    def first_failure(self, times: int) -> str | None:
+        """Empty only if it works each time."""
+        return next((said for said in (self.failure(1) for _ in range(times)) if said != ""), "")
 
 
 @contextlib.contextmanager
@@ -99,9 +126,9 @@ class Traffic:
     def run_in(self, name: str, target: str) -> Result:
         return self.pod.proxies.kubectl.attempt("exec", name, "--", "sluice", "probe", target, "--output=json")
 
-    def keep_working(self, name: str, probes: list[Callable[[], Result]], why_none: str) -> None:
+    def keep_working(self, name: str, probes: list[Callable[[], Result]], why_none: str, times: int = 1) -> None:
         paths = [Path(name, probe) for probe in probes[:TARGETS]]
-        failures = [path.failure(1) for path in paths]
+        failures = [path.first_failure(times) for path in paths]
         self.working += [path for path, failure in zip(paths, failures) if failure == ""]
         if "" not in failures:
             said = next(filter(None, failures), "")
@@ -119,6 +146,17 @@ class Traffic:
         self.keep_working(POD, [partial(self.run_in, self.client.name, one) for one in remote],
                           f"no Service in {SYSTEM} has a backend on another node")
         self.keep_working(DNS, [partial(self.run_in, self.client.name, "dns")], "")
+        self.test_balancers(self.client)
+
+    def test_balancers(self, client: Errand) -> None:
+        """The node's own packets would not pass its firewall at the input hook. Only some backends may accept the pod, so one
+        success proves too little."""
+        ports = [port for port in self.most_remote_first() if port.balancers]
+        usable = [one for port in ports for one in port.balancers[:2]
+                  if not port.is_restricted and (not port.is_local or port.remote_share(self.here) < 1)]
+        if ports:
+            self.keep_working(BALANCER, [partial(self.run_in, client.name, one) for one in usable],
+                              "each has source ranges, a NetworkPolicy, or the policy Local and no backend on this node", TRIES)
 
     def test_from_peer(self) -> None:
         proxies = self.pod.proxies

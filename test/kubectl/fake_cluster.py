@@ -12,10 +12,8 @@ SERVICES = [{"metadata": {"namespace": "default", "name": "kubernetes"},
              "spec": {"clusterIPs": ["10.96.0.1"], "ports": [{"port": 443, "protocol": "TCP"}]}},
             {"metadata": {"namespace": "shop", "name": "web"},
              "spec": {"clusterIPs": ["10.96.0.80"], "ports": [{"port": 80, "nodePort": 30080, "protocol": "TCP"}]}}]
-SLICES = [{"metadata": {"namespace": service["metadata"]["namespace"],
-                        "labels": {"kubernetes.io/service-name": service["metadata"]["name"]}},
-           "endpoints": [{"addresses": ["198.51.100.1"]}]} for service in SERVICES]
-KEYS = {"ipvs-strict-arp": False, "nodeport-addresses": None, "healthz-bind-address": "0.0.0.0:10256", "v": 0}
+KEYS = {"ipvs-strict-arp": False, "nodeport-addresses": None, "healthz-bind-address": "0.0.0.0:10256", "v": 0,
+        "proxy-mode": "ipvs"}
 
 
 def daemonset(name, label, container):
@@ -37,8 +35,10 @@ def plan(cut, *problems, warning="IPVS is not loaded (/proc/net/ip_vs is missing
 
 def config(words):
     given = {name: value or True for name, _, value in (word[2:].partition("=") for word in words)}
-    return [{"option": name, "key": name, "value": given.get(name, value), "from": "flag" if name in given else "default"}
-            for name, value in KEYS.items()]
+    binds = given.get("bind-load-balancers", given.get("proxy-mode") == "ipvs") is True
+    values = {**{name: given.get(name, value) for name, value in KEYS.items()}, "bind-load-balancers": binds}
+    return [{"option": name, "key": name if name in KEYS else None, "value": value,
+             "from": "flag" if name in given else "default"} for name, value in values.items()]
 
 
 def merge(target, change):
@@ -86,6 +86,7 @@ class Cluster:
         self.sluice = daemonset("sluice", {"app.kubernetes.io/name": "sluice"}, {"args": self.args, "livenessProbe": {}})
         self.sluice["metadata"]["annotations"]["meta.helm.sh/release-name"] = "sluice"
         self.mode, self.others, self.guard = "ipvs", [], None
+        self.services, self.policies, self.backend = copy.deepcopy(SERVICES), [], {"addresses": ["198.51.100.1"]}
         self.pods, self.made, self.lock, self.hook = [], [], threading.Lock(), lambda words: None
         self.numbers, self.revisions = itertools.count(), []
         self.settle()
@@ -149,7 +150,10 @@ class Cluster:
             return self.pod(name) if kind == "pod" else {"daemonset": self.proxy, "configmap": self.guard}[kind]
         return {"items": self.select(flags) if kind == "pods" else {
             "nodes": [node.item for node in self.nodes.values()], "podmonitors": [],
-            "services": SERVICES, "endpointslices": SLICES,
+            "services": self.services, "networkpolicies": self.policies,
+            "endpointslices": [{"metadata": {"namespace": one["metadata"]["namespace"],
+                                             "labels": {"kubernetes.io/service-name": one["metadata"]["name"]}},
+                                "endpoints": [self.backend]} for one in self.services],
             "daemonsets": own if "selector" in flags else [*own, self.proxy, *self.others],
             "controllerrevisions": [{"revision": n, "metadata": {"labels": {HASH: revision_of(template)}},
                                      "data": {"spec": {"template": template}}}

@@ -4,6 +4,7 @@ import contextlib
 import copy
 import io
 import itertools
+import json
 import os
 import runpy
 import subprocess
@@ -92,6 +93,67 @@ class Moves(unittest.TestCase):
         self.cluster.args += ["--nodeport-addresses=primary", "--healthz-bind-address=$(NODE_IP):10256"]
         self.assertNotIn("healthz", self.expect("take-over n1", 0, "s k k", "warning: --nodeport-addresses is 10.0.0.0/24"))
 
+    def balancer(self, *ingress, **spec):
+        web = self.cluster.services[1]
+        web["status"] = {"loadBalancer": {"ingress": list(ingress or [{"ip": "203.0.113.1"}])}}
+        web["spec"].update(spec)
+
+    def proxy_flags(self, *flags):
+        self.cluster.proxy["spec"]["template"]["spec"]["containers"][0]["args"] = list(flags)
+
+    def test_sluice_has_to_learn_of_ipvs_mode_if_a_service_has_a_load_balancer_address(self):
+        for option in "--proxy-mode=ipvs", "--bind-load-balancers", "--bind-load-balancers=false":
+            self.setUp()
+            self.proxy_flags("--proxy-mode=ipvs")
+            self.balancer()
+            self.expect("take-over", 1, "k k k", "--proxy-mode is ipvs for kube-proxy", 'options=["--proxy-mode=ipvs"]')
+            self.cluster.args.append(option)
+            self.assertNotIn("warning: --", self.expect("take-over", 0, "s s s"))
+
+    def test_without_such_an_address_the_mode_alone_is_only_a_warning(self):
+        self.balancer({"hostname": "lb.example"}, {"ip": "203.0.113.1", "ipMode": "Proxy"})
+        self.proxy_flags("--proxy-mode=ipvs", "--ipvs-strict-arp")
+        self.expect("take-over n1", 1, "k k k", 'options=["--ipvs-strict-arp=true", "--proxy-mode=ipvs"]')
+        self.proxy_flags("--proxy-mode=ipvs")
+        self.expect("take-over n1", 0, "s k k", "warning: --proxy-mode is ipvs", 'options=["--proxy-mode=ipvs"]')
+
+    def test_other_modes_need_no_option(self):
+        self.balancer()
+        for node, proxies, flags in ("n1", "s k k", ["--proxy-mode=iptables"]), ("n2", "s s k", []):
+            self.proxy_flags(*flags)
+            self.assertNotIn("proxy-mode", self.expect("take-over " + node, 0, proxies))
+
+    def test_a_load_balancer_address_that_breaks_brings_kube_proxy_back(self):
+        for policy in "Cluster", "Local":
+            self.setUp()
+            self.balancer(externalTrafficPolicy=policy)
+            self.cluster.backend["nodeName"] = "n2"
+            self.n2.connects = lambda serves, *asked: not serves or asked != ("client", "203.0.113.1:80")
+            self.expect("take-over", 1, "s k k", "from a pod to a load balancer's address worked before", "n2: it has kube-proxy")
+
+    def test_a_load_balancer_address_that_may_refuse_the_pod_is_not_tested(self):
+        def policy(namespace, side):
+            return lambda: self.cluster.policies.append({"metadata": {"namespace": namespace}, "spec": {"policyTypes": [side]}})
+
+        ranges = {"service.beta.kubernetes.io/load-balancer-source-ranges": "192.0.2.0/24"}
+        for change, warns in ((lambda: self.balancer(loadBalancerSourceRanges=["192.0.2.0/24"]), True),
+                              (lambda: self.cluster.services[1]["metadata"].update(annotations=ranges), True),
+                              (lambda: self.balancer(externalTrafficPolicy="Local"), True),
+                              (policy("shop", "Ingress"), True), (policy("kube-system", "Egress"), True),
+                              (lambda: self.balancer({"ip": "203.0.113.1", "ipMode": "Proxy"}), False),
+                              (lambda: self.balancer({"ip": "2001:db8::1"}, {"hostname": "lb.example"}), False)):
+            self.setUp()
+            self.balancer()
+            change()
+            self.n1.connects = lambda serves, client, target: not (serves and target.endswith(":80"))
+            self.assertEqual("to a load balancer's address, because each" in self.expect("take-over n1", 0, "s k k"), warns)
+
+    def test_a_load_balancer_address_that_answers_only_now_and_then_is_untested(self):
+        self.balancer()
+        answers = iter([True, False])
+        self.n1.connects = lambda serves, client, target: target != "203.0.113.1:80" or next(answers, False)
+        self.expect("take-over n1", 0, "s k k", "load balancer's address, because it fails before the switch too")
+
     def test_a_path_that_did_not_work_before_is_untested(self):
         self.n1.connects = lambda serves, client, target: False
         said = self.expect("take-over n1", 0, "s k k", "untested: the path from a pod to the name server, because it fails")
@@ -171,6 +233,11 @@ class Moves(unittest.TestCase):
     def test_the_advice_of_doctor_names_the_value_of_the_chart(self):
         self.n1.checks.append(dict(PROBLEM, advice="do without it: sluice run --second-try=off"))
         self.expect("take-over", 1, "k k k", "do without it: helm upgrade sluice", 'options=["--second-try=off"]')
+
+    def test_so_does_the_advice_of_plan(self):
+        problem = {"object": "ufw", "reason": "NodeProblem", "text": "drops", "advice": "or: sluice run --bind-load-balancers"}
+        self.n1.plan = 0, json.dumps({"connectionsCut": 0, "problems": [problem]}), ""
+        self.expect("take-over", 1, "k k k", "plan: ufw: drops", 'options=["--bind-load-balancers"]')
 
     def test_the_flags_of_kube_proxy_are_found_behind_wrappers(self):
         for command in (["/go-runner", "--log-file=/log/kube-proxy", "/bin/kube-proxy", "--v=2", "--a=b c"],

@@ -207,7 +207,7 @@ def flags():
     assert states() == "k k"
     sh(re.search("-> (helm .*)", said)[1].replace("CHART", "deploy/chart"))
     sh("kubectl sluice take-over")
-    assert states() == "s s" and "--drain-limit=1h" in json.dumps(spec_of("sluice"))
+    assert states() == "s s" and all(word in json.dumps(spec_of("sluice")) for word in ("--drain-limit=1h", "--proxy-mode=ipvs"))
 
 
 def other_configmap():
