@@ -110,6 +110,7 @@ def a_load_balancer_makes_no_node_watch(w):
 
 def a_large_cluster_steers_a_new_load_balancer_until_the_next_list(w):
     """Its nodes must not all list the Nodes at once."""
+    w.node.run("ip route add default via " + PEER)
     w.publish([], [EXTERNAL])
     w.start(LARGE, options="--proxy-mode=ipvs", exposes=False)
     until(lambda: w.has_bound(EXTERNAL), "the first address is not bound", pause_s=1)
@@ -117,7 +118,8 @@ def a_large_cluster_steers_a_new_load_balancer_until_the_next_list(w):
     w.api.put_node("peer", [PEER])
     w.publish([], [EXTERNAL, PEER, "203.0.113.2"])
     time.sleep(3)
-    assert w.serves(PEER) and w.serves("203.0.113.2") and not w.has_bound("203.0.113.2") and not w.nodes_sent()
+    assert w.serves(PEER) and w.serves("203.0.113.2") and not w.has_bound("203.0.113.2")
+    assert not w.nodes_sent()
     until(lambda: w.has_bound("203.0.113.2"), "the new address is not bound", LIST_INTERVAL_S, 10)
     assert w.serves(PEER) and w.serves("203.0.113.2") and w.reaches_peer() and not w.has_bound(PEER)
 

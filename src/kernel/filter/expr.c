@@ -2,6 +2,7 @@
 #include "kernel/filter/expr.h"
 
 #include <arpa/inet.h>
+#include <assert.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_conntrack_tuple_common.h>
 #include <linux/netfilter/nf_nat.h>
@@ -260,9 +261,15 @@ static void load_tracked_end(struct nlmsghdr *nlh, bool v6, int direction, bool 
 	expr_ct(nlh, source ? NFT_CT_PROTO_SRC : NFT_CT_PROTO_DST, direction, reg_at(n + 4));
 }
 
-void load_beginner_key(struct nlmsghdr *nlh, bool v6, bool in_replies)
+void load_beginner_key(struct nlmsghdr *nlh, enum filter_set_id set, bool in_replies)
 {
-	load_tracked_end(nlh, v6, in_replies ? IP_CT_DIR_REPLY : IP_CT_DIR_ORIGINAL, !in_replies);
+	const bool v6 = set % 2;
+	const uint32_t n = v6 ? 16 : 4, src = v6 ? NFT_CT_SRC_IP6 : NFT_CT_SRC_IP, dst = v6 ? NFT_CT_DST_IP6 : NFT_CT_DST_IP;
+	const int direction = in_replies ? IP_CT_DIR_REPLY : IP_CT_DIR_ORIGINAL;
+
+	assert(filter_set_shape(set) == SHAPE_TWICE);
+	load_tracked_end(nlh, v6, direction, !in_replies);
+	expr_ct(nlh, in_replies ? dst : src, direction, reg_at(n + 8));
 }
 
 void load_tracked_key(struct nlmsghdr *nlh, enum filter_set_id set, bool backend)

@@ -60,8 +60,8 @@ const struct filter_rule filter_steering[] = {
 	{ CHAIN_ANCHOR, "kept don't fragment", { V4, NUMBER(STEP_HAS_FLAG, IP_DF), STEP(STEP_COUNT) }, 0 },
 
 	/* After routing. */
-	{ CHAIN_FROM_ANCHOR, "", { ORIGINAL, BOTH_UNTESTED, FROM_ANCHOR(DESTINATION), RETURN }, 0 },
-	{ CHAIN_FROM_ANCHOR, "a backend began", { BOTH_UNTESTED, STEP(STEP_REPLY_FROM_ANCHOR) }, 0 },
+	{ CHAIN_FROM_ANCHOR, "", { BOTH, ORIGINAL, FROM_ANCHOR(DESTINATION), RETURN }, 0 },
+	{ CHAIN_FROM_ANCHOR, "a backend began", { BOTH, STEP(STEP_REPLY_FROM_ANCHOR) }, 0 },
 
 	/* No port of the node may get what IPVS leaves, and its TCP could not reset it. */
 	{ CHAIN_STRAYS, "", { TCP, RESET }, 0 },

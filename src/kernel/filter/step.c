@@ -328,7 +328,7 @@ void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct
 		return;
 	case STEP_SENT_FROM:
 	case STEP_REPLIES_GO_TO:
-		load_beginner_key(nlh, is_v6(variant), step->kind == STEP_REPLIES_GO_TO);
+		load_beginner_key(nlh, set_of(step, variant), step->kind == STEP_REPLIES_GO_TO);
 		expr_lookup(nlh, set_of(step, variant), false);
 		return;
 	case STEP_AT_MOST:
