@@ -201,7 +201,7 @@ def status_names_the_loss_of_large_requests(w):
     w.begin()
     w.expect_calls("there", ["pod"], ROUTED)
     time.sleep(3)
-    expect(w.problems(), [], "problems without a narrow route")
+    assert "this kernel drops" not in w.sluice.says("status"), "a warning without a narrow route"
     with w.connect("pod", ROUTED[4]) as s:
         expect((ask(s, bytes(20000) + b"?"), s.getsockopt(socket.IPPROTO_IP, IP_MTU)), ("there", 1300), "answer and MTU")
     w.narrow_route()
@@ -212,7 +212,7 @@ def status_names_the_loss_of_large_requests(w):
         for protocol, size in ("udp", 1400), ("tcp", 20000):
             with w.connect("pod", ROUTED[4], 80, protocol) as s:
                 expect([ask(s, bytes(size) + b"?") for _ in range(3)][-1], "silence" if is_lost else "there", protocol)
-        expect(w.problems(), ["LargeRequestsLost"] * is_lost, "problems")
+        expect("this kernel drops" in w.sluice.says("status"), is_lost, "the warning")
 
 
 def a_backend_speaks_first_after_conntrack_has_forgotten(w):

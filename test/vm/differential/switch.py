@@ -80,7 +80,7 @@ class Comparison:
             if title not in self.needed:
                 yield f'the row "{title}" is out of date'
             elif row.status and row.status not in status:
-                yield f'status does not name the row "{title}": {status}'
+                yield f'status does not name the row "{title}": {status[:1000]}'
 
     def start_oracle(self, net):
         if self.oracle == self.mode:
@@ -103,7 +103,7 @@ class Comparison:
         time.sleep(MINUTE_S)
         yield from self.losses("open a minute later", go_on(lines))
         yield from self.losses("a minute later", converse(net, self.setup.cases))
-        yield from self.wrong_rows(net.sluice.says("status --output json --brief"))
+        yield from self.wrong_rows(net.sluice.says("status"))
         if self.oracle != self.mode and short:  # after long pauses, the open ones have expired
             self.start_oracle(net)
             yield from self.losses("open at the roll-back", go_on(lines))
