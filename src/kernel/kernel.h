@@ -163,9 +163,9 @@ struct kernel_vtbl {
 	 * the first prepare(), and ends with free(). list_addrs() repairs what has failed. May be NULL. */
 	void (*use_addrs)(struct kernel *k, const struct kernel_use *uses, size_t n);
 
-	/* Deletes what conntrack has noted about flows to served keys while an address was not local, or, with unfiltered, while
-	 * the filter was missing. They would never reach a backend; their next packet begins again. Expensive. May be NULL. */
-	void (*forget_gap)(struct kernel *k, bool unfiltered);
+	/* Deletes what conntrack has noted about flows to these keys while an address was not local, or, with unfiltered, while
+	 * the filter was missing. They would never reach a backend; their next packet begins again. Sorts keys. Expensive. May be NULL. */
+	void (*forget_gap)(struct kernel *k, struct vs_key *keys, size_t n, bool unfiltered);
 
 	/* Adds the source addresses of this node's own connections to ret. Expensive. May be NULL. */
 	void (*list_sources)(struct kernel *k, struct ips *ret);

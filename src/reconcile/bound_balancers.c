@@ -6,11 +6,6 @@
 
 #include "base/log.h"
 
-static bool awaits_binding(const struct reconcile *r, const struct ip *ip)
-{
-	return ips_have(&r->node_list.still_steered, ip);
-}
-
 void bound_balancers_at_start(const struct reconcile *r)
 {
 	const struct seen_vs *vs;
@@ -21,7 +16,7 @@ void bound_balancers_at_start(const struct reconcile *r)
 	MAP_EACH(&r->observed.vss, vs) {
 		const struct wanted_vs *w = seen_vs_steered(vs) ? wanted_find(r->wanted, &vs->key, NULL) : NULL;
 
-		if (!w || (w->by_key && !awaits_binding(r, &vs->key.ip)))
+		if (!w || (w->by_key && !ips_have(&r->node_list.still_steered, &vs->key.ip)))
 			continue;
 		log_warn("load balancer addresses such as %s are no longer steered but bound, because kube-proxy's mode was "
 			 "ipvs: this node takes all their ports%s. --bind-load-balancers=false keeps steering them",
@@ -69,8 +64,6 @@ void bound_balancers_before_plan(struct reconcile *r)
 			continue;
 		if (!addr->ours) /* kube-proxy has run in between */
 			start_adopt_address(r, addr);
-		if (awaits_binding(r, &addr->ip))
-			addr->linger_until = mono_after(pass_now(r), r->options.sync_period_ms);
 		if (!is_due(r, addr) || !r->kernel->v->list_sources)
 			continue;
 		if (!read)

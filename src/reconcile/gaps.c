@@ -15,18 +15,55 @@ void gaps_at_start(struct reconcile *r)
 	r->gaps.filter = true;
 }
 
-/* A new address is bound before its keys are served. */
+static bool steers_family(const struct reconcile *r, uint8_t family)
+{
+	const struct seen_vs *vs;
+
+	MAP_EACH(&r->observed.vss, vs)
+		if (vs->key.ip.family == family && seen_vs_steered(vs))
+			return true;
+	return false;
+}
+
+/* Do served keys rely on it already? A new address is bound before that. */
+static bool is_in_use(const struct reconcile *r, const struct seen_addr *addr)
+{
+	const struct seen_vs *vs;
+
+	DL_FOREACH2(addr->vss, vs, next_on_ip)
+		if (vs->served && !seen_vs_steered(vs))
+			return true;
+	return is_anchor(&addr->ip) && steers_family(r, addr->ip.family);
+}
+
 void gaps_before_op(struct reconcile *r, const struct op *op)
 {
 	const struct seen_addr *addr = op->kind == OP_ADDR_ADD ? observed_addr(&r->observed, &op->vs.ip) : NULL;
 
-	if (addr && !addr->bound && (addr->pinged || is_anchor(&addr->ip)))
+	if (addr && !addr->bound && is_in_use(r, addr))
 		r->gaps.address = true;
+}
+
+/* Otherwise conntrack shows no difference between a healthy flow and one that has missed IPVS. */
+static bool is_translated(const struct seen_vs *vs)
+{
+	return vs->exposure != EXPOSURE_HOST && vs->exposure != EXPOSURE_DIRECT &&
+	       !seen_rs_find(vs, &(struct rs_key){ .ip = vs->key.ip, .port = vs->key.port });
 }
 
 void gaps_close(struct reconcile *r)
 {
-	if ((r->gaps.address || r->gaps.filter) && !r->dry && r->kernel->v->forget_gap)
-		r->kernel->v->forget_gap(r->kernel, r->gaps.filter);
+	const struct gaps gaps = r->gaps;
+	VEC(struct vs_key) keys = { 0 };
+	const struct seen_vs *vs;
+
 	r->gaps = (struct gaps){ 0 };
+	if ((!gaps.address && !gaps.filter) || r->dry || !r->kernel->v->forget_gap)
+		return;
+	MAP_EACH(&r->observed.vss, vs)
+		if (vs->served && is_translated(vs))
+			*vec_push(&keys) = vs->key;
+	if (keys.n)
+		r->kernel->v->forget_gap(r->kernel, keys.v, keys.n, gaps.filter);
+	free(keys.v);
 }

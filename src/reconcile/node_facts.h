@@ -19,8 +19,7 @@ struct facts_options {
 	const char *api_service;              /* as in struct node_facts */
 	struct kernel_traffic traffic;        /* without pod ranges from Node objects */
 	bool from_files;                       /* as in struct node_facts */
-	bool vrrp, strict_arp, binds_balancers; /* the same */
-	bool binds_unasked;                   /* binds_balancers follows only from kube-proxy's mode */
+	bool vrrp, strict_arp, binds_balancers, binds_unasked; /* the same */
 	bool pods_by_node;                    /* recognise pods by this node's spec.podCIDRs */
 };
 

@@ -77,12 +77,16 @@ static bool hold_back(struct reconcile *r, const struct ip *ip, enum node_need n
 }
 
 /* earlier: the same virtual server before this change; NULL: none. Returns true if its address has to wait. */
-static bool check_binding(struct reconcile *r, const struct wanted_vs *vs, const struct wanted_vs *earlier, enum node_need need)
+static bool check_binding(struct reconcile *r, const struct service *service, const struct wanted_vs *vs,
+			  const struct wanted_vs *earlier)
 {
 	const struct ip *ip = &vs->key.ip;
+	enum node_need need = NODES_CURRENT;
 
 	if (vs->by_key || (vs->claim != CLAIM_EXTERNAL && vs->claim != CLAIM_BALANCER) || (earlier && !earlier->by_key))
 		return false;
+	if (vs->claim == CLAIM_BALANCER)
+		need = balancer_node_need(&r->facts.now, ip, service);
 	if (earlier && !earlier->steered) {
 		/* Its owner has removed it from this node. Waiting would cut connections, but another Node may soon list it. */
 		(void)r->options.has_nodes(r->options.nodes_ctx, pass_now(r), need == NODES_LISTED);
@@ -112,7 +116,8 @@ static void check_refusal(struct reconcile *r, const struct ip *ip, const struct
 		(void)hold_back(r, ip, NODES_CURRENT);
 }
 
-bool node_list_holds_back(struct reconcile *r, const struct compiled *before, const struct compiled *compiled)
+bool node_list_holds_back(struct reconcile *r, const struct service *service, const struct compiled *before,
+			  const struct compiled *compiled)
 {
 	bool held = false;
 
@@ -123,11 +128,8 @@ bool node_list_holds_back(struct reconcile *r, const struct compiled *before, co
 		return false;
 	for (size_t i = 0; i < compiled->n_refused; i++)
 		check_refusal(r, &compiled->refused[i].ip, before);
-	for (size_t i = 0; i < compiled->n_vss; i++) {
-		const struct wanted_vs *vs = &compiled->vss[i];
-
-		held = check_binding(r, vs, compiled_find(before, &vs->key), compiled->needs_nodes) || held;
-	}
+	for (size_t i = 0; i < compiled->n_vss; i++)
+		held = check_binding(r, service, &compiled->vss[i], compiled_find(before, &compiled->vss[i].key)) || held;
 	return held;
 }
 
@@ -156,13 +158,6 @@ static bool has_address(void *ips, const struct service_entry *entry)
 	return s && (has_any(ips, s->external_ips, s->n_external_ips) || has_any(ips, s->lb_ips, s->n_lb_ips));
 }
 
-static void add_all(struct ips *to, const struct ips *more)
-{
-	for (size_t i = 0; i < more->list.n; i++)
-		*vec_push(&to->list) = more->list.v[i];
-	ips_sort(to);
-}
-
 static void end_wait(struct node_list *list)
 {
 	list->unverified.list.n = list->steerable.list.n = list->still_steered.list.n = 0;
@@ -172,21 +167,32 @@ static void release(struct reconcile *r)
 {
 	struct node_list *list = &r->node_list;
 
-	add_all(&list->verified, &list->unverified);
+	for (size_t i = 0; i < list->unverified.list.n; i++)
+		*vec_push(&list->verified.list) = list->unverified.list.v[i];
+	ips_sort(&list->verified);
 	end_wait(list);
 	model_touch(r->model, has_address, &list->verified);
 }
 
+/* A start compiles before it reads the kernel, so only now can it tell which addresses are bound already. They stay so. */
 static void steer_for_now(struct reconcile *r)
 {
 	struct node_list *list = &r->node_list;
-	char ip[IP_TEXT];
+	char text[IP_TEXT];
 
-	if (!list->steerable.list.n)
+	if (!list->steerable.list.n || (r->phase == PHASE_LIST && read_addrs(r) < 0))
 		return;
-	log_info("address=%s%s: steered until a list of Nodes shows that no node has it; `sluice reload` lists them now",
-		 ip_format(&list->steerable.list.v[0], ip), list->steerable.list.n > 1 ? " and others" : "");
-	add_all(&list->still_steered, &list->steerable);
+	for (size_t i = 0; i < list->steerable.list.n; i++) {
+		const struct ip *ip = &list->steerable.list.v[i];
+
+		if (is_bound_or_verified(r, ip)) {
+			ips_set(&list->unverified, ip, false);
+			continue;
+		}
+		ips_set(&list->still_steered, ip, true);
+		log_info("address=%s: steered until a list of Nodes shows that no node has it (`sluice reload` lists them)",
+			 ip_format(ip, text));
+	}
 	model_touch(r->model, has_address, &list->steerable);
 	list->steerable.list.n = 0;
 }

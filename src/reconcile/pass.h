@@ -134,7 +134,7 @@ struct node_list {
 	struct ips unverified;     /* they wait for a list of Nodes … */
 	struct mono waiting_since; /* … the first one since then … */
 	struct mono last_appeared; /* … and the list must not be older than this */
-	enum node_need need;       /* the greatest of their Services */
+	enum node_need need;       /* the greatest of theirs */
 	struct ips steerable;      /* those of them that will be steered if the list takes long */
 	struct ips still_steered;  /* as in struct node_facts */
 	struct ips verified;       /* the list has come, and their Services have yet to be compiled again */
@@ -258,7 +258,8 @@ void start_adopt_address(struct reconcile *r, struct seen_addr *addr);
 
 /* node_list.c */
 /* Call it once for each change of a Service. before: NULL if it is new. True: an address has to wait, so compile it again. */
-bool node_list_holds_back(struct reconcile *r, const struct compiled *before, const struct compiled *compiled);
+bool node_list_holds_back(struct reconcile *r, const struct service *service, const struct compiled *before,
+			  const struct compiled *compiled);
 bool node_list_holds_start(const struct reconcile *r); /* an address that may be in service cannot be served yet */
 void node_list_update(struct reconcile *r);
 struct mono node_list_due(const struct reconcile *r);

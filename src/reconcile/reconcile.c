@@ -360,7 +360,7 @@ bool reconcile_compile(struct reconcile *r)
 
 		detectors_before_compile(&r->detectors, s);
 		compiled = compile(s, &r->facts.now);
-		if (node_list_holds_back(r, before, compiled)) {
+		if (node_list_holds_back(r, s->service, before, compiled)) {
 			compiled_free(compiled);
 			compiled = compile(s, &r->facts.now);
 		}

@@ -52,17 +52,31 @@ static bool has_ftp(const struct service *service)
 	return false;
 }
 
+/* As with K3s. Its other addresses are then probably those of nodes too, whose Node is new or has been deleted. */
+static bool lists_nodes(const struct node_facts *facts, const struct service *service)
+{
+	if (service->n_lb_ips > STEERED_MAX)
+		return true;
+	for (size_t i = 0; i < service->n_lb_ips; i++) {
+		const struct taken *taken = taken_find(facts->taken, facts->n_taken, &service->lb_ips[i]);
+
+		if (taken && taken->node)
+			return true;
+	}
+	return false;
+}
+
 enum address_rule balancer_rule(const struct node_facts *facts, const struct ip *ip, const struct service *service)
 {
 	const enum address_rule rule = address_rule(facts, ip, CLAIM_BALANCER);
 	/* Steering needs conntrack, which has to see both directions. */
 	const bool can_steer = !facts->from_files && !facts->untracked && !forwarding_is_direct(&service->forwarding);
+	const bool binds = facts->binds_balancers && !(facts->binds_unasked && lists_nodes(facts, service));
 	const struct ips external = { { service->external_ips, service->n_external_ips, 0 } };
 
 	if (rule == ADDRESS_BIND && can_steer && ips_have(facts->still_steered, ip))
 		return ADDRESS_STEERED;
-	if (rule == ADDRESS_IN_PLACE ||
-	    (rule == ADDRESS_BIND && (!can_steer || facts->binds_balancers || ips_have(&external, ip))))
+	if (rule == ADDRESS_IN_PLACE || (rule == ADDRESS_BIND && (!can_steer || binds || ips_have(&external, ip))))
 		return rule;
 	if (!can_steer)
 		return taken_find(facts->taken, facts->n_taken, ip)->node ? ADDRESS_ELSEWHERE : ADDRESS_TAKEN;

@@ -24,7 +24,7 @@ MUST_CHECK int flows_list(struct flows *flows, const struct vs_key *vs, const st
 size_t flows_forget(struct flows *flows, const struct op *ops, size_t n);
 /* As forget_gap() in kernel.h. IPVS and nat rules can change an entry only at its first packet. So this deletes the UDP flows and
  * unanswered connections that have no backend, and with unfiltered the unanswered ones that are not masqueraded. */
-void flows_forget_gap(struct flows *flows, const struct served *served, size_t n, bool unfiltered);
+void flows_forget_gap(struct flows *flows, struct vs_key *keys, size_t n, bool unfiltered);
 
 /* For tests: the request, and one row of the answer. */
 void flows_put(struct nl_batch *batch, const struct vs_key *vs, const struct rs_key *rs);

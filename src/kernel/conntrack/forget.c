@@ -156,23 +156,16 @@ static size_t forget(struct flows *flows, const struct op *ops, size_t n)
 	return delete_asked(flows, &ask, &(struct forgetting){ .ops = ops, .n = n });
 }
 
-void flows_forget_gap(struct flows *flows, const struct served *served, size_t n, bool unfiltered)
+void flows_forget_gap(struct flows *flows, struct vs_key *keys, size_t n, bool unfiltered)
 {
-	CLEANUP(free_p) struct vs_key *vss = xreallocarray(NULL, n + 1, sizeof(*vss));
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
-	struct forgetting f = { .vss = vss, .unfiltered = unfiltered };
 	bool has_udp = false;
 
-	for (size_t i = 0; i < n; i++) {
-		if (served[i].exposure == EXPOSURE_HOST || served[i].exposure == EXPOSURE_DIRECT)
-			continue; /* these are never translated */
-		vss[f.n++] = served[i].key;
-		has_udp = has_udp || served[i].key.proto == PROTO_UDP;
-	}
-	qsort(vss, f.n, sizeof(*vss), key_order);
+	for (size_t i = 0; i < n; i++)
+		has_udp = has_udp || keys[i].proto == PROTO_UDP;
+	qsort(keys, n, sizeof(*keys), key_order);
 	nl_batch_end(&ask, put_dump(&ask, AF_UNSPEC, !has_udp));
-	if (f.n)
-		(void)delete_asked(flows, &ask, &f);
+	(void)delete_asked(flows, &ask, &(struct forgetting){ .vss = keys, .n = n, .unfiltered = unfiltered });
 }
 
 size_t flows_forget(struct flows *flows, const struct op *ops, size_t n)

@@ -282,14 +282,10 @@ static void use_addrs(struct kernel *k, const struct kernel_use *uses, size_t n)
 	support_use(&self(k)->binding.support, uses, n, self(k)->prepared);
 }
 
-static void forget_gap(struct kernel *k, bool unfiltered)
+static void forget_gap(struct kernel *k, struct vs_key *keys, size_t n, bool unfiltered)
 {
-	struct kernel_linux *l = self(k);
-	struct kernel_filter filter = { 0 };
-
-	if (!l->traffic.untracked && !l->traffic.yields && filter_list(&l->filter, &filter, NULL) == 0)
-		flows_forget_gap(&l->flows, filter.served.v, filter.served.n, unfiltered);
-	kernel_filter_fini(&filter);
+	if (!self(k)->traffic.untracked && !self(k)->traffic.yields)
+		flows_forget_gap(&self(k)->flows, keys, n, unfiltered);
 }
 
 static void list_sources(struct kernel *k, struct ips *ret)

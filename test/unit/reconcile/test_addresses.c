@@ -121,6 +121,69 @@ static void a_start_steers_a_balancer_until_the_list_comes(void **state)
 	assert_true(is_served_after(1100) && fake_bound(fake, &ip));
 }
 
+static void a_slow_list_leaves_a_bound_balancer_bound(void **state)
+{
+	const struct op bind = { .kind = OP_ADDR_ADD, .vs.ip = ip_of(NEW) };
+	struct op_result result;
+
+	start_with(false, (struct facts_options){ .binds_balancers = true, .binds_unasked = true });
+	fake_port(fake)->v->apply(fake_port(fake), &bind, 1, &result);
+	tell_service(false);
+	assert_true(is_served_after(1100));
+	assert_false(fake_bound(fake, anchor_of(AF_INET)));
+	assert_true(is_served_after(60000) && fake_bound(fake, &bind.vs.ip));
+}
+
+/* Its load balancer has n addresses, from NEW on. external: an external IP; NULL: none. */
+static void tell_balancer(size_t n, const char *external)
+{
+	struct change service = service_change(a_service("web", "10.96.0.10"));
+	struct service *s = service.service;
+	struct ip *ips = arena_alloc(s->arena, (n + 1) * sizeof(*ips));
+
+	for (size_t i = 0; i < n; i++) {
+		ips[i] = ip_of(NEW);
+		ips[i].bytes[3] += (uint8_t)i;
+	}
+	ips[n] = ip_of(external ? external : NEW);
+	s->lb_ips = ips;
+	s->n_lb_ips = (uint32_t)n;
+	s->external_ips = &ips[n];
+	s->n_external_ips = external != NULL;
+	tell_service(false); /* for its slice */
+	tell_change(r, &service);
+}
+
+static void a_balancer_of_many_nodes_needs_no_list(void **state)
+{
+	start_with(false, (struct facts_options){ .binds_balancers = true, .binds_unasked = true });
+	tell_balancer(70, NULL);
+	turns(fake, r, 0);
+	assert_int_equal(fake_n_served(fake), 1);
+	assert_false(asked || kept);
+}
+
+static void a_balancer_of_nodes_keeps_steering_a_deleted_one(void **state)
+{
+	start_with(true, (struct facts_options){ .binds_balancers = true, .binds_unasked = true });
+	tell_node("n3", "203.0.113.3");
+	tell_balancer(2, NULL);
+	turns(fake, r, 1000);
+	assert_int_equal(fake_n_served(fake), 3);
+	assert_false(fake_bound(fake, (struct ip[]){ ip_of(NEW) }));
+}
+
+static void an_external_ip_does_not_hold_back_a_balancer(void **state)
+{
+	start_with(true, (struct facts_options){ .binds_balancers = true, .binds_unasked = true });
+	tell_balancer(0, "198.51.100.1");
+	assert_true(is_served_after(0));
+	has_all_nodes = false;
+	tell_balancer(1, "198.51.100.1");
+	turns(fake, r, 1100);
+	assert_int_equal(fake_n_served(fake), 3);
+}
+
 static void a_prompt_list_spares_the_steering(void **state)
 {
 	start_with(false, (struct facts_options){ .binds_balancers = true, .binds_unasked = true });
@@ -244,6 +307,10 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_teardown(a_balancer_needs_no_list_of_nodes, stop),
 		cmocka_unit_test_teardown(a_start_steers_a_balancer_until_the_list_comes, stop),
+		cmocka_unit_test_teardown(a_slow_list_leaves_a_bound_balancer_bound, stop),
+		cmocka_unit_test_teardown(a_balancer_of_many_nodes_needs_no_list, stop),
+		cmocka_unit_test_teardown(a_balancer_of_nodes_keeps_steering_a_deleted_one, stop),
+		cmocka_unit_test_teardown(an_external_ip_does_not_hold_back_a_balancer, stop),
 		cmocka_unit_test_teardown(a_prompt_list_spares_the_steering, stop),
 		cmocka_unit_test_teardown(a_binding_that_was_asked_for_is_urgent, stop),
 		cmocka_unit_test_teardown(an_external_ip_of_a_node_is_never_bound, stop),

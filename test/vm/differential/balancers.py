@@ -175,6 +175,11 @@ def a_backend_may_have_such_an_address(w):
         held = w.hold(itertools.product(INSIDE, address.values(), [TARGET_PORT], ("tcp", "udp")))
         expect_all(held, "there")
     assert f"{ADDRESS['there'][4]}:{TARGET_PORT}" in run(f"ipvsadm -Ln -t {ADDRESS['there'][4]}:{TARGET_PORT}")
+    flows = f"conntrack -L -p udp -d {ADDRESS['there'][4]}"
+    before = run(flows).count("dport")
+    run("ip route flush table local proto 83")
+    time.sleep(2)
+    expect(run(flows).count("dport"), before, "its flows after a repair")
 
 
 def without_backends_a_port_refuses(w):
