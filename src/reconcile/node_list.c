@@ -92,7 +92,14 @@ static bool check_binding(struct reconcile *r, const struct service *service, co
 		(void)r->options.has_nodes(r->options.nodes_ctx, pass_now(r), need == NODES_LISTED);
 		return false;
 	}
-	if (is_bound_or_verified(r, ip) || !hold_back(r, ip, need))
+	if (is_bound_or_verified(r, ip))
+		return false;
+	/* It was steered because it was a machine's. That machine may outlive its Node, and must be able to join again. */
+	if (earlier && need == NODES_LISTED && r->options.facts.binds_unasked) {
+		ips_set(&r->node_list.still_steered, ip, true);
+		return true;
+	}
+	if (!hold_back(r, ip, need))
 		return false;
 	if (earlier)
 		ips_set(&r->node_list.still_steered, ip, true);
@@ -203,8 +210,10 @@ void node_list_update(struct reconcile *r)
 
 	if (!model_has_dirty(r->model))
 		r->node_list.verified.list.n = 0;
-	if (!is_awaited(r))
+	if (!is_awaited(r)) {
+		end_wait(&r->node_list);
 		return;
+	}
 	check = problems_check(&r->problems, "list of Nodes", pass_now(r));
 	if (!need_of_all(&r->node_list))
 		end_wait(&r->node_list);

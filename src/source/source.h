@@ -55,8 +55,8 @@ struct source_vtbl {
 	bool (*has_node)(struct source *source, const char *name, struct mono since);
 	/* The Node of a client that claims to be a node? name: NULL if it sends none. Also true when it is no use waiting. */
 	bool (*has_peer)(struct source *source, const char *name);
-	/* All Nodes as they were at since, or later? That is expensive in a large cluster. can_wait: there, the answer stays false
-	 * until the next list that keep_nodes() causes anyway. */
+	/* All Nodes as they were at since, or later? That is expensive in a large cluster. can_wait: there, the answer
+	 * stays false until the next list that keep_nodes() causes anyway. */
 	bool (*has_nodes)(struct source *source, struct mono since, bool can_wait);
 	/* This slice as it was at since, or later? */
 	bool (*is_current)(struct source *source, const struct slice *slice, struct mono since);

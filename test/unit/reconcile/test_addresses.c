@@ -163,13 +163,26 @@ static void a_balancer_of_many_nodes_needs_no_list(void **state)
 	assert_false(asked || kept);
 }
 
-static void a_balancer_of_nodes_keeps_steering_a_deleted_one(void **state)
+static void a_balancer_of_nodes_steers_an_unknown_one(void **state)
 {
 	start_with(true, (struct facts_options){ .binds_balancers = true, .binds_unasked = true });
 	tell_node("n3", "203.0.113.3");
 	tell_balancer(2, NULL);
 	turns(fake, r, 1000);
 	assert_int_equal(fake_n_served(fake), 3);
+	assert_false(fake_bound(fake, (struct ip[]){ ip_of(NEW) }));
+}
+
+static void the_address_of_a_deleted_node_stays_steered(void **state)
+{
+	start_with(true, (struct facts_options){ .binds_balancers = true, .binds_unasked = true });
+	tell_node("n2", NEW);
+	tell_service(false);
+	assert_true(is_served_after(0));
+	tell_change(r, &(struct change){ .kind = CHANGE_NODE, .gone = true, .name = xstrdup("n2") });
+	assert_true(is_served_after(60000));
+	tell_node("n3", "203.0.113.3"); /* the Service is compiled again */
+	assert_true(is_served_after(60000));
 	assert_false(fake_bound(fake, (struct ip[]){ ip_of(NEW) }));
 }
 
@@ -309,7 +322,8 @@ int main(void)
 		cmocka_unit_test_teardown(a_start_steers_a_balancer_until_the_list_comes, stop),
 		cmocka_unit_test_teardown(a_slow_list_leaves_a_bound_balancer_bound, stop),
 		cmocka_unit_test_teardown(a_balancer_of_many_nodes_needs_no_list, stop),
-		cmocka_unit_test_teardown(a_balancer_of_nodes_keeps_steering_a_deleted_one, stop),
+		cmocka_unit_test_teardown(a_balancer_of_nodes_steers_an_unknown_one, stop),
+		cmocka_unit_test_teardown(the_address_of_a_deleted_node_stays_steered, stop),
 		cmocka_unit_test_teardown(an_external_ip_does_not_hold_back_a_balancer, stop),
 		cmocka_unit_test_teardown(a_prompt_list_spares_the_steering, stop),
 		cmocka_unit_test_teardown(a_binding_that_was_asked_for_is_urgent, stop),
