@@ -73,9 +73,10 @@ def plain(net):
     pass
 
 
-# Both sides of each timeout. UDP has the kernel's: 30 and 120 seconds in conntrack, 300 in IPVS.
-@setup(*each(pauses.pause, itertools.product((20, 40, 110, 130, 290, 310), ("client", "server")), clients=["outside"]),
-       *each(pauses.pause, itertools.product((40, 130, 310), ("client", "server")), ["cluster-ip"], clients=["pod"]),
+# Both sides of each timeout. UDP has the kernel's: 30 and 120 seconds in conntrack, and 300 in IPVS,
+# whose timers can be half a minute late.
+@setup(*each(pauses.pause, itertools.product((20, 40, 110, 130, 290, 340), ("client", "server")), clients=["outside"]),
+       *each(pauses.pause, itertools.product((40, 130, 340), ("client", "server")), ["cluster-ip"], clients=["pod"]),
        options=f"--conntrack-tcp-timeout-established {pauses.CONNTRACK_TCP_S}s --ipvs-tcp-timeout {pauses.IPVS_TCP_S}s")
 def pauses_and_a_plugin(net):
     net.masquerade_pods()
@@ -109,10 +110,10 @@ def port_forward(net):
 
 @setup(*calls(families=[4], clients=["outside"]))
 def second_uplink(net):
-    """With strict rp_filter. Only packets from the load balancer's addresses leave by it."""
+    """With strict rp_filter. It is the default route for packets from the load balancer's addresses."""
     net.ip("node", [f"link add eth1 up type veth peer name eth1 netns {net.spaces['router'].path}",
                     "address add 172.16.0.2/24 dev eth1", "route add default via 172.16.0.1 table 100",
-                    f"rule add from {BALANCERS[4]} lookup 100"])
+                    f"rule add from {BALANCERS[4]} lookup 100", "rule add lookup main suppress_prefixlength 0"])
     net.ip("router", ["link set eth1 up", "address add 172.16.0.1/24 dev eth1", f"route add {BALANCERS[4]} via 172.16.0.2"])
     sysctl("ipv4/conf/eth1/rp_filter", 1)
 
