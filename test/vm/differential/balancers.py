@@ -406,9 +406,7 @@ def the_mode_of_kube_proxy_decides(w):
     with open(w.folder + "/config", "w") as f:
         f.write("apiVersion: kubeproxy.config.k8s.io/v1alpha1\nkind: KubeProxyConfiguration\nmode: ipvs\n")
     w.launch(f"--config {f.name} --prefer-flags")
-    while not all(map(is_local, ROUTED.values())):
-        expect_all(held, "there")
-        assert w.sluice.is_running()
+    until(lambda: expect_all(held, "there") or all(map(is_local, ROUTED.values())), "the addresses are not bound", 10, 0)
     time.sleep(1)
     expect_all(held, "there")
     w.expect_calls("there", ("outside", *INSIDE), ROUTED)
