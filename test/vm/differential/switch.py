@@ -5,8 +5,8 @@ under "Limits" in docs/services.md. table.py has the set-ups and conversations.
     switch.py [ORACLE…] [SET-UP…]    as root on a kernel with IPVS; SLUICE names the program
 
 An oracle is what runs before. sluice gets the same options.
-    ipvs, nftables                    the kube-proxy in the folder KUBERNETES, in that mode
-    release-ipvs, release-nftables    the sluice that RELEASED names, as the successor of that mode. It comes back in the end"""
+    ipvs, nftables           the kube-proxy in the folder KUBERNETES, in that mode
+    release, release-ipvs    the sluice that RELEASED names, without a mode and with that one. It comes back in the end"""
 import contextlib
 import os
 import sys
@@ -20,7 +20,7 @@ import rig
 import talks
 from table import SETUPS
 
-ORACLES = ("ipvs", "nftables", "release-ipvs", "release-nftables")
+ORACLES = {"ipvs": "--proxy-mode ipvs", "nftables": "--proxy-mode nftables", "release": "", "release-ipvs": "--proxy-mode ipvs"}
 LEFTOVERS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../../deploy/kube-proxy-leftovers")
 OPEN = [talks.Case(talks.idle, 0, way, protocol, family, client, "here") for way in ("cluster-ip", "node-port", "balancer")
         for protocol in ("tcp", "udp") for family in network.FAMILIES for client in ("outside", "pod", "node")]
@@ -60,8 +60,8 @@ def go_on(lines):
 class Comparison:
     def __init__(self, oracle, name):
         self.oracle, self.name, self.setup = oracle, name, SETUPS[name]
-        self.mode = oracle.removeprefix("release-")
-        self.options = f"--proxy-mode {self.mode} {self.setup.options}"
+        self.is_release = oracle.startswith("release")
+        self.options = f"{ORACLES[oracle]} {self.setup.options}"
         self.changes = differences.changes(oracle, name)
         self.before, self.needed = {}, set()  # needed: the titles of those changes that have excused a loss
 
@@ -83,7 +83,7 @@ class Comparison:
                 yield f'status does not name the row "{title}": {status[:1000]}'
 
     def start_oracle(self, net):
-        if self.oracle == self.mode:
+        if not self.is_release:
             net.launch_kube_proxy(os.environ["KUBERNETES"] + "/kube-proxy", self.options)
         else:
             start_sluice(net, self.options, os.environ["RELEASED"])
@@ -95,7 +95,7 @@ class Comparison:
         self.before.update(go_on(lines))
         assert any(self.before.values()), "nothing works with the oracle"
         start_sluice(net, self.options)
-        if self.oracle == self.mode:
+        if not self.is_release:
             rig.run(f"{sys.executable} -B {LEFTOVERS} --remove")
         yield from self.losses("open at the switch", go_on(lines))
         short = [case for case in self.setup.cases if case.talk is not pauses.pause]
@@ -104,7 +104,7 @@ class Comparison:
         yield from self.losses("open a minute later", go_on(lines))
         yield from self.losses("a minute later", converse(net, self.setup.cases))
         yield from self.wrong_rows(net.sluice.says("status"))
-        if self.oracle != self.mode and short:  # after long pauses, the open ones have expired
+        if self.is_release and short:  # after long pauses, the open ones have expired
             self.start_oracle(net)
             yield from self.losses("open at the roll-back", go_on(lines))
 
