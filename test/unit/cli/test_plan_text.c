@@ -175,8 +175,8 @@ static void json_has_its_promised_form(void **state)
 	struct dry_run_op ops[] = { planned(OP_GUARD, "[fd00::10]:80/tcp", NULL, 0), planned(OP_VS_SET, VS, NULL, 3),
 				    planned(OP_RS_ZERO, VS, RS, 3), planned(OP_RS_DEL, VS, RS, 0) };
 	struct dry_run_rs rs[] = { { rs_of("10.1.0.6:8080"), { 3, { FORWARD_ROUTE, 0, 0 } } } };
-	struct dry_run_vs vss[] = { { vs_of(VS), { "rr", VS_FLAG_PERSISTENT, 10800 }, "default/web", "http", false, false, rs,
-				      1 } };
+	struct dry_run_vs vss[] = { { vs_of(VS), { "rr", VS_FLAG_PERSISTENT, 10800 }, "default/web", "http",
+				      .rs = rs, .n_rs = 1 } };
 	struct ip addrs[] = { ip_of("10.96.0.10") };
 	struct vs_key served[] = { vs_of(VS) };
 	struct view_problem problems[] = { { .object = "default/copy", .kind = PROBLEM_CONFLICT, .text = "is younger" } };
