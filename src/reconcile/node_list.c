@@ -38,7 +38,7 @@ static void count_service(struct reconcile *r, const struct compiled *before, co
 	r->options.keep_nodes(r->options.nodes_ctx, need_of_all(&r->node_list));
 }
 
-/* Whoever asks for --bind-load-balancers has a reason, and steering may not work there. */
+/* An explicit --bind-load-balancers never waits for a later list: steering may not work on such a node. */
 static bool can_wait(const struct reconcile *r)
 {
 	return r->node_list.need == NODES_LISTED && r->options.facts.binds_unasked;

@@ -52,7 +52,7 @@ static bool has_ftp(const struct service *service)
 	return false;
 }
 
-/* As with K3s. Its other addresses are then probably those of nodes too, whose Node is new or has been deleted. */
+/* K3s lists nodes. Any other address in such a list probably belongs to a node that is new or was just deleted. */
 static bool lists_nodes(const struct node_facts *facts, const struct service *service)
 {
 	if (service->n_lb_ips > STEERED_MAX)

@@ -12,7 +12,7 @@
 /* Lower in priority than the route that the kernel makes for an address (0). So both can exist, and either
  * can go without a gap. */
 #define METRIC 83
-#define PARKING 0x83838383u /* the id of our next hop. The kernel and routing daemons count theirs up from far below */
+#define PARKING 0x83838383u /* the id of our next hop. The kernel and routing daemons use much lower ones */
 static const uint32_t metrics[] = { [ROUTE_BINDING] = METRIC, [ROUTE_FRONT] = 0, [ROUTE_STANDBY] = METRIC + 1 };
 
 int route_get(const struct nlmsghdr *nlh, struct route *ret)

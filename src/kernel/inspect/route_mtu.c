@@ -1,4 +1,4 @@
-/* A route has an MTU of its own if somebody has set one, or a router has reported one. Otherwise that of its device counts. */
+/* Uses the route's own MTU, configured or learned from a router, and falls back to the device's. */
 #include "kernel/inspect/route_mtu.h"
 
 #include <errno.h>
