@@ -138,6 +138,7 @@ def an_own_size_wins_and_long_chains_are_reported():
         connect_to(SERVICE, 2100)
         until(lambda: "connections in 256 buckets" in headline(), headline, 20, 2)
         assert "conn_tab_bits=20" in headline() and metric('sluice_problems{reason="SmallConnectionTable"}') == 1
+        assert "--ipvs-udp-timeout" in headline()
         assert "(size=256)" in Path("/proc/net/ip_vs").read_text(), "the table has grown beyond conn_tab_bits"
 
 

@@ -17,7 +17,8 @@ char *long_chains_advice(uint64_t connections, uint64_t buckets)
 	if (!buckets || connections / buckets < LONG_CHAIN || buckets >> LARGE_TABLE_BITS)
 		return NULL;
 	return xfmt("put \"options ip_vs conn_tab_bits=%u\" into /etc/modprobe.d/ip_vs.conf, "
-		    "or ip_vs.conn_tab_bits=%u on the kernel's command line, and reboot",
+		    "or ip_vs.conn_tab_bits=%u on the kernel's command line, and reboot; "
+		    "if most connections are UDP flows, a shorter --ipvs-udp-timeout helps too",
 		    LARGE_TABLE_BITS, LARGE_TABLE_BITS);
 }
 

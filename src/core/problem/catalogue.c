@@ -172,7 +172,7 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 		"SECURITY.md has the cases" },
 	[PROBLEM_LONG_CHAINS] = { "SmallConnectionTable", SEVERITY_WARNING, 0,
 		"IPVS has 8 or more connections for each bucket of its hash table, which slows each packet.",
-		"load ip_vs with a higher conn_tab_bits" },
+		"load ip_vs with a higher conn_tab_bits, or shorten --ipvs-udp-timeout" },
 	[PROBLEM_INSERTS_FAIL] = { "ConntrackInsertsFail", ERROR, 0,
 		"conntrack has dropped 100 or more packets of new connections in the last minute or two. "
 		"Any traffic of the node counts.",
