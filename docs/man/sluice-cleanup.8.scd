@@ -64,6 +64,7 @@ Stop sluice, start kube-proxy, then run *sluice cleanup --hand-over*. In IPVS mo
 - the virtual servers of firewall marks that an earlier version has left, because kube-proxy logs an error about them at each sync;
 - the journal.
 
+If sluice has crashed while the UDP timeout was shortened for DNS, the command restores it.
 All other virtual servers, the addresses and the sysctls stay. Load balancers' addresses are bound first, as kube-proxy would
 bind them. No connection is cut, except those that still drain at such an address after it was withdrawn. A virtual server of a
 firewall mark that still has connections stays too, and the exit status is 1: run the command again later.

@@ -46,7 +46,8 @@ had before, until the object can be read; an unreadable EndpointSlice keeps only
 and drains that had begun go on. If a broken object has no readable name, sluice cannot tell which Service it belongs to, and
 removes nothing from any Service until it is fixed. *sluice status* shows the virtual servers that are kept this way.
 
-On SIGTERM and SIGINT sluice exits and leaves the kernel as it is; the next start continues from there. If hooks of
+On SIGTERM and SIGINT sluice exits and leaves the kernel as it is, except for a UDP timeout that it has shortened for DNS.
+The next start continues from there. If hooks of
 pods wait, it first waits for them for up to 20 seconds, or until a second signal. On SIGHUP it reads
 the sources again; *sluice-reload*(8) does the same, and says whether they have mistakes. Under systemd, *systemctl status sluice*
 shows the first line of *sluice status*.
@@ -163,7 +164,9 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	1 minute. With direct routing or a tunnel, this time applies after the client's close instead, and each wait lasts that long.
 
 *--ipvs-udp-timeout* _TIME_
-	The same for UDP (5 minutes).
+	The same for UDP. Without this option, or with 0, the kernel's value stays (5 minutes), with one exception. In a cluster, sluice
+	shortens the kernel's default to 30 seconds while it runs, if all UDP virtual servers have port 53 and do not drain, and neither
+	*--conntrack-udp-timeout* nor *--conntrack-udp-timeout-stream* is set.
 
 *--connection-tracking* *on*|*off*
 	*off*: need no conntrack, which costs each packet time. Then no client can be masqueraded: external addresses and node ports are

@@ -5,6 +5,7 @@
 #include "core/model/node_facts.h"
 #include "core/wanted/address_rule.h"
 #include "daemon/connection_sync.h"
+#include "daemon/dns_timeout.h"
 #include "daemon/instance.h"
 #include "store/journal.h"
 #include "store/history_file.h"
@@ -216,6 +217,18 @@ static int restore(struct cleaning *c, const struct journal_change *change, stru
 	return kernel_linux_timeouts(c->kernel, &times, &was, err);
 }
 
+/* Also for a hand-over: kube-proxy would serve any UDP port with the short timeout. */
+static void clean_dns_timeout(struct cleaning *c)
+{
+	struct err err;
+	const int rc = dns_timeout_undo(c->kernel, c->journal, &err);
+
+	if (rc < 0)
+		stays(c, "UDP timeout", err.text);
+	else if (rc)
+		text_add(c->said, "UDP timeout: restored to %u s\n", IPVS_DEFAULT_UDP_S);
+}
+
 /* The newest change first, because it may depend on an older one. */
 static void clean_settings(struct cleaning *c)
 {
@@ -224,8 +237,11 @@ static void clean_settings(struct cleaning *c)
 
 	for (size_t i = n; i-- > 0;) {
 		struct err err;
-		int rc = restore(c, &changes[i], &err);
+		int rc;
 
+		if (strcmp(changes[i].key, DNS_TIMEOUT_KEY) == 0)
+			continue; /* clean_dns_timeout() */
+		rc = restore(c, &changes[i], &err);
 		if (rc < 0)
 			stays(c, "kernel settings", err.text);
 		done += rc > 0;
@@ -576,8 +592,10 @@ int cleanup(const struct cleanup_options *options, struct text *said, struct err
 	}
 	if (rc == 0 && options->hand_over)
 		rc = check_hand_over(&c, err);
-	if (rc == 0)
+	if (rc == 0) {
+		clean_dns_timeout(&c);
 		(!options->hand_over ? clean : c.nat_mode ? hand_over_to_nat : hand_over)(&c);
+	}
 	if (c.kernel)
 		c.kernel->v->free(c.kernel);
 	journal_close(c.journal);

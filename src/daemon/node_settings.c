@@ -6,6 +6,7 @@
 #include "core/drain/flow.h"
 #include "core/problem/problems.h"
 #include "daemon/cleanup.h"
+#include "daemon/dns_timeout.h"
 #include "kernel/ipvs/ipvs.h"
 #include "kernel/linux/linux.h"
 #include "kernel/sysctl.h"
@@ -82,13 +83,27 @@ void node_settings_keep_timeouts(struct node_settings *s)
 		r = kernel_linux_timeouts(s->kernel, &want, &was, &err);
 	check_setting(s, "timeouts", PROBLEM_NODE_WARNING, &err);
 	if (r > 0) {
-		CLEANUP(free_p) char *before = xfmt(TIMEOUTS_TEXT, was.tcp_s, was.tcp_fin_s, was.udp_s);
+		const bool ours = dns_timeout_is_set(s->journal) && was.udp_s == DNS_TIMEOUT_S; /* not for `cleanup` to restore */
+		const uint32_t udp_s = ours ? IPVS_DEFAULT_UDP_S : was.udp_s;
+		CLEANUP(free_p) char *before = xfmt(TIMEOUTS_TEXT, was.tcp_s, was.tcp_fin_s, udp_s);
 		CLEANUP(free_p) char *now = xfmt(TIMEOUTS_TEXT, want.tcp_s, want.tcp_fin_s, want.udp_s);
 
 		remember(s, TIMEOUTS_KEY, before, now);
 		log_info("ipvs-timeouts tcp=%us tcpfin=%us udp=%us was=%us,%us,%us (0s: not changed)", want.tcp_s, want.tcp_fin_s,
 			 want.udp_s, was.tcp_s, was.tcp_fin_s, was.udp_s);
 	}
+}
+
+void node_settings_see_udp(void *ctx, bool only_dns)
+{
+	struct node_settings *s = ctx;
+	const struct config *c = s->config;
+	const bool is_ours = !c->manifests && !c->ipvs_udp_ms && !c->conntrack.udp_ms && !c->conntrack.udp_stream_ms;
+	struct err err = { "" };
+
+	if (dns_timeout_keep(s->kernel, s->journal, only_dns && is_ours, &err) < 0)
+		err_wrap(&err, "UDP timeout");
+	check_setting(s, "UDP timeout", PROBLEM_NODE_WARNING, &err);
 }
 
 static struct sysctl_options sysctl_options_of(const struct config *config)
@@ -127,6 +142,15 @@ int node_settings_start(struct node_settings *s, struct err *err)
 		conntrack_apply(&s->config->conntrack, sysctl_root(), (int)sysconf(_SC_NPROCESSORS_ONLN), on_conntrack, s);
 		early_demux_stop(sysctl_root(), on_conntrack, s);
 	}
+	node_settings_see_udp(s, false); /* after a crash, the timeout may still be short */
 	node_settings_keep_timeouts(s);
 	return apply_sysctls(s, err);
+}
+
+void node_settings_stop(struct node_settings *s)
+{
+	struct err err;
+
+	if (s->kernel && dns_timeout_keep(s->kernel, s->journal, false, &err) < 0)
+		log_warn("%s: the UDP timeout stays short until the next start or `sluice cleanup`", err.text);
 }

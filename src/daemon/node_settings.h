@@ -17,9 +17,12 @@ struct node_settings { /* borrows its parts */
 
 /* Sets all of them. Fails only for a sysctl that drains rely on. */
 MUST_CHECK int node_settings_start(struct node_settings *s, struct err *err);
+void node_settings_stop(struct node_settings *s); /* restores the UDP timeout, and nothing else. s may be {0} */
 /* Calls note for each sysctl that a start would set. */
 void node_settings_preview(const struct config *config, void (*note)(void *ctx, const struct sysctl_note *note), void *ctx);
 /* Restores the sysctls that drains rely on, and raises a problem if it cannot. ctx: a struct node_settings. */
 void node_settings_keep_sysctls(void *ctx);
 /* The same for the timeouts, which other programs may change (ipvsadm --set). */
 void node_settings_keep_timeouts(struct node_settings *s);
+/* reconcile_options.on_udp_use. ctx: a struct node_settings. */
+void node_settings_see_udp(void *ctx, bool only_dns);

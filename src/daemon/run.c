@@ -337,7 +337,8 @@ static void open_reconcile(struct run *run)
 	struct reconcile_options options = config_reconcile(run->config, run->node);
 
 	options.before_cut = node_settings_keep_sysctls;
-	options.before_cut_ctx = &run->settings;
+	options.on_udp_use = node_settings_see_udp;
+	options.settings_ctx = &run->settings;
 	if (run->source && run->source->v->has_nodes) {
 		options.has_nodes = has_nodes;
 		options.keep_nodes = keep_nodes;
@@ -516,6 +517,7 @@ static void run_fini(struct run *run)
 	problem_sources_fini(&run->problem_sources);
 	kube_events_fini(&run->kube_events);
 	history_saver_close(&run->records);
+	node_settings_stop(&run->settings);
 	reconcile_free(run->reconcile);
 	model_free(run->watched);
 	if (run->kernel)

@@ -357,7 +357,7 @@ static void send_some(struct reconcile *r)
 	if (!n)
 		return;
 	if (cut && r->options.before_cut)
-		r->options.before_cut(r->options.before_cut_ctx);
+		r->options.before_cut(r->options.settings_ctx);
 	if (!write_journal(r) && creates(&chunk[0])) {
 		for (size_t i = 0; i < n; i++)
 			leave_out(r, &chunk[i]);

@@ -1,6 +1,6 @@
 reconcile = static_library('reconcile',
   'apply.c', 'healthz.c', 'node_facts.c', 'operator_drain.c', 'passive_check.c', 'read.c',
-  'reconcile.c', 'start.c',
+  'reconcile.c', 'start.c', 'udp_use.c',
   'observer/closing.c', 'observer/cuts.c', 'observer/observer.c', 'observer/rounds.c', 'observer/scan.c', 'observer/walk.c',
   'address_use.c', 'bound_balancers.c', 'gaps.c', 'node_list.c', 'pass.c', 'timing.c', 'failures.c', 'problem_log.c', 'service_problems.c',
   'health/checks.c', 'health/detectors.c', 'health/ejections.c', 'health/first_check.c',

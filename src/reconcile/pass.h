@@ -225,6 +225,10 @@ struct policy_gaps policy_gaps_find(const struct reconcile *r, struct arena *are
 /* query/trace.c */
 void traces_view(const struct reconcile *r, const struct trace_target *target, struct view *view); /* sets ways */
 
+/* udp_use.c */
+void udp_use_after_compile(const struct reconcile *r, const struct seen_vs *vs);
+void udp_use_after_list(const struct reconcile *r);
+
 /* timing.c */
 void timing_received(struct reconcile *r, const struct change *object); /* a source has told it */
 void timing_begin(struct reconcile *r); /* the kernel is out of date */

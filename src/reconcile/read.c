@@ -184,6 +184,7 @@ int read_vss(struct reconcile *r)
 		r->reads.list_next = mono_after(began, slow && count >= 0 ? SLOW_LIST_EVERY_MS : 0);
 		observed_take_vss(&r->observed, vss.rows.v, vss.rows.n, &listener);
 		catch_alls_copy(&vss.others, &r->reads.catch_alls);
+		udp_use_after_list(r);
 		retry_done(&r->reads.retry);
 	} else {
 		rc = list_failed(r, "virtual servers", rc, &err);

@@ -178,6 +178,7 @@ static void touched(void *ctx, const struct vs_key *key)
 	if (vs->lacks_sched) /* its scheduler may have been corrected */
 		retry_done(&vs->retry);
 	vs->lacks_sched = false;
+	udp_use_after_compile(r, vs);
 	service_problems_recheck_vs(r, key);
 	observed_dirty(&r->observed, vs);
 }

@@ -40,7 +40,10 @@ struct reconcile_options {
 	/* Makes sure that the kernel resets connections of deleted servers (sysctl expire_nodest_conn). Called before real servers are deleted that
 	 * may have connections; may be NULL. */
 	void (*before_cut)(void *ctx);
-	void *before_cut_ctx;
+	/* Are all UDP flows in IPVS DNS queries? Called after each list of virtual servers, and with false before sluice adds one
+	 * for other flows; may be NULL. */
+	void (*on_udp_use)(void *ctx, bool only_dns);
+	void *settings_ctx; /* for these two */
 	/* As in struct source_vtbl. NULL: the model always has all Nodes. */
 	bool (*has_nodes)(void *ctx, struct mono since, bool can_wait);
 	void (*keep_nodes)(void *ctx, enum node_need need);

@@ -44,6 +44,7 @@ foreach name, script : {
   'vm_busy_node': 'busy_node.py',
   'vm_demo': 'demo.sh',
   'vm_differential': 'differential/compare.py',
+  'vm_dns_timeout': 'dns_timeout.py',
   'vm_drain_worlds': 'plugins/drain_worlds.py',
   'vm_example': 'example.py',
   'vm_ftp': 'ftp.py',

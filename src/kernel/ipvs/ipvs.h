@@ -4,6 +4,7 @@
 #include "kernel/netlink.h"
 
 /* How long the kernel remembers a connection without packets. */
+#define IPVS_DEFAULT_UDP_S 300u
 struct ipvs_timeouts {
 	uint32_t tcp_s, tcp_fin_s, udp_s;
 };
@@ -41,6 +42,7 @@ MUST_CHECK int ipvs_read_traffic(struct ipvs *ipvs, const struct vs_key *vs, str
 void ipvs_apply(struct ipvs *ipvs, const struct op *ops, size_t n, struct op_result *ret);
 MUST_CHECK int ipvs_scheduler(struct ipvs *ipvs, const char *sched, struct err *err);
 
+MUST_CHECK int ipvs_query_timeouts(struct ipvs *ipvs, struct ipvs_timeouts *ret, struct err *err);
 /* The present values, or the kernel's defaults if it does not say. */
 void ipvs_read_timeouts(struct ipvs *ipvs, struct ipvs_timeouts *ret);
 /* As in linux/linux.h. */

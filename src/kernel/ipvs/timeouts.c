@@ -37,7 +37,7 @@ static bool differs(uint32_t want, uint32_t is)
 	return want && want != is;
 }
 
-static int ask_timeouts(struct ipvs *ipvs, struct ipvs_timeouts *ret, struct err *err)
+int ipvs_query_timeouts(struct ipvs *ipvs, struct ipvs_timeouts *ret, struct err *err)
 {
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
 	const struct nl_reader reader = { ipvs_get_timeouts, NULL, ret };
@@ -50,8 +50,8 @@ void ipvs_read_timeouts(struct ipvs *ipvs, struct ipvs_timeouts *ret)
 {
 	struct ipvs_timeouts is = { 0 };
 
-	if (!ipvs->family || ask_timeouts(ipvs, &is, NULL) < 0 || !is.tcp_s)
-		is = (struct ipvs_timeouts){ 900, 120, 300 };
+	if (!ipvs->family || ipvs_query_timeouts(ipvs, &is, NULL) < 0 || !is.tcp_s)
+		is = (struct ipvs_timeouts){ 900, 120, IPVS_DEFAULT_UDP_S };
 	*ret = is;
 }
 
@@ -60,7 +60,7 @@ int ipvs_set_timeouts(struct ipvs *ipvs, const struct ipvs_timeouts *want, struc
 	CLEANUP(nl_batch_fini) struct nl_batch set = { 0 };
 	const struct nl_reader ignore = { 0 };
 	struct ipvs_timeouts is = { 0 };
-	int code = ask_timeouts(ipvs, &is, err);
+	int code = ipvs_query_timeouts(ipvs, &is, err);
 
 	if (!code && !differs(want->tcp_s, is.tcp_s) && !differs(want->tcp_fin_s, is.tcp_fin_s) && !differs(want->udp_s, is.udp_s))
 		return 0;

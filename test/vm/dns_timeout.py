@@ -1,0 +1,162 @@
+#!/usr/bin/python3 -B
+"""The short UDP timeout of a cluster whose only UDP Service is DNS. $SLUICE is the program."""
+import sys
+import time
+
+import rig
+
+DNS, GAME = ("10.96.0.10", 53), ("10.96.0.11", 7777)
+PODS = ["10.244.0.2", "10.244.1.2"]
+PERIOD_S = 3
+SHORT, DEFAULT = 30, 300
+
+
+class World:
+    def __init__(self, folder: str) -> None:
+        self.pod, self.outside, servers = rig.host(), rig.host(), [rig.host() for _ in PODS]
+        self.node = rig.host(forwards=True)
+        rig.link(self.node, "pod", self.pod, "10.244.9.")
+        rig.link(self.node, "outside", self.outside, "192.0.2.")
+        for i, server in enumerate(servers):
+            rig.link(self.node, f"server{i}", server, f"10.244.{i}.")
+            rig.serve(server, 8080, f"server{i}")
+        self.api, self.sluice = rig.Api(), rig.Daemon(folder)
+        self.api.put_node("here", ["192.0.2.1"])
+        self.add("dns", DNS)
+
+    def add(self, name: str, address: tuple[str, int]) -> None:
+        self.api.put(*rig.service(name, address[0], PODS, address[1], protocol="UDP"))
+
+    def start(self, options: str = "--cluster-cidr 10.244.0.0/16") -> None:
+        self.sluice.start(f"{self.api.options} --hostname-override here --conntrack-max-per-core 0 "
+                          f"--ipvs-sync-period {PERIOD_S}s {options}")
+        self.sluice.await_ready()
+
+    def stop(self) -> None:
+        self.sluice.stop()
+        self.api.stop()
+
+
+def timeout() -> int:
+    return int(rig.run("ipvsadm -L --timeout").split()[-1])
+
+
+def becomes(seconds: int) -> None:
+    rig.until(lambda: timeout() == seconds, f"the timeout does not become {seconds}", 4 * PERIOD_S, 0.5)
+
+
+def stays(seconds: int) -> None:
+    time.sleep(2 * PERIOD_S)
+    assert timeout() == seconds, timeout()
+
+
+def flows() -> int:
+    with open("/proc/thread-self/net/ip_vs_conn") as table:
+        return table.read().count("\nUDP ")
+
+
+def clients_that_pause_get_answers(w: World) -> None:
+    """The client outside is masqueraded. After three seconds of queries, conntrack would keep a flow for longer than IPVS."""
+    w.start()
+    clients = [rig.connect_udp(space, DNS) for space in (w.pod, w.outside, w.node)]
+    for pause in 0, 3, 25, 40, 0, 3, 40:
+        time.sleep(pause)
+        assert flows() == (0 if pause > SHORT else len(clients)) or not pause, flows()
+        for client in clients:
+            assert rig.ask(client).startswith("server")
+
+
+def another_port_gets_the_default(w: World) -> None:
+    w.start()
+    assert timeout() == SHORT
+    w.add("game", GAME)
+    rig.until(lambda: " serve vs=10.96.0.11" in w.sluice.log(), w.sluice.log, pause_s=0.3)
+    assert w.sluice.log().index("(restored)") < w.sluice.log().index("vs-add vs=10.96.0.11")
+    stays(DEFAULT)
+    w.api.say("del services game")
+    becomes(SHORT)
+
+
+def other_programs_count(w: World) -> None:
+    w.start()
+    for server in "-u 198.51.100.1:514", "-f 7", "-u 198.51.100.1:0":
+        rig.run(f"ipvsadm -A {server} -s rr -p")
+        becomes(DEFAULT)
+        rig.run(f"ipvsadm -D {server}")
+        becomes(SHORT)
+    rig.run("ipvsadm -A -u 198.51.100.1:53 -s rr")
+    rig.run("ipvsadm -A -t 198.51.100.1:0 -s rr -p")
+    stays(SHORT)
+
+
+def it_ends_with_the_process(w: World) -> None:
+    """The next program may be an older sluice, or kube-proxy."""
+    for options in "", "--connection-tracking=off":
+        w.start(options)
+        assert timeout() == SHORT
+        w.sluice.stop()
+        assert timeout() == DEFAULT
+
+
+def a_start_after_a_crash_knows_its_own_value(w: World) -> None:
+    w.start()
+    w.sluice.kill()
+    w.start()
+    assert timeout() == SHORT
+    w.sluice.kill()
+    w.add("game", GAME)
+    w.start()
+    assert timeout() == DEFAULT
+
+
+def cleanup_after_a_crash_restores_it(w: World) -> None:
+    for command in "cleanup", "cleanup --hand-over --force":
+        w.start()
+        w.sluice.kill()
+        assert timeout() == SHORT
+        said = w.sluice.says(command)
+        assert timeout() == DEFAULT and "UDP timeout: restored" in said and "by others" not in said, said
+
+
+def it_is_not_recorded_as_the_old_value(w: World) -> None:
+    """sluice first changes a TCP timeout while the one for UDP is short."""
+    w.start("--ipvs-tcp-timeout 900s")
+    rig.run("ipvsadm --set 100 0 0")
+    rig.until(lambda: "ipvs-timeouts tcp=" in w.sluice.log(), w.sluice.log, pause_s=0.5)
+    w.sluice.stop()
+    w.sluice.says("cleanup")
+    assert timeout() == DEFAULT
+
+
+def an_earlier_value_stays(w: World) -> None:
+    for seconds in SHORT, 100:
+        rig.run(f"ipvsadm --set 0 0 {seconds}")
+        w.start()
+        w.sluice.stop()
+        assert timeout() == seconds
+
+
+def a_later_value_stays(w: World) -> None:
+    w.start()
+    rig.run(f"ipvsadm --set 0 0 {DEFAULT}")
+    stays(DEFAULT)
+    w.sluice.stop()
+    w.start()
+    stays(DEFAULT)
+
+
+def options_turn_it_off(w: World) -> None:
+    for option in "--conntrack-udp-timeout 40s", "--conntrack-udp-timeout-stream 3m", "--ipvs-udp-timeout 5m":
+        w.start(option)
+        assert timeout() == DEFAULT, option
+        w.sluice.stop()
+    rig.write_manifest(w.sluice.folder + "/dns.json", rig.service("dns", DNS[0], PODS, DNS[1], protocol="UDP"))
+    w.sluice.start(f"--manifests {w.sluice.folder}/dns.json")
+    w.sluice.await_ready()
+    assert timeout() == DEFAULT
+
+
+CASES = rig.by_name(clients_that_pause_get_answers, another_port_gets_the_default, other_programs_count,
+                    it_ends_with_the_process, a_start_after_a_crash_knows_its_own_value, cleanup_after_a_crash_restores_it,
+                    it_is_not_recorded_as_the_old_value, an_earlier_value_stays, a_later_value_stays, options_turn_it_off)
+sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), list(CASES)[:2]))
