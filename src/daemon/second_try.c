@@ -31,6 +31,8 @@ struct second_try {
 	size_t open_max;
 	struct checks *checks; /* NULL: not started */
 	struct prober prober;
+	struct mono ran_at, due; /* the last run, and the next */
+	bool failure_reported;   /* since the last */
 	uv_poll_t reports_poll, answers_poll;
 	uv_timer_t timer;
 };
@@ -114,11 +116,21 @@ static void take_report(void *ctx, const struct report *report)
 {
 	struct second_try *t = ctx;
 
+	if (report->sign != SIGN_SENT && report->sign != SIGN_HEARD && report->sign != SIGN_SERVED)
+		t->failure_reported = true;
 	checks_report(t->checks, report);
 	ejections_report(t->checks->detectors, report, &t->prober);
 }
 
 static void on_timer(uv_timer_t *timer);
+
+static void run_by(struct second_try *t, struct mono due)
+{
+	if (mono_min(t->due, due).ms == t->due.ms)
+		return;
+	t->due = due;
+	timer_once(&t->timer, on_timer, due.ms - mono_now().ms);
+}
 
 static void run(struct second_try *t)
 {
@@ -126,6 +138,8 @@ static void run(struct second_try *t)
 	bool changed;
 
 	reports_read(&t->reports, take_report, t);
+	t->failure_reported = false;
+	t->ran_at = mono_now();
 	plain_probes_read(t->probes);
 	cancel_probes(t, mono_now());
 	due = ejections_run(t->checks->detectors, &t->prober, &changed);
@@ -136,8 +150,8 @@ static void run(struct second_try *t)
 	if (t->open)
 		due = mono_min(due, t->open->until);
 	(void)uv_timer_stop(&t->timer);
-	if (mono_set(due))
-		timer_once(&t->timer, on_timer, due.ms - mono_now().ms);
+	t->due = MONO_NEVER;
+	run_by(t, due);
 }
 
 static void on_timer(uv_timer_t *timer)
@@ -145,15 +159,28 @@ static void on_timer(uv_timer_t *timer)
 	run(timer->data);
 }
 
-static void on_readable(uv_poll_t *poll, int status, int events)
+static void on_answers(uv_poll_t *poll, int status, int events)
 {
 	run(poll->data);
+}
+
+/* A run visits each backend that has a state, which is too much for each sample. */
+static void on_reports(uv_poll_t *poll, int status, int events)
+{
+	struct second_try *t = poll->data;
+	const struct mono tick = mono_after(t->ran_at, SAMPLE_TICK_MS);
+
+	reports_read(&t->reports, take_report, t);
+	if (t->failure_reported || mono_reached(tick, mono_now()))
+		run(t);
+	else
+		run_by(t, tick);
 }
 
 void second_try_update(struct second_try *t)
 {
 	if (t && ejections_want_run(t->checks->detectors))
-		timer_once(&t->timer, on_timer, 0);
+		run_by(t, mono_now());
 }
 
 static void find_node(void *ctx, const char *name)
@@ -168,6 +195,7 @@ void second_try_start(struct second_try *t, uv_loop_t *loop, struct checks *chec
 	if (!t)
 		return;
 	t->checks = checks;
+	t->due = MONO_NEVER;
 	checks->detectors->find_node = source->v->has_node ? find_node : NULL;
 	checks->detectors->find_node_ctx = source;
 	t->prober = (struct prober){ probe, has_route, t };
@@ -175,8 +203,8 @@ void second_try_start(struct second_try *t, uv_loop_t *loop, struct checks *chec
 	(void)uv_poll_init(loop, &t->reports_poll, t->reports.nl.fd);
 	(void)uv_poll_init(loop, &t->answers_poll, plain_probes_fd(t->probes));
 	t->timer.data = t->reports_poll.data = t->answers_poll.data = t;
-	(void)uv_poll_start(&t->reports_poll, UV_READABLE, on_readable);
-	(void)uv_poll_start(&t->answers_poll, UV_READABLE, on_readable);
+	(void)uv_poll_start(&t->reports_poll, UV_READABLE, on_reports);
+	(void)uv_poll_start(&t->answers_poll, UV_READABLE, on_answers);
 }
 
 void second_try_stop(struct second_try *t)

@@ -5,7 +5,7 @@
 
 void outliers_fini(struct outliers *o)
 {
-	struct map *owners[] = { &o->tcp, &o->udp, &o->nodes };
+	struct map *owners[] = { &o->tcp, &o->udp, &o->nodes, &o->samples[0], &o->samples[1], &o->one_way_nodes };
 	void *entry;
 
 	for (size_t i = 0; i < ARRAY_SIZE(owners); i++) {
@@ -14,7 +14,6 @@ void outliers_fini(struct outliers *o)
 		map_fini(owners[i]);
 	}
 	map_fini(&o->failing_nodes);
-	free(o->samples.v);
 }
 
 bool outliers_elapsed(struct outliers *o, struct mono since, int64_t ms)

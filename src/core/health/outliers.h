@@ -7,15 +7,10 @@
 #include "core/health/verdicts.h"
 #include "core/model/slice_index.h"
 
-#define OUTLIERS_MAX 1024    /* backends of one protocol that have a state */
+#define OUTLIERS_MAX 1024    /* TCP backends that have a state */
 #define PROBE_GAP_MS 200     /* between the first probes: one lost packet proves nothing */
 #define PROBE_PERIOD_MS 1000 /* between later ones */
 #define FIRM_MS 10000        /* silence for this long is no pause */
-
-struct sampled {
-	struct report sent;
-	struct mono at;
-};
 
 struct outliers { /* {0} is empty */
 	/* The user sets now before each call, and the others before a run. */
@@ -25,7 +20,8 @@ struct outliers { /* {0} is empty */
 	struct targets (*backends_of)(void *ctx, const struct vs_key *vs); /* as targets_of() */
 	void *ctx;
 
-	VEC(struct sampled) samples;     /* of samples.h: one for each backend at most */
+	struct map samples[2];           /* of samples.h, for TCP and UDP: one for each backend at most, the oldest first */
+	struct map one_way_nodes;        /* of udp_health.h */
 	struct map tcp, udp;             /* by address. Each entry begins with a struct outlier */
 	struct map nodes, failing_nodes; /* by number: all other nodes, and some of those */
 	uint64_t here;                   /* this node, as in struct slice_endpoint */

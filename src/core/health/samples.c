@@ -1,34 +1,49 @@
-/* A list is enough: the packet filter's limits keep it below a few hundred, and most samples are settled at once. */
+/* A map keeps the order of its entries, so each protocol's map is also the queue of its timers. */
 #include "core/health/samples.h"
 
 /* Longer than a delayed ACK, and than a client waits to repeat its SYN, which is reported by itself. */
 #define TCP_WAIT_MS 1100
 
-static struct sampled *find(const struct outliers *o, const struct report *report)
-{
-	for (size_t i = 0; i < o->samples.n; i++) {
-		const struct report *sent = &o->samples.v[i].sent;
+struct sample {
+	struct report sent;
+	struct mono at; /* the next multiple of SAMPLE_TICK_MS */
+};
 
-		if (sent->vs.proto == report->vs.proto && rs_same(&sent->rs, &report->rs))
-			return &o->samples.v[i];
-	}
-	return NULL;
+static struct map *queue_of(struct outliers *o, const struct report *report)
+{
+	return &o->samples[report->vs.proto == PROTO_UDP];
 }
 
-static void drop(struct outliers *o, struct sampled *sample)
+static bool is_for(const void *sample, const void *rs)
 {
-	*sample = o->samples.v[--o->samples.n];
+	return rs_same(&((const struct sample *)sample)->sent.rs, rs);
+}
+
+static struct sample *find(struct outliers *o, const struct report *report)
+{
+	return map_find(queue_of(o, report), &report->rs, sizeof(report->rs), is_for);
+}
+
+static void drop(struct outliers *o, struct sample *sample)
+{
+	map_remove(queue_of(o, &sample->sent), &sample->sent.rs, sizeof(sample->sent.rs), sample);
+	free(sample);
 }
 
 void samples_add(struct outliers *o, const struct report *sent)
 {
-	if (!find(o, sent))
-		*vec_push(&o->samples) = (struct sampled){ *sent, o->now };
+	struct sample *sample;
+
+	if (find(o, sent))
+		return;
+	sample = xmalloc(sizeof(*sample));
+	*sample = (struct sample){ *sent, { (o->now.ms + SAMPLE_TICK_MS - 1) / SAMPLE_TICK_MS * SAMPLE_TICK_MS } };
+	map_add(queue_of(o, sent), &sample->sent.rs, sizeof(sample->sent.rs), sample);
 }
 
 void samples_settle(struct outliers *o, const struct report *other)
 {
-	struct sampled *sample = find(o, other);
+	struct sample *sample = find(o, other);
 
 	if (sample)
 		drop(o, sample);
@@ -36,15 +51,15 @@ void samples_settle(struct outliers *o, const struct report *other)
 
 bool samples_take_unanswered(struct outliers *o, struct report *ret)
 {
-	for (size_t i = 0; i < o->samples.n; i++) {
-		struct sampled *sample = &o->samples.v[i];
+	for (size_t i = 0; i < ARRAY_SIZE(o->samples); i++) {
+		struct sample *oldest = map_next(&o->samples[i], &(size_t){ 0 });
 
-		if (!outliers_elapsed(o, sample->at, sample->sent.vs.proto == PROTO_TCP ? TCP_WAIT_MS : PROBE_GAP_MS))
+		if (!oldest || !outliers_elapsed(o, oldest->at, oldest->sent.vs.proto == PROTO_TCP ? TCP_WAIT_MS : PROBE_GAP_MS))
 			continue;
-		*ret = sample->sent;
+		*ret = oldest->sent;
 		ret->sign = SIGN_UNANSWERED;
 		ret->sampled = true;
-		drop(o, sample);
+		drop(o, oldest);
 		return true;
 	}
 	return false;

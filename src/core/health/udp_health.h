@@ -3,10 +3,13 @@
  *   state       event                              next state  action
  *   any         REPLY                              IDLE
  *   IDLE        SILENCE after a datagram           UNANSWERED  a failure for its node, whose verdict it shares
- *   UNANSWERED  TIMEOUT, while the node is in use  IDLE */
+ *   UNANSWERED  TIMEOUT, while the node is in use  IDLE
+ *
+ * The backends of a node that have never replied share one failure every few seconds, so their number adds no probes. */
 #pragma once
 #include "core/health/node_health.h"
 
-bool udp_health_unanswered(struct outliers *o, const struct report *report); /* false: the table is full */
+void udp_health_unanswered(struct outliers *o, const struct report *report);
 void udp_health_reply(struct outliers *o, const struct rs_key *from);
 void udp_health_run(struct outliers *o);
+uint64_t udp_health_node_of(const struct outliers *o, const struct rs_key *at); /* 0: only its Service's slices can tell */

@@ -18,9 +18,9 @@ const struct filter_rule filter_replies[] = {
 
 	/* Each reply of a Service passes here, so HEAR tells the second try (second_try.c) that its
 	 * backend is alive. These rows name one family each, so that IPv4 over TCP returns after two rules. */
-	{ CHAIN_RESTORE, "", { V4, TCP, HEAR(SAMPLE_TCP_MS) }, WHEN_SECOND_TRY },
+	{ CHAIN_RESTORE, "", { V4, TCP, HEAR(SAMPLE_MS) }, WHEN_SECOND_TRY },
 	{ CHAIN_RESTORE, "", { V4, RESTORE(IPPROTO_TCP) }, 0 },
-	{ CHAIN_RESTORE, "", { V6, TCP, HEAR(SAMPLE_TCP_MS) }, WHEN_SECOND_TRY },
+	{ CHAIN_RESTORE, "", { V6, TCP, HEAR(SAMPLE_MS) }, WHEN_SECOND_TRY },
 	{ CHAIN_RESTORE, "", { V6, RESTORE(IPPROTO_TCP) }, 0 },
 	{ CHAIN_RESTORE, "", { V4, UDP, HEAR(SAMPLE_UDP_MS) }, WHEN_SECOND_TRY },
 	{ CHAIN_RESTORE, "", { V4, RESTORE(IPPROTO_UDP) }, 0 },

@@ -33,6 +33,7 @@
 #define CHAIN_RESTORE "restore-source"
 /* second_try.c */
 #define CHAIN_SAMPLES "samples"
+#define CHAIN_DATAGRAM "sample-datagram"
 #define CHAIN_UNANSWERED "unanswered"
 #define CHAIN_REFUSALS "refusals"
 #define CHAIN_SERVED "served"

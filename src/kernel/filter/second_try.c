@@ -16,16 +16,22 @@
 #define UNREACHABLE STATUS(IPS_SEEN_REPLY, 0), NUMBER(STEP_TRACKS, IPPROTO_TCP), ICMP, TYPE(3, 1)
 #define CLOSED ICMP, NUMBER(STEP_TRACKS, IPPROTO_UDP), TYPE(3, 1), CODE(3, 4)
 #define ACK_ENDS_IN_0 TCP, BYTE(10, 0xff, 0, 0), BYTE(11, 0xff, 0, 0)
+#define SAMPLE_IS_DUE NOT_SERVED_BY(SET_HEARD), NOT_SERVED_BY(SET_SAMPLED)
 /* Reports in a second: of one backend, so that a blocked client cannot crowd out others, and of all. */
 #define REPORT_FAILURE(sign) REPORT(sign, SET_REPORTED, 2, 200)
 #define REPORT_ANSWER(sign) REPORT(sign, SET_ANSWERS, 1000 / REPORT_SERVED_MS, 200)
 
 const struct filter_rule filter_second_try[] = {
-	/* Packets of clients. A node that uses more backends than these rates allow samples each of them
-	 * less often. */
-	{ CHAIN_SAMPLES, "needs no answer", { TCP, FLAGS(TCP_SYN | TCP_PSH, 0), RETURN }, 0 },
-	{ CHAIN_SAMPLES, "", { BOTH, TCP, SENT_TO(SET_SECOND_TRY), SAMPLE(SAMPLE_TCP_MS, 50) }, 0 },
-	{ CHAIN_SAMPLES, "", { BOTH, UDP, SENT_TO(SET_SECOND_TRY), SAMPLE(SAMPLE_UDP_MS, 20) }, 0 },
+	/* Packets of clients. Only the last segment of a request is sure to have PSH, and a client does not
+	 * get that far with a large request to a dead backend. */
+	{ CHAIN_SAMPLES, "needs no answer", { TCP, FLAGS(TCP_SYN | TCP_PSH, 0), SHORT, RETURN }, 0 },
+	{ CHAIN_SAMPLES, "", { BOTH, TCP, SENT_TO(SET_SECOND_TRY), SAMPLE_IS_DUE, SAMPLE(SAMPLE_MS) }, 0 },
+	{ CHAIN_SAMPLES, "", { BOTH, UDP, SENT_TO(SET_SECOND_TRY), SAMPLE_IS_DUE, GOTO(CHAIN_DATAGRAM) }, 0 },
+
+	/* A limit for all backends may only put off the next sample. If it could prevent this one, the
+	 * busiest backends would get all samples. */
+	{ CHAIN_DATAGRAM, "", { BOTH, UDP, PER_SECOND(20), SAMPLE(SAMPLE_UDP_MS), RETURN }, 0 },
+	{ CHAIN_DATAGRAM, "", { BOTH, UDP, SAMPLE(SAMPLE_MS) }, 0 },
 
 	/* Packets of connections that are not yet established, in both directions. */
 	{ CHAIN_UNANSWERED,

@@ -57,6 +57,16 @@ static void step_icmp_byte(struct nlmsghdr *nlh, const struct step *step, bool v
 	expr_cmp(nlh, NFT_CMP_EQ, v6 ? &step->high : &step->low, 1);
 }
 
+/* The length is in host byte order, so "less than" would need a further expression. */
+static void step_short(struct nlmsghdr *nlh)
+{
+	static const uint32_t from_128 = ~127u, none;
+
+	expr_meta(nlh, NFT_META_LEN, NFT_REG_1);
+	expr_bits(nlh, NFT_REG_1, &from_128, NULL, sizeof(from_128));
+	expr_cmp(nlh, NFT_CMP_EQ, &none, sizeof(none));
+}
+
 /* op: how (key & mask) compares with value. */
 static void step_ct(struct nlmsghdr *nlh, uint32_t key, uint32_t mask, uint32_t op, uint32_t value)
 {
@@ -89,12 +99,8 @@ static void step_backend_in(struct nlmsghdr *nlh, enum filter_set_id set, bool n
 	expr_lookup(nlh, set, not_there);
 }
 
-/* Most packets end at the first look-up, which takes no lock. */
 static void step_sample(struct nlmsghdr *nlh, const struct step *step, bool v6)
 {
-	step_backend_in(nlh, SET_HEARD4 + v6, true);
-	step_backend_in(nlh, SET_SAMPLED4 + v6, true);
-	expr_limit(nlh, (struct limit){ step->high, 1, step->high });
 	load_tracked_key(nlh, SET_SAMPLED4 + v6, true);
 	expr_remember_for(nlh, SET_SAMPLED4 + v6, step->number);
 	expr_log(nlh, REPORT_GROUP, WORD_OF(SIGNS, SIGN_SENT));
@@ -308,6 +314,9 @@ void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct
 	case STEP_BYTE:
 		step_byte(nlh, step);
 		return;
+	case STEP_SHORT:
+		step_short(nlh);
+		return;
 	case STEP_CT:
 		step_ct(nlh, NFT_CT_STATE, step->number, NFT_CMP_NEQ, 0);
 		return;
@@ -322,9 +331,15 @@ void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct
 		expr_cmp(nlh, NFT_CMP_EQ, &(uint8_t){ (uint8_t)step->number }, 1);
 		return;
 	case STEP_SENT_TO:
-	case STEP_SERVED_BY:
-		load_tracked_key(nlh, set_of(step, variant), step->kind == STEP_SERVED_BY);
+		load_tracked_key(nlh, set_of(step, variant), false);
 		expr_lookup(nlh, set_of(step, variant), false);
+		return;
+	case STEP_SERVED_BY:
+	case STEP_NOT_SERVED_BY:
+		step_backend_in(nlh, set_of(step, variant), step->kind == STEP_NOT_SERVED_BY);
+		return;
+	case STEP_PER_SECOND:
+		expr_limit(nlh, (struct limit){ step->number, 1, step->number });
 		return;
 	case STEP_SENT_FROM:
 	case STEP_REPLIES_GO_TO:

@@ -31,17 +31,20 @@ enum step_kind {
 	STEP_SOURCE_IN,   /* the same for its source */
 	STEP_REPLY,       /* conntrack has it as a reply */
 	STEP_BYTE,        /* low ≤ (byte at offset of the transport header & mask) ≤ high */
+	STEP_SHORT,       /* the packet has under 128 bytes, as all do that have only headers of IP and TCP */
 	STEP_CT,          /* the conntrack state is one of these bits */
 	STEP_STATUS,      /* of the bits number in the conntrack status, exactly the bits low are set */
 	STEP_DYING,       /* conntrack has deleted the packet's entry */
 	STEP_TRACKS,      /* the packet belongs to a connection of the protocol number; an ICMP error does too */
 	STEP_SENT_TO,     /* the set has the key that the packet's connection was made to, with its client if the set has those */
 	STEP_SERVED_BY,   /* the set has the backend of the packet's connection */
+	STEP_NOT_SERVED_BY,
 	STEP_SENT_FROM,   /* the set has the address and port that began it */
 	STEP_REPLIES_GO_TO, /* the set has the destination of its replies */
 	STEP_AT_MOST,     /* low times for this connection, which the set remembers */
+	STEP_PER_SECOND,  /* number packets a second, of all connections together */
 	STEP_REPORT,      /* tell sluice the sign offset: low times a second for each backend in the set, high times for all */
-	STEP_SAMPLE,      /* report SIGN_SENT, unless the backend was sampled or heard within number ms; high a second */
+	STEP_SAMPLE,      /* report SIGN_SENT, and note for number ms that the backend was sampled */
 	STEP_HEAR,        /* note for number ms that the backend was heard, and report that once if it was sampled */
 	STEP_ORIGINAL,    /* conntrack has it as a packet of the client */
 	STEP_SPOIL_ACK,   /* clears the low 16 bits of TCP's acknowledgement number, and counts */
@@ -106,17 +109,20 @@ enum {
 #define ORIGINAL STEP(STEP_ORIGINAL)
 #define REPLY STEP(STEP_REPLY)
 #define BYTE(offset, mask, low, high) { STEP_BYTE, mask, offset, low, high, NULL }
+#define SHORT STEP(STEP_SHORT)
 #define CT(bits) NUMBER(STEP_CT, bits)
 #define STATUS(mask, bits) { STEP_STATUS, mask, 0, bits, 0, NULL }
 #define FIRST STATUS(IPS_CONFIRMED, 0) /* the first packet of its connection: the only one that nat chains see */
 #define UNASSURED STATUS(IPS_ASSURED, 0) /* conntrack has seen no whole handshake, or no stream of datagrams */
 #define SENT_TO(set) NUMBER(STEP_SENT_TO, set)
 #define SERVED_BY(set) NUMBER(STEP_SERVED_BY, set)
+#define NOT_SERVED_BY(set) NUMBER(STEP_NOT_SERVED_BY, set)
 #define SENT_FROM(set) NUMBER(STEP_SENT_FROM, set)
 #define REPLIES_GO_TO(set) NUMBER(STEP_REPLIES_GO_TO, set)
 #define AT_MOST(n, set) { STEP_AT_MOST, set, 0, n, 0, NULL }
 #define REPORT(sign, set, each, all) { STEP_REPORT, set, sign, each, all, NULL }
-#define SAMPLE(ms, all) { STEP_SAMPLE, ms, 0, 0, all, NULL }
+#define PER_SECOND(n) NUMBER(STEP_PER_SECOND, n)
+#define SAMPLE(ms) NUMBER(STEP_SAMPLE, ms)
 #define HEAR(ms) NUMBER(STEP_HEAR, ms)
 #define FROM_POD STEP(STEP_FROM_POD)
 #define TO_RANGE STEP(STEP_TO_RANGE)

@@ -35,7 +35,9 @@ static void take_failure(struct detectors *d, const struct wanted_vs *w, const s
 {
 	struct outliers *o = &d->outliers;
 
-	if (w->key.proto == PROTO_UDP ? !udp_health_unanswered(o, report) : !tcp_health_failure(o, report, w->masquerades))
+	if (w->key.proto == PROTO_UDP)
+		udp_health_unanswered(o, report);
+	else if (!tcp_health_failure(o, report, w->masquerades))
 		warn_of_full_table(d);
 }
 
@@ -52,8 +54,12 @@ static void find_lost_routes(struct detectors *d, const struct wanted_vs *w, str
 /* A node is probed only once this one sends to its pods, so that no list of all Nodes is needed. */
 static void learn_node(const struct detectors *d, const char *service, const struct report *report)
 {
-	const char *name = d->find_node ? targets_node_name(d->model, service, &report->rs.ip) : "";
+	const uint64_t known = udp_health_node_of(&d->outliers, &report->rs);
+	const char *name;
 
+	if (!d->find_node || report->sign == SIGN_HEARD || (known && !node_health_lacks(&d->outliers, known)))
+		return; /* saves a walk through the endpoints */
+	name = targets_node_name(d->model, service, &report->rs.ip);
 	if (*name && node_health_lacks(&d->outliers, slice_number(name)))
 		d->find_node(d->find_node_ctx, name);
 }
@@ -294,7 +300,7 @@ struct mono ejections_run(struct detectors *d, const struct prober *prober, bool
 	*ret_changed = memchr(o->changed, 1, sizeof(o->changed)) != NULL;
 	if (*ret_changed)
 		write_changes(d);
-	if (o->tcp.n <= ROOM_AGAIN && o->udp.n <= ROOM_AGAIN)
+	if (o->tcp.n <= ROOM_AGAIN)
 		problems_clear(d->problems, FULL_AREA, o->now);
 	return o->due;
 }

@@ -1,6 +1,7 @@
 /* The second try with real packets: backends that refuse or are silent, a node that dies, and policies that only look so. */
 #include "vm/harness/scene.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -252,6 +253,71 @@ static void a_dead_node_is_ejected_as_a_whole(void)
 	await(PATIENCE_MS, weight(s, 0, 1) == 1 && query(s, &dns) == '1', "the node does not return");
 }
 
+static void send_to_each(const int *flows, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		(void)send(flows[i], "x", 1, 0);
+}
+
+/* Each query comes right after a datagram to each of the other backends, which never reply. */
+static void one_way_traffic_hides_no_dead_name_server(void)
+{
+	const struct target dns = { world_vip(AF_INET, 11), 53, VIA_UDP };
+	const struct sockaddr_in metrics = { AF_INET, htons(8125), { inet_addr("203.0.113.12") }, { 0 } };
+	const struct vs_key dns_vs = vs_key_of("203.0.113.11:53/udp");
+	const struct rs_key dns_rs = rs_key_of("192.0.2.11:5353");
+	struct scene *s = scene_quiet();
+	struct text objects = { 0 };
+	int flows[200];
+	int64_t died_us;
+
+	manifest_service(s->w, "dns", "203.0.113.11", "{name: dns, port: 53, targetPort: 5353, protocol: UDP}");
+	manifest_service(s->w, "metrics", "203.0.113.12", "{name: metrics, port: 8125, protocol: UDP}");
+	add_nodes(&objects);
+	add_spread(&objects, "dns", "{name: dns, port: 5353, protocol: UDP}");
+	add_spread(&objects, "metrics", "{name: metrics, port: 8125, protocol: UDP}");
+	for (size_t i = BACKENDS; i < ARRAY_SIZE(flows); i++)
+		text_add(&objects, "- {addresses: [10.3.0.%zu], nodeName: node3}\n", i);
+	write_text(xfmt("%s/objects.yaml", s->w->manifests), text_str(&objects));
+	world_must(s->w, NODE, "ip route add 10.3.0.0/24 via 192.0.2.13");
+	s->daemon = daemon_start(s->w, "");
+	scene_await_served(s);
+	await(CHANGE_MS, query(s, &dns) == '1', "the first name server does not answer");
+	for (size_t i = 0; i < ARRAY_SIZE(flows); i++) {
+		flows[i] = world_socket(s->w, CLIENT, AF_INET, SOCK_DGRAM);
+		need(connect(flows[i], (const struct sockaddr *)&metrics, sizeof(metrics)) == 0, "connect: %m");
+	}
+	send_to_each(flows, ARRAY_SIZE(flows));
+	world_must(s->w, BACKEND1, "nft 'add table inet t; "
+		   "add chain inet t in { type filter hook input priority 0; policy drop; }'");
+	died_us = now_us();
+	while (table_rs(s->w, &dns_vs, &dns_rs).present) {
+		need(now_us() - died_us < PATIENCE_MS * 1000L, "the name server is not ejected");
+		send_to_each(flows, ARRAY_SIZE(flows));
+		(void)query(s, &dns);
+	}
+	check_note("ejected after %.1f s", (double)(now_us() - died_us) / 1e6);
+}
+
+/* The client's window is full before the segment with PSH, so it only repeats one without. */
+static void a_large_request_shows_a_silent_backend(void)
+{
+	static const char request[60000];
+	struct scene *s = scene_new("--masquerade-all");
+	struct conn pooled[2];
+
+	world_must(s->w, CLIENT, "ip link set eth0 gso_max_segs 1"); /* Linux sets PSH in each packet of several segments */
+	for (int v6 = 0; v6 < 2; v6++)
+		pooled[v6] = conn_to(s->w, CLIENT, &s->web[v6], '1');
+	hold(2500, weight(s, 0, 1) && weight(s, 1, 1), "a healthy backend is ejected");
+	world_must(s->w, BACKEND1, "nft 'add table inet t; "
+		   "add chain inet t in { type filter hook input priority 0; }; add rule inet t in tcp dport 8080 drop'");
+	for (int v6 = 0; v6 < 2; v6++)
+		need(send(pooled[v6].fd, request, sizeof(request), 0) > 0, "send: %m");
+	for (int v6 = 0; v6 < 2; v6++)
+		await(PATIENCE_MS, weight(s, v6, 1) == 0, "IPv%d: the backend is not ejected", v6 ? 6 : 4);
+}
+
 /* The client's next try would lead to the same backend, if that kept its weight. */
 static void moves_on(const char *scheduler, const char *affinity)
 {
@@ -317,6 +383,8 @@ int main(int argc, char **argv)
 		{ "a-refusal-costs-milliseconds", a_refusal_costs_milliseconds, 0, false },
 		{ "a-silent-backend-is-ejected", a_silent_backend_is_ejected, 0, false },
 		{ "a-dead-node-is-ejected-as-a-whole", a_dead_node_is_ejected_as_a_whole, 0, false },
+		{ "one-way-traffic-hides-no-dead-name-server", one_way_traffic_hides_no_dead_name_server, 0, true },
+		{ "a-large-request-shows-a-silent-backend", a_large_request_shows_a_silent_backend, 0, true },
 		{ "refusals-are-held-back-without-sluice", refusals_are_held_back_without_sluice, 0, true },
 		{ "icmp-errors-are-held-back", icmp_errors_are_held_back, 0, true },
 		{ "if-all-refuse-clients-learn-it-at-once", if_all_refuse_clients_learn_it_at_once, 0, true },
