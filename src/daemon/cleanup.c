@@ -210,23 +210,13 @@ static int restore(struct cleaning *c, const struct journal_change *change, stru
 
 	if (strcmp(change->key, CONNECTION_SYNC_KEY) == 0 && sync_daemon_parse(change->is, &daemon) == 0)
 		return ipvs_sync_stop(kernel_linux_ipvs(c->kernel), &daemon, err);
+	if (strcmp(change->key, DNS_TIMEOUT_KEY) == 0)
+		return 0; /* dns_timeout_clean() has done it */
 	if (strcmp(change->key, TIMEOUTS_KEY) != 0)
 		return sysctl_restore(sysctl_root(), change->key, change->was, change->is, err);
 	if (sscanf(change->was, TIMEOUTS_TEXT, &times.tcp_s, &times.tcp_fin_s, &times.udp_s) != 3)
 		return 0;
 	return kernel_linux_timeouts(c->kernel, &times, &was, err);
-}
-
-/* Also for a hand-over: kube-proxy would serve any UDP port with the short timeout. */
-static void clean_dns_timeout(struct cleaning *c)
-{
-	struct err err;
-	const int rc = dns_timeout_undo(c->kernel, c->journal, &err);
-
-	if (rc < 0)
-		stays(c, "UDP timeout", err.text);
-	else if (rc)
-		text_add(c->said, "UDP timeout: restored to %u s\n", IPVS_DEFAULT_UDP_S);
 }
 
 /* The newest change first, because it may depend on an older one. */
@@ -237,15 +227,12 @@ static void clean_settings(struct cleaning *c)
 
 	for (size_t i = n; i-- > 0;) {
 		struct err err;
-		int rc;
+		int rc = restore(c, &changes[i], &err);
 
-		if (strcmp(changes[i].key, DNS_TIMEOUT_KEY) == 0)
-			continue; /* clean_dns_timeout() */
-		rc = restore(c, &changes[i], &err);
 		if (rc < 0)
 			stays(c, "kernel settings", err.text);
 		done += rc > 0;
-		left += rc == 0;
+		left += rc == 0 && strcmp(changes[i].key, DNS_TIMEOUT_KEY) != 0;
 	}
 	if (!n) {
 		text_add(c->said, "kernel settings: none are known to be changed by sluice\n");
@@ -593,7 +580,7 @@ int cleanup(const struct cleanup_options *options, struct text *said, struct err
 	if (rc == 0 && options->hand_over)
 		rc = check_hand_over(&c, err);
 	if (rc == 0) {
-		clean_dns_timeout(&c);
+		c.stays = !dns_timeout_clean(c.kernel, c.journal, said); /* also for kube-proxy, which serves any UDP port */
 		(!options->hand_over ? clean : c.nat_mode ? hand_over_to_nat : hand_over)(&c);
 	}
 	if (c.kernel)

@@ -3,6 +3,7 @@
 #include "daemon/dns_timeout.h"
 
 #include "base/log.h"
+#include "base/text.h"
 #include "kernel/ipvs/ipvs.h"
 #include "kernel/linux/linux.h"
 #include "store/journal.h"
@@ -73,7 +74,8 @@ bool dns_timeout_is_set(const struct journal *journal)
 	return state_is(journal, SHORT);
 }
 
-int dns_timeout_undo(struct kernel *kernel, const struct journal *journal, struct err *err)
+/* 1: the timeout was still ours, and is restored. */
+static int undo(struct kernel *kernel, const struct journal *journal, struct err *err)
 {
 	const int code = dns_timeout_is_set(journal) ? kernel_has(kernel, DNS_TIMEOUT_S, err) : 0;
 
@@ -86,7 +88,7 @@ int dns_timeout_keep(struct kernel *kernel, struct journal *journal, bool wanted
 
 	if (!dns_timeout_is_set(journal))
 		return wanted && !state_is(journal, OVERRIDDEN) ? shorten(kernel, journal, err) : 0;
-	code = wanted ? kernel_has(kernel, DNS_TIMEOUT_S, err) : dns_timeout_undo(kernel, journal, err);
+	code = wanted ? kernel_has(kernel, DNS_TIMEOUT_S, err) : undo(kernel, journal, err);
 	if (code < 0 || (code && wanted))
 		return code < 0 ? code : 0;
 	if (code)
@@ -95,4 +97,16 @@ int dns_timeout_keep(struct kernel *kernel, struct journal *journal, bool wanted
 		log_info("ipvs-timeouts: the UDP timeout was changed by another process, leaving it alone");
 	(void)record(journal, code ? DEFAULT : OVERRIDDEN, NULL); /* after an error, the next write has the line */
 	return 0;
+}
+
+bool dns_timeout_clean(struct kernel *kernel, const struct journal *journal, struct text *said)
+{
+	struct err err;
+	const int code = undo(kernel, journal, &err);
+
+	if (code < 0)
+		text_add(said, "UDP timeout: %s\n", err.text);
+	else if (code)
+		text_add(said, "UDP timeout: restored to %u s\n", IPVS_DEFAULT_UDP_S);
+	return code >= 0;
 }

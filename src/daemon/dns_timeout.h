@@ -5,6 +5,7 @@
 
 struct journal;
 struct kernel;
+struct text;
 
 #define DNS_TIMEOUT_S 30u                  /* as in conntrack */
 #define DNS_TIMEOUT_KEY "ipvs-dns-timeout" /* among the journal's changes */
@@ -13,5 +14,5 @@ struct kernel;
  * even to the default, it is left alone for as long as the journal lasts. */
 MUST_CHECK int dns_timeout_keep(struct kernel *kernel, struct journal *journal, bool wanted, struct err *err);
 bool dns_timeout_is_set(const struct journal *journal);
-/* For `cleanup` after a crash: logs nothing, and leaves the journal as it is. 1: the timeout was restored. */
-MUST_CHECK int dns_timeout_undo(struct kernel *kernel, const struct journal *journal, struct err *err);
+/* For `cleanup` after a crash: restores the timeout, and adds a line to said if there was work. False: it has failed. */
+bool dns_timeout_clean(struct kernel *kernel, const struct journal *journal, struct text *said);
