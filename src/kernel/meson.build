@@ -1,5 +1,5 @@
 kernel = static_library('kernel',
-  'empty.c', 'kernel.c', 'module.c', 'netlink.c', 'netlink_attr.c', 'sockets.c', 'sysctl.c',
+  'empty.c', 'kernel.c', 'module.c', 'netlink.c', 'netlink_attr.c', 'route_lookup.c', 'sockets.c', 'sysctl.c',
   'address/address.c', 'address/binding.c', 'address/calico.c', 'address/node_addresses.c', 'address/route.c',
   'address/support.c',
   'conntrack/flows.c', 'conntrack/forget.c', 'conntrack/idle_time.c', 'conntrack/reports.c', 'conntrack/tuple.c',

@@ -2,6 +2,7 @@
 #include "kernel/address/address.h"
 
 #include "kernel/address/route.h"
+#include "kernel/route_lookup.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -367,28 +368,11 @@ void address_deprecate(struct address *a, const struct ip *ip)
 }
 
 /* Is the address itself local, not only a route that we made for it? */
-static int local_row(void *ctx, const struct nlmsghdr *nlh)
-{
-	struct rtmsg head;
-
-	if (mnl_nlmsg_get_payload_len(nlh) < sizeof(head))
-		return -EBADMSG;
-	memcpy(&head, mnl_nlmsg_get_payload(nlh), sizeof(head));
-	*(bool *)ctx = head.rtm_type == RTN_LOCAL && head.rtm_protocol != ROUTE_PROTOCOL;
-	return 0;
-}
-
 static bool is_local(struct address *a, const struct ip *ip)
 {
-	const struct rtmsg head = { .rtm_family = ip->family, .rtm_dst_len = (uint8_t)(ip_size(ip) * 8) };
-	CLEANUP(nl_batch_fini) struct nl_batch batch = { 0 };
-	struct nlmsghdr *nlh = nl_batch_put(&batch, RTM_GETROUTE, NLM_F_ACK, &head, sizeof(head), ROOM);
-	bool local = false;
-	const struct nl_reader reader = { local_row, NULL, &local };
+	struct rtmsg route;
 
-	mnl_attr_put(nlh, RTA_DST, ip_size(ip), ip->bytes);
-	nl_batch_end(&batch, nlh);
-	return nl_read(&a->nl, &batch, &reader, NULL) == 0 && local;
+	return route_lookup_head(&a->nl, ip, &route) && route.rtm_type == RTN_LOCAL && route.rtm_protocol != ROUTE_PROTOCOL;
 }
 
 /* The kernel acknowledges an IPv6 address before it is local: a kernel worker adds the routes a moment later,

@@ -1,12 +1,12 @@
 /* Looks for bridges that have pods behind them. /sys is no help: it may show another network namespace. */
 #include "kernel/inspect/bridge.h"
 
+#include "kernel/route_lookup.h"
+
 #include <errno.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
 #include <string.h>
-
-#define ROOM 64
 
 struct link {
 	uint32_t index;  /* of a bridge: its own. Of a port: that of its bridge, or other master */
@@ -124,15 +124,9 @@ static int route_row(void *ctx, const struct nlmsghdr *nlh)
 /* The index of the device on whose link the address is; 0: none. */
 static uint32_t device_to(struct nl_sock *nl, const struct ip *ip)
 {
-	const struct rtmsg head = { .rtm_family = ip->family, .rtm_dst_len = (uint8_t)(ip_size(ip) * 8) };
-	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
-	struct nlmsghdr *nlh = nl_batch_put(&ask, RTM_GETROUTE, NLM_F_ACK, &head, sizeof(head), ROOM);
 	uint32_t index = 0;
-	const struct nl_reader reader = { route_row, NULL, &index };
 
-	mnl_attr_put(nlh, RTA_DST, ip_size(ip), ip->bytes);
-	nl_batch_end(&ask, nlh);
-	return nl_read(nl, &ask, &reader, NULL) == 0 ? index : 0;
+	return route_lookup(nl, ip, route_row, &index) ? index : 0;
 }
 
 int bridge_hairpins(struct nl_sock *nl, const struct ip *behind, struct host_info_hairpins *ret, struct err *err)

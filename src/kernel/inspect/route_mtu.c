@@ -1,13 +1,13 @@
 /* Uses the route's own MTU, configured or learned from a router, and falls back to the device's. */
 #include "kernel/inspect/route_mtu.h"
 
+#include "kernel/route_lookup.h"
+
 #include <errno.h>
 #include <linux/rtnetlink.h>
 #include <net/if.h>
 #include <string.h>
 #include <sys/ioctl.h>
-
-#define ROOM 64
 
 struct reading {
 	uint32_t mtu, device;
@@ -40,14 +40,9 @@ static uint32_t device_mtu(int fd, uint32_t index)
 
 uint32_t route_mtu(struct nl_sock *nl, const struct ip *to)
 {
-	const struct rtmsg head = { .rtm_family = AF_INET, .rtm_dst_len = 32 };
-	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
-	struct nlmsghdr *nlh = nl_batch_put(&ask, RTM_GETROUTE, NLM_F_ACK, &head, sizeof(head), ROOM);
 	struct reading route = { 0 };
 
-	mnl_attr_put(nlh, RTA_DST, ip_size(to), to->bytes);
-	nl_batch_end(&ask, nlh);
-	if (nl_read(nl, &ask, &(struct nl_reader){ route_row, NULL, &route }, NULL) < 0)
+	if (!route_lookup(nl, to, route_row, &route))
 		return 0;
 	return route.mtu ? route.mtu : device_mtu(nl->fd, route.device);
 }

@@ -3,6 +3,7 @@
 #include "kernel/inspect/ways.h"
 
 #include "core/doctor/doctor.h"
+#include "kernel/route_lookup.h"
 
 #include <errno.h>
 #include <ifaddrs.h>
@@ -13,7 +14,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define ROOM 64
 #define ROUTES_MAX 50000 /* a node with more is not checked */
 
 /* A rule of policy routing that leads to a table. */
@@ -119,13 +119,8 @@ static bool has_default_route(struct nl_sock *nl, uint8_t family)
 {
 	const struct ip far = family == AF_INET ? (struct ip){ AF_INET, { 192, 88, 99, 1 } } :
 						  (struct ip){ AF_INET6, { 0x20, 0x01, 0x00, 0x10, [15] = 1 } };
-	const struct rtmsg head = { .rtm_family = family, .rtm_dst_len = (uint8_t)(ip_size(&far) * 8) };
-	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
-	struct nlmsghdr *nlh = nl_batch_put(&ask, RTM_GETROUTE, NLM_F_ACK, &head, sizeof(head), ROOM);
 
-	mnl_attr_put(nlh, RTA_DST, ip_size(&far), far.bytes);
-	nl_batch_end(&ask, nlh);
-	return nl_read(nl, &ask, &(struct nl_reader){ NULL, NULL, NULL }, NULL) == 0;
+	return route_lookup(nl, &far, NULL, NULL);
 }
 
 static bool has_kind(const struct rules *rules, unsigned kind)
@@ -252,28 +247,12 @@ void ways_read(const char *device, struct host_info *ret)
 		read_own(device, &ret->ways);
 }
 
-static int type_row(void *ctx, const struct nlmsghdr *nlh)
-{
-	struct rtmsg head;
-
-	if (mnl_nlmsg_get_payload_len(nlh) < sizeof(head))
-		return -EBADMSG;
-	memcpy(&head, mnl_nlmsg_get_payload(nlh), sizeof(head));
-	*(bool *)ctx = head.rtm_type == RTN_LOCAL;
-	return 0;
-}
-
 /* A cloud's agent may add a local route for a load balancer's address. */
 static bool has_local_route(struct nl_sock *nl, const struct ip *ip)
 {
-	const struct rtmsg head = { .rtm_family = ip->family, .rtm_dst_len = (uint8_t)(8 * ip_size(ip)) };
-	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
-	struct nlmsghdr *nlh = nl_batch_put(&ask, RTM_GETROUTE, NLM_F_ACK, &head, sizeof(head), ROOM);
-	bool local = false;
+	struct rtmsg route;
 
-	mnl_attr_put(nlh, RTA_DST, ip_size(ip), ip->bytes);
-	nl_batch_end(&ask, nlh);
-	return nl_read(nl, &ask, &(struct nl_reader){ type_row, NULL, &local }, NULL) == 0 && local;
+	return route_lookup_head(nl, ip, &route) && route.rtm_type == RTN_LOCAL;
 }
 
 void ways_find_not_local(const struct ips *steered, struct host_info *ret)
