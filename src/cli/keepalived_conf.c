@@ -259,7 +259,7 @@ static int read_file(struct file *f, const struct lvs_setting *up) /* NOLINT(mis
 	CLEANUP(free_p) char *text = NULL;
 	int r = lvs_file_read(f->path, &text, f->reader->err);
 
-	if (r < 0)
+	if (!text)
 		return r;
 	f->text = f->at = f->kept = text;
 	f->line = 1;
