@@ -35,7 +35,8 @@ All of *sluice-run*(8), and
 # JSON
 
 A list of {option, value, from, key}. value is a boolean, a number, a string or null; from is "flag", "default" or "FILE:LINE"; key
-is null if kube-proxy's file has no key for the option.
+is null if kube-proxy's file has no key for the option. If no *--proxy-mode* was given, the table shows none, and JSON has "ipvs" from
+"default". That value does not turn on *--bind-load-balancers*.
 
 # EXAMPLES
 

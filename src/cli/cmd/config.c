@@ -29,6 +29,12 @@ static char *from_text(const struct config *config, const struct config_origin *
 	return NULL;
 }
 
+/* Only a mode that was given has an effect. JSON has the default all the same, because scripts expect a string. */
+static bool is_unset(const struct config *config, const struct option_row *row)
+{
+	return strcmp(row->name, "proxy-mode") == 0 && config->origins[row - config_rows].from == FROM_STANDARD;
+}
+
 /* table or list may be NULL. */
 static void add_row(const struct config *config, const struct option_row *row, struct table *table, json_t *list)
 {
@@ -38,7 +44,8 @@ static void add_row(const struct config *config, const struct option_row *row, s
 
 	option_value(row, config, &value);
 	if (table)
-		table_row(table, (const char *const[]){ row->name, from, key, value.n ? text_str(&value) : "-" });
+		table_row(table, (const char *const[]){ row->name, from, key,
+							value.n && !is_unset(config, row) ? text_str(&value) : "-" });
 	if (list)
 		(void)json_array_append_new(list, json_pack("{s:s, s:o, s:s, s:s?}", "option", row->name, "value",
 							    value.n ? config_value(config, row) : json_null(), "from", from, "key", key));
