@@ -14,6 +14,7 @@ const struct filter_chain filter_chains[] = {
 	{ CHAIN_MASQUERADE, NULL, 0, 0, 0 },
 	{ CHAIN_KEEP, NULL, 0, 0, 0 },
 	{ CHAIN_RESETS, NULL, 0, 0, WHEN_TRACKED },
+	{ CHAIN_FROM_SERVER, NULL, 0, 0, WHEN_TRACKED },
 	{ CHAIN_REPLIES, NULL, 0, 0, WHEN_TRACKED },
 	{ CHAIN_RESTORE, NULL, 0, 0, WHEN_TRACKED },
 	{ CHAIN_FTP, NULL, 0, 0, WHEN_FTP },

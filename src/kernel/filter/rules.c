@@ -42,8 +42,7 @@ static const struct filter_rule base_chains[] = {
 
 	/* ---- input, after IPVS: packets that IPVS has left, and replies to the node itself */
 	{ CHAIN_BEHIND, "", { BOTH, IN(SET_STEERED), JUMP(CHAIN_STRAYS) }, WHEN_STEERED },
-	{ CHAIN_BEHIND, "the node is the client", { UNASSURED, JUMP(CHAIN_REFUSALS) }, WHEN_SECOND_TRY },
-	{ CHAIN_BEHIND, "the node is the client", { REPLY, JUMP(CHAIN_REPLIES) }, 0 },
+	{ CHAIN_BEHIND, "the node is the client", { REPLY, JUMP(CHAIN_FROM_SERVER) }, 0 },
 	{ CHAIN_BEHIND, "open connections", { NO_SYN, ACCEPT }, 0 },
 	{ CHAIN_BEHIND, "", { BOTH, IN(SET_GUARDED), GOTO(CHAIN_LEFT) }, 0 },
 	{ CHAIN_BEHIND, "service range", { TO_RANGE, GOTO(CHAIN_LEFT) }, 0 },
@@ -63,12 +62,14 @@ static const struct filter_rule base_chains[] = {
 	{ CHAIN_OUT, "hooks of pods", { TCP, STEP(STEP_TO_HOOK_PORT), GOTO(CHAIN_HOOKS) }, WHEN_HOOKS },
 
 	/* ---- output, between nat and IPVS */
+	{ CHAIN_HIDE_OUT, "open connections", { NO_SYN, ACCEPT }, 0 },
 	{ CHAIN_HIDE_OUT, "", { BOTH, IN(SET_STEERED), NOT_IN(SET_NODE_PORT), GOTO(CHAIN_HIDE) }, 0 },
 
 	/* ---- output, after IPVS */
 	{ CHAIN_STEER_OUT, "restore don't fragment", { V4, NUMBER(STEP_SWAP_FLAGS, IP_RF), ACCEPT }, 0 },
 	/* nft loads a saved rule with ports of conntrack only if it names a protocol. */
 	{ CHAIN_STEER_OUT, "", { TCP, BOTH, SENT_TO(SET_STEERED), GOTO(CHAIN_STEER_AGAIN) }, 0 },
+	{ CHAIN_STEER_OUT, "not steered", { TCP, ACCEPT }, 0 },
 	{ CHAIN_STEER_OUT, "", { UDP, BOTH, SENT_TO(SET_STEERED), GOTO(CHAIN_STEER_AGAIN) }, 0 },
 	{ CHAIN_STEER_OUT, "", { SCTP, BOTH, SENT_TO(SET_STEERED), GOTO(CHAIN_STEER_AGAIN) }, 0 },
 
@@ -83,9 +84,13 @@ static const struct filter_rule base_chains[] = {
 	{ CHAIN_POST, "a pod reaches itself", { BOTH, IN(SET_LOOP_BACK), GOTO(CHAIN_MASQUERADE) }, 0 },
 
 	/* ---- postrouting, after nat: every packet that leaves */
-	{ CHAIN_LEAVING, "", { REPLY, JUMP(CHAIN_REPLIES) }, 0 },
-	{ CHAIN_LEAVING, "", { ORIGINAL, JUMP(CHAIN_SAMPLES) }, WHEN_SECOND_TRY },
-	{ CHAIN_LEAVING, "", { UNASSURED, GOTO(CHAIN_UNANSWERED) }, WHEN_SECOND_TRY },
+	{ CHAIN_LEAVING, "", { REPLY, GOTO(CHAIN_FROM_SERVER) }, 0 },
+	{ CHAIN_LEAVING, "", { NEW_TCP, GOTO(CHAIN_UNANSWERED) }, WHEN_SECOND_TRY },
+	{ CHAIN_LEAVING, "", { GOTO(CHAIN_SAMPLES) }, WHEN_SECOND_TRY },
+
+	/* ---- each reply after IPVS, whether it leaves or is for the node itself */
+	{ CHAIN_FROM_SERVER, "", { JUMP(CHAIN_REPLIES) }, 0 },
+	{ CHAIN_FROM_SERVER, "", { UNASSURED, GOTO(CHAIN_REFUSALS) }, WHEN_SECOND_TRY },
 	{ 0 },
 };
 

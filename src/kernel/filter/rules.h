@@ -15,6 +15,7 @@
 #define CHAIN_REROUTE "reroute"
 #define CHAIN_POST "nat-postrouting"
 #define CHAIN_LEAVING "filter-postrouting" /* released versions have a nat chain "postrouting", which cannot change its type */
+#define CHAIN_FROM_SERVER "from-server" /* no base chain, but the common part of two */
 /* guarding.c */
 #define CHAIN_KEEP "keep-destination"
 #define CHAIN_RANGES "source-ranges-firewall"

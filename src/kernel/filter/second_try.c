@@ -16,7 +16,7 @@
 #define UNREACHABLE STATUS(IPS_SEEN_REPLY, 0), NUMBER(STEP_TRACKS, IPPROTO_TCP), ICMP, TYPE(3, 1)
 #define CLOSED ICMP, NUMBER(STEP_TRACKS, IPPROTO_UDP), TYPE(3, 1), CODE(3, 4)
 #define ACK_ENDS_IN_0 TCP, BYTE(10, 0xff, 0, 0), BYTE(11, 0xff, 0, 0)
-#define SAMPLE_IS_DUE NOT_SERVED_BY(SET_HEARD), NOT_SERVED_BY(SET_SAMPLED)
+#define SAMPLE_IS_DUE NOT_SERVED_BY(SET_SAMPLED), NOT_SERVED_BY(SET_HEARD)
 /* Reports in a second: of one backend, so that a blocked client cannot crowd out others, and of all. */
 #define REPORT_FAILURE(sign) REPORT(sign, SET_REPORTED, 2, 200)
 #define REPORT_ANSWER(sign) REPORT(sign, SET_ANSWERS, 1000 / REPORT_SERVED_MS, 200)
@@ -25,6 +25,9 @@ const struct filter_rule filter_second_try[] = {
 	/* Packets of clients. Only the last segment of a request is sure to have PSH, and a client does not
 	 * get that far with a large request to a dead backend. */
 	{ CHAIN_SAMPLES, "needs no answer", { TCP, FLAGS(TCP_SYN | TCP_PSH, 0), SHORT, RETURN }, 0 },
+	/* Most requests end here, at one look-up. IPVS has made the backend their destination, and a key
+	 * from the packet is cheaper than one from conntrack. */
+	{ CHAIN_SAMPLES, "it answers", { BOTH, IN(SET_HEARD), RETURN }, 0 },
 	{ CHAIN_SAMPLES, "", { BOTH, TCP, SENT_TO(SET_SECOND_TRY), SAMPLE_IS_DUE, SAMPLE(SAMPLE_MS) }, 0 },
 	{ CHAIN_SAMPLES, "", { BOTH, UDP, SENT_TO(SET_SECOND_TRY), SAMPLE_IS_DUE, GOTO(CHAIN_DATAGRAM) }, 0 },
 
@@ -33,15 +36,17 @@ const struct filter_rule filter_second_try[] = {
 	{ CHAIN_DATAGRAM, "", { BOTH, UDP, PER_SECOND(20), SAMPLE(SAMPLE_UDP_MS), RETURN }, 0 },
 	{ CHAIN_DATAGRAM, "", { BOTH, UDP, SAMPLE(SAMPLE_MS) }, 0 },
 
-	/* Packets of connections that are not yet established, in both directions. */
+	/* SYNs of clients. */
+	{ CHAIN_UNANSWERED, "", { JUMP(CHAIN_SAMPLES) }, 0 },
 	{ CHAIN_UNANSWERED,
 	  "repeated SYN",
 	  { BOTH_UNTESTED, REPEATED_SYN, SENT_TO(SET_SECOND_TRY), REPORT_FAILURE(SIGN_UNANSWERED) },
 	  0 },
-	{ CHAIN_UNANSWERED, "", { GOTO(CHAIN_REFUSALS) }, 0 },
 
-	/* Finds a backend's first reply, good or bad. */
+	/* Replies in connections that are not yet established: finds a backend's first, good or bad. An
+	 * ICMP error about a client's packet counts as a reply. */
 	{ CHAIN_REFUSALS, "", { SYN_ACK, GOTO(CHAIN_SERVED) }, 0 },
+	{ CHAIN_REFUSALS, "", { UDP, RETURN }, 0 },
 	{ CHAIN_REFUSALS, "reset", { BOTH_UNTESTED, REFUSAL, SENT_TO(SET_SECOND_TRY), GOTO(CHAIN_HOLD) }, 0 },
 	{ CHAIN_REFUSALS, "unreachable", { BOTH_UNTESTED, UNREACHABLE, SENT_TO(SET_SECOND_TRY), GOTO(CHAIN_HOLD) }, 0 },
 	{ CHAIN_REFUSALS, "", { BOTH_UNTESTED, CLOSED, SENT_TO(SET_SECOND_TRY), REPORT_ANSWER(SIGN_ICMP) }, 0 },

@@ -70,7 +70,6 @@ const struct filter_rule filter_steering[] = {
 	/* ---- Packets of the node itself, and those that IPVS sends on */
 
 	/* Before IPVS, for a key that is unwanted: IPVS must not see the packets for the owner. */
-	{ CHAIN_HIDE, "", { NO_SYN, ACCEPT }, 0 },
 	{ CHAIN_HIDE, "", { REPLY, ACCEPT }, 0 },
 	{ CHAIN_HIDE, "", { TCP, BOTH, UNTRANSLATED, GOTO(CHAIN_ANCHOR) }, 0 },
 	{ CHAIN_HIDE, "", { UDP, BOTH, UNTRANSLATED, GOTO(CHAIN_ANCHOR) }, 0 },
