@@ -262,7 +262,7 @@ static void take_result(struct reconcile *r, const struct op *op, struct op_resu
 	}
 	if (vs && (!s.done || op->kind == OP_SERVE || op->kind == OP_UNSERVE || op->kind == OP_VS_ADD || op->kind == OP_VS_SET))
 		service_problems_recheck_vs(r, &op->vs);
-	if (vs && vs->n_draining)
+	if (vs && vs->n_watched)
 		schedule_check(r, vs, now);
 	r->counters.ops[op->kind][end]++;
 	r->pass.done += end == OP_DONE;

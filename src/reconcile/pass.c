@@ -31,7 +31,7 @@ const char *pass_unread_text(const char *service, const struct compiled *compile
 
 int64_t pass_drain_period(const struct reconcile *r)
 {
-	return drain_period_ms(r->observed.n_draining, r->reads.check_cost_us);
+	return drain_period_ms(r->observed.n_watching, r->reads.check_cost_us);
 }
 
 /* What the first start finds is no change. But if sluice was here before, what it does at a start

@@ -75,22 +75,28 @@ static int list_rss(struct reconcile *r, struct seen_vs *vs, bool for_drains, bo
 	if (rc < 0)
 		return rc == -ESRCH ? 0 : rc;
 	if (for_drains && !only_failing_serve(r, vs) &&
-	    observed_take_drains(&r->observed, vs, r->reads.rss.rows.v, r->reads.rss.rows.n, began, period_ms, &listener))
+	    observed_take_watched(&r->observed, vs, r->reads.rss.rows.v, r->reads.rss.rows.n, began, period_ms, &listener))
 		return 0;
 	*ret_again = observed_take_rss(&r->observed, vs, r->reads.rss.rows.v, r->reads.rss.rows.n, began, period_ms, &listener);
 	passive_checks_note(r, vs, &r->reads.rss);
 	return 0;
 }
 
-/* When the next check of its drains is due. */
+static struct mono *next_check(const struct seen_rs *rs)
+{
+	return rs->drain->on ? &rs->drain->next_check : &rs->liveness->next_count;
+}
+
+/* When the next check of its watched real servers is due. */
 static struct mono vs_due(struct seen_vs *vs)
 {
 	struct mono due = MONO_NEVER;
 	const struct seen_rs *rs;
 
-	SEEN_EACH_DRAIN(vs, rs) {
-		due = mono_min(due, rs->drain->next_check);
-		if (!mono_reached(rs->drain->deadline, rs->drain->counted_at)) /* a count after the deadline is enough: the plan decides now */
+	SEEN_EACH_WATCHED(vs, rs) {
+		due = mono_min(due, *next_check(rs));
+		/* A count after the deadline is enough: the plan decides now. */
+		if (rs->drain->on && !mono_reached(rs->drain->deadline, rs->drain->counted_at))
 			due = mono_min(due, rs->drain->deadline);
 	}
 	return due;
@@ -135,8 +141,8 @@ void read_vs(struct reconcile *r, struct seen_vs *vs)
 	read_rss(r, vs, false);
 	if (mono_reached(due, pass_now(r)))
 		return;
-	SEEN_EACH_DRAIN(vs, rs)
-		rs->drain->next_check = mono_min(rs->drain->next_check, due);
+	SEEN_EACH_WATCHED(vs, rs)
+		*next_check(rs) = mono_min(*next_check(rs), due);
 	schedule_check(r, vs, due);
 }
 
@@ -427,8 +433,6 @@ static void after_check(struct reconcile *r, struct seen_vs *vs)
 	struct seen_rs *rs;
 
 	SEEN_EACH_DRAIN(vs, rs) {
-		if (!drain_is_real(rs->drain))
-			continue;
 		drain_samples_note(&r->ended.samples, &vs->key, &rs->key, seen_rs_progress(vs, rs, INTEREST_NONE).open,
 				   rs->drain->counted_at);
 		if (rs->drain->grew && !rs->drain->reported && !r->options.synced) {
@@ -451,6 +455,7 @@ static void check(struct reconcile *r, struct seen_vs *vs)
 	read_rss(r, vs, true);
 	pass_read_clock(r); /* or a backend could seem silent for longer than it is */
 	observer_check(&r->observer, vs, pass_now(r));
+	seen_vs_review_watched(&r->observed, vs);
 	after_check(r, vs);
 }
 

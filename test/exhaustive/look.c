@@ -69,7 +69,7 @@ static bool list_rss(struct turn *t, struct seen_vs *vs, bool skip, bool for_dra
 		return false;
 	}
 	n = dump(t, skip, rows);
-	if (for_drains && observed_take_drains(&t->o, vs, rows, n, NOW, FIRST_PERIOD_MS, &listener))
+	if (for_drains && observed_take_watched(&t->o, vs, rows, n, NOW, FIRST_PERIOD_MS, &listener))
 		return false;
 	return observed_take_rss(&t->o, vs, rows, n, NOW, FIRST_PERIOD_MS, &listener);
 }

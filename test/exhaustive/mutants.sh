@@ -62,7 +62,7 @@ mutant "takes unreadable servers for unwanted" plan.c '/^static void plan_unwant
 mutant "holds servers that were unwanted before" plan.c '/^static void plan_unwanted_rs/,/^}/s/stays = held && !rs->listed;/stays = held;/' I10 unread
 mutant "serves a key whose last held server an operator drains" plan.c '/^static bool is_held_in_service/,/^}/s/ && weight_unwanted(.*).value;$/;/' I6 unread-operator
 mutant "takes an ejection for a drain" plan.c 's/if (weight.why == WEIGHT_EJECTED) {/if (0) {/' I9 eject-limit
-mutant "lets a drain go on in an ejection" plan.c '/^static void plan_ejection/,/^}/{s/ || drain_is_real(rs->drain))/)/;/seen_drain_end/d}' I9 eject-limit
+mutant "lets a drain go on in an ejection" plan.c '/^static void plan_ejection/,/^}/s/ || rs->drain->on)/)/' I9 eject-limit
 mutant "ejects the last backend" weight.c 's/(weights->all_ejected && is_last_resort/(0 \&\& is_last_resort/;s/ || weights->none_works//' I4 eject
 mutant "keeps an empty backup" plan.c 's/ && weight.why != WEIGHT_STANDBY;/;/' I7 backup
 mutant "takes a drained server for settled" unsettled.c 's/why == WEIGHT_WANTED/why <= WEIGHT_LEAVING/' I3 operator

@@ -84,7 +84,8 @@ bool st_probes(struct play *p, char **a, size_t n)
 	return true;
 }
 
-/* report VS RS [reset|unreachable|served|sent|heard] [from IP|node]; node: masqueraded */
+/* report VS RS [reset|unreachable|served|sent|data|heard] [from IP|node]; data: sent on an open connection;
+ * node: masqueraded */
 bool st_report(struct play *p, char **a, size_t n)
 {
 	static char *words[] = { SIGNS(AS_WORD) };
@@ -93,7 +94,10 @@ bool st_report(struct play *p, char **a, size_t n)
 
 	if (!play_need(p, n, 2) || !word_vs(p, a[0], &report.vs) || !word_rs(p, a[1], &report.rs))
 		return false;
-	if (n > (has_client ? 4 : 2))
+	report.established = n > 2 && word_is(a[2], "data");
+	if (report.established)
+		report.sign = SIGN_SENT;
+	else if (n > (has_client ? 4 : 2))
 		report.sign = (enum sign)word_find(words, SIGN_COUNT, a[2]);
 	else if (report.vs.proto == PROTO_UDP)
 		report.sign = SIGN_SENT;

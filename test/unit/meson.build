@@ -78,7 +78,7 @@ test('decode-object-many_ports', executable('decode-object-many_ports', 'decode/
 # These replace functions to count searches, and to switch shortcuts off.
 foreach name, replaced : {
   'change_cost': ['rs_cmp', 'map_find', 'map_next', 'seen_rs_find', 'wanted_vs_find'],
-  'shortcuts': ['unsettled_find', 'observed_take_drains', 'mono_cpu_us'],
+  'shortcuts': ['unsettled_find', 'observed_take_watched', 'mono_cpu_us'],
 }
   test('reconcile-' + name, executable('reconcile-' + name, 'reconcile/test_' + name + '.c', include_directories: test_inc,
     link_with: unit_libraries['reconcile'], link_args: '-Wl,--wrap=' + ',--wrap='.join(replaced), dependencies: [cmocka, libmnl]),

@@ -50,11 +50,6 @@ struct mono drain_limit(const struct drain *drain)
 	return drain->operator_limited ? drain->operator_until : drain->limit_at;
 }
 
-struct mono drain_dead_at(const struct drain *drain)
-{
-	return drain->liveness.state == LIVENESS_DEAD ? drain->liveness.due : MONO_NEVER;
-}
-
 enum drain_verdict drain_judge(const struct drain *drain, uint32_t active, uint32_t inactive, struct mono now)
 {
 	bool counted = drain->counted_at.ms > drain->zeroed_at.ms; /* I2: a count from before weight 0 proves nothing */
@@ -83,30 +78,8 @@ void drain_begin(struct drain *drain, struct mono since, struct mono now, int64_
 		.deadline = MONO_NEVER,
 		.next_check = mono_after(now, DRAIN_TWICE_MS),
 		.expired_at = MONO_NEVER,
-		.liveness = liveness_begin(now),
 		.verdict = DRAIN_SETTLE,
 	};
-}
-
-void drain_only_measure(struct drain *drain, struct mono now)
-{
-	drain->ejected = drain->wanted = true;
-	drain->limit_at = MONO_NEVER;
-	drain->next_check = mono_after(now, DRAIN_TWICE_MS);
-	drain->liveness.due = now;
-}
-
-void drain_make_real(struct drain *drain, struct mono now, int64_t limit_ms)
-{
-	const struct drain before = *drain;
-
-	drain_begin(drain, now, now, limit_ms);
-	if (before.liveness.state < LIVENESS_MARKING)
-		return;
-	drain->liveness = before.liveness;
-	drain->liveness.due = now;
-	drain->liveness.idle_done = false;
-	drain->counted_at = before.counted_at; /* liveness_count() goes on from there */
 }
 
 void drain_again(struct drain *drain, struct mono now)
@@ -132,12 +105,11 @@ static int64_t wait_ms(const struct drain *drain, int64_t period_ms)
 }
 
 /* Slow checks fall on whole seconds, all together, because waking up costs more than a check. */
-static struct mono next_check(const struct drain *drain, int64_t period_ms)
+struct mono drain_check_after(struct mono counted_at, int64_t wait_ms)
 {
-	int64_t wait = wait_ms(drain, period_ms);
-	struct mono next = mono_after(drain->counted_at, wait);
+	struct mono next = mono_after(counted_at, wait_ms);
 
-	if (wait >= DRAIN_PERIOD_MIN_MS)
+	if (wait_ms >= DRAIN_PERIOD_MIN_MS)
 		next.ms = (next.ms + DRAIN_PERIOD_MIN_MS / 2) / DRAIN_PERIOD_MIN_MS * DRAIN_PERIOD_MIN_MS;
 	return next;
 }
@@ -176,7 +148,7 @@ void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct 
 	} else if (!mono_set(drain->zero_since)) {
 		drain->zero_since = counted_at;
 	}
-	drain->next_check = next_check(drain, period_ms);
+	drain->next_check = drain_check_after(counted_at, wait_ms(drain, period_ms));
 }
 
 #define AWAITED_CHECKS 20

@@ -5,7 +5,6 @@
  * least DRAIN_TWICE_MS apart, or when its limit is reached. */
 #pragma once
 #include "base/mono.h"
-#include "core/drain/liveness.h"
 #include "core/drain/progress.h"
 
 #define DRAIN_TWICE_MS 10        /* between two counts of zero */
@@ -55,7 +54,6 @@ struct drain {
 	struct mono counted_at;  /* when the last count began; MONO_NEVER: not counted yet */
 	struct mono zero_since;  /* when the first of an unbroken row of zero counts began; MONO_NEVER: the last count was not zero */
 	bool wanted;             /* out of service but still wanted: once empty, it stays at weight 0 */
-	bool ejected;            /* it is only ejected: see drain_is_real() */
 	bool by_checks;          /* only failing health checks keep it out of service */
 	bool operator_limited;       /* the operator set a limit: operator_until counts, not limit_at */
 	struct mono operator_until;
@@ -72,34 +70,23 @@ struct drain {
 	enum drain_interest interest;
 	struct drain_progress progress; /* as far as the observer knows; seen_rs_progress() has the whole answer */
 	struct mono expired_at;  /* its pod is gone, and all connections have been idle for too long; MONO_NEVER */
-	struct liveness liveness;
 	enum drain_verdict verdict; /* of the last check */
 };
 
-/* A silent backend that is ejected has a drain only so that its silence is measured. That one has no limit, and is neither
- * shown nor in the journal. */
-static inline bool drain_is_real(const struct drain *drain)
-{
-	return drain->on && !drain->ejected;
-}
-
 /* The earliest limit that is its own, not its virtual server's; MONO_NEVER: none. */
 struct mono drain_limit(const struct drain *drain);
-struct mono drain_dead_at(const struct drain *drain); /* MONO_NEVER: its backend is not known to be dead */
 
 /* active, inactive: the counts that drain_note() recorded last. */
 enum drain_verdict drain_judge(const struct drain *drain, uint32_t active, uint32_t inactive, struct mono now);
 
 /* Starts a drain: the weight became 0 at now. limit_ms counts from now on; LIMIT_NONE. */
 void drain_begin(struct drain *drain, struct mono since, struct mono now, int64_t limit_ms);
-void drain_only_measure(struct drain *drain, struct mono now); /* after drain_begin(), for an ejected backend */
-/* The drain of an ejected backend becomes a real one. It keeps only the evidence of silence. */
-void drain_make_real(struct drain *drain, struct mono now, int64_t limit_ms);
 /* Its weight may have been above 0 for a while, so earlier counts prove nothing. */
 void drain_again(struct drain *drain, struct mono now);
 /* Records the counts that were read at counted_at, and sets next_check: 50 ms after the first count, 250 ms after the second,
  * then every period_ms; 10 ms after a first zero. Counts from before weight 0 are ignored. */
 void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct mono counted_at, uint32_t active_before, int64_t period_ms);
+struct mono drain_check_after(struct mono counted_at, int64_t wait_ms); /* about that much later */
 
 /* A wait has to ask again and again, or its interest declines to that of a view. */
 void drain_take_interest(struct drain *drain, enum drain_interest interest);

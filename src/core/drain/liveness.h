@@ -1,8 +1,9 @@
-/* Is a draining backend dead? Kubernetes reports a pod on a dead node like one that only fails its readiness probe.
+/* Is a backend dead? Kubernetes reports a pod on a dead node like one that only fails its readiness probe.
  *
  * A backend is dead when packets have demonstrably been sent to it, and it has sent nothing at all to any client of this
- * node for the limit. That time may begin while it is only ejected. reconcile/observer collects the evidence, by walks of
- * conntrack and rounds of keepalives. Pure.
+ * node for the limit. This is the test of one real server, which drains or is suspected by the second try. It feeds the
+ * backend's clock (core/health/silence.h). reconcile/observer collects the evidence, by walks of conntrack and rounds of
+ * keepalives. Pure.
  *
  *   state           event                                     next state
  *   UNKNOWN, ALIVE  a test is due                             SAMPLING
@@ -13,11 +14,12 @@
  *   SILENT          it ignores a round after the limit        CONFIRMING, unless it only_measures
  *   SILENT          no such round within two more minutes     UNKNOWN
  *   CONFIRMING      a walk has found all marks intact         DEAD
- *   these two       IPVS counts a packet of the backend       SILENT, and the limit starts over
+ *   these two       the backend is heard elsewhere            SILENT, and the limit starts over
  *   any             it answers on a marked connection         ALIVE */
 #pragma once
 #include "base/mono.h"
 #include "core/drain/flow.h"
+#include "core/health/silence.h"
 
 enum liveness_state {
 	LIVENESS_UNKNOWN,
@@ -31,12 +33,12 @@ enum liveness_state {
 };
 
 /* Why the state is UNKNOWN. */
-#define DOUBTS(X)                                                                                                 \
-	X(DOUBT_UNTESTED, "no client sends it data, and sluice sends it no keepalives")                           \
-	X(DOUBT_NO_KEEPALIVE,                                                                                     \
-	  "no keepalive could be sent: clients are asleep or have moved to another node, or a firewall drops it") \
-	X(DOUBT_UNTRACKED, "conntrack does not show all its connections")                                         \
-	X(DOUBT_UNCOUNTED, "IPVS counts no packets (sysctl net.ipv4.vs.run_estimation)")                          \
+#define DOUBTS(X)                                                                                                    \
+	X(DOUBT_UNTESTED, "no client sends it data, and sluice sends it no keepalives")                              \
+	X(DOUBT_NO_KEEPALIVE,                                                                                        \
+	  "no keepalive could be sent: clients are asleep or have moved to another node, or a firewall drops it")    \
+	X(DOUBT_UNTRACKED, "conntrack does not show all its connections")                                            \
+	X(DOUBT_UNCOUNTED, "IPVS counts no packets (sysctl net.ipv4.vs.run_estimation), and keepalives cannot tell") \
 	X(DOUBT_DIRECT, "its replies do not pass this node")
 enum doubt { DOUBTS(AS_ID) };
 
@@ -47,18 +49,21 @@ enum client_data {
 	DATA_IGNORED, /* and nothing has come back */
 };
 
-/* Part of a drain. */
+/* Part of struct seen_rs (core/plan/observed.h), while the real server is watched. */
 struct liveness {
+	struct silence *silence; /* borrowed */
 	enum liveness_state state;
 	enum doubt doubt;
-	struct mono due;          /* of the next test or round; in DEAD, since when */
-	struct mono silent_since; /* MONO_NEVER: it has not ignored anything */
-	struct mono give_up_at;   /* in SILENT */
-	uint8_t rounds, rests;    /* rounds in TESTING; tests that have ended */
-	bool idle_done;           /* Keepalives start no further test: they would stop idle connections from expiring. */
-	bool untracked;           /* marks cannot show all its packets */
+	struct mono suspect_at; /* without a drain, tests may begin then; MONO_NEVER: it is no suspect */
+	struct mono due;        /* of the next test or round; in DEAD, since when */
+	struct mono marked_at;  /* when it became SILENT */
+	uint8_t rounds, rests;  /* rounds in TESTING; tests that have ended */
+	bool idle_done;         /* Keepalives start no further test: they would stop idle connections from expiring. */
+	bool untracked;         /* marks cannot show all its packets */
 
 	enum client_data data;
+	struct mono counted_since;        /* MONO_NEVER: not counted yet */
+	struct mono next_count;           /* a drain has its own */
 	uint32_t packets[2], bytes[2];    /* as in struct rs_row, at the last count */
 	uint32_t prompts;                 /* that IPVS has yet to count, as packets of the backend */
 	struct mono prompted_at, used_at; /* the last prompt; the last change of the counters */
@@ -68,12 +73,21 @@ struct liveness_settings {
 	int64_t limit_ms;
 	bool tests_idle; /* keepalives may start a test; otherwise only a client's data does */
 	bool test_once;
-	bool only_measures; /* the source has not withdrawn the backend, so no silence is long enough */
+	bool only_measures; /* it may stay however long it is silent */
 };
 
-struct liveness liveness_begin(struct mono now);
-/* Records the counters of IPVS. first: there are no earlier ones. */
-void liveness_count(struct liveness *l, const struct rs_row *row, bool first, struct mono now);
+struct liveness liveness_begin(struct silence *silence, struct mono now);
+void liveness_end(struct liveness *l);
+/* The real server begins to drain. A silence that has begun goes on. */
+void liveness_hurry(struct liveness *l, struct mono now);
+/* The second try suspects it: tests may begin at this time, or at an earlier one that it has named. MONO_NEVER: no longer. */
+void liveness_suspect(struct liveness *l, struct mono at);
+bool liveness_is_needed(const struct liveness *l); /* without a drain: it is a suspect, or silent */
+/* Records the counters of IPVS. */
+void liveness_count(struct liveness *l, const struct rs_row *row, struct mono now);
+
+struct mono liveness_silent_since(const struct liveness *l); /* its limit counts from then; MONO_NEVER */
+struct mono liveness_dead_at(const struct liveness *l);      /* MONO_NEVER: it is not known to be dead */
 
 /* The events of the table. liveness_start() returns whether a test was due. */
 bool liveness_start(struct liveness *l, const struct liveness_settings *s, struct mono now);

@@ -20,6 +20,7 @@ struct report {
 	struct vs_key vs;
 	struct rs_key rs; /* the address and port of vs: IPVS has found no route to the backend that it chose */
 	bool masqueraded; /* the backend sees this node's address, as with probes */
+	bool established; /* its TCP connection is, so no policy has kept this client out */
 	bool sampled;     /* this SIGN_UNANSWERED was a SIGN_SENT */
 };
 #define REPORT_SERVED_MS 250       /* at most one SIGN_SERVED for each backend in this time */

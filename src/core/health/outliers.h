@@ -3,6 +3,7 @@
  * tcp_health.h, udp_health.h and node_health.h each have one state machine. This is what they share. */
 #pragma once
 #include "core/health/evidence.h"
+#include "core/health/silence.h"
 #include "core/health/targets.h"
 #include "core/health/verdicts.h"
 #include "core/model/slice_index.h"
@@ -10,13 +11,13 @@
 #define OUTLIERS_MAX 1024    /* TCP backends that have a state */
 #define PROBE_GAP_MS 200     /* between the first probes: one lost packet proves nothing */
 #define PROBE_PERIOD_MS 1000 /* between later ones */
-#define FIRM_MS 10000        /* silence for this long is no pause */
 
 struct outliers { /* {0} is empty */
 	/* The user sets now before each call, and the others before a run. */
 	struct mono now;
 	const struct model *model;
 	const struct prober *prober;
+	const struct silences *silences;
 	struct targets (*backends_of)(void *ctx, const struct vs_key *vs); /* as targets_of() */
 	void *ctx;
 

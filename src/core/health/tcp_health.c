@@ -3,6 +3,8 @@
 
 #include "core/health/failed_clients.h"
 
+#include <sys/param.h>
+
 #define SILENT_PROBES 4 /* counted instead of time, which also passes while sluice is stalled */
 #define SIBLINGS 16
 #define SIBLINGS_AGAIN 4       /* after a round that has proved nothing */
@@ -17,8 +19,9 @@ enum tcp_event { SUCCESS, FAILURE, CONFIRMED, TIMEOUT, SIBLING_FAILS, FAILS_ALIK
 enum proof {
 	PROOF_NONE,
 	PROOF_MASQUERADED, /* one may, but it would block all clients of a virtual server that masquerades */
-	PROOF_CLIENT,      /* it would block that client from the siblings too */
-	PROOF_PROBE,       /* probes get through */
+	PROOF_CLIENT,      /* it admits that client, or its address, here or at a sibling */
+	PROOF_SIBLING,     /* probes get through to a sibling, but only clients with their address have failed here */
+	PROOF_FULL,        /* probes get through, or open connections have long been ignored */
 };
 
 struct probes {
@@ -30,13 +33,17 @@ struct probes {
 /* What clients have met since the backend became suspect. */
 struct outage {
 	struct mono first, last;
-	struct vs_key vs; /* of the last failure */
-	enum sign sign;   /* likewise */
+	struct mono shown_at; /* when open connections last showed its silence */
+	struct vs_key vs;     /* of the last failure */
+	enum sign sign;       /* likewise */
 	enum proof proof;
 	unsigned ejections;
 	bool firm;
-	bool reported;    /* one of them was no sample */
-	bool masquerades; /* one of their virtual servers does */
+	bool no_pause;      /* one of them has got a reset, or they have failed for long */
+	bool reported;      /* one of them was no sample */
+	bool established;   /* one of them was on an open connection */
+	bool unmasqueraded; /* one of them has another address than the probes */
+	bool masquerades;   /* one of their virtual servers does */
 };
 
 struct siblings {
@@ -55,7 +62,10 @@ struct tcp_backend {
 	struct failed_clients clients;
 	struct siblings siblings;
 };
-static const struct tcp_backend blank = { .served_at = { -1 }, .outage = { .first = { -1 }, .last = { -1 } } };
+static const struct tcp_backend blank = {
+	.served_at = { -1 },
+	.outage = { .first = { -1 }, .last = { -1 }, .shown_at = { -1 } },
+};
 
 static enum tcp_state next_state(const struct tcp_backend *b, enum tcp_event event)
 {
@@ -77,7 +87,7 @@ static enum tcp_state next_state(const struct tcp_backend *b, enum tcp_event eve
 	case EJECTED:
 		return event == TIMEOUT ? HALF_OPEN : b->state;
 	case HALF_OPEN:
-		if (event == FAILURE)
+		if (event == FAILURE || event == CONFIRMED)
 			return EJECTED;
 		if (event == FAILS_ALIKE)
 			return SKIPPED;
@@ -114,8 +124,8 @@ static void handle(struct outliers *o, struct tcp_backend *b, enum tcp_event eve
 		b->siblings = (struct siblings){ .wanted = b->state == UNPROVEN ? SIBLINGS_AGAIN : SIBLINGS };
 	if (next == HEALTHY || next == SUSPECT)
 		b->outage = blank.outage;
-	if (next == SKIPPED)
-		b->outage.proof = PROOF_PROBE;
+	if (next == SKIPPED && b->outage.proof < PROOF_SIBLING)
+		b->outage.proof = PROOF_SIBLING;
 	if (next == EJECTED && ++b->outage.ejections == 1)
 		o->ejections++;
 	b->base.expired = b->state == HALF_OPEN && event == TIMEOUT;
@@ -123,10 +133,30 @@ static void handle(struct outliers *o, struct tcp_backend *b, enum tcp_event eve
 	b->base.entered_at = o->due = o->now;
 }
 
-static bool times_out(struct outliers *o, const struct tcp_backend *b)
+static const struct silence *silence(const struct outliers *o, const struct tcp_backend *b)
 {
+	return silence_of(o->silences, &b->base.id.at);
+}
+
+static bool is_long_silent(const struct outliers *o, const struct tcp_backend *b)
+{
+	return silence_is_shown(silence(o, b), o->now) && o->now.ms - silence(o, b)->since.ms >= FIRM_MS;
+}
+
+static bool needs_trial(struct outliers *o, const struct tcp_backend *b)
+{
+	const struct mono failed_at = { MAX(b->base.entered_at.ms, b->outage.shown_at.ms) };
 	int64_t ms = b->outage.proof == PROOF_CLIENT ? EJECTION_BLIND_MS : EJECTION_MS;
 
+	if (silence(o, b)->heard_at.ms > b->base.entered_at.ms && !silence_is_shown(silence(o, b), o->now))
+		return true;
+	for (unsigned i = 1; i < b->outage.ejections && ms < EJECTION_MAX_MS; i++)
+		ms *= 2;
+	return outliers_elapsed(o, failed_at, MIN(ms, EJECTION_MAX_MS));
+}
+
+static bool times_out(struct outliers *o, const struct tcp_backend *b)
+{
 	switch (b->state) {
 	case HEALTHY:
 		return outliers_elapsed(o, b->base.entered_at, REPORT_BACKEND_MS);
@@ -139,10 +169,9 @@ static bool times_out(struct outliers *o, const struct tcp_backend *b)
 	case COMPARED:
 		return outliers_elapsed(o, b->base.entered_at, PROBE_PERIOD_MS);
 	case EJECTED:
-		for (unsigned i = 1; i < b->outage.ejections && ms < EJECTION_MAX_MS; i++)
-			ms *= 2;
+		break;
 	}
-	return outliers_elapsed(o, b->base.entered_at, ms < EJECTION_MAX_MS ? ms : EJECTION_MAX_MS);
+	return needs_trial(o, b);
 }
 
 static struct ejected verdict_of(const struct tcp_backend *b)
@@ -154,6 +183,7 @@ static struct ejected verdict_of(const struct tcp_backend *b)
 	if (b->state == SUSPECT || b->state == UNPROVEN)
 		return (struct ejected){ .unproven = !b->admits_probes }; /* otherwise a probe is about to tell */
 	verdict.unproven = b->outage.proof == PROOF_MASQUERADED;
+	verdict.blind = b->outage.proof < PROOF_FULL;
 	if (b->probes.answer == ANSWER_REFUSED || b->outage.sign == SIGN_RESET)
 		verdict.cause = EJECTED_REFUSES;
 	else if (b->probes.answer || b->outage.sign == SIGN_ICMP)
@@ -168,10 +198,12 @@ static void note_failure(struct outage *outage, const struct report *report, boo
 	outage->vs = report->vs;
 	outage->sign = report->sign;
 	outage->reported = outage->reported || !report->sampled;
+	outage->established = outage->established || report->established;
+	outage->unmasqueraded = outage->unmasqueraded || !report->masqueraded;
 	outage->masquerades = outage->masquerades || masquerades;
 	/* The first client had waited a second before it was reported. */
 	if (report->sign == SIGN_RESET || now.ms - outage->first.ms >= FIRM_MS - 1000)
-		outage->firm = true;
+		outage->no_pause = true;
 }
 
 /* The first refusal of the first trial may be a blocked client's, before any other has had a chance. */
@@ -283,15 +315,65 @@ static bool probes_fail(struct outliers *o, const struct probes *probes, unsigne
 	return probes->missed > n || (probes->missed == n && outliers_elapsed(o, probes->sent_at, PROBE_GAP_MS));
 }
 
+/* No NetworkPolicy stands between a node and its own pods, so only a remote one says something about the probes. */
+static bool sibling_accepts(const struct outliers *o, const struct tcp_backend *b, bool remote)
+{
+	for (size_t i = 0; i < b->siblings.n; i++) {
+		const struct tcp_backend *sibling = outlier_find(&o->tcp, &b->siblings.at[i]);
+
+		if (sibling && sibling->probes.answer == ANSWER_ACCEPTED && !(remote && sibling->base.id.node == o->here))
+			return true;
+	}
+	return false;
+}
+
+static bool rules_out_policy(const struct outliers *o, const struct tcp_backend *b)
+{
+	return b->admits_probes || b->base.id.node == o->here || b->probes.answer == ANSWER_NO_ROUTE || is_long_silent(o, b);
+}
+
+/* A client without a reset waits a second in any case. That gives other clients time to succeed. */
+static bool may_conclude(struct outliers *o, const struct tcp_backend *b)
+{
+	if (!probes_fail(o, &b->probes, SILENT_PROBES))
+		return false;
+	return rules_out_policy(o, b) || b->outage.sign == SIGN_RESET ||
+	       outliers_elapsed(o, b->outage.first, (int64_t)SILENT_PROBES * PROBE_GAP_MS);
+}
+
+/* What the failure of its probes proves, or would prove. */
+static enum proof find_proof(const struct outliers *o, const struct tcp_backend *b)
+{
+	const struct outage *outage = &b->outage;
+
+	if (rules_out_policy(o, b))
+		return PROOF_FULL;
+	if (sibling_accepts(o, b, true)) {
+		if (outage->unmasqueraded || outage->established)
+			return PROOF_FULL;
+		return outage->masquerades ? PROOF_SIBLING : PROOF_CLIENT; /* an early trial, for the pods that it may admit */
+	}
+	if (outage->established || failed_clients_served_elsewhere(&b->clients))
+		return PROOF_CLIENT;
+	return outage->masquerades ? PROOF_MASQUERADED : PROOF_NONE;
+}
+
+/* The clients that have failed were as good as probes. Only a remote sibling could tell more. */
+static bool probes_are_in_vain(const struct outliers *o, const struct tcp_backend *b)
+{
+	return b->state == SUSPECT && !b->outage.unmasqueraded && find_proof(o, b) == PROOF_NONE;
+}
+
 static void probe_siblings_and_node(struct outliers *o, struct tcp_backend *b)
 {
 	CLEANUP(targets_fini) struct targets pods = o->backends_of(o->ctx, &b->outage.vs);
+	const bool remote_only = probes_are_in_vain(o, b);
 
 	targets_shuffle(&pods, SIBLINGS + 1, o->here + (uint64_t)o->now.ms);
 	for (size_t i = 0; i < pods.list.n && b->siblings.n < b->siblings.wanted; i++) {
 		struct tcp_backend *sibling = outlier_get(&o->tcp, &pods.list.v[i].at, &blank, sizeof(blank));
 
-		if (!sibling || sibling == b)
+		if (!sibling || sibling == b || (remote_only && pods.list.v[i].node == o->here))
 			continue;
 		if (sibling->state == HEALTHY)
 			identify(o, sibling, &pods.list.v[i]);
@@ -301,34 +383,6 @@ static void probe_siblings_and_node(struct outliers *o, struct tcp_backend *b)
 	b->siblings.wanted = 0;
 	if (b->outage.sign != SIGN_RESET && b->probes.answer != ANSWER_REFUSED)
 		node_health_failure(o, b->base.id.node, false);
-}
-
-/* No NetworkPolicy stands between a node and its own pods, so those say nothing about the others. */
-static bool remote_sibling_accepts(const struct outliers *o, const struct tcp_backend *b)
-{
-	for (size_t i = 0; i < b->siblings.n; i++) {
-		const struct tcp_backend *sibling = outlier_find(&o->tcp, &b->siblings.at[i]);
-
-		if (sibling && sibling->probes.answer == ANSWER_ACCEPTED && sibling->base.id.node != o->here)
-			return true;
-	}
-	return false;
-}
-
-static enum proof find_proof(struct outliers *o, const struct tcp_backend *b)
-{
-	if (!probes_fail(o, &b->probes, SILENT_PROBES))
-		return PROOF_NONE;
-	if (b->admits_probes || b->base.id.node == o->here || b->probes.answer == ANSWER_NO_ROUTE)
-		return PROOF_PROBE;
-	/* Policies reject by ICMP, and that client waits a second in any case: give others time to succeed. */
-	if (b->outage.sign == SIGN_ICMP && !outliers_elapsed(o, b->outage.first, (int64_t)SILENT_PROBES * PROBE_GAP_MS))
-		return PROOF_NONE;
-	if (remote_sibling_accepts(o, b))
-		return PROOF_PROBE;
-	if (failed_clients_served_elsewhere(&b->clients))
-		return PROOF_CLIENT;
-	return b->outage.masquerades ? PROOF_MASQUERADED : PROOF_NONE;
 }
 
 /* Backends often fail together, and a client's retry must not meet the next one. Their probes began one later. */
@@ -343,25 +397,40 @@ static void skip_failing_siblings(struct outliers *o, const struct tcp_backend *
 	}
 }
 
+/* The first probes follow each other quickly. */
+static int64_t probe_gap_ms(const struct outliers *o, const struct tcp_backend *b)
+{
+	if (probes_are_in_vain(o, b))
+		return RETRY_MS;
+	return b->probes.answer || b->probes.missed >= SILENT_PROBES ? PROBE_PERIOD_MS : PROBE_GAP_MS;
+}
+
 static void step(struct outliers *o, struct tcp_backend *b)
 {
-	const bool undecided = !b->probes.answer && b->probes.missed < SILENT_PROBES;
+	const int64_t gap_ms = probe_gap_ms(o, b);
 	enum proof proof;
 
+	if (b->outage.ejections && silence_is_shown(silence(o, b), o->now)) {
+		b->outage.shown_at = o->now;
+		handle(o, b, CONFIRMED);
+	}
 	if (times_out(o, b))
 		handle(o, b, TIMEOUT);
-	if (is_probed(b) && outliers_elapsed(o, b->probes.sent_at, undecided ? PROBE_GAP_MS : PROBE_PERIOD_MS))
+	if (is_probed(b) && outliers_elapsed(o, b->probes.sent_at, gap_ms))
 		probe(o, b);
 	if (b->state != SUSPECT && b->state != EJECTED)
 		return;
 	if (b->siblings.wanted && probes_fail(o, &b->probes, 1))
 		probe_siblings_and_node(o, b);
-	proof = find_proof(o, b);
+	proof = may_conclude(o, b) ? find_proof(o, b) : PROOF_NONE;
 	if (proof > b->outage.proof) {
 		b->outage.proof = proof;
 		handle(o, b, CONFIRMED);
 	}
-	if (b->state == EJECTED && o->now.ms - b->base.entered_at.ms < RETRY_MS && remote_sibling_accepts(o, b))
+	/* A client with affinity never comes back, so it moves only if there is a better place. */
+	if (is_long_silent(o, b) || (b->outage.no_pause && sibling_accepts(o, b, false)))
+		b->outage.firm = true;
+	if (b->state == EJECTED && o->now.ms - b->base.entered_at.ms < RETRY_MS && sibling_accepts(o, b, true))
 		skip_failing_siblings(o, b);
 }
 

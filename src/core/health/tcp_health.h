@@ -8,8 +8,8 @@
  *   SUSPECT    TIMEOUT                                   UNPROVEN    stop probing
  *   UNPROVEN   FAILURE                                   SUSPECT
  *   UNPROVEN   TIMEOUT: no client has come               HEALTHY
- *   EJECTED    TIMEOUT                                   HALF_OPEN   restore the weight
- *   HALF_OPEN  FAILURE                                   EJECTED     weight 0, for twice as long
+ *   EJECTED    TIMEOUT, or its silence ends              HALF_OPEN   restore the weight
+ *   HALF_OPEN  FAILURE, or CONFIRMED by its silence      EJECTED     weight 0, for twice as long
  *   HALF_OPEN  FAILS_ALIKE: as a sibling just ejected    SKIPPED     weight 0, for the retry of that one's clients
  *   HALF_OPEN  TIMEOUT: no client has come               HEALTHY
  *   COMPARED   FAILURE                                   SUSPECT
@@ -18,6 +18,7 @@
  *   SKIPPED    FAILURE                                   EJECTED
  *   SKIPPED    TIMEOUT                                   HEALTHY, or back to HALF_OPEN
  *
+ * The time of an ejection starts over while open connections show the backend's silence (silence.h).
  * Where no backend in service works, core/weight treats the ejected ones as half-open. */
 #pragma once
 #include "core/health/node_health.h"

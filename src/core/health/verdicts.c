@@ -68,7 +68,8 @@ void verdicts_fini(struct verdicts *verdicts)
 
 bool ejected_equal(const struct ejected *a, const struct ejected *b)
 {
-	return a->cause == b->cause && a->firm == b->firm && a->on_trial == b->on_trial && a->unproven == b->unproven;
+	return a->cause == b->cause && a->firm == b->firm && a->on_trial == b->on_trial && a->unproven == b->unproven &&
+	       a->blind == b->blind;
 }
 
 bool ejected_fails(const struct ejected *ejected)
@@ -148,6 +149,9 @@ bool verdicts_set_ejected(struct verdicts *verdicts, const char *service, uint8_
 		return false;
 	*e = *ejected;
 	e->since = since;
+	value.tcp_unmasqueraded = value.tcp.unproven ? (struct ejected){ .unproven = true } : value.tcp;
+	if (value.tcp.blind)
+		value.tcp_unmasqueraded.firm = false;
 	store(verdicts, service, rs, value);
 	return true;
 }
@@ -166,11 +170,9 @@ const struct verdict *verdict_find(const struct service_verdicts *of, const stru
 
 const struct ejected *verdict_ejected(const struct verdict *verdict, uint8_t proto, bool masquerades)
 {
-	static const struct ejected unproven = { .unproven = true };
-
-	if (proto == PROTO_TCP && verdict->tcp.unproven && !masquerades)
-		return &unproven;
-	return proto == PROTO_TCP ? &verdict->tcp : proto == PROTO_UDP ? &verdict->udp : &healthy.tcp;
+	if (proto == PROTO_TCP)
+		return masquerades ? &verdict->tcp : &verdict->tcp_unmasqueraded;
+	return proto == PROTO_UDP ? &verdict->udp : &healthy.tcp;
 }
 
 enum check_verdict verdicts_check(const struct verdicts *verdicts, const char *service, const struct rs_key *rs)

@@ -22,11 +22,14 @@ enum ejection { EJECTIONS(AS_ID) };
 const char *ejection_word(enum ejection why);
 const char *ejection_text(enum ejection why); /* follows the backend's address: "refuses connections" */
 
+#define FIRM_MS 10000 /* silence for this long is no pause */
+
 struct ejected { /* {0}: it is not */
 	enum ejection cause;
-	bool firm;       /* it refuses, or has long been silent: steps that cannot be undone are allowed too */
+	bool firm;       /* it is no pause, and other backends are better: steps that cannot be undone are allowed too */
 	bool on_trial;   /* it has its weight again, until a client shows whether it works */
 	bool unproven;   /* clients fail, but a policy may block them. A cause counts only where all clients are masqueraded */
+	bool blind;      /* a policy may block the probes. It is firm only where all clients are masqueraded, like those */
 	struct mono since;
 };
 bool ejected_equal(const struct ejected *a, const struct ejected *b); /* ignores since */
@@ -39,6 +42,7 @@ struct verdict {
 	enum check_verdict check;
 	struct mono check_since;
 	struct ejected tcp, udp;
+	struct ejected tcp_unmasqueraded; /* what remains of tcp for a virtual server that keeps some clients' addresses */
 };
 struct service_verdicts { /* never empty: a healthy backend has no entry */
 	struct map backends; /* struct verdict */

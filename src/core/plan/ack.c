@@ -22,10 +22,15 @@ static void retry_after_read(struct observed *o, struct seen_vs *vs, struct mono
 	observed_dirty(o, vs);
 }
 
-static void end_drain(struct observed *o, struct seen_vs *vs, struct seen_rs *rs, enum drain_outcome outcome, struct ack *ret)
+static void end_drain(struct observed *o, struct seen_vs *vs, struct seen_rs *rs, enum drain_outcome outcome, struct mono now,
+		      struct ack *ret)
 {
-	ret->drain_ended = drain_is_real(rs->drain) || (rs->drain->on && outcome == OUTCOME_DEAD);
+	ret->drain_ended = rs->drain->on || outcome == OUTCOME_DEAD;
 	ret->outcome = outcome;
+	if (!rs->drain->on) { /* only a silence limit ends connections without a drain */
+		ret->since = rs->liveness ? mono_min(liveness_silent_since(rs->liveness), now) : now;
+		return;
+	}
 	if (rs->drain->superseded && (outcome == OUTCOME_UNDRAINED || outcome == OUTCOME_EMPTY))
 		ret->outcome = OUTCOME_SUPERSEDED;
 	ret->by_checks = rs->drain->by_checks;
@@ -118,7 +123,7 @@ static void set_weight(struct observed *o, struct seen_vs *vs, struct seen_rs *r
 	rs->attrs = op->rs_attrs;
 	rs->missed = false;
 	if (!op_drains(op)) {
-		end_drain(o, vs, rs, OUTCOME_UNDRAINED, ret);
+		end_drain(o, vs, rs, OUTCOME_UNDRAINED, now, ret);
 	} else if (rs->drain->on) {
 		drain_again(rs->drain, now); /* its weight is unknown for the time when it was missing from a dump */
 	} else {
@@ -149,9 +154,11 @@ static void settle_rs(struct observed *o, struct seen_vs *vs, const struct op *o
 		return;
 	}
 	if (rs) {
-		end_drain(o, vs, rs, code < 0 ? OUTCOME_LOST : op_moves_flows(op) ? OUTCOME_NOT_SERVING : op->outcome, ret);
-		if (rs->drain->verdict == DRAIN_DELETE)
+		const enum drain_outcome outcome = op_moves_flows(op) ? OUTCOME_NOT_SERVING : op->outcome;
+
+		if (rs->drain->on && rs->drain->verdict == DRAIN_DELETE)
 			ret->active = ret->inactive = 0; /* only closed connections were left */
+		end_drain(o, vs, rs, code < 0 ? OUTCOME_LOST : outcome, now, ret);
 		seen_rs_remove(o, vs, rs);
 	}
 	if (code == -ESRCH || op->kind == OP_RS_RAISE)

@@ -5,20 +5,47 @@
 
 static const struct drain never; /* shared by all real servers that have never drained */
 
-static void rs_fini(struct seen_rs *rs)
+static void watch(struct observed *o, struct seen_vs *vs, struct seen_rs *rs, struct mono now)
 {
+	if (rs->liveness)
+		return;
+	rs->liveness = xmalloc(sizeof(*rs->liveness));
+	*rs->liveness = liveness_begin(silence_hold(&o->silences, &rs->key), now);
+	o->n_watching += vs->n_watched++ == 0;
+	free(TAKE(vs->watched));
+}
+
+static void unwatch(struct observed *o, struct seen_vs *vs, struct seen_rs *rs)
+{
+	if (!rs->liveness)
+		return;
+	liveness_end(rs->liveness);
+	silence_release(&o->silences, rs->liveness->silence);
+	free(TAKE(rs->liveness));
+	o->n_watching -= --vs->n_watched == 0;
+	free(TAKE(vs->watched));
+}
+
+static bool is_watched_in_vain(const struct seen_rs *rs)
+{
+	return rs->liveness && !rs->drain->on && !liveness_is_needed(rs->liveness);
+}
+
+static void rs_fini(struct observed *o, struct seen_vs *vs, struct seen_rs *rs)
+{
+	unwatch(o, vs, rs);
 	if (rs->drain != &never)
 		free(rs->drain);
 }
 
-static void vs_free(struct seen_vs *vs)
+static void vs_free(struct observed *o, struct seen_vs *vs)
 {
 	for (size_t i = 0; i < vs->n_rs; i++)
-		rs_fini(&vs->rs[i]);
+		rs_fini(o, vs, &vs->rs[i]);
 	free(vs->service);
 	free(vs->no_sched);
 	free(vs->rs);
-	free(vs->drains);
+	free(vs->watched);
 	free(vs->elements.list.v);
 	free(vs);
 }
@@ -29,11 +56,12 @@ void observed_fini(struct observed *o)
 	struct seen_addr *addr;
 
 	MAP_EACH(&o->vss, vs)
-		vs_free(vs);
+		vs_free(o, vs);
 	MAP_EACH(&o->addrs, addr)
 		free(addr);
 	map_fini(&o->vss);
 	map_fini(&o->addrs);
+	map_fini(&o->silences.backends);
 	pod_index_fini(&o->draining_at);
 	free(o->superseded.v);
 	free(o->elements.list.v);
@@ -125,7 +153,7 @@ void observed_forget(struct observed *o, struct seen_vs *vs)
 	observed_dirty_addr(o, vs->addr);
 	DL_DELETE2(vs->addr->vss, vs, prev_on_ip, next_on_ip);
 	map_remove(&o->vss, &vs->key, sizeof(vs->key), vs);
-	vs_free(vs);
+	vs_free(o, vs);
 }
 
 void observed_forget_addr(struct observed *o, struct seen_addr *addr)
@@ -146,17 +174,17 @@ struct seen_rs *seen_rs_find(const struct seen_vs *vs, const struct rs_key *key)
 	return vs->n_rs ? bsearch(key, vs->rs, vs->n_rs, sizeof(*vs->rs), rs_order) : NULL;
 }
 
-struct seen_rs *const *seen_vs_drains(struct seen_vs *vs)
+struct seen_rs *const *seen_vs_watched(struct seen_vs *vs)
 {
 	static struct seen_rs *const none;
 
-	if (!vs->n_draining || vs->drains)
-		return vs->n_draining ? vs->drains : &none;
-	vs->drains = xzalloc((vs->n_draining + 1) * sizeof(struct seen_rs *));
-	for (size_t i = 0, n = 0; n < vs->n_draining; i++)
-		if (vs->rs[i].drain->on)
-			vs->drains[n++] = &vs->rs[i];
-	return vs->drains;
+	if (!vs->n_watched || vs->watched)
+		return vs->n_watched ? vs->watched : &none;
+	vs->watched = xzalloc((vs->n_watched + 1) * sizeof(struct seen_rs *));
+	for (size_t i = 0, n = 0; n < vs->n_watched; i++)
+		if (vs->rs[i].liveness)
+			vs->watched[n++] = &vs->rs[i];
+	return vs->watched;
 }
 
 struct seen_rs *seen_rs_insert(struct seen_vs *vs, const struct rs_key *key)
@@ -165,7 +193,7 @@ struct seen_rs *seen_rs_insert(struct seen_vs *vs, const struct rs_key *key)
 
 	if (i < vs->n_rs && rs_cmp(&vs->rs[i].key, key) == 0)
 		return &vs->rs[i];
-	free(TAKE(vs->drains));
+	free(TAKE(vs->watched));
 	if (vs->n_rs == vs->cap_rs) {
 		vs->cap_rs += vs->cap_rs / 4 + 2; /* grows slowly to save memory: there are many, and most have few real servers */
 		vs->rs = xreallocarray(vs->rs, vs->cap_rs, sizeof(*vs->rs));
@@ -178,7 +206,8 @@ struct seen_rs *seen_rs_insert(struct seen_vs *vs, const struct rs_key *key)
 
 void seen_drain_begin(struct observed *o, struct seen_vs *vs, struct seen_rs *rs, struct mono since, struct mono now)
 {
-	free(TAKE(vs->drains));
+	watch(o, vs, rs, now);
+	liveness_hurry(rs->liveness, now);
 	if (!rs->drain->on) {
 		o->n_drains++;
 		pod_index_add(&o->draining_at, vs->key.proto, &rs->key, 0);
@@ -198,7 +227,6 @@ void seen_drain_end(struct observed *o, struct seen_vs *vs, struct seen_rs *rs)
 {
 	if (!rs->drain->on)
 		return;
-	free(TAKE(vs->drains));
 	rs->drain->on = false;
 	o->n_drains--;
 	pod_index_remove(&o->draining_at, vs->key.proto, &rs->key, 0);
@@ -206,6 +234,30 @@ void seen_drain_end(struct observed *o, struct seen_vs *vs, struct seen_rs *rs)
 		DL_DELETE2(o->draining, vs, prev_draining, next_draining);
 		o->n_draining--;
 	}
+	if (is_watched_in_vain(rs))
+		unwatch(o, vs, rs);
+}
+
+void seen_rs_suspect(struct observed *o, struct seen_vs *vs, struct seen_rs *rs, struct mono at)
+{
+	if (mono_set(at))
+		watch(o, vs, rs, at);
+	if (rs->liveness)
+		liveness_suspect(rs->liveness, at);
+	if (is_watched_in_vain(rs))
+		unwatch(o, vs, rs);
+}
+
+void seen_vs_review_watched(struct observed *o, struct seen_vs *vs)
+{
+	for (size_t i = 0; i < vs->n_rs && vs->n_watched > vs->n_draining; i++)
+		if (is_watched_in_vain(&vs->rs[i]))
+			unwatch(o, vs, &vs->rs[i]);
+}
+
+struct mono seen_rs_dead_at(const struct seen_rs *rs)
+{
+	return rs->liveness ? liveness_dead_at(rs->liveness) : MONO_NEVER;
 }
 
 void seen_rs_remove(struct observed *o, struct seen_vs *vs, struct seen_rs *rs)
@@ -213,8 +265,8 @@ void seen_rs_remove(struct observed *o, struct seen_vs *vs, struct seen_rs *rs)
 	size_t i = (size_t)(rs - vs->rs);
 
 	seen_drain_end(o, vs, rs);
-	rs_fini(rs);
-	free(TAKE(vs->drains));
+	rs_fini(o, vs, rs);
+	free(TAKE(vs->watched));
 	memmove(rs, rs + 1, (vs->n_rs - i - 1) * sizeof(*rs));
 	vs->n_rs--;
 }
@@ -223,7 +275,7 @@ void seen_rs_clear(struct observed *o, struct seen_vs *vs)
 {
 	for (size_t i = 0; i < vs->n_rs; i++) {
 		seen_drain_end(o, vs, &vs->rs[i]);
-		rs_fini(&vs->rs[i]);
+		rs_fini(o, vs, &vs->rs[i]);
 	}
 	vs->n_rs = 0;
 }
@@ -243,7 +295,7 @@ static uint32_t count_open(const struct seen_vs *vs, const struct seen_rs *rs)
 
 	if (vs->key.proto == PROTO_UDP)
 		return all;
-	if (!drain_is_real(rs->drain) || !rs->drain->has_census || vs->policy.until == UNTIL_EMPTY)
+	if (!rs->drain->on || !rs->drain->has_census || vs->policy.until == UNTIL_EMPTY)
 		return rs->active;
 	return rs->drain->progress.open < all ? rs->drain->progress.open : all;
 }
@@ -254,7 +306,7 @@ struct drain_progress seen_rs_progress(const struct seen_vs *vs, const struct se
 	const uint32_t open = count_open(vs, rs);
 	enum drain_hold hold = HOLD_CHECKING;
 
-	if (!drain_is_real(drain))
+	if (!drain->on)
 		return (struct drain_progress){ HOLD_IN_SERVICE, open };
 	drain_take_interest(drain, interest);
 	if (drain->verdict == DRAIN_DRAINED || (drain->only_closed && vs->policy.until != UNTIL_EMPTY))
@@ -279,7 +331,7 @@ bool seen_rs_in_grace(const struct seen_vs *vs, const struct seen_rs *rs)
 
 enum drain_outcome seen_rs_limit(const struct seen_vs *vs, const struct seen_rs *rs)
 {
-	const struct mono own = drain_limit(rs->drain), dead = drain_dead_at(rs->drain);
+	const struct mono own = drain_limit(rs->drain), dead = seen_rs_dead_at(rs);
 	const struct mono first = mono_min(mono_min(own, vs->gone_until), dead);
 
 	if (mono_set(rs->drain->expired_at))

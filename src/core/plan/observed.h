@@ -37,6 +37,7 @@
 #include "core/health/passive_check.h"
 #include "core/wanted/compile.h"
 #include "core/drain/drain.h"
+#include "core/drain/liveness.h"
 #include "core/wanted/pod_index.h"
 
 #include <utlist.h>
@@ -51,9 +52,10 @@ struct seen_rs {
 	uint32_t uid;           /* slice_pod() of its pod; 0: unknown */
 	struct passive_check passive_check;
 	struct drain *drain;    /* never NULL. Shared and read-only until its first drain. drain->on: its weight is 0, because it is
-				 * unwanted, or because an operator drained it. But see drain_is_real() */
+				 * unwanted, or because an operator drained it */
+	struct liveness *liveness; /* NULL: it is not watched. It is while it drains, or while liveness_is_needed() */
 };
-_Static_assert(sizeof(struct seen_rs) <= 72, "struct seen_rs has grown: there is one for each endpoint and virtual server");
+_Static_assert(sizeof(struct seen_rs) <= 80, "struct seen_rs has grown: there is one for each endpoint and virtual server");
 
 /* When to try again after a failure. */
 struct retry {
@@ -94,7 +96,7 @@ struct seen_vs {
 	bool ranged : 1;      /* … and whether only for some clients */
 	enum address_claim claim : 3; /* as it was wanted last */
 	uint32_t unfiltered;  /* elements that the filter needs before it may be served */
-	uint32_t n_draining;
+	uint32_t n_draining, n_watched;
 	struct seen_elements elements; /* what the filter has for it */
 	struct vs_attrs attrs;
 	struct drain_policy policy;
@@ -106,7 +108,7 @@ struct seen_vs {
 	struct no_sched *no_sched; /* NULL: the kernel has its scheduler */
 	struct seen_rs *rs;   /* sorted by rs_cmp() */
 	uint32_t n_rs, cap_rs;
-	struct seen_rs **drains; /* for SEEN_EACH_DRAIN; NULL: to be listed again */
+	struct seen_rs **watched; /* for SEEN_EACH_WATCHED; NULL: to be listed again */
 	struct seen_addr *addr;          /* of key.ip; never NULL. Firewall marks share one without a family */
 	struct seen_vs *next_dirty;
 	struct seen_vs *next_on_ip, *prev_on_ip;
@@ -143,6 +145,8 @@ struct observed {
 	struct seen_vs *draining;          /* list of those that have drains */
 	size_t n_draining, n_drains;       /* virtual servers in that list, and their drains */
 	struct pod_index draining_at;      /* the addresses of those drains, without uids */
+	size_t n_watching;                 /* virtual servers that have watched real servers */
+	struct silences silences;          /* of the backends of those */
 	struct seen_vs *dirty_vss;
 	struct seen_addr *dirty_addrs;
 	struct seen_elements elements;     /* what the filter has for the node as a whole */
@@ -171,9 +175,19 @@ void seen_rs_remove(struct observed *o, struct seen_vs *vs, struct seen_rs *rs);
 void seen_rs_clear(struct observed *o, struct seen_vs *vs);                        /* removes all */
 void seen_drain_begin(struct observed *o, struct seen_vs *vs, struct seen_rs *rs, struct mono since, struct mono now);
 void seen_drain_end(struct observed *o, struct seen_vs *vs, struct seen_rs *rs);
-/* Loops over the real servers that drain. The body must not add or remove any, nor begin or end a drain. */
-#define SEEN_EACH_DRAIN(vs, rs) for (struct seen_rs *const *at_ = seen_vs_drains(vs); ((rs) = *at_); at_++)
-struct seen_rs *const *seen_vs_drains(struct seen_vs *vs); /* sorted; ends with NULL */
+void seen_rs_suspect(struct observed *o, struct seen_vs *vs, struct seen_rs *rs, struct mono at); /* see liveness_suspect() */
+void seen_vs_review_watched(struct observed *o, struct seen_vs *vs); /* stops watching those that no longer need it */
+/* Loop over the real servers that are watched, or that drain. The body must not add or remove any, nor call the functions above. */
+#define SEEN_EACH_WATCHED(vs, rs) for (struct seen_rs *const *at_ = seen_vs_watched(vs); ((rs) = *at_); at_++)
+#define SEEN_EACH_DRAIN(vs, rs) for (struct seen_rs *const *at_ = seen_vs_watched(vs); ((rs) = seen_next_drain(&at_)); at_++)
+struct seen_rs *const *seen_vs_watched(struct seen_vs *vs); /* sorted; ends with NULL */
+static inline struct seen_rs *seen_next_drain(struct seen_rs *const **at)
+{
+	while (**at && !(**at)->drain->on)
+		++*at;
+	return **at;
+}
+struct mono seen_rs_dead_at(const struct seen_rs *rs); /* MONO_NEVER: its backend is not known to be dead */
 void seen_rs_supersede(struct observed *o, const struct seen_vs *vs, struct seen_rs *rs); /* I8. Forgets its pod */
 /* May it be stopped, as far as its connections go? A drain remembers the interest, for which the observer then seeks proof. */
 struct drain_progress seen_rs_progress(const struct seen_vs *vs, const struct seen_rs *rs, enum drain_interest interest);
@@ -209,10 +223,10 @@ struct observed_listener {
  * only if the server is really gone. An empty dump of an unknown virtual server is repeated too. */
 bool observed_take_rss(struct observed *o, struct seen_vs *vs, const struct rs_row *rows, size_t n, struct mono dumped_at,
 		       int64_t period_ms, const struct observed_listener *listener);
-/* The same for a check of its drains: records only their rows, and leaves the others to the audit. False: it has recorded
+/* The same for a check: records only the rows of watched real servers, and leaves the others to the audit. False: it has recorded
  * nothing, because real servers have come or gone, or it has to be read anyway. Then call observed_take_rss(). */
-bool observed_take_drains(struct observed *o, struct seen_vs *vs, const struct rs_row *rows, size_t n, struct mono dumped_at,
-			  int64_t period_ms, const struct observed_listener *listener);
+bool observed_take_watched(struct observed *o, struct seen_vs *vs, const struct rs_row *rows, size_t n, struct mono dumped_at,
+			   int64_t period_ms, const struct observed_listener *listener);
 /* The kernel does not have this virtual server. */
 void observed_take_absent(struct observed *o, struct seen_vs *vs, const struct observed_listener *listener);
 /* Records a list of all virtual servers. A missing one becomes stale, and reading it decides. */

@@ -37,10 +37,12 @@ static void take_row(struct observed *o, struct seen_vs *vs, const struct rs_row
 	rs->inactive = row->inactive;
 	rs->in_dump = true;
 	rs->missed = false;
-	if (rs->drain->on) {
-		liveness_count(&rs->drain->liveness, row, !mono_set(rs->drain->counted_at), dumped_at);
-		drain_note(rs->drain, rs->active, rs->inactive, dumped_at, active_before, period_ms);
+	if (rs->liveness) {
+		liveness_count(rs->liveness, row, dumped_at);
+		rs->liveness->next_count = drain_check_after(dumped_at, period_ms);
 	}
+	if (rs->drain->on)
+		drain_note(rs->drain, rs->active, rs->inactive, dumped_at, active_before, period_ms);
 }
 
 static bool only_waits(const struct seen_rs *rs)
@@ -87,7 +89,7 @@ static bool same_rss(const struct seen_vs *vs, const struct rs_row *rows, size_t
 {
 	uint64_t known = 0, read = 0;
 
-	if (n != vs->n_rs || !n || vs->n_draining || vs->stale || !vs->known || !vs->present)
+	if (n != vs->n_rs || !n || vs->n_watched || vs->stale || !vs->known || !vs->present)
 		return false;
 	for (size_t i = 0; i < n; i++) {
 		const struct seen_rs *rs = &vs->rs[i];
@@ -140,8 +142,8 @@ static unsigned sieve_place(const struct rs_key *key)
 	return rs_number(key) >> (32 - SIEVE_BITS);
 }
 
-bool observed_take_drains(struct observed *o, struct seen_vs *vs, const struct rs_row *rows, size_t n, struct mono dumped_at,
-			  int64_t period_ms, const struct observed_listener *listener)
+bool observed_take_watched(struct observed *o, struct seen_vs *vs, const struct rs_row *rows, size_t n, struct mono dumped_at,
+			   int64_t period_ms, const struct observed_listener *listener)
 {
 	uint8_t sieve[(1 << SIEVE_BITS) / 8] = { 0 }; /* saves the search for most rows */
 	VEC(const struct rs_row *) found = { 0 };
@@ -150,7 +152,7 @@ bool observed_take_drains(struct observed *o, struct seen_vs *vs, const struct r
 
 	if (n != vs->n_rs || vs->stale || !vs->known || !vs->present)
 		return false;
-	SEEN_EACH_DRAIN(vs, rs) {
+	SEEN_EACH_WATCHED(vs, rs) {
 		sieve[sieve_place(&rs->key) / 8] |= (uint8_t)(1 << sieve_place(&rs->key) % 8);
 		rs->in_dump = false;
 	}
@@ -158,12 +160,12 @@ bool observed_take_drains(struct observed *o, struct seen_vs *vs, const struct r
 		const unsigned place = sieve_place(&rows[i].key);
 
 		rs = sieve[place / 8] >> place % 8 & 1 ? seen_rs_find(vs, &rows[i].key) : NULL;
-		if (!rs || !rs->drain->on || rs->in_dump)
+		if (!rs || !rs->liveness || rs->in_dump)
 			continue;
 		rs->in_dump = true;
 		*vec_push(&found) = &rows[i];
 	}
-	all = found.n == vs->n_draining;
+	all = found.n == vs->n_watched;
 	for (size_t i = 0; all && i < found.n; i++)
 		take_row(o, vs, found.v[i], dumped_at, period_ms, listener);
 	free(found.v);
@@ -180,7 +182,7 @@ void observed_take_absent(struct observed *o, struct seen_vs *vs, const struct o
 		return;
 	}
 	for (size_t i = 0; i < vs->n_rs; i++)
-		if (drain_is_real(vs->rs[i].drain))
+		if (vs->rs[i].drain->on)
 			listener->lost(listener->ctx, vs, &vs->rs[i]);
 	changed(o, vs, NULL, "vs-gone", listener);
 	vs->present = vs->ours = vs->known = false;

@@ -33,8 +33,8 @@ static enum op_cause zero_reason(const struct seen_rs *rs, enum weight_reason wh
 
 static enum op_cause raise_reason(const struct seen_rs *rs, enum weight_reason why)
 {
-	if (drain_is_real(rs->drain) || rs->missed)
-		return drain_is_real(rs->drain) ? CAUSE_UNDRAINED : CAUSE_MISSED;
+	if (rs->drain->on || rs->missed)
+		return rs->drain->on ? CAUSE_UNDRAINED : CAUSE_MISSED;
 	if (why == WEIGHT_TRIAL)
 		return CAUSE_TRIAL;
 	return why == WEIGHT_RISING && rs->attrs.weight ? CAUSE_SLOW_START : CAUSE_NONE;
@@ -58,7 +58,7 @@ static bool loses_flows(const struct planner *p, const struct seen_vs *vs, const
 
 static void follow_drain(struct planner *p, const struct seen_vs *vs, const struct seen_rs *rs)
 {
-	rs->drain->deadline = mono_min(mono_min(drain_limit(rs->drain), vs->gone_until), drain_dead_at(rs->drain)); /* I9 */
+	rs->drain->deadline = mono_min(mono_min(drain_limit(rs->drain), vs->gone_until), seen_rs_dead_at(rs)); /* I9 */
 	rs->drain->deadline = mono_min(mono_min(rs->drain->deadline, rs->drain->expired_at), grace_end(vs, rs));
 	rs->drain->verdict = drain_judge(rs->drain, rs->active, rs->inactive, p->now);
 	switch (rs->drain->verdict) {
@@ -101,8 +101,6 @@ static void plan_drain(struct planner *p, struct seen_vs *vs, struct seen_rs *rs
 	}
 	if (!rs->drain->on)
 		seen_drain_begin(p->observed, vs, rs, p->now, p->now); /* it was found with weight 0 */
-	else if (rs->drain->ejected)
-		drain_make_real(rs->drain, p->now, vs->policy.limit_ms);
 	rs->drain->wanted = weight.why != WEIGHT_LEAVING && weight.why != WEIGHT_STANDBY;
 	rs->drain->by_checks = weight.why == WEIGHT_FAILING;
 	rs->drain->operator_limited = by_operator && by_operator->limited;
@@ -110,29 +108,26 @@ static void plan_drain(struct planner *p, struct seen_vs *vs, struct seen_rs *rs
 	follow_drain(p, vs, rs);
 }
 
-/* That takes keepalives, which idle clients are spared while it may be a pause. */
-static bool measures_silence(const struct seen_vs *vs, const struct ejected *ejected)
+/* When the observer may begin to test a wanted backend, whatever its weight; MONO_NEVER. That takes keepalives, which idle clients
+ * are spared while it may be a pause. */
+static struct mono suspect_at(const struct planner *p, const struct seen_vs *vs, const struct seen_rs *rs)
 {
-	return vs->key.proto == PROTO_TCP && ejected->cause != EJECTED_REFUSES &&
-	       (ejected->firm || vs->policy.silence_limit_ms != LIMIT_NONE);
+	const struct ejected *ejected = weight_verdict(&p->weights, &rs->key);
+
+	if (vs->key.proto != PROTO_TCP || !ejected->cause || ejected->cause == EJECTED_REFUSES)
+		return MONO_NEVER;
+	return ejected->firm || vs->policy.silence_limit_ms != LIMIT_NONE ? p->now : mono_after(p->now, FIRM_MS);
 }
 
 /* Flows of UDP only move on if their server is deleted, all at once and for good. Those of DNS are single queries. */
 static void plan_ejection(struct planner *p, struct seen_vs *vs, struct seen_rs *rs, const struct ejected *ejected)
 {
-	if (vs->key.proto == PROTO_UDP && (ejected->firm || p->weights.vs->service_port == DNS_PORT)) {
+	if (vs->key.proto == PROTO_UDP && (ejected->firm || p->weights.vs->service_port == DNS_PORT))
 		emit_rs(p, OP_RS_DEL, vs, rs, CAUSE_EJECTED);
-	} else if (rs->attrs.weight || rs->missed || drain_is_real(rs->drain)) {
+	else if (rs->attrs.weight || rs->missed || rs->drain->on)
 		emit_rs(p, OP_RS_ZERO, vs, rs, CAUSE_EJECTED);
-	} else if (measures_silence(vs, ejected)) {
-		if (!rs->drain->on) {
-			seen_drain_begin(p->observed, vs, rs, p->now, p->now);
-			drain_only_measure(rs->drain, p->now);
-		}
-		follow_drain(p, vs, rs);
-	} else {
-		seen_drain_end(p->observed, vs, rs);
-	}
+	else if (vs->policy.silence_limit_ms != LIMIT_NONE && mono_set(seen_rs_dead_at(rs)))
+		emit_end(p, vs, rs, OUTCOME_DEAD);
 }
 
 /* held: it may be wanted, because not all sources could be read. So it stays, unless an operator drained it. */
@@ -142,6 +137,7 @@ static void plan_unwanted_rs(struct planner *p, struct seen_vs *vs, struct seen_
 	const struct weight weight = weight_unwanted(&p->weights, &rs->key, stays);
 
 	rs->listed = !stays; /* once it is certainly unwanted, that stays so */
+	seen_rs_suspect(p->observed, vs, rs, MONO_NEVER);
 	if (!weight.value)
 		plan_drain(p, vs, rs, weight);
 	else if (rs->drain->on)
@@ -239,6 +235,7 @@ static void plan_wanted_rs(struct planner *p, struct seen_vs *vs, struct seen_rs
 		rs->listed = true;
 		rs->uid = uid;
 	}
+	seen_rs_suspect(p->observed, vs, rs, suspect_at(p, vs, rs));
 	if (weight.why == WEIGHT_EJECTED) {
 		plan_ejection(p, vs, rs, weight.ejected);
 		return;
@@ -491,7 +488,7 @@ static size_t plan_dirty_vs(struct planner *p, struct seen_vs *vs)
 	vs->dirty = vs->later = false;
 	plan_vs(p, vs);
 	plan_steering_may_end(p, vs);
-	if (vs->n_draining && p->set->planned_drains)
+	if (vs->n_watched && p->set->planned_drains)
 		p->set->planned_drains(p->set->ctx, vs);
 	if (vs->dirty)
 		compared = 0;

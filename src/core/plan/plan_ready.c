@@ -11,8 +11,9 @@ static bool may_delete(const struct op *op, const struct seen_vs *vs)
 		return false;
 	if ((!vs->policy.drains && !rs->drain->on) || op_moves_flows(op))
 		return true;
-	return rs->attrs.weight == 0 && rs->drain->on &&
-	       (rs->drain->verdict == DRAIN_DELETE || rs->drain->verdict == DRAIN_FORCE);
+	if (!rs->drain->on) /* at its silence limit */
+		return rs->attrs.weight == 0 && mono_set(seen_rs_dead_at(rs));
+	return rs->attrs.weight == 0 && (rs->drain->verdict == DRAIN_DELETE || rs->drain->verdict == DRAIN_FORCE);
 }
 
 static bool addr_unused(const struct seen_addr *addr)

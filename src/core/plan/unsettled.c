@@ -12,7 +12,9 @@ static bool is_settled(const struct seen_rs *rs, const struct wanted_rs *want, c
 {
 	const struct rs_attrs attrs = wanted_rs_attrs(w, want->weight);
 
-	if (!rs->listed || rs->missed || rs->drain->on || want->own)
+	if (!rs->listed || rs->missed || rs->liveness || want->own)
+		return false;
+	if (weights->verdicts && weight_verdict(weights, &want->key)->cause)
 		return false;
 	return memcmp(&rs->attrs, &attrs, sizeof(attrs)) == 0 && rs->uid == want->uid &&
 	       weight_wanted(weights, want).why == WEIGHT_WANTED;

@@ -62,7 +62,7 @@ struct view_rs standing_row(const struct weights *weights, const struct seen_vs 
 		row.attrs = seen->attrs;
 		row.active = seen->active;
 		row.inactive = seen->inactive;
-		row.draining = drain_is_real(seen->drain);
+		row.draining = seen->drain->on;
 		row.progress = seen_rs_progress(vs, seen, INTEREST_NONE);
 	}
 	if (row.draining)
@@ -71,7 +71,7 @@ struct view_rs standing_row(const struct weights *weights, const struct seen_vs 
 		    seen->drain->since, now);
 	if (want)
 		judge(weights, seen, want, now, &row);
-	if (row.draining && !row.standing.fault && seen->drain->liveness.state >= LIVENESS_SILENT)
+	if (row.draining && !row.standing.fault && seen->liveness->state >= LIVENESS_SILENT)
 		row.standing.fault = EJECTED_SILENT;
 	return row;
 }

@@ -91,6 +91,7 @@ int reports_get(const struct nlmsghdr *nlh, struct report *ret)
 		.rs = { .ip = reply.src, .port = reply.src_port },
 		.client = orig.src,
 		.masqueraded = !ip_equal(&orig.src, &reply.dst),
+		.established = orig.proto == PROTO_TCP && ntohl(nl_u32(ct[CTA_STATUS])) & IPS_ASSURED,
 	};
 	while (ret->sign < SIGN_COUNT && !nl_is(at[NFULA_PREFIX], WORD_OF(SIGNS, ret->sign)))
 		ret->sign++;

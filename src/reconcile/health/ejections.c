@@ -19,6 +19,7 @@
 #define ROOM_AGAIN (OUTLIERS_MAX * 3 / 4) /* the warning ends well below the limit, so that it does not come and go */
 #define ROUTES_AT_ONCE 256
 #define CLIENTS_WAIT_MS 10000
+#define PROMPT_MS 1000 /* from the beginning of a round to the last report of its prompts */
 
 static void warn_of_full_table(struct detectors *d)
 {
@@ -70,7 +71,7 @@ static bool may_be_prompt(const struct detectors *d, const struct report *report
 	const struct seen_vs *vs = observed_vs(d->observed, &report->vs);
 	const struct seen_rs *rs = vs ? seen_rs_find(vs, &report->rs) : NULL;
 
-	return rs && rs->drain->on;
+	return rs && rs->liveness && !mono_reached(mono_after(rs->liveness->prompted_at, PROMPT_MS), detectors_now(d));
 }
 
 void ejections_report(struct detectors *d, const struct report *report, const struct prober *prober)
@@ -86,6 +87,8 @@ void ejections_report(struct detectors *d, const struct report *report, const st
 	d->outliers.now = detectors_now(d);
 	if (report->sign != SIGN_SENT)
 		samples_settle(&d->outliers, report);
+	if (!udp && (report->sign == SIGN_SERVED || report->sign == SIGN_RESET))
+		silences_heard(&d->observed->silences, &report->rs, d->outliers.now);
 	if (udp && (report->sign == SIGN_HEARD || report->sign == SIGN_SERVED))
 		udp_health_reply(&d->outliers, &report->rs);
 	else if (report->sign == SIGN_SERVED)
@@ -105,6 +108,8 @@ void ejections_report(struct detectors *d, const struct report *report, const st
 void ejections_probed(struct detectors *d, const struct rs_key *to, enum answer answer)
 {
 	d->outliers.now = detectors_now(d);
+	if (answer == ANSWER_ACCEPTED)
+		silences_heard(&d->observed->silences, to, d->outliers.now);
 	node_health_probed(&d->outliers, to, answer);
 	tcp_health_probed(&d->outliers, to, answer);
 }
@@ -134,7 +139,9 @@ static struct ejected verdict_for(const struct outliers *o, uint8_t proto, const
 
 	if (!node.cause || node.unproven)
 		return own;
-	node.firm = node.firm || (own.firm && !own.unproven);
+	node.firm = node.firm || (own.firm && !own.blind);
+	if (proto == PROTO_TCP && silence_is_shown(silence_of(o->silences, &backend->at), o->now))
+		node.on_trial = false;
 	return node;
 }
 
@@ -286,6 +293,7 @@ struct mono ejections_run(struct detectors *d, const struct prober *prober, bool
 	o->backends_of = backends_of;
 	o->ctx = d;
 	o->prober = prober;
+	o->silences = &d->observed->silences;
 	o->now = detectors_now(d);
 	do { /* one machine's step may be an event for another */
 		o->due = MONO_NEVER;

@@ -23,7 +23,7 @@ static enum drain_interest interest_in(const struct seen_vs *vs, const struct se
 
 static bool needs_proof(const struct seen_vs *vs, const struct seen_rs *rs)
 {
-	return drain_is_real(rs->drain) && !rs->drain->only_closed && rs->active + rs->inactive && vs->key.proto != PROTO_UDP &&
+	return rs->drain->on && !rs->drain->only_closed && rs->active + rs->inactive && vs->key.proto != PROTO_UDP &&
 	       vs->policy.until != UNTIL_EMPTY;
 }
 
@@ -106,7 +106,7 @@ static void report_closed(struct observer *o, const struct watch *w, uint32_t al
 
 void closing_walk_begin(const struct observer *o, struct watch *w)
 {
-	if (!watch_resolve(o, w) || w->seen_rs->drain->counted_at.ms <= w->seen_rs->drain->zeroed_at.ms)
+	if (!watch_resolve(o, w) || !w->seen_rs->drain->on || w->seen_rs->drain->counted_at.ms <= w->seen_rs->drain->zeroed_at.ms)
 		return;
 	w->tally.counted = w->seen_rs->active + w->seen_rs->inactive;
 	if (w->vs.proto != PROTO_TCP || has_census(o, w))

@@ -70,7 +70,7 @@ void observer_fini(struct observer *o)
 
 static bool has_silence_limit(const struct seen_vs *vs, const struct seen_rs *rs)
 {
-	return rs->drain->ejected && vs->policy.silence_limit_ms != LIMIT_NONE;
+	return !rs->drain->on && vs->policy.silence_limit_ms != LIMIT_NONE;
 }
 
 int64_t observer_dead_limit(const struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs)
@@ -86,16 +86,16 @@ bool watch_may_prompt(const struct observer *o, const struct seen_rs *rs)
 	return o->notifies && !ips_have(o->facts->own, &rs->key.ip);
 }
 
-/* Idle clients are left alone until the source has withdrawn their backend, or it is ejected. */
+/* Idle clients are left alone until the source has withdrawn their backend, or the second try suspects it. */
 static struct liveness_settings settings_of(const struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs)
 {
-	const bool withdrawn = rs->listed && !rs->drain->wanted;
+	const bool withdrawn = rs->listed && !rs->drain->wanted, suspect = mono_set(rs->liveness->suspect_at);
 
 	return (struct liveness_settings){
 		.limit_ms = observer_dead_limit(o, vs, rs),
-		.tests_idle = (withdrawn || rs->drain->ejected) && !rs->drain->liveness.idle_done && watch_may_prompt(o, rs),
+		.tests_idle = (rs->drain->on ? withdrawn : suspect) && !rs->liveness->idle_done && watch_may_prompt(o, rs),
 		.test_once = !o->keeps_idle,
-		.only_measures = rs->drain->ejected && !has_silence_limit(vs, rs),
+		.only_measures = !rs->drain->on && (rs->attrs.weight || !has_silence_limit(vs, rs)),
 	};
 }
 
@@ -108,17 +108,17 @@ struct liveness *watch_resolve(const struct observer *o, struct watch *w)
 {
 	w->seen_vs = observed_vs(o->observed, &w->vs);
 	w->seen_rs = w->seen_vs ? seen_rs_find(w->seen_vs, &w->rs) : NULL;
-	if (!w->seen_rs || !w->seen_rs->drain->on)
+	if (!w->seen_rs || !w->seen_rs->liveness)
 		return NULL;
 	w->settings = settings_of(o, w->seen_vs, w->seen_rs);
-	if (w->seen_rs->drain->liveness.state > LIVENESS_ALIVE && !needs_tests(o, w->seen_vs, w->seen_rs))
-		liveness_give_up(&w->seen_rs->drain->liveness, &(struct liveness_settings){ 0 }, DOUBT_UNTESTED, o->now);
-	return &w->seen_rs->drain->liveness;
+	if (w->seen_rs->liveness->state > LIVENESS_ALIVE && !needs_tests(o, w->seen_vs, w->seen_rs))
+		liveness_give_up(w->seen_rs->liveness, &(struct liveness_settings){ 0 }, DOUBT_UNTESTED, o->now);
+	return w->seen_rs->liveness;
 }
 
 const char *observer_doubt(const struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs)
 {
-	const struct liveness *l = &rs->drain->liveness;
+	const struct liveness *l = rs->liveness;
 
 	if (l->state != LIVENESS_UNKNOWN || !needs_tests(o, vs, rs))
 		return NULL;
@@ -126,7 +126,11 @@ const char *observer_doubt(const struct observer *o, const struct seen_vs *vs, c
 		return WORD_OF(DOUBTS, DOUBT_DIRECT);
 	if (!o->wire)
 		return WORD_OF(DOUBTS, DOUBT_UNTRACKED);
-	return l->doubt == DOUBT_UNTESTED && settings_of(o, vs, rs).tests_idle ? NULL : WORD_OF(DOUBTS, l->doubt);
+	if (l->doubt != DOUBT_UNTESTED)
+		return WORD_OF(DOUBTS, l->doubt);
+	if (settings_of(o, vs, rs).tests_idle)
+		return NULL;
+	return WORD_OF(DOUBTS, o->wire->v->counts_packets(o->wire) ? DOUBT_UNTESTED : DOUBT_UNCOUNTED);
 }
 
 void observer_check(struct observer *o, struct seen_vs *vs, struct mono now)
@@ -134,13 +138,18 @@ void observer_check(struct observer *o, struct seen_vs *vs, struct mono now)
 	struct seen_rs *rs;
 
 	o->now = now;
-	SEEN_EACH_DRAIN(vs, rs) {
+	SEEN_EACH_WATCHED(vs, rs)
+	{
 		const struct liveness_settings settings = settings_of(o, vs, rs);
+		struct liveness *l = rs->liveness;
 
-		closing_check(o, vs, rs);
-		if (!o->wire || forwarding_is_direct(&rs->attrs.forwarding))
+		if (rs->drain->on)
+			closing_check(o, vs, rs);
+		if (l->state == LIVENESS_DEAD && settings.only_measures) /* it was not deleted, and the proof grows old */
+			liveness_give_up(l, &(struct liveness_settings){ 0 }, DOUBT_UNTESTED, now);
+		if (!o->wire || forwarding_is_direct(&rs->attrs.forwarding) || !needs_tests(o, vs, rs))
 			continue;
-		if (needs_tests(o, vs, rs) && liveness_start(&rs->drain->liveness, &settings, now))
+		if ((rs->drain->on || mono_reached(l->suspect_at, now)) && liveness_start(l, &settings, now))
 			watch_want(o, &vs->key, &rs->key, JOB_SAMPLE);
 	}
 }

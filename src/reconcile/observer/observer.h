@@ -1,5 +1,5 @@
-/* Watches single connections for the reconciler. One walk of conntrack, in slices, serves all drains; tested connections are
- * fetched by tuple. The results go into struct drain. */
+/* Watches single connections for the reconciler. One walk of conntrack, in slices, serves all real servers; tested
+ * connections are fetched by tuple. The results go into struct drain and struct liveness. */
 #pragma once
 #include "core/drain/notices.h"
 #include "core/drain/read_budget.h"
@@ -47,7 +47,7 @@ void observer_fini(struct observer *o);
 
 /* One bounded step. Returns when the next is due; MONO_NEVER. busy: the caller has more urgent work. */
 struct mono observer_step(struct observer *o, bool busy, struct mono now);
-/* The connections of its drains have just been counted. */
+/* The connections of its watched real servers have just been counted. */
 void observer_check(struct observer *o, struct seen_vs *vs, struct mono now);
 
 /* False: op would cut connections whose clients are not listed yet. Its virtual server becomes dirty when they are. */

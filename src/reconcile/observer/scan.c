@@ -59,13 +59,13 @@ static bool may_be_listed(const struct observer *o, const struct seen_vs *vs, co
 /* The connections of a pod that is gone count only for as long as IPVS would keep them by default. */
 void scan_end(struct observer *o, struct watch *w, bool counted)
 {
-	struct drain *drain = w->seen_rs->drain;
-	const bool unused = counted && o->now.ms - drain->liveness.used_at.ms >= IPVS_DEFAULT_IDLE_S * INT64_C(1000);
+	const struct mono used_at = w->seen_rs->liveness->used_at;
+	const bool unused = counted && o->now.ms - used_at.ms >= IPVS_DEFAULT_IDLE_S * INT64_C(1000);
 	const bool idle = w->tally.idle_s >= IPVS_DEFAULT_IDLE_S && (w->tally.active >= w->seen_rs->active || unused);
 
 	(void)notices_add(&o->notices, &w->expiring, NOTICE_EXPIRING, o->now);
 	if (o->keeps_idle && idle && w->seen_rs->active && !w->seen_vs->stale && !may_be_listed(o, w->seen_vs, w->seen_rs)) {
-		drain->expired_at = o->now;
+		w->seen_rs->drain->expired_at = o->now;
 		observed_dirty(o->observed, w->seen_vs);
 	}
 }

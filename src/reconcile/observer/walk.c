@@ -137,7 +137,8 @@ static void end_jobs(struct observer *o, struct watch *w, bool complete, bool co
 		observed_dirty(o->observed, w->seen_vs);
 	if (!l)
 		return;
-	if (w->seen_rs->drain->zeroed_at.ms > o->walk.began.ms) /* it may have got connections behind the walk */
+	/* It may have got connections behind the walk. */
+	if (!w->seen_rs->drain->on || w->seen_rs->drain->zeroed_at.ms > o->walk.began.ms)
 		w->gets &= ~(unsigned)(JOB_CLOSED | JOB_SCAN);
 	l->untracked = w->tally.picked_up || w->tally.active < w->seen_rs->active;
 	if (w->gets & JOB_CLOSED)
@@ -146,7 +147,7 @@ static void end_jobs(struct observer *o, struct watch *w, bool complete, bool co
 		scan_end(o, w, counted);
 	if (!(w->gets & (JOB_SAMPLE | JOB_MARK)) || l->state != w->tally.state)
 		return;
-	if (complete && counted)
+	if (complete && (counted || !l->untracked)) /* marks show as much as the counters, if all connections have one */
 		liveness_walked(l, &w->settings, o->now);
 	else
 		liveness_give_up(l, &w->settings, complete ? DOUBT_UNCOUNTED : DOUBT_UNTRACKED, o->now);

@@ -70,7 +70,7 @@ struct watch {
 struct watch *watch_first(const struct observer *o, const struct rs_key *backend); /* NULL: none */
 struct watch *watch_find(const struct observer *o, const struct vs_key *vs, const struct rs_key *rs);
 void watch_want(struct observer *o, const struct vs_key *vs, const struct rs_key *rs, unsigned jobs);
-struct liveness *watch_resolve(const struct observer *o, struct watch *w); /* NULL: it does not drain */
+struct liveness *watch_resolve(const struct observer *o, struct watch *w); /* NULL: it neither drains nor is a suspect */
 bool watch_may_prompt(const struct observer *o, const struct seen_rs *rs);
 
 /* Each returns when it is due again. */

@@ -10,7 +10,7 @@ static void add_rs(struct metrics *m, const struct seen_rs *rs, struct mono now)
 {
 	m->active += rs->active;
 	m->inactive += rs->inactive;
-	if (!drain_is_real(rs->drain)) {
+	if (!rs->drain->on) {
 		m->servers += rs->attrs.weight > 0;
 		m->unanswering += rs->attrs.weight > 0 && rs->passive_check.fails;
 		return;

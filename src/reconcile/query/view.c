@@ -171,13 +171,13 @@ static void add_drains(const struct reconcile *r, struct view *view, const struc
 		for (size_t i = 0; i < vs->n_rs && is_asked(ask, vs->service); i++) {
 			const struct seen_rs *rs = &vs->rs[i];
 			const struct drain *d = rs->drain;
-			struct mono limit = d->deadline;
+			struct mono limit = d->deadline, silent_since;
 
-			if (!drain_is_real(d) || (only && !backend_is(only, vs->service, &rs->key)))
+			if (!d->on || (only && !backend_is(only, vs->service, &rs->key)))
 				continue;
-			if (mono_set(d->liveness.silent_since))
-				limit = mono_min(limit, mono_after(d->liveness.silent_since,
-								   observer_dead_limit(&r->observer, vs, rs)));
+			silent_since = liveness_silent_since(rs->liveness);
+			if (mono_set(silent_since))
+				limit = mono_min(limit, mono_after(silent_since, observer_dead_limit(&r->observer, vs, rs)));
 			view->drains[view->n_drains++] = (struct view_drain){
 				.vs = vs->key, .rs = rs->key, .service = keep(view, vs->service),
 				.age_ms = now.ms - d->since.ms,
@@ -186,7 +186,7 @@ static void add_drains(const struct reconcile *r, struct view *view, const struc
 				.active = rs->active, .inactive = rs->inactive,
 				.limit_left_ms = mono_set(limit) ? MAX(limit.ms - now.ms, 0) : -1,
 				.period_ms = pass_drain_period(r),
-				.silent_ms = mono_set(d->liveness.silent_since) ? now.ms - d->liveness.silent_since.ms : -1,
+				.silent_ms = mono_set(silent_since) ? now.ms - silent_since.ms : -1,
 				.doubt = observer_doubt(&r->observer, vs, rs),
 				.verdict = drain_verdict_word(d->verdict),
 				.progress = seen_rs_progress(vs, rs, d->by_checks ? INTEREST_NONE : interest),
@@ -204,7 +204,7 @@ static void warn_of_silent_drains(const struct reconcile *r, struct view *view, 
 
 	for (struct seen_vs *vs = r->observed.draining; vs; vs = vs->next_draining)
 		SEEN_EACH_DRAIN(vs, rs)
-			if (drain_is_real(rs->drain) && mono_set(rs->drain->liveness.silent_since) && is_asked(ask, vs->service)) {
+			if (mono_set(liveness_silent_since(rs->liveness)) && is_asked(ask, vs->service)) {
 				view_warn(view, "%s drains, but answers no client: `sluice drains` shows when they get a reset",
 					  rs_format(&rs->key, at));
 				return;

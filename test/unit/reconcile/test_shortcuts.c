@@ -30,11 +30,11 @@ void __wrap_unsettled_find(const struct seen_vs *vs, const struct wanted_vs *w, 
 	__real_unsettled_find(shortcuts ? vs : &absent, w, weights, ret);
 }
 
-__typeof__(observed_take_drains) __real_observed_take_drains, __wrap_observed_take_drains;
-bool __wrap_observed_take_drains(struct observed *o, struct seen_vs *vs, const struct rs_row *rows, size_t n,
+__typeof__(observed_take_watched) __real_observed_take_watched, __wrap_observed_take_watched;
+bool __wrap_observed_take_watched(struct observed *o, struct seen_vs *vs, const struct rs_row *rows, size_t n,
 				 struct mono dumped_at, int64_t period_ms, const struct observed_listener *listener)
 {
-	return shortcuts && __real_observed_take_drains(o, vs, rows, n, dumped_at, period_ms, listener);
+	return shortcuts && __real_observed_take_watched(o, vs, rows, n, dumped_at, period_ms, listener);
 }
 
 /* Or the time that checks take would decide when the next ones are. */
@@ -174,10 +174,10 @@ static void compare_drains(struct world *w)
 	struct seen_vs *vs;
 
 	MAP_EACH(&w->r->observed.vss, vs) {
-		struct seen_rs *const *listed = seen_vs_drains(vs);
+		struct seen_rs *const *listed = seen_vs_watched(vs);
 
 		for (size_t i = 0; i < vs->n_rs; i++)
-			if (vs->rs[i].drain->on)
+			if (vs->rs[i].liveness)
 				assert_ptr_equal(*listed++, &vs->rs[i]);
 		assert_null(*listed);
 	}

@@ -200,6 +200,34 @@ def a_backend_that_answers_no_arp_is_dead(node):
     await_resets(pairs, "client", 30)
 
 
+def a_dead_backend_is_found_without_the_estimator(node):
+    node.begin_to_serve("--dead-drain-limit 5s")
+    if os.path.exists("/proc/sys/net/ipv4/vs/run_estimation"):  # from Linux 5.17 on
+        sysctl("ipv4/vs/run_estimation", 0)
+    dead, alive = ([node.connect(call._replace(place=place)) for call in SOME] for place in ("there", "here"))
+    node.filter(["far"], SILENT)
+    node.withdraw()
+    await_resets(dead, "client", 30)
+    need_alive(alive)
+
+
+def a_silence_limit_needs_no_node(node):
+    """The only other backend is on this node, so nothing shows whether probes get through. Only an open connection fails."""
+    node.begin_to_serve("")
+    address, ends = ("10.96.1.1", 80), [rig.endpoint(BACKENDS["there"][4], "far"), rig.endpoint(BACKENDS["here"][4], "node")]
+    node.api.put(rig.service_object("more-0", address[:1], [{"port": 80}], annotations={"sluice/silence-limit": "20s"}),
+                 rig.slice_object("more-0", [{"port": TARGET_PORT}], ends))
+    node.await_offers(1)
+    clients = [rig.connect(node.spaces["free"], address) for _ in ends]
+    time.sleep(3)
+    node.filter(["far"], SILENT)
+    for client in clients:
+        client.send(b"request")
+    reset = select.select(clients, [], [], 60)[0]
+    assert len(reset) == 1 and reset[0].getsockopt(socket.SOL_SOCKET, socket.SO_ERROR), node.sluice.log()
+    assert "outcome=dead" in node.sluice.log() and node.sluice.log().count("why=trial") <= 1, node.sluice.log()
+
+
 def no_keepalive_proves_nothing(node):
     """The node's firewall drops the keepalives, before IPVS or after it, or the clients' firewalls drop the prompts."""
     node.begin_to_serve("--dead-drain-limit 2s")
@@ -408,6 +436,7 @@ CASES["switched-off"] = functools.partial(without_notices, "--notify-clients off
 CASES["without-the-capability"] = functools.partial(without_notices, "", "setpriv --bounding-set -net_raw", 1)
 CASES.update(rig.by_name(
     a_pause_cuts_nothing, a_backend_that_answers_no_arp_is_dead, no_keepalive_proves_nothing,
+    a_dead_backend_is_found_without_the_estimator, a_silence_limit_needs_no_node,
     notices_follow_rules_for_their_source, a_removed_pod_resets_its_clients, vanished_clients_are_forgotten,
     an_early_connection_is_served, a_wait_ends_under_steady_traffic, many_clients, many_dead_pods))
 

@@ -2,11 +2,12 @@
 import collections
 import math
 
-from world import ALWAYS, CALM_S, POLICIES, RETURN_S, SHORT_S, describe
+from world import ALWAYS, CALM_S, POLICIES, RETURN_S, SHORT_S, describe, node_of
 
 PROBE_PAUSE_S = 10  # between two probes of a pod or node, on average, while all is well
 ONE_WAY_PAUSE_S = 4  # between two probes of its node, for each UDP backend that never replies
 PRECAUTION_S = 7  # a client notices the silence, and makes its next two tries
+BLIND_S = 10  # the first two ejections of a pod that refuses both the probes and a client, and their trials
 NOTICED_S = 10  # from the loss of a node to the last connection that fails
 RESET_S, ICMP_S = 0.1, 2.2  # by which the second try may delay a failure
 
@@ -38,11 +39,12 @@ def noise(service, count):
 
 
 def no_more_failures(world, on, off):
-    """In all, and between each two changes: a gain in an outage does not excuse a loss afterwards. Members are judged only in
-    all, because one that has rightly moved meets other faults from then on."""
+    """In all, and between each two changes: a gain in an outage does not excuse a loss afterwards. Members and pools are judged
+    only in all, because one that has rightly moved meets other faults from then on."""
     for name, service, clients, with_it, without in streams(world, on, off):
         times = sorted({0, world.end()} | {t for fault in world.faults_of(service) for t in (fault.begin, fault.end)} - {ALWAYS})
-        for begin, end in sorted({(0, world.end()), *(() if clients.members else zip(times, times[1:]))}):
+        periods = () if clients.members or clients.pool else zip(times, times[1:])
+        for begin, end in sorted({(0, world.end()), *periods}):
             ours, theirs = failed(with_it, begin, end), failed(without, begin, end)
             if ours > theirs + noise(service, theirs):
                 yield "%s: %d fail from %g to %g s, and %d without the second try" % (name, ours, begin, end, theirs)
@@ -145,6 +147,14 @@ def is_precaution(world, name, address, when):
                for f in world.faults_of(service) if f.begin <= when <= f.begin + PRECAUTION_S)
 
 
+def looks_crashed(world, name, address):
+    """A policy resets both the probes and the Service's masqueraded clients at this pod, but not at a remote sibling."""
+    service, = (s for s in world.services if s.name == name)
+    resets = {a for f in world.faults if f.kind == "no-node" and f.how == "reset" for a in f.pods}
+    return (address in resets and any(c.place in ("node", "outside") for c in service.clients) and
+            any(node_of(a) and a not in resets for a in service.backends()))
+
+
 def only_the_faulty_are_ejected(world, on, off):
     """Each Service has a client that no policy keeps out. So a pod without a fault serves somebody."""
     wrong = collections.defaultdict(list)
@@ -153,6 +163,8 @@ def only_the_faulty_are_ejected(world, on, off):
         if not faulty and not is_precaution(world, service, address, when):
             wrong[service, address, cause].append(when)
     for (service, address, cause), times in wrong.items():
+        if len(times) <= BLIND_S and looks_crashed(world, service, address):
+            continue
         yield "%s: %s works, and is ejected (%s) at %d looks from %.0f to %.0f s" % (
             service, address, cause, len(times), times[0], times[-1])
 

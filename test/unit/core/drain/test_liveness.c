@@ -11,6 +11,7 @@ struct story {
 	uint32_t sent_size, reply_size;
 	int64_t keepalives_ms; /* for this long, each round sends one in vain */
 	int64_t round_ms;
+	uint16_t weight;
 	bool untracked, dies;
 };
 
@@ -24,13 +25,15 @@ static bool dies(const struct story *story)
 {
 	const struct liveness_settings settings = { .limit_ms = 30000, .tests_idle = true };
 	struct rs_row row = { .key.ip.family = AF_INET, .packets = { UINT32_MAX, UINT32_MAX }, .bytes = { UINT32_MAX - 99, 7 } };
-	struct liveness l = liveness_begin((struct mono){ 0 });
+	struct silence silence = { .since = MONO_NEVER };
+	struct liveness l = liveness_begin(&silence, (struct mono){ 0 });
 
+	row.attrs.weight = story->weight;
 	l.untracked = story->untracked;
 	for (struct mono now = { 0 }; now.ms < 600000; now.ms += 1000) {
 		add_packet(&row, 0, story->sent_size);
 		add_packet(&row, 1, story->reply_size);
-		liveness_count(&l, &row, now.ms == 0, now);
+		liveness_count(&l, &row, now);
 		(void)liveness_start(&l, &settings, now);
 		liveness_walked(&l, &settings, now);
 		if (l.state == LIVENESS_DEAD) {
@@ -53,6 +56,7 @@ static void what_proves_it(void **state)
 		{ "nothing is sent", .dies = false },
 		{ "ACKs and resets need no answer", .sent_size = 52 },
 		{ "data is ignored", .sent_size = 53, .untracked = true, .dies = true },
+		{ "with a weight, that may be a blocked client's SYN", .sent_size = 60, .weight = 1 },
 		{ "data gets replies", .sent_size = 500, .reply_size = 500 },
 		{ "keepalives are ignored", .keepalives_ms = INT64_MAX, .dies = true },
 		{ "none is sent after the limit", .keepalives_ms = 30000 },

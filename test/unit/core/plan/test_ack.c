@@ -194,7 +194,9 @@ static void the_limit_that_ends_a_drain_names_its_outcome(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		vs->rs[1].drain->limit_at.ms = cases[i].own;
 		vs->gone_until.ms = cases[i].gone;
-		vs->rs[1].drain->liveness = (struct liveness){ .state = LIVENESS_DEAD, .due = { cases[i].dead } };
+		vs->rs[1].liveness->state = LIVENESS_DEAD;
+		vs->rs[1].liveness->due.ms = cases[i].dead;
+		vs->rs[1].liveness->silence->since.ms = 0;
 		assert_int_equal(seen_rs_limit(vs, &vs->rs[1]), cases[i].outcome);
 	}
 }
