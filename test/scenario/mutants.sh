@@ -86,7 +86,7 @@ mutant "sends probes in vain" tcp_health.c 's/return b->state == SUSPECT && !b->
 mutant "misses a slice without nodes" outliers.c 's/o->changed\[by_ip\] = //'
 mutant "writes no verdict for a new Service" detectors.c 's/if (d->outliers.n_verdicts || /if (/'
 mutant "ejects another pod" targets.c 's/endpoint->uid == pod->uid/1/'
-mutant "ejects for pods without proof" verdicts.c 's/ && !masquerades/ \&\& 0/'
+mutant "ejects for pods without proof" verdicts.c 's/= value.tcp.unproven ?/= 0 ?/'
 mutant "keeps the only working backend out" weight.c 's/ || weights->none_works//'
 mutant "moves sticky clients in a pause" weight.c 's/ejected_counts(ejected, vs->sticky)/ejected->cause/'
 mutant "calls the backups in a pause" weight.c 's/(others.may_pause && !others.all_fail)/0/'

@@ -47,8 +47,7 @@ void estimator_check(const struct problem_check *check, uint64_t servers, unsign
 				"while the kernel adds up the counters of %" PRIu64 " servers for %u possible CPUs",
 				stall_ms, servers, cpus);
 	problem_advise(problem, "use Linux 6.2 or later; if fewer CPUs exist, boot with possible_cpus=N; "
-				"or set net.ipv4.vs.run_estimation=0, "
-				"and lose the traffic figures and the resets of dead backends' clients");
+				"or set net.ipv4.vs.run_estimation=0, and lose the traffic figures");
 }
 
 void failed_inserts_check(const struct problem_check *check, struct failed_inserts *inserts, uint32_t counter)
