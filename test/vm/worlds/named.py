@@ -102,9 +102,10 @@ NAMED = {
     ), (Fault("no-node", pods=MIXED, how="drop"), Fault("no-node", 12, pods=OTHERS, how="reset"))),
 
     # When the pause is over, the policy's refusal of a probe looks like the backend's.
-    # When ARP gives up, a connection with two queued SYNs gets two errors, and the second one passes.
+    # When ARP gives up, each queued SYN gets an error. A connection fails if it has repeated its SYN before the ejection, as do
+    # those that begin at this pod in the first second of the pause.
     "a-pause-where-probes-are-rejected": World(2, (
-        Service("web", MIXED[1:], (Clients(most=2),)),
+        Service("web", MIXED[1:], (Clients(most=5),)),
         Service("shop", MIXED[1:], (Clients(rate=0.8, members=4),), affinity=True),
         Service("database", (pod(1),), (Clients(rate=0.5),), backups=(pod(2, 1),)),
     ), (Fault("no-node", pods=MIXED, how="reset"), Fault("pause", 6, 8.5, nodes=(1,)), Fault("silence", 16, 19, (pod(1),)),

@@ -168,9 +168,9 @@ class Caller:
     def open(self, attempt, kind):
         s = self.play.network.socket(self.clients.place, self.service.family, kind)
         if self.clients.place == "stranger":
-            s.bind((in_family(network.STRANGER, self.service.family), 0))
+            s.bind((in_family(network.STRANGER, self.service.family), next(self.play.ports)))
         elif self.service.affinity and attempt.member is not None:
-            s.bind((in_family(network.MEMBERS[attempt.member], self.service.family), 0))
+            s.bind((in_family(network.MEMBERS[attempt.member], self.service.family), next(self.play.ports)))
         if kind == SOCK_STREAM or attempt.member is None:
             self.use(s, attempt)
         return s
@@ -258,6 +258,7 @@ class Play:
         self.world, self.network, self.loop, self.record = world, net, Loop(), Record()
         self.datagrams, self.own_connects, self.faults = {}, 0, []
         self.logged, self.last_look = 0, []
+        self.ports = itertools.count(10000)  # bind() would repeat one by chance, which looks like a repeated SYN
         self.servers = [Server(self, address) for address in world.pods()]
 
     def listen(self, address, node, family, protocol, port, queue=QUEUE[False]):
