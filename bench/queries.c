@@ -1,8 +1,9 @@
-/* queries CLIENT SERVER ADDRESS FIRST FLOWS RATE: sends one UDP query in each of many flows to port 53, and answers it.
- * Prints the median nanoseconds that a datagram takes, and how many queries were lost. One system call sends a whole batch, and
- * over veth the kernel has delivered that when the call returns, so the time is that of the packet path.
+/* queries CLIENT SERVER CLIENT SERVER ADDRESS FIRST FLOWS RATE: sends one UDP query in each of many flows to port 53, and
+ * answers it. One system call sends a whole batch, and over veth the kernel has delivered that when the call returns, so the
+ * time is that of the packet path. Each batch also takes a second path, the control, so that both meet the same load on the
+ * host. Prints a line for each batch: the nanoseconds for a datagram and the lost queries, and the same for the control.
  *
- *   CLIENT, SERVER   descriptors: a socket of IPPROTO_RAW, and a bound one with IP_PKTINFO
+ *   CLIENT, SERVER   descriptors for each path: a socket of IPPROTO_RAW, and a bound one with IP_PKTINFO
  *   FIRST, FLOWS     the numbers of the flows, which give their source addresses and ports
  *   RATE             queries a second; 0: no pauses */
 #include <arpa/inet.h>
@@ -14,7 +15,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#define BATCH 500
+#define BATCH 100               /* so short that the host seldom interrupts one */
+#define BURST 5                 /* batches between two pauses */
 #define FIRST_CLIENT 0x0af50001 /* 10.245.0.1 */
 #define FIRST_PORT 32768
 #define PORTS_PER_CLIENT 4000
@@ -28,6 +30,10 @@ struct exchange {
 	struct iovec buffer;
 	struct sockaddr_in client;
 	_Alignas(struct cmsghdr) char asked_at[CMSG_SPACE(sizeof(struct in_pktinfo))];
+};
+struct path {
+	int client, server;
+	long took_ns, lost; /* in the last batch */
 };
 static struct exchange exchanges[BATCH];
 static struct mmsghdr messages[BATCH];
@@ -98,32 +104,30 @@ static long *shuffled(long first, long n)
 	return flows;
 }
 
-static int by_value(const void *a, const void *b)
+static void measure(struct path *path, struct sockaddr_in *to, const long flows[BATCH])
 {
-	return (*(const long *)a > *(const long *)b) - (*(const long *)a < *(const long *)b);
+	const long asking = ask(path->client, to, flows);
+	const int n = receive(path->server);
+
+	path->took_ns = (asking + send_timed(path->server, n)) / (BATCH + n);
+	path->lost = BATCH - n;
 }
 
-static void run(int client, int server, struct sockaddr_in *to, long first, long batches, long rate)
+static void run(struct path paths[2], struct sockaddr_in *to, long first, long batches, long rate)
 {
-	long *flows = shuffled(first, batches * BATCH), *took = calloc((size_t)batches, sizeof(*took)), lost = 0;
+	long *flows = shuffled(first, batches * BATCH);
 	const long began = now_ns();
 
-	if (!took)
-		err(1, "%ld batches", batches);
 	for (long b = 0; b < batches; b++) {
-		const long asking = ask(client, to, flows + b * BATCH);
-		const int n = receive(server);
 		long early_us;
 
-		took[b] = (asking + send_timed(server, n)) / (BATCH + n);
-		lost += BATCH - n;
+		for (long i = 0; i < 2; i++) /* they take turns to go first, when the caches are cold */
+			measure(&paths[(b + i) % 2], to, flows + b * BATCH);
+		printf("%ld %ld %ld %ld\n", paths[0].took_ns, paths[0].lost, paths[1].took_ns, paths[1].lost);
 		early_us = rate ? (b + 1) * BATCH * 1000000 / rate - (now_ns() - began) / 1000 : 0;
-		if (early_us > 0)
+		if (early_us > 0 && (b + 1) % BURST == 0)
 			(void)usleep((useconds_t)early_us);
 	}
-	qsort(took, (size_t)batches, sizeof(*took), by_value);
-	printf("%ld %ld\n", took[batches / 2], lost);
-	free(took);
 	free(flows);
 }
 
@@ -135,9 +139,12 @@ static int number(const char *text)
 int main(int argc, char **argv)
 {
 	struct sockaddr_in to = { .sin_family = AF_INET };
+	struct path paths[2];
 
-	if (argc != 7 || inet_pton(AF_INET, argv[3], &to.sin_addr) != 1 || number(argv[5]) < BATCH)
-		errx(2, "usage: queries CLIENT SERVER ADDRESS FIRST FLOWS RATE, with %d flows or more", BATCH);
-	run(number(argv[1]), number(argv[2]), &to, number(argv[4]), number(argv[5]) / BATCH, number(argv[6]));
+	if (argc != 9 || inet_pton(AF_INET, argv[5], &to.sin_addr) != 1 || number(argv[7]) < BATCH)
+		errx(2, "usage: queries CLIENT SERVER CLIENT SERVER ADDRESS FIRST FLOWS RATE, with %d flows or more", BATCH);
+	for (int i = 0; i < 2; i++)
+		paths[i] = (struct path){ .client = number(argv[1 + 2 * i]), .server = number(argv[2 + 2 * i]) };
+	run(paths, &to, number(argv[6]), number(argv[7]) / BATCH, number(argv[8]));
 	return 0;
 }

@@ -58,6 +58,7 @@ class Api:
         self.cluster = Cluster(folder, etcd, apiserver, layout.HOST)
         self.port: int = self.cluster.port
         self.kubeconfig: str = self.cluster.path("by-certificate")
+        self.has_udp_service = True
         self.gone: dict[int, int] = {}  # by Service
         self.has_large = False
 
@@ -117,6 +118,15 @@ class Api:
     def add_dns(self) -> None:
         self.ask("POST", SLICES, slice_object("dns", "dns", layout.DNS_ENDPOINTS, protocol="UDP", port=layout.DNS_PORT))
         self.ask("POST", SERVICES, service_object("dns", layout.DNS_ADDRESS, "UDP", layout.DNS_PORT))
+
+    def set_udp_service(self, wanted: bool) -> None:
+        """The one beside DNS, which a new cluster has. Its slice stays."""
+        name = f"service-{layout.FLOWS}"
+        if wanted and not self.has_udp_service:
+            self.ask("POST", SERVICES, service_object(name, layout.service_address(layout.FLOWS), "UDP"))
+        elif self.has_udp_service and not wanted:
+            self.ask("DELETE", f"{SERVICES}/{name}")
+        self.has_udp_service = wanted
 
     def obey(self, order: str, number: int) -> None:
         if order in ("remove", "replace"):

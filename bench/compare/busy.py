@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures a busy node with sluice and with kube-proxy, in real time on user-mode Linux, and prints a table in Markdown.
 
-It needs root and an idle machine. bench/README.md describes the load.
+It needs root. Other work on the machine inflates the times, but hardly the ratios. bench/README.md describes the load.
 The environment is as for bench/proxies, but SUITE is sid."""
 import argparse
 import json
@@ -23,11 +23,14 @@ from results import MIB, Row
 OUT = TREE / "out/busy"
 MEMORY_MB, DEVICE = 8192, "node"
 SILENCE = 1200  # seconds after which the guest counts as hung
-TITLES = {"nftables": "nftables mode", "sluice": "sluice", "sluice-small": "sluice, small table", "ipvs": "IPVS mode"}
-ROWS = [Row("switch", "from a change to the new backend, before the load, ms", 0.001),
-        Row("bare", "a packet without a proxy, µs", 1e3),
-        Row("packet", "… of an open flow", 1e3),
-        Row("first_packet", "… of a new flow", 1e3),
+TITLES = {"nftables": "nftables mode", "sluice": "sluice", "sluice-small": "sluice, small table",
+          "sluice-udp": "sluice, other UDP", "sluice-small-udp": "sluice, small table, other UDP", "ipvs": "IPVS mode"}
+RATIOS = {"packet": "a packet of an open flow, times its control (quartiles)", "first_packet": "… of a new flow"}
+ROWS = [Row("packet", "a packet of an open flow, µs", 1e3),
+        Row("packet_control", "… its control, without a proxy", 1e3),
+        Row("first_packet", "a packet of a new flow, µs", 1e3),
+        Row("first_packet_control", "… its control", 1e3),
+        Row("switch", "from a change to the new backend, before the load, ms", 0.001),
         Row("flows", "flows that the kernel holds, thousands", 1e3),
         Row("flow_memory", "… their memory, MiB", MIB),
         Row("failed", "failed connections", 1),
@@ -57,6 +60,7 @@ def boot(job: dict[str, Any], kernel: str, api: Api) -> dict[str, float]:
         server.settimeout(300)
         job = {**job, "port": server.getsockname()[1], "log": f"{OUT}/logs/{name}.log"}
         with subprocess.Popen(["setpriv", "--pdeathsig", "KILL", "unshare", "--pid", "--fork", "--kill-child", "--mount-proc",
+                               "taskset", "--cpu-list", str(max(os.sched_getaffinity(0))),  # or system calls wait for another CPU
                                "timeout", "--foreground", "2h", TREE / "test/cluster/machine", kernel, DEVICE,
                                sys.executable, "-B", HERE / "busy_guest.py", json.dumps(job)],
                               env={**os.environ, "CLUSTER": str(OUT), "MEMORY": str(MEMORY_MB)}, start_new_session=True,
@@ -70,7 +74,7 @@ def boot(job: dict[str, Any], kernel: str, api: Api) -> dict[str, float]:
 def measure_all(args: argparse.Namespace) -> dict[str, dict[str, float]]:
     subprocess.run([TREE / "tools/install-deps", "cluster"], check=True, stdout=sys.stderr)
     os.environ["KUBERNETES"] = os.environ.get("KUBERNETES") or output(TREE / "tools/conda-get", "kubernetes")
-    programs = prepare({proxy.partition(":")[0].removesuffix("-small") for proxy in args.proxies})
+    programs = prepare({proxy.partition(":")[0].partition("-")[0] for proxy in args.proxies})
     kernel = output(TREE / "test/cluster/kernel", os.environ.get("SUITE", "sid"))
     (OUT / "logs").mkdir(parents=True, exist_ok=True)
     rig.Namespace.new().ip(["link set lo up", f"tuntap add {DEVICE} mode tap", f"address add {layout.HOST}/24 dev {DEVICE}",
@@ -83,11 +87,13 @@ def measure_all(args: argparse.Namespace) -> dict[str, dict[str, float]]:
             api.add_dns()
             for proxy in args.proxies:
                 column, _, options = proxy.partition(":")
-                name = column.removesuffix("-small")
+                name, *variants = column.split("-")
+                api.set_udp_service("udp" in variants)
                 say(version(name, programs[name]))
                 figures[proxy] = boot({"proxy": name, "program": programs[name], "options": options.split(),
-                                       "small_table": name != column, "services": args.services, "api_port": api.port,
-                                       "kubeconfig": api.kubeconfig, "bench": str(BUILD / "bench")}, kernel, api)
+                                       "small_table": "small" in variants, "services": args.services,
+                                       "api_port": api.port, "kubeconfig": api.kubeconfig,
+                                       "bench": str(BUILD / "bench")}, kernel, api)
                 api.undo()
                 rig.run(f"ip neighbour flush dev {DEVICE}")
         finally:
@@ -95,10 +101,15 @@ def measure_all(args: argparse.Namespace) -> dict[str, dict[str, float]]:
     return figures
 
 
+def ratio(figure: str, values: dict[str, float]) -> str:
+    return f"{values[figure + '_ratio']:.2f} ({values[figure + '_low']:.2f}–{values[figure + '_high']:.2f})"
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(prog="bench/busy", description=__doc__)
     parser.add_argument("proxies", nargs="*", metavar="PROXY[:OPTIONS]", default=list(TITLES),
-                        help=f"{', '.join(TITLES)} (default: all). sluice-small finds the kernel's default connection table")
+                        help=f"{', '.join(TITLES)} (default: all). small: with the kernel's default connection table; "
+                        "udp: with a UDP Service beside DNS")
     parser.add_argument("--services", type=int, default=1000, metavar="N", help="default: 1000")
     args = parser.parse_args()
     if not {proxy.partition(":")[0] for proxy in args.proxies} <= set(TITLES):
@@ -109,6 +120,8 @@ def main() -> None:
     titles = [TITLES.get(proxy, proxy) for proxy in figures]
     print(f"| {args.services:,} Services | {' | '.join(titles)} |")
     print("|" + " --- |" * (len(titles) + 1))
+    for figure, title in RATIOS.items():
+        print(f"| {title} | {' | '.join(ratio(figure, values) for values in figures.values())} |")
     for row in ROWS:
         print(results.line(row.title, {proxy: values[row.figure] / row.unit for proxy, values in figures.items()}))
 

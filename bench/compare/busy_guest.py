@@ -16,7 +16,7 @@ import time
 import traceback
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Any, Iterator
+from typing import Any, Iterator, NamedTuple
 
 import layout
 import node
@@ -27,11 +27,45 @@ QUERIES, CONNECTIONS, CHANGES = 670, 50, 2  # a second
 USED_SERVICES = 100  # these have clients, and change
 LIFETIME, PATIENCE = 10, 3  # seconds: of a connection, and of its client for each step
 MEASURED, WATCHED = 60, 30  # seconds: CPU time counts; then the proxy is asked for stalls
-# Seconds until the tables stop growing: IPVS keeps a UDP flow for 300, and conntrack a closed connection for 120.
-IPVS_WARM_UP, WARM_UP = 300, 135
+WARM_UP = 135  # seconds until the tables stop growing, without UDP in IPVS: a closed connection stays for 120
 OPEN_FLOWS, OPEN_PERIOD = 10_000, 15  # these flows last for the whole run, and each has a query in that many seconds
 SWITCHES = 7
 IP_PKTINFO, SO_RCVBUFFORCE = 8, 33
+
+
+class Batch(NamedTuple):
+    """Nanoseconds for a datagram."""
+    took: int
+    control: int
+
+
+def summary(name: str, batches: list[Batch]) -> dict[str, float]:
+    low, ratio, high = statistics.quantiles(batch.took / batch.control for batch in batches)
+    return {name: statistics.median(batch.took for batch in batches),
+            name + "_control": statistics.median(batch.control for batch in batches),
+            name + "_ratio": ratio, name + "_low": low, name + "_high": high}
+
+
+def query_sockets(client: rig.Namespace, pods: rig.Namespace) -> list[socket.socket]:
+    """The two ends of a path, as bench/queries takes them."""
+    with client.entered():
+        rig.sysctl("ipv4/ip_forward", 0)  # the answers end there
+    answering = pods.socket(kind=socket.SOCK_DGRAM)
+    answering.setsockopt(socket.IPPROTO_IP, IP_PKTINFO, 1)
+    answering.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 1 << 22)
+    answering.bind(("", layout.DNS_PORT))
+    return [client.socket(kind=socket.SOCK_RAW, protocol=socket.IPPROTO_RAW), answering]
+
+
+def control_path() -> tuple[rig.Namespace, rig.Namespace, rig.Namespace]:
+    """A copy of the client, the node and the pods, without a proxy or conntrack. The pods have the address of DNS themselves."""
+    with rig.Namespace().entered():
+        client, router, pods = rig.host(), rig.host(forwards=True), rig.host()
+    rig.link(router, "pods", pods, "10.244.0.")
+    rig.link(router, "client", client, "10.244.1.")
+    pods.ip([f"route add local {layout.DNS_ADDRESS} dev lo"])
+    router.ip([f"route add {layout.DNS_ADDRESS} via 10.244.0.2", f"route add {layout.DNS_CLIENTS} via {node.CLIENT}"])
+    return client, router, pods
 
 
 def ticks(rate: float, seconds: int) -> Iterator[int]:
@@ -73,26 +107,26 @@ class BusyNode:
             node.run("modprobe", "ip_vs")  # as an installer does at boot, before sluice can choose
         self.proxy = proxy.named(job["proxy"], job["program"])
         rig.run(f"ip route add {layout.DNS_CLIENTS} via {node.CLIENT}")
-        with self.node.client.entered():
-            rig.sysctl("ipv4/ip_forward", 0)  # the answers end there
-        self.asking = self.node.client.socket(kind=socket.SOCK_RAW, protocol=socket.IPPROTO_RAW)
-        self.answering = self.node.pods.socket(kind=socket.SOCK_DGRAM)
-        self.answering.setsockopt(socket.IPPROTO_IP, IP_PKTINFO, 1)
-        self.answering.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 1 << 22)
-        self.answering.bind(("", layout.DNS_PORT))
+        client, self.router, pods = control_path()  # the router lasts only as long as its object
+        self.sockets = query_sockets(self.node.client, self.node.pods) + query_sockets(client, pods)
         self.sent = self.lost = 0
 
     def tell(self, **message: Any) -> None:
         self.host.sendall(json.dumps(message).encode() + b"\n")
 
-    def query(self, first: int, flows: int, rate: int = 0, address: str = layout.DNS_ADDRESS) -> int:
-        """Nanoseconds for a datagram. Like an interrupt, the sender goes before all processes."""
-        sockets = self.asking.fileno(), self.answering.fileno()
-        words = ["chrt", "--fifo", 1, self.job["bench"] + "/queries", *sockets, address, first, flows, rate]
-        took, lost = map(int, subprocess.check_output(list(map(str, words)), pass_fds=sockets).split())
+    def query(self, first: int, flows: int, rate: int = 0) -> list[Batch]:
+        """Like an interrupt, the sender goes before all processes."""
+        sockets = [each.fileno() for each in self.sockets]
+        words = ["chrt", "--fifo", 1, self.job["bench"] + "/queries", *sockets, layout.DNS_ADDRESS, first, flows, rate]
+        batches = []
+        for line in subprocess.check_output(list(map(str, words)), pass_fds=sockets).splitlines():
+            took, lost, control, control_lost = map(int, line.split())
+            if control_lost:
+                raise SystemExit("the control has lost queries")
+            batches.append(Batch(took, control))
+            self.lost += lost
         self.sent += flows
-        self.lost += lost
-        return took
+        return batches
 
     def start(self) -> None:
         self.tell(progress=f"Linux {os.uname().release}; the proxy starts")
@@ -117,12 +151,12 @@ class BusyNode:
         self.proxy.settle(lambda: None)
         return took
 
-    def keep_open(self, seconds: int) -> list[int]:
-        """Nanoseconds for a datagram, in each round."""
+    def keep_open(self, seconds: int) -> list[list[Batch]]:
+        """The batches of each round."""
         return [self.query(0, OPEN_FLOWS) for _ in ticks(1 / OPEN_PERIOD, seconds)]
 
-    def ask(self, warm_up: int, seconds: int) -> int:
-        """Each query is a new flow. Nanoseconds for a datagram, after the warm-up."""
+    def ask(self, warm_up: int, seconds: int) -> list[Batch]:
+        """Each query is a new flow. The batches after the warm-up."""
         self.query(OPEN_FLOWS, QUERIES * warm_up, QUERIES)
         return self.query(OPEN_FLOWS + QUERIES * warm_up, QUERIES * (seconds - warm_up), QUERIES)
 
@@ -158,8 +192,12 @@ class BusyNode:
         took = time.monotonic() - began
         return {"cpu": (self.proxy.instructions() - own) / 1e9 / took, "machine_cpu": 1 - (idle_seconds() - idle) / took}
 
+    def udp_timeout(self) -> int:
+        """Of IPVS, in seconds; 0 if the proxy does not use it."""
+        return 0 if self.job["proxy"] == "nftables" else int(node.run("ipvsadm", "-L", "--timeout").split()[-1])
+
     def under_load(self) -> dict[str, float]:
-        warm_up = WARM_UP if self.job["proxy"] == "nftables" else IPVS_WARM_UP
+        warm_up = max(WARM_UP, self.udp_timeout())
         seconds, memory = warm_up + MEASURED + WATCHED, node.kernel_memory()
         self.tell(progress=f"{seconds} s of queries, connections and changes")
         with ThreadPoolExecutor(5) as pool:
@@ -168,20 +206,18 @@ class BusyNode:
             changes, failed = pool.submit(self.change, seconds), pool.submit(self.connect, seconds)
             time.sleep(warm_up)
             figures = {**self.cpu_shares(), "flow_memory": node.kernel_memory() - memory, "memory": self.proxy.memory(),
-                       "stall": pool.submit(slowest_answer).result(), "first_packet": queries.result(),
-                       "packet": statistics.median(rounds.result()[warm_up // OPEN_PERIOD:])}
+                       "stall": pool.submit(slowest_answer).result(), **summary("first_packet", queries.result()),
+                       **summary("packet", sum(rounds.result()[warm_up // OPEN_PERIOD:], []))}
             changes.result()
             return {**figures, "flows": node.remembered_flows(), "failed": failed.result(), "connections": CONNECTIONS * seconds}
 
     def measure(self) -> dict[str, float]:
-        bare = self.query(0, 10 * OPEN_FLOWS, address=layout.DNS_ENDPOINTS[0])
-        self.sent = self.lost = 0
         self.start()
         tap = node.Tap(self.job["api_port"])
         switches = [self.switch(earlier, tap) for earlier in range(SWITCHES)]
         tap.socket.close()
         self.tell(progress="a change takes " + ", ".join(f"{each * 1e3:.1f}" for each in switches) + " ms")
-        return {"bare": bare, "switch": statistics.median(switches), **self.under_load(), "queries": self.sent, "lost": self.lost}
+        return {"switch": statistics.median(switches), **self.under_load(), "queries": self.sent, "lost": self.lost}
 
 
 def main() -> None:
