@@ -75,7 +75,7 @@ void node_settings_keep_timeouts(struct node_settings *s)
 	const struct ipvs_timeouts want = {
 		tcp_timeout_s(c), (uint32_t)(c->ipvs_tcp_fin_ms / 1000), (uint32_t)(c->ipvs_udp_ms / 1000),
 	};
-	struct ipvs_timeouts was;
+	struct ipvs_timeouts was = { 0 };
 	struct err err = { "" };
 	int r = 0;
 
