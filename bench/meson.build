@@ -14,6 +14,5 @@ foreach name : ['api', 'change']
 endforeach
 executable('bench_checks', 'calls.c', 'checks.c', 'wire.c', include_directories: src, link_with: [check, http, core, base], dependencies: libuv)
 executable('bench_rollout', 'rollout.c', include_directories: src, link_with: [rollout, serve, http, core, base], dependencies: [libuv, libmicrohttpd])
-executable('packet', 'packet.c')
 executable('queries', 'queries.c')
 executable('bench_checkers', 'checkers.c', 'wire.c', include_directories: test_inc, link_with: [vm_frame, core, base], dependencies: threads)

@@ -44,8 +44,7 @@ def small_slice(service: int, gone: int = 0, replaced: bool = False) -> Object:
     end = gone + 1 if service == layout.SWITCH else layout.ENDPOINTS + gone * replaced
     name = f"service-{service}"
     return slice_object(name, name, [layout.endpoint_address(service, i) for i in range(gone, end)],
-                        node=layout.NODE if service < layout.FIRST_PLAIN else "node2", protocol=protocol_of(service),
-                        port=layout.ECHO_PORT if service == layout.PACKETS else layout.ENDPOINT_PORT)
+                        node=layout.NODE if service < layout.FIRST_PLAIN else "node2", protocol=protocol_of(service))
 
 
 def large_slice(part: int, gone: int = 0) -> Object:

@@ -102,7 +102,7 @@ def exchange(client: socket.socket, server: socket.socket) -> None:
 class BusyNode:
     def __init__(self, job: dict[str, Any], host: socket.socket) -> None:
         self.job, self.host = job, host
-        self.node = node.Node(job["bench"] + "/packet")
+        self.node = node.Node()
         if job["small_table"]:
             node.run("modprobe", "ip_vs")  # as an installer does at boot, before sluice can choose
         self.proxy = proxy.named(job["proxy"], job["program"])

@@ -35,7 +35,7 @@ def median_of(measure: Callable[[int], int], repeats: int = REPEATS) -> int:
 class Steps:
     def __init__(self, job: dict[str, Any]) -> None:
         self.job = job
-        self.node = node.Node(job["packet"])
+        self.node = node.Node()
         self.proxy = proxy.named(job["proxy"], job["program"])
         self.proxy.preload()
         self.plain = itertools.cycle(range(layout.FIRST_PLAIN, job["services"]))
@@ -65,9 +65,6 @@ class Steps:
         self.order(order, number)
         return self.settle() - before
 
-    def packet_costs(self, prefix: str, address: str, port: int) -> None:
-        tell(figures={prefix + what: self.node.packet_cost(what, address, port) for what in ("connection", "trip")})
-
     def await_services(self, addresses: list[str]) -> None:
         for _ in range(100):
             self.settle()
@@ -76,7 +73,6 @@ class Steps:
         raise self.proxy.failure("the proxy does nothing, and Services do not answer")
 
     def start(self) -> None:
-        self.packet_costs("bare_", layout.endpoint_address(layout.PACKETS, 0), layout.ECHO_PORT)
         last = self.job["services"] - 1
         sample = [layout.service_address(i) for i in range(last, layout.FIRST_PLAIN, -(last // SAMPLE))]
         modules, self.memory_before, before = node.modules(), node.kernel_memory(), node.instructions()
@@ -94,9 +90,6 @@ class Steps:
         tell(figures={"idle": (node.instructions() - machine) // IDLE_MINUTES,
                       "idle_own": (self.proxy.instructions() - own) // IDLE_MINUTES,
                       "memory": self.proxy.memory(), "kernel_memory": node.kernel_memory() - self.memory_before})
-
-    def packets(self) -> None:
-        self.packet_costs("", layout.service_address(layout.PACKETS), layout.PORT)
 
     def change(self) -> None:
         tell(figures={"change": median_of(lambda _: self.cost("remove", next(self.plain)))})

@@ -7,11 +7,11 @@ POD_RANGE = "10.128.0.0/9"
 ENDPOINT_RANGE = "10.128.0.0/10"  # one namespace answers for all of these
 SERVICE_RANGE = "10.96.0.0/12"
 
-PACKETS, FLOWS, SWITCH, FIRST_PLAIN = range(4)  # Services: to an echo server; UDP; with one endpoint; all others
+FLOWS, SWITCH, FIRST_PLAIN = 1, 2, 3  # Services: UDP; with one endpoint; all others
 FEWEST, MOST = 20, 100_000
 ENDPOINTS = 10
 LARGE_SLICES, LARGE_SLICE = 50, 100  # the large Service is cut up as Kubernetes' controller does it
-PORT, ENDPOINT_PORT, ECHO_PORT = 80, 8080, 8000
+PORT, ENDPOINT_PORT = 80, 8080
 
 
 def dotted(second_byte: int, offset: int) -> str:

@@ -31,7 +31,7 @@ from results import Boot
 HERE = Path(__file__).resolve().parent
 TREE = HERE.parents[1]
 BUILD = TREE / os.environ.get("BUILD", "build")
-STEPS = ["start", "idle", "packets", "change", "burst", "endpoints", "large", "flows"]
+STEPS = ["start", "idle", "change", "burst", "endpoints", "large", "flows"]
 STEPS_BY_CPUS = ["start", "idle", "endpoints", "flows"]
 # QEMU counts each byte of a `rep movsb` as an instruction. Without these two features, programs copy in larger pieces.
 MACHINE = ["--count", "--cpu", "max,-erms,-fsrm", "--net", "--mem", "6144"]
@@ -153,8 +153,7 @@ def prepare(names: set[str]) -> dict[str, str]:
     subprocess.run([TREE / "tools/install-deps", "bench"], check=True, stdout=sys.stderr)
     os.environ["PATH"] = subprocess.check_output([TREE / "tools/unpacked"], text=True).strip() + ":" + os.environ["PATH"]
     own = "sluice" in names and "SLUICE" not in os.environ
-    subprocess.run([TREE / "tools/build", "bench/packet", "bench/queries", *["src/sluice"] * own], check=True,
-                   stdout=sys.stderr)
+    subprocess.run([TREE / "tools/build", "bench/queries", *["src/sluice"] * own], check=True, stdout=sys.stderr)
     if "sluice" in names:
         programs["sluice"] = program(os.environ.get("SLUICE", BUILD / "src/sluice"), "correct SLUICE, or unset it")
     return programs
@@ -175,7 +174,6 @@ def measure_all(args: argparse.Namespace) -> bool:
     complete = True
     with tempfile.TemporaryDirectory(prefix="sluice-proxies.") as scratch:
         # Copies, so that a build during the run changes nothing
-        packet = shutil.copy(BUILD / "bench/packet", scratch)
         programs = {name: shutil.copy(path, scratch) for name, path in programs.items()}
         api = Api(scratch, etcd(), apiserver)
         for services in args.services:
@@ -189,7 +187,7 @@ def measure_all(args: argparse.Namespace) -> bool:
                     boot = Boot(proxy, services, cpus, version(name, path),
                                 hashlib.sha256(Path(path).read_bytes() + kernel.encode()).hexdigest())
                     job = {"proxy": name, "program": path, "options": options.split(), "services": services, "cpus": cpus,
-                           "steps": steps, "packet": packet, "kubeconfig": api.kubeconfig, "api_port": api.port}
+                           "steps": steps, "kubeconfig": api.kubeconfig, "api_port": api.port}
                     complete &= Run(boot, api, args.results).measure(job, kernel, args.limit)
             finally:
                 api.stop()

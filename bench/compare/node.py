@@ -69,8 +69,7 @@ class Namespace(rig.Namespace):
 class Node:
     """It has no default route: packets to an address that is not served end here."""
 
-    def __init__(self, packet: str) -> None:
-        self.packet = packet
+    def __init__(self) -> None:
         Path("/proc/sys/kernel/randomize_va_space").write_text("0")  # or QEMU translates a program anew at each start
         Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
         run("modprobe", "-a", "veth", "dummy")
@@ -80,19 +79,11 @@ class Node:
         run("ip", "-batch", "-", text=f"route add {layout.ENDPOINT_RANGE} via 10.244.0.2\n"
                                       f"addr add {layout.NODE_ADDRESS}/32 dev eth0\n")
         with self.pods.entered():
-            self.echo = subprocess.Popen([packet, "serve", str(layout.ECHO_PORT)])
             self.listener = socket.create_server(("", layout.ENDPOINT_PORT))
             self.sink = socket.socket(type=socket.SOCK_DGRAM)  # so that no ICMP error answers a flow
         self.listener.setblocking(False)
         self.sink.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 0)
         self.sink.bind(("", layout.ENDPOINT_PORT))
-        while f":{layout.ECHO_PORT:04X} " not in Path(f"/proc/{self.echo.pid}/net/tcp6").read_text():
-            time.sleep(0.05)
-
-    def packet_cost(self, what: str, address: str, port: int) -> int:
-        """what: connection or trip."""
-        with self.client.entered():
-            return int(run(self.packet, what, "tcp", address, str(port), "100" if what == "connection" else "300"))
 
     def reached(self, address: str) -> str | None:
         """The endpoint that a new connection gets to. Over veth, the handshake is over when connect() returns."""

@@ -18,9 +18,7 @@ class Row(NamedTuple):
     by_cpus: bool = False
 
 
-ROWS = [Row("connection", "a TCP connection, thousands", 1e3),
-        Row("trip", "a round trip in it, thousands", 1e3),
-        Row("change", "one endpoint removed, millions", 1e6),
+ROWS = [Row("change", "one endpoint removed, millions", 1e6),
         Row("large", "… from a Service of 5,000 endpoints", 1e6),
         Row("burst", "30 endpoints removed in 3 seconds, millions", 1e6),
         Row("start", "cold start, millions", 1e6),
@@ -116,9 +114,6 @@ def report(folder: Path) -> str:
     versions = {boot.version for boot in boots} | {"Linux " + boot.kernel for boot in boots if boot.kernel}
     lines = ["Instructions, unless a row names another unit; 1 ms is a million of them. Each Service has 10 endpoints.",
              "; ".join(sorted(versions)) + "."]
-    if bare := next((boot.figures for boot in boots if boot.cpus == 1 and "bare_trip" in boot.figures), None):
-        lines.append(f"Without a proxy, a connection costs {number(bare['bare_connection'] / 1e3)} thousand, "
-                     f"and a round trip {number(bare['bare_trip'] / 1e3)}.")
     for services in sorted({boot.services for boot in boots}):
         lines += ["", *table([boot for boot in boots if boot.services == services])]
     return re.sub(r"\n{3,}", "\n\n", "\n".join(lines)).rstrip()
