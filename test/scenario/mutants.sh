@@ -82,6 +82,7 @@ mutant "never trusts open connections" tcp_health.c 's/ || is_long_silent(o, b);
 mutant "trusts the node as a client" tcp_health.c 's/if (outage->unmasqueraded || /if (1 || /'
 mutant "moves sticky clients by blind probes" verdicts.c 's/if (value.tcp.blind)/if (0)/'
 mutant "moves sticky clients to an unknown place" tcp_health.c 's/ && sibling_accepts(o, b, false)//'
+mutant "waits long for the first blind trial" tcp_health.c 's/ms = EJECTION_BRIEF_MS;/;/'
 mutant "sends probes in vain" tcp_health.c 's/return b->state == SUSPECT && !b->outage.unm/return 0 \&\& !b->outage.unm/'
 mutant "misses a slice without nodes" outliers.c 's/o->changed\[by_ip\] = //'
 mutant "writes no verdict for a new Service" detectors.c 's/if (d->outliers.n_verdicts || /if (/'

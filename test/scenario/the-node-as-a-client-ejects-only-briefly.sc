@@ -8,6 +8,8 @@ probes refused 10.1.0.5
 report 10.96.0.10:80/tcp 10.1.0.5:8080 reset from node
 run 5ms
 expect ops rs-zero 10.1.0.5:8080
-run 3s
+run 1400ms
+expect ops none
+run 200ms
 expect ops rs-raise 10.1.0.5:8080
 probes accepted all

@@ -11,6 +11,7 @@
 #define RETRY_MS 3000          /* until waiting clients have repeated their SYN */
 #define EJECTION_MS 15000      /* probes will probably show its return sooner … */
 #define EJECTION_BLIND_MS 3000 /* … unless a policy blocks them */
+#define EJECTION_BRIEF_MS 1500 /* the first one then, if clients got errors: they repeat their SYN within a second */
 
 enum tcp_state { HEALTHY, SUSPECT, UNPROVEN, EJECTED, HALF_OPEN, COMPARED, SKIPPED };
 enum tcp_event { SUCCESS, FAILURE, CONFIRMED, TIMEOUT, SIBLING_FAILS, FAILS_ALIKE };
@@ -150,6 +151,8 @@ static bool needs_trial(struct outliers *o, const struct tcp_backend *b)
 
 	if (silence(o, b)->heard_at.ms > b->base.entered_at.ms && !silence_is_shown(silence(o, b), o->now))
 		return true;
+	if (b->outage.proof == PROOF_CLIENT && b->outage.ejections == 1 && b->outage.sign != SIGN_UNANSWERED)
+		ms = EJECTION_BRIEF_MS;
 	for (unsigned i = 1; i < b->outage.ejections && ms < EJECTION_MAX_MS; i++)
 		ms *= 2;
 	return outliers_elapsed(o, failed_at, MIN(ms, EJECTION_MAX_MS));
