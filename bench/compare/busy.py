@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures a busy node with sluice and with kube-proxy, in real time on user-mode Linux, and prints a table in Markdown.
 
-It needs root. Other work on the machine inflates the times, but hardly the ratios. bench/README.md describes the load.
+It needs root. All figures but ratios and counts need an idle machine. bench/README.md describes the load.
 The environment is as for bench/proxies, but SUITE is sid."""
 import argparse
 import json
