@@ -142,7 +142,9 @@ static struct mono limit_end(const struct liveness *l, const struct liveness_set
 {
 	const struct mono since = liveness_silent_since(l);
 
-	return mono_set(since) && !s->only_measures ? mono_after(since, s->limit_ms) : MONO_NEVER;
+	if (!mono_set(since) || !mono_set(s->limit_from))
+		return MONO_NEVER;
+	return (struct mono){ MAX(since.ms, s->limit_from.ms) + s->limit_ms };
 }
 
 void liveness_walked(struct liveness *l, const struct liveness_settings *s, struct mono now)

@@ -11,7 +11,7 @@
  *   TESTING         the backend ignores a round               MARKING
  *   TESTING         three rounds send it nothing              UNKNOWN
  *   MARKING         a walk has marked all its connections     SILENT
- *   SILENT          it ignores a round after the limit        CONFIRMING, unless it only_measures
+ *   SILENT          it ignores a round after the limit        CONFIRMING
  *   SILENT          no such round within two more minutes     UNKNOWN
  *   CONFIRMING      a walk has found all marks intact         DEAD
  *   these two       the backend is heard elsewhere            SILENT, and the limit starts over
@@ -73,7 +73,7 @@ struct liveness_settings {
 	int64_t limit_ms;
 	bool tests_idle; /* keepalives may start a test; otherwise only a client's data does */
 	bool test_once;
-	bool only_measures; /* it may stay however long it is silent */
+	struct mono limit_from; /* earlier silence does not count for the limit; MONO_NEVER: none does */
 };
 
 struct liveness liveness_begin(struct silence *silence, struct mono now);

@@ -9,6 +9,7 @@
 #define SIBLINGS 16
 #define SIBLINGS_AGAIN 4       /* after a round that has proved nothing */
 #define RETRY_MS 3000          /* until waiting clients have repeated their SYN */
+#define TRIAL_MS 10000         /* at most, while open connections show the silence */
 #define EJECTION_MS 15000      /* probes will probably show its return sooner … */
 #define EJECTION_BLIND_MS 3000 /* … unless a policy blocks them */
 #define EJECTION_BRIEF_MS 1500 /* the first one then, if clients got errors: they repeat their SYN within a second */
@@ -20,8 +21,8 @@ enum tcp_event { SUCCESS, FAILURE, CONFIRMED, TIMEOUT, SIBLING_FAILS, FAILS_ALIK
 enum proof {
 	PROOF_NONE,
 	PROOF_MASQUERADED, /* one may, but it would block all clients of a virtual server that masquerades */
-	PROOF_CLIENT,      /* it admits that client, or its address, here or at a sibling */
-	PROOF_SIBLING,     /* probes get through to a sibling, but only clients with their address have failed here */
+	PROOF_CLIENT,      /* it admits that client, here or at a sibling */
+	PROOF_SIBLING,     /* probes get through to a sibling, but only the node's own address has been reset here */
 	PROOF_FULL,        /* probes get through, or open connections have long been ignored */
 };
 
@@ -40,7 +41,7 @@ struct outage {
 	enum proof proof;
 	unsigned ejections;
 	bool firm;
-	bool no_pause;      /* one of them has got a reset, or they have failed for long */
+	bool sticky_may_move;
 	bool reported;      /* one of them was no sample */
 	bool established;   /* one of them was on an open connection */
 	bool unmasqueraded; /* one of them has another address than the probes */
@@ -125,8 +126,8 @@ static void handle(struct outliers *o, struct tcp_backend *b, enum tcp_event eve
 		b->siblings = (struct siblings){ .wanted = b->state == UNPROVEN ? SIBLINGS_AGAIN : SIBLINGS };
 	if (next == HEALTHY || next == SUSPECT)
 		b->outage = blank.outage;
-	if (next == SKIPPED && b->outage.proof < PROOF_SIBLING)
-		b->outage.proof = PROOF_SIBLING;
+	if (next == SKIPPED)
+		b->outage.proof = PROOF_FULL;
 	if (next == EJECTED && ++b->outage.ejections == 1)
 		o->ejections++;
 	b->base.expired = b->state == HALF_OPEN && event == TIMEOUT;
@@ -147,15 +148,19 @@ static bool is_long_silent(const struct outliers *o, const struct tcp_backend *b
 static bool needs_trial(struct outliers *o, const struct tcp_backend *b)
 {
 	const struct mono failed_at = { MAX(b->base.entered_at.ms, b->outage.shown_at.ms) };
-	int64_t ms = b->outage.proof == PROOF_CLIENT ? EJECTION_BLIND_MS : EJECTION_MS;
+	const bool blind = b->outage.proof == PROOF_CLIENT || b->outage.proof == PROOF_SIBLING;
+	int64_t ms = blind ? EJECTION_BLIND_MS : EJECTION_MS;
 
 	if (silence(o, b)->heard_at.ms > b->base.entered_at.ms && !silence_is_shown(silence(o, b), o->now))
 		return true;
-	if (b->outage.proof == PROOF_CLIENT && b->outage.ejections == 1 && b->outage.sign != SIGN_UNANSWERED)
+	/* After a reboot, its firewall may drop only the old connections. */
+	if (outliers_elapsed(o, b->base.entered_at, EJECTION_MAX_MS))
+		return true;
+	if (blind && b->outage.ejections == 1 && b->outage.sign != SIGN_UNANSWERED)
 		ms = EJECTION_BRIEF_MS;
 	for (unsigned i = 1; i < b->outage.ejections && ms < EJECTION_MAX_MS; i++)
 		ms *= 2;
-	return outliers_elapsed(o, failed_at, MIN(ms, EJECTION_MAX_MS));
+	return outliers_elapsed(o, failed_at, ms);
 }
 
 static bool times_out(struct outliers *o, const struct tcp_backend *b)
@@ -186,12 +191,18 @@ static struct ejected verdict_of(const struct tcp_backend *b)
 	if (b->state == SUSPECT || b->state == UNPROVEN)
 		return (struct ejected){ .unproven = !b->admits_probes }; /* otherwise a probe is about to tell */
 	verdict.unproven = b->outage.proof == PROOF_MASQUERADED;
-	verdict.blind = b->outage.proof < PROOF_FULL;
+	verdict.blind = !b->outage.sticky_may_move;
 	if (b->probes.answer == ANSWER_REFUSED || b->outage.sign == SIGN_RESET)
 		verdict.cause = EJECTED_REFUSES;
 	else if (b->probes.answer || b->outage.sign == SIGN_ICMP)
 		verdict.cause = EJECTED_UNREACHABLE;
 	return verdict;
+}
+
+/* The first client had waited a second before it was reported. */
+static bool has_lasted(const struct outage *outage)
+{
+	return outage->last.ms - outage->first.ms >= FIRM_MS - 1000;
 }
 
 static void note_failure(struct outage *outage, const struct report *report, bool masquerades, struct mono now)
@@ -204,9 +215,8 @@ static void note_failure(struct outage *outage, const struct report *report, boo
 	outage->established = outage->established || report->established;
 	outage->unmasqueraded = outage->unmasqueraded || !report->masqueraded;
 	outage->masquerades = outage->masquerades || masquerades;
-	/* The first client had waited a second before it was reported. */
-	if (report->sign == SIGN_RESET || now.ms - outage->first.ms >= FIRM_MS - 1000)
-		outage->no_pause = true;
+	if (report->sign == SIGN_RESET || has_lasted(outage))
+		outage->firm = true;
 }
 
 /* The first refusal of the first trial may be a blocked client's, before any other has had a chance. */
@@ -351,11 +361,8 @@ static enum proof find_proof(const struct outliers *o, const struct tcp_backend 
 
 	if (rules_out_policy(o, b))
 		return PROOF_FULL;
-	if (sibling_accepts(o, b, true)) {
-		if (outage->unmasqueraded || outage->established)
-			return PROOF_FULL;
-		return outage->masquerades ? PROOF_SIBLING : PROOF_CLIENT; /* an early trial, for the pods that it may admit */
-	}
+	if (sibling_accepts(o, b, true))
+		return outage->unmasqueraded || outage->masquerades || outage->sign != SIGN_RESET ? PROOF_FULL : PROOF_SIBLING;
 	if (outage->established || failed_clients_served_elsewhere(&b->clients))
 		return PROOF_CLIENT;
 	return outage->masquerades ? PROOF_MASQUERADED : PROOF_NONE;
@@ -408,6 +415,14 @@ static int64_t probe_gap_ms(const struct outliers *o, const struct tcp_backend *
 	return b->probes.answer || b->probes.missed >= SILENT_PROBES ? PROBE_PERIOD_MS : PROBE_GAP_MS;
 }
 
+/* They never come back, and a policy may block them where they go. */
+static bool may_move_sticky_clients(const struct outliers *o, const struct tcp_backend *b)
+{
+	if (b->state != EJECTED || b->outage.proof == PROOF_CLIENT)
+		return false;
+	return sibling_accepts(o, b, false) || has_lasted(&b->outage) || is_long_silent(o, b);
+}
+
 static void step(struct outliers *o, struct tcp_backend *b)
 {
 	const int64_t gap_ms = probe_gap_ms(o, b);
@@ -415,7 +430,8 @@ static void step(struct outliers *o, struct tcp_backend *b)
 
 	if (b->outage.ejections && silence_is_shown(silence(o, b), o->now)) {
 		b->outage.shown_at = o->now;
-		handle(o, b, CONFIRMED);
+		if (outliers_elapsed(o, b->base.entered_at, TRIAL_MS))
+			handle(o, b, CONFIRMED);
 	}
 	if (times_out(o, b))
 		handle(o, b, TIMEOUT);
@@ -430,9 +446,10 @@ static void step(struct outliers *o, struct tcp_backend *b)
 		b->outage.proof = proof;
 		handle(o, b, CONFIRMED);
 	}
-	/* A client with affinity never comes back, so it moves only if there is a better place. */
-	if (is_long_silent(o, b) || (b->outage.no_pause && sibling_accepts(o, b, false)))
+	if (is_long_silent(o, b))
 		b->outage.firm = true;
+	if (may_move_sticky_clients(o, b))
+		b->outage.sticky_may_move = true;
 	if (b->state == EJECTED && o->now.ms - b->base.entered_at.ms < RETRY_MS && sibling_accepts(o, b, true))
 		skip_failing_siblings(o, b);
 }

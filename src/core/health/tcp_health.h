@@ -18,7 +18,7 @@
  *   SKIPPED    FAILURE                                   EJECTED
  *   SKIPPED    TIMEOUT                                   HEALTHY, or back to HALF_OPEN
  *
- * The time of an ejection starts over while open connections show the backend's silence (silence.h).
+ * While open connections show the backend's silence (silence.h), an ejection lasts for EJECTION_MAX_MS.
  * Where no backend in service works, core/weight treats the ejected ones as half-open. */
 #pragma once
 #include "core/health/node_health.h"

@@ -149,9 +149,6 @@ bool verdicts_set_ejected(struct verdicts *verdicts, const char *service, uint8_
 		return false;
 	*e = *ejected;
 	e->since = since;
-	value.tcp_unmasqueraded = value.tcp.unproven ? (struct ejected){ .unproven = true } : value.tcp;
-	if (value.tcp.blind)
-		value.tcp_unmasqueraded.firm = false;
 	store(verdicts, service, rs, value);
 	return true;
 }
@@ -170,9 +167,11 @@ const struct verdict *verdict_find(const struct service_verdicts *of, const stru
 
 const struct ejected *verdict_ejected(const struct verdict *verdict, uint8_t proto, bool masquerades)
 {
-	if (proto == PROTO_TCP)
-		return masquerades ? &verdict->tcp : &verdict->tcp_unmasqueraded;
-	return proto == PROTO_UDP ? &verdict->udp : &healthy.tcp;
+	static const struct ejected unproven = { .unproven = true };
+
+	if (proto == PROTO_TCP && verdict->tcp.unproven && !masquerades)
+		return &unproven;
+	return proto == PROTO_TCP ? &verdict->tcp : proto == PROTO_UDP ? &verdict->udp : &healthy.tcp;
 }
 
 enum check_verdict verdicts_check(const struct verdicts *verdicts, const char *service, const struct rs_key *rs)

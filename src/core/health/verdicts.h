@@ -26,10 +26,10 @@ const char *ejection_text(enum ejection why); /* follows the backend's address: 
 
 struct ejected { /* {0}: it is not */
 	enum ejection cause;
-	bool firm;       /* it is no pause, and other backends are better: steps that cannot be undone are allowed too */
+	bool firm;       /* it refuses, or has long been silent: steps that cannot be undone are allowed too */
 	bool on_trial;   /* it has its weight again, until a client shows whether it works */
 	bool unproven;   /* clients fail, but a policy may block them. A cause counts only where all clients are masqueraded */
-	bool blind;      /* a policy may block the probes. It is firm only where all clients are masqueraded, like those */
+	bool blind;      /* probes do not show the failure, or no better backend: sticky clients stay even if it is firm */
 	struct mono since;
 };
 bool ejected_equal(const struct ejected *a, const struct ejected *b); /* ignores since */
@@ -42,7 +42,6 @@ struct verdict {
 	enum check_verdict check;
 	struct mono check_since;
 	struct ejected tcp, udp;
-	struct ejected tcp_unmasqueraded; /* what remains of tcp for a virtual server that keeps some clients' addresses */
 };
 struct service_verdicts { /* never empty: a healthy backend has no entry */
 	struct map backends; /* struct verdict */
@@ -70,5 +69,5 @@ enum check_verdict verdicts_check(const struct verdicts *verdicts, const char *s
 /* sticky: clients keep their backend, so that weight 0 would move them. */
 static inline bool ejected_counts(const struct ejected *ejected, bool sticky)
 {
-	return ejected->cause && (ejected->firm || !sticky);
+	return ejected->cause && (!sticky || (ejected->firm && !ejected->blind));
 }

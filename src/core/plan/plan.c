@@ -109,12 +109,12 @@ static void plan_drain(struct planner *p, struct seen_vs *vs, struct seen_rs *rs
 }
 
 /* When the observer may begin to test a wanted backend, whatever its weight; MONO_NEVER. That takes keepalives, which idle clients
- * are spared while it may be a pause. */
+ * are spared while it may be a pause. If no backend works, the fault may be this node's own. */
 static struct mono suspect_at(const struct planner *p, const struct seen_vs *vs, const struct seen_rs *rs)
 {
 	const struct ejected *ejected = weight_verdict(&p->weights, &rs->key);
 
-	if (vs->key.proto != PROTO_TCP || !ejected->cause || ejected->cause == EJECTED_REFUSES)
+	if (vs->key.proto != PROTO_TCP || !ejected->cause || ejected->cause == EJECTED_REFUSES || p->weights.none_works)
 		return MONO_NEVER;
 	return ejected->firm || vs->policy.silence_limit_ms != LIMIT_NONE ? p->now : mono_after(p->now, FIRM_MS);
 }

@@ -267,8 +267,9 @@ static struct choice choose(struct candidates *from, enum scope scope, const str
 bool is_fit(const struct fitness *f, const struct rs_key *rs, bool leaves)
 {
 	const struct verdict *verdict = verdict_find(f->verdicts, rs);
+	const struct ejected *ejected = verdict_ejected(verdict, f->proto, false);
 
-	if (verdict->check || ejected_counts(verdict_ejected(verdict, f->proto, false), f->sticky || leaves))
+	if (verdict->check || (ejected_counts(ejected, f->sticky) && (ejected->firm || !leaves)))
 		return false;
 	return !f->drains || !f->drains->list.n || !operator_drains_find(f->drains, f->service, rs);
 }

@@ -140,8 +140,6 @@ static struct ejected verdict_for(const struct outliers *o, uint8_t proto, const
 	if (!node.cause || node.unproven)
 		return own;
 	node.firm = node.firm || (own.firm && !own.blind);
-	if (proto == PROTO_TCP && silence_is_shown(silence_of(o->silences, &backend->at), o->now))
-		node.on_trial = false;
 	return node;
 }
 

@@ -86,6 +86,14 @@ bool watch_may_prompt(const struct observer *o, const struct seen_rs *rs)
 	return o->notifies && !ips_have(o->facts->own, &rs->key.ip);
 }
 
+/* A drain counts all silence. Without one, only a silence limit ends connections, and only while other backends work. */
+static struct mono limit_from(const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	if (rs->drain->on)
+		return (struct mono){ 0 };
+	return has_silence_limit(vs, rs) && !rs->attrs.weight ? rs->liveness->suspect_at : MONO_NEVER;
+}
+
 /* Idle clients are left alone until the source has withdrawn their backend, or the second try suspects it. */
 static struct liveness_settings settings_of(const struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs)
 {
@@ -95,7 +103,7 @@ static struct liveness_settings settings_of(const struct observer *o, const stru
 		.limit_ms = observer_dead_limit(o, vs, rs),
 		.tests_idle = (rs->drain->on ? withdrawn : suspect) && !rs->liveness->idle_done && watch_may_prompt(o, rs),
 		.test_once = !o->keeps_idle,
-		.only_measures = !rs->drain->on && (rs->attrs.weight || !has_silence_limit(vs, rs)),
+		.limit_from = limit_from(vs, rs),
 	};
 }
 
@@ -145,7 +153,7 @@ void observer_check(struct observer *o, struct seen_vs *vs, struct mono now)
 
 		if (rs->drain->on)
 			closing_check(o, vs, rs);
-		if (l->state == LIVENESS_DEAD && settings.only_measures) /* it was not deleted, and the proof grows old */
+		if (l->state == LIVENESS_DEAD && !mono_set(settings.limit_from)) /* it was not deleted, and the proof grows old */
 			liveness_give_up(l, &(struct liveness_settings){ 0 }, DOUBT_UNTESTED, now);
 		if (!o->wire || forwarding_is_direct(&rs->attrs.forwarding) || !needs_tests(o, vs, rs))
 			continue;
