@@ -253,7 +253,7 @@ static void judge_ipvs_table(const struct host_info *host_info, struct findings 
 	if (!advice && host_info->table_buckets == DEFAULT_BUCKETS && 1u << host_info->table_bits > DEFAULT_BUCKETS) {
 		findings_add(ret, DOCTOR_NOTE, xstrdup("IPVS connection table"),
 			     xfmt("has only %d buckets, because ip_vs was loaded before sluice could choose: on a busy node, each "
-				  "packet takes about three times as long", DEFAULT_BUCKETS),
+				  "packet takes two to five times as long", DEFAULT_BUCKETS),
 			     xfmt("echo 'options ip_vs conn_tab_bits=%u' >/etc/modprobe.d/ip_vs.conf # counts from the next boot",
 				  host_info->table_bits));
 		findings_name(ret, "SmallTable");
