@@ -7,6 +7,7 @@
 #include "daemon/connection_sync.h"
 #include "daemon/dns_timeout.h"
 #include "daemon/instance.h"
+#include "daemon/node_settings.h"
 #include "store/journal.h"
 #include "store/history_file.h"
 #include "kernel/ipvs/ipvs.h"
@@ -205,18 +206,15 @@ static void clean_filter(struct cleaning *c)
 
 static int restore(struct cleaning *c, const struct journal_change *change, struct err *err)
 {
-	struct ipvs_timeouts times, was;
 	struct sync_daemon daemon;
 
 	if (strcmp(change->key, CONNECTION_SYNC_KEY) == 0 && sync_daemon_parse(change->is, &daemon) == 0)
 		return ipvs_sync_stop(kernel_linux_ipvs(c->kernel), &daemon, err);
 	if (strcmp(change->key, DNS_TIMEOUT_KEY) == 0)
 		return 0; /* dns_timeout_clean() has done it */
-	if (strcmp(change->key, TIMEOUTS_KEY) != 0)
-		return sysctl_restore(sysctl_root(), change->key, change->was, change->is, err);
-	if (sscanf(change->was, TIMEOUTS_TEXT, &times.tcp_s, &times.tcp_fin_s, &times.udp_s) != 3)
-		return 0;
-	return kernel_linux_timeouts(c->kernel, &times, &was, err);
+	if (strcmp(change->key, TIMEOUTS_KEY) == 0)
+		return node_settings_restore_timeouts(c->kernel, change, err);
+	return sysctl_restore(sysctl_root(), change->key, change->was, change->is, err);
 }
 
 /* The newest change first, because it may depend on an older one. */

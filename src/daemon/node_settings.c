@@ -69,6 +69,42 @@ static uint32_t tcp_timeout_s(const struct config *config)
 	return tracked < IPVS_DEFAULT_IDLE_S ? IPVS_DEFAULT_IDLE_S : tracked < most ? tracked : most;
 }
 
+static bool parse_timeouts(const char *text, struct ipvs_timeouts *ret)
+{
+	return sscanf(text, TIMEOUTS_TEXT, &ret->tcp_s, &ret->tcp_fin_s, &ret->udp_s) == 3;
+}
+
+/* All values that sluice has set: an earlier run may have had other options. owned: free() */
+static char *timeouts_set(const struct journal *journal, const struct ipvs_timeouts *now)
+{
+	size_t n = 0;
+	const struct journal_change *changes = journal ? journal_changes(journal, &n) : NULL;
+	struct ipvs_timeouts earlier = { 0 };
+
+	for (size_t i = 0; i < n; i++)
+		if (strcmp(changes[i].key, TIMEOUTS_KEY) == 0)
+			(void)parse_timeouts(changes[i].is, &earlier);
+	return xfmt(TIMEOUTS_TEXT, now->tcp_s ? now->tcp_s : earlier.tcp_s, now->tcp_fin_s ? now->tcp_fin_s : earlier.tcp_fin_s,
+		    now->udp_s ? now->udp_s : earlier.udp_s);
+}
+
+int node_settings_restore_timeouts(struct kernel *kernel, const struct journal_change *change, struct err *err)
+{
+	struct ipvs *ipvs = kernel_linux_ipvs(kernel);
+	struct ipvs_timeouts old, ours, is = { 0 }, want;
+	int code;
+
+	if (!ipvs->family || !parse_timeouts(change->was, &old) || !parse_timeouts(change->is, &ours))
+		return 0;
+	code = ipvs_query_timeouts(ipvs, &is, err);
+	if (code < 0)
+		return code;
+	want.tcp_s = is.tcp_s == ours.tcp_s ? old.tcp_s : 0;
+	want.tcp_fin_s = is.tcp_fin_s == ours.tcp_fin_s ? old.tcp_fin_s : 0;
+	want.udp_s = is.udp_s == ours.udp_s ? old.udp_s : 0;
+	return kernel_linux_timeouts(kernel, &want, &is, err);
+}
+
 void node_settings_keep_timeouts(struct node_settings *s)
 {
 	const struct config *c = s->config;
@@ -86,7 +122,7 @@ void node_settings_keep_timeouts(struct node_settings *s)
 		const bool ours = dns_timeout_is_set(s->journal) && was.udp_s == DNS_TIMEOUT_S; /* not for `cleanup` to restore */
 		const uint32_t udp_s = ours ? IPVS_DEFAULT_UDP_S : was.udp_s;
 		CLEANUP(free_p) char *before = xfmt(TIMEOUTS_TEXT, was.tcp_s, was.tcp_fin_s, udp_s);
-		CLEANUP(free_p) char *now = xfmt(TIMEOUTS_TEXT, want.tcp_s, want.tcp_fin_s, want.udp_s);
+		CLEANUP(free_p) char *now = timeouts_set(s->journal, &want);
 
 		remember(s, TIMEOUTS_KEY, before, now);
 		log_info("ipvs-timeouts tcp=%us tcpfin=%us udp=%us was=%us,%us,%us (0s: not changed)", want.tcp_s, want.tcp_fin_s,

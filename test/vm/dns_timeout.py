@@ -136,6 +136,15 @@ def an_earlier_value_stays(w: World) -> None:
         assert timeout() == seconds
 
 
+def cleanup_restores_only_what_sluice_has_set(w: World) -> None:
+    for options in "--ipvs-tcpfin-timeout 5s --ipvs-tcp-timeout 1000s", "--ipvs-tcp-timeout 2000s":
+        w.start(options)
+        w.sluice.stop()
+    rig.run("ipvsadm --set 0 0 77")
+    w.sluice.says("cleanup")
+    assert rig.run("ipvsadm -L --timeout").split()[-3:] == ["900", "120", "77"]
+
+
 def a_later_value_stays(w: World) -> None:
     w.start()
     rig.run(f"ipvsadm --set 0 0 {DEFAULT}")
@@ -158,5 +167,6 @@ def options_turn_it_off(w: World) -> None:
 
 CASES = rig.by_name(clients_that_pause_get_answers, another_port_gets_the_default, other_programs_count,
                     it_ends_with_the_process, a_start_after_a_crash_knows_its_own_value, cleanup_after_a_crash_restores_it,
-                    it_is_not_recorded_as_the_old_value, an_earlier_value_stays, a_later_value_stays, options_turn_it_off)
+                    it_is_not_recorded_as_the_old_value, an_earlier_value_stays, a_later_value_stays, options_turn_it_off,
+                    cleanup_restores_only_what_sluice_has_set)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), list(CASES)[:2]))
