@@ -279,11 +279,14 @@ class Play:
         self.network.change(before, self.faults)
 
     def ejected(self):
-        """Not from node ports, where a pod that keeps the node out serves nobody."""
+        """Not from node ports, where a pod that keeps the node out serves nobody. Nor a pod that has its weight for a
+        trial with wlc: that sends it no client until its unanswered handshakes have expired."""
         services = {network.cluster_ip(self.world, service): service for service in self.world.services}
         for virtual in (v for v in self.network.sluice.request("GET /v1/status")["virtualServers"] if v["address"] in services):
             service = services[virtual["address"]]
             for real in (real for real in virtual["realServers"] if "ejected" in real):
+                if service.scheduler == "wlc" and real["weight"]:
+                    continue
                 address, = (a for a in service.backends() if in_family(a, service.family) == real["address"])
                 yield service.name, address, real["ejected"]["cause"]
 
