@@ -31,7 +31,7 @@
 #include "source/kube/claims.h"
 
 #define OWNERSHIP_GRACE_MS 40000  /* for a kube-proxy that starts; the rest of a minute is for polling and sluice's start */
-#define OWNERSHIP_PORT_MS 12000   /* kube-proxy tries to open its ports every 5 s */
+#define OWNERSHIP_PORT_MS 12000   /* kube-proxy tries its ports every 5 s. A restored ruleset closes ours this long */
 #define OWNERSHIP_UNSURE_MS 20000 /* for a kube-proxy that the API server does not know */
 #define OWNERSHIP_HOLD_MS 20000   /* lets sluice catch up between the tries of a kube-proxy that keeps failing */
 
