@@ -26,7 +26,7 @@
 #define QUICK 10      /* an answer is quick within a tenth of the time-out */
 /* Checks come late rather than changes: a step begins them only for a part of its time. libcurl takes its time later. */
 #define BEGIN_MS (WHEEL_STEP_MS / 2)
-#define BEGIN_TLS 20
+#define BEGIN_TLS 20       /* checks by libcurl in one step: 1,000 a second */
 #define CLOCK_EVERY 8      /* checks that begin */
 #define LATE_MIN_MS 1000   /* a check is late if it has waited for its interval, and at least this long */
 #define LATE_SHOWN_MS 15000

@@ -22,6 +22,7 @@ static struct mono slot(const struct check *check, uint64_t phase, struct mono a
 	return mono_after(at, late > 0 ? check->interval_ms - late : -late);
 }
 
+/* A check that returns to its phase comes after half an interval to one and a half, which can delay a detection. */
 struct mono rise_fall_next(const struct rise_fall *verdict, const struct check *check, uint64_t phase, struct mono began, struct mono now)
 {
 	struct mono next;

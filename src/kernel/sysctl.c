@@ -33,7 +33,7 @@ static const struct row {
 	{ "net/ipv4/vs/conntrack", ALWAYS, "1", WHEN_TRACKED, EXACT },
 	{ "net/ipv4/vs/conntrack", ALWAYS, "0", WHEN_UNTRACKED, EXACT },
 	/* Connections to a deleted server end at once instead of hanging, and a client that reuses a port
-	 * does not get to a draining server. */
+	 * does not get to a draining server. This also discards ip_vs_ftp's entry for a new data connection to such a server. */
 	{ "net/ipv4/vs/expire_nodest_conn", ALWAYS, "1", WHEN_ALWAYS, EXACT },
 	/* Session affinity does not keep clients on a server of weight 0. */
 	{ "net/ipv4/vs/expire_quiescent_template", ALWAYS, "1", WHEN_ALWAYS, EXACT },
@@ -45,7 +45,9 @@ static const struct row {
 	 * packets on that CPU wait. */
 	{ "net/ipv4/vs/run_estimation", KERNEL(5, 17), KERNEL(6, 2), "0", WHEN_MANY_SERVERS, EXACT },
 	/* By default the kernel syncs a connection at its third packet and then at every 50th, so a quiet one expires on the
-	 * standby. With these, it syncs any packet that comes 30 s after the last sync, and repeats that once in case of loss. */
+	 * standby. With these, it syncs any packet that comes 30 s after the last sync, and repeats that once in case of loss.
+	 * So the standby forgets an idle connection up to 30 s early. The kernel batches its messages for up to 3 s, and never
+	 * sends its whole table. */
 	{ "net/ipv4/vs/sync_refresh_period", ALWAYS, "30", WHEN_SYNCED, NONZERO },
 	{ "net/ipv4/vs/sync_threshold", ALWAYS, "0,0", WHEN_SYNCED, EXACT },
 	{ "net/ipv4/vs/sync_retries", ALWAYS, "1", WHEN_SYNCED, NONZERO },
