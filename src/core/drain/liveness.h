@@ -15,7 +15,11 @@
  *   SILENT          no such round within two more minutes     UNKNOWN
  *   CONFIRMING      a walk has found all marks intact         DEAD
  *   these two       the backend is heard elsewhere            SILENT, and the limit starts over
- *   any             it answers on a marked connection         ALIVE */
+ *   any             it answers on a marked connection         ALIVE
+ *
+ * With a limit of 30 s, a drain has its first round after 1 s, is SILENT after 2 s, has a round every 3 s, and is DEAD after
+ * 33 s. A backend that answers is tested again after one, two, then four times the limit. Without the counters of IPVS, a
+ * packet goes unnoticed if conntrack forgets its connection before the limit ends. */
 #pragma once
 #include "base/mono.h"
 #include "core/drain/flow.h"

@@ -2,7 +2,7 @@
 #include "core/drain/notices.h"
 
 #define AT_ONCE 100
-#define PAUSE_MS 4
+#define PAUSE_MS 4 /* with AT_ONCE: at most 25,000 notices a second */
 #define WAITING_MAX 1000000
 #define EXPIRING_GAP_MS 2000
 #define EXPIRING_ROUNDS 55 /* a minute and more: the kernel's long timers are late by up to an eighth */

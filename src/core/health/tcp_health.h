@@ -19,7 +19,11 @@
  *   SKIPPED    TIMEOUT                                   HEALTHY, or back to HALF_OPEN
  *
  * While open connections show the backend's silence (silence.h), an ejection lasts for EJECTION_MAX_MS.
- * Where no backend in service works, core/weight treats the ejected ones as half-open. */
+ * Where no backend in service works, core/weight treats the ejected ones as half-open.
+ *
+ * With two replicas, one of them local, no sibling shows whether probes get through to the other. If that one is silent,
+ * virtual servers that masquerade eject it all the same, because their clients share the probes' address. A pod's failure at
+ * the cluster IP counts once that pod has reached the local replica. Others need an ignored connection, or a silent node. */
 #pragma once
 #include "core/health/node_health.h"
 

@@ -5,7 +5,10 @@
  *   IDLE        SILENCE after a datagram           UNANSWERED  a failure for its node, whose verdict it shares
  *   UNANSWERED  TIMEOUT, while the node is in use  IDLE
  *
- * The backends of a node that have never replied share one failure every few seconds, so their number adds no probes. */
+ * The backends of a node that have never replied share one failure every few seconds, so their number adds no probes. Such
+ * a backend is ejected that much later, and without the node's other backends.
+ *
+ * IPVS can only move all flows of a backend together, so unanswered ones stay for FIRM_MS, except on port 53. */
 #pragma once
 #include "core/health/node_health.h"
 

@@ -1,5 +1,8 @@
 /* A round marks a few connections of a backend, prompts their clients for an ACK, and repeats each ACK as a TCP keepalive. A
- * second later, the marks show whether the backend has answered. The prompts of several rounds go out in one batch. */
+ * second later, the marks show whether the backend has answered. The prompts of several rounds go out in one batch.
+ *
+ * Firewalls take a keepalive for the client's traffic. None can be sent for the node's own clients while the backend's next
+ * hop does not answer ARP. In rare cases a prompt ends the connection of a client whose TCP predates RFC 5961. */
 #include "reconcile/observer/watch.h"
 
 #define ROUND_IDLE 8 /* connections from each sample */
