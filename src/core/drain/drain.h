@@ -91,6 +91,8 @@ struct mono drain_check_after(struct mono counted_at, int64_t wait_ms); /* about
 /* A wait has to ask again and again, or its interest declines to that of a view. */
 void drain_take_interest(struct drain *drain, enum drain_interest interest);
 /* These connections are proved closed, and no other is known. The next count confirms that, unless it is higher.
+ * That check is exact unless some expire during the read. A connection that is missing from conntrack, and whose row of IPVS
+ * was skipped too, could then go unnoticed.
  * ends: such counts are taken as zero from now on, once no connection is active. */
 void drain_all_closed(struct drain *drain, uint32_t all, uint32_t active, bool ends, struct mono now);
 

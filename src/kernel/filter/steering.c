@@ -6,7 +6,22 @@
  *
  * IPVS takes the node's own packets at the output hook, wherever they go. There the anchor has two
  * other uses: as the destination it hides a packet from IPVS, and as the source it gets the packet
- * a new route. CHAIN_REROUTE (rules.c) undoes both. */
+ * a new route. CHAIN_REROUTE (rules.c) undoes both.
+ *
+ * The alternatives fail. Marks and routing rules cost more, and other programs delete them. With DNAT
+ * to a local alias, flows would stay with a deleted pod. An address on a device, even one that is down
+ * and has no local route, would let Linux send ICMP from it, but other programs take it for the node's:
+ *
+ *   Calico with IP_AUTODETECTION_METHOD=cidr=…  makes the first match on the newest device the node's address
+ *   kube-vip with the interface "auto"          puts its address on the first device that has it in a network
+ *   kube-proxy in IPVS mode                     does not bind it, so it is not served
+ *   sluice 0.5.0                                makes it local: the node answers ARP and takes all its ports
+ *
+ * The first two rows come from reading those programs' source.
+ *
+ * Over half of what steering costs other traffic is its three chains at the output hook. They are needed
+ * only while a steered key drains or has a backend at an address of the node, but they would have to
+ * exist before the node gets such an address. */
 #include "kernel/filter/rules.h"
 
 /* The connection's server is the steered key itself: IPVS has not given it a backend. nft loads a
@@ -52,7 +67,7 @@ const struct filter_rule filter_steering[] = {
 
 	/* For the same reason IPVS cannot say that an IPv4 packet is too large for its route. It must
 	 * fragment it, so "don't fragment" is hidden from it until CHAIN_STEER_OUT (rules.c).
-	 * Linux 7.2 skips that change, and the counter shows it. docs/dev/design.md says why the address
+	 * Linux 7.2 skips that change, and the counter shows it. The top of this file says why the address
 	 * is not put on a device instead. */
 	{ CHAIN_ANCHOR, "", { V6, TO_ANCHOR(DESTINATION), ACCEPT }, 0 },
 	{ CHAIN_ANCHOR, "", { V4, TO_ANCHOR(DESTINATION), ICMP, ACCEPT }, 0 },

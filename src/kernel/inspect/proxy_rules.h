@@ -1,4 +1,5 @@
-/* Notices when kube-proxy writes its rules, even the same ones again. Changes nothing and loads no module. */
+/* Notices when kube-proxy writes its rules, even the same ones again. Changes nothing and loads no module.
+ * Reloading a saved ruleset looks the same, so this does not prove that kube-proxy runs. */
 #pragma once
 #include "base/mono.h"
 #include "kernel/netlink.h"

@@ -10,6 +10,12 @@
 #include <string.h>
 #include <sys/stat.h>
 
+/* A large table has its price. On Linux 6.1 with 10,000 flows (bench/table-size):
+ *
+ *   bits                                                       12     18     20
+ *   memory with the module, MiB                               0.2    2.2    8.2
+ *   the kernel's walk after a deletion, million instructions  0.1    3.5   13.8
+ *   reading /proc/net/ip_vs_conn, million instructions         61    199    609 */
 #define BITS_MIN 12u             /* the kernel's default */
 #define BITS_MAX 20u             /* older kernels take no more */
 #define MEMORY_PER_BUCKET 16384u /* a bucket is a pointer, so the table takes at most a thousandth of the memory */
