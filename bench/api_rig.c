@@ -120,8 +120,8 @@ void rig_settle(struct rig *b)
 	for (;;) {
 		const struct mono due = reconcile_turn(b->reconcile), now = clock_now(b);
 
-		if (b->checks.checker)
-			checks_update(&b->checks);
+		if (b->health.checker)
+			health_update(&b->health);
 		if (!mono_set(due) || due.ms > now.ms + 100)
 			return;
 		if (due.ms > now.ms)

@@ -2,7 +2,7 @@
 #pragma once
 #include "yes_kernel.h"
 
-#include "daemon/checks.h"
+#include "daemon/health.h"
 #include "reconcile/reconcile.h"
 #include "source/kube/api.h"
 
@@ -16,7 +16,7 @@ struct rig { /* {0} */
 	struct source *source;
 	struct yes_kernel kernel;
 	struct reconcile *reconcile;
-	struct checks checks; /* set by the caller, if it needs them */
+	struct health health; /* started by the caller, if it needs health checks */
 	bool synced;
 	size_t bursts;
 	int64_t skipped_ms; /* nobody waits */

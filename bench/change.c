@@ -162,7 +162,8 @@ static void measure(struct row *row)
 	}
 	rig_follow(&b, KUBE_PROTOBUF);
 	(void)uv_loop_init(&never_run);
-	checks_init(&b.checks, &never_run, b.reconcile, no_wake, NULL);
+	b.health.wake = no_wake;
+	health_start(&b.health, &never_run, b.reconcile, NULL);
 	rig_settle(&b);
 	if (row->drains)
 		start_drains(&b, row);

@@ -5,7 +5,7 @@
 #include "base/mono.h"
 #include "base/text.h"
 #include "cli/deferred.h"
-#include "daemon/instance.h"
+#include "daemon/process.h"
 #include "ownership/watch_file.h"
 #include "serve/control.h"
 #include "store/journal.h"

@@ -6,7 +6,7 @@
 #include "core/wanted/address_rule.h"
 #include "daemon/connection_sync.h"
 #include "daemon/dns_timeout.h"
-#include "daemon/instance.h"
+#include "daemon/process.h"
 #include "daemon/node_settings.h"
 #include "store/journal.h"
 #include "store/history_file.h"

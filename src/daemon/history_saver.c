@@ -19,6 +19,11 @@ void history_saver_init(struct history_saver *records, uv_loop_t *loop)
 	records->paid = MONO_NEVER;
 }
 
+void history_saver_stop(struct history_saver *records)
+{
+	uv_close((uv_handle_t *)&records->timer, NULL);
+}
+
 static int write_some(struct history_saver *records, bool all)
 {
 	struct mono now = mono_now();

@@ -5,31 +5,27 @@
 #include "base/log.h"
 #include "base/text.h"
 #include "base/timer.h"
-#include "daemon/calico_wait.h"
-#include "daemon/checks.h"
 #include "daemon/cleanup.h"
 #include "daemon/connection_sync.h"
-#include "daemon/optional_features.h"
-#include "options/config_watch.h"
-#include "daemon/instance.h"
-#include "store/journal.h"
-#include "daemon/problem_sources.h"
+#include "daemon/health.h"
+#include "daemon/history_saver.h"
 #include "daemon/kube_events.h"
-#include "daemon/sd_notify.h"
-#include "daemon/second_try.h"
 #include "daemon/listeners.h"
 #include "daemon/node_settings.h"
+#include "daemon/problem_sources.h"
 #include "daemon/process.h"
-#include "daemon/history_saver.h"
 #include "daemon/rollouts.h"
 #include "daemon/run_dir.h"
-#include "reconcile/reconcile.h"
 #include "daemon/sources.h"
-#include "daemon/status_line.h"
+#include "daemon/start.h"
+#include "daemon/systemd.h"
 #include "kernel/linux/linux.h"
+#include "options/config_watch.h"
 #include "ownership/supervisor.h"
+#include "reconcile/reconcile.h"
 #include "serve/metrics.h"
 #include "source/source.h"
+#include "store/journal.h"
 
 #include <errno.h>
 #include <malloc.h>
@@ -44,6 +40,7 @@
 #define LONG_WORK 50 /* turns */
 #define EVENT_ERRORS_MAX 100 /* consecutive reads without a notification: the socket is broken */
 
+/* Each handle in here has the struct as its data, which is how stop() finds it. */
 struct run {
 	const struct config *config;
 	const char *node;
@@ -53,11 +50,11 @@ struct run {
 	uv_idle_t turn_now;  /* … or at once: one turn, then other events, then the next turn */
 	uv_prepare_t clock;
 	uv_timer_t sysctls;
-	uv_timer_t watchdog, ready, config_look;
+	uv_timer_t config_look;
 	struct config_watch config_watch;
 	uv_poll_t kernel_events;
 	unsigned event_errors;
-	bool polling, stopping;
+	bool stopping;
 	bool ending;              /* a signal has come, but hooks of pods still wait */
 	uv_timer_t ending_look;
 	unsigned ending_looks;
@@ -73,13 +70,12 @@ struct run {
 	struct rollouts *rollouts;
 	struct listeners *listeners;
 	struct calico_wait calico;
-	struct checks checks;
+	struct health health;
 	struct connection_sync sync;
 	struct node_settings settings;
-	struct second_try *second_try; /* NULL: it is off */
 	struct history_saver records;
 	struct run_dir dir;
-	struct status_line status_line;
+	struct systemd systemd;
 	struct supervisor *supervisor; /* NULL: it always serves */
 	struct model *watched;         /* in place of the reconciler's, while it only watches */
 	bool reopens;                  /* it stops because it begins or ceases to watch */
@@ -104,12 +100,11 @@ static void turn(struct run *run)
 
 	listeners_update(run->listeners);
 	problem_sources_poll(&run->problem_sources, now);
-	checks_update(&run->checks);
-	second_try_update(run->second_try);
+	health_update(&run->health);
 	history_saver_update(&run->records);
 	rollouts_update(run->rollouts);
 	if (mono_set(reconcile_done_at(run->reconcile)))
-		notify_ready(&run->ready);
+		systemd_ready(&run->systemd);
 	(void)uv_timer_stop(&run->turn_at);
 	if (mono_set(due) && due.ms <= now.ms) {
 		run->turns++;
@@ -207,17 +202,15 @@ static void on_period(uv_timer_t *timer)
 	history_saver_update(&run->records);
 }
 
+static void close_own_handle(uv_handle_t *handle, void *run)
+{
+	if (handle->data == run && !uv_is_closing(handle))
+		uv_close(handle, NULL);
+}
+
 /* Closes everything that keeps the loop alive. */
 static void stop(struct run *run)
 {
-	uv_handle_t *const handles[] = {
-		(uv_handle_t *)&run->stop_term, (uv_handle_t *)&run->stop_int, (uv_handle_t *)&run->rescan,
-		(uv_handle_t *)&run->turn_at,	(uv_handle_t *)&run->turn_now, (uv_handle_t *)&run->sysctls,
-		(uv_handle_t *)&run->watchdog,	(uv_handle_t *)&run->config_look, (uv_handle_t *)&run->clock,
-		(uv_handle_t *)&run->ready,	(uv_handle_t *)&run->ending_look, (uv_handle_t *)&run->records.timer,
-		(uv_handle_t *)&run->status_line.timer,
-	};
-
 	if (run->stopping)
 		return;
 	run->stopping = true;
@@ -227,12 +220,10 @@ static void stop(struct run *run)
 	run_dir_stop(&run->dir);
 	rollouts_close(TAKE(run->rollouts));
 	listeners_close(TAKE(run->listeners));
-	checker_stop(run->checks.checker);
-	second_try_stop(run->second_try);
-	for (size_t i = 0; i < ARRAY_SIZE(handles); i++)
-		uv_close(handles[i], NULL);
-	if (run->polling)
-		uv_close((uv_handle_t *)&run->kernel_events, NULL);
+	health_stop(&run->health);
+	history_saver_stop(&run->records);
+	systemd_stop(&run->systemd);
+	uv_walk(&run->loop, close_own_handle, run);
 }
 
 static void on_ending(uv_timer_t *timer)
@@ -250,7 +241,7 @@ static void on_stop(uv_signal_t *handle, int signum)
 	const char *signal = signum == SIGTERM ? "SIGTERM" : "SIGINT";
 	size_t n = run->rollouts && !run->ending ? rollouts_waiting(run->rollouts) : 0;
 
-	(void)notify_say("STOPPING=1");
+	(void)systemd_notify("STOPPING=1");
 	if (n) {
 		log_info("stop signal=%s: first, %zu hooks of pods may wait for up to %d s; another signal stops at once", signal, n, ENDING_MS / 1000);
 		run->ending = true;
@@ -290,15 +281,13 @@ static void init_handles(struct run *run)
 	(void)uv_signal_init(&run->loop, &run->rescan);
 	(void)uv_timer_init(&run->loop, &run->turn_at);
 	(void)uv_timer_init(&run->loop, &run->sysctls);
-	(void)uv_timer_init(&run->loop, &run->watchdog);
-	(void)uv_timer_init(&run->loop, &run->ready);
 	(void)uv_timer_init(&run->loop, &run->config_look);
 	(void)uv_timer_init(&run->loop, &run->ending_look);
 	(void)uv_idle_init(&run->loop, &run->turn_now);
 	timers_keep_time(&run->loop, &run->clock);
 	history_saver_init(&run->records, &run->loop);
-	status_line_init(&run->status_line, &run->loop);
-	run->stop_term.data = run->stop_int.data = run->rescan.data = run;
+	systemd_init(&run->systemd, &run->loop);
+	run->stop_term.data = run->stop_int.data = run->rescan.data = run->clock.data = run;
 	run->turn_at.data = run->sysctls.data = run->turn_now.data = run->config_look.data = run->ending_look.data = run;
 }
 
@@ -344,7 +333,7 @@ static void open_reconcile(struct run *run)
 		options.keep_nodes = keep_nodes;
 		options.nodes_ctx = run->source;
 	}
-	run->reconcile = optional_features_open(run->config, &options, run->kernel, run->journal, &run->second_try, &run->calico);
+	run->reconcile = start_reconcile(run->config, &options, run->kernel, run->journal, &run->health, &run->calico);
 }
 
 /* Opens everything that the daemon needs. Changes sysctls, and nothing else in the kernel. If a start is impossible, the reason is the
@@ -409,13 +398,14 @@ static int hand_over(void *ctx, struct text *said, const char **ret_word, struct
 
 static int open_listeners(struct run *run, struct err *err)
 {
-	checks_init(&run->checks, &run->loop, run->reconcile, turn_at_once, run);
-	second_try_start(run->second_try, &run->loop, &run->checks, run->source);
-	run->problem_sources = (struct problem_sources){ run->reconcile, run->source, run->checks.checker,
+	run->health.wake = turn_at_once;
+	run->health.ctx = run;
+	health_start(&run->health, &run->loop, run->reconcile, run->source);
+	run->problem_sources = (struct problem_sources){ run->reconcile, run->source, run->health.checker,
 							 .masquerade_all = run->config->masquerade_all,
 							 .device = run->config->device, .kernel = run->kernel };
 	run->rollouts = rollouts_open(&run->loop, run->config, run->node, run->reconcile, run->source);
-	return listeners_open(&run->loop, &(struct listeners_options){ run->config, run->node, run->reconcile, run->kernel, run->source, run->checks.checker,
+	return listeners_open(&run->loop, &(struct listeners_options){ run->config, run->node, run->reconcile, run->kernel, run->source, run->health.checker,
 			      run->rollouts, &run->problem_sources, turn_at_once, run, on_reload, ports_of(run) }, &run->listeners, err);
 }
 
@@ -456,7 +446,6 @@ static int watch_kernel(struct run *run, struct err *err)
 	r = uv_poll_init(&run->loop, &run->kernel_events, fd);
 	if (r < 0)
 		return err_set(err, r, "watch the kernel's notifications: %s", uv_strerror(r));
-	run->polling = true;
 	run->kernel_events.data = run;
 	(void)uv_poll_start(&run->kernel_events, UV_READABLE, on_kernel_events);
 	return 0;
@@ -469,17 +458,17 @@ static void start_handles(struct run *run)
 	(void)uv_timer_start(&run->sysctls, on_period, period, period);
 	if (run->config->file)
 		(void)uv_timer_start(&run->config_look, on_config_look, CONFIG_LOOK_MS, CONFIG_LOOK_MS);
-	notify_watchdog(&run->watchdog);
-	notify_starting(&run->ready);
-	status_line_start(&run->status_line, &run->problem_sources);
+	systemd_start_watchdog(&run->systemd);
+	systemd_starting(&run->systemd);
+	systemd_start_status(&run->systemd, &run->problem_sources);
 	turn_at_once(run);
 }
 
 static int start_watching(struct run *run, struct err *err)
 {
 	run->watched = model_new();
-	notify_watchdog(&run->watchdog);
-	(void)notify_say("READY=1");
+	systemd_start_watchdog(&run->systemd);
+	(void)systemd_notify("READY=1");
 	return start_source(run, run->watched, err);
 }
 
@@ -512,8 +501,7 @@ static void run_fini(struct run *run)
 {
 	if (run->source)
 		run->source->v->free(run->source);
-	checker_free(run->checks.checker);
-	second_try_free(run->second_try);
+	health_fini(&run->health);
 	problem_sources_fini(&run->problem_sources);
 	kube_events_fini(&run->kube_events);
 	history_saver_close(&run->records);

@@ -1,4 +1,4 @@
-/* Stands in for daemon/second_try.c, and has the statements about it. */
+/* Stands in for daemon/health.c, and has the statements about it. */
 #include "scenario/statement.h"
 
 void network_fini(struct network *network)

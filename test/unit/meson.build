@@ -31,7 +31,7 @@ unit_tests = {
                 'udp_use'],
   'reconcile/query': ['traffic'],
   'options': ['config', 'config_file', 'option'],
-  'daemon': ['history_saver', 'kube_events', 'process', 'sd_notify'],
+  'daemon': ['history_saver', 'kube_events', 'process', 'systemd'],
   'ownership': ['machine'],
   'cli': ['deferred', 'doctor_text', 'export_losses', 'names', 'plan_text', 'saved_history', 'table', 'traffic_text'],
 }
@@ -49,7 +49,7 @@ unit_libraries = {
   'rollout': [rollout, serve, http, core, base],
   'reconcile': [fake, reconcile, kernel, store, core, base],
   'options': [options, reconcile, kernel, decode, store, core, base],
-  'daemon': [daemon, reconcile, store, core, base],
+  'daemon': [daemon, reconcile, check, serve, kernel, store, http, core, base],
   'ownership': [ownership, base],
   'cli': [cli, reconcile, serve, kernel, store, http, core, base],
 }

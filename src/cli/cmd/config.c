@@ -2,7 +2,7 @@
 #include "cli/cmd/commands.h"
 
 #include "cli/table.h"
-#include "daemon/instance.h"
+#include "daemon/process.h"
 #include "options/configz.h"
 #include "serve/status_json.h"
 

@@ -6,7 +6,7 @@
 #include "cli/screen.h"
 #include "core/doctor/network_policy.h"
 #include "core/model/policy.h"
-#include "daemon/instance.h"
+#include "daemon/process.h"
 #include "store/journal.h"
 #include "kernel/inspect/host_info.h"
 #include "ownership/proxy_probe.h"

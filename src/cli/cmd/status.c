@@ -6,7 +6,7 @@
 #include "cli/screen.h"
 #include "cli/status_head.h"
 #include "cli/table.h"
-#include "daemon/instance.h"
+#include "daemon/process.h"
 #include "serve/status_json.h"
 
 #include <ctype.h>

@@ -1,5 +1,5 @@
 /* The second try as a detector: feeds the state machines of core/health/outliers.h, and writes their verdicts to each Service
- * that has the backend. daemon/second_try.c reads the reports and makes the probes. */
+ * that has the backend. daemon/health.c reads the reports and makes the probes. */
 #include "reconcile/health/detectors.h"
 
 #include "base/log.h"

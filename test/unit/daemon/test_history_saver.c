@@ -30,7 +30,7 @@ static void start(void)
 
 static void end(bool crash)
 {
-	uv_close((uv_handle_t *)&records.timer, NULL);
+	history_saver_stop(&records);
 	(void)uv_run(&loop, UV_RUN_DEFAULT);
 	assert_int_equal(uv_loop_close(&loop), 0);
 	if (crash)

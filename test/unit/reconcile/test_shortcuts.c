@@ -137,7 +137,7 @@ static void step(struct world *w)
 	}
 }
 
-/* As daemon/checks.c and the checker do. */
+/* As daemon/health.c and the checker do. */
 static void hear(void *ctx, const char *service, const struct check *check, const struct rs_key *rs,
 		 enum check_verdict verdict)
 {

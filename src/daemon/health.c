@@ -1,13 +1,14 @@
-/* Answers are read before the reconciler judges, so none that has arrived counts as missing. */
-#include "daemon/second_try.h"
+/* Passes changes of backends to the checker, reports of the packet filter to the reconciler, and all results back. */
+#include "daemon/health.h"
 
 #include "base/descriptors.h"
 #include "base/timer.h"
 #include "check/probe.h"
-#include "daemon/checks.h"
+#include "core/wanted/wanted.h"
 #include "kernel/conntrack/reports.h"
 #include "kernel/linux/linux.h"
 #include "reconcile/health/detectors.h"
+#include "reconcile/reconcile.h"
 #include "source/source.h"
 
 #include <errno.h>
@@ -29,7 +30,7 @@ struct second_try {
 	struct plain_probes *probes;
 	struct open_probe *open; /* the oldest first */
 	size_t open_max;
-	struct checks *checks; /* NULL: not started */
+	struct health *health; /* NULL: not started */
 	struct prober prober;
 	struct mono ran_at, due; /* the last run, and the next */
 	bool failure_reported;   /* since the last */
@@ -37,7 +38,45 @@ struct second_try {
 	uv_timer_t timer;
 };
 
-int second_try_open(struct kernel *kernel, struct second_try **ret, struct err *err)
+static void on_check_result(void *ctx, const char *service, const struct rs_key *rs, bool failing)
+{
+	struct health *health = ctx;
+
+	checks_result(health->detectors, service, rs, failing);
+	health->wake(health->ctx);
+}
+
+static void put_check(void *ctx, const char *service, const struct check *check, const struct rs_key *rs,
+		      enum check_verdict verdict)
+{
+	const struct health *health = ctx;
+
+	if (!check) {
+		checker_drop(health->checker, service, rs);
+		return;
+	}
+	checker_put(health->checker, service, check, rs, verdict == VERDICT_FAILS);
+	if (verdict == VERDICT_UNCHECKED)
+		checker_ask(health->checker, service, rs);
+}
+
+static void report_to_checker(const struct health *health, const struct report *report)
+{
+	const char *service;
+
+	if (report->sign == SIGN_ICMP && report->vs.proto == PROTO_UDP && report->masqueraded &&
+	    wanted_find(health->detectors->wanted, &report->vs, &service))
+		checker_refused(health->checker, service, &report->rs);
+}
+
+static void second_try_free(struct second_try *t)
+{
+	plain_probes_free(t->probes);
+	reports_close(&t->reports);
+	free(t);
+}
+
+int health_open_second_try(struct health *health, struct kernel *kernel, struct err *err)
 {
 	struct second_try *t = xzalloc(sizeof(*t));
 	int code = kernel_linux_try_second_try(kernel, err);
@@ -51,7 +90,7 @@ int second_try_open(struct kernel *kernel, struct second_try **ret, struct err *
 		second_try_free(t);
 		return code;
 	}
-	*ret = t;
+	health->second_try = t;
 	return 0;
 }
 
@@ -65,11 +104,13 @@ static void on_ended(void *ctx, enum probe_end end, const char *text)
 {
 	struct open_probe *open = ctx;
 	static const enum answer answers[] = {
-		[PROBE_PASSED] = ANSWER_ACCEPTED, [PROBE_FAILED] = ANSWER_UNREACHABLE, [PROBE_REFUSED] = ANSWER_REFUSED,
+		[PROBE_PASSED] = ANSWER_ACCEPTED,
+		[PROBE_FAILED] = ANSWER_UNREACHABLE,
+		[PROBE_REFUSED] = ANSWER_REFUSED,
 		[PROBE_NOT_RUN] = ANSWER_NOT_RUN,
 	};
 
-	ejections_probed(open->owner->checks->detectors, &open->to, answers[end]);
+	ejections_probed(open->owner->health->detectors, &open->to, answers[end]);
 	forget(open->owner, open);
 }
 
@@ -118,8 +159,8 @@ static void take_report(void *ctx, const struct report *report)
 
 	if (report->sign != SIGN_SENT && report->sign != SIGN_HEARD && report->sign != SIGN_SERVED)
 		t->failure_reported = true;
-	checks_report(t->checks, report);
-	ejections_report(t->checks->detectors, report, &t->prober);
+	report_to_checker(t->health, report);
+	ejections_report(t->health->detectors, report, &t->prober);
 }
 
 static void on_timer(uv_timer_t *timer);
@@ -132,6 +173,7 @@ static void run_by(struct second_try *t, struct mono due)
 	timer_once(&t->timer, on_timer, due.ms - mono_now().ms);
 }
 
+/* Probe results are read before the reconciler judges, so none that has arrived counts as missing. */
 static void run(struct second_try *t)
 {
 	struct mono due;
@@ -142,9 +184,9 @@ static void run(struct second_try *t)
 	t->ran_at = mono_now();
 	plain_probes_read(t->probes);
 	cancel_probes(t, mono_now());
-	due = ejections_run(t->checks->detectors, &t->prober, &changed);
+	due = ejections_run(t->health->detectors, &t->prober, &changed);
 	if (changed)
-		t->checks->wake(t->checks->ctx);
+		t->health->wake(t->health->ctx);
 	if (plain_probes_ready(t->probes))
 		due = mono_now();
 	if (t->open)
@@ -177,12 +219,6 @@ static void on_reports(uv_poll_t *poll, int status, int events)
 		run_by(t, tick);
 }
 
-void second_try_update(struct second_try *t)
-{
-	if (t && ejections_want_run(t->checks->detectors))
-		run_by(t, mono_now());
-}
-
 static void find_node(void *ctx, const char *name)
 {
 	struct source *source = ctx;
@@ -190,14 +226,14 @@ static void find_node(void *ctx, const char *name)
 	(void)source->v->has_node(source, name, mono_after(mono_now(), -NODE_FRESH_MS));
 }
 
-void second_try_start(struct second_try *t, uv_loop_t *loop, struct checks *checks, struct source *source)
+static void second_try_start(struct health *health, uv_loop_t *loop, struct source *source)
 {
-	if (!t)
-		return;
-	t->checks = checks;
+	struct second_try *t = health->second_try;
+
+	t->health = health;
 	t->due = MONO_NEVER;
-	checks->detectors->find_node = source->v->has_node ? find_node : NULL;
-	checks->detectors->find_node_ctx = source;
+	health->detectors->find_node = source->v->has_node ? find_node : NULL;
+	health->detectors->find_node_ctx = source;
 	t->prober = (struct prober){ probe, has_route, t };
 	(void)uv_timer_init(loop, &t->timer);
 	(void)uv_poll_init(loop, &t->reports_poll, t->reports.nl.fd);
@@ -207,9 +243,28 @@ void second_try_start(struct second_try *t, uv_loop_t *loop, struct checks *chec
 	(void)uv_poll_start(&t->answers_poll, UV_READABLE, on_answers);
 }
 
-void second_try_stop(struct second_try *t)
+void health_start(struct health *health, uv_loop_t *loop, struct reconcile *reconcile, struct source *source)
 {
-	if (!t || !t->checks)
+	health->detectors = reconcile_detectors(reconcile);
+	health->checker = checker_new(loop, on_check_result, health);
+	if (health->second_try)
+		second_try_start(health, loop, source);
+}
+
+void health_update(struct health *health)
+{
+	if (checks_take_news(health->detectors, put_check, health))
+		checker_wake(health->checker);
+	if (health->second_try && ejections_want_run(health->detectors))
+		run_by(health->second_try, mono_now());
+}
+
+void health_stop(struct health *health)
+{
+	struct second_try *t = health->second_try;
+
+	checker_stop(health->checker);
+	if (!t || !t->health)
 		return;
 	cancel_probes(t, MONO_NEVER);
 	uv_close((uv_handle_t *)&t->timer, NULL);
@@ -217,11 +272,9 @@ void second_try_stop(struct second_try *t)
 	uv_close((uv_handle_t *)&t->answers_poll, NULL);
 }
 
-void second_try_free(struct second_try *t)
+void health_fini(struct health *health)
 {
-	if (!t)
-		return;
-	plain_probes_free(t->probes);
-	reports_close(&t->reports);
-	free(t);
+	checker_free(health->checker);
+	if (health->second_try)
+		second_try_free(health->second_try);
 }

@@ -1,6 +1,6 @@
 #include "test/unit/support/unit.h"
 
-#include "daemon/sd_notify.h"
+#include "daemon/systemd.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -25,11 +25,11 @@ static void words_arrive(void **state)
 	CLEANUP(close_p) int fd = service_manager();
 	char words[32] = "";
 
-	assert_true(notify_say("READY=1"));
+	assert_true(systemd_notify("READY=1"));
 	assert_int_equal(recv(fd, words, sizeof(words) - 1, 0), 7);
 	assert_string_equal(words, "READY=1");
 	assert_int_equal(unsetenv("NOTIFY_SOCKET"), 0);
-	assert_true(notify_say("READY=1"));
+	assert_true(systemd_notify("READY=1"));
 	assert_int_equal(recv(fd, words, sizeof(words) - 1, 0), -1);
 }
 
@@ -42,19 +42,20 @@ static int count_barks(const char *pid)
 {
 	CLEANUP(close_p) int fd = service_manager();
 	char words[32] = "";
-	uv_timer_t dog, end;
+	struct systemd systemd = { 0 };
+	uv_timer_t end;
 	uv_loop_t loop;
 	int n = 0;
 
 	assert_int_equal(setenv("WATCHDOG_USEC", "100000", 1), 0);
 	assert_int_equal(setenv("WATCHDOG_PID", pid, 1), 0);
 	assert_int_equal(uv_loop_init(&loop), 0);
-	(void)uv_timer_init(&loop, &dog);
+	systemd_init(&systemd, &loop);
 	(void)uv_timer_init(&loop, &end);
-	notify_watchdog(&dog);
+	systemd_start_watchdog(&systemd);
 	(void)uv_timer_start(&end, on_enough, 170, 0);
 	(void)uv_run(&loop, UV_RUN_DEFAULT);
-	uv_close((uv_handle_t *)&dog, NULL);
+	systemd_stop(&systemd);
 	uv_close((uv_handle_t *)&end, NULL);
 	(void)uv_run(&loop, UV_RUN_DEFAULT);
 	assert_int_equal(uv_loop_close(&loop), 0);
@@ -95,26 +96,27 @@ static void ready_is_said_until_it_is_taken(void **state)
 {
 	CLEANUP(close_p) int fd = service_manager();
 	struct manager manager = { fd, false };
-	uv_timer_t ready, reads;
+	struct systemd systemd = { 0 };
+	uv_timer_t reads;
 	uv_loop_t loop;
 
-	while (notify_say("WATCHDOG=1")) /* until the socket is full */
+	while (systemd_notify("WATCHDOG=1")) /* until the socket is full */
 		;
 	assert_int_equal(uv_loop_init(&loop), 0);
-	(void)uv_timer_init(&loop, &ready);
+	systemd_init(&systemd, &loop);
 	(void)uv_timer_init(&loop, &reads);
 	reads.data = &manager;
-	notify_starting(&ready);
-	notify_ready(&ready);
+	systemd_starting(&systemd);
+	systemd_ready(&systemd);
 	(void)uv_timer_start(&reads, on_manager, 150, 50);
 	(void)uv_run(&loop, UV_RUN_DEFAULT);
 	assert_true(manager.heard);
-	assert_false(uv_is_active((uv_handle_t *)&ready)); /* once is enough */
-	notify_ready(&ready);
+	assert_false(uv_is_active((uv_handle_t *)&systemd.ready)); /* once is enough */
+	systemd_ready(&systemd);
 	manager.heard = false;
 	on_manager(&reads);
 	assert_false(manager.heard);
-	uv_close((uv_handle_t *)&ready, NULL);
+	systemd_stop(&systemd);
 	uv_close((uv_handle_t *)&reads, NULL);
 	(void)uv_run(&loop, UV_RUN_DEFAULT);
 	assert_int_equal(uv_loop_close(&loop), 0);
@@ -122,7 +124,11 @@ static void ready_is_said_until_it_is_taken(void **state)
 
 int main(void)
 {
-	static const struct CMUnitTest tests[] = { cmocka_unit_test(words_arrive), cmocka_unit_test(ready_is_said_until_it_is_taken), cmocka_unit_test(the_watchdog_hears_of_the_loop) };
+	static const struct CMUnitTest tests[] = {
+		cmocka_unit_test(words_arrive),
+		cmocka_unit_test(ready_is_said_until_it_is_taken),
+		cmocka_unit_test(the_watchdog_hears_of_the_loop),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,17 +1,20 @@
 /* Optional rules are tried first: one that the kernel refuses would fail each transaction that it is part of. */
-#include "daemon/optional_features.h"
+#include "daemon/start.h"
 
 #include "base/log.h"
 #include "core/doctor/doctor.h"
 #include "core/doctor/network_policy.h"
 #include "core/problem/problems.h"
-#include "daemon/second_try.h"
+#include "daemon/health.h"
 #include "kernel/inspect/host_info.h"
 #include "kernel/linux/linux.h"
 #include "kernel/linux/wire.h"
 #include "options/config.h"
 
 #include <string.h>
+
+#define CALICO_POLL_MS 250
+#define CALICO_LIMIT_MS 30000 /* nothing updates kube-proxy's rules during the wait */
 
 /* Do rules of kube-proxy's iptables or nftables mode get the new connections? Then they keep them until sluice serves
  * everything: an address refuses connections from its guard until its virtual server is ready. */
@@ -53,15 +56,14 @@ static void warn_of_feature(struct reconcile *reconcile, const char *feature, co
 	problems_commit(&check);
 }
 
-struct reconcile *optional_features_open(const struct config *config, struct reconcile_options *options, struct kernel *kernel,
-					 struct journal *journal, struct second_try **ret_second_try,
-					 struct calico_wait *ret_calico)
+struct reconcile *start_reconcile(const struct config *config, struct reconcile_options *options, struct kernel *kernel,
+				  struct journal *journal, struct health *health, struct calico_wait *ret_calico)
 {
 	struct kernel_traffic *traffic = &options->facts.traffic;
 	struct err no_second_try = { "" }, no_hooks = { "" };
 	struct reconcile *reconcile;
 
-	if (options->second_try && second_try_open(kernel, ret_second_try, &no_second_try) < 0) {
+	if (options->second_try && health_open_second_try(health, kernel, &no_second_try) < 0) {
 		options->second_try = false;
 		err_wrap(&no_second_try, "connections get no second try (--second-try=off accepts that)");
 	}
@@ -76,4 +78,50 @@ struct reconcile *optional_features_open(const struct config *config, struct rec
 	warn_of_feature(reconcile, "second try", &no_second_try);
 	warn_of_feature(reconcile, "hook port", &no_hooks);
 	return reconcile;
+}
+
+/* Calico restarts in its IPVS mode when kube-ipvs0 appears. */
+static void restart_calico(struct calico_wait *wait, struct kernel *kernel)
+{
+	struct err err;
+
+	if (kernel_linux_make_proxy_device(kernel, &err) < 0) {
+		log_warn("Calico cannot enter its IPVS mode: %s", err.text);
+		wait->state = CALICO_READY;
+		return;
+	}
+	log_info("waiting for Calico's rules for IPVS; kube-proxy's rules serve meanwhile");
+	*wait = (struct calico_wait){ CALICO_RESTARTS, mono_after(mono_now(), CALICO_POLL_MS),
+				      mono_after(mono_now(), CALICO_LIMIT_MS) };
+}
+
+static void poll_calico(struct calico_wait *wait)
+{
+	struct host_info host;
+
+	host_info_read_running(true, NULL, &host);
+	if (policy_plugin_find(&host.foreign) == PLUGIN_CALICO && !calico_lacks_ipvs_rules(&host.foreign)) {
+		wait->state = CALICO_READY;
+	} else if (mono_reached(wait->until, mono_now())) {
+		log_warn("Calico has not written its rules for IPVS within %d s: serving without them", CALICO_LIMIT_MS / 1000);
+		wait->state = CALICO_READY;
+	}
+	wait->next = mono_after(mono_now(), CALICO_POLL_MS);
+	host_info_fini(&host);
+}
+
+struct mono calico_wait_step(struct calico_wait *wait, struct kernel *kernel)
+{
+	switch (wait->state) {
+	case CALICO_READY:
+		break;
+	case CALICO_NEEDS_DEVICE:
+		restart_calico(wait, kernel);
+		break;
+	case CALICO_RESTARTS:
+		if (mono_reached(wait->next, mono_now()))
+			poll_calico(wait);
+		break;
+	}
+	return wait->state == CALICO_READY ? MONO_NEVER : wait->next;
 }
