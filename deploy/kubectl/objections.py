@@ -53,7 +53,8 @@ class Verdict:
 
     def hear_plan(self) -> None:
         result = self.pod.ask("plan", "--brief", *self.pod.options())
-        plan, said = result.json(), [line.removeprefix("sluice: ") for line in result.err.splitlines()]
+        plan = result.json()
+        said = [line.removeprefix("sluice: ").removeprefix("advice: ") for line in result.err.splitlines()]
         if result.code or plan is None:
             self.objections.append("plan failed: " + "\n  ".join(said))
             return

@@ -75,7 +75,7 @@ void kube_events_listen(void *ctx, const struct problem *problem, bool begins, s
 	CLEANUP(free_p) char *key = xfmt("%s %s", problem_info(problem->kind)->reason, problem->object);
 	struct known *known = map_find(&events->known, key, strlen(key), is_known);
 
-	if (!service_valid(problem->object) || (!begins && !known))
+	if (!service_valid(problem->object) || !problem_reaches(problem->kind, SEVERITY_WARNING) || (!begins && !known))
 		return;
 	if (!begins) {
 		take_out(known, problem);

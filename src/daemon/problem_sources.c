@@ -31,11 +31,13 @@ static struct problem_check check_of(const struct problem_sources *s, const char
 
 static void raise_mistake(void *check, const struct source_mistake *m)
 {
+	struct problem *problem;
+
 	if (m->service)
-		(void)problem_raise(check, m->slip ? PROBLEM_FILE_SLIP : PROBLEM_FILE, m->service, m->place, "%s: %s", m->place,
-				    m->what);
+		problem = problem_raise(check, m->kind, m->service, m->place, "%s: %s", m->place, m->what);
 	else
-		(void)problem_raise(check, PROBLEM_FILE, m->place, m->what, "%s", m->what);
+		problem = problem_raise(check, m->kind, m->place, m->what, "%s", m->what);
+	problem->logged = true;
 }
 
 static void raise_double(void *check, const char *object, const char *unused, const char *used)

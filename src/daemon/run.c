@@ -301,8 +301,8 @@ static void tell_start(const struct run *run, const struct err warnings[2])
 			log_warn("%s", warnings[i].text);
 	(void)uname(&host);
 	log_info("start version=%s kernel=%s node=%s run-dir=%s", SLUICE_VERSION, host.release, run->node, run->config->run_dir);
-	for (size_t i = 0; i < run->config->notes.n; i++)
-		log_warn("%s", run->config->notes.v[i]);
+	for (size_t i = 0; i < run->config->problems.n; i++)
+		log_warn("%s", run->config->problems.v[i].text);
 	if (process_oom_score("/proc", run->config->oom_score_adj, &warning) < 0)
 		log_warn("%s: left unchanged (--oom-score-adj)", warning.text);
 }

@@ -5,7 +5,7 @@ kube_proto = custom_target('kube_proto', input: 'kube.proto', output: ['kube.pb-
 decode = static_library('decode', kube_proto,
   'object/annotation.c', 'object/dns_name.c', 'object/endpoints.c', 'object/external.c', 'object/field.c',
   'object/node.c', 'object/object.c', 'object/parts.c', 'object/rfc3339.c', 'object/service.c',
-  'object/slice.c', 'object/slips.c', 'object/syntax.c', 'object/typed.c', 'object/unknown_fields.c',
+  'object/slice.c', 'object/no_effect.c', 'object/syntax.c', 'object/typed.c', 'object/unknown_fields.c',
   'stream/json_split.c', 'stream/protobuf_message.c', 'stream/protobuf_split.c', 'stream/stream.c',
   'yaml/document.c', 'yaml/document_locate.c', 'yaml/errors.c', 'yaml/scalar.c', 'yaml/tree.c', 'yaml/utf16.c',
   'yaml/document_error.c',

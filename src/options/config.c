@@ -302,15 +302,15 @@ static int check_values(struct config *config, enum config_command command, stru
 	return 0;
 }
 
-static void note_scheduler(struct config *config)
+static void check_scheduler(struct config *config)
 {
 	const char *flaw = sched_flaw(config->sched);
-	struct err note;
+	struct err remark;
 
 	if (!flaw)
 		return;
-	(void)config_refuse(config, &note, "ipvs-scheduler", "%s: use sh or mh", flaw);
-	*vec_push(&config->notes) = xstrdup(note.text);
+	(void)config_refuse(config, &remark, "ipvs-scheduler", "%s: use sh or mh", flaw);
+	config_report(config, PROBLEM_OPTION, remark.text);
 }
 
 int config_check(struct config *config, enum config_command command, struct err *err)
@@ -324,11 +324,11 @@ int config_check(struct config *config, enum config_command command, struct err 
 		r = config_check_gates(config, err);
 	text_add(&config->ignored, "%s%s", config->ignored.n && config->ignored_flags.n ? ", " : "", text_str(&config->ignored_flags));
 	text_fini(&config->ignored_flags);
-	config_add_note(config, "ignored, without a meaning for sluice: ", &config->ignored);
+	config_report_names(config, "ignored, without a meaning for sluice: ", &config->ignored);
 	if (r == 0)
 		r = check_values(config, command, err);
 	if (r == 0)
-		note_scheduler(config);
+		check_scheduler(config);
 	return r;
 }
 
@@ -336,7 +336,7 @@ int config_again(const struct config *running, struct config *ret, struct err *e
 {
 	*ret = *running;
 	ret->texts = NULL;
-	memset(&ret->notes, 0, sizeof(ret->notes));
+	memset(&ret->problems, 0, sizeof(ret->problems));
 	memset(&ret->exclude, 0, sizeof(ret->exclude));
 	memset(&ret->cluster, 0, sizeof(ret->cluster));
 	return config_check(ret, CONFIG_RUN, err);
@@ -344,10 +344,10 @@ int config_again(const struct config *running, struct config *ret, struct err *e
 
 void config_fini(struct config *config)
 {
-	for (size_t i = 0; i < config->notes.n; i++)
-		free(config->notes.v[i]);
-	free(config->notes.v);
-	memset(&config->notes, 0, sizeof(config->notes));
+	for (size_t i = 0; i < config->problems.n; i++)
+		free(config->problems.v[i].text);
+	free(config->problems.v);
+	memset(&config->problems, 0, sizeof(config->problems));
 	text_fini(&config->ignored);
 	text_fini(&config->ignored_flags);
 	arena_free(TAKE(config->texts));

@@ -3,6 +3,7 @@
 #include "base/cidr.h"
 #include "core/model/node_facts.h"
 #include "core/model/types.h"
+#include "core/problem/catalogue.h"
 #include "options/config_keys.h"
 #include "options/option.h"
 #include "kernel/ipvs/sync.h"
@@ -32,6 +33,12 @@ struct config_origin {
 	unsigned line, column; /* FROM_FILE */
 };
 
+/* Something about the options that does not prevent a start. It cannot change while sluice runs, so `status` leaves it out. */
+struct config_problem {
+	enum problem_kind kind;
+	char *text; /* owned */
+};
+
 #define CONFIG_ROWS_MAX 100
 
 /* Texts are borrowed from the command line, or from the struct itself. Behind config_check(): config_fini(). */
@@ -40,9 +47,9 @@ struct config {
 	bool prefer_flags;             /* flags override the file */
 	struct config_origin origins[CONFIG_ROWS_MAX]; /* by index in config_rows */
 	struct arena *texts;           /* owned; of the file */
-	struct text ignored, ignored_flags; /* names of keys and options without a meaning here, until config_check() adds a note about them */
+	struct text ignored, ignored_flags; /* names of keys and options without a meaning here, until config_check() reports them */
 	union { bool flag; int number; int64_t ms; const char *text; } idle; /* where such options put their values */
-	VEC(char *) notes;             /* owned; warnings; set by config_check() */
+	VEC(struct config_problem) problems; /* set by config_check() */
 	const char *proxy_mode;        /* kube-proxy's: "ipvs", "iptables", "nftables" */
 	const char *logging_format;    /* "text", "json" */
 	const char *manifests;         /* directory; NULL: none */
@@ -136,9 +143,10 @@ void config_read_resolvers(struct config_cluster *cluster, const char *path);
 int config_refuse(const struct config *config, struct err *err, const char *option, const char *fmt, ...) PRINTF(4, 5);
 
 #define CONFIG_NAMES_MAX 2000 /* bytes of names in one message; further names are left out */
-/* config_flags.c: lists of names for messages. config_add_note() empties names. */
+/* config_flags.c: lists of names for messages. config_report_names() empties names. */
 void config_add_name(struct text *names, const char *name);
-void config_add_note(struct config *config, const char *sentence, struct text *names);
+void config_report_names(struct config *config, const char *sentence, struct text *names);
+void config_report(struct config *config, enum problem_kind kind, const char *text); /* adds to config->problems */
 
 void config_fini(struct config *config); /* may be zeroed */
 static inline void config_fini_p(struct config **config) { config_fini(*config); } /* for CLEANUP() */

@@ -22,17 +22,17 @@ static int parse_ranges(const struct config *config, const char *option, const c
 	return given(text) && cidrs_parse(text, ret, &cause) < 0 ? config_refuse(config, err, option, "%s", cause.text) : 0;
 }
 
-static void note_loopback(struct config *config)
+static void check_loopback(struct config *config)
 {
 	struct config_cluster *cluster = &config->cluster;
-	struct err note;
+	struct err remark;
 
 	for (size_t i = 0; i < cluster->node_ports.list.n; i++)
 		cluster->node_ports_loopback |= ip_is_loopback(&cluster->node_ports.list.v[i].ip);
 	if (!cluster->node_ports_loopback)
 		return;
-	(void)config_refuse(config, &note, "nodeport-addresses", "no node port is served at localhost: IPVS cannot do that");
-	*vec_push(&config->notes) = xstrdup(note.text);
+	(void)config_refuse(config, &remark, "nodeport-addresses", "no node port is served at localhost: IPVS cannot do that");
+	config_report(config, PROBLEM_LOCALHOST_PORTS, remark.text);
 }
 
 /* Ranges, and the words "primary", "localhost" and "all". */
@@ -55,7 +55,7 @@ static int parse_node_ports(struct config *config, struct err *err)
 		else if (parse_ranges(config, "nodeport-addresses", ranges, &ret->node_ports, err) < 0)
 			return -EINVAL;
 	}
-	note_loopback(config);
+	check_loopback(config);
 	return 0;
 }
 

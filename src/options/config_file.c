@@ -326,10 +326,14 @@ int config_read_text(struct config *config, const char *text, size_t n, struct e
 		r.code = err_set(err, -EINVAL, "%s:%u:%u: %s", config->file, error.line, error.column, error.reason);
 	else if (!r.documents)
 		r.code = err_set(err, -EINVAL, "%s: the file is empty", config->file);
-	if (twice.line)
-		*vec_push(&config->notes) = xfmt("%s:%u:%u: %s: the last one counts", config->file, twice.line, twice.column, twice.reason);
-	config_add_note(config, "unknown keys in a KubeProxyConfiguration, ignored: ", &r.unknown);
-	config_add_note(config, "overridden by --config: ", &r.overruled);
+	if (twice.line) {
+		CLEANUP(free_p) char *line = xfmt("%s:%u:%u: %s: the last one counts", config->file, twice.line, twice.column,
+						  twice.reason);
+
+		config_report(config, PROBLEM_OPTION, line);
+	}
+	config_report_names(config, "unknown keys in a KubeProxyConfiguration, ignored: ", &r.unknown);
+	config_report_names(config, "overridden by --config: ", &r.overruled);
 	return r.code;
 }
 

@@ -105,9 +105,16 @@ void config_add_name(struct text *names, const char *name)
 		text_add(names, "%s%.100s", names->n ? ", " : "", name);
 }
 
-void config_add_note(struct config *config, const char *sentence, struct text *names)
+void config_report(struct config *config, enum problem_kind kind, const char *text)
 {
+	*vec_push(&config->problems) = (struct config_problem){ kind, xstrdup(text) };
+}
+
+void config_report_names(struct config *config, const char *sentence, struct text *names)
+{
+	CLEANUP(free_p) char *text = xfmt("%s%s%s", sentence, text_str(names), names->n >= CONFIG_NAMES_MAX ? ", …" : "");
+
 	if (names->n)
-		*vec_push(&config->notes) = xfmt("%s%s%s", sentence, text_str(names), names->n >= CONFIG_NAMES_MAX ? ", …" : "");
+		config_report(config, PROBLEM_OPTION, text);
 	text_fini(names);
 }

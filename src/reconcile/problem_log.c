@@ -15,14 +15,15 @@ static void log_problem(const struct reconcile *r, const struct problem *p, bool
 	const bool of_node = p->kind == PROBLEM_NODE || p->kind == PROBLEM_NODE_WARNING, advises = begins && of_node && p->advice;
 	const bool of_service = service_valid(p->object) || p->kind == PROBLEM_PARTLY_UNREAD; /* or of a whole namespace */
 	const bool usual = problem_is(p->kind, TRAIT_COMMON) && !r->options.facts.from_files;
+	const enum log_level level = usual || !problem_reaches(p->kind, SEVERITY_WARNING) ? LOG_INFO : LOG_WARN;
 	CLEANUP(free_p) char *line = problem_is(p->kind, TRAIT_BARE) ? xstrdup(p->text) :
 		xfmt("%s%s: %s", of_service ? "service=" : "", p->object, p->text);
 	char span[SPAN_TEXT];
 
-	if (problem_is(p->kind, TRAIT_LOGGED) && !is_recovery(p, begins))
+	if ((p->logged || problem_is(p->kind, TRAIT_LOGGED)) && !is_recovery(p, begins))
 		return;
 	if (begins)
-		log_line(usual ? LOG_INFO : LOG_WARN, "%s%s%s", line, advises ? "; to fix it: " : "", advises ? p->advice : "");
+		log_line(level, "%s%s%s", line, advises ? "; to fix it: " : "", advises ? p->advice : "");
 	else
 		log_info("problem over after %s: %s", span_format(now.ms - p->since.ms, span), line);
 }

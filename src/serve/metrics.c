@@ -143,7 +143,8 @@ WRITE(problems)
 	uint64_t sums[PROBLEM_KINDS] = { 0 };
 
 	for (enum problem_kind kind = PROBLEM_KINDS; kind-- > 0;)
-		sums[problem_first_of_reason(kind)] += m->problems[kind];
+		if (problem_reaches(kind, SEVERITY_WARNING))
+			sums[problem_first_of_reason(kind)] += m->problems[kind];
 	for (enum problem_kind kind = 0; kind < PROBLEM_KINDS; kind++)
 		if (problem_first_of_reason(kind) == kind && problem_info(kind)->severity != SEVERITY_NORMAL)
 			labelled(s, "reason", problem_info(kind)->reason, (double)sums[kind]);

@@ -224,6 +224,7 @@ json_t *status_problem(const struct view_problem *problem)
 	json_t *json = json_pack("{s:o, s:o, s:o}", "object", status_word(problem->object), "reason", status_word(problem_info(problem->kind)->reason),
 				 "text", status_word(problem->text));
 
+	(void)json_object_set_new(json, "severity", json_string(problem_severity_word(problem->kind)));
 	if (problem->advice)
 		(void)json_object_set_new(json, "advice", status_word(problem->advice));
 	if (problem->repeats)

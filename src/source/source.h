@@ -1,5 +1,6 @@
 /* The interface of all sources of Services, EndpointSlices and Nodes. */
 #pragma once
+#include "core/problem/catalogue.h"
 #include "base/err.h"
 #include "base/log.h"
 #include "core/model/model.h"
@@ -35,7 +36,7 @@ struct source_mistake {
 	const char *service; /* "default/web"; NULL: it may concern any Service */
 	const char *place;   /* "/etc/sluice/web.yaml:9:3" */
 	const char *what;    /* "spec.ports[0].port must be …; its earlier version stays in use" */
-	bool slip;           /* only a warning: a valid setting has no effect. It has a service */
+	enum problem_kind kind; /* PROBLEM_FILE, or PROBLEM_NO_EFFECT, which has a service */
 };
 
 struct source;

@@ -5,25 +5,23 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const char *effect(enum problem_kind kind)
+static const char *severity(enum problem_kind kind)
 {
-	if (problem_info(kind)->severity != SEVERITY_ERROR)
-		return problem_info(kind)->severity == SEVERITY_WARNING ? "warning" : "normal";
-	return problem_is(kind, TRAIT_REFUSES) ? "connections fail" : "problem";
+	return problem_is(kind, TRAIT_REFUSES) ? "error; connections fail" : problem_severity_word(kind);
 }
 
 int main(void)
 {
-	printf("| reason | effect | meaning | what to do |\n| --- | --- | --- | --- |\n");
+	printf("| reason | severity | meaning | what to do |\n| --- | --- | --- | --- |\n");
 	for (enum problem_kind first = 0; first < PROBLEM_KINDS; first++)
 		for (enum problem_kind kind = first; kind < PROBLEM_KINDS; kind++) {
 			const struct problem_info *info = problem_info(kind);
 			char *files = problem_advice_for(kind, "", true);
-			const bool differs = files && strcmp(files, info->advice) != 0;
+			const bool differs = files && info->advice && strcmp(files, info->advice) != 0;
 
 			if (problem_first_of_reason(kind) == first)
-				printf("| `%s` | %s | %s | %s%s%s |\n", info->reason, effect(kind), info->meaning,
-				       info->advice, differs ? ". With files: " : "",
+				printf("| `%s` | %s | %s | %s%s%s |\n", info->reason, severity(kind), info->meaning,
+				       info->advice ? info->advice : "as its text says", differs ? ". With files: " : "",
 				       differs ? files : "");
 			free(files);
 		}

@@ -12,7 +12,7 @@ unit_tests = {
   'core/status': ['drain_samples', 'history', 'search', 'summary', 'traffic'],
   'http': ['line_parser', 'port', 'response'],
   'decode/yaml': ['document'],
-  'decode/object': ['annotation', 'object', 'slice', 'slips', 'unknown_fields', 'values'],
+  'decode/object': ['annotation', 'no_effect', 'object', 'slice', 'unknown_fields', 'values'],
   'decode/stream': ['formats', 'stream'],
   'source/files': ['hostile', 'inotify', 'manifests', 'mistakes', 'slips'],
   'source/kube': ['claims_read', 'kubeconfig', 'list_watch'],

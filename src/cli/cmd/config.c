@@ -87,8 +87,8 @@ static int run(void *target, const char *const *args, size_t n)
 
 	if (config_check(config, CONFIG_RUN, &err) < 0)
 		return say_usage("config", "%s", err.text);
-	for (size_t i = 0; i < config->notes.n; i++)
-		say("%s", config->notes.v[i]);
+	for (size_t i = 0; i < config->problems.n; i++)
+		say("%s", config->problems.v[i].text);
 	code = print(config);
 	if (strcmp(config->output, "json") != 0 && instance_held())
 		say("this is what a new `sluice run` would use with these options. The running one may have others");

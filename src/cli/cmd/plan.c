@@ -50,6 +50,15 @@ static void on_synced(void *ctx, bool partial)
 	((struct gathered *)ctx)->partial = partial;
 }
 
+/* Prints a remark, and counts it for --strict unless it is advice. */
+static void report(struct gathered *gathered, enum problem_kind kind, const char *text)
+{
+	const bool counts = problem_reaches(kind, SEVERITY_WARNING);
+
+	say("%s%s", counts ? "" : "advice: ", text);
+	gathered->n_warnings += counts;
+}
+
 /* Shows warnings and errors as messages of the command. */
 static void on_log(void *ctx, enum log_level level, const char *line)
 {
@@ -269,11 +278,12 @@ static void check_node(const struct config *config, struct dry_run_result *plan)
 		(void)doctor_judge_node_ports(&host, &found);
 		check_ways(config, plan, &host, &found);
 	}
-	if (config->cluster.node_ports_loopback)
-		doctor_judge_loopback(&host.foreign, &found);
 	doctor_judge_steered(&host, &found);
 	doctor_judge_catch_alls(&host, &found);
 	add_findings(plan, &found, PROBLEM_NODE_WARNING);
+	if (config->cluster.node_ports_loopback)
+		doctor_judge_loopback(&host.foreign, &found);
+	add_findings(plan, &found, PROBLEM_LOCALHOST_PORTS);
 	host_info_fini(&host);
 }
 
@@ -286,12 +296,11 @@ static void put_json(void *ctx, const struct text *text)
 		*code = put(text_str(text));
 }
 
-static int print(const struct config *config, const struct gathered *gathered, const struct dry_run_result *plan)
+static int print(const struct config *config, struct gathered *gathered, const struct dry_run_result *plan)
 {
 	bool empty = config->manifests && !gathered->n_services && !plan->incomplete;
 	const bool unread = plan->incomplete || (config->manifests && gathered->wrong);
 	int code = unread || gathered->no_scheduler ? EXIT_FAILED : EXIT_DONE, put_code, json_code = EXIT_DONE;
-	const size_t n_warnings = gathered->n_warnings + plan->n_problems + empty;
 	struct text text = { 0 };
 
 	if (strcmp(config->output, "json") == 0) {
@@ -299,19 +308,23 @@ static int print(const struct config *config, const struct gathered *gathered, c
 	} else if (!gathered->no_kernel && (plan->n_ops || !empty)) {
 		plan_text(plan, terminal_columns(), &text);
 	}
-	for (size_t i = 0; i < plan->n_problems; i++)
-		say("%s: %s", plan->problems[i].object, plan->problems[i].text);
+	for (size_t i = 0; i < plan->n_problems; i++) {
+		CLEANUP(free_p) char *line = xfmt("%s: %s", plan->problems[i].object, plan->problems[i].text);
+
+		report(gathered, plan->problems[i].kind, line);
+	}
+	gathered->n_warnings += empty;
 	if (unread && config->manifests && is_read_already(config))
 		say("this plan is for a new start. The running sluice keeps the earlier version of what cannot be read, "
-		    "until the file is mended; it withdraws only a Service that is too large");
+		    "until the file is fixed; it withdraws only a Service that is too large");
 	if (may_undo_ejection(config, plan))
 		say("this plan is for a new start, which tries any ejected backend again. The running sluice keeps those out");
 	if (empty && say_empty(config->manifests) != EXIT_DONE)
 		code = EXIT_FAILED;
 	put_code = put_text(&text);
 	put_code = put_code ? put_code : json_code;
-	if (config->strict && n_warnings && code == EXIT_DONE) {
-		say("%zu warning%s, see above (--strict)", n_warnings, n_warnings == 1 ? "" : "s");
+	if (config->strict && gathered->n_warnings && code == EXIT_DONE) {
+		say("%zu warning%s, see above (--strict)", gathered->n_warnings, gathered->n_warnings == 1 ? "" : "s");
 		code = EXIT_FAILED;
 	}
 	return put_code ? put_code : code;
@@ -331,8 +344,8 @@ static int run(void *target, const char *const *args, size_t n)
 		return say_usage("plan", "%s", err.text);
 	if (config->brief && strcmp(config->output, "json") != 0)
 		return say_usage("plan", "--brief needs -o json: the last line of the table says the same");
-	for (size_t i = 0; i < config->notes.n; i++)
-		on_log(&gathered, LOG_WARN, config->notes.v[i]);
+	for (size_t i = 0; i < config->problems.n; i++)
+		report(&gathered, config->problems.v[i].kind, config->problems.v[i].text);
 	unknown = sched_unknown(config->sched);
 	if (unknown)
 		say("option --ipvs-scheduler %s", unknown);

@@ -126,6 +126,11 @@ const char *sched_flaw(const char *sched)
 	return strcmp(sched, "dh") == 0 ? "with dh, one server gets all clients of an address, and refuses new ones while it drains" : NULL;
 }
 
+bool sched_ignores_udp(const char *sched)
+{
+	return strcmp(sched, "sed") == 0 || strcmp(sched, "nq") == 0;
+}
+
 char *sched_unknown(const char *name)
 {
 	static const char *const known[] = { "rr", "wrr", "lc", "wlc", "sh", "mh", "sed", "nq", "fo", "ovf", "twos", "lblc",

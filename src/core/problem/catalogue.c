@@ -6,6 +6,8 @@
 #include <string.h>
 
 #define ERROR SEVERITY_ERROR
+#define WARNING SEVERITY_WARNING
+#define ADVICE SEVERITY_ADVICE
 #define NO_BACKEND (TRAIT_REFUSES | TRAIT_SHARED | TRAIT_COMMON)
 #define SELECTOR_ADVICE \
 	"does a pod match the Service's selector? kubectl -n NAMESPACE describe service NAME"
@@ -56,9 +58,10 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 	[PROBLEM_WEIGHTS] = { "WeightsIgnored", ERROR, TRAIT_SHARED | TRAIT_COMMON,
 		"Weights differ, but the scheduler ignores them.",
 		"set the annotation sluice/scheduler to wrr or wlc, or give all backends the same weight" },
-	[PROBLEM_NO_EFFECT] = { "NoEffect", SEVERITY_WARNING, TRAIT_SHARED | TRAIT_COMMON,
-		"The scheduler ignores the weight. With files also: an unused targetPort, a backend listed twice.",
-		"correct or remove the setting" },
+	[PROBLEM_NO_EFFECT] = { "NoEffect", WARNING, TRAIT_SHARED | TRAIT_COMMON,
+		"A valid setting has no effect, such as a weight that the scheduler ignores.", "correct or remove the setting" },
+	[PROBLEM_UNSUITED] = { "NoEffect", ADVICE, 0,
+		"A setting does not suit its Service: `sed` or `nq` with UDP, or a silence limit without masquerading.", NULL },
 	[PROBLEM_WRONG_VALUE] = { "WrongAnnotation", ERROR, TRAIT_SHARED,
 		"An annotation in the cluster has a wrong value or a misspelt name. The text says what is used instead.",
 		"correct or remove the annotation: kubectl -n NAMESPACE edit service NAME, or the EndpointSlice that is named" },
@@ -80,7 +83,7 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 	[PROBLEM_ADDRESS_REFUSED] = { "AddressRefused", ERROR, 0,
 		"An address is not served: it belongs to another machine, or a setting forbids it.",
 		"give the Service another address, or change the setting that forbids this one" },
-	[PROBLEM_ADDRESS_UNVERIFIED] = { "AddressUnverified", SEVERITY_WARNING, TRAIT_COMMON,
+	[PROBLEM_ADDRESS_UNVERIFIED] = { "AddressUnverified", WARNING, TRAIT_COMMON,
 		"A new external address may be a node's. It is not bound until the Nodes have been listed.",
 		"see in the log why the API server does not list the Nodes" },
 	[PROBLEM_FOREIGN] = { "ForeignVirtualServer", ERROR, 0, "Another program has a virtual server that the Service needs.",
@@ -105,7 +108,7 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 	[PROBLEM_SOME_DO_NOT_ANSWER] = { "ConnectionsFail", ERROR, TRAIT_OBSERVED,
 		"Some backends accept no connections, but are not ejected, for example because clients are sticky.",
 		BACKEND_ADVICE },
-	[PROBLEM_MAY_BE_DENIED] = { "ConnectionsFail", SEVERITY_WARNING, TRAIT_OBSERVED,
+	[PROBLEM_MAY_BE_DENIED] = { "ConnectionsFail", WARNING, TRAIT_OBSERVED,
 		"Connections got no answer, beside Calico or kube-router. That is normal for clients that a policy denies.",
 		"check the NetworkPolicies of clients and backends, then try the backend from this node" },
 	[PROBLEM_EJECTED] = { "BackendEjected", ERROR, TRAIT_OBSERVED,
@@ -114,7 +117,7 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 	[PROBLEM_HEALTH_PORT] = { "HealthCheckPort", ERROR, 0,
 		"sluice cannot listen on the Service's healthCheckNodePort.",
 		"stop the program that holds the port (`ss -ltnp` names it), or give the Service another one" },
-	[PROBLEM_LARGE_REQUESTS] = { "LargeRequestsLost", SEVERITY_WARNING, TRAIT_SHARED,
+	[PROBLEM_LARGE_REQUESTS] = { "LargeRequestsLost", WARNING, TRAIT_SHARED,
 		"At a steered IPv4 address, this kernel drops requests that exceed the MTU of the route to a backend.",
 		"sluice run --bind-load-balancers; for TCP, lower the pods' MTU instead" },
 	[PROBLEM_HOOK_MISTAKE] = { "HookMistake", ERROR, TRAIT_LOGGED,
@@ -135,9 +138,12 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 	[PROBLEM_FILE] = { "FileMistake", ERROR, TRAIT_LOGGED,
 		"A manifest has a mistake. The text names file, line and field.",
 		"correct the file; `sluice plan` checks it without changing anything" },
-	[PROBLEM_FILE_SLIP] = { "NoEffect", SEVERITY_WARNING, TRAIT_LOGGED,
-		"A manifest has a valid setting that has no effect. The text names file, line and field.",
-		"correct or remove the field" },
+	[PROBLEM_OPTION] = { "NoEffect", WARNING, 0,
+		"At the start, in `plan` and in `config`: an option is ignored, overridden, or names a poor scheduler.",
+		"correct or remove the option" },
+	[PROBLEM_LOCALHOST_PORTS] = { "NodeWarning", ADVICE, 0,
+		"`--nodeport-addresses` asks for localhost, which IPVS cannot serve. `kubectl sluice take-over` stops for it.",
+		"give those clients the node's address or a host port" },
 	[PROBLEM_DEFINED_TWICE] = { "DefinedTwice", ERROR, TRAIT_LOGGED, "Two files define the same object.",
 		"delete or rename one of the two objects" },
 	[PROBLEM_KERNEL_BLOCKS] = { "KernelRefuses", ERROR, TRAIT_REFUSES | TRAIT_BARE,
@@ -160,17 +166,17 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 	[PROBLEM_HOOK_NODE] = { "HookNodeMissing", ERROR, TRAIT_BARE,
 		"Another node did not respond to a hook, and is still unreachable.",
 		"run sluice there, and let nodes reach each other at TCP port 10256 from the addresses in their Node objects" },
-	[PROBLEM_CHECKS_LATE] = { "ChecksLate", SEVERITY_WARNING, TRAIT_BARE,
+	[PROBLEM_CHECKS_LATE] = { "ChecksLate", WARNING, TRAIT_BARE,
 		"Health checks wait longer than their interval, so failures are noticed later. Changes do not wait.",
 		"if many are running, backends are silent: repair them, or shorten sluice/health-check-timeout. "
 		"Otherwise give sluice more CPU time, or lengthen sluice/health-check-interval" },
 	[PROBLEM_NO_SYNC] = { "ConnectionSyncFails", ERROR, 0,
 		"The kernel's sync daemons cannot be started, so a fail-over cuts connections.",
 		"the device of --connection-sync must exist and be up; sluice tries again in each --ipvs-sync-period" },
-	[PROBLEM_POLICY_GAP] = { "PolicyGap", SEVERITY_WARNING, 0,
+	[PROBLEM_POLICY_GAP] = { "PolicyGap", WARNING, 0,
 		"In `sluice plan`, beside kube-proxy's iptables or nftables mode: NetworkPolicy will not hold for a Service.",
 		"SECURITY.md has the cases" },
-	[PROBLEM_LONG_CHAINS] = { "SmallConnectionTable", SEVERITY_WARNING, 0,
+	[PROBLEM_LONG_CHAINS] = { "SmallConnectionTable", WARNING, 0,
 		"IPVS has 8 or more connections for each bucket of its hash table, which slows each packet.",
 		"load ip_vs with a higher conn_tab_bits, or shorten --ipvs-udp-timeout" },
 	[PROBLEM_INSERTS_FAIL] = { "ConntrackInsertsFail", ERROR, 0,
@@ -181,7 +187,7 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 	[PROBLEM_NODE] = { "NodeProblem", ERROR, 0,
 		"A setting, a full table or another program stops connections to Services. See `sluice doctor`.",
 		"`sluice doctor` on the node lists all that it finds" },
-	[PROBLEM_NODE_WARNING] = { "NodeWarning", SEVERITY_WARNING, 0,
+	[PROBLEM_NODE_WARNING] = { "NodeWarning", WARNING, 0,
 		"A setting, a full table or another program may block connections.",
 		"`sluice why` with --from tells whether it stops a given client" },
 };
@@ -196,6 +202,15 @@ static const char *const files_advice[PROBLEM_KINDS] = {
 const struct problem_info *problem_info(enum problem_kind kind)
 {
 	return &catalogue[kind];
+}
+
+const char *problem_severity_word(enum problem_kind kind)
+{
+	static const char *const words[] = {
+		[SEVERITY_NORMAL] = "normal", [ADVICE] = "advice", [WARNING] = "warning", [ERROR] = "error",
+	};
+
+	return words[catalogue[kind].severity];
 }
 
 enum problem_kind problem_first_of_reason(enum problem_kind kind)

@@ -22,6 +22,7 @@ enum problem_kind {
 	PROBLEM_LEFT_OUT,
 	PROBLEM_WEIGHTS,
 	PROBLEM_NO_EFFECT,
+	PROBLEM_UNSUITED,
 	PROBLEM_WRONG_VALUE,
 	PROBLEM_MASQUERADE,
 	PROBLEM_NO_CLIENT,
@@ -50,7 +51,8 @@ enum problem_kind {
 	/* Of the source, the kernel and the node */
 	PROBLEM_SOURCE,
 	PROBLEM_FILE,
-	PROBLEM_FILE_SLIP,
+	PROBLEM_OPTION,
+	PROBLEM_LOCALHOST_PORTS,
 	PROBLEM_DEFINED_TWICE,
 	PROBLEM_KERNEL_BLOCKS,
 	PROBLEM_KERNEL_REFUSES,
@@ -71,10 +73,13 @@ enum problem_kind {
 };
 #define PROBLEM_REFUSALS PROBLEM_NO_SERVICE /* the number of kinds in the first group */
 
+/* The only thing that decides what fails. A new remark on input that a release has accepted is advice: anything more would
+ * break scripts that work. */
 enum problem_severity {
 	SEVERITY_NORMAL,  /* explains a virtual server, but is never raised */
-	SEVERITY_WARNING, /* `sluice status` still says OK */
-	SEVERITY_ERROR,
+	SEVERITY_ADVICE,  /* nothing fails, and no metric or Event has it */
+	SEVERITY_WARNING, /* `plan --strict` fails; `status` still says OK */
+	SEVERITY_ERROR,   /* `status --brief` fails too */
 };
 enum problem_trait {
 	TRAIT_REFUSES = 1, /* new connections to the Service fail */
@@ -99,6 +104,12 @@ static inline bool problem_is(enum problem_kind kind, enum problem_trait trait)
 	return problem_info(kind)->traits & trait;
 }
 
+static inline bool problem_reaches(enum problem_kind kind, enum problem_severity severity)
+{
+	return problem_info(kind)->severity >= severity;
+}
+
+const char *problem_severity_word(enum problem_kind kind); /* in JSON and the manual */
 /* The first kind with the same reason word. */
 enum problem_kind problem_first_of_reason(enum problem_kind kind);
 /* The table's advice for this object; NULL: none. owned: free() */

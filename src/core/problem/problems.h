@@ -22,6 +22,7 @@ struct problem {
 	char *advice;  /* NULL: the text has it */
 	uint64_t cause; /* the same for problems that the same backends cause; 0: unknown. The producer sets it */
 	struct mono since;
+	bool logged;   /* as TRAIT_LOGGED, for a kind with several producers. The producer sets it */
 	bool replaced; /* at its end: the trouble with the same backends or subject goes on as another problem */
 	/* Private */
 	bool raised, announced;

@@ -59,10 +59,14 @@ bool summary_text(const struct view *view, struct text *ret)
 	text_add(ret, "%s", good ? "no problem is known" : found.s);
 	if (view->warning)
 		text_add(ret, "; warning: %s", view->warning);
-	if (view->n_warnings > 1)
-		text_add(ret, "; %zu more: `sluice doctor`", view->n_warnings - 1);
-	if (view->n_slips > !view->n_warnings)
-		text_add(ret, "; %zu more: `sluice plan`", view->n_slips - !view->n_warnings);
+	if (view->n_node_warnings > 1)
+		text_add(ret, "; %zu more: `sluice doctor`", view->n_node_warnings - 1);
+	if (view->n_service_warnings > !view->n_node_warnings)
+		text_add(ret, "; %zu more: `sluice plan`", view->n_service_warnings - !view->n_node_warnings);
+	if (view->advice)
+		text_add(ret, "; advice: %s", view->advice);
+	if (view->n_advice > 1)
+		text_add(ret, "; %zu more: `sluice plan`", view->n_advice - 1);
 	text_fini(&found);
 	return good;
 }

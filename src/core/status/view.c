@@ -97,12 +97,20 @@ static void add_object(struct view *view, struct view_problem *list, size_t n)
 	view->n_refusing += refuses;
 }
 
-static void add_warning(struct view *view, const struct problem *p)
+/* For a warning or advice. Only the first of each is shown. */
+static void add_remark(struct view *view, const struct problem *p)
 {
 	CLEANUP(free_p) char *line = xfmt("%s: %s%s%s", p->object, p->text, p->advice ? "; to fix it: " : "", p->advice ? p->advice : "");
 
-	if (p->kind == PROBLEM_NODE_WARNING || p->kind == PROBLEM_LONG_CHAINS ? !view->n_warnings++ : !view->n_slips++ && !view->n_warnings)
+	if (!problem_reaches(p->kind, SEVERITY_WARNING)) {
+		if (!view->n_advice++)
+			view->advice = arena_strdup(view->arena, line);
+	} else if (p->kind == PROBLEM_NODE_WARNING || p->kind == PROBLEM_LONG_CHAINS) {
+		if (!view->n_node_warnings++)
+			view->warning = arena_strdup(view->arena, line);
+	} else if (!view->n_service_warnings++ && !view->n_node_warnings) {
 		view->warning = arena_strdup(view->arena, line);
+	}
 }
 
 void view_set_problems(struct view *view, const struct problems *problems, const char *service, struct mono now)
@@ -112,8 +120,8 @@ void view_set_problems(struct view *view, const struct problems *problems, const
 	for (const struct problem *p = problems->open; p; p = p->next) {
 		if (p->kind == PROBLEM_SOURCE || (service && service_valid(p->object) && strcmp(p->object, service) != 0))
 			continue; /* the source has its own place in the view */
-		if (problem_info(p->kind)->severity == SEVERITY_WARNING && !view->warnings_as_problems) {
-			add_warning(view, p);
+		if (!problem_reaches(p->kind, SEVERITY_ERROR) && !view->lists_all) {
+			add_remark(view, p);
 			continue;
 		}
 		*vec_push(&all) = (struct view_problem){

@@ -233,9 +233,11 @@ struct view {
 	size_t n_problems_left_out;    /* the last ones, which the client has not asked for */
 	size_t n_refusing;             /* Services that refuse connections because of a problem */
 	const char *warning;           /* something may fail; NULL: none */
-	size_t n_warnings;             /* about the node: the first one replaces one about Services */
-	size_t n_slips;                /* warnings about Services */
-	bool warnings_as_problems;     /* asks view_set_problems() to list them all: `plan` has no first line for them */
+	size_t n_node_warnings;        /* the first one replaces one about Services */
+	size_t n_service_warnings;
+	const char *advice;            /* the first of n_advice; NULL: none */
+	size_t n_advice;
+	bool lists_all;                /* view_set_problems() lists warnings and advice as problems: `plan` has no first line */
 	struct vs_key *unclaimed;      /* virtual servers that sluice did not make and no Service wants: the first UNCLAIMED_SHOWN */
 	size_t n_unclaimed;            /* how many there are in all */
 	struct view_address *addresses;

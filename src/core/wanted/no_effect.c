@@ -80,7 +80,7 @@ static char *listed_twice(const struct gap_ask *ask, const struct offer *offers,
 	return text;
 }
 
-bool gap_of_slips(const struct gap_ask *ask, const char *sched, bool from_files, struct arena *arena, struct gap *ret)
+bool gap_of_no_effect(const struct gap_ask *ask, const char *sched, bool from_files, struct arena *arena, struct gap *ret)
 {
 	CLEANUP(free_p) char *text = ignored_by_scheduler(ask, sched);
 	const struct offer *offers = offers_find(ask->offers, ask->family, ask->port);
@@ -95,6 +95,21 @@ bool gap_of_slips(const struct gap_ask *ask, const char *sched, bool from_files,
 		text = listed_twice(ask, offers, n);
 	if (text)
 		*ret = (struct gap){ .kind = PROBLEM_NO_EFFECT, .text = arena_strdup(arena, text) };
+	return text;
+}
+
+bool gap_of_advice(const struct gap_ask *ask, const char *sched, struct arena *arena, struct gap *ret)
+{
+	const struct service *service = ask->entry->service;
+	CLEANUP(free_p) char *text = NULL;
+
+	if (ask->port->proto == PROTO_UDP && sched_ignores_udp(sched) && ask->found->n_known > 1)
+		text = xfmt("with the scheduler %s, one backend gets all UDP flows: set sluice/scheduler to rr or wrr", sched);
+	else if (service->drain.silence_limit_ms != LIMIT_NONE && forwarding_is_direct(&service->forwarding))
+		text = xstrdup("sluice/silence-limit has no effect with direct routing or a tunnel, because sluice sees no "
+			       "replies: remove it");
+	if (text)
+		*ret = (struct gap){ .kind = PROBLEM_UNSUITED, .text = arena_strdup(arena, text) };
 	return text;
 }
 

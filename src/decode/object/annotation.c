@@ -132,7 +132,7 @@ struct reading {
 	void *objects[TARGETS]; /* NULL for each target that this object is not */
 	struct arena *arena;
 	struct wrong_value **wrong;
-	struct object_error *warning;
+	struct object_error *mistake;
 };
 
 /* Notes the first mistake for each row, and sets the safe value. Takes what. */
@@ -198,9 +198,9 @@ static void take(const struct reading *r, const struct field *f)
 	CLEANUP(free_p) char *hint = meant ? xfmt("%s (did you mean %s?)", unknown, meant) : NULL;
 
 	if (hint)
-		object_warn(f, r->warning, hint, "ignored");
+		object_mistake(f, r->mistake, hint, "ignored");
 	else if (!a || !r->objects[a->on] || (strcmp(a->name, f->key) != 0 && has_key(r, a->name)))
-		object_warn(f, r->warning, of_slice ? "belongs to an EndpointSlice" : unknown, "ignored");
+		object_mistake(f, r->mistake, of_slice ? "belongs to an EndpointSlice" : unknown, "ignored");
 	else if (strcmp(a->name, f->key) != 0)
 		take_wrong(r, a, f->key, xfmt("%s (did you mean %s?)", unknown, a->name));
 	else if (a->on == ON_WAY && (!f->json || (a->standard && json_is_string(f->json) && !json_string_length(f->json))))
@@ -263,8 +263,8 @@ static struct forwarding join_way(const struct reading *r, const struct way *way
 	return all;
 }
 
-/* Warns of an annotation that this kind of check has no use for. */
-static void fit_to_check(const struct field *annotations, const struct check *check, struct object_error *warning)
+/* Finds an annotation that this kind of check has no use for. */
+static void fit_to_check(const struct field *annotations, const struct check *check, struct object_error *mistake)
 {
 	const struct field status = field_key(annotations, PREFIX "health-check-status");
 	const struct field host = field_key(annotations, PREFIX "health-check-host");
@@ -273,9 +273,9 @@ static void fit_to_check(const struct field *annotations, const struct check *ch
 	if (check->kind == CHECK_NONE || check_is_http(check))
 		return;
 	if (check->statuses || check->host_header)
-		object_warn(check->statuses ? &status : &host, warning, "needs an http or https check", "ignored");
+		object_mistake(check->statuses ? &status : &host, mistake, "needs an http or https check", "ignored");
 	if (check->text && check->kind != CHECK_UDP)
-		object_warn(&text, warning, "needs an http, https or udp check", "ignored");
+		object_mistake(&text, mistake, "needs an http, https or udp check", "ignored");
 }
 
 /* A wrong detail suspends only a check that would use it. */
@@ -296,20 +296,20 @@ static void suspend_checks(struct service *service)
 }
 
 bool kube_service_annotations(const struct kube_meta *meta, struct service *service, struct object_error *error,
-			      struct object_error *warning)
+			      struct object_error *mistake)
 {
 	struct way way = { 0 };
 	const struct reading r = { &meta->annotations, { [ON_SERVICE] = service, [ON_WAY] = &way }, service->arena,
-				   &service->wrong, warning };
+				   &service->wrong, mistake };
 	const struct wrong_value *refused;
 	struct field f;
 
 	take_all(&r);
 	if (service->sched[0] && sched_flaw(service->sched)) {
 		f = field_key(r.annotations, PREFIX "scheduler");
-		object_warn(&f, warning, "should be sh or mh", sched_flaw(service->sched));
+		object_mistake(&f, mistake, "should be sh or mh", sched_flaw(service->sched));
 	}
-	fit_to_check(r.annotations, &service->check, warning);
+	fit_to_check(r.annotations, &service->check, mistake);
 	service->forwarding = join_way(&r, &way);
 	suspend_checks(service);
 	refused = meta->accepted ? NULL : find_effect(service->wrong, REFUSE);
@@ -326,9 +326,9 @@ static void apply_weight(struct slice *slice)
 		slice->endpoints[i].ready = slice->endpoints[i].terminating = false;
 }
 
-void kube_slice_annotations(const struct field *annotations, struct slice *slice, struct object_error *warning)
+void kube_slice_annotations(const struct field *annotations, struct slice *slice, struct object_error *mistake)
 {
-	take_all(&(struct reading){ annotations, { [ON_SLICE] = slice }, slice->arena, &slice->wrong, warning });
+	take_all(&(struct reading){ annotations, { [ON_SLICE] = slice }, slice->arena, &slice->wrong, mistake });
 	apply_weight(slice);
 }
 
@@ -377,16 +377,16 @@ void kube_object_keep(struct change *change, const struct model *model)
 				       .drain = DRAIN_ANNOTATIONS_NONE, .check = CHECK_STANDARD, .wrong = s->wrong };
 }
 
-void kube_object_wrong(const struct change *change, const struct object_error *object, object_warning_fn *each, void *ctx)
+void kube_object_wrong(const struct change *change, const struct object_error *object, object_remark_fn *each, void *ctx)
 {
 	const struct field root = { 0 }, metadata = { .up = &root, .key = "metadata" }; /* only for the path */
 	const struct field annotations = { .up = &metadata, .key = "annotations" };
 
 	for (const struct wrong_value *w = change_wrong(change); w; w = w->next) {
 		const struct field f = field_key(&annotations, w->name);
-		struct object_error warning = *object;
+		struct object_error mistake = *object;
 
-		(void)field_bad(&f, &warning, "%s: %s", w->what, w->instead);
-		each(ctx, &warning);
+		(void)field_bad(&f, &mistake, "%s: %s", w->what, w->instead);
+		each(ctx, &mistake);
 	}
 }

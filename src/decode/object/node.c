@@ -1,4 +1,4 @@
-/* Decodes a Node (v1): addresses, zone and pod ranges. Ignores invalid ones with a warning. */
+/* Decodes a Node (v1): addresses, zone and pod ranges. Ignores invalid ones, and says so. */
 #include "decode/object/parts.h"
 
 #include <string.h>
@@ -8,7 +8,7 @@
 #define TAINT_LEAVING "ToBeDeletedByClusterAutoscaler"
 
 /* The addresses of one type, in their order. Other types are names. */
-static bool read_ips(const struct field *list, const char *wanted, struct node *node, struct object_error *error, struct object_error *warning)
+static bool read_ips(const struct field *list, const char *wanted, struct node *node, struct object_error *error, struct object_error *mistake)
 {
 	for (size_t i = 0; i < json_array_size(list->json); i++) {
 		struct field item = field_item(list, i), type = field_key(&item, "type"), address = field_key(&item, "address");
@@ -21,36 +21,36 @@ static bool read_ips(const struct field *list, const char *wanted, struct node *
 		if (text && ip_parse(text, &node->ips[node->n_ips]) == 0)
 			node->n_ips++;
 		else
-			object_warn(&address, warning, "must be an IP address", IGNORED);
+			object_mistake(&address, mistake, "must be an IP address", IGNORED);
 	}
 	return true;
 }
 
-static bool read_addresses(const struct field *root, struct node *node, struct object_error *error, struct object_error *warning)
+static bool read_addresses(const struct field *root, struct node *node, struct object_error *error, struct object_error *mistake)
 {
 	struct field status = field_key(root, "status"), list = field_key(&status, "addresses");
 
 	if (!field_object(&status, error) || !field_array(&list, SIZE_MAX, error))
 		return false;
 	node->ips = arena_alloc(node->arena, json_array_size(list.json) * sizeof(*node->ips));
-	return read_ips(&list, "InternalIP", node, error, warning) && read_ips(&list, "ExternalIP", node, error, warning);
+	return read_ips(&list, "InternalIP", node, error, mistake) && read_ips(&list, "ExternalIP", node, error, mistake);
 }
 
-static bool read_range(const struct field *f, struct node *node, struct object_error *error, struct object_error *warning)
+static bool read_range(const struct field *f, struct node *node, struct object_error *error, struct object_error *mistake)
 {
 	const char *text;
 
 	if (!field_text(f, &text, error))
 		return false;
 	if (text && *text && cidr_parse(text, &node->pod_cidrs[node->n_pod_cidrs]) < 0)
-		object_warn(f, warning, "must be a range of addresses like 10.0.0.0/8", IGNORED);
+		object_mistake(f, mistake, "must be a range of addresses like 10.0.0.0/8", IGNORED);
 	else if (text && *text)
 		node->n_pod_cidrs++;
 	return true;
 }
 
 /* podCIDRs, or podCIDR if there is no list. Otherwise podCIDR is the first of the list. */
-static bool read_pod_cidrs(const struct field *root, struct node *node, struct object_error *error, struct object_error *warning)
+static bool read_pod_cidrs(const struct field *root, struct node *node, struct object_error *error, struct object_error *mistake)
 {
 	struct field spec = field_key(root, "spec"), alone = field_key(&spec, "podCIDR"), list = field_key(&spec, "podCIDRs");
 	size_t n = json_array_size(list.json);
@@ -61,10 +61,10 @@ static bool read_pod_cidrs(const struct field *root, struct node *node, struct o
 	for (size_t i = 0; i < n; i++) {
 		struct field item = field_item(&list, i);
 
-		if (!read_range(&item, node, error, warning))
+		if (!read_range(&item, node, error, mistake))
 			return false;
 	}
-	return n || read_range(&alone, node, error, warning);
+	return n || read_range(&alone, node, error, mistake);
 }
 
 static bool read_leaving(const struct field *root, bool *ret, struct object_error *error)
@@ -91,7 +91,7 @@ enum object_result kube_node_decode(const struct field *root, const struct kube_
 {
 	struct field zone = field_key(&meta->labels, ZONE_LABEL);
 	CLEANUP(free_p) char *labels = json_dumps(meta->labels.json, JSON_COMPACT | JSON_SORT_KEYS);
-	struct object_error warning = *error;
+	struct object_error mistake = *error;
 	struct node *node;
 	const char *text;
 
@@ -102,12 +102,12 @@ enum object_result kube_node_decode(const struct field *root, const struct kube_
 	node->zone = text ? arena_strdup(node->arena, text) : "";
 	node->labels = json_object_size(meta->labels.json) && labels ? arena_strdup(node->arena, labels) : "";
 	node->back = field_key(&meta->labels, NODE_LABEL_BACK).json != NULL;
-	if (!read_addresses(root, node, error, &warning) || !read_pod_cidrs(root, node, error, &warning) ||
+	if (!read_addresses(root, node, error, &mistake) || !read_pod_cidrs(root, node, error, &mistake) ||
 	    !read_leaving(root, &node->leaving, error)) {
 		node_free(node);
 		return OBJECT_INVALID;
 	}
-	*error = warning;
+	*error = mistake;
 	*ret_change = (struct change){ .kind = CHANGE_NODE, .node = node };
 	return OBJECT_OK;
 }

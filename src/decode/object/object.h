@@ -15,7 +15,7 @@ struct object_error {
 	char reason[320];           /* "must be a number from 1 to 65535, is 70000" */
 };
 enum object_result {
-	OBJECT_OK,      /* ret_change is set. If error has a reason, it is a warning about a part that was ignored */
+	OBJECT_OK,      /* ret_change is set. If error has a reason, it names a part that was ignored */
 	OBJECT_SKIPPED, /* not a kind that we read, or not for sluice to serve. error says why, with kind and name if known */
 	OBJECT_NO_ADDRESS, /* the same, but worth a warning: a Service without clusterIP, or a slice without Service */
 	OBJECT_INVALID, /* only error is set */
@@ -44,17 +44,17 @@ enum object_result kube_object_unread(const struct json_t *json, struct change *
 /* Calls each() for fields that a Service or EndpointSlice does not have, with the nearest name that it has. object: as the
  * functions above have set it; for other kinds, nothing happens. */
 #define KUBE_NO_BACKENDS "backends are missing" /* in the reason, if the right field is what makes backends of a slice */
-typedef void object_warning_fn(void *ctx, const struct object_error *warning);
-void kube_object_unknown(const struct json_t *json, const struct object_error *object, object_warning_fn *each, void *ctx);
+typedef void object_remark_fn(void *ctx, const struct object_error *remark);
+void kube_object_unknown(const struct json_t *json, const struct object_error *object, object_remark_fn *each, void *ctx);
 /* The same for valid settings that have no effect, or another one than it seems. change: what json was decoded to. */
-void kube_object_slips(const struct json_t *json, const struct change *change, const struct object_error *object,
-		       object_warning_fn *each, void *ctx);
+void kube_object_no_effect(const struct json_t *json, const struct change *change, const struct object_error *object,
+		       object_remark_fn *each, void *ctx);
 
 /* Call this before model_tell(). Each annotation with a wrong value gets the one that the object has in the model. If a way of
  * forwarding is wrong and has no earlier one, the Service becomes unread. */
 void kube_object_keep(struct change *change, const struct model *model);
 /* Calls each() for these annotations, with what is used in their place. */
-void kube_object_wrong(const struct change *change, const struct object_error *object, object_warning_fn *each, void *ctx);
+void kube_object_wrong(const struct change *change, const struct object_error *object, object_remark_fn *each, void *ctx);
 
 #define KUBE_FROM_ENDPOINTS "sluice/from-endpoints" /* a label of these slices */
 /* For Endpoints (v1): a list of EndpointSlices that say the same; they may be invalid. NULL: another kind. owned: json_decref() */

@@ -1,4 +1,4 @@
-/* What several decoders need: warnings, addresses, protocols, names of ports. */
+/* What several decoders need: mistakes, addresses, protocols, names of ports. */
 #include "decode/object/parts.h"
 
 #include "decode/object/dns_name.h"
@@ -18,35 +18,35 @@ enum object_result object_note(struct object_error *error, enum object_result re
 	return result;
 }
 
-void object_warn(const struct field *f, struct object_error *warning, const char *what, const char *result)
+void object_mistake(const struct field *f, struct object_error *mistake, const char *what, const char *result)
 {
-	size_t n = strlen(warning->reason);
+	size_t n = strlen(mistake->reason);
 	char shown[FIELD_SHOW];
 
 	if (n == 0)
-		(void)field_bad(f, warning, "%s, is %s: %s", what, field_show(f->json, shown), result);
+		(void)field_bad(f, mistake, "%s, is %s: %s", what, field_show(f->json, shown), result);
 	else if (f->key)
-		(void)snprintf(warning->reason + n, sizeof(warning->reason) - n, "; %.60s %s", f->key, what);
+		(void)snprintf(mistake->reason + n, sizeof(mistake->reason) - n, "; %.60s %s", f->key, what);
 	else
-		(void)snprintf(warning->reason + n, sizeof(warning->reason) - n, "; %s %s", field_show(f->json, shown), what);
+		(void)snprintf(mistake->reason + n, sizeof(mistake->reason) - n, "; %s %s", field_show(f->json, shown), what);
 }
 
-bool object_ignore(struct object_error *error, struct object_error *warning)
+bool object_ignore(struct object_error *error, struct object_error *mistake)
 {
 	size_t n = strlen(error->reason);
 
-	if (!warning)
+	if (!mistake)
 		return false;
 	(void)snprintf(error->reason + n, sizeof(error->reason) - n, ": ignored");
-	if (!*warning->reason)
-		*warning = *error;
+	if (!*mistake->reason)
+		*mistake = *error;
 	*error->path = *error->reason = 0;
 	return true;
 }
 
-bool object_word(const struct field *f, const char *const words[], size_t n, size_t *ret_word, struct object_error *error, struct object_error *warning)
+bool object_word(const struct field *f, const char *const words[], size_t n, size_t *ret_word, struct object_error *error, struct object_error *mistake)
 {
-	return field_word(f, words, n, ret_word, error) || (json_is_string(f->json) && object_ignore(error, warning));
+	return field_word(f, words, n, ret_word, error) || (json_is_string(f->json) && object_ignore(error, mistake));
 }
 
 bool kube_is_foreign(const char *version)

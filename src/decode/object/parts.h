@@ -14,16 +14,16 @@ struct kube_meta {
 /* Sets the reason and returns result. */
 enum object_result object_note(struct object_error *error, enum object_result result, const char *fmt, ...) PRINTF(3, 4);
 
-/* Warns about a field that is ignored while the rest of the object is used. The first warning sets the path;
- * later ones are appended to its reason. what: "must be …"; result: what happens instead. */
-void object_warn(const struct field *f, struct object_error *warning, const char *what, const char *result);
+/* Records a wrong field, which is ignored while the rest of the object is used. In a file, that is an error (PROBLEM_FILE).
+ * The first one sets the path; later ones are appended to its reason. what: "must be …"; result: what happens instead. */
+void object_mistake(const struct field *f, struct object_error *mistake, const char *what, const char *result);
 
-/* Call this when a part of an object is not valid. For an object that the API server has accepted (warning is
- * not NULL), turns error into a warning and returns true: only that part is ignored. Otherwise returns false:
+/* Call this when a part of an object is not valid. For an object that the API server has accepted (mistake is
+ * not NULL), moves error to mistake and returns true: only that part is ignored. Otherwise returns false:
  * the whole object is invalid. */
-bool object_ignore(struct object_error *error, struct object_error *warning);
-/* As field_word(), but with warning an unknown word counts as the first. */
-bool object_word(const struct field *f, const char *const words[], size_t n, size_t *ret_word, struct object_error *error, struct object_error *warning);
+bool object_ignore(struct object_error *error, struct object_error *mistake);
+/* As field_word(), but with mistake set, an unknown word counts as the first. */
+bool object_word(const struct field *f, const char *const words[], size_t n, size_t *ret_word, struct object_error *error, struct object_error *mistake);
 
 /* Is this apiVersion in a group of another program, such as serving.knative.dev/v1? Such groups may have kinds with any name. */
 bool kube_is_foreign(const char *version);
@@ -56,15 +56,15 @@ struct slice *kube_slice_unread(const struct kube_meta *meta);
 /* Reads how clients outside the cluster reach a Service, except node ports, which its ports have. Ignores
  * invalid addresses and ranges, with a warning. balanced: it has the type LoadBalancer. */
 bool kube_external(const struct field *root, const struct field *spec, const struct kube_meta *meta, bool balanced, struct service *service,
-		   struct object_error *error, struct object_error *warning);
+		   struct object_error *error, struct object_error *mistake);
 
 /* "sluice/weight" for "weight" or "wieght"; NULL: no annotation has a name like this. */
 const char *annotation_meant(const char *word);
-/* For a Service from the API server: sets warning to the first slip in its labels and annotations, unless it has a reason. */
-void kube_service_slips(const struct field *root, const struct service *service, struct object_error *warning);
+/* For a Service from the API server: sets remark to the first label or annotation without effect, unless it has a reason. */
+void kube_service_no_effect(const struct field *root, const struct service *service, struct object_error *remark);
 
 /* Read the annotations sluice/…, and list wrong values in the object. False: the way of forwarding in a file is invalid, and so is
  * the Service. */
 bool kube_service_annotations(const struct kube_meta *meta, struct service *service, struct object_error *error,
-			      struct object_error *warning);
-void kube_slice_annotations(const struct field *annotations, struct slice *slice, struct object_error *warning);
+			      struct object_error *mistake);
+void kube_slice_annotations(const struct field *annotations, struct slice *slice, struct object_error *mistake);

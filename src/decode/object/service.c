@@ -138,7 +138,7 @@ static bool read_port(const struct field *item, bool named, struct service *serv
 	return true;
 }
 
-static bool read_ports(const struct field *ports, struct service *service, struct object_error *error, struct object_error *warning)
+static bool read_ports(const struct field *ports, struct service *service, struct object_error *error, struct object_error *mistake)
 {
 	size_t n = json_array_size(ports->json);
 	struct ports_seen seen = { 0 };
@@ -152,14 +152,14 @@ static bool read_ports(const struct field *ports, struct service *service, struc
 	for (size_t i = 0; i < n && good; i++) {
 		struct field item = field_item(ports, i);
 
-		good = read_port(&item, n > 1, service, &seen, error) || object_ignore(error, warning);
+		good = read_port(&item, n > 1, service, &seen, error) || object_ignore(error, mistake);
 	}
 	map_fini(&seen.names);
 	map_fini(&seen.numbers);
 	return good;
 }
 
-static bool read_affinity(const struct field *spec, struct service *service, struct object_error *error, struct object_error *warning)
+static bool read_affinity(const struct field *spec, struct service *service, struct object_error *error, struct object_error *mistake)
 {
 	static const char *const words[] = { "None", "ClientIP" };
 	struct field affinity = field_key(spec, "sessionAffinity"), config = field_key(spec, "sessionAffinityConfig");
@@ -167,7 +167,7 @@ static bool read_affinity(const struct field *spec, struct service *service, str
 	int64_t seconds = AFFINITY_DEFAULT_S;
 	size_t word;
 
-	if (!object_word(&affinity, words, ARRAY_SIZE(words), &word, error, warning))
+	if (!object_word(&affinity, words, ARRAY_SIZE(words), &word, error, mistake))
 		return false;
 	if (word == 0)
 		return true;
@@ -179,13 +179,13 @@ static bool read_affinity(const struct field *spec, struct service *service, str
 }
 
 static bool read_spec(const struct field *spec, const struct field *ip, const struct field *ips, struct service *service,
-		      struct object_error *error, struct object_error *warning)
+		      struct object_error *error, struct object_error *mistake)
 {
 	static const char *const policies[] = { "Cluster", "Local" };
 	struct field families = field_key(spec, "ipFamilies"), ports = field_key(spec, "ports"), policy = field_key(spec, "internalTrafficPolicy");
 	size_t word = 0;
-	bool good = read_addresses(ip, ips, service, error) && check_families(&families, service, error) && read_ports(&ports, service, error, warning) &&
-		    read_affinity(spec, service, error, warning) && object_word(&policy, policies, ARRAY_SIZE(policies), &word, error, warning);
+	bool good = read_addresses(ip, ips, service, error) && check_families(&families, service, error) && read_ports(&ports, service, error, mistake) &&
+		    read_affinity(spec, service, error, mistake) && object_word(&policy, policies, ARRAY_SIZE(policies), &word, error, mistake);
 
 	service->internal_local = word == 1;
 	return good;
@@ -218,7 +218,7 @@ enum object_result kube_service_decode(const struct field *root, const struct ku
 	struct field spec = field_key(root, "spec"), type_f = field_key(&spec, "type");
 	struct field ip = field_key(&spec, "clusterIP"), ips = field_key(&spec, "clusterIPs");
 	const char *label = kube_skip_label(meta), *first;
-	struct object_error warning = *error, *lenient = meta->accepted ? &warning : NULL;
+	struct object_error mistake = *error, *lenient = meta->accepted ? &mistake : NULL;
 	struct service *service;
 	size_t type;
 
@@ -240,8 +240,8 @@ enum object_result kube_service_decode(const struct field *root, const struct ku
 	service->name = arena_strdup(service->arena, meta->name);
 	service->uid = arena_strdup(service->arena, meta->uid);
 	service->created = meta->created;
-	if (!read_spec(&spec, &ip, &ips, service, error, lenient) || !kube_external(root, &spec, meta, type == 2, service, error, &warning) ||
-	    !kube_service_annotations(meta, service, error, &warning)) {
+	if (!read_spec(&spec, &ip, &ips, service, error, lenient) || !kube_external(root, &spec, meta, type == 2, service, error, &mistake) ||
+	    !kube_service_annotations(meta, service, error, &mistake)) {
 		service_free(service);
 		return OBJECT_INVALID;
 	}
@@ -249,10 +249,10 @@ enum object_result kube_service_decode(const struct field *root, const struct ku
 		for (size_t i = 0; i < service->n_ports; i++)
 			service->ports[i].node_port = 0;
 	if (meta->accepted)
-		kube_service_slips(root, service, &warning);
+		kube_service_no_effect(root, service, &mistake);
 	else
 		read_target_ports(&spec, service);
-	*error = warning;
+	*error = mistake;
 	*ret_change = (struct change){ .kind = CHANGE_SERVICE, .service = service };
 	return OBJECT_OK;
 }

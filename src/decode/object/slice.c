@@ -40,7 +40,7 @@ static bool read_port(const struct field *item, struct slice *slice, struct map 
 	return true;
 }
 
-static bool read_ports(const struct field *ports, struct slice *slice, struct object_error *error, struct object_error *warning)
+static bool read_ports(const struct field *ports, struct slice *slice, struct object_error *error, struct object_error *mistake)
 {
 	size_t n = json_array_size(ports->json);
 	struct map names = { 0 };
@@ -52,7 +52,7 @@ static bool read_ports(const struct field *ports, struct slice *slice, struct ob
 	for (size_t i = 0; i < n && good; i++) {
 		struct field item = field_item(ports, i);
 
-		good = read_port(&item, slice, &names, error) || object_ignore(error, warning);
+		good = read_port(&item, slice, &names, error) || object_ignore(error, mistake);
 	}
 	map_fini(&names);
 	return good;
@@ -162,7 +162,7 @@ static bool read_endpoint(const struct field *item, struct slice *slice, struct 
 	return true;
 }
 
-static bool read_endpoints(const struct field *endpoints, struct slice *slice, struct object_error *error, struct object_error *warning)
+static bool read_endpoints(const struct field *endpoints, struct slice *slice, struct object_error *error, struct object_error *mistake)
 {
 	size_t n = json_array_size(endpoints->json);
 	CLEANUP(text_fini) struct text names = { 0 };
@@ -177,7 +177,7 @@ static bool read_endpoints(const struct field *endpoints, struct slice *slice, s
 		const size_t before = slice->n_endpoints;
 
 		slice->endpoints[slice->n_endpoints] = (struct slice_endpoint){ 0 }; /* an ignored one may have set some members */
-		if (!read_endpoint(&item, slice, &seen, error) && !object_ignore(error, warning))
+		if (!read_endpoint(&item, slice, &seen, error) && !object_ignore(error, mistake))
 			return false;
 		if (slice->n_endpoints > before)
 			text_add_bytes(&names, node ? node : "", node ? strlen(node) + 1 : 1);
@@ -227,7 +227,7 @@ enum object_result kube_slice_decode(const struct field *root, const struct kube
 	static const char *const types[] = { "IPv4", "IPv6", "FQDN" };
 	struct field type_f = field_key(root, "addressType"), ports = field_key(root, "ports"), endpoints = field_key(root, "endpoints");
 	const char *label = kube_skip_label(meta), *service;
-	struct object_error warning = *error, *lenient = meta->accepted ? &warning : NULL;
+	struct object_error mistake = *error, *lenient = meta->accepted ? &mistake : NULL;
 	struct slice *slice;
 	size_t type;
 
@@ -258,8 +258,8 @@ enum object_result kube_slice_decode(const struct field *root, const struct kube
 		slice_free(slice);
 		return OBJECT_INVALID;
 	}
-	kube_slice_annotations(&meta->annotations, slice, &warning);
-	*error = warning;
+	kube_slice_annotations(&meta->annotations, slice, &mistake);
+	*error = mistake;
 	slice->triggered = triggered_at(meta);
 	*ret_change = (struct change){ .kind = CHANGE_SLICE, .slice = slice };
 	return OBJECT_OK;

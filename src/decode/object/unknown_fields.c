@@ -67,8 +67,8 @@ static const struct known endpoints[] = { F("apiVersion"), F("kind"), IN("metada
 
 struct search {
 	const struct known *kind;
-	struct object_error *warning; /* has kind and name of the object */
-	object_warning_fn *each;
+	struct object_error *remark; /* has kind and name of the object */
+	object_remark_fn *each;
 	void *ctx;
 	/* A list may have the same wrong name a thousand times. */
 	struct {
@@ -132,16 +132,16 @@ static void say_unknown(struct search *s, const struct field *f, const struct kn
 	if (is_said(s, level, f->key))
 		return;
 	if (near)
-		(void)field_bad(f, s->warning, "is ignored, there is no such field: did you mean %s?%s%s", near->name, near->without ? " Without it, " : "",
+		(void)field_bad(f, s->remark, "is ignored, there is no such field: did you mean %s?%s%s", near->name, near->without ? " Without it, " : "",
 				near->without ? near->without : "");
 	else if (annotation)
-		(void)field_bad(f, s->warning, "is ignored, there is no such field: write %s under metadata.annotations",
+		(void)field_bad(f, s->remark, "is ignored, there is no such field: write %s under metadata.annotations",
 				annotation);
 	else if (find_elsewhere(s->kind, f->key, "", place, sizeof(place)))
-		(void)field_bad(f, s->warning, "is ignored, there is no such field here: did you mean %s?", place);
+		(void)field_bad(f, s->remark, "is ignored, there is no such field here: did you mean %s?", place);
 	else
-		(void)field_bad(f, s->warning, "is ignored, there is no such field");
-	s->each(s->ctx, s->warning);
+		(void)field_bad(f, s->remark, "is ignored, there is no such field");
+	s->each(s->ctx, s->remark);
 }
 
 static void search_mapping(struct search *s, const struct field *mapping, const struct known *level)
@@ -165,10 +165,10 @@ static void search_mapping(struct search *s, const struct field *mapping, const 
 	}
 }
 
-void kube_object_unknown(const json_t *json, const struct object_error *object, object_warning_fn *each, void *ctx)
+void kube_object_unknown(const json_t *json, const struct object_error *object, object_remark_fn *each, void *ctx)
 {
-	struct object_error warning = *object;
-	struct search s = { .warning = &warning, .each = each, .ctx = ctx };
+	struct object_error remark = *object;
+	struct search s = { .remark = &remark, .each = each, .ctx = ctx };
 	const char *version = json_string_value(json_object_get(json, "apiVersion"));
 
 	if (version && kube_is_foreign(version))

@@ -149,7 +149,7 @@ static void take_checks(const struct reconcile *r, struct dry_run_result *ret)
 
 static void take_problems(struct reconcile *r, struct dry_run_result *ret)
 {
-	struct view view = { .arena = ret->arena, .warnings_as_problems = true };
+	struct view view = { .arena = ret->arena, .lists_all = true };
 
 	service_problems_update(r);
 	view_set_problems(&view, &r->problems, NULL, pass_now(r));

@@ -47,7 +47,9 @@ void manifest_file_clear_mistakes(struct manifest_file *file)
 void manifest_file_add_mistake(struct manifest_file *file, const char *service, const char *place, const char *what)
 {
 	if (file->mistakes.n < MANIFEST_MISTAKES_MAX)
-		*vec_push(&file->mistakes) = (struct manifest_mistake){ xstrdup(service), xstrdup(place), xstrdup(what), false };
+		*vec_push(&file->mistakes) = (struct manifest_mistake){
+			xstrdup(service), xstrdup(place), xstrdup(what), PROBLEM_FILE,
+		};
 }
 
 void manifest_file_free(struct manifest_file *file)

@@ -16,7 +16,7 @@ struct manifest_others {
 /* A struct source_mistake that belongs to a file. */
 struct manifest_mistake {
 	char *service, *place, *what;
-	bool slip;
+	enum problem_kind kind;
 };
 #define MANIFEST_MISTAKES_MAX 20 /* of one file */
 

@@ -17,7 +17,7 @@
 #include <string.h>
 
 #define REPORTS_MAX 20 /* per text, because each report has to search the text for the line */
-#define SLIPS_MAX 10   /* the same for warnings about valid objects, which must leave room for errors */
+#define NO_EFFECT_MAX 10 /* the same for settings without effect, which must leave room for errors */
 #define LISTS_MAX 8    /* lists within lists */
 
 /* The place of an object in the text: a part of it, a document, and a path in it if the object is in a list. */
@@ -44,7 +44,7 @@ struct loader {
 	bool nameless;            /* an invalid object has no readable name */
 	VEC(struct candidate) strays;
 	struct manifest_others others; /* for file->others */
-	size_t n_reported, n_unreported, n_slips;
+	size_t n_reported, n_unreported, n_no_effect;
 	size_t n_parsed;          /* documents */
 };
 
@@ -194,18 +194,20 @@ static void report_wrong(void *ctx, const struct object_error *warning)
 	report_invalid(in->loader, in->spot, warning, false, in->service);
 }
 
-static void report_slip(void *ctx, const struct object_error *warning)
+static void report_no_effect(void *ctx, const struct object_error *warning)
 {
 	const struct unknown *in = ctx;
 	struct loader *l = in->loader;
 	CLEANUP(free_p) char *place = NULL, *what = NULL, *line = NULL;
 
-	if (l->n_slips++ >= SLIPS_MAX)
+	if (l->n_no_effect++ >= NO_EFFECT_MAX)
 		return;
 	place = place_of(l, in->spot, warning->path);
 	what = xfmt("%s %s", warning->path, warning->reason);
 	line = xfmt("%s: %s %s: %s", place, warning->kind, warning->name, what);
-	*vec_push(&l->file->mistakes) = (struct manifest_mistake){ xstrdup(in->service), TAKE(place), TAKE(what), true };
+	*vec_push(&l->file->mistakes) = (struct manifest_mistake){
+		xstrdup(in->service), TAKE(place), TAKE(what), PROBLEM_NO_EFFECT,
+	};
 	if (!l->quiet)
 		l->sink->report(l->sink->ctx, LOG_WARN, line);
 }
@@ -266,7 +268,7 @@ static void take_object(struct loader *l, const json_t *json, const struct spot 
 	}
 	switch (result) {
 	case OBJECT_OK:
-		kube_object_slips(json, &change, &error, report_slip, &(struct unknown){ l, spot, service });
+		kube_object_no_effect(json, &change, &error, report_no_effect, &(struct unknown){ l, spot, service });
 		kube_object_keep(&change, l->sink->model);
 		kube_object_wrong(&change, &error, report_wrong, &(struct unknown){ l, spot, service });
 		define(l, spot, &change);
@@ -531,12 +533,12 @@ static void report_end(const struct loader *l, bool was_bad)
 
 	if (l->n_unreported)
 		line = xfmt("%s: %zu more objects cannot be used", l->path, l->n_unreported);
-	else if (l->n_slips > SLIPS_MAX && !l->quiet)
-		line = xfmt("%s: %zu more settings have no effect", l->path, l->n_slips - SLIPS_MAX);
+	else if (l->n_no_effect > NO_EFFECT_MAX && !l->quiet)
+		line = xfmt("%s: %zu more settings have no effect", l->path, l->n_no_effect - NO_EFFECT_MAX);
 	else if (was_bad && !l->n_reported)
 		line = xfmt("%s can be read again", l->path);
 	if (line)
-		l->sink->report(l->sink->ctx, l->n_unreported || l->n_slips > SLIPS_MAX ? LOG_WARN : LOG_INFO, line);
+		l->sink->report(l->sink->ctx, l->n_unreported || l->n_no_effect > NO_EFFECT_MAX ? LOG_WARN : LOG_INFO, line);
 }
 
 void manifest_text_load(struct manifest_file *file, const char *path, const char *text, size_t n, bool quiet,
@@ -564,7 +566,7 @@ void manifest_text_load(struct manifest_file *file, const char *path, const char
 	} else {
 		free(l.others.v);
 	}
-	if (file->bad && file->mistakes.n == (l.n_slips < SLIPS_MAX ? l.n_slips : SLIPS_MAX)) /* only slips */
+	if (file->bad && file->mistakes.n == (l.n_no_effect < NO_EFFECT_MAX ? l.n_no_effect : NO_EFFECT_MAX)) /* no error yet */
 		report_parse(&l, &error, false);
 	else if (!file->bad)
 		report_end(&l, was_bad && !file->flawed);

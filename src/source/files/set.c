@@ -438,7 +438,9 @@ static int by_place(const void *a, const void *b)
 {
 	const struct source_mistake *x = a, *y = b;
 
-	return x->slip != y->slip ? x->slip - y->slip : strcmp(x->place, y->place);
+	if (x->kind != y->kind)
+		return x->kind == PROBLEM_FILE ? -1 : 1;
+	return strcmp(x->place, y->place);
 }
 
 void manifest_set_mistakes(const struct manifest_set *set, void (*each)(void *ctx, const struct source_mistake *mistake), void *ctx)
@@ -447,14 +449,14 @@ void manifest_set_mistakes(const struct manifest_set *set, void (*each)(void *ct
 	const struct manifest_file *file;
 
 	if (set->doubts)
-		each(ctx, &(struct source_mistake){ NULL, set->dir, set->doubt, false });
+		each(ctx, &(struct source_mistake){ NULL, set->dir, set->doubt, PROBLEM_FILE });
 	for (size_t i = 0; i < set->unread.n; i++)
-		*vec_push(&list) = (struct source_mistake){ NULL, set->unread.v[i].place, set->unread.v[i].what, false };
+		*vec_push(&list) = (struct source_mistake){ NULL, set->unread.v[i].place, set->unread.v[i].what, PROBLEM_FILE };
 	MAP_EACH(&set->files, file)
 		for (size_t i = 0; i < file->mistakes.n && !file->list.lost; i++) {
 			const struct manifest_mistake *m = &file->mistakes.v[i];
 
-			*vec_push(&list) = (struct source_mistake){ m->service, m->place, m->what, m->slip };
+			*vec_push(&list) = (struct source_mistake){ m->service, m->place, m->what, m->kind };
 		}
 	if (list.n)
 		qsort(list.v, list.n, sizeof(*list.v), by_place);

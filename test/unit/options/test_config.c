@@ -253,8 +253,8 @@ static void flags_that_kube_proxy_had_once_are_taken(void **state)
 			argv[argc++] = strsep(&rest, " ");
 		if (config_parse(&options, &config, argc, argv, args, &n_args, &help, &err) < 0 || config_check(&config, CONFIG_RUN, &err) < 0)
 			fail_msg("%s: %s", cases[i].line, err.text);
-		assert_int_equal(config.notes.n, 1);
-		assert_string_equal(config.notes.v[0], wanted);
+		assert_int_equal(config.problems.n, 1);
+		assert_string_equal(config.problems.v[0].text, wanted);
 	}
 }
 

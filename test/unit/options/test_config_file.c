@@ -135,8 +135,8 @@ static void each_key_sets_its_option(void **state)
 		put_file(HEAD, cases[i].yaml);
 		r = configure(none, &config, &err);
 		option_value(config_row_of(cases[i].option), &config, &value);
-		if (r < 0 || strcmp(text_str(&value), cases[i].value) != 0 || config.notes.n)
-			fail_msg("%s: \"%s\", %d %s %s", cases[i].yaml, text_str(&value), r, err.text, config.notes.n ? config.notes.v[0] : "");
+		if (r < 0 || strcmp(text_str(&value), cases[i].value) != 0 || config.problems.n)
+			fail_msg("%s: \"%s\", %d %s %s", cases[i].yaml, text_str(&value), r, err.text, config.problems.n ? config.problems.v[0].text : "");
 		text_fini(&value);
 		config_fini(&config);
 	}
@@ -256,9 +256,9 @@ static void unknown_keys_and_double_ones_are_named(void **state)
 	put_file(HEAD, "ipvs:\n  scheduler: rr\n  colour: red\n  scheduler: sh\na.b: lc\nwhat: {ever: 1}\n");
 	assert_int_equal(configure(none, &config, NULL), 0);
 	assert_string_equal(config.sched, "sh");
-	assert_int_equal(config.notes.n, 2);
-	assert_non_null(strstr(config.notes.v[0], ":6:3: the key \"scheduler\" appears twice: the last one counts"));
-	assert_string_equal(config.notes.v[1], "unknown keys in a KubeProxyConfiguration, ignored: ipvs.colour (line 5), a.b (line 7), what (line 8)");
+	assert_int_equal(config.problems.n, 2);
+	assert_non_null(strstr(config.problems.v[0].text, ":6:3: the key \"scheduler\" appears twice: the last one counts"));
+	assert_string_equal(config.problems.v[1].text, "unknown keys in a KubeProxyConfiguration, ignored: ipvs.colour (line 5), a.b (line 7), what (line 8)");
 	config_fini(&config);
 }
 
@@ -269,12 +269,12 @@ static void a_scheduler_that_refuses_clients_is_named(void **state)
 
 	put_file(HEAD, "ipvs: {scheduler: dh}\n");
 	assert_int_equal(configure(none, &config, NULL), 0);
-	assert_int_equal(config.notes.n, 1);
-	assert_non_null(strstr(config.notes.v[0], ":3:19: ipvs.scheduler: with dh, one server"));
+	assert_int_equal(config.problems.n, 1);
+	assert_non_null(strstr(config.problems.v[0].text, ":3:19: ipvs.scheduler: with dh, one server"));
 	config_fini(&config);
 	put_file(HEAD, "");
 	assert_int_equal(configure(flag, &config, NULL), 0);
-	assert_non_null(strstr(config.notes.v[0], "--ipvs-scheduler"));
+	assert_non_null(strstr(config.problems.v[0].text, "--ipvs-scheduler"));
 	config_fini(&config);
 }
 
@@ -300,8 +300,8 @@ static void what_means_nothing_here_is_named_once(void **state)
 		       "logging: {options: {text: {infoBufferSize: \"0\"}}}\nudpIdleTimeout: 250ms\n"
 		       "featureGates: {A: true, B: false}\nportRange: \"\"\n");
 	assert_int_equal(configure(flags, &config, NULL), 0);
-	assert_int_equal(config.notes.n, 1);
-	assert_string_equal(config.notes.v[0],
+	assert_int_equal(config.problems.n, 1);
+	assert_string_equal(config.problems.v[0].text,
 			    "ignored, without a meaning for sluice: clientConnection.qps, featureGates.A, featureGates.B, "
 			    "--profiling, --proxy-port-range");
 	config_fini(&config);
@@ -342,7 +342,7 @@ static void the_gate_of_external_ips_is_obeyed(void **state)
 
 		put_file(HEAD, cases[i].body);
 		off = configure(flags, &config, &err) < 0 ? -1 : config_reconcile(&config, "n1").facts.no_external;
-		said = off < 0 ? err.text : config.notes.n ? config.notes.v[0] : "";
+		said = off < 0 ? err.text : config.problems.n ? config.problems.v[0].text : "";
 		if (off != cases[i].off || (cases[i].said ? !strstr(said, cases[i].said) : *said))
 			fail_msg("%s%s: %d, %s", cases[i].body, cases[i].flags, off, said);
 		if (off == 1) {
@@ -375,7 +375,7 @@ static void no_key_is_ignored_silently(void **state)
 		body = dot ? xfmt("%.*s: {%s: %s}\n", (int)(dot - key->key), key->key, dot + 1, value)
 			   : xfmt("%s: %s\n", key->key, value);
 		put_file(HEAD, body);
-		if (configure(none, &config, NULL) < 0 || config.notes.n != 1 || !strstr(config.notes.v[0], key->key))
+		if (configure(none, &config, NULL) < 0 || config.problems.n != 1 || !strstr(config.problems.v[0].text, key->key))
 			fail_msg("not named: %s", body);
 	}
 }
@@ -391,8 +391,8 @@ static void ports_do_not_count_beside_a_file(void **state)
 	assert_int_equal(config.healthz_at.port, 10256);
 	assert_int_equal(config.metrics_at.port, 10249);
 	assert_string_equal(config.master, "https://192.0.2.1:6443");
-	assert_int_equal(config.notes.n, 1);
-	assert_string_equal(config.notes.v[0], "overridden by --config: --healthz-port, --metrics-port");
+	assert_int_equal(config.problems.n, 1);
+	assert_string_equal(config.problems.v[0].text, "overridden by --config: --healthz-port, --metrics-port");
 	config_fini(&config);
 }
 
@@ -408,8 +408,8 @@ static void flags_count_as_they_do_for_kube_proxy(void **state)
 	assert_string_equal(config.sched, "sh");
 	assert_null(config.cluster_cidr);
 	assert_string_equal(config.drain_limit, "5m"); /* kube-proxy has no such key, so no file can set it */
-	assert_int_equal(config.notes.n, 1);
-	assert_string_equal(config.notes.v[0], "overridden by --config: --cluster-cidr, --ipvs-scheduler");
+	assert_int_equal(config.problems.n, 1);
+	assert_string_equal(config.problems.v[0].text, "overridden by --config: --cluster-cidr, --ipvs-scheduler");
 	config_fini(&config);
 }
 
@@ -421,8 +421,8 @@ static void the_section_of_another_mode_is_named(void **state)
 	put_file(HEAD, "mode: nftables\niptables: {masqueradeAll: true}\n");
 	assert_int_equal(configure(none, &config, NULL), 0);
 	assert_false(config.masquerade_all);
-	assert_int_equal(config.notes.n, 1);
-	assert_string_equal(config.notes.v[0], "ignored, without a meaning for sluice: iptables.masqueradeAll");
+	assert_int_equal(config.problems.n, 1);
+	assert_string_equal(config.problems.v[0].text, "ignored, without a meaning for sluice: iptables.masqueradeAll");
 	config_fini(&config);
 }
 
@@ -436,7 +436,7 @@ static void preferred_flags_override_the_file(void **state)
 	assert_string_equal(config.sched, "lc");
 	assert_true(config.strict_arp);
 	assert_int_equal(config.metrics_at.port, 9000);
-	assert_int_equal(config.notes.n, 0);
+	assert_int_equal(config.problems.n, 0);
 	config_fini(&config);
 }
 

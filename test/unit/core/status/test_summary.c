@@ -129,7 +129,7 @@ static void a_plan_lists_warnings_too(void **state)
 {
 	add(PROBLEM_NODE_WARNING, "timeouts", "x", NULL, 0);
 	assert_int_equal(show(NULL)->n_problems, 0);
-	shown.warnings_as_problems = true;
+	shown.lists_all = true;
 	view_set_problems(&shown, &problems, NULL, (struct mono){ 1000 });
 	assert_int_equal(shown.n_problems, 1);
 	assert_string_equal(shown.problems[0].text, "x");

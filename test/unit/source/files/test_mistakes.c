@@ -53,10 +53,10 @@ static void a_wrong_value_is_named_until_it_is_mended(void **state)
 
 static void count_mistake(void *ctx, const struct source_mistake *mistake)
 {
-	((size_t *)ctx)[mistake->slip]++;
+	((size_t *)ctx)[mistake->kind == PROBLEM_NO_EFFECT]++;
 }
 
-static void slips_leave_room_for_an_error(void **state)
+static void warnings_leave_room_for_an_error(void **state)
 {
 	struct world *w = *state;
 	CLEANUP(text_fini) struct text text = { 0 };
@@ -245,7 +245,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		world_test(a_wrong_value_is_named_until_it_is_mended), world_test(a_misspelt_field_is_named), world_test(a_slice_is_named_with_its_service),
-		world_test(slips_leave_room_for_an_error), world_test(mistakes_are_known_when_a_rescan_has_ended),
+		world_test(warnings_leave_room_for_an_error), world_test(mistakes_are_known_when_a_rescan_has_ended),
 		world_test(a_single_file_is_followed_without_its_neighbours),
 		world_test(files_that_cannot_be_read), world_test(a_service_that_is_not_there_after_all),
 		world_test(the_only_file_is_deleted), world_test(the_only_file_is_not_mounted),

@@ -70,14 +70,14 @@ static void search(void *ctx, struct json_t *tree, unsigned index)
 
 	assert_int_equal(kube_object_decode(tree, &change, &error), OBJECT_OK);
 	assert_string_equal(error.reason, ""); /* that would make `sluice status` fail */
-	kube_object_slips(tree, &change, &error, add, &found->in_file);
+	kube_object_no_effect(tree, &change, &error, add, &found->in_file);
 	change_fini(&change);
 	assert_int_equal(kube_object_accept(tree, &change, &error), OBJECT_OK);
 	found->in_cluster = *error.reason;
 	change_fini(&change);
 }
 
-static void each_slip_is_named_once(void **state)
+static void each_setting_is_named_once(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct found found = { 0 };
@@ -96,7 +96,7 @@ static void each_slip_is_named_once(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(each_slip_is_named_once) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(each_setting_is_named_once) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

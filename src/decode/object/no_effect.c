@@ -1,4 +1,5 @@
-/* Finds settings that are valid, but do not do what their author probably meant. They only get a warning. */
+/* Finds settings that are valid, but do not do what their author probably meant. Each is a warning (PROBLEM_NO_EFFECT).
+ * A remark on input that a release has accepted must be advice: see gap_of_advice(). */
 #include "decode/object/parts.h"
 
 #include "base/near_word.h"
@@ -9,12 +10,12 @@
 #define CHECK "sluice/health-check"
 
 struct search {
-	struct object_error warning; /* has kind and name of the object */
-	object_warning_fn *each;
+	struct object_error remark; /* has kind and name of the object */
+	object_remark_fn *each;
 	void *ctx;
 };
 
-#define SAY(s, f, ...) ((void)field_bad(f, &(s)->warning, __VA_ARGS__), (s)->each((s)->ctx, &(s)->warning))
+#define SAY(s, f, ...) ((void)field_bad(f, &(s)->remark, __VA_ARGS__), (s)->each((s)->ctx, &(s)->remark))
 
 /* What follows "sluice.io/", "Sluice/", "sluice." and the like; NULL: key has no such prefix. */
 static const char *after_prefix(const char *key)
@@ -157,8 +158,8 @@ static void search(struct search *s, const struct field *root, const struct serv
 		search_endpoints(s, root);
 }
 
-void kube_object_slips(const json_t *json, const struct change *change, const struct object_error *object,
-		       object_warning_fn *each, void *ctx)
+void kube_object_no_effect(const json_t *json, const struct change *change, const struct object_error *object,
+		       object_remark_fn *each, void *ctx)
 {
 	struct search s = { *object, each, ctx };
 
@@ -166,15 +167,15 @@ void kube_object_slips(const json_t *json, const struct change *change, const st
 		search(&s, &(struct field){ .json = json }, change->service, true);
 }
 
-static void keep_first(void *ctx, const struct object_error *warning)
+static void keep_first(void *ctx, const struct object_error *remark)
 {
 	struct object_error *first = ctx;
 
 	if (!*first->reason)
-		*first = *warning;
+		*first = *remark;
 }
 
-void kube_service_slips(const struct field *root, const struct service *service, struct object_error *warning)
+void kube_service_no_effect(const struct field *root, const struct service *service, struct object_error *remark)
 {
-	search(&(struct search){ *warning, keep_first, warning }, root, service, false);
+	search(&(struct search){ *remark, keep_first, remark }, root, service, false);
 }
