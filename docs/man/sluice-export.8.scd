@@ -28,7 +28,7 @@ Health checks
 
 Scripts and other settings
 	The configuration of keepalived or ldirectord is read too. A note names each kind of setting to add by hand, and each that is
-	*lost*: scripts, a quorum, checks that sluice lacks, and all keywords that it does not know.
+	*lost*: scripts, a quorum, checks that sluice does not have, and all keywords that it does not know.
 
 Servers that are out of service
 	Add those that fail their checks now, and sorry servers. A sorry server that is in use is exported as an ordinary server:

@@ -2,18 +2,20 @@ sluice-history(8)
 
 # NAME
 
-sluice-history - show the last changes of a Service, and what caused them
+sluice-history - show the last changes of Services, and what caused them
 
 # SYNOPSIS
 
-*sluice history* [_OPTIONS_] [_NAMESPACE_/]_NAME_|_ADDR_[:_PORT_]
+*sluice history* [_OPTIONS_] [[_NAMESPACE_/]_NAME_|_ADDR_[:_PORT_]]
 
 # DESCRIPTION
 
 Shows the last changes of a Service, the newest first: its objects in the cluster or in files, health checks, operator drains, and what
 sluice did in the kernel. It also shows when sluice was stopped and started in between. Times are in UTC, as in the log.
 
-*problem:* and *over:* are the begin and the end of a problem that *sluice-status*(8) names, also of the node or the API server. sluice
+Without a name, it shows the latest 50 changes of all Services, or of those in the namespace of *-n*.
+
+*problem:* and *problem over:* are the begin and the end of a problem that *sluice-status*(8) names, also of the node or the API server. sluice
 checks a Service when it changes, and the node once in each sync period (30 s) and whenever it is asked for its status. After 20 new
 problems at once, it notes one in 1.5 seconds.
 
@@ -26,7 +28,7 @@ of the node loses all, because _/run_ is in memory.
 # OPTIONS
 
 *-n*, *--namespace* _NAMESPACE_
-	Namespace of the Service. It is needed only if several namespaces have this _NAME_.
+	Only Services in this namespace. With a _NAME_, it is needed only if several namespaces have it.
 
 *-o*, *--output* _FORMAT_
 	*table*, or *json* for scripts.
@@ -40,7 +42,7 @@ of the node loses all, because _/run_ is in memory.
 # JSON
 
 *records*: list of {time, ageSeconds, text, originTime}; originTime is the control plane's time of the change that caused it, or
-null.++
+null. Without a name, a record about a Service also has *service*.++
 *version*.
 
 New versions may add fields, but do not remove any.

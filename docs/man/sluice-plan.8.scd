@@ -6,6 +6,7 @@ sluice-plan - show what sluice run would change in the kernel, and change nothin
 
 # SYNOPSIS
 
+*sluice plan* [_OPTIONS_]++
 *sluice plan* *--kubeconfig* _FILE_ [_OPTIONS_]++
 *sluice plan* *--manifests* _DIR_|_FILE_ [_OPTIONS_]
 
@@ -19,10 +20,14 @@ which IPVS counts for two minutes, are left out for the first 32 such servers if
 Changes nothing, loads no module, and does not need a running sluice. Needs root to read IPVS. If IPVS is not loaded, the command says
 so and compares with an empty table.
 
+Without *--manifests*, *--kubeconfig*, *--master* or *--config*, the command uses the options of the sluice that runs here, and names
+them on standard error. Options that you give replace those of the same name. In a pod, the ServiceAccount is a source too, so there
+it uses the daemon's options only if you give none of *sluice-run*(8) but *--run-dir*.
+
 The command is also a check of manifests before they are used. It names objects that cannot be read, unknown fields, Services without
 an EndpointSlice, EndpointSlices without a Service, and ports that no EndpointSlice has. It warns of settings that have no effect.
 The plan is for a new start: a sluice that runs
-already keeps the earlier version of what cannot be read, until the file is mended.
+already keeps the earlier version of what cannot be read, until the file is fixed.
 
 A backend that leaves its Service is shown as *drain backend* only. It is deleted later, when the kernel counts no connection on it.
 
@@ -53,7 +58,7 @@ and mean the same as for the daemon, whose man page describes them in full:
 	Format of the API server's answers: *application/vnd.kubernetes.protobuf* (default) or *application/json*.
 
 *--mass-removal-brake* *on*|*off*
-	If a new list from the API server lacks more than half of the known objects of a kind, and at least 20, keep them for a minute and ask again
+	If more than half of the known objects of a kind, and at least 20, are missing from a new list of the API server, keep them for a minute and ask again
 	(default *on*).
 
 *--run-dir* _DIR_
@@ -108,7 +113,7 @@ and mean the same as for the daemon, whose man page describes them in full:
 *--nodeport-addresses* _CIDR,..._
 	Serve node ports only on this node's addresses in these ranges. The word *primary* means the first address of each family in
 	its Node object, and none before that exists. The default is all addresses, but see *--proxy-mode*.
-	Loopback addresses never serve node ports: the word *localhost* and their ranges cause a warning.
+	Loopback addresses never serve node ports: sluice advises against the word *localhost* and their ranges.
 
 *--service-node-port-range* _A_-_B_
 	Has no effect: sluice serves any node port.
@@ -167,7 +172,7 @@ and mean the same as for the daemon, whose man page describes them in full:
 	With *-o json*: leave out *operations* and *wanted*, which are many megabytes in a large cluster.
 
 *--strict*
-	Exit with status 1 after any warning, and if there is no Service: for CI. With this option, root is not needed. Without root,
+	Exit with status 1 after any error or warning, and if there is no Service: for CI. Advice does not count. With this option, root is not needed. Without root,
 	only the Services are checked, and no operations are shown.
 
 *-o*, *--output* _FORMAT_
@@ -212,7 +217,7 @@ persistenceTimeoutSeconds. filter and unfilter have filter: {kind, added, source
 *sysctls*: list of {key, found, wanted}. found is "" if the module is not loaded yet; its default may then be right already.++
 *connections*: open connections of the real servers in these operations.++
 *connectionsCut*: how many of them would be cut.++
-*problems*: list of {object, reason, text, advice}, as in *sluice-status*(8).++
+*problems*: list of {object, reason, text, severity, advice}, as in *sluice-status*(8). severity is "error", "warning" or "advice".++
 *wanted*: {virtualServers, boundAddresses, servedKeys, healthChecks}: the state that the Services need. virtualServers is a list as in
 *sluice-status*(8), with address, port and weight of the realServers. servedKeys are the keys that accept new connections, such as
 "10.96.0.10:80/tcp". healthChecks is a list of {service, check, intervalSeconds, timeoutSeconds, fall, rise, status, text, host,

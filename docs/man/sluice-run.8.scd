@@ -21,7 +21,8 @@ balancers and, for node ports, the addresses of the node. An address that the no
 connections to a port that is not served are refused. So are connections to a Service without ready endpoints.
 *docs/services.md* says which client reaches which endpoints, and with which source address.
 
-In a cluster, a load balancer's address is not bound: sluice takes only the Service's ports there. An external IP that belongs to another
+In a cluster, sluice takes only the Service's ports at a load balancer's address, unless *--bind-load-balancers* is on.
+An external IP that belongs to another
 node, a gateway, the API server or a DNS server of this node is not served, because this node could no longer reach its owner. The log
 and *sluice status* name such addresses.
 
@@ -29,8 +30,8 @@ A backend that leaves its Service drains: see *sluice-drains*(8). If a Service i
 *--service-drain-limit*. Afterwards its address refuses connections for *--address-linger*, and is then removed. UDP and SCTP
 backends are deleted at once, and name servers after 2 seconds, unless *--drain-protocols* says otherwise.
 
-If a new pod gets the address of a deleted one (the same address and port, another _targetRef.uid_), the old pod's connections
-are reset. The new pod is added as soon as the kernel has forgotten them.
+If a new pod gets the address of a deleted one (the same address and port, another _targetRef.uid_), sluice prompts the old pod's
+clients for an ACK. The new pod resets those connections, while a process that lives on keeps them.
 
 A Service with a *healthCheckNodePort* answers load balancers there by HTTP, on any path: 200 if this node has ready endpoints
 of it, else 503. IPv4 and IPv6 are counted separately. The answer changes after the kernel has changed. It is also 503 if the
@@ -39,7 +40,7 @@ kernel has been out of date for a minute, or for two sync periods if that is lon
 While the API server is away, sluice keeps everything as it is and goes on with its drains. *sluice status* says how long it has
 been away. Problems of a Service (an address that is not served, a conflict, a missing scheduler, a health check port in use)
 are also posted as Events, so *kubectl describe service* shows them. A Service without usable endpoints looks the same on all
-nodes, so only the first three Nodes by name post that, after it has lasted for a sync period.
+nodes, so only three of the nodes that have endpoints post that, after it has lasted for a sync period.
 
 Nothing is changed before all Services have been read once. If an object cannot be read at the start, its Service keeps what it
 had before, until the object can be read; an unreadable EndpointSlice keeps only its backends. Other Services are not affected,
@@ -95,7 +96,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	Format of the API server's answers: *application/vnd.kubernetes.protobuf* (default) or *application/json*.
 
 *--mass-removal-brake* *on*|*off*
-	If a new list from the API server lacks more than half of the known objects of a kind, and at least 20, keep them for a minute and
+	If more than half of the known objects of a kind, and at least 20, are missing from a new list of the API server, keep them for a minute and
 	ask again (default *on*). Deletions that are announced one by one are not affected. The same applies to the first lists after
 	a start if they would take more than half of all real servers, and at least 20, out of service, and to manifests that
 	are deleted together. With *off*, manifests that vanish are deleted, even if all do.
@@ -122,7 +123,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	How service addresses become local: as addresses of that device (default *address*), or by one route each. Adding a route
 	takes the same short time however many there are. With routes, the node's own connections to Services have the node's
 	address as source, and the device stays, empty. You can change the mode at any start, and no connection is affected. See *docs/services.md*.
-	With *vrrp*, sluice binds no address: keepalived moves them between directors, and a director that lacks one is its
+	With *vrrp*, sluice binds no address: keepalived moves them between directors, and a director without one is its
 	standby. A change to *vrrp* removes the addresses that sluice has bound. See *docs/directors.md*.
 
 *--bind-load-balancers*
@@ -220,7 +221,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 *--nodeport-addresses* _CIDR,..._
 	Serve node ports only on this node's addresses in these ranges. The word *primary* means the first address of each family in
 	its Node object, and none before that exists. The default is all addresses, but see *--proxy-mode*.
-	Loopback addresses never serve node ports: the word *localhost* and their ranges cause a warning.
+	Loopback addresses never serve node ports: sluice advises against the word *localhost* and their ranges.
 
 *--service-node-port-range* _A_-_B_
 	Has no effect: sluice serves any node port. *sluice doctor* names those that the node's own connections may get as their source.
@@ -391,7 +392,7 @@ A Service can have settings of its own. A wrong value is reported, and the annot
 	As *--dead-drain-limit*.
 
 *sluice/silence-limit*: _TIME_ or *none*
-	The same, but also for a backend that is only ejected (default *none*).
+	The same, but also for a backend that is only ejected (default *none*). It has no effect with *route* or *tunnel*.
 
 *sluice/drain-until*: *closed*, *empty* or *ignore-time-wait*
 	The kernel counts a closed connection for two more minutes. With *closed* (default), that delays only the backend's deletion;

@@ -21,7 +21,7 @@ says what to do. If sluice does not run, the command says what prevents its star
 
 Problems that the same backends cause are shown as one, which names the other Services; *-o wide* lists each.
 
-The line may end with a warning, for example about a running kube-proxy. In a container or as a systemd unit, sluice notices
+The line may end with a warning or advice, for example about a running kube-proxy. In a container or as a systemd unit, sluice notices
 kube-proxy only if that holds port 10256; *sluice doctor* on the node also finds it by its name.
 
 *FWM:*_NUMBER_ with the word _inside_ is a virtual server of a firewall mark, which an earlier version made for pods and the node
@@ -134,7 +134,8 @@ not); and for each kind of object, how long ago the API server last proved that 
 do, and may be missing. *reading* is there, and true, until changed files are read and their problems are known.++
 *summary*: {ok, text, refusingServices}: whether nothing is wrong, the sentence of the first line, and how many Services refuse
 connections because of a problem.++
-*problems*: list of {object, reason, text, advice, ageSeconds}; reason is one word for each kind of problem. *advice* says what to do.
+*problems*: list of {object, reason, text, severity, advice, ageSeconds}; reason is one word for each kind of problem, and
+severity is "error", because warnings and advice are only in the first line. *advice* says what to do.
 *ageSeconds* is the time since sluice found it, which may be up to a sync period after it began. Both may be missing.
 *repeats* is there, and true, if an earlier problem has the same cause.++
 *unclaimed*: list of {virtualServer, remove}: virtual servers that sluice did not create and no Service needs, 20 at most, and the

@@ -10,7 +10,9 @@
 #include "kernel/linux/linux.h"
 #include "kernel/ipvs/table_size.h"
 #include "kernel/ipvs/totals.h"
+#include "http/server.h"
 #include "options/configz.h"
+#include "serve/status_json.h"
 #include "reconcile/reconcile.h"
 #include "serve/control.h"
 #include "serve/service_health.h"
@@ -18,6 +20,8 @@
 #include "source/source.h"
 
 #include <errno.h>
+#include <jansson.h>
+#include <string.h>
 #include <string.h>
 
 struct listeners {
@@ -140,7 +144,14 @@ static bool on_more(void *ctx, struct MHD_Connection *connection, const char *pa
 
 static bool on_operator(void *ctx, struct MHD_Connection *connection, const char *path, enum MHD_Result *ret)
 {
-	return rollouts_answer(((const struct listeners *)ctx)->options.rollouts, connection, path, LISTENER_CONTROL, ret);
+	const struct listeners_options *o = &((const struct listeners *)ctx)->options;
+	struct text body = { 0 };
+
+	if (strcmp(path, FLAGS_PATH) != 0)
+		return rollouts_answer(o->rollouts, connection, path, LISTENER_CONTROL, ret);
+	status_add_json(&body, JSON_COMPACT, config_flags_json(o->config));
+	*ret = http_answer(connection, MHD_HTTP_OK, "application/json", &body, NULL);
+	return true;
 }
 
 static char *on_config(void *ctx)

@@ -14,9 +14,14 @@
 
 #define ONCE_MS 30000
 
+bool sources_in_pod(void)
+{
+	return getenv("KUBERNETES_SERVICE_HOST") != NULL;
+}
+
 int sources_check(const struct config *config, struct err *err)
 {
-	if (config->manifests || config->kubeconfig || config->master || getenv("KUBERNETES_SERVICE_HOST"))
+	if (config->manifests || config->kubeconfig || config->master || sources_in_pod())
 		return 0;
 	return err_set(err, -EINVAL, "no source of Services: use --kubeconfig FILE for a cluster, or --manifests DIR");
 }

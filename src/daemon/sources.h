@@ -11,3 +11,5 @@ struct source *sources_new(const struct config *config, const char *node, bool o
 
 /* For `plan`: passes the first lists to sink before it returns. Fails after half a minute. */
 MUST_CHECK int sources_read_once(const struct config *config, const struct source_sink *sink, struct err *err);
+
+bool sources_in_pod(void); /* then its ServiceAccount is the default source */

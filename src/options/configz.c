@@ -5,6 +5,7 @@
 
 #include <jansson.h>
 #include <string.h>
+#include <unistd.h>
 
 json_t *config_value(const struct config *config, const struct option_row *row)
 {
@@ -20,6 +21,32 @@ json_t *config_value(const struct config *config, const struct option_row *row)
 	value = json_string(text_str(&text)); /* NULL: it is not UTF-8 */
 	text_fini(&text);
 	return value ? value : json_null();
+}
+
+static bool is_path(const struct option_row *row)
+{
+	return row->value && (strstr(row->value, "DIR") == row->value || strcmp(row->value, "FILE") == 0);
+}
+
+json_t *config_flags_json(const struct config *config)
+{
+	CLEANUP(free_p) char *cwd = getcwd(NULL, 0);
+	json_t *flags = json_object();
+
+	OPTIONS_EACH(&config_run_options, row) {
+		CLEANUP(text_fini) struct text value = { 0 };
+		json_t *string;
+
+		if (config->origins[row - config_rows].from != FROM_FLAG)
+			continue;
+		option_value(row, config, &value);
+		if (is_path(row) && value.n && *value.s != '/' && cwd)
+			string = json_sprintf("%s/%s", strcmp(cwd, "/") == 0 ? "" : cwd, value.s);
+		else
+			string = json_string(text_str(&value));
+		(void)json_object_set_new(flags, row->name, string ? string : json_null());
+	}
+	return flags;
 }
 
 static json_t *list_of(const char *text)

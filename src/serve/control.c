@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "core/drain/backend_state.h"
 #include "core/model/policy.h"
+#include "core/status/history.h"
 #include "core/status/view.h"
 #include "core/status/trace.h"
 #include "http/server.h"
@@ -153,6 +154,14 @@ static void free_shown(void *ctx)
 	free(ctx);
 }
 
+/* "NAMESPACE/" */
+static bool is_namespace(const char *text)
+{
+	CLEANUP(free_p) char *service = xfmt("%sany", text);
+
+	return *text && history_selects_many(text) && service_valid(service);
+}
+
 static enum MHD_Result show(struct control *control, struct MHD_Connection *connection, const struct route *route, const struct backend *backend)
 {
 	struct view_query ask = wanted_ask(connection, backend);
@@ -163,7 +172,7 @@ static enum MHD_Result show(struct control *control, struct MHD_Connection *conn
 
 	if (route->trace && wanted_way(connection, &trace, &err) < 0)
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, err.text);
-	if (route->history && !(ask.service && service_valid(ask.service)))
+	if (route->history && ask.service && !service_valid(ask.service) && !is_namespace(ask.service))
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, SERVICE_KEY " is not NAMESPACE/NAME");
 	ask.failing = ask.servers = route->sections == drains_sections;
 	ask.no_drains = ask.brief && route->sections == status_sections;
@@ -172,7 +181,8 @@ static enum MHD_Result show(struct control *control, struct MHD_Connection *conn
 	ask.policy_gaps = route->text == policy_gaps_text;
 	ask.brief = ask.brief || route->sections == drains_sections;
 	ask.trace = route->trace ? &trace : NULL;
-	ask.history = route->history ? ask.service : NULL;
+	if (route->history)
+		ask.history = ask.service ? ask.service : "";
 	view = control->callbacks.view(control->callbacks.ctx, &ask);
 	leave_out_problems(connection, view);
 	if (route->sections) {

@@ -515,8 +515,10 @@ void history_text(const struct view *view, struct text *ret)
 		const struct view_record *record = &view->records[i];
 		const int64_t at_ms = record->unix_ms ? record->unix_ms : now_ms - record->age_ms, age_ms = at_ms < now_ms ? now_ms - at_ms : 0;
 
-		(void)json_array_append_new(records, json_pack("{s:o, s:o, s:o, s:o}", "time", time_json(at_ms), "ageSeconds", status_seconds(age_ms),
-							       "text", status_word(record->text), "originTime", record->origin_s ? time_json(record->origin_s * 1000) : json_null()));
+		(void)json_array_append_new(records, json_pack("{s:o, s:o, s:o, s:o, s:s*}", "time", time_json(at_ms),
+			"ageSeconds", status_seconds(age_ms), "text", status_word(record->text),
+			"originTime", record->origin_s ? time_json(record->origin_s * 1000) : json_null(),
+			"service", record->service));
 	}
 	status_add_json(ret, JSON_COMPACT, json_pack("{s:s, s:o}", "version", SLUICE_VERSION, "records", records));
 }

@@ -16,7 +16,8 @@ struct json_t;
 #define LIVE_PATH "/v1/live"       /* refused if sluice does not keep up with changes */
 #define READY_PATH "/v1/ready"     /* the same, and until the kernel has had all Services once */
 #define WHY_PATH "/v1/why"         /* ?to=TARGET&from=IP: where connections end */
-#define HISTORY_PATH "/v1/history" /* ?service=NAMESPACE/NAME */
+#define HISTORY_PATH "/v1/history" /* ?service=NAMESPACE/NAME. With NAMESPACE/, or without a Service: the latest of all */
+#define FLAGS_PATH "/v1/flags" /* config_flags_json() */
 #define POLICY_GAPS_PATH "/v1/policy-gaps" /* {"hostBackend": "default/a, default/b", …} */
 #define TO_KEY "to"
 #define FROM_KEY "from"

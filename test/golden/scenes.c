@@ -136,11 +136,21 @@ static struct view *busy(void)
 	view->problems[view->n_problems++] =
 		(struct view_problem){ .object = "default/copy", .kind = PROBLEM_CONFLICT, .text = "203.0.113.10:80/tcp belongs to default/web, which is older" };
 	view->records = arena_alloc(view->arena, 5 * sizeof(*view->records));
-	view->records[view->n_records++] = (struct view_record){ 61000, 0, "203.0.113.10:80/tcp: backend 192.0.2.13:8080 gets no new connections", 0 };
-	view->records[view->n_records++] = (struct view_record){ 61500, 1767323045, "EndpointSlice web-1 (version 4711): 2 of 3 endpoints are ready", 0 };
-	view->records[view->n_records++] = (struct view_record){ 3600000, 0, "sluice 0.0.1 started", 0 };
-	view->records[view->n_records++] = (struct view_record){ 3604000, 0, "sluice stopped", 0 };
-	view->records[view->n_records++] = (struct view_record){ 7200000, 0, "an operator ran `sluice drain 192.0.2.14`", 0 };
+	view->records[view->n_records++] = (struct view_record){
+		.age_ms = 61000, .text = "203.0.113.10:80/tcp: backend 192.0.2.13:8080 gets no new connections",
+	};
+	view->records[view->n_records++] = (struct view_record){
+		.age_ms = 61500, .origin_s = 1767323045, .text = "EndpointSlice web-1 (version 4711): 2 of 3 endpoints are ready",
+	};
+	view->records[view->n_records++] = (struct view_record){
+		.age_ms = 3600000, .text = "sluice 0.0.1 started",
+	};
+	view->records[view->n_records++] = (struct view_record){
+		.age_ms = 3604000, .text = "sluice stopped",
+	};
+	view->records[view->n_records++] = (struct view_record){
+		.age_ms = 7200000, .text = "an operator ran `sluice drain 192.0.2.14`",
+	};
 	view->unclaimed = arena_alloc(view->arena, 2 * sizeof(*view->unclaimed));
 	view->unclaimed[view->n_unclaimed++] = vs("127.0.0.1:30080/tcp");
 	view->unclaimed[view->n_unclaimed++] = vs("[2001:db8:96::77]:53/udp");

@@ -41,6 +41,7 @@ executable('vm_replies', 'cases/vm_replies.c', include_directories: test_inc, li
 foreach name, script : {
   'vm_api_addresses': 'api_addresses.py',
   'vm_balancers': 'differential/balancers.py',
+  'vm_beside_daemon': 'beside_daemon.py',
   'vm_busy_node': 'busy_node.py',
   'vm_demo': 'demo.sh',
   'vm_differential': 'differential/compare.py',

@@ -1,6 +1,7 @@
 /* `sluice config`: every option of `run`, its value, and where the value comes from. */
 #include "cli/cmd/commands.h"
 
+#include "cli/daemon_options.h"
 #include "cli/table.h"
 #include "daemon/process.h"
 #include "options/configz.h"
@@ -79,6 +80,23 @@ static int print(const struct config *config)
 	return put_text(&text);
 }
 
+/* Beside a running sluice, people take the output for its options. */
+static void compare_with_daemon(const struct config *config)
+{
+	json_t *ours = config_flags_json(config), *theirs = NULL;
+	struct err err;
+
+	if (daemon_options_get(config->run_dir, &theirs, &err) < 0) {
+		if (strcmp(config->output, "json") != 0 && instance_held())
+			say("this is what a new `sluice run` would use. The running one may have other options: %s", err.text);
+	} else if (!json_equal(ours, theirs)) {
+		say("this is what a new `sluice run` would use. The running one has other options; this command shows them:");
+		daemon_options_say("config", theirs);
+	}
+	json_decref(ours);
+	json_decref(theirs);
+}
+
 static int run(void *target, const char *const *args, size_t n)
 {
 	CLEANUP(config_fini_p) struct config *config = target;
@@ -90,8 +108,7 @@ static int run(void *target, const char *const *args, size_t n)
 	for (size_t i = 0; i < config->problems.n; i++)
 		say("%s", config->problems.v[i].text);
 	code = print(config);
-	if (strcmp(config->output, "json") != 0 && instance_held())
-		say("this is what a new `sluice run` would use with these options. The running one may have others");
+	compare_with_daemon(config);
 	return code;
 }
 
@@ -99,7 +116,8 @@ const struct command command_config = {
 	.name = "config",
 	.brief = "show the options that `run` would use, and their origin",
 	.text = "Takes the options of `sluice run`, checks them and the file given with --config, and shows each value with its origin: a\n"
-		"flag, a line of the file, or the default. Changes nothing, and does not need a running sluice.",
+		"flag, a line of the file, or the default. Changes nothing, and does not need a running sluice. If one runs with other options,\n"
+		"standard error has the command that shows those.",
 	.options = { .rows = config_rows, .groups = config_groups, .only = CONFIG_RUN | CONFIG_SHOW },
 	.parse = config_parse,
 	.size = sizeof(struct config),

@@ -2,12 +2,13 @@
 #include "cli/cmd/commands.h"
 
 #include "cli/client.h"
+#include "cli/daemon_options.h"
 #include "cli/plan_text.h"
 #include "core/doctor/doctor.h"
 #include "core/status/refusal.h"
 #include "daemon/node_settings.h"
 #include "kernel/sysctl.h"
-#include "options/config.h"
+#include "options/configz.h"
 #include "store/journal.h"
 #include "daemon/sources.h"
 #include "kernel/empty.h"
@@ -19,6 +20,7 @@
 #include "serve/status_json.h"
 #include "source/files/name.h"
 
+#include <errno.h>
 #include <ftw.h>
 #include <jansson.h>
 #include <string.h>
@@ -330,6 +332,43 @@ static int print(const struct config *config, struct gathered *gathered, const s
 	return put_code ? put_code : code;
 }
 
+/* In a pod, the ServiceAccount is a source too. There, any flag but --run-dir means that the caller describes its own start. */
+static bool has_own_source(const struct config *config)
+{
+	json_t *flags;
+	bool has_flags;
+
+	if (config->manifests || config->kubeconfig || config->master || config->file)
+		return true;
+	flags = config_flags_json(config);
+	(void)json_object_del(flags, "run-dir");
+	has_flags = json_object_size(flags) > 0;
+	json_decref(flags);
+	return has_flags && sources_in_pod();
+}
+
+/* Without a daemon, config stays as it is. */
+static int take_daemon_options(struct config *config, struct err *err)
+{
+	json_t *flags;
+	int r = daemon_options_get(config->run_dir, &flags, err);
+
+	if (r < 0) {
+		if (r != -ENOENT)
+			say("cannot use the options of the running sluice: %s", err->text);
+		return 0;
+	}
+	r = daemon_options_apply(flags, config, err);
+	json_decref(flags);
+	if (r < 0)
+		return r;
+	flags = config_flags_json(config);
+	say("no source was given, so this plan uses the options of the running sluice:");
+	daemon_options_say("plan", flags);
+	json_decref(flags);
+	return 0;
+}
+
 static int run(void *target, const char *const *args, size_t n)
 {
 	CLEANUP(config_fini_p) struct config *config = target;
@@ -340,6 +379,8 @@ static int run(void *target, const char *const *args, size_t n)
 	struct err err = { "" };
 	int r, code;
 
+	if (!has_own_source(config) && take_daemon_options(config, &err) < 0)
+		return say_failed(&err);
 	if (config_check(config, CONFIG_PLAN, &err) < 0)
 		return say_usage("plan", "%s", err.text);
 	if (config->brief && strcmp(config->output, "json") != 0)
@@ -385,7 +426,8 @@ const struct command command_plan = {
 	.text = "Compares the Services with this node's kernel, and shows the operations that `sluice run` would do now: first the\n"
 		"sysctls, then each operation in order, and last the number of connections that would be cut. "
 		"Changes nothing, and does not\n"
-		"need a running sluice. Needs root to read IPVS. It takes all options of `sluice run`; these matter here:",
+		"need a running sluice; without a source of Services, it uses the options of one that runs. Needs root to read IPVS.\n"
+		"It takes all options of `sluice run`; these matter here:",
 	.options = { .rows = config_rows, .groups = config_groups, .only = CONFIG_PLAN },
 	.parse = config_parse,
 	.size = sizeof(struct config),

@@ -221,7 +221,34 @@ static bool is_start_or_end(const struct record *record)
 	return strncmp(record->text, RECORD_START_OR_END, strlen(RECORD_START_OR_END)) == 0;
 }
 
-void history_view(const struct history *history, const char *service, bool exists, struct mono now, struct view *view)
+static struct view_record view_of(const struct record *record, struct mono now, struct arena *arena)
+{
+	CLEANUP(free_p) char *text = record_text(record);
+
+	return (struct view_record){
+		.age_ms = now.ms - record->at.ms, .origin_s = record->origin_s, .text = arena_strdup(arena, text),
+		.unix_ms = record->unix_ms,
+	};
+}
+
+static void view_latest(const struct history *history, const char *prefix, struct mono now, struct view *view)
+{
+	const struct record *record = history->first;
+
+	view->records = arena_alloc(view->arena, RECORDS_LATEST * sizeof(*view->records));
+	for (size_t left = history->n; left && view->n_records < RECORDS_LATEST; left--) {
+		const char *service;
+
+		record = record->prev; /* that of the first is the last */
+		service = record->of->service;
+		if (*service && strncmp(service, prefix, strlen(prefix)) != 0)
+			continue;
+		view->records[view->n_records] = view_of(record, now, view->arena);
+		view->records[view->n_records++].service = *service ? arena_strdup(view->arena, service) : NULL;
+	}
+}
+
+static void view_service(const struct history *history, const char *service, bool exists, struct mono now, struct view *view)
 {
 	const struct recorded *of = history_find(history, service), *own = history_find(history, RECORDS_OF_SLUICE);
 	const struct record *next = of ? of->first : NULL, *start = (next || exists) && own ? own->first : NULL;
@@ -236,9 +263,21 @@ void history_view(const struct history *history, const char *service, bool exist
 	while (next || start) {
 		const bool is_start = !next || (start && start->number < next->number);
 		const struct record *record = is_start ? start : next;
-		CLEANUP(free_p) char *text = record_text(record);
 
-		view->records[--left] = (struct view_record){ now.ms - record->at.ms, record->origin_s, arena_strdup(view->arena, text), record->unix_ms };
+		view->records[--left] = view_of(record, now, view->arena);
 		*(is_start ? &start : &next) = record->next_of;
 	}
+}
+
+bool history_selects_many(const char *service)
+{
+	return !*service || service[strlen(service) - 1] == '/';
+}
+
+void history_view(const struct history *history, const char *service, bool exists, struct mono now, struct view *view)
+{
+	if (history_selects_many(service))
+		view_latest(history, service, now, view);
+	else
+		view_service(history, service, exists, now, view);
 }

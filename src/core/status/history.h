@@ -10,6 +10,7 @@ struct view;
 
 #define RECORDS_OF_SERVICE 32 /* the oldest are forgotten first … */
 #define RECORDS_MAX 10000     /* … also if all Services together have more */
+#define RECORDS_LATEST 50     /* in a view of all Services */
 
 #define RECORDS_OF_SLUICE "" /* the "Service" of records that concern all of them: problems of the node, and … */
 #define RECORD_START_OR_END "sluice " /* … starts and ends of sluice, whose text begins like this */
@@ -57,5 +58,8 @@ bool record_complete(const struct record *record, struct mono now);
 const struct recorded *history_find(const struct history *history, const char *service); /* NULL: no records */
 char *record_text(const struct record *record); /* owned: free() */
 bool history_saw_deletion(const struct history *history, const char *service);
-/* Sets view->records: those of the Service and those that concern all. exists: it is a Service even if it has no records of its own. */
+/* Does this select several Services: "" all, and "NAMESPACE/" those of a namespace? */
+bool history_selects_many(const char *service);
+/* Sets view->records: those of the Service and those that concern all. exists: it is a Service even if it has no records of its
+ * own. For several Services, only the latest records. */
 void history_view(const struct history *history, const char *service, bool exists, struct mono now, struct view *view);

@@ -171,6 +171,7 @@ struct view_record {
 	int64_t origin_s;       /* Unix time of the change in the cluster that caused it; 0: unknown */
 	const char *text;
 	int64_t unix_ms;        /* of a record from before the start; 0: use age_ms */
+	const char *service;    /* only in a view of several Services; NULL: it concerns all */
 };
 struct view_address {
 	struct ip ip;
@@ -256,7 +257,7 @@ struct view_query {
 	const struct vs_key *vs; /* list connections only for the drain of this virtual server and … */
 	const struct rs_key *rs; /* … this real server; NULL: for all */
 	const struct trace_target *trace; /* only .traces */
-	const char *history; /* only .records, of this Service */
+	const char *history; /* only .records, of this Service, or as history_selects_many() says */
 	bool policy_gaps;    /* only .policy_gaps */
 	bool brief;          /* leave out virtual servers and addresses */
 	bool failing;        /* with brief: keep the virtual servers that may have a failing backend */

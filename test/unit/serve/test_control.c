@@ -281,7 +281,9 @@ static void orders_that_say_nothing_are_refused(void **state)
 	expect_status(world, GET(WHY_PATH "?to=web"), "400");
 	expect_status(world, GET(WHY_PATH "?to=10.96.0.10:99999"), "400");
 	expect_status(world, GET(WHY_PATH "?to=10.96.0.10&from=web"), "400");
-	expect_status(world, GET(HISTORY_PATH), "400");
+	expect_status(world, GET(HISTORY_PATH), "200");
+	expect_status(world, GET(HISTORY_PATH "?service=default/"), "200");
+	expect_status(world, GET(HISTORY_PATH "?service=/"), "400");
 	expect_status(world, GET(HISTORY_PATH "?service=web"), "400");
 	assert_int_equal(world->orders, 0);
 	assert_int_equal(world->views, 0);

@@ -1,5 +1,6 @@
 /* The last changes of each Service: what is kept, and for how long. */
 #include "core/status/history.h"
+#include "core/status/view.h"
 #include "test/unit/support/objects.h"
 
 #include <stdio.h>
@@ -83,10 +84,36 @@ static void memory_is_bounded(void **state)
 	assert_null(history.first);
 }
 
+static void the_latest_of_a_namespace_are_found_behind_others(void **state)
+{
+	struct view view = { .arena = arena_new() };
+	char name[32];
+
+	history_view(&history, "", false, (struct mono){ 0 }, &view);
+	assert_int_equal(view.n_records, 0);
+	history_note(&history, "shop/web", "old", (struct mono){ 0 });
+	history_note(&history, RECORDS_OF_SLUICE, "of the node", (struct mono){ 1 });
+	for (int i = 0; i < 2 * RECORDS_LATEST; i++) {
+		(void)snprintf(name, sizeof(name), "shops/s%d", i);
+		history_note(&history, name, "new", (struct mono){ 2 });
+	}
+	history_view(&history, "shop/", false, (struct mono){ 3 }, &view);
+	assert_int_equal(view.n_records, 2);
+	assert_null(view.records[0].service);
+	assert_string_equal(view.records[1].service, "shop/web");
+	view.n_records = 0;
+	history_view(&history, "", false, (struct mono){ 3 }, &view);
+	assert_int_equal(view.n_records, RECORDS_LATEST);
+	assert_string_equal(view.records[0].service, name);
+	arena_free(view.arena);
+	history_fini(&history);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(operations_of_one_kind_are_one_record), cmocka_unit_test(objects_are_causes), cmocka_unit_test(memory_is_bounded),
+		cmocka_unit_test(the_latest_of_a_namespace_are_found_behind_others),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

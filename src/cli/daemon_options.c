@@ -1,0 +1,93 @@
+/* Fetches the daemon's flags from its control socket. */
+#include "cli/daemon_options.h"
+
+#include "base/arena.h"
+#include "base/mono.h"
+#include "cli/client.h"
+#include "serve/status_json.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <jansson.h>
+#include <stdio.h>
+#include <string.h>
+
+#define PATIENCE_MS 3000
+
+static struct mono deadline; /* client_get() passes no context */
+
+static bool is_overdue(void)
+{
+	return mono_reached(deadline, mono_now());
+}
+
+int daemon_options_get(const char *run_dir, json_t **ret, struct err *err)
+{
+	int r;
+
+	deadline = mono_after(mono_now(), PATIENCE_MS);
+	r = client_get(run_dir, FLAGS_PATH, is_overdue, ret, err);
+	if (r == -EINTR)
+		return err_set(err, -ETIMEDOUT, "sluice has not responded within %d s", PATIENCE_MS / 1000);
+	if (r == -EREMOTEIO)
+		return err_set(err, r, "the running sluice is too old to report its options");
+	return r;
+}
+
+int daemon_options_apply(const json_t *flags, struct config *config, struct err *err)
+{
+	const json_t *value;
+	const char *name;
+
+	if (!config->texts)
+		config->texts = arena_new();
+	json_object_foreach((json_t *)flags, name, value) {
+		const struct option_row *row = config_row_of(name);
+		struct err cause;
+
+		if (!row || !json_is_string(value))
+			return err_set(err, -EINVAL, "option --%s of the running sluice cannot be read", name);
+		if (config->origins[row - config_rows].from != FROM_STANDARD)
+			continue;
+		if (option_set(row, config, arena_strdup(config->texts, json_string_value(value)), &cause) < 0)
+			return err_set(err, -EINVAL, "option --%s of the running sluice: %s", name, cause.text);
+		config->origins[row - config_rows].from = FROM_FLAG;
+	}
+	return 0;
+}
+
+static void add_quoted(struct text *line, const char *value)
+{
+	bool plain = true;
+
+	for (const char *c = value; *c; c++)
+		plain = plain && (isalnum((unsigned char)*c) || strchr("-_./:,=", *c));
+	text_add(line, "%s", plain ? "" : "'");
+	for (const char *c = value; *c; c++) {
+		if (*c == '\'')
+			text_add(line, "'\\''");
+		else
+			text_add(line, "%c", iscntrl((unsigned char)*c) ? '?' : *c);
+	}
+	text_add(line, "%s", plain ? "" : "'");
+}
+
+void daemon_options_say(const char *command, const json_t *flags)
+{
+	CLEANUP(text_fini) struct text line = { 0 };
+	const json_t *value;
+	const char *name;
+
+	json_object_foreach((json_t *)flags, name, value) {
+		const struct option_row *row = config_row_of(name);
+		const char *text = json_is_string(value) ? json_string_value(value) : "?";
+
+		text_add(&line, " --");
+		add_quoted(&line, name);
+		if (row && row->type == OPTION_BOOL && strcmp(text, "true") == 0)
+			continue;
+		text_add(&line, "=");
+		add_quoted(&line, text);
+	}
+	(void)fprintf(stderr, "  sluice %s%s\n", command, text_str(&line));
+}

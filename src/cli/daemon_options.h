@@ -1,0 +1,15 @@
+/* The command line of the sluice that runs on this node, for `plan` and `config`. */
+#pragma once
+#include "options/config.h"
+
+struct json_t;
+
+/* As config_flags_json() of the daemon. Gives up after a few seconds, because neither command needs a daemon.
+ * -ENOENT: none serves in run_dir. owned: json_decref(*ret) */
+MUST_CHECK int daemon_options_get(const char *run_dir, struct json_t **ret, struct err *err);
+
+/* Sets those that config was not given itself. Call it before config_check(). */
+MUST_CHECK int daemon_options_apply(const struct json_t *flags, struct config *config, struct err *err);
+
+/* Prints "sluice COMMAND FLAGS…" to standard error, on one line that a shell accepts. */
+void daemon_options_say(const char *command, const struct json_t *flags);
