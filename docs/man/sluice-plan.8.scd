@@ -150,6 +150,7 @@ and mean the same as for the daemon, whose man page describes them in full:
 
 *--health-checks* *auto*|*on*|*off*
 	Whether the daemon makes health checks. The command makes none itself: a checked backend that is out of service stays so.
+	New backends are listed as if they had passed, even with *sluice/health-check-first*.
 
 *--if-all-fail* *keep*|*refuse*
 	What the daemon does if all backends of a virtual server fail their health checks.
@@ -227,8 +228,8 @@ first, made}; made is false if *--health-checks* turns it off.++
 # EXIT STATUS
 
 *0*: the plan is complete. *1*: it is not, because some objects could not be read or the command failed; or there is no Service, and
-the directory has files that end in neither .yaml, .yml nor .json; or a file names an unknown scheduler, or the kernel lacks that of
-*--ipvs-scheduler*; or *--strict* is given, and there is a warning. *2*: wrong usage.
+the directory has files that end in neither .yaml, .yml nor .json; or a file names an unknown scheduler, or the kernel does not have that of
+*--ipvs-scheduler*; or *--strict* is given, and there is an error or a warning. *2*: wrong usage.
 
 # SEE ALSO
 

@@ -61,6 +61,8 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	Read one _FILE_, or all files below _DIR_, that end in .yaml, .yml or .json, and follow their changes: Service (v1), EndpointSlice
 	(discovery.k8s.io/v1 and v1beta1), Endpoints (v1) and Node (v1). A file may have several documents, and lists. Names that
 	start with a dot are skipped; links are followed. Objects of other kinds and files of other programs do not matter.
+	As with kubectl, YAML may have merge keys (_<<_), _yes_ and _no_, and octal numbers with a leading 0. A file is UTF-8, or UTF-16
+	with a byte order mark.
 	A document that does not parse, or an invalid object, is reported with its line, and what it defined before stays in force,
 	unless it is a Service that is too large.
 	This includes a Service or EndpointSlice whose kind, apiVersion or label is wrong after an edit; to withdraw it, delete it
@@ -380,7 +382,8 @@ A Service can have settings of its own. A wrong value is reported, and the annot
 
 *sluice/slow-start*: _TIME_ or *none*
 	The weight of a new or returning backend rises in ten steps over this time, from 1s to 24h. All weights of the Service
-	are multiplied by 10; *rr* becomes *wrr*, and *lc* becomes *wlc*.
+	are multiplied by 10, unless one exceeds 6553; *rr* becomes *wrr*, and *lc* becomes *wlc*. Each node ramps on its own, and
+	clients with session affinity keep their backend.
 
 *sluice/drain-limit*: _TIME_ or *none*
 	As *--drain-limit*. A change does not affect drains that have already begun.

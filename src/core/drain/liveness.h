@@ -36,7 +36,8 @@ enum liveness_state {
 	LIVENESS_DEAD,
 };
 
-/* Why the state is UNKNOWN. */
+/* Why the state is UNKNOWN. Without counters, it stays so for about a minute after new clients have given up at the backend,
+ * because only IPVS still has their handshakes. */
 #define DOUBTS(X)                                                                                                    \
 	X(DOUBT_UNTESTED, "no client sends it data, and sluice sends it no keepalives")                              \
 	X(DOUBT_NO_KEEPALIVE,                                                                                        \

@@ -173,7 +173,8 @@ static int rank_cmp(const void *a, const void *b)
 }
 
 /* Adds new real servers in an order that differs between nodes. Otherwise rr starts with the same
- * server on every node. But sh and mh fill their tables in the order of the additions, so for them it is the same everywhere. */
+ * server on every node. But sh and mh fill their tables in the order of the additions, so for them it is the same everywhere.
+ * That holds only for servers that arrive together: IPVS cannot reorder existing ones without cutting their connections. */
 static void plan_new_rss(struct planner *p, struct seen_vs *vs, const struct wanted_vs *w, bool changes)
 {
 	struct shuffled *missing = xreallocarray(NULL, p->unsettled.wanted.n, sizeof(*missing));

@@ -29,7 +29,7 @@
 
 #define TEXT_MAX 32768 /* thousands of reserved ports */
 #define CNI_FILE_MAX 65536
-#define RULES_MAX 2000 /* of other programs, that the daemon reads */
+#define RULES_MAX 2000 /* of other programs, that the daemon reads unasked: each 1,000 delay changes by 8 ms */
 #define CONN_MAX_FAR (1 << 24) /* a limit of IPVS connections that only `sluice doctor` compares with their number */
 #define SERVICES_MAX 1000 /* for each page of /proc/net/ip_vs, the kernel walks its table from the start */
 
