@@ -1,5 +1,16 @@
 /* The event loop: connects source, reconciler, kernel, journal and control socket, and runs the reconciler's turns when they are due.
- * While it only watches (MODE_WATCHES), it has a source for its Node, and none of the others. */
+ * While it only watches (MODE_WATCHES), it has a source for its Node, and none of the others.
+ *
+ * The periodic work of an idle daemon. Timers that use timer_step_ms() share one wake-up.
+ *
+ *   0.5 s            the use count of ip_vs, and a part of the audit, which is most of the work
+ *   1 s              the run directory, the second thread's copies, the HTTP servers
+ *   2 s              with --serve, whether kube-proxy has written rules
+ *   3 s              the heartbeat for the second thread
+ *   5 s              systemd's status line
+ *   10 s             the file of --config
+ *   sync period      sysctls, IPVS timeouts, checks of the node and its firewalls
+ *   5 to 10 minutes  renewing each watch; 30 to 35 s without HTTP/2 */
 #include "daemon/run.h"
 
 #include "base/log.h"

@@ -1,4 +1,5 @@
-/* Tells the daemon whether all UDP flows in IPVS are DNS queries, because IPVS has one timeout for them all. */
+/* Tells the daemon whether all UDP flows in IPVS are DNS queries, because IPVS has one timeout for them all.
+ * Another program's virtual server is noticed within a second, or within a sync period if IPVS is built into the kernel. */
 #include "reconcile/pass.h"
 
 /* The flows of a name server that is told to drain are meant to last. A node port counts as another port. */

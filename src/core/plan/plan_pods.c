@@ -60,6 +60,7 @@ void plan_pods(struct planner *p)
 			supersede_rss(p, vs);
 	if (!wanted_pods_changed(p->wanted, &p->observed->draining_at))
 		return; /* the usual case: no new pod has the address of a drain */
+	/* Slow with many drains: one such pod causes a scan of them all. */
 	for (vs = p->observed->draining; vs; vs = vs->next_draining)
 		if (!vs->dirty)
 			supersede_drains(p, vs);

@@ -1,6 +1,6 @@
 /* A ramp begins when a backend is to get a weight above 0 beside others that have one. Nothing is written down: after a restart,
  * the kernel's weights say how far each ramp was, so at most one step is repeated. Each step restarts the rotation of wrr at the
- * newest backend, which may get one extra connection. */
+ * newest backend, which may get one extra connection. Each step also replans the whole virtual server. */
 #include "core/plan/ramp.h"
 
 #include "core/plan/unsettled.h"

@@ -200,7 +200,7 @@ static bool send_keepalive(struct wire *w, const struct connection *c, struct se
 	if (!raw_send(&self(w)->raw, &ack))
 		return false;
 	/* If the server has dropped data, it does not have that byte, and may stay silent. But it has to answer a segment with an
-	 * old timestamp (RFC 7323, 5.3). */
+	 * old timestamp (RFC 7323, 5.3). On a connection without timestamps, nothing forces an answer. */
 	if (now.flow.unanswered && segment_backdate(&ack))
 		(void)raw_send(&self(w)->raw, &ack);
 	return true;

@@ -88,6 +88,6 @@ void detectors_changed(struct detectors *d, const char *service, const struct rs
 		if (vs)
 			observed_dirty(d->observed, vs);
 	}
-	d->recheck(d->recheck_ctx, service);
+	d->recheck(d->recheck_ctx, service); /* each verdict recomputes all problems of its Service */
 	detectors_reconsider(d, service);
 }

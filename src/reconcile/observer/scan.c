@@ -1,4 +1,5 @@
-/* The walk of each minute. It looks for connections that nobody will close: in a cluster, IPVS keeps those for a day. */
+/* The walk of each minute. It looks for connections that nobody will close: in a cluster, IPVS keeps those for a day.
+ * It misses those that conntrack forgets while sluice is down. */
 #include "reconcile/observer/watch.h"
 
 #include "core/model/model.h"
