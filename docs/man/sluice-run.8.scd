@@ -34,7 +34,8 @@ If a new pod gets the address of a deleted one (the same address and port, anoth
 clients for an ACK. The new pod resets those connections, while a process that lives on keeps them.
 
 A Service with a *healthCheckNodePort* answers load balancers there by HTTP, on any path: 200 if this node has ready endpoints
-of it, else 503. IPv4 and IPv6 are counted separately. The answer changes after the kernel has changed. It is also 503 if the
+of it, else 503. It listens at the addresses of node ports, and at the Service's load balancer addresses that are local.
+IPv4 and IPv6 are counted separately. The answer changes after the kernel has changed. It is also 503 if the
 kernel has been out of date for a minute, or for two sync periods if that is longer.
 
 While the API server is away, sluice keeps everything as it is and goes on with its drains. *sluice status* says how long it has
@@ -222,7 +223,8 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--nodeport-addresses* _CIDR,..._
 	Serve node ports only on this node's addresses in these ranges. The word *primary* means the first address of each family in
-	its Node object, and none before that exists. The default is all addresses, but see *--proxy-mode*.
+	its Node object: none before that exists, and the last ones after it is deleted. The default is all addresses, but see
+	*--proxy-mode*. A load balancer's address on this node serves node ports only if the Node lists it.
 	Loopback addresses never serve node ports: sluice advises against the word *localhost* and their ranges.
 
 *--service-node-port-range* _A_-_B_
