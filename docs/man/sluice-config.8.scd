@@ -15,7 +15,8 @@ origin: _flag_, a line of the file, or _default_. If kube-proxy's file has a key
 everything that has no effect.
 
 Changes nothing, and needs neither a running sluice nor root. Given the command line of a running sluice, it shows the options that
-sluice would have after a restart. If a sluice runs with other options, standard error has the command that shows those; that needs root.
+sluice would have after a restart.
+If a sluice runs with other options, the table is followed, on standard error, by the command that shows those; that needs root.
 
 # OPTIONS
 

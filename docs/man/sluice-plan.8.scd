@@ -21,7 +21,8 @@ Changes nothing, loads no module, and does not need a running sluice. Needs root
 so and compares with an empty table.
 
 Without *--manifests*, *--kubeconfig*, *--master* or *--config*, the command uses the options of the sluice that runs here, and names
-them on standard error. Options that you give replace those of the same name. In a pod, the ServiceAccount is a source too, so there
+them on standard error. Options that you give replace those of the same name, and warnings about options do not fail *--strict*.
+In a pod, the ServiceAccount is a source too, so there
 it uses the daemon's options only if you give none of *sluice-run*(8) but *--run-dir*.
 
 The command is also a check of manifests before they are used. It names objects that cannot be read, unknown fields, Services without

@@ -1,9 +1,11 @@
-/* Fetches the daemon's flags from its control socket. */
+/* Fetches the daemon's flags from its control socket, or from its file while it only watches. */
 #include "cli/daemon_options.h"
 
 #include "base/arena.h"
 #include "base/mono.h"
 #include "cli/client.h"
+#include "options/configz.h"
+#include "ownership/watch_file.h"
 #include "serve/status_json.h"
 
 #include <ctype.h>
@@ -21,12 +23,25 @@ static bool is_overdue(void)
 	return mono_reached(deadline, mono_now());
 }
 
+static int read_watcher(const char *run_dir, json_t **ret)
+{
+	json_t *state = watch_file_read(run_dir);
+
+	if (!state)
+		return -ENOENT;
+	*ret = json_incref(json_object_get(state, WATCH_FLAGS));
+	json_decref(state);
+	return *ret ? 0 : -EREMOTEIO;
+}
+
 int daemon_options_get(const char *run_dir, json_t **ret, struct err *err)
 {
 	int r;
 
 	deadline = mono_after(mono_now(), PATIENCE_MS);
 	r = client_get(run_dir, FLAGS_PATH, is_overdue, ret, err);
+	if (r == -ENOENT)
+		r = read_watcher(run_dir, ret);
 	if (r == -EINTR)
 		return err_set(err, -ETIMEDOUT, "sluice has not responded within %d s", PATIENCE_MS / 1000);
 	if (r == -EREMOTEIO)
@@ -34,11 +49,25 @@ int daemon_options_get(const char *run_dir, json_t **ret, struct err *err)
 	return r;
 }
 
+bool daemon_options_given(const struct config *config)
+{
+	json_t *flags = config_flags_json(config);
+	const bool any = json_object_size(flags) > (json_object_get(flags, "run-dir") ? 1 : 0);
+
+	json_decref(flags);
+	return any;
+}
+
 int daemon_options_apply(const json_t *flags, struct config *config, struct err *err)
 {
 	const json_t *value;
 	const char *name;
 
+	/* This revives no flag of the daemon: it reports none that its file has overridden. */
+	if (json_object_get(flags, "config") && daemon_options_given(config)) {
+		config->prefer_flags = true;
+		config->origins[config_row_of("prefer-flags") - config_rows].from = FROM_FLAG;
+	}
 	if (!config->texts)
 		config->texts = arena_new();
 	json_object_foreach((json_t *)flags, name, value) {

@@ -5,10 +5,14 @@
 struct json_t;
 
 /* As config_flags_json() of the daemon. Gives up after a few seconds, because neither command needs a daemon.
- * -ENOENT: none serves in run_dir. owned: json_decref(*ret) */
+ * -ENOENT: none serves or watches in run_dir. owned: json_decref(*ret) */
 MUST_CHECK int daemon_options_get(const char *run_dir, struct json_t **ret, struct err *err);
 
-/* Sets those that config was not given itself. Call it before config_check(). */
+/* Was this command given an option of `run` other than --run-dir? */
+bool daemon_options_given(const struct config *config);
+
+/* Sets those that config was not given itself; its own flags also override the daemon's --config.
+ * Call it before config_check(). */
 MUST_CHECK int daemon_options_apply(const struct json_t *flags, struct config *config, struct err *err);
 
 /* Prints "sluice COMMAND FLAGS…" to standard error, on one line that a shell accepts. */

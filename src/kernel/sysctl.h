@@ -31,7 +31,7 @@ MUST_CHECK int sysctl_apply(const struct sysctl_options *options, void (*note)(v
 struct conntrack_options {
 	int max_per_core, min;  /* size of the table: max_per_core for each CPU, at least min. max_per_core 0 leaves it */
 	int64_t tcp_established_ms, tcp_close_wait_ms, udp_ms, udp_stream_ms;
-	bool tcp_be_liberal;    /* false leaves it. Without it, a director resets NAT connections that a fail-over returns to it */
+	bool tcp_be_liberal;    /* false leaves it. A director needs it for NAT connections that a fail-over returns */
 };
 /* As sysctl_apply(), but no drain relies on these, so a failure is only a note. Never makes the table
  * smaller. The size is shared by all network namespaces, and only the initial one may change it. */

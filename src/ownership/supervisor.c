@@ -4,6 +4,7 @@
 
 #include "base/jitter.h"
 #include "base/timer.h"
+#include "options/configz.h"
 #include "ownership/saved_state.h"
 #include "ownership/watch_file.h"
 #include "source/kube/api.h"
@@ -261,10 +262,11 @@ static void report(struct supervisor *s)
 	raise_alarms(s, text);
 	if (supervisor_mode(s) == MODE_LENDS_PORT)
 		return; /* to its users, sluice still serves */
-	state = json_pack("{s:s, s:s, s:s, s:o?, s:o?, s:s?, s:o?}", "state", "watching", "ownership",
+	state = json_pack("{s:s, s:s, s:s, s:o?, s:o?, s:s?, s:o?, s:o}", "state", "watching", "ownership",
 			  ownership_state_word(s->machine.state), "reason", reason, "text", json_string(text), "proxy",
 			  proxy_json(s), "handOver", s->hand_over, "handOverText",
-			  s->hand_over && s->hand_over_text ? json_string(s->hand_over_text) : NULL);
+			  s->hand_over && s->hand_over_text ? json_string(s->hand_over_text) : NULL, WATCH_FLAGS,
+			  config_flags_json(s->config));
 	if (watch_file_write(&s->file, state, &err) < 0 && differs)
 		log_warn("%s: `sluice probe` cannot tell that sluice watches", err.text);
 }

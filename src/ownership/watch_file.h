@@ -5,6 +5,8 @@
 
 struct json_t;
 
+#define WATCH_FLAGS "flags" /* the member with config_flags_json() */
+
 struct watch_file {
 	const char *run_dir;
 	int fd;     /* -1: not written yet */

@@ -323,7 +323,7 @@ static const struct {
 	  "Unix time when the watch for this kind of object was last confirmed alive. Up to a minute ago is normal." },
 	{ "sluice_audit_timestamp_seconds", GAUGE, audit, "Unix time of the last comparison with the whole kernel table; 0 if there was none yet." },
 	{ "sluice_virtual_servers", GAUGE, virtual_servers, "Virtual servers by state, as in `sluice status`." },
-	{ "sluice_problems", GAUGE, problems, "Open problems, by reason. `sluice status` lists them." },
+	{ "sluice_problems", GAUGE, problems, "Open errors and warnings, by reason. `sluice status` names them." },
 	{ "sluice_refusing_virtual_servers", GAUGE, refusing,
 	  "Virtual servers that refuse all new connections, by reason, as in `sluice status -o json`. NoLocalEndpoint is normal: other nodes serve them." },
 	{ "sluice_real_servers", GAUGE, real_servers, "Real servers, counted once for each virtual server." },

@@ -9,6 +9,10 @@ import sys
 import rig
 
 BACKENDS = ["10.244.0.2", "10.244.0.3"]
+PROXY_CONF = """apiVersion: kubeproxy.config.k8s.io/v1alpha1
+kind: KubeProxyConfiguration
+ipvs: {scheduler: lc, minSyncPeriod: 1s}
+"""
 
 
 class World:
@@ -51,13 +55,39 @@ def plan_takes_the_options_of_the_daemon(world: World) -> None:
     assert "running sluice" not in done.stderr and '"scheduler":"rr"' in done.stdout.replace(" ", ""), done
 
 
+def flags_of_a_plan_override_the_file_of_the_daemon(world: World) -> None:
+    with open("proxy.conf", "w") as f:
+        f.write(PROXY_CONF)
+    rig.write_manifest("web.json", rig.service("web", "10.96.0.1", BACKENDS))
+    world.sluice.start("--manifests=web.json --config=proxy.conf --ipvs-scheduler=wrr")
+    world.sluice.await_ready()
+    assert "ipvs.minSyncPeriod" in world.passes("plan --strict").stderr
+    assert json.loads(world.passes("plan -o json --address-linger=1s").stdout)["operations"] == []
+    assert json.loads(world.passes("plan -o json --ipvs-scheduler=sh").stdout)["operations"][0]["scheduler"] == "sh"
+
+
+def plan_takes_the_options_of_a_watcher(world: World) -> None:
+    api = rig.Api()
+    try:
+        node = rig.node_object("n1", ["10.244.0.1"])
+        node["metadata"]["labels"] = {"sluice/back": "yes"}
+        api.put(node, *rig.service("web", "10.96.0.1", BACKENDS))
+        world.sluice.start(f"{api.options} --serve=if-given --hostname-override=n1 --ipvs-scheduler=lc")
+        rig.until(lambda: "only watches" in world.sluice.says("status"), world.sluice.log)
+        assert "scheduler lc" in world.passes("plan").stdout
+        assert "flags" not in json.loads(world.passes("probe live -o json").stdout)
+    finally:
+        api.stop()
+
+
 def config_names_the_options_of_the_daemon(world: World) -> None:
     world.start(*rig.service("web", "10.96.0.1", BACKENDS))
     command = world.passes("config").stderr.splitlines()[-1].replace("sluice", '"$SLUICE"', 1)
+    assert not subprocess.run(command, shell=True, capture_output=True, check=True).stderr
+    assert not world.passes("config -o json").stderr
     done = subprocess.run(command + " -o json", shell=True, capture_output=True, text=True, check=True)
     values = {row["option"]: row["value"] for row in json.loads(done.stdout)}
     assert (values["ipvs-scheduler"], values["manifests"]) == ("lc", world.folder + "/it's here"), values
-    assert not done.stderr, done.stderr
 
     world.sluice.process.send_signal(signal.SIGSTOP)
     try:
@@ -98,5 +128,6 @@ def a_warning_fails_only_a_strict_plan(world: World) -> None:
 
 
 CASES = rig.by_name(plan_takes_the_options_of_the_daemon, config_names_the_options_of_the_daemon, history_shows_all_services,
+                    flags_of_a_plan_override_the_file_of_the_daemon, plan_takes_the_options_of_a_watcher,
                     advice_fails_nothing, a_warning_fails_only_a_strict_plan)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name])))

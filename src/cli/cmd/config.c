@@ -87,10 +87,10 @@ static void compare_with_daemon(const struct config *config)
 	struct err err;
 
 	if (daemon_options_get(config->run_dir, &theirs, &err) < 0) {
-		if (strcmp(config->output, "json") != 0 && instance_held())
+		if (instance_held())
 			say("this is what a new `sluice run` would use. The running one may have other options: %s", err.text);
 	} else if (!json_equal(ours, theirs)) {
-		say("this is what a new `sluice run` would use. The running one has other options; this command shows them:");
+		say("this is what a new `sluice run` would use. The running one was started differently; this shows its options:");
 		daemon_options_say("config", theirs);
 	}
 	json_decref(ours);
@@ -108,7 +108,8 @@ static int run(void *target, const char *const *args, size_t n)
 	for (size_t i = 0; i < config->problems.n; i++)
 		say("%s", config->problems.v[i].text);
 	code = print(config);
-	compare_with_daemon(config);
+	if (strcmp(config->output, "json") != 0) /* scripts may merge standard error into it */
+		compare_with_daemon(config);
 	return code;
 }
 

@@ -7,6 +7,7 @@
 #include "core/drain/operator_drain.h"
 #include "serve/status_json.h"
 
+#include <errno.h>
 #include <jansson.h>
 #include <string.h>
 
@@ -72,7 +73,10 @@ static int run(void *target, const char *const *args, size_t n)
 	if (code)
 		return code;
 	path = *service ? xfmt(HISTORY_PATH "?" SERVICE_KEY "=%s", service) : xstrdup(HISTORY_PATH);
-	if (client_get(o->run_dir, path, NULL, &answer, &err) < 0) {
+	code = client_get(o->run_dir, path, NULL, &answer, &err);
+	if (code == -EREMOTEIO && !n)
+		return say_usage("history", "the running sluice is too old to show all Services: name one");
+	if (code < 0) {
 		answer = history_of_file(o->run_dir, service);
 		if (!answer)
 			return say_failed(&err);

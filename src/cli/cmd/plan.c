@@ -326,7 +326,7 @@ static int print(const struct config *config, struct gathered *gathered, const s
 	put_code = put_text(&text);
 	put_code = put_code ? put_code : json_code;
 	if (config->strict && gathered->n_warnings && code == EXIT_DONE) {
-		say("%zu warning%s, see above (--strict)", gathered->n_warnings, gathered->n_warnings == 1 ? "" : "s");
+		say("%zu problem%s, see above (--strict)", gathered->n_warnings, gathered->n_warnings == 1 ? "" : "s");
 		code = EXIT_FAILED;
 	}
 	return put_code ? put_code : code;
@@ -335,19 +335,11 @@ static int print(const struct config *config, struct gathered *gathered, const s
 /* In a pod, the ServiceAccount is a source too. There, any flag but --run-dir means that the caller describes its own start. */
 static bool has_own_source(const struct config *config)
 {
-	json_t *flags;
-	bool has_flags;
-
-	if (config->manifests || config->kubeconfig || config->master || config->file)
-		return true;
-	flags = config_flags_json(config);
-	(void)json_object_del(flags, "run-dir");
-	has_flags = json_object_size(flags) > 0;
-	json_decref(flags);
-	return has_flags && sources_in_pod();
+	return config->manifests || config->kubeconfig || config->master || config->file ||
+	       (sources_in_pod() && daemon_options_given(config));
 }
 
-/* Without a daemon, config stays as it is. */
+/* Returns 1 if it has taken them. Without a daemon, config stays as it is. */
 static int take_daemon_options(struct config *config, struct err *err)
 {
 	json_t *flags;
@@ -366,7 +358,7 @@ static int take_daemon_options(struct config *config, struct err *err)
 	say("no source was given, so this plan uses the options of the running sluice:");
 	daemon_options_say("plan", flags);
 	json_decref(flags);
-	return 0;
+	return 1;
 }
 
 static int run(void *target, const char *const *args, size_t n)
@@ -377,9 +369,10 @@ static int run(void *target, const char *const *args, size_t n)
 	struct dry_run_result plan = { 0 };
 	CLEANUP(free_p) char *unknown = NULL;
 	struct err err = { "" };
+	const int taken = has_own_source(config) ? 0 : take_daemon_options(config, &err);
 	int r, code;
 
-	if (!has_own_source(config) && take_daemon_options(config, &err) < 0)
+	if (taken < 0)
 		return say_failed(&err);
 	if (config_check(config, CONFIG_PLAN, &err) < 0)
 		return say_usage("plan", "%s", err.text);
@@ -387,6 +380,8 @@ static int run(void *target, const char *const *args, size_t n)
 		return say_usage("plan", "--brief needs -o json: the last line of the table says the same");
 	for (size_t i = 0; i < config->problems.n; i++)
 		report(&gathered, config->problems.v[i].kind, config->problems.v[i].text);
+	if (taken)
+		gathered.n_warnings = 0; /* the caller has not chosen these options, and in a pod such a plan always passed */
 	unknown = sched_unknown(config->sched);
 	if (unknown)
 		say("option --ipvs-scheduler %s", unknown);

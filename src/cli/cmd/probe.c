@@ -79,6 +79,7 @@ static int probe_sluice(const char *run_dir, const char *what, json_t **ret_stat
 	const bool live = strcmp(what, "live") == 0;
 	int r;
 
+	(void)json_object_del(state, WATCH_FLAGS);
 	*ret_state = state;
 	if (state && (live || (strcmp(what, "up") == 0 && is_as_meant(member_text(state, "reason")))))
 		return 0;
