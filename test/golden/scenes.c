@@ -210,6 +210,7 @@ static struct view *ejected(void)
 	struct view_vs *dns = add_vs(view, "10.96.0.10:53/udp", "kube-system/kube-dns", "dns", "serving");
 	struct view_vs *web = add_vs(view, "203.0.113.10:80/tcp", "default/web", "http", "serving");
 
+	view->advice = "kube-system/kube-dns: with the scheduler sed, one backend gets all UDP flows";
 	add_rs(dns, "10.1.1.2:53", 1, 0, 31);
 	add_ejected(dns, "10.1.2.2:53", 0, EJECTED_NODE);
 	add_ejected(web, "10.1.1.5:8080", 2, EJECTED_REFUSES);
