@@ -17,11 +17,11 @@ int main(void)
 		for (enum problem_kind kind = first; kind < PROBLEM_KINDS; kind++) {
 			const struct problem_info *info = problem_info(kind);
 			char *files = problem_advice_for(kind, "", true);
-			const bool differs = files && info->advice && strcmp(files, info->advice) != 0;
+			const bool differs = files && strcmp(files, info->advice) != 0;
 
 			if (problem_first_of_reason(kind) == first)
 				printf("| `%s` | %s | %s | %s%s%s |\n", info->reason, severity(kind), info->meaning,
-				       info->advice ? info->advice : "as its text says", differs ? ". With files: " : "",
+				       info->advice, differs ? ". With files: " : "",
 				       differs ? files : "");
 			free(files);
 		}

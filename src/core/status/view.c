@@ -100,9 +100,11 @@ static void add_object(struct view *view, struct view_problem *list, size_t n)
 /* For a warning or advice. Only the first of each is shown. */
 static void add_remark(struct view *view, const struct problem *p)
 {
-	CLEANUP(free_p) char *line = xfmt("%s: %s%s%s", p->object, p->text, p->advice ? "; to fix it: " : "", p->advice ? p->advice : "");
+	const bool warns = problem_reaches(p->kind, SEVERITY_WARNING);
+	const char *remedy = warns ? p->advice : NULL; /* the text of advice has its own */
+	CLEANUP(free_p) char *line = xfmt("%s: %s%s%s", p->object, p->text, remedy ? "; to fix it: " : "", remedy ? remedy : "");
 
-	if (!problem_reaches(p->kind, SEVERITY_WARNING)) {
+	if (!warns) {
 		if (!view->n_advice++)
 			view->advice = arena_strdup(view->arena, line);
 	} else if (p->kind == PROBLEM_NODE_WARNING || p->kind == PROBLEM_LONG_CHAINS) {

@@ -281,8 +281,6 @@ static void orders_that_say_nothing_are_refused(void **state)
 	expect_status(world, GET(WHY_PATH "?to=web"), "400");
 	expect_status(world, GET(WHY_PATH "?to=10.96.0.10:99999"), "400");
 	expect_status(world, GET(WHY_PATH "?to=10.96.0.10&from=web"), "400");
-	expect_status(world, GET(HISTORY_PATH), "200");
-	expect_status(world, GET(HISTORY_PATH "?service=default/"), "200");
 	expect_status(world, GET(HISTORY_PATH "?service=/"), "400");
 	expect_status(world, GET(HISTORY_PATH "?service=web"), "400");
 	assert_int_equal(world->orders, 0);
@@ -290,6 +288,8 @@ static void orders_that_say_nothing_are_refused(void **state)
 	expect_status(world, GET(BACKEND_PATH "?address=10.1.0.5:8080"), "200");
 	expect_status(world, GET(WHY_PATH "?to=[fd00::1]:53/udp&from=fd00::9"), "200");
 	expect_status(world, GET(HISTORY_PATH "?service=default/web"), "200");
+	expect_status(world, GET(HISTORY_PATH), "200");
+	expect_status(world, GET(HISTORY_PATH "?service=default/"), "200");
 }
 
 static void only_root_may_connect(void **state)
