@@ -38,12 +38,18 @@ def noise(service, count):
     return 1 + (2 if len(service.clients) == 1 else 3) * math.sqrt(count) + (3 + count / 4 if service.capacity else 0)
 
 
+def arp_decides(world, begin, end):
+    """ARP gives up three seconds after the first packet, and then fails all waiting clients at once. In a short pause, chance
+    decides whether that happens, also without the second try."""
+    return any(f.how == "arp" and f.begin <= begin and end <= f.end < f.begin + SHORT_S for f in world.faults)
+
+
 def no_more_failures(world, on, off):
     """In all, and between each two changes: a gain in an outage does not excuse a loss afterwards. Members and pools are judged
     only in all, because one that has rightly moved meets other faults from then on."""
     for name, service, clients, with_it, without in streams(world, on, off):
         times = sorted({0, world.end()} | {t for fault in world.faults_of(service) for t in (fault.begin, fault.end)} - {ALWAYS})
-        periods = () if clients.members or clients.pool else zip(times, times[1:])
+        periods = () if clients.members or clients.pool else (p for p in zip(times, times[1:]) if not arp_decides(world, *p))
         for begin, end in sorted({(0, world.end()), *periods}):
             ours, theirs = failed(with_it, begin, end), failed(without, begin, end)
             if ours > theirs + noise(service, theirs):
