@@ -416,8 +416,9 @@ static int open_listeners(struct run *run, struct err *err)
 							 .masquerade_all = run->config->masquerade_all,
 							 .device = run->config->device, .kernel = run->kernel };
 	run->rollouts = rollouts_open(&run->loop, run->config, run->node, run->reconcile, run->source);
-	return listeners_open(&run->loop, &(struct listeners_options){ run->config, run->node, run->reconcile, run->kernel, run->source, run->health.checker,
-			      run->rollouts, &run->problem_sources, turn_at_once, run, on_reload, ports_of(run) }, &run->listeners, err);
+	return listeners_open(&run->loop, &(struct listeners_options){ run->config, run->node, run->reconcile, run->kernel,
+			      run->source, run->health.checker, run->rollouts, &run->problem_sources, turn_at_once, run,
+			      on_reload, ports_of(run) }, &run->listeners, err);
 }
 
 static int start_source(struct run *run, struct model *model, struct err *err)

@@ -90,7 +90,7 @@ static void restart_calico(struct calico_wait *wait, struct kernel *kernel)
 		wait->state = CALICO_READY;
 		return;
 	}
-	log_info("waiting for Calico's rules for IPVS; kube-proxy's rules serve meanwhile");
+	log_info("waiting for Calico's rules for IPVS; until then, kube-proxy's rules serve");
 	*wait = (struct calico_wait){ CALICO_RESTARTS, mono_after(mono_now(), CALICO_POLL_MS),
 				      mono_after(mono_now(), CALICO_LIMIT_MS) };
 }

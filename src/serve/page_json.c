@@ -156,14 +156,16 @@ void page_now_json(const char *node, const struct view *view, const struct metri
 	for (size_t i = 0; i < view->n_problems - view->n_repeats; i++)
 		others += !problem_is(view->problems[i].kind, TRAIT_REFUSES);
 	summary_source_text(view, &source);
-	status_add_json(ret, JSON_COMPACT, json_pack("{s:o, s:s, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "node", status_word(node),
+	status_add_json(ret, JSON_COMPACT, json_pack(
+		"{s:o, s:s, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}",
+		"node", status_word(node),
 		"version", SLUICE_VERSION, "synced", (int)view->synced, "partial", (int)view->partial, "totals", totals_json(view, metrics),
 		"drains", drains_json(view, metrics->wall_ms), "drainsLeftOut", beyond(view->n_drains, DRAINS_MAX),
 		"waits", waits_json(view, metrics->wall_ms), "ended", ended_json(view, metrics->wall_ms), "problems", problems_json(view, metrics->wall_ms),
 		"problemsLeftOut", beyond(view->n_problems - view->n_repeats, PROBLEMS_MAX),
 		"refusing", number(view->n_refusing), "otherProblems", number(others), "source", status_word(text_str(&source)),
-		"sourceAdvice", status_word(view->source.trouble_ms < 0 ? NULL : view->source.advice), "warning", status_word(view->warning),
-		"advice", status_word(view->advice)));
+		"sourceAdvice", status_word(view->source.trouble_ms < 0 ? NULL : view->source.advice),
+		"warning", status_word(view->warning), "advice", status_word(view->advice)));
 	text_fini(&source);
 }
 

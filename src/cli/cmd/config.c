@@ -117,8 +117,8 @@ const struct command command_config = {
 	.name = "config",
 	.brief = "show the options that `run` would use, and their origin",
 	.text = "Takes the options of `sluice run`, checks them and the file given with --config, and shows each value with its origin: a\n"
-		"flag, a line of the file, or the default. Changes nothing, and does not need a running sluice. If one runs with other options,\n"
-		"standard error has the command that shows those.",
+		"flag, a line of the file, or the default. Changes nothing, and does not need a running sluice.\n"
+		"If one runs with other options, standard error has the command that shows those.",
 	.options = { .rows = config_rows, .groups = config_groups, .only = CONFIG_RUN | CONFIG_SHOW },
 	.parse = config_parse,
 	.size = sizeof(struct config),

@@ -144,7 +144,8 @@ bool kube_external(const struct field *root, const struct field *spec, const str
 	int64_t health_port = 0;
 	size_t word;
 
-	if (!object_word(&policy, words, ARRAY_SIZE(words), &word, error, meta->accepted ? mistake : NULL) || !field_number(&health, 0, 65535, &health_port, error) ||
+	if (!object_word(&policy, words, ARRAY_SIZE(words), &word, error, meta->accepted ? mistake : NULL) ||
+	    !field_number(&health, 0, 65535, &health_port, error) ||
 	    !read_external_ips(spec, service, error, mistake))
 		return false;
 	service->external_local = word == 1;

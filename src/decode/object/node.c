@@ -8,7 +8,8 @@
 #define TAINT_LEAVING "ToBeDeletedByClusterAutoscaler"
 
 /* The addresses of one type, in their order. Other types are names. */
-static bool read_ips(const struct field *list, const char *wanted, struct node *node, struct object_error *error, struct object_error *mistake)
+static bool read_ips(const struct field *list, const char *wanted, struct node *node, struct object_error *error,
+		     struct object_error *mistake)
 {
 	for (size_t i = 0; i < json_array_size(list->json); i++) {
 		struct field item = field_item(list, i), type = field_key(&item, "type"), address = field_key(&item, "address");

@@ -44,7 +44,8 @@ bool object_ignore(struct object_error *error, struct object_error *mistake)
 	return true;
 }
 
-bool object_word(const struct field *f, const char *const words[], size_t n, size_t *ret_word, struct object_error *error, struct object_error *mistake)
+bool object_word(const struct field *f, const char *const words[], size_t n, size_t *ret_word, struct object_error *error,
+		 struct object_error *mistake)
 {
 	return field_word(f, words, n, ret_word, error) || (json_is_string(f->json) && object_ignore(error, mistake));
 }

@@ -23,7 +23,8 @@ void object_mistake(const struct field *f, struct object_error *mistake, const c
  * the whole object is invalid. */
 bool object_ignore(struct object_error *error, struct object_error *mistake);
 /* As field_word(), but with mistake set, an unknown word counts as the first. */
-bool object_word(const struct field *f, const char *const words[], size_t n, size_t *ret_word, struct object_error *error, struct object_error *mistake);
+bool object_word(const struct field *f, const char *const words[], size_t n, size_t *ret_word, struct object_error *error,
+		 struct object_error *mistake);
 
 /* Is this apiVersion in a group of another program, such as serving.knative.dev/v1? Such groups may have kinds with any name. */
 bool kube_is_foreign(const char *version);

@@ -184,8 +184,10 @@ static bool read_spec(const struct field *spec, const struct field *ip, const st
 	static const char *const policies[] = { "Cluster", "Local" };
 	struct field families = field_key(spec, "ipFamilies"), ports = field_key(spec, "ports"), policy = field_key(spec, "internalTrafficPolicy");
 	size_t word = 0;
-	bool good = read_addresses(ip, ips, service, error) && check_families(&families, service, error) && read_ports(&ports, service, error, mistake) &&
-		    read_affinity(spec, service, error, mistake) && object_word(&policy, policies, ARRAY_SIZE(policies), &word, error, mistake);
+	bool good = read_addresses(ip, ips, service, error) && check_families(&families, service, error) &&
+		    read_ports(&ports, service, error, mistake) &&
+		    read_affinity(spec, service, error, mistake) &&
+		    object_word(&policy, policies, ARRAY_SIZE(policies), &word, error, mistake);
 
 	service->internal_local = word == 1;
 	return good;
@@ -240,7 +242,8 @@ enum object_result kube_service_decode(const struct field *root, const struct ku
 	service->name = arena_strdup(service->arena, meta->name);
 	service->uid = arena_strdup(service->arena, meta->uid);
 	service->created = meta->created;
-	if (!read_spec(&spec, &ip, &ips, service, error, lenient) || !kube_external(root, &spec, meta, type == 2, service, error, &mistake) ||
+	if (!read_spec(&spec, &ip, &ips, service, error, lenient) ||
+	    !kube_external(root, &spec, meta, type == 2, service, error, &mistake) ||
 	    !kube_service_annotations(meta, service, error, &mistake)) {
 		service_free(service);
 		return OBJECT_INVALID;

@@ -132,7 +132,8 @@ static void say_unknown(struct search *s, const struct field *f, const struct kn
 	if (is_said(s, level, f->key))
 		return;
 	if (near)
-		(void)field_bad(f, s->remark, "is ignored, there is no such field: did you mean %s?%s%s", near->name, near->without ? " Without it, " : "",
+		(void)field_bad(f, s->remark, "is ignored, there is no such field: did you mean %s?%s%s", near->name,
+				near->without ? " Without it, " : "",
 				near->without ? near->without : "");
 	else if (annotation)
 		(void)field_bad(f, s->remark, "is ignored, there is no such field: write %s under metadata.annotations",

@@ -1,5 +1,5 @@
-/* The walk of each minute. It looks for connections that nobody will close: in a cluster, IPVS keeps those for a day.
- * It misses those that conntrack forgets while sluice is down. */
+/* Scans conntrack once a minute for connections that neither end will close. In a cluster, IPVS keeps those for a day.
+ * The scan misses those that conntrack forgets while sluice is down. */
 #include "reconcile/observer/watch.h"
 
 #include "core/model/model.h"

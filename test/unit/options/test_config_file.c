@@ -136,7 +136,8 @@ static void each_key_sets_its_option(void **state)
 		r = configure(none, &config, &err);
 		option_value(config_row_of(cases[i].option), &config, &value);
 		if (r < 0 || strcmp(text_str(&value), cases[i].value) != 0 || config.problems.n)
-			fail_msg("%s: \"%s\", %d %s %s", cases[i].yaml, text_str(&value), r, err.text, config.problems.n ? config.problems.v[0].text : "");
+			fail_msg("%s: \"%s\", %d %s %s", cases[i].yaml, text_str(&value), r, err.text,
+				 config.problems.n ? config.problems.v[0].text : "");
 		text_fini(&value);
 		config_fini(&config);
 	}
@@ -258,7 +259,8 @@ static void unknown_keys_and_double_ones_are_named(void **state)
 	assert_string_equal(config.sched, "sh");
 	assert_int_equal(config.problems.n, 2);
 	assert_non_null(strstr(config.problems.v[0].text, ":6:3: the key \"scheduler\" appears twice: the last one counts"));
-	assert_string_equal(config.problems.v[1].text, "unknown keys in a KubeProxyConfiguration, ignored: ipvs.colour (line 5), a.b (line 7), what (line 8)");
+	assert_string_equal(config.problems.v[1].text,
+			    "unknown keys in a KubeProxyConfiguration, ignored: ipvs.colour (line 5), a.b (line 7), what (line 8)");
 	config_fini(&config);
 }
 
