@@ -146,7 +146,7 @@ static struct sysctl_options sysctl_options_of(const struct config *config)
 {
 	return (struct sysctl_options){
 		.root = sysctl_root(), .strict_arp = config->strict_arp, .untracked = config->cluster.traffic.untracked,
-		.synced = *config->cluster.sync.device,
+		.synced = *config->cluster.sync.device, .keeps_sessions = config->drain.keeps_sessions,
 	};
 }
 

@@ -17,7 +17,16 @@
 #define CONNTRACK_CAP 1048576 /* as kube-proxy's; it does not apply if the operator has asked for more than the default */
 #define CONNTRACK_DEFAULT_PER_CORE 32768
 
-enum when { WHEN_ALWAYS, WHEN_TRACKED, WHEN_UNTRACKED, WHEN_STRICT_ARP, WHEN_MANY_SERVERS, WHEN_SYNCED };
+enum when {
+	WHEN_ALWAYS,
+	WHEN_TRACKED,
+	WHEN_UNTRACKED,
+	WHEN_STRICT_ARP,
+	WHEN_MANY_SERVERS,
+	WHEN_SYNCED,
+	WHEN_SESSIONS_MOVE,
+	WHEN_SESSIONS_STAY,
+};
 enum rule { EXACT, NONZERO /* any value but 0 is right */, AT_LEAST };
 
 /* Wanted values. A row is for kernel versions from `from` on and below `before`; 0: no upper limit. */
@@ -35,8 +44,9 @@ static const struct row {
 	/* Connections to a deleted server end at once instead of hanging, and a client that reuses a port
 	 * does not get to a draining server. This also discards ip_vs_ftp's entry for a new data connection to such a server. */
 	{ "net/ipv4/vs/expire_nodest_conn", ALWAYS, "1", WHEN_ALWAYS, EXACT },
-	/* Session affinity does not keep clients on a server of weight 0. */
-	{ "net/ipv4/vs/expire_quiescent_template", ALWAYS, "1", WHEN_ALWAYS, EXACT },
+	/* Whether a client with session affinity leaves a server of weight 0. */
+	{ "net/ipv4/vs/expire_quiescent_template", ALWAYS, "1", WHEN_SESSIONS_MOVE, EXACT },
+	{ "net/ipv4/vs/expire_quiescent_template", ALWAYS, "0", WHEN_SESSIONS_STAY, EXACT },
 	/* For a client that reuses a port (ip_vs_core.c): 0 keeps its old server, and without a fix of late 2021 even one of
 	 * weight 0. 1 chooses again, but before 5.9 drops the SYN for that, which delays each such connection by a second. */
 	{ "net/ipv4/vs/conn_reuse_mode", KERNEL(4, 1), KERNEL(5, 9), "0", WHEN_ALWAYS, EXACT },
@@ -134,6 +144,8 @@ static bool applies(const struct row *row, const struct sysctl_options *options,
 	if (row->when == (options->untracked ? WHEN_TRACKED : WHEN_UNTRACKED))
 		return false;
 	if ((row->when == WHEN_STRICT_ARP && !options->strict_arp) || (row->when == WHEN_MANY_SERVERS && !options->many_servers))
+		return false;
+	if (row->when == (options->keeps_sessions ? WHEN_SESSIONS_MOVE : WHEN_SESSIONS_STAY))
 		return false;
 	if (row->when == WHEN_SYNCED && !options->synced)
 		return false;

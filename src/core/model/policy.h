@@ -32,6 +32,7 @@ struct drain_settings {
 	int64_t gone_limit_ms;
 	int64_t dead_limit_ms;
 	bool spares_own; /* gone_limit_ms is not for cluster IPs and node ports, which no other machine is waiting for */
+	bool keeps_sessions; /* clients with affinity stay at a server of weight 0 */
 };
 /* A Service's annotations. */
 enum drain_udp { DRAIN_UDP_NODE, DRAIN_UDP_OFF, DRAIN_UDP_ON };

@@ -355,6 +355,17 @@ static void settings_of_the_sync_daemons(void **state)
 	expect(w, "net/ipv4/vs/sync_threshold", "0\t5");
 }
 
+static void sessions_stay_at_weight_0_if_asked(void **state)
+{
+	struct world *w = *state;
+	const struct sysctl_options options = { .root = w->root, .keeps_sessions = true, .release = "6.1.0-13-amd64" };
+
+	assert_int_equal(run(w, false, false, "6.1.0-13-amd64"), 0);
+	expect(w, "net/ipv4/vs/expire_quiescent_template", "1");
+	assert_int_equal(sysctl_apply(&options, note, w, &w->err), 0);
+	expect(w, "net/ipv4/vs/expire_quiescent_template", "0");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -362,6 +373,7 @@ int main(void)
 		TEST(writes_what_differs_once),
 		TEST(strict_arp_on_request), TEST(ipvs_does_without_conntrack_if_asked),
 		TEST(many_servers_are_not_added_up_by_old_kernels),
+		TEST(sessions_stay_at_weight_0_if_asked),
 		TEST(reuse_mode_by_kernel),
 		TEST(read_only_compares),
 		TEST(goes_back_if_it_is_still_ours),
