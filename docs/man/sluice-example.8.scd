@@ -22,8 +22,8 @@ Nothing is changed. To serve the address, write the output to a file in the dire
 	Name of the Service (default *web*). Each Service needs its own.
 
 *--health-check* *tcp*|*udp*|*dns*|*none*|_URL_
-	How to check the backends: *tcp* connects to them, a URL like *http://:8080/healthz* asks for a page. The default
-	is *tcp* for TCP, *dns* for UDP port 53, *udp* for other UDP ports, and *none* for SCTP.
+	How to check the backends: *tcp* connects to them, a URL like *http://:8080/healthz* asks for a page, and
+	*tcp:///PING%0d%0a* sends a payload. The default is *tcp* for TCP, *dns* for UDP port 53, *udp* for other UDP ports, and *none* for SCTP.
 
 *--scheduler* _NAME_
 	The IPVS scheduler, such as *wlc* or *sh*. The default is that of the node, and *wrr* if a backend has a weight over 1.

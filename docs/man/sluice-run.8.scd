@@ -408,7 +408,11 @@ A Service can have settings of its own. A wrong value is reported, and the annot
 
 *sluice/health-check*: *tcp*, *udp*, *dns* or _URL_
 	Check each backend, and give it weight 0 while it fails. *docs/health-checks.md* describes the checks, and
-	*docs/reference/annotations.md* their other annotations.
+	*docs/reference/annotations.md* their other annotations. A URL like *tcp:///PING%0d%0a* or *udp:///ping* sends that payload,
+	and needs a response.
+
+*sluice/health-check-text*: _TEXT_
+	The page or the response has to contain this text. A *tcp* check without a payload looks for it in the server's greeting.
 
 *sluice/health-check-first*: *true* or *false*
 	*true*: a new backend gets no connections before it has passed a check. At a start, backends that the kernel has in

@@ -172,6 +172,7 @@ static void on_late(struct target *t)
 {
 	struct mono end = mono_after(t->began, t->check.timeout_ms + t->checker->awake.lost_ms - t->lost_ms);
 	char answer[ANSWER_TEXT];
+	enum probe_end how;
 
 	if (!mono_reached(end, t->checker->now)) {
 		wheel_set(&t->checker->wheel, &t->timer, end);
@@ -179,11 +180,12 @@ static void on_late(struct target *t)
 			plain_probe_renew(t->plain);
 		return;
 	}
+	how = probe_timed_out(&t->check, t->plain, answer, sizeof(answer));
 	cancel(t);
 	if (check_silence_passes(&t->check) && mono_set(t->refused_at) && t->refused_at.ms >= t->began.ms - ICMP_GAP_MS)
 		take_answer(t, PROBE_REFUSED, PROBE_REFUSED_TEXT);
 	else
-		take_answer(t, probe_timed_out(&t->check, answer, sizeof(answer)), answer);
+		take_answer(t, how, answer);
 }
 
 /* This check may leave its connection to the next one. In each interval half of the backends may, so that the load is even. Those that are new, fail or

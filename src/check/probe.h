@@ -3,6 +3,7 @@
 #include "core/model/check_spec.h"
 #include "core/model/types.h"
 
+struct plain_probe;
 struct uv_loop_s;
 
 enum probe_end {
@@ -15,14 +16,15 @@ enum probe_end {
 /* answer: "connected", "status 503", PROBE_REFUSED_TEXT; borrowed for the call. */
 typedef void probe_ended_fn(void *ctx, enum probe_end end, const char *answer);
 
-enum probe_end probe_timed_out(const struct check *check, char *ret_answer, size_t size); /* what silence means for this check */
+/* What a time-out means for this check. probe: the one that is late, before it is cancelled; NULL for one of libcurl. */
+enum probe_end probe_timed_out(const struct check *check, const struct plain_probe *probe, char *ret_answer, size_t size);
 bool probe_needs_curl(const struct check *check); /* it is for tls_probe_new(), not for plain_probe_new() */
 bool probe_can_send(const struct rs_key *to);     /* this machine has a route there; sends nothing */
 
-/* tcp: sends a SYN, and resets the connection in place of the handshake's last ACK. http: connects, asks for a page, and ends by
- * a reset too. dns, udp: sends a datagram. */
+/* tcp: sends a SYN, and resets the connection in place of the handshake's last ACK. With a payload or a text, it connects,
+ * sends the payload and reads the response. http: connects and asks for a page. Both end by a reset too.
+ * dns, udp: sends a datagram. */
 struct plain_probes;
-struct plain_probe;
 /* spare: how many sockets may stay open beside those of running probes. */
 MUST_CHECK int plain_probes_new(size_t spare, struct plain_probes **ret, struct err *err);
 void plain_probes_free(struct plain_probes *probes); /* cancel all probes before; NULL is fine */

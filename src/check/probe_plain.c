@@ -20,7 +20,7 @@
 #include <utlist.h>
 
 #define IDLE_MAX 500    /* sockets that wait for their next check: all that a busy machine ends at once */
-#define ANSWER_MAX 4096 /* of an HTTP answer, up to its status; of a datagram */
+#define ANSWER_MAX 4096 /* of an HTTP answer, up to its status; of a datagram; of the response to a tcp check */
 #define EVENTS 64
 #define STRAYS_MAX 16   /* in a row: a backend that floods us must not hold up the loop */
 
@@ -33,7 +33,8 @@ struct plain_probe {
 	bool udp;
 	uint16_t id;     /* of the DNS query */
 	bool old;        /* the connection served a check before */
-	bool asked;      /* the HTTP request was sent; dns: the second query */
+	bool asked;      /* the HTTP request or the payload, if any, was sent; dns: the second query */
+	bool responded;  /* tcp: bytes have come, but not the text */
 	bool ready;      /* in the list ready, because of events or error */
 	uint32_t events; /* of epoll */
 	int error;       /* of connect() */
@@ -49,13 +50,21 @@ struct plain_probes {
 	uint16_t last_id;
 };
 
-enum probe_end probe_timed_out(const struct check *check, char *ret_answer, size_t size)
+static const char *missing_at_timeout(const struct check *check, const struct plain_probe *probe)
 {
-	const bool passes = check_silence_passes(check);
+	if (check_silence_passes(check))
+		return "no error";
+	if (check->kind != CHECK_TCP || !probe->asked)
+		return "no answer";
+	return probe->responded ? "a response, but not the text" : "connected, but no answer";
+}
+
+enum probe_end probe_timed_out(const struct check *check, const struct plain_probe *probe, char *ret_answer, size_t size)
+{
 	char span[SPAN_TEXT];
 
-	(void)snprintf(ret_answer, size, "%s within %s", passes ? "no error" : "no answer", span_format(check->timeout_ms, span));
-	return passes ? PROBE_PASSED : PROBE_FAILED;
+	(void)snprintf(ret_answer, size, "%s within %s", missing_at_timeout(check, probe), span_format(check->timeout_ms, span));
+	return check_silence_passes(check) ? PROBE_PASSED : PROBE_FAILED;
 }
 
 int plain_probes_new(size_t spare, struct plain_probes **ret, struct err *err)
@@ -249,12 +258,12 @@ static int begin(struct plain_probe *probe)
 	socklen_t size = address_of(&probe->to, &address);
 	int error;
 
-	if (probe->check->kind == CHECK_TCP)
+	if (check_is_half_open(probe->check))
 		hold_back_ack(probe);
 	error = connect(probe->fd, (const struct sockaddr *)&address, size) < 0 ? errno : 0;
 	if (probe->udp)
 		return error ? -error : send_datagram(probe);
-	probe->old = probe->asked = false;
+	probe->old = probe->asked = probe->responded = false;
 	probe->error = error == ECONNREFUSED ? error : 0;
 	if (probe->error)
 		set_ready(probe, 0);
@@ -427,6 +436,47 @@ static void read_answer(struct plain_probe *probe)
 	}
 }
 
+/* Of a tcp check. As in read_answer(), the bytes stay in the socket, so a text is found across segments. The backend's bytes never
+ * go into the result, which logs and terminals show. */
+static void read_response(struct plain_probe *probe)
+{
+	const char *text = probe->check->text;
+	char bytes[ANSWER_MAX];
+	const ssize_t n = recv(probe->fd, bytes, sizeof(bytes), MSG_PEEK);
+
+	if (n < 0) {
+		if (errno != EAGAIN)
+			fail(probe, errno);
+		return;
+	}
+	if (n == 0)
+		end(probe, PROBE_FAILED, "closed without an answer");
+	else if (!text || memmem(bytes, (size_t)n, text, strlen(text)))
+		end(probe, PROBE_PASSED, "responded");
+	else if ((size_t)n == sizeof(bytes))
+		end(probe, PROBE_FAILED, "a response without the text in its first 4 kB");
+	else if (probe->events & EPOLLRDHUP)
+		end(probe, PROBE_FAILED, "a response without the text");
+	else
+		probe->responded = true;
+}
+
+/* A payload fits into the smallest send buffer, so the kernel takes less only if this machine is short of memory. A backend that
+ * has closed the connection may have sent its greeting before, and no further event announces that. */
+static void send_payload(struct plain_probe *probe)
+{
+	uint8_t bytes[CHECK_PAYLOAD_MAX];
+	const size_t n = check_payload(probe->check, bytes);
+	const ssize_t sent = n ? send(probe->fd, bytes, n, MSG_NOSIGNAL) : 0;
+	const bool closed = sent < 0 && (errno == EPIPE || errno == ECONNRESET);
+
+	probe->asked = true;
+	if (sent == (ssize_t)n || closed)
+		read_response(probe);
+	else
+		end(probe, PROBE_NOT_RUN, "the kernel did not take the whole payload");
+}
+
 static void read_datagrams(struct plain_probe *probe)
 {
 	enum datagram_verdict verdict = DATAGRAM_STRAY;
@@ -453,7 +503,8 @@ static void take_error(struct plain_probe *probe)
 
 	if ((probe->events & EPOLLERR) && !probe->error)
 		(void)getsockopt(probe->fd, SOL_SOCKET, SO_ERROR, &probe->error, &size);
-	/* A backend that resets the connection at once has accepted it: enough for tcp, however early we look. */
+	/* A backend that resets the connection at once has accepted it: enough for plain tcp, however early we look.
+	 * With a payload or a text, what it sent before the reset decides. */
 	if (probe->check->kind == CHECK_TCP && (probe->error == ECONNRESET || probe->error == EPIPE))
 		probe->error = 0;
 }
@@ -466,6 +517,10 @@ static void act(struct plain_probe *probe)
 		read_datagrams(probe);
 		return;
 	}
+	if (probe->asked && probe->check->kind == CHECK_TCP) {
+		read_response(probe);
+		return;
+	}
 	if (probe->asked) {
 		read_answer(probe); /* also after a reset, which a server sends if it has not read the whole request */
 		return;
@@ -475,8 +530,10 @@ static void act(struct plain_probe *probe)
 		fail(probe, probe->error);
 	else if (!(probe->events & EPOLLOUT))
 		return;
-	else if (probe->check->kind == CHECK_TCP)
+	else if (check_is_half_open(probe->check))
 		end(probe, PROBE_PASSED, "connected");
+	else if (probe->check->kind == CHECK_TCP)
+		send_payload(probe);
 	else if ((r = ask(probe)) == -EMSGSIZE)
 		end(probe, PROBE_NOT_RUN, "the path is too long");
 	else if (r < 0)

@@ -43,7 +43,7 @@ static void on_ended(void *ctx, enum probe_end end, const char *answer)
 	(void)snprintf(t->answer, sizeof(t->answer), "%s", answer);
 }
 
-/* The Service's own check, or else a SYN. Of a check with TLS or a text, only the SYN is sent. */
+/* The Service's own check, or else a SYN. Of a check with TLS, only the SYN is sent. No text is looked for. */
 static void choose_check(struct group *g, struct arena *arena)
 {
 	const json_t *json = json_object_get(g->json, "check");
@@ -53,8 +53,10 @@ static void choose_check(struct group *g, struct arena *arena)
 	g->check.statuses = json_string_value(json_object_get(json, "statuses"));
 	g->check.host_header = json_string_value(json_object_get(json, "host"));
 	g->check.timeout_ms = g->checked ? json_integer_value(json_object_get(json, "timeoutMs")) : SYN_MS;
-	if (probe_needs_curl(&g->check))
+	if (probe_needs_curl(&g->check)) {
 		g->check.kind = CHECK_TCP;
+		g->check.path = ""; /* it would be sent as a payload */
+	}
 }
 
 static void start(struct group *g, const struct backend_list *leaving, struct plain_probes *probes, struct arena *arena)
@@ -100,8 +102,12 @@ static bool keeps_waiting(struct group *g, int64_t waited_ms)
 		char answer[sizeof(t->answer)] = "no answer";
 
 		if (t->probe && over) {
+			enum probe_end end = PROBE_NOT_RUN;
+
+			if (late)
+				end = probe_timed_out(&g->check, t->probe, answer, sizeof(answer));
 			plain_probe_cancel(t->probe);
-			on_ended(t, late ? probe_timed_out(&g->check, answer, sizeof(answer)) : PROBE_NOT_RUN, answer);
+			on_ended(t, end, answer);
 		}
 		open = open || t->probe;
 	}

@@ -121,7 +121,7 @@ static bool has_route(void *ctx, const struct rs_key *to)
 
 static enum answer probe(void *ctx, const struct rs_key *to)
 {
-	static const struct check tcp = { .kind = CHECK_TCP };
+	static const struct check tcp = { .kind = CHECK_TCP, .host = "", .path = "" };
 	struct second_try *t = ctx;
 	struct open_probe *open;
 	bool no_route;

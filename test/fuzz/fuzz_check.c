@@ -22,6 +22,20 @@ static void send_and_judge(const struct check *check, const uint8_t *response, s
 	assert(verdict != DATAGRAM_PASSES || (n >= 12 && memcmp(response, "AB", 2) == 0));
 }
 
+/* `sluice drain` gets the check from the daemon in this form. */
+static void format_and_parse(const struct check *check, struct arena *arena)
+{
+	CLEANUP(free_p) char *url = check_format(check);
+	struct check again = CHECK_STANDARD;
+	uint8_t payload[CHECK_PAYLOAD_MAX];
+
+	assert(check_parse(url, arena, &again) == 0 && check_equal(check, &again));
+	if (check->kind != CHECK_TCP)
+		return;
+	assert(check_payload(check, payload) <= sizeof(payload));
+	assert(check_is_half_open(check) == (check_payload(check, payload) == 0));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
 	const uint8_t *newline = memchr(data, '\n', n);
@@ -36,6 +50,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 
 		assert(check_equal(&check, &copy));
 		assert(!strpbrk(check.host, " \r") && !strpbrk(check.path, " \r"));
+		format_and_parse(&check, arena);
 		check.text = rest % 2 ? "ok" : NULL;
 		if (check_is_datagram(&check))
 			send_and_judge(&check, data + n - rest, rest);

@@ -77,6 +77,11 @@ static int hex_digit(char c)
 	return c >= '0' && c <= '9' ? c - '0' : (c | 0x20) >= 'a' && (c | 0x20) <= 'f' ? (c | 0x20) - 'a' + 10 : -1;
 }
 
+static bool takes_payload(enum check_kind kind)
+{
+	return kind == CHECK_TCP || kind == CHECK_UDP;
+}
+
 /* Returns the size. -1: a wrong escape, or too many bytes. */
 static int unescape(const char *text, uint8_t ret[CHECK_PAYLOAD_MAX])
 {
@@ -146,11 +151,9 @@ static int parse_url(const char *text, struct arena *arena, struct check *ret)
 	path = host + n_host + n_port;
 	if ((n_port && host[n_host] != ':') || !take_port(host + n_host, n_port, &port) || !is_path(path))
 		return -EINVAL;
-	if (kind == CHECK_TCP && (n_host || *path))
-		return -EINVAL;
 	if (!http)
 		path += *path == '/';
-	if (kind == CHECK_UDP && (n_host || unescape(path, payload) < 0))
+	if (takes_payload(kind) && (n_host || unescape(path, payload) < 0))
 		return -EINVAL;
 	if (kind == CHECK_DNS) {
 		if (!n_host) { /* the form of RFC 4501: dns://:53/example.org */
@@ -197,7 +200,7 @@ char *check_format(const struct check *check)
 	if (!*check->host && !check->port && !*check->path && !type)
 		return xstrdup(check_word(check->kind));
 	return xfmt("%s://%s%s%s%s%s%s", check_word(check->kind), check->host, port,
-		    check->kind == CHECK_UDP && *check->path ? "/" : "", check->path, type ? "?type=" : "", type ? type : "");
+		    takes_payload(check->kind) && *check->path ? "/" : "", check->path, type ? "?type=" : "", type ? type : "");
 }
 
 /* Three digits from 200 to 599, and the blanks after them. 0: there are none. */
@@ -279,6 +282,16 @@ bool check_is_http(const struct check *check)
 bool check_is_datagram(const struct check *check)
 {
 	return check->kind == CHECK_DNS || check->kind == CHECK_UDP;
+}
+
+bool check_is_half_open(const struct check *check)
+{
+	return check->kind == CHECK_TCP && !*check->path && !check->text;
+}
+
+bool check_takes_text(const struct check *check)
+{
+	return check_is_http(check) || takes_payload(check->kind);
 }
 
 bool check_silence_passes(const struct check *check)

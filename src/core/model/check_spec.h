@@ -4,7 +4,7 @@
 
 #define CHECK_TIMES_MAX 100 /* for rise and fall */
 #define CHECK_SPAN_MIN_MS 10
-#define CHECK_PAYLOAD_MAX 1024 /* bytes that a udp check sends */
+#define CHECK_PAYLOAD_MAX 1024 /* bytes that a tcp or udp check sends */
 #define CHECK_TEXT_MAX 1024
 #define CHECK_STATUSES "200-399"
 
@@ -19,16 +19,16 @@ struct check {
 	uint32_t rise, fall; /* how many answers in a row put a backend back into service, or out of it */
 	int64_t interval_ms, timeout_ms;
 	const char *host;    /* http: goes into the Host header, with the port; dns: the name to ask for; "": none */
-	const char *path;    /* http: "/healthz"; udp: what to send, with escapes like %00; else "" */
+	const char *path;    /* http: "/healthz"; tcp, udp: what to send, with escapes like %00; else "" */
 	const char *host_header; /* sent as it is, in place of host; NULL: none */
 	const char *statuses;    /* those that pass: "200,300-399"; NULL: CHECK_STATUSES */
-	const char *text;        /* the page or the datagram has to contain it; NULL: none */
+	const char *text;        /* the page or the response has to contain it; NULL: none */
 };
 #define CHECK_STANDARD CHECK_OF_KIND(CHECK_NONE)
 #define CHECK_OF_KIND(k) \
 	((struct check){ .kind = (k), .rise = 2, .fall = 3, .interval_ms = 5000, .timeout_ms = 2000, .host = "", .path = "" })
 
-/* "tcp", "tcp://:8080", "http://:8080/healthz", "dns://example.org?type=A", "udp:///ping", and short forms like "/healthz" or
+/* "tcp", "tcp://:8080", "http://:8080/healthz", "dns://example.org?type=A", "tcp:///ping", and short forms like "/healthz" or
  * "tcp:8080". Sets only kind, port, dns_type, host and path, in arena. -EINVAL. */
 MUST_CHECK int check_parse(const char *text, struct arena *arena, struct check *ret);
 char *check_format(const struct check *check); /* the inverse; owned: free() */
@@ -40,6 +40,8 @@ const char *check_word(enum check_kind kind); /* "tcp" */
 
 bool check_is_http(const struct check *check);     /* or https */
 bool check_is_datagram(const struct check *check); /* dns or udp */
+bool check_is_half_open(const struct check *check); /* tcp without a payload or a text: it sends only a SYN */
+bool check_takes_text(const struct check *check);   /* its kind has a use for sluice/health-check-text */
 bool check_status_passes(const struct check *check, unsigned status);
 bool check_silence_passes(const struct check *check); /* it expects no response, so only an error fails it */
-size_t check_payload(const struct check *check, uint8_t ret[CHECK_PAYLOAD_MAX]); /* of a udp check; returns the size */
+size_t check_payload(const struct check *check, uint8_t ret[CHECK_PAYLOAD_MAX]); /* of a tcp or udp check; returns the size */

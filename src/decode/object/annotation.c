@@ -66,7 +66,7 @@ static const struct annotation {
 	{ PREFIX "health-check-status", SERVICE(check.statuses), &a_status, CHECK_STATUSES, SUSPEND,
 	  "The statuses with which an `http` or `https` check passes." },
 	{ PREFIX "health-check-text", SERVICE(check.text), &a_text, NULL, SUSPEND,
-	  "The page, or the response to a `udp` check, has to contain this text." },
+	  "The page, or the response to a `tcp` or `udp` check, has to contain this text." },
 	{ PREFIX "health-check-host", SERVICE(check.host_header), &a_host, NULL, SUSPEND,
 	  "The `Host` header of an `http` or `https` check, sent as it is written." },
 	{ PREFIX "health-check-interval", SERVICE(check.interval_ms), &a_span, "5s", NULL,
@@ -274,8 +274,17 @@ static void fit_to_check(const struct field *annotations, const struct check *ch
 		return;
 	if (check->statuses || check->host_header)
 		object_mistake(check->statuses ? &status : &host, mistake, "needs an http or https check", "ignored");
-	if (check->text && check->kind != CHECK_UDP)
-		object_mistake(&text, mistake, "needs an http, https or udp check", "ignored");
+	if (check->text && !check_takes_text(check))
+		object_mistake(&text, mistake, "needs an http, https, tcp or udp check", "ignored");
+}
+
+static bool is_used_by(const struct syntax *syntax, const struct check *check)
+{
+	if (syntax == &a_check)
+		return true;
+	if (syntax == &a_text)
+		return check_takes_text(check);
+	return check_is_http(check);
 }
 
 /* A wrong detail suspends only a check that would use it. */
@@ -289,8 +298,7 @@ static void suspend_checks(struct service *service)
 
 		if (w->kept || table[w->row].safe != SUSPEND || (w->misspelt && syntax != &a_check))
 			continue;
-		w->instead = syntax == &a_check || check_is_http(check) || (syntax == &a_text && check->kind == CHECK_UDP) ?
-			     SUSPEND : "ignored";
+		w->instead = is_used_by(syntax, check) ? SUSPEND : "ignored";
 		service->checks_suspended = service->checks_suspended || w->instead == SUSPEND;
 	}
 }

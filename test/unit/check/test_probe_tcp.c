@@ -203,7 +203,7 @@ static void descriptors_are_left(void **state)
  * both kinds take turns on one socket. */
 static void the_server_does_not_see_a_tcp_probe(void **state)
 {
-	static const struct check tcp = { .kind = CHECK_TCP };
+	static const struct check tcp = { .kind = CHECK_TCP, .host = "", .path = "" };
 	struct server server = server_new(OK);
 	struct plain_probes *probes = probes_new();
 
@@ -232,7 +232,7 @@ static void the_server_does_not_see_a_tcp_probe(void **state)
 /* The kernel responds to a SYN for a server that hangs, but only until clients have filled its queue. */
 static void a_full_queue_gets_no_pass(void **state)
 {
-	static const struct check tcp = { .kind = CHECK_TCP };
+	static const struct check tcp = { .kind = CHECK_TCP, .host = "", .path = "" };
 	struct server server = server_new(NULL);
 	struct sockaddr_in at = { AF_INET, htons(server.at.port), { htonl(INADDR_LOOPBACK) }, { 0 } };
 	CLEANUP(close_p) int client = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);

@@ -14,6 +14,9 @@ static void annotations_for_checks(void **state)
 		{ "tcp", { .kind = CHECK_TCP, .host = "", .path = "" } },
 		{ "TCP", { .kind = CHECK_TCP, .host = "", .path = "" } },
 		{ "tcp://:8080", { .kind = CHECK_TCP, .port = 8080, .host = "", .path = "" } },
+		{ "tcp://:80/", { .kind = CHECK_TCP, .port = 80, .host = "", .path = "" } },
+		{ "tcp:///PING%0d%0a", { .kind = CHECK_TCP, .host = "", .path = "PING%0d%0a" } },
+		{ "tcp://:6379//%00", { .kind = CHECK_TCP, .port = 6379, .host = "", .path = "/%00" } },
 		{ "http://:8080/healthz", { .kind = CHECK_HTTP, .port = 8080, .host = "", .path = "/healthz" } },
 		{ "http:///", { .kind = CHECK_HTTP, .host = "", .path = "/" } },
 		{ "http://", { .kind = CHECK_HTTP, .host = "", .path = "/" } },
@@ -26,9 +29,9 @@ static void annotations_for_checks(void **state)
 		{ "udp", { .kind = CHECK_UDP, .host = "", .path = "" } },
 		{ "udp://:7/ping%0a", { .kind = CHECK_UDP, .port = 7, .host = "", .path = "ping%0a" } },
 	};
-	static const char *const bad[] = { "", "suspended", ":80", "//a/b", "http//a", "icmp", "tc", "tcpx", "tcp://host:80", "tcp://:80/", "http://:0/",
+	static const char *const bad[] = { "", "suspended", ":80", "//a/b", "http//a", "icmp", "tc", "tcpx", "tcp://host:80", "tcp:///%0", "http://:0/",
 					   "http://:65536/", "http://:/", "http://:80x/", "http://:123456/", "http://a b/", "http://:80/a b", "http://:80/a\nb",
-					   "http://u@host/", "http://:80/#top", "tcp ",
+					   "http://u@host/", "http://:80/#top", "tcp ", "tcp://host/a", "tcp:///a b",
 					   "dns://a..b", "dns://.a", "dns://192.0.2.1/a.org", "dns://a?type=", "dns://a?type=B",
 					   "dns://a?class=IN", "dns:///a/b", "udp://host", "udp:///%", "udp:///%0", "udp:///%0g" };
 	struct arena *arena = arena_new();

@@ -100,7 +100,9 @@ static void wrong_annotations_are_warnings(void **state)
 		{ ANNOTATED("sluice/health-check: tcp, sluice/health-check-status: 200"),
 		  "metadata.annotations.sluice/health-check-status needs an http or https check, is \"200\": ignored" },
 		{ ANNOTATED("sluice/health-check: dns, sluice/health-check-text: ok"),
-		  "metadata.annotations.sluice/health-check-text needs an http, https or udp check, is \"ok\": ignored" },
+		  "metadata.annotations.sluice/health-check-text needs an http, https, tcp or udp check, is \"ok\": ignored" },
+		{ ANNOTATED("sluice/health-check: tcp, sluice/health-check-text: ''"),
+		  "metadata.annotations.sluice/health-check-text must be a text of 1 to 1024 bytes, is \"\": " SUSPENDED },
 		{ ANNOTATED("sluice/health-check-rise: 0"), "metadata.annotations.sluice/health-check-rise must be a number from 1 to 100, is \"0\": using 2" },
 		{ ANNOTATED("sluice/health-check-fall: '101'"), "metadata.annotations.sluice/health-check-fall must be a number from 1 to 100, is \"101\": using 3" },
 		{ ANNOTATED("sluice/drain-limit: soon"), "metadata.annotations.sluice/drain-limit must be a duration like 30s or 1m30s, or none, is "
