@@ -38,7 +38,8 @@ The command accepts all options of *sluice-run*(8), so you can give it the daemo
 and mean the same as for the daemon, whose man page describes them in full:
 
 *--manifests* _DIR_|_FILE_
-	Read one _FILE_, or all files below _DIR_, that end in .yaml, .yml or .json.
+	Read one _FILE_ of any name, or all files below _DIR_ that end in .yaml, .yml or .json. A _FILE_ with another ending may hold
+	YAML or JSON. It cannot be a pipe.
 
 *--kubeconfig* _FILE_
 	Read Services, EndpointSlices and Nodes from the API server in _FILE_'s current context. The command fails if that takes more than

@@ -7,7 +7,7 @@ sluice-run - run the service proxy of this node
 # SYNOPSIS
 
 *sluice run* *--kubeconfig* _FILE_ [_OPTIONS_]++
-*sluice run* *--manifests* _DIR_ [_OPTIONS_]
+*sluice run* *--manifests* _DIR_|_FILE_ [_OPTIONS_]
 
 # DESCRIPTION
 
@@ -59,8 +59,9 @@ shows the first line of *sluice status*.
 An empty value means the default, as with kube-proxy, except that it turns an address to listen on off. _TIME_ is a duration like _30s_ or _1m30s_.
 
 *--manifests* _DIR_|_FILE_
-	Read one _FILE_, or all files below _DIR_, that end in .yaml, .yml or .json, and follow their changes: Service (v1), EndpointSlice
-	(discovery.k8s.io/v1 and v1beta1), Endpoints (v1) and Node (v1). A file may have several documents, and lists. Names that
+	Read one _FILE_ of any name, or all files below _DIR_ that end in .yaml, .yml or .json, and follow their changes:
+	Service (v1), EndpointSlice
+	(discovery.k8s.io/v1 and v1beta1), Endpoints (v1) and Node (v1). A file may have several documents, and lists. Below _DIR_, names that
 	start with a dot are skipped; links are followed. Objects of other kinds and files of other programs do not matter.
 	As with kubectl, YAML may have merge keys (_<<_), _yes_ and _no_, and octal numbers with a leading 0. A file is UTF-8, or UTF-16
 	with a byte order mark.

@@ -99,6 +99,7 @@ static void add_source(const struct source *source, struct view *view)
 {
 	source->v->state(source, &view->source);
 	view->source.trouble = arena_strdup(view->arena, view->source.trouble); /* it may be over before the view is sent */
+	view->source.name = arena_strdup(view->arena, view->source.name); /* a missing directory may turn out to be a file */
 }
 
 static struct view *on_view(void *ctx, const struct view_query *ask)

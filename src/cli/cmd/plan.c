@@ -103,7 +103,9 @@ static size_t n_others; /* nftw() takes no context */
 
 static int on_file(const char *path, const struct stat *st, int type, struct FTW *place)
 {
-	if (place->level && manifest_name_hidden(path + place->base))
+	if (!place->level) /* the operator has named it, so its name does not matter */
+		return FTW_CONTINUE;
+	if (manifest_name_hidden(path + place->base))
 		return FTW_SKIP_SUBTREE;
 	n_others += type == FTW_F && !manifest_name_matches(path + place->base);
 	return FTW_CONTINUE;

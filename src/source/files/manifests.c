@@ -28,6 +28,7 @@ enum sync_state { SYNC_NONE, SYNC_PARTIAL, SYNC_DONE };
 
 struct manifests {
 	struct source source;
+	char *path;           /* as the operator gave it */
 	char *dir, *name;
 	struct manifest_set *set;
 	struct manifest_watch *watch; /* NULL if the directory is only read once */
@@ -43,12 +44,51 @@ struct manifests {
 	bool wide;            /* the next scan looks at every file, not only at those with events */
 	bool lost;            /* the directory cannot be read, and the log has said so */
 	struct mono lost_since;
-	bool brake;           /* doubt that all files are deleted */
+	int64_t brake_ms;     /* above 0: doubt that all files are deleted */
 	bool confirmed;       /* the operator has confirmed it */
 	uint64_t scans;
 	int watch_failure;    /* the reported errno of manifest_watch_failure() */
 	enum sync_state sync;
 };
+
+/* The name in path, if that is a single file; NULL: it is a directory. While it is missing, only its ending can tell. */
+static const char *file_in(const char *path)
+{
+	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
+	struct stat st;
+
+	if (stat(path, &st) < 0)
+		return manifest_name_matches(name) ? name : NULL;
+	return S_ISREG(st.st_mode) ? name : NULL;
+}
+
+static void open_set(struct manifests *m)
+{
+	const char *only = file_in(m->path);
+	size_t n = only ? (size_t)(only - m->path) : strlen(m->path);
+
+	while (n > 1 && m->path[n - 1] == '/')
+		n--;
+	m->dir = n || !only ? xfmt("%.*s", (int)n, m->path) : xstrdup(".");
+	m->name = only ? xfmt("file %s", m->path) : xfmt("directory %s", m->dir);
+	m->set = manifest_set_new(m->dir, only, m->brake_ms, &m->sink);
+}
+
+static void close_set(struct manifests *m)
+{
+	manifest_set_free(m->set);
+	free(m->dir);
+	free(m->name);
+}
+
+/* A path that was missing at the start may turn out to be a file. */
+static void reopen_if_never_read(struct manifests *m)
+{
+	if (m->sync != SYNC_NONE || !manifest_set_empty(m->set))
+		return;
+	close_set(m);
+	open_set(m);
+}
 
 /* Takes line. */
 static void report(const struct manifests *m, enum log_level level, char *line)
@@ -59,7 +99,7 @@ static void report(const struct manifests *m, enum log_level level, char *line)
 
 static bool is_empty_at_start(const struct manifests *m)
 {
-	return m->sync != SYNC_DONE && m->loop && m->brake && !m->confirmed && manifest_set_empty(m->set);
+	return m->sync != SYNC_DONE && m->loop && m->brake_ms > 0 && !m->confirmed && manifest_set_empty(m->set);
 }
 
 /* Tells the sink when it has everything that can be read, and later when nothing is unreadable any more. */
@@ -124,8 +164,10 @@ static void scan_now(struct manifests *m)
 {
 	struct err err = { 0 };
 	int64_t began = mono_now().ms, took;
-	int r = scan(m, &err);
+	int r;
 
+	reopen_if_never_read(m);
+	r = scan(m, &err);
 	took = mono_now().ms - began;
 	if (!m->running)
 		return;
@@ -133,7 +175,7 @@ static void scan_now(struct manifests *m)
 	if (r < 0 && !m->lost)
 		report(m, LOG_ERROR, xfmt("%s: cannot be read: %s; keeping the known Services, trying again every second", m->dir, err.text));
 	if (r == 0 && m->lost)
-		report(m, LOG_INFO, xfmt("%s can be read again", m->dir));
+		report(m, LOG_INFO, xfmt("%s can be read again", m->path));
 	if (!m->lost)
 		m->lost_since = mono_now();
 	m->lost = r < 0;
@@ -256,9 +298,8 @@ static void m_free(struct source *source)
 	if (!m)
 		return;
 	manifest_watch_free(m->watch);
-	manifest_set_free(m->set);
-	free(m->dir);
-	free(m->name);
+	close_set(m);
+	free(m->path);
 	free(m);
 }
 
@@ -283,28 +324,14 @@ static void m_mistakes(const struct source *source, void (*each)(void *ctx, cons
 
 static const struct source_vtbl manifests_vtbl = { .start = m_start, .rescan = m_rescan, .state = m_state, .mistakes = m_mistakes, .stop = m_stop, .free = m_free };
 
-/* The name in path, if that is a single manifest, or will be one; NULL: it is a directory. */
-static const char *file_in(const char *path)
-{
-	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
-	struct stat st;
-
-	return manifest_name_matches(name) && (stat(path, &st) < 0 || !S_ISDIR(st.st_mode)) ? name : NULL;
-}
-
-static struct manifests *make(const char *dir, int64_t brake_ms)
+static struct manifests *make(const char *path, int64_t brake_ms)
 {
 	struct manifests *m = xzalloc(sizeof(*m));
-	const char *only = file_in(dir);
-	size_t n = only ? (size_t)(only - dir) : strlen(dir);
 
-	while (n > 1 && dir[n - 1] == '/')
-		n--;
 	m->source.v = &manifests_vtbl;
-	m->dir = n || !only ? xfmt("%.*s", (int)n, dir) : xstrdup(".");
-	m->name = only ? xfmt("file %s", dir) : xfmt("directory %s", m->dir);
-	m->brake = brake_ms > 0;
-	m->set = manifest_set_new(m->dir, only, brake_ms, &m->sink);
+	m->path = xstrdup(path);
+	m->brake_ms = brake_ms;
+	open_set(m);
 	return m;
 }
 

@@ -20,7 +20,12 @@ bool manifest_name_json(const char *name)
 	return ends_with(name, ".json");
 }
 
+bool manifest_name_yaml(const char *name)
+{
+	return ends_with(name, ".yaml") || ends_with(name, ".yml");
+}
+
 bool manifest_name_matches(const char *name)
 {
-	return !manifest_name_hidden(name) && (ends_with(name, ".yaml") || ends_with(name, ".yml") || manifest_name_json(name));
+	return !manifest_name_hidden(name) && (manifest_name_yaml(name) || manifest_name_json(name));
 }

@@ -5,3 +5,4 @@
 bool manifest_name_hidden(const char *name);  /* starts with a dot: skipped */
 bool manifest_name_matches(const char *name); /* *.yaml, *.yml, *.json, *.YAML */
 bool manifest_name_json(const char *name);    /* *.json */
+bool manifest_name_yaml(const char *name);    /* *.yaml, *.yml */

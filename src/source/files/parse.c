@@ -541,6 +541,17 @@ static void report_end(const struct loader *l, bool was_bad)
 		l->sink->report(l->sink->ctx, l->n_unreported || l->n_no_effect > NO_EFFECT_MAX ? LOG_WARN : LOG_INFO, line);
 }
 
+/* A file with another ending is JSON if it parses as that, and else YAML. Neither grammar has all of the other. */
+static int parse_by_name(struct loader *l, const char *text, size_t n, struct document_error *ret_error)
+{
+	const char *name = l->file->rel;
+	const bool json = manifest_name_json(name);
+
+	if (!json && !manifest_name_yaml(name) && document_parse(text, n, true, take_document, l, ret_error) == 0)
+		return 0;
+	return document_parse(text, n, json, take_document, l, ret_error);
+}
+
 void manifest_text_load(struct manifest_file *file, const char *path, const char *text, size_t n, bool quiet,
 			const struct source_sink *sink)
 {
@@ -551,7 +562,7 @@ void manifest_text_load(struct manifest_file *file, const char *path, const char
 	int r;
 
 	manifest_file_clear_mistakes(file);
-	r = document_parse(text, n, json, take_document, &l, &error);
+	r = parse_by_name(&l, text, n, &error);
 
 	file->bad = r < 0 && (json || r == -E2BIG || !take_parts(&l, text, n));
 	file->flawed = r < 0;

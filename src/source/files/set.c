@@ -378,7 +378,7 @@ static bool look_at(void *ctx, const struct manifest_named *named)
 		return false; /* it may be a link on the way to the file */
 	if (gone ? errno != ENOENT : !S_ISREG(found.st.st_mode))
 		return false;
-	if (!gone && manifest_name_matches(named->name))
+	if (!gone && (set->only || manifest_name_matches(named->name)))
 		on_file(set, &found);
 	file = find_file(set, rel);
 	if (file && (gone || !file->seen)) {

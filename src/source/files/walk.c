@@ -138,12 +138,30 @@ static int enter(struct walker *w, int dirfd, const char *name, const char *rel,
 	return walk_folder(w, fd, rel, err);
 }
 
+/* The walk is in the folder of a file that the operator has named. */
+static bool seeks_named_file(const struct walker *w)
+{
+	return w->visitor->only && w->depth == 1;
+}
+
+static bool is_skipped(const struct walker *w, const char *name)
+{
+	if (seeks_named_file(w))
+		return strcmp(name, w->visitor->only) != 0;
+	return manifest_name_hidden(name);
+}
+
+static bool counts_as_manifest(const struct walker *w, const char *name)
+{
+	return seeks_named_file(w) || manifest_name_matches(name);
+}
+
 /* stat() failed: the file has just disappeared, or it is a broken link, or another error. */
 static void visit_failed(struct walker *w, const struct manifest_found *found, bool is_link)
 {
 	if (found->error == ENOENT && !is_link)
 		return;
-	if (manifest_name_matches(found->name))
+	if (counts_as_manifest(w, found->name))
 		w->visitor->file(w->visitor->ctx, found);
 	else
 		w->visitor->unreadable(w->visitor->ctx, found->rel, found->error);
@@ -152,7 +170,7 @@ static void visit_failed(struct walker *w, const struct manifest_found *found, b
 static int visit(struct walker *w, int dirfd, int dir, const struct dirent *entry, const char *rel, struct err *err)
 {
 	struct manifest_found found = { .rel = rel, .dirfd = dirfd, .name = entry->d_name, .dir = dir };
-	bool is_manifest = manifest_name_matches(entry->d_name), is_link;
+	bool is_manifest = counts_as_manifest(w, entry->d_name), is_link;
 	struct stat st;
 
 	if (entry->d_type != DT_DIR && entry->d_type != DT_LNK && entry->d_type != DT_UNKNOWN && !is_manifest)
@@ -194,7 +212,7 @@ static int walk_entries(struct walker *w, DIR *stream, int dir, const char *rel,
 	while (r == 0 && (errno = 0, entry = readdir(stream))) {
 		CLEANUP(free_p) char *path = NULL;
 
-		if (manifest_name_hidden(entry->d_name) || (w->visitor->only && !*rel && strcmp(entry->d_name, w->visitor->only)))
+		if (is_skipped(w, entry->d_name))
 			continue;
 		if (asprintf(&path, "%s%s%s", rel, *rel ? "/" : "", entry->d_name) < 0)
 			abort();
@@ -223,10 +241,21 @@ static int walk_folder(struct walker *w, int fd, const char *rel, struct err *er
 	w->path[w->depth].dev = st.st_dev;
 	w->path[w->depth].ino = st.st_ino;
 	w->depth++;
+	if (seeks_named_file(w)) /* the folder's watch judges events by names */
+		(void)manifest_watch_name(w->watch, dir, w->visitor->only);
 	r = walk_entries(w, stream, dir, rel, err);
 	w->depth--;
 	(void)closedir(stream);
 	return r;
+}
+
+static int cannot_open(const char *dir, int error, struct err *err)
+{
+	struct stat st;
+
+	if (error == ENOTDIR && stat(dir, &st) == 0 && !S_ISREG(st.st_mode))
+		return err_set(err, -error, "it is neither a directory nor a regular file: write the manifests to a file");
+	return err_set(err, -error, "%s", strerror(error));
 }
 
 int manifest_tree_walk(const char *dir, struct manifest_watch *watch, const struct manifest_visitor *visitor, struct err *err)
@@ -237,6 +266,6 @@ int manifest_tree_walk(const char *dir, struct manifest_watch *watch, const stru
 	(void)follow(&w, AT_FDCWD, dir);
 	fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (fd < 0)
-		return err_set(err, -errno, "%m%s", errno == ENOTDIR ? ", nor a file that ends in .yaml, .yml or .json" : "");
+		return cannot_open(dir, errno, err);
 	return walk_folder(&w, fd, "", err);
 }

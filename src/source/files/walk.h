@@ -24,7 +24,7 @@ struct manifest_visitor {
 	void (*file)(void *ctx, const struct manifest_found *found);
 	/* A subfolder that cannot be read, or a link whose target is missing or cannot be read. */
 	void (*unreadable)(void *ctx, const char *rel, int error);
-	const char *only; /* skip all other names in dir itself; NULL: none */
+	const char *only; /* the one name to visit in dir itself, even if it is hidden or has another ending; NULL: all */
 };
 
 /* Calls file for each regular file below dir that has a manifest's name, in any order. If a link

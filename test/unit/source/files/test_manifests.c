@@ -159,7 +159,7 @@ static void the_directory_must_be_there(void **state)
 {
 	struct world *w = *state;
 	struct source_sink sink = world_sink(w);
-	CLEANUP(free_p) char *file = at(w, "a.txt"), *none = at(w, "none");
+	CLEANUP(free_p) char *file = at(w, "a.txt/"), *none = at(w, "none");
 	struct err err = { 0 };
 
 	put(w, "a.txt", "");
