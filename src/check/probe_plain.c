@@ -226,10 +226,10 @@ static void set_ready(struct plain_probe *probe, uint32_t events)
 	DL_APPEND(probe->probes->ready, probe);
 }
 
-static void unset_ready(struct plain_probe *probe)
+static void unset_ready(struct plain_probes *probes, struct plain_probe *probe)
 {
 	probe->ready = false;
-	DL_DELETE(probe->probes->ready, probe);
+	DL_DELETE(probes->ready, probe);
 }
 
 static int send_datagram(struct plain_probe *probe)
@@ -327,7 +327,7 @@ struct plain_probe *plain_probe_new(struct plain_probes *probes, const struct ch
 void plain_probe_cancel(struct plain_probe *probe)
 {
 	if (probe->ready)
-		unset_ready(probe);
+		unset_ready(probe->probes, probe);
 	probe->probes->n_open--;
 	put_back(probe);
 }
@@ -380,7 +380,7 @@ void plain_probe_renew(struct plain_probe *probe)
 		return;
 	}
 	if (probe->ready)
-		unset_ready(probe);
+		unset_ready(probe->probes, probe);
 	probe->old = false;
 	r = begin_again(probe);
 	if (r < 0)
@@ -436,8 +436,8 @@ static void read_answer(struct plain_probe *probe)
 	}
 }
 
-/* Of a tcp check. As in read_answer(), the bytes stay in the socket, so a text is found across segments. The backend's bytes never
- * go into the result, which logs and terminals show. */
+/* Of a tcp check. As in read_answer(), the bytes stay in the socket, so a text is found across segments. The backend's bytes
+ * never go into the result, which logs and terminals show. */
 static void read_response(struct plain_probe *probe)
 {
 	const char *text = probe->check->text;
@@ -553,7 +553,7 @@ void plain_probes_read(struct plain_probes *probes)
 		while (probes->ready) {
 			struct plain_probe *probe = probes->ready;
 
-			unset_ready(probe);
+			unset_ready(probes, probe);
 			act(probe);
 		}
 	} while (n == EVENTS);
