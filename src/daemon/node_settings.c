@@ -160,6 +160,7 @@ static int apply_sysctls(struct node_settings *s, struct err *err)
 	struct sysctl_options options = sysctl_options_of(s->config);
 
 	options.many_servers = reconcile_servers(s->reconcile) > MANY_SERVERS;
+	options.defers_tracking = s->config->manifests && !s->has_filter;
 	return sysctl_apply(&options, on_sysctl, s, err);
 }
 
@@ -170,6 +171,16 @@ void node_settings_keep_sysctls(void *ctx)
 
 	(void)apply_sysctls(s, &err);
 	check_setting(s, "sysctls", PROBLEM_NODE, &err);
+}
+
+/* Earlier, the sysctl would break each new connection with direct routing behind a firewall (kernel/filter/one_way.c). */
+void node_settings_see_filter(void *ctx)
+{
+	struct node_settings *s = ctx;
+
+	s->has_filter = true;
+	if (s->config->manifests)
+		node_settings_keep_sysctls(s);
 }
 
 int node_settings_start(struct node_settings *s, struct err *err)

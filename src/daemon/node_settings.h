@@ -13,6 +13,7 @@ struct node_settings { /* borrows its parts */
 	struct kernel *kernel;
 	struct journal *journal;
 	struct reconcile *reconcile;
+	bool has_filter; /* node_settings_see_filter() was called */
 };
 
 /* Sets all of them. Fails only for a sysctl that drains rely on. */
@@ -29,3 +30,5 @@ struct journal_change;
 int node_settings_restore_timeouts(struct kernel *kernel, const struct journal_change *change, struct err *err);
 /* reconcile_options.on_udp_use. ctx: a struct node_settings. */
 void node_settings_see_udp(void *ctx, bool only_dns);
+/* reconcile_options.on_filter. A director lets IPVS keep conntrack entries only from then on. ctx: a struct node_settings. */
+void node_settings_see_filter(void *ctx);

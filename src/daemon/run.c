@@ -338,6 +338,7 @@ static void open_reconcile(struct run *run)
 
 	options.before_cut = node_settings_keep_sysctls;
 	options.on_udp_use = node_settings_see_udp;
+	options.on_filter = node_settings_see_filter;
 	options.settings_ctx = &run->settings;
 	if (run->source && run->source->v->has_nodes) {
 		options.has_nodes = has_nodes;
@@ -376,7 +377,7 @@ static int open_kernel_and_journal(struct run *run, struct err *err)
 	journal_set_device(run->journal, run->config->device); /* written together with the first address */
 	run->sync.want = run->config->cluster.sync;
 	connection_sync_keep(&run->sync, run->kernel, run->journal, reconcile_problems(run->reconcile));
-	run->settings = (struct node_settings){ run->config, run->kernel, run->journal, run->reconcile };
+	run->settings = (struct node_settings){ run->config, run->kernel, run->journal, run->reconcile, .has_filter = false };
 	return node_settings_start(&run->settings, err);
 }
 

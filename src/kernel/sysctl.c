@@ -143,6 +143,8 @@ static bool applies(const struct row *row, const struct sysctl_options *options,
 {
 	if (row->when == (options->untracked ? WHEN_TRACKED : WHEN_UNTRACKED))
 		return false;
+	if (row->when == WHEN_TRACKED && options->defers_tracking)
+		return false;
 	if ((row->when == WHEN_STRICT_ARP && !options->strict_arp) || (row->when == WHEN_MANY_SERVERS && !options->many_servers))
 		return false;
 	if (row->when == (options->keeps_sessions ? WHEN_SESSIONS_MOVE : WHEN_SESSIONS_STAY))

@@ -8,6 +8,7 @@ const char *sysctl_root(void);
 struct sysctl_options {
 	const char *root; /* sysctl_root(); tests have another tree */
 	bool untracked;   /* IPVS does without conntrack */
+	bool defers_tracking; /* leave it without conntrack for now */
 	bool strict_arp;  /* arp_ignore=1, arp_announce=2 */
 	bool many_servers; /* before Linux 6.2: do not count the traffic of each server */
 	bool synced;      /* the sync daemons run */

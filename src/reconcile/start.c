@@ -310,6 +310,8 @@ bool start_step(struct reconcile *r)
 			return failed(r);
 		if (!r->dry && r->reads.filter_intact && prepare_device(r) < 0)
 			return failed(r);
+		if (r->options.on_filter)
+			r->options.on_filter(r->options.settings_ctx);
 		advise_routes(r);
 		bound_balancers_at_start(r);
 		r->phase = PHASE_RUN;

@@ -11,6 +11,7 @@ static void add_element(struct text *ret, const struct op *op)
 		[ELEMENT_SOURCE_NODE] = "admitting this node as a client",
 		[ELEMENT_SECOND_TRY] = "giving failed connections a second try",
 		[ELEMENT_FTP] = "admitting FTP data connections",
+		[ELEMENT_ONE_WAY] = "tracking connections whose replies bypass this node",
 		[ELEMENT_STEERED] = "steering this port to IPVS",
 		[ELEMENT_LOOP_BACK] = "masquerading connections to itself of pod",
 		[ELEMENT_HOOK] = "answering the preStop hook of pod",

@@ -203,6 +203,8 @@ static void add_elements(struct layout *l, struct wanted_vs *vs)
 		(void)add_element(&found, &vs->key, ELEMENT_NODE_PORT);
 	if (has_ftp_data(l, vs))
 		(void)add_element(&found, &vs->key, ELEMENT_FTP);
+	if (vs->exposure == EXPOSURE_DIRECT && l->facts->from_files)
+		(void)add_element(&found, &vs->key, ELEMENT_ONE_WAY);
 	if (vs->claim == CLAIM_BALANCER)
 		add_ranges(l, &vs->key, &found);
 	elements_sort(found.list.v, found.list.n);

@@ -13,6 +13,7 @@
 	X(ELEMENT_SOURCE_NODE, "load-balancer-source-ip") /* key: the node itself may use it */                                      \
 	X(ELEMENT_SECOND_TRY, "second-try")             /* key: hold refusals back, and report them and silence */                  \
 	X(ELEMENT_FTP, "ftp")                           /* key, with FTP_PORT: let its data connections pass */ \
+	X(ELEMENT_ONE_WAY, "one-way")                   /* key: a director sees only the packets of its clients */ \
 	X(ELEMENT_STEERED, "steered")                   /* key: bring its packets to IPVS, although the address is not local */ \
 	X(ELEMENT_LOOP_BACK, "loop-back")               /* range.ip: a pod of this node; masqueraded when it connects to itself */     \
 	X(ELEMENT_HOOK, "hook-pods")                    /* range.ip: a pod of this node; sluice answers its hooks */

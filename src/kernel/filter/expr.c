@@ -7,11 +7,13 @@
 #include <linux/netfilter/nf_conntrack_tuple_common.h>
 #include <linux/netfilter/nf_nat.h>
 #include <linux/netfilter/nf_tables.h>
+#include <linux/rtnetlink.h>
 #include <string.h>
 
 #define CHECKSUM_AT 10 /* offsets in their headers */
 #define SCTP_CHECKSUM_AT 8
 #define TCP_ACK_AT 8
+#define TCP_FLAGS_WORD_AT 12
 #define TCP_CHECKSUM_AT 16
 
 struct expr expr_start(struct nlmsghdr *nlh, const char *name)
@@ -226,13 +228,41 @@ void load_source_key(struct nlmsghdr *nlh, enum filter_set_id set)
 	expr_payload(nlh, NFT_PAYLOAD_TRANSPORT_HEADER, 0, 2, reg_at(n + 4));
 }
 
-void expr_keep_destination(struct nlmsghdr *nlh, bool v6)
+void expr_to_local(struct nlmsghdr *nlh)
+{
+	static const uint32_t local = RTN_LOCAL;
+	const struct expr e = expr_start(nlh, "fib");
+
+	nl_put_be32(nlh, NFTA_FIB_DREG, NFT_REG_1);
+	nl_put_be32(nlh, NFTA_FIB_RESULT, NFT_FIB_RESULT_ADDRTYPE);
+	nl_put_be32(nlh, NFTA_FIB_FLAGS, NFTA_FIB_F_DADDR);
+	expr_end(nlh, e);
+	expr_cmp(nlh, NFT_CMP_EQ, &local, sizeof(local));
+}
+
+void expr_flip_tcp_flags(struct nlmsghdr *nlh, uint16_t bits)
+{
+	const uint16_t all = 0xffff, bits_be = htons(bits);
+	struct expr e;
+
+	expr_payload(nlh, NFT_PAYLOAD_TRANSPORT_HEADER, TCP_FLAGS_WORD_AT, sizeof(bits), NFT_REG_1);
+	expr_bits(nlh, NFT_REG_1, &all, &bits_be, sizeof(bits));
+	e = start_write(nlh, NFT_PAYLOAD_TRANSPORT_HEADER, TCP_FLAGS_WORD_AT, sizeof(bits));
+	nl_put_be32(nlh, NFTA_PAYLOAD_CSUM_TYPE, NFT_PAYLOAD_CSUM_INET);
+	nl_put_be32(nlh, NFTA_PAYLOAD_CSUM_OFFSET, TCP_CHECKSUM_AT);
+	expr_end(nlh, e);
+}
+
+void expr_keep_address(struct nlmsghdr *nlh, bool v6, bool source)
 {
 	struct expr e;
 
-	expr_payload(nlh, NFT_PAYLOAD_NETWORK_HEADER, v6 ? DADDR6 : DADDR, v6 ? 16 : 4, NFT_REG_1);
+	if (v6)
+		expr_payload(nlh, NFT_PAYLOAD_NETWORK_HEADER, source ? SADDR6 : DADDR6, 16, NFT_REG_1);
+	else
+		expr_payload(nlh, NFT_PAYLOAD_NETWORK_HEADER, source ? SADDR : DADDR, 4, NFT_REG_1);
 	e = expr_start(nlh, "nat");
-	nl_put_be32(nlh, NFTA_NAT_TYPE, NFT_NAT_DNAT);
+	nl_put_be32(nlh, NFTA_NAT_TYPE, source ? NFT_NAT_SNAT : NFT_NAT_DNAT);
 	nl_put_be32(nlh, NFTA_NAT_FAMILY, v6 ? NFPROTO_IPV6 : NFPROTO_IPV4);
 	nl_put_be32(nlh, NFTA_NAT_REG_ADDR_MIN, NFT_REG_1);
 	nl_put_be32(nlh, NFTA_NAT_REG_ADDR_MAX, NFT_REG_1); /* the kernel adds this and the flag, so the digest needs them */

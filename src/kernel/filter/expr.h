@@ -18,7 +18,9 @@ void expr_set_header(struct nlmsghdr *nlh, bool v6, uint32_t offset, uint32_t le
 void expr_set_source_port(struct nlmsghdr *nlh, bool sctp);          /* the same for the source port */
 void expr_cmp(struct nlmsghdr *nlh, uint32_t op, const void *p, size_t n);
 void expr_bits(struct nlmsghdr *nlh, uint32_t reg, const void *mask, const void *flip, uint32_t n); /* reg = (reg & mask) ^ flip; flip NULL: 0 */
-void expr_keep_destination(struct nlmsghdr *nlh, bool v6);           /* dnat to the present destination: later nat rules do not change it */
+void expr_keep_address(struct nlmsghdr *nlh, bool v6, bool source);  /* nat to the present one, so later nat rules leave it */
+void expr_to_local(struct nlmsghdr *nlh);                            /* matches if the node has the destination */
+void expr_flip_tcp_flags(struct nlmsghdr *nlh, uint16_t bits);       /* of bytes 12 and 13; corrects the checksum */
 void prefix_mask(unsigned bits, uint8_t ret[16]);
 void expr_lookup(struct nlmsghdr *nlh, uint32_t set, bool inverted); /* matches if the set has the key */
 void expr_verdict(struct nlmsghdr *nlh, int verdict, const char *chain);

@@ -282,6 +282,8 @@ static bool applies(enum when when, const bool sets[SET_COUNT])
 {
 	if (when == WHEN_FTP)
 		return sets[SET_FTP4];
+	if (when == WHEN_ONE_WAY)
+		return sets[SET_ONE_WAY4];
 	if (when == WHEN_STEERED)
 		return sets[SET_STEERED4];
 	if (when == WHEN_SECOND_TRY)

@@ -7,6 +7,7 @@
  *   replies.c        corrects the source of replies
  *   second_try.c     reports failing backends, and holds back their refusals
  *   steering.c       brings packets to IPVS although their destination is not local
+ *   one_way.c        lets direct routing and tunnels pass a director's firewall and nat rules
  *   pod_hooks.c      brings the kubelet's calls of hooks to sluice
  *
  * A row is { chain, comment, { steps }, condition }, and step.h explains the steps. A packet comes
@@ -19,6 +20,10 @@
 #include "kernel/filter/rules.h"
 
 static const struct filter_rule base_chains[] = {
+	/* ---- prerouting, before and after conntrack */
+	{ CHAIN_BEFORE_CT, "", { TCP, BOTH, IN(SET_ONE_WAY), GOTO(CHAIN_SWAP) }, 0 },
+	{ CHAIN_AFTER_CT, "", { TCP, BOTH, IN(SET_ONE_WAY), GOTO(CHAIN_SWAP_BACK) }, 0 },
+
 	/* ---- prerouting, nat: the first packet of a connection from a pod or another machine */
 	{ CHAIN_PRE, "", { GOTO(CHAIN_KEEP) }, 0 },
 
@@ -79,6 +84,8 @@ static const struct filter_rule base_chains[] = {
 	{ CHAIN_REROUTE, "was hidden", { BOTH, AT_ANCHOR(DESTINATION), ORIGINAL, FROM_ANCHOR(DESTINATION) }, 0 },
 
 	/* ---- postrouting, nat: the first packet of a connection */
+	/* Only IPVS sends a packet with a local destination to another machine. one_way.c has the reason. */
+	{ CHAIN_KEEP_SOURCE, "", { BOTH, IN(SET_ONE_WAY), TO_LOCAL, STEP(STEP_KEEP_SOURCE) }, 0 },
 	/* Clear the bit: the packet may pass here again, inside another packet. */
 	{ CHAIN_POST, "", { STEP(STEP_MASQ_IS_SET), STEP(STEP_MASQ_CLEAR), GOTO(CHAIN_MASQUERADE) }, 0 },
 	{ CHAIN_POST, "a pod reaches itself", { BOTH, IN(SET_LOOP_BACK), GOTO(CHAIN_MASQUERADE) }, 0 },
@@ -95,6 +102,7 @@ static const struct filter_rule base_chains[] = {
 };
 
 const struct filter_rule *const filter_rule_lists[] = {
-	base_chains, filter_guarding, filter_masquerading, filter_replies, filter_second_try, filter_steering, filter_pod_hooks,
+	base_chains, filter_guarding, filter_masquerading, filter_replies, filter_second_try, filter_steering,
+	filter_one_way, filter_pod_hooks,
 };
 const size_t filter_n_rule_lists = ARRAY_SIZE(filter_rule_lists);

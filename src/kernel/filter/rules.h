@@ -4,6 +4,8 @@
 #include "kernel/filter/step.h"
 
 /* Base chains: rules.c */
+#define CHAIN_BEFORE_CT "before-conntrack"
+#define CHAIN_AFTER_CT "after-conntrack"
 #define CHAIN_PRE "prerouting"
 #define CHAIN_STEER_PRE "steer-prerouting"
 #define CHAIN_INPUT "ipvs-filter"
@@ -13,6 +15,7 @@
 #define CHAIN_HIDE_OUT "hide-output"
 #define CHAIN_STEER_OUT "steer-output"
 #define CHAIN_REROUTE "reroute"
+#define CHAIN_KEEP_SOURCE "keep-source"
 #define CHAIN_POST "nat-postrouting"
 #define CHAIN_LEAVING "filter-postrouting" /* released versions have a nat chain "postrouting", which cannot change its type */
 #define CHAIN_FROM_SERVER "from-server" /* no base chain, but the common part of two */
@@ -49,6 +52,9 @@
 #define CHAIN_STRAYS "steered-strays"
 #define CHAIN_HIDE "hide-from-ipvs"
 #define CHAIN_STEER_AGAIN "steer-behind-ipvs"
+/* one_way.c */
+#define CHAIN_SWAP "swap-flags"
+#define CHAIN_SWAP_BACK "swap-flags-back"
 /* pod_hooks.c */
 #define CHAIN_HOOKS "pod-hooks"
 
@@ -64,6 +70,9 @@
  * translate connections to local addresses, and service addresses are local. Netfilter translates a
  * destination only once, so the first rule wins. */
 #define PRIORITY_KEEP (-101)
+/* Right beside conntrack (-200), so that other programs see a packet as it came. No nat chain can come earlier than the second. */
+#define PRIORITY_BEFORE_CT (-201)
+#define PRIORITY_AFTER_CT  (-199)
 #define PRIORITY_STEER 300 /* after the chains of other programs, which must not see the anchor */
 #define PRIORITY_HIDE (-99) /* between nat (-100) and IPVS (-98) */
 #define PRIORITY_STEER_OUT (-97)
@@ -76,6 +85,7 @@ enum when {
 	WHEN_SECOND_TRY,      /* a virtual server has a backend to spare */
 	WHEN_STEERED,         /* a load balancer's address is served without being local */
 	WHEN_FTP,             /* a virtual server has the port of FTP */
+	WHEN_ONE_WAY,         /* a director has a virtual server with direct routing or a tunnel */
 	WHEN_MASQUERADE_SOME, /* masquerade_all is off */
 	WHEN_TRACKED,         /* untracked is off */
 	WHEN_UNTRACKED,
@@ -83,7 +93,7 @@ enum when {
 	WHEN_PODS_KNOWN,      /* masquerade_all, or we can tell pods of the rule's family from other clients */
 };
 
-#define FILTER_CHAINS_MAX 48
+#define FILTER_CHAINS_MAX 56
 struct filter_chain {
 	const char *name, *type; /* type NULL: no hook, only other chains lead here */
 	int hook, priority;
@@ -100,6 +110,6 @@ struct filter_rule {
 };
 /* Each list ends with a row without a chain. All rows of a chain are in one list, in their order. */
 extern const struct filter_rule filter_guarding[], filter_masquerading[], filter_replies[], filter_second_try[],
-	filter_steering[], filter_pod_hooks[];
+	filter_steering[], filter_one_way[], filter_pod_hooks[];
 extern const struct filter_rule *const filter_rule_lists[]; /* those, and that of the base chains */
 extern const size_t filter_n_rule_lists;

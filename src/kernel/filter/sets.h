@@ -42,6 +42,7 @@ enum filter_shape {
 	X(HOOK, "hook-pods", SHAPE_IP)                                                                \
 	X(SECOND_TRY, "second-try", SHAPE_KEY)                                                        \
 	X(FTP, "ftp", SHAPE_KEY)                                                                      \
+	X(ONE_WAY, "one-way", SHAPE_KEY)                                                           \
 	X(STEERED, "steered", SHAPE_TWICE)                                                            \
 	X(HELD, "held-refusals", SHAPE_CONNECTION) /* rules fill this one and all below */            \
 	X(RESETS, "held-resets", SHAPE_ACK)        /* the one above is for ICMP errors */             \

@@ -374,7 +374,17 @@ void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct
 		step_from_source(nlh, (enum filter_set_id)variant->nth);
 		return;
 	case STEP_KEEP:
-		expr_keep_destination(nlh, is_v6(variant));
+	case STEP_KEEP_SOURCE:
+		expr_keep_address(nlh, is_v6(variant), step->kind == STEP_KEEP_SOURCE);
+		return;
+	case STEP_TO_LOCAL:
+		expr_to_local(nlh);
+		return;
+	case STEP_FLIP_FLAGS:
+		expr_flip_tcp_flags(nlh, (uint16_t)step->number);
+		return;
+	case STEP_NOTRACK:
+		expr_end(nlh, expr_start(nlh, "notrack"));
 		return;
 	case STEP_MASQ_IS_SET:
 		step_marked(nlh, traffic->mark);

@@ -61,6 +61,10 @@ enum step_kind {
 	STEP_JUMP,        /* chain */
 	STEP_GOTO,
 	STEP_KEEP,        /* the destination stays, whatever later nat rules say */
+	STEP_KEEP_SOURCE, /* the same for the source */
+	STEP_TO_LOCAL,    /* the destination is an address of this node */
+	STEP_FLIP_FLAGS,  /* inverts the bits number of the 16 bits that end with TCP's flags */
+	STEP_NOTRACK,     /* a packet that conntrack has no entry for gets the state "untracked"; others stay as they are */
 	STEP_RESTORE_ADDRESS, /* the source becomes the address that the connection was made to */
 	STEP_RESTORE_PORT,    /* the same for the port; number: IPPROTO_* */
 	STEP_AT_ANCHOR,   /* offset: SOURCE or DESTINATION. That address of the packet is the anchor */
@@ -129,6 +133,7 @@ enum {
 #define FROM_RANGE STEP(STEP_FROM_RANGE)
 #define FROM_SOURCE STEP(STEP_FROM_SOURCE)
 #define KEEP STEP(STEP_KEEP)
+#define TO_LOCAL STEP(STEP_TO_LOCAL)
 enum { DESTINATION, SOURCE };
 #define TO_ANCHOR(end) { STEP_TO_ANCHOR, 0, end, 0, 0, NULL }
 #define AT_ANCHOR(end) { STEP_AT_ANCHOR, 0, end, 0, 0, NULL }
@@ -146,9 +151,11 @@ enum { DESTINATION, SOURCE };
 #define IP_RF 0x8000 /* reserved */
 #define IP_DF 0x4000
 #define TCP_FLAGS 13 /* offset */
+#define TCP_FIN 0x01
 #define TCP_SYN 0x02
 #define TCP_RST 0x04
 #define TCP_PSH 0x08
+#define TCP_ACK 0x10
 #define TCP_SYN_ACK 0x12
 #define TCP_SYN_RST_ACK 0x16
 #define TCP_RST_ACK 0x14

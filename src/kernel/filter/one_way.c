@@ -1,0 +1,47 @@
+/* Direct routing and tunnels on a director, which sees only the client's half of a connection.
+ *
+ * Without the sysctl vs/conntrack, IPVS discards the conntrack entry of each packet. So each packet
+ * is "new" to a firewall, and no nat rule sees it after IPVS. Directors' firewalls rely on that, but
+ * sluice needs the sysctl for NAT, and it applies to all virtual servers.
+ *
+ * An entry that begins with a SYN waits for the server's reply, and calls the client's packets
+ * invalid until then. One that begins with an ACK accepts any packet, as "new" (tcp_new() in
+ * nf_conntrack_proto_tcp.c). So conntrack is shown a SYN as a plain ACK. The same goes for a FIN,
+ * which is invalid without an entry, as after a pause or a fail-over. If a firewall dropped it, the
+ * connection would hold a drain for 15 minutes. IPVS deletes the entry along with its own.
+ *
+ * A reserved bit of TCP's header remembers the true flags. CHAIN_SWAP runs right before and right
+ * after conntrack. It is its own inverse, so each packet ends as it came, even one that had such a
+ * bit. Packets that the node only forwards, as a standby does, are left alone.
+ *
+ * CHAIN_KEEP_SOURCE (rules.c) keeps other programs' nat rules from the packets that IPVS sends on:
+ * the server replies to their source.
+ *
+ * A conntrack zone for SYNs would need two entries for a connection, would not help a late FIN, and
+ * would delay each client that reuses its port after a reset. Packets without tracking do not pass
+ * a rule like "ct state new accept". */
+#include "kernel/filter/rules.h"
+
+#define RESERVED_AT 12
+#define RESERVED    0x0e /* the lowest bit of that byte belongs to accurate ECN */
+#define WAS_SYN     0x08
+#define WAS_FIN     0x04
+
+#define HAS(flags, reserved) \
+	TCP, FLAGS(TCP_SYN_RST_ACK | TCP_FIN, flags), BYTE(RESERVED_AT, RESERVED, reserved, reserved), TO_LOCAL
+#define SWAP_SYN NUMBER(STEP_FLIP_FLAGS, WAS_SYN << 8 | TCP_SYN | TCP_ACK)
+#define SWAP_FIN NUMBER(STEP_FLIP_FLAGS, WAS_FIN << 8 | TCP_FIN)
+
+const struct filter_rule filter_one_way[] = {
+	{ CHAIN_SWAP, "SYN to ACK", { HAS(TCP_SYN, 0), SWAP_SYN, ACCEPT }, WHEN_TRACKED },
+	{ CHAIN_SWAP, "and back", { HAS(TCP_ACK, WAS_SYN), SWAP_SYN, ACCEPT }, WHEN_TRACKED },
+	{ CHAIN_SWAP, "FIN to ACK", { HAS(TCP_FIN | TCP_ACK, 0), SWAP_FIN, ACCEPT }, 0 },
+	{ CHAIN_SWAP, "and back", { HAS(TCP_ACK, WAS_FIN), SWAP_FIN, ACCEPT }, 0 },
+
+	/* conntrack has to see a reset, and delete the entry: IPVS drops the first SYN of a client that
+	 * reuses the ports of a closed connection which still has one (ip_vs_conn_uses_old_conntrack()).
+	 * A reset without an entry passes most firewalls if it is untracked instead of invalid. */
+	{ CHAIN_SWAP_BACK, "", { TCP, FLAGS(TCP_RST, TCP_RST), TO_LOCAL, STEP(STEP_NOTRACK) }, 0 },
+	{ CHAIN_SWAP_BACK, "", { GOTO(CHAIN_SWAP) }, 0 },
+	{ 0 },
+};
