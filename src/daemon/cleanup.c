@@ -217,16 +217,19 @@ static int restore(struct cleaning *c, const struct journal_change *change, stru
 	return sysctl_restore(sysctl_root(), change->key, change->was, change->is, err);
 }
 
-/* The newest change first, because it may depend on an older one. */
-static void clean_settings(struct cleaning *c)
+/* Those whose keys begin with prefix. The newest change first, because it may depend on an older one. */
+static void clean_settings(struct cleaning *c, const char *prefix)
 {
 	size_t n, done = 0, left = 0;
 	const struct journal_change *changes = journal_changes(c->journal, &n);
 
 	for (size_t i = n; i-- > 0;) {
 		struct err err;
-		int rc = restore(c, &changes[i], &err);
+		int rc;
 
+		if (strncmp(changes[i].key, prefix, strlen(prefix)) != 0)
+			continue;
+		rc = restore(c, &changes[i], &err);
 		if (rc < 0)
 			stays(c, "kernel settings", err.text);
 		done += rc > 0;
@@ -447,6 +450,8 @@ static void hand_over(struct cleaning *c)
 	}
 	if (device && !c->director && strcmp(device, PROXY_DEVICE) != 0) /* it binds all addresses to its own device */
 		text_add(c->said, "device: %s stays, which kube-proxy does not know. When " PROXY_DEVICE " has the addresses, too: ip link delete %s\n", device, device);
+	if (c->director) /* first: with vs/conntrack, direct routing needs the filter */
+		clean_settings(c, "net/ipv4/vs/");
 	remove_filter(c);
 	remove_anchors(c);
 	clean_run_dir(c);
@@ -463,7 +468,7 @@ static void clean(struct cleaning *c)
 	clean_calico_device(c);
 	clean_filter(c);
 	if (!c->options->hand_over) /* kube-proxy needs forwarding and the size of conntrack's table, too */
-		clean_settings(c);
+		clean_settings(c, "");
 	clean_run_dir(c);
 }
 
