@@ -102,6 +102,11 @@ Each line begins with its level:
 	Each DNAT or REDIRECT rule of another program that names a service address, and has no effect because sluice's own nat chain
 	comes first. A rule for any address is a warning. Also the first rule that takes connections to a Service before IPVS sees them.
 
+*a director before the move*
+	While another program serves IPVS outside a cluster: all that will change with sluice, as listed in *docs/directors.md*.
+	Above all, each masquerade or SNAT rule that will begin to match the clients of NAT. Rules do not count if they need a mark,
+	or are only for the servers' own network or for this machine's containers.
+
 *ip rule*
 	A rule of policy routing by device or source that IPVS would need to reach a backend, or that precedes the table _local_.
 	Rules by mark are not checked.
@@ -155,7 +160,7 @@ hooks:
 	as the same request on its way to the pod, even if it came from the network
 
 *forward*
-	as the pod's reply, which _ct state established,related accept_ lets pass
+	as the pod's reply, which _ct state established,related accept_ lets pass; not checked if all backends answer directly
 
 So a network policy has to judge requests to Services at *input* or *output*, as Calico and kube-router do.
 
@@ -192,6 +197,8 @@ no handles.
 Checks that a move from kube-proxy depends on also have a stable _id_: *ProxyRuns*, *ProxyRules*, *PortmapNeedsChain*, *CalicoDevice*,
 *CalicoRules*, *CalicoFollowsProxy*, *PolicyGap*, *PolicyGapsAhead*, *LocalhostNodePorts*, *ForwardNeedsProxy*,
 *NatRuleIgnored*, *RuleBeforeLocal*, *SmallTable*, *StrictArp*, *SysctlSetByRun*, *SysctlReadOnly* and *OtherNodes*.
+So do those for a move from keepalived: *ClientsMasqueraded*, *ClientsMayBeMasqueraded*, *MarkInUse*, *RuleForUntracked*,
+*ConnectionLimit*, *ManyConnections*, *VirtualServerLeftOut*, *ForwardingBegins*, *FtpInDrain*, *OwnConnections* and *OtherSysctls*.
 
 # SEE ALSO
 

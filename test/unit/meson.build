@@ -8,7 +8,7 @@ unit_tests = {
   'core/health': ['passive_check', 'udp_health', 'verdicts'],
   'core/weight': ['weight'],
   'core/plan': ['ack', 'observed'],
-  'core/doctor': ['catch_all', 'doctor', 'features', 'firewall_eval', 'foreign_rules', 'take_over'],
+  'core/doctor': ['catch_all', 'doctor', 'features', 'firewall_eval', 'foreign_rules', 'move', 'take_over'],
   'core/status': ['drain_samples', 'history', 'search', 'summary', 'traffic'],
   'http': ['line_parser', 'port', 'response'],
   'decode/yaml': ['document'],

@@ -8,6 +8,7 @@
 #include "core/model/policy.h"
 #include "daemon/process.h"
 #include "store/journal.h"
+#include "kernel/inspect/director.h"
 #include "kernel/inspect/host_info.h"
 #include "ownership/proxy_probe.h"
 #include "serve/status_json.h"
@@ -197,6 +198,8 @@ static int run(void *target, const char *const *args, size_t n)
 	host_info.no_cluster = !is_in_cluster(status);
 	host_info.masquerade_all = json_is_true(json_object_get(status, "masqueradeAll"));
 	host_info.vrrp = strcmp(options->bind_mode, "vrrp") == 0 || json_is_true(json_object_get(status, "vrrp"));
+	if (host_info.no_cluster && !host_info.sluice_runs)
+		director_read(&host_info);
 	doctor_judge(&host_info, device, &findings);
 	judge_reported(status, &findings);
 	if (status)

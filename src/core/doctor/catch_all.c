@@ -112,8 +112,11 @@ static bool *chains_on_the_way(const struct way *way)
 	const struct foreign *foreign = &way->host->foreign;
 	bool *passed = xzalloc(foreign->chains.n + 1);
 
-	for (size_t i = 0; i < foreign->chains.n; i++)
-		passed[i] = foreign->chains.v[i].hook != HOOK_NONE && foreign->chains.v[i].hook != HOOK_FORWARD;
+	for (size_t i = 0; i < foreign->chains.n; i++) {
+		const enum filter_hook hook = foreign->chains.v[i].hook;
+
+		passed[i] = hook == HOOK_PREROUTING || hook == HOOK_INPUT || hook == HOOK_OUTPUT;
+	}
 	foreign_follow(foreign, passed, takes_services, way);
 	return passed;
 }

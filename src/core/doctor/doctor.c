@@ -354,7 +354,7 @@ static void judge_forwarding6(const struct host_info *host_info, struct findings
 
 static void note_forwarding6(const struct host_info *host_info, struct findings *ret)
 {
-	if (is_off(host_info, TEXT_FORWARDING6))
+	if (is_off(host_info, TEXT_FORWARDING6) && host_info_forwards_replies(host_info))
 		add(ret, DOCTOR_NOTE, "IPv6", "net/ipv6/conf/all/forwarding=0: IPv6 replies of backends are dropped", "if a Service uses IPv6: " FORWARD6);
 }
 
@@ -499,6 +499,7 @@ void doctor_judge(const struct host_info *host_info, const char *device, struct 
 	if (host_info->untracked && !host_info->foreign_error)
 		doctor_judge_tracking(&host_info->foreign, ret);
 	doctor_judge_lost_nat(host_info, ret);
+	doctor_judge_move(host_info, ret);
 	doctor_judge_neighbours(host_info, ret);
 	doctor_judge_catch_alls(host_info, ret);
 	doctor_judge_routes(host_info, ret);

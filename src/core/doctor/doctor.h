@@ -73,6 +73,11 @@ void doctor_judge_services(const struct host_info *host_info, struct findings *r
 #define FINDING_NAT_IGNORED "NatRuleIgnored"
 void doctor_judge_lost_nat(const struct host_info *host_info, struct findings *ret);
 bool doctor_may_lose_nat(const struct foreign *foreign); /* false: there is none, whatever the Services are */
+/* Only what changes when sluice takes over host_info->director, apart from the nat rules above. */
+void doctor_judge_move(const struct host_info *host_info, struct findings *ret);
+/* Of that, only other programs' rules that will masquerade the clients of NAT. This finding is for all clients, and certain. */
+#define FINDING_MASQUERADED "ClientsMasqueraded"
+void doctor_judge_masquerading(const struct host_info *host_info, struct findings *ret);
 /* Only rules of policy routing that IPVS would need to reach a backend. */
 void doctor_judge_routes(const struct host_info *host_info, struct findings *ret);
 /* Only tunnels of IPsec that refuse the replies to the node's own connections. */

@@ -26,7 +26,9 @@ static const struct {
 /* Do packets of Services pass this chain? */
 static bool is_passed(const struct foreign_chain *chain)
 {
-	return chain->hook != HOOK_NONE && (chain->hook != HOOK_INPUT || chain->priority <= IPVS_INPUT_PRIORITY);
+	if (chain->hook == HOOK_NONE || chain->hook == HOOK_POSTROUTING)
+		return false;
+	return chain->hook != HOOK_INPUT || chain->priority <= IPVS_INPUT_PRIORITY;
 }
 
 static bool matches_all(const struct foreign_rule *rule, const void *ctx)
@@ -97,6 +99,8 @@ static bool concerns_services(const struct host_info *host_info, const struct fo
 {
 	bool concerns = !host_info->services.n;
 
+	if (chain->hook == HOOK_FORWARD && !host_info_forwards_replies(host_info))
+		return false;
 	for (size_t i = 0; i < host_info->services.n && !concerns; i++)
 		concerns = foreign_is_of_family(chain, host_info->services.v[i].ip.family);
 	return concerns;
@@ -313,7 +317,7 @@ static size_t judge_invalid(const struct host_info *host_info, const bool *forwa
 	CLEANUP(free_p) char *more = NULL;
 	size_t n = 0;
 
-	if (host_info_number(host_info, TEXT_BE_LIBERAL))
+	if (host_info_number(host_info, TEXT_BE_LIBERAL) || !host_info_forwards_replies(host_info))
 		return 0;
 	for (size_t i = 0; i < foreign->rules.n; i++) {
 		const struct foreign_rule *rule = &foreign->rules.v[i];
@@ -372,7 +376,8 @@ void doctor_judge_foreign(const struct host_info *host_info, struct findings *re
 	if (!n)
 		findings_add(ret, DOCTOR_OK, xstrdup("packet filters"), xstrdup("no firewall blocks all Services"), NULL);
 	note_steering_ahead(host_info, ret);
-	judge_policy(foreign, forwarded, ret);
+	if (host_info_forwards_replies(host_info))
+		judge_policy(foreign, forwarded, ret);
 }
 
 static bool same_table(const struct foreign_chain *a, const struct foreign_chain *b)

@@ -27,6 +27,7 @@ struct walk {
 	const size_t *starts;
 	const struct vs_key *vs; /* NULL: any */
 	bool own;                /* it is an address of the node, or steered, so sluice takes only this port */
+	bool director;           /* sluice has not taken over yet */
 	enum filter_hook hook;
 	size_t steps;
 	bool found;
@@ -42,9 +43,18 @@ static bool has_address(const struct walk *w, const struct foreign_rule *rule)
 			  (!goal->to.bits || cidr_has(&goal->to, &w->vs->ip)));
 }
 
+static bool is_lost(const struct walk *w, struct path path)
+{
+	if (!path.fits)
+		return path.names && !w->own;
+	if (w->own && !path.names) /* on a node it is meant for a host port, but on a director it works today */
+		return w->director;
+	return true;
+}
+
 static void reach(struct walk *w, size_t rule, struct path path)
 {
-	if (path.names ? w->own && !path.fits : w->own || !path.fits)
+	if (!is_lost(w, path))
 		return;
 	w->found = true;
 	if (w->lost && (!w->lost[rule].vs || (path.fits && !w->lost[rule].path.fits)))
@@ -127,7 +137,7 @@ void doctor_judge_lost_nat(const struct host_info *host_info, struct findings *r
 	const struct foreign *foreign = &host_info->foreign;
 	CLEANUP(free_p) size_t *starts = foreign_find_starts(foreign);
 	CLEANUP(free_p) struct lost *lost = xzalloc((foreign->rules.n + 1) * sizeof(*lost));
-	struct walk w = { .foreign = foreign, .starts = starts, .lost = lost };
+	struct walk w = { .foreign = foreign, .starts = starts, .director = host_info->director.table.n > 0, .lost = lost };
 
 	if (host_info->untracked || (host_info->sluice_runs && !foreign->own_nat[HOOK_PREROUTING]))
 		return; /* sluice has no nat chains */

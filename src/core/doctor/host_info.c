@@ -21,6 +21,21 @@ uint64_t host_info_number(const struct host_info *host_info, enum host_info_text
 	return text ? take_number(&text) : 0;
 }
 
+bool is_guest_bridge(const char *device)
+{
+	static const char *const prefixes[] = { "docker", "br-", "podman", "cni", "virbr", "lxcbr", "lxdbr", "incusbr" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(prefixes); i++)
+		if (strncmp(device, prefixes[i], strlen(prefixes[i])) == 0)
+			return true;
+	return false;
+}
+
+bool host_info_forwards_replies(const struct host_info *host_info)
+{
+	return host_info->n_nat || !host_info->n_direct;
+}
+
 bool host_info_is_own(const struct host_info *host_info, const struct ip *ip)
 {
 	for (size_t i = 0; i < host_info->ways.own.n; i++)
@@ -93,6 +108,8 @@ void host_info_fini(struct host_info *host_info)
 	free(host_info->ways.own.v);
 	free(host_info->ways.backends.v);
 	free(host_info->ways.local_first.v);
+	free(host_info->director.table.v);
+	free(host_info->director.networks.v);
 	foreign_fini(&host_info->foreign);
 	free(host_info->foreign_error);
 	free(host_info->mark_chain_user);

@@ -9,6 +9,7 @@
 	X(TEXT_RELEASE, "proc/sys/kernel/osrelease")                        \
 	X(TEXT_MODULES_DISABLED, "proc/sys/kernel/modules_disabled")        \
 	X(TEXT_UID_MAP, "proc/self/uid_map")                                \
+	X(TEXT_IPVS_CONNTRACK, "proc/sys/net/ipv4/vs/conntrack")            \
 	X(TEXT_DROP_ENTRY, "proc/sys/net/ipv4/vs/drop_entry")               \
 	X(TEXT_DROP_PACKET, "proc/sys/net/ipv4/vs/drop_packet")             \
 	X(TEXT_SECURE_TCP, "proc/sys/net/ipv4/vs/secure_tcp")               \
@@ -81,13 +82,14 @@ enum managed {
 	MANAGED_UNKNOWN, /* the device does not exist yet, or the program does not say */
 };
 
-/* Other programs' chains and rules in nf_tables, if they can drop or redirect a packet, or exclude
+/* Other programs' chains and rules in nf_tables, if they can drop or translate a packet, or exclude
  * it from connection tracking. */
 #define FILTER_HOOKS(X)          \
 	X(HOOK_INPUT, "input")   \
 	X(HOOK_FORWARD, "forward") \
 	X(HOOK_OUTPUT, "output") \
-	X(HOOK_PREROUTING, "prerouting")
+	X(HOOK_PREROUTING, "prerouting") \
+	X(HOOK_POSTROUTING, "postrouting")
 enum filter_hook {
 	HOOK_NONE, /* no base chain, or another hook */
 #define X(id, word) id,
@@ -110,6 +112,7 @@ enum foreign_verdict {
 	FOREIGN_JUMP,
 	FOREIGN_RETURN,
 	FOREIGN_DNAT,    /* to another address or port */
+	FOREIGN_SNAT,    /* or masquerade */
 	FOREIGN_NOTRACK,
 	FOREIGN_OFFLOAD, /* adds the connection to a flowtable */
 	FOREIGN_MARK,    /* sets the packet's mark, and goes on */
@@ -123,6 +126,12 @@ struct foreign_goal {
 	uint8_t proto;                /* 0: any */
 	uint16_t port_from, port_to;  /* port_to 0: any */
 	uint8_t family;               /* 0: any */
+};
+/* The device through which a packet has to leave. {0}: any. */
+struct foreign_exit {
+	char name[16];
+	bool prefix;   /* its name only has to begin like that */
+	bool inverted; /* all others */
 };
 struct foreign_rule {
 	uint64_t handle;     /* of nft; for iptables-legacy the number of the rule in its chain, from 1 */
@@ -138,6 +147,11 @@ struct foreign_rule {
 	bool by_route;       /* asks whether an address is local, as the rules for host ports do */
 	uint8_t not_types;   /* never matches destinations of these types (bits of enum address_type) */
 	bool only_type;      /* it is vague only because it asks for that type */
+	struct foreign_exit exit;
+	struct cidr not_to;  /* never matches these destinations; .ip.family 0: none */
+	bool only_way;       /* it is vague only because of exit and not_to */
+	bool needs_mark;     /* never matches without a packet mark or a connection mark */
+	bool counts;         /* asks for a number of connections */
 	bool is_goto;        /* FOREIGN_JUMP: packets do not come back to this chain */
 };
 struct foreign {
@@ -178,6 +192,25 @@ struct host_info_ways {
 	VEC(struct ip) backends; /* from the kernel's table or a plan, where host_info.backends is unknown */
 };
 
+/* A real server of a virtual server. */
+struct balanced {
+	struct vs_key vs;     /* port 0: it has a firewall mark, or is for all ports */
+	struct vs_key server;
+	bool direct;          /* by direct routing or a tunnel */
+	char device[16];      /* that leads to the server; "": unknown */
+};
+struct own_network {
+	struct cidr range;
+	bool of_guests; /* the machine's own containers or virtual machines */
+};
+/* A director that another program serves, before sluice takes over. All is empty on other machines. */
+struct host_info_director {
+	VEC(struct balanced) table;
+	uint64_t nat_connections;
+	VEC(struct own_network) networks;
+	bool many_networks; /* several devices have IPv4 addresses, not counting those of guests */
+};
+
 struct host_info {
 	char *texts[TEXT_COUNT]; /* owned; NULL: the file does not exist */
 	bool untracked;          /* sluice runs with --connection-tracking=off */
@@ -194,6 +227,7 @@ struct host_info {
 	enum managed managers[MANAGER_COUNT];
 	VEC(struct vs_key) services; /* virtual servers, without firewall marks; none: unknown */
 	VEC(struct vs_key) backends; /* of some of them, on other hosts or in pods; none: unknown */
+	size_t n_direct, n_nat;      /* real servers with direct routing or a tunnel, and with NAT; both 0: unknown */
 	struct ips steered;          /* their addresses at which sluice takes only single ports, though they are not local */
 	struct ips not_local;        /* those that no other program makes local either; only if a firewall asks for that */
 	VEC(uint16_t) node_ports;    /* of those at the node's own addresses; one may come more than once */
@@ -210,6 +244,7 @@ struct host_info {
 	char *mark_chain_user;   /* owned; a file of CNI that names kube-proxy's chain KUBE-MARK-MASQ; NULL: none */
 	bool masquerade_all;     /* every answer comes to this node, even if client and backend share a bridge */
 	struct host_info_ways ways;
+	struct host_info_director director;
 	struct foreign foreign;
 	bool legacy_read[2];     /* foreign includes the rules of iptables-legacy and ip6tables-legacy */
 	char *foreign_error;     /* owned; why foreign could not be read; NULL: it was read */
@@ -219,6 +254,8 @@ uint64_t take_number(const char **text); /* reads the number at *text and moves 
 /* The number at the start of a text; 0 if there is none. */
 uint64_t host_info_number(const struct host_info *host_info, enum host_info_text id);
 
+bool is_guest_bridge(const char *device); /* by its name: Docker, Podman, libvirt, LXC, LXD or Incus has made it */
+bool host_info_forwards_replies(const struct host_info *host_info); /* false: all backends answer directly */
 bool host_info_is_own(const struct host_info *host_info, const struct ip *ip); /* is it in ways.own? */
 
 /* Names as nft or iptables-legacy show them. owned: free(). */

@@ -52,6 +52,7 @@ static int get_hook(const struct nlattr *nest, struct foreign_chain *ret)
 {
 	static const enum filter_hook hooks[] = {
 		[NF_INET_PRE_ROUTING] = HOOK_PREROUTING, [NF_INET_LOCAL_IN] = HOOK_INPUT, [NF_INET_FORWARD] = HOOK_FORWARD, [NF_INET_LOCAL_OUT] = HOOK_OUTPUT,
+		[NF_INET_POST_ROUTING] = HOOK_POSTROUTING,
 	};
 	static const struct nl_rule rules[] = { [NFTA_HOOK_HOOKNUM] = { 4, true, true }, [NFTA_HOOK_PRIORITY] = { 4, true, true } };
 	const struct nlattr *at[ARRAY_SIZE(rules)];

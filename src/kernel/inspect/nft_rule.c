@@ -8,6 +8,7 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <net/if.h> /* before linux/if.h, which has some of the same names */
 #include <linux/if.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_conntrack_common.h>
@@ -40,6 +41,7 @@ struct reading {
 	uint32_t number;  /* HAS_NUMBER */
 	uint8_t family;   /* HAS_ADDRESS: its family … */
 	bool source;      /* … and whether it is the source, not the destination */
+	bool leaves;      /* HAS_DEVICE, HAS_DEVICE_NAME: it is where the packet leaves */
 	unsigned loads;   /* since the last comparison; more than one for "ip saddr . tcp dport" */
 };
 
@@ -117,6 +119,8 @@ static int see_ct(struct reading *r, const struct nlattr *data)
 		r->content = HAS_STATUS;
 	if (at[NFTA_CT_DREG] && ntohl(nl_u32(at[NFTA_CT_KEY])) == NFT_CT_DIRECTION)
 		r->content = HAS_DIRECTION;
+	if (at[NFTA_CT_DREG] && ntohl(nl_u32(at[NFTA_CT_KEY])) == NFT_CT_MARK)
+		r->content = HAS_NUMBER;
 	return 0;
 }
 
@@ -210,6 +214,7 @@ static int see_meta(struct reading *r, const struct nlattr *data)
 	for (size_t i = 0; i < ARRAY_SIZE(known) && at[NFTA_META_KEY]; i++)
 		if (ntohl(nl_u32(at[NFTA_META_KEY])) == known[i].key)
 			r->content = known[i].content;
+	r->leaves = ntohl(nl_u32(at[NFTA_META_KEY])) == NFT_META_OIF || ntohl(nl_u32(at[NFTA_META_KEY])) == NFT_META_OIFNAME;
 	return 0;
 }
 
@@ -275,6 +280,8 @@ static bool see_goal(const struct reading *r, uint32_t op, const struct nlattr *
 		foreign_limit_ports(rule, op == NFT_CMP_LTE ? 0 : port, op == NFT_CMP_GTE ? UINT16_MAX : port);
 	else if (r->content == HAS_ADDRESS && op == NFT_CMP_EQ)
 		foreign_limit_address(rule, r->source, &value, mask);
+	else if (r->content == HAS_ADDRESS && op == NFT_CMP_NEQ && !r->source)
+		foreign_exclude_destination(rule, &value, mask);
 	else if (r->content == HAS_PROTO && op == NFT_CMP_EQ)
 		foreign_limit_proto(rule, value.bytes[0]);
 	else if (r->content == HAS_FAMILY && op == NFT_CMP_EQ)
@@ -284,13 +291,26 @@ static bool see_goal(const struct reading *r, uint32_t op, const struct nlattr *
 	return true;
 }
 
+static void see_exit(const struct reading *r, bool inverted, const struct nlattr *data)
+{
+	char name[IFNAMSIZ] = "";
+	size_t n = sizeof(name);
+	uint32_t index;
+
+	if (r->content == HAS_DEVICE_NAME)
+		n = read_bytes(data, name, sizeof(name));
+	else if (filter_get_value(data, &index, sizeof(index)) == 0)
+		(void)if_indextoname(index, name);
+	foreign_limit_exit(&r->ret->rule, name, n, inverted);
+}
+
 static int see_cmp(struct reading *r, const struct nlattr *data)
 {
 	static const struct nl_rule rules[] = { [NFTA_CMP_OP] = { 4, true, true }, [NFTA_CMP_DATA] = { 4, true, true } };
 	const struct nlattr *at[ARRAY_SIZE(rules)];
 	struct foreign_rule *rule = &r->ret->rule;
 	uint8_t reply;
-	uint32_t op, type;
+	uint32_t op, type, mark;
 
 	if (nl_attrs_in(data, rules, ARRAY_SIZE(rules), at) < 0)
 		return -EBADMSG;
@@ -301,8 +321,12 @@ static int see_cmp(struct reading *r, const struct nlattr *data)
 	else if (r->content == HAS_TYPE && (op == NFT_CMP_EQ || op == NFT_CMP_NEQ) &&
 		 filter_get_value(at[NFTA_CMP_DATA], &type, sizeof(type)) == 0)
 		foreign_limit_types(r->ret, foreign_type_bit(type), op == NFT_CMP_NEQ);
+	else if ((r->content == HAS_DEVICE || r->content == HAS_DEVICE_NAME) && r->leaves && op <= NFT_CMP_NEQ)
+		see_exit(r, op == NFT_CMP_NEQ, at[NFTA_CMP_DATA]);
 	else if (!see_goal(r, op, at[NFTA_CMP_DATA]))
 		rule->vague = true;
+	if (r->content == HAS_NUMBER && op <= NFT_CMP_NEQ && filter_get_value(at[NFTA_CMP_DATA], &mark, sizeof(mark)) == 0)
+		rule->needs_mark |= (mark == r->number) != (op == NFT_CMP_EQ);
 	if (op == NFT_CMP_EQ && is_lo(r->content, at[NFTA_CMP_DATA]))
 		rule->no_requests = true;
 	if (r->content == HAS_STATUS && bits_of(r, op, at[NFTA_CMP_DATA]) == IPS_DST_NAT) /* IPVS does not set this bit */
@@ -413,8 +437,7 @@ static int see_nat(struct reading *r, const struct nlattr *data)
 
 	if (nl_attrs_in(data, rules, ARRAY_SIZE(rules), at) < 0)
 		return -EBADMSG;
-	if (ntohl(nl_u32(at[NFTA_NAT_TYPE])) == NFT_NAT_DNAT)
-		foreign_set_verdict(r->ret, FOREIGN_DNAT);
+	foreign_set_verdict(r->ret, ntohl(nl_u32(at[NFTA_NAT_TYPE])) == NFT_NAT_DNAT ? FOREIGN_DNAT : FOREIGN_SNAT);
 	return 0;
 }
 
@@ -422,6 +445,21 @@ static int see_nat(struct reading *r, const struct nlattr *data)
 static int see_queue(struct reading *r, const struct nlattr *data)
 {
 	foreign_set_may_accept(r->ret);
+	return 0;
+}
+
+/* "add @set { ip saddr ct count over 9 }" */
+static int see_dynset(struct reading *r, const struct nlattr *data)
+{
+	static const struct nl_rule rules[] = { [NFTA_DYNSET_EXPR] = { 0, true, false } };
+	static const struct nl_rule inner_rules[] = { [NFTA_EXPR_NAME] = { 1, true, true } };
+	const struct nlattr *at[ARRAY_SIZE(rules)], *inner[ARRAY_SIZE(inner_rules)];
+
+	if (nl_attrs_in(data, rules, ARRAY_SIZE(rules), at) == 0 && at[NFTA_DYNSET_EXPR] &&
+	    nl_attrs_in(at[NFTA_DYNSET_EXPR], inner_rules, ARRAY_SIZE(inner_rules), inner) == 0)
+		r->ret->rule.counts |= nl_is(inner[NFTA_EXPR_NAME], "connlimit");
+	r->ret->rule.vague = true;
+	load(r, HAS_OTHER);
 	return 0;
 }
 
@@ -434,14 +472,14 @@ static int see_expression(void *ctx, const struct nlattr *elem)
 		{ "immediate", see_immediate }, { "ct", see_ct },       { "bitwise", see_bitwise }, { "cmp", see_cmp },     { "lookup", see_lookup },
 		{ "match", see_match },         { "target", see_target }, { "payload", see_payload }, { "meta", see_meta }, { "nat", see_nat },
 		{ "range", see_range },         { "queue", see_queue }, { "synproxy", see_queue }, { "counter", NULL },    { "log", NULL },
-		{ "fib", see_fib },
+		{ "fib", see_fib },             { "dynset", see_dynset },
 	};
 	static const struct {
 		const char *name;
 		enum foreign_verdict verdict;
 	} verdicts[] = {
 		{ "reject", FOREIGN_DROP }, { "redir", FOREIGN_DNAT }, { "notrack", FOREIGN_NOTRACK },
-		{ "flow_offload", FOREIGN_OFFLOAD },
+		{ "flow_offload", FOREIGN_OFFLOAD }, { "masq", FOREIGN_SNAT },
 	};
 	static const struct nl_rule rules[] = { [NFTA_EXPR_NAME] = { 1, true, true }, [NFTA_EXPR_DATA] = { 0, true, false } };
 	const struct nlattr *at[ARRAY_SIZE(rules)];
@@ -457,6 +495,7 @@ static int see_expression(void *ctx, const struct nlattr *elem)
 			foreign_set_verdict(r->ret, verdicts[i].verdict);
 			return 0;
 		}
+	r->ret->rule.counts |= nl_is(at[NFTA_EXPR_NAME], "connlimit");
 	r->ret->rule.vague = true;
 	load(r, HAS_OTHER);
 	return 0;

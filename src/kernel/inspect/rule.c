@@ -2,6 +2,7 @@
 #include "kernel/inspect/rule.h"
 
 #include <linux/rtnetlink.h>
+#include <string.h>
 
 void foreign_set_verdict(struct rule_reading *ret, enum foreign_verdict verdict)
 {
@@ -46,9 +47,9 @@ void foreign_limit_states(struct foreign_rule *rule, unsigned states)
 		rule->states = states;
 }
 
-void foreign_limit_address(struct foreign_rule *rule, bool source, const struct ip *address, const uint8_t mask[16])
+static void set_range(struct foreign_rule *rule, struct cidr *place, const struct ip *address, const uint8_t mask[16])
 {
-	struct cidr range = { *address, 0 }, *place = source ? &rule->from : &rule->goal.to;
+	struct cidr range = { *address, 0 };
 
 	for (unsigned i = 0; i < 128; i++) {
 		if (!(mask[i / 8] & 0x80 >> i % 8))
@@ -60,6 +61,30 @@ void foreign_limit_address(struct foreign_rule *rule, bool source, const struct 
 	}
 	if (range.bits)
 		*place = range;
+}
+
+void foreign_limit_address(struct foreign_rule *rule, bool source, const struct ip *address, const uint8_t mask[16])
+{
+	set_range(rule, source ? &rule->from : &rule->goal.to, address, mask);
+}
+
+void foreign_exclude_destination(struct foreign_rule *rule, const struct ip *address, const uint8_t mask[16])
+{
+	set_range(rule, &rule->not_to, address, mask);
+	if (!rule->not_to.ip.family) /* it excludes all */
+		rule->vague = true;
+}
+
+void foreign_limit_exit(struct foreign_rule *rule, const char *name, size_t n, bool inverted)
+{
+	const size_t length = strnlen(name, n);
+
+	if (*rule->exit.name || !length || length >= sizeof(rule->exit.name)) {
+		rule->vague = true;
+		return;
+	}
+	rule->exit = (struct foreign_exit){ .prefix = length == n, .inverted = inverted };
+	memcpy(rule->exit.name, name, length);
 }
 
 uint32_t foreign_type_bit(uint32_t rtn)
@@ -85,11 +110,16 @@ void foreign_limit_types(struct rule_reading *ret, uint32_t types, bool inverted
 		ret->rule.not_types |= TYPE_NOT_LOCAL;
 }
 
-/* Most checks do not know the type of an address, so for them it is a vague condition. */
+/* Most checks know neither the type of an address nor the way to it, so for them these are vague conditions. */
 static void push(struct foreign *foreign, struct foreign_rule rule, bool typed)
 {
-	rule.only_type = typed && !rule.vague;
-	rule.vague |= typed;
+	const bool has_way = *rule.exit.name || rule.not_to.ip.family;
+
+	if (!rule.vague) {
+		rule.only_type = typed && !has_way;
+		rule.only_way = has_way && !typed;
+		rule.vague = typed || has_way;
+	}
 	*vec_push(&foreign->rules) = rule;
 }
 

@@ -28,6 +28,9 @@ void foreign_limit_ports(struct foreign_rule *rule, uint16_t first, uint16_t las
 void foreign_limit_proto(struct foreign_rule *rule, uint8_t proto);
 void foreign_limit_states(struct foreign_rule *rule, unsigned states);
 void foreign_limit_address(struct foreign_rule *rule, bool source, const struct ip *address, const uint8_t mask[16]);
+void foreign_exclude_destination(struct foreign_rule *rule, const struct ip *address, const uint8_t mask[16]);
+/* name: n bytes. Without a NUL among them, it is a prefix. */
+void foreign_limit_exit(struct foreign_rule *rule, const char *name, size_t n, bool inverted);
 /* types: a bit for each RTN_ value, as in xt_addrtype. */
 void foreign_limit_types(struct rule_reading *ret, uint32_t types, bool inverted);
 uint32_t foreign_type_bit(uint32_t rtn);

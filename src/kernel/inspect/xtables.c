@@ -6,6 +6,7 @@
 #include <linux/netfilter/xt_CT.h>
 #include <linux/netfilter/xt_addrtype.h>
 #include <linux/netfilter/xt_conntrack.h>
+#include <linux/netfilter/xt_mark.h>
 #include <linux/netfilter/xt_multiport.h>
 #include <linux/netfilter/xt_sctp.h>
 #include <linux/netfilter/xt_tcpudp.h>
@@ -104,6 +105,17 @@ static void read_types(const struct xt_part *match, struct rule_reading *ret)
 		ret->rule.vague = true;
 }
 
+/* "-m mark" and "-m connmark" have the same format. */
+static bool needs_mark(const struct xt_part *match)
+{
+	struct xt_mark_mtinfo1 info = { .mark = 0 };
+
+	if (!is_named(match, "mark") && !is_named(match, "connmark"))
+		return false;
+	copy_info(match, &info, sizeof(info));
+	return info.invert ? !info.mark : info.mark != 0;
+}
+
 void foreign_match_read(const struct xt_part *match, struct rule_reading *ret)
 {
 	if (is_named(match, "comment"))
@@ -111,6 +123,8 @@ void foreign_match_read(const struct xt_part *match, struct rule_reading *ret)
 	ret->tracks = ret->tracks || is_named(match, "conntrack") || is_named(match, "state") || is_named(match, "connmark") ||
 		      is_named(match, "connlimit") || is_named(match, "connbytes") || is_named(match, "helper");
 	ret->rule.by_route = ret->rule.by_route || is_named(match, "addrtype");
+	ret->rule.needs_mark |= needs_mark(match);
+	ret->rule.counts |= is_named(match, "connlimit");
 	if (is_named(match, "conntrack") && match->size >= sizeof(struct xt_conntrack_mtinfo2))
 		read_states(match, ret);
 	else if (is_named(match, "multiport"))
@@ -134,6 +148,8 @@ void foreign_target_read(const struct xt_part *target, struct rule_reading *ret)
 		foreign_set_may_accept(ret);
 	if (is_named(target, "DNAT") || is_named(target, "REDIRECT"))
 		foreign_set_verdict(ret, FOREIGN_DNAT);
+	if (is_named(target, "SNAT") || is_named(target, "MASQUERADE"))
+		foreign_set_verdict(ret, FOREIGN_SNAT);
 	if (is_named(target, "NOTRACK") || (is_named(target, "CT") && flags & XT_CT_NOTRACK))
 		foreign_set_verdict(ret, FOREIGN_NOTRACK);
 }

@@ -145,7 +145,7 @@ static void where_the_packets_of_a_rule_go(void **state)
 		{ "iptables -j DNAT", dnat_of_iptables, true, FOREIGN_DNAT, NULL, 0, 80, 443 },
 		{ "iptables, all ports but some", not_that_port, true, FOREIGN_DNAT, NULL, 0, 0, 0 },
 		{ "both ports at once", both_ports, true, FOREIGN_ACCEPT, NULL, 0, 68, 68 },
-		{ "source nat", snat, false, 0, NULL, 0, 0, 0 },
+		{ "source nat", snat, true, FOREIGN_SNAT, NULL, 0, 0, 0 },
 	};
 	struct kernel_side *k = *state;
 

@@ -1,0 +1,174 @@
+/* Names what will change on a director when sluice replaces keepalived or ldirectord: one function for each row under "What
+ * changes" in docs/directors.md. test/vm/differential/keepalived.py compares them with the kernel. */
+#include "core/doctor/doctor.h"
+
+#include "base/text.h"
+#include "core/doctor/firewall_eval.h"
+#include "core/wanted/filter_element.h"
+
+#include <string.h>
+
+#define MASQUERADE_BIT   0x4000u /* by default */
+#define UNTRACKED_STATES (64u | 256u) /* in nf_tables, and in the match "conntrack" of iptables */
+#define MANY_CONNECTIONS 100000u /* sluice gives conntrack room for at least 131,072 */
+#define OR_UNTRACKED     "; or run sluice with --connection-tracking=off"
+
+static void warn(const char *id, char *entry, char *found, char *advice, struct findings *ret)
+{
+	findings_add(ret, DOCTOR_WARNING, entry, found, advice);
+	findings_name(ret, id);
+}
+
+static void note(const char *id, const char *entry, const char *found, const char *advice, struct findings *ret)
+{
+	findings_add(ret, DOCTOR_NOTE, xstrdup(entry), xstrdup(found), xstrdup(advice));
+	findings_name(ret, id);
+}
+
+/* For each chain: can packets get there from this hook? owned: free() */
+static bool *chains_at(const struct foreign *foreign, enum filter_hook hook)
+{
+	bool *marks = xzalloc(foreign->chains.n + 1);
+
+	for (size_t i = 0; i < foreign->chains.n; i++)
+		marks[i] = foreign->chains.v[i].hook == hook;
+	foreign_follow(foreign, marks, NULL, NULL);
+	return marks;
+}
+
+static void judge_mark(const struct foreign *foreign, struct findings *ret)
+{
+	for (size_t i = 0; i < foreign->rules.n; i++) {
+		const struct foreign_rule *rule = &foreign->rules.v[i];
+
+		if (rule->verdict != FOREIGN_MARK || !(rule->mark & MASQUERADE_BIT))
+			continue;
+		warn("MarkInUse", foreign_rule_name(foreign, rule),
+		     xstrdup("sets the bit 0x4000 of the packet mark, and sluice will masquerade such connections"),
+		     xstrdup("give sluice a bit that no rule uses: sluice run --iptables-masquerade-bit=N"), ret);
+		return;
+	}
+}
+
+static void judge_untracked(const struct foreign *foreign, struct findings *ret)
+{
+	CLEANUP(free_p) bool *at_output = chains_at(foreign, HOOK_OUTPUT);
+
+	for (size_t i = 0; i < foreign->rules.n; i++) {
+		const struct foreign_rule *rule = &foreign->rules.v[i];
+
+		if (!at_output[rule->chain] || rule->verdict != FOREIGN_ACCEPT || rule->no_requests)
+			continue;
+		if (!(rule->states & UNTRACKED_STATES) || rule->states & CT_NEW)
+			continue;
+		warn("RuleForUntracked", foreign_rule_name(foreign, rule),
+		     xstrdup("accepts untracked packets at the hook output, but with sluice those that IPVS sends are tracked"),
+		     xstrdup("accept packets to the servers there, and with direct routing those to the service addresses" OR_UNTRACKED),
+		     ret);
+		return;
+	}
+}
+
+static void judge_limits(const struct host_info *host_info, enum filter_hook hook, struct findings *ret)
+{
+	const struct foreign *foreign = &host_info->foreign;
+	CLEANUP(free_p) bool *passed = chains_at(foreign, hook);
+	char text[VS_TEXT];
+
+	for (size_t i = 0; i < foreign->rules.n; i++) {
+		const struct foreign_rule *rule = &foreign->rules.v[i];
+
+		for (size_t k = 0; rule->counts && passed[rule->chain] && k < host_info->director.table.n; k++) {
+			const struct vs_key *vs = &host_info->director.table.v[k].vs;
+
+			if (!vs->port || !foreign_may_match(foreign, rule, vs))
+				continue;
+			warn("ConnectionLimit", foreign_rule_name(foreign, rule),
+			     xfmt("counts connections, and with sluice also those to %s, until IPVS forgets them", vs_format(vs, text)),
+			     xstrdup("exempt the service addresses from it, or raise its limit" OR_UNTRACKED), ret);
+			return;
+		}
+	}
+}
+
+static void judge_room(const struct host_info *host_info, struct findings *ret)
+{
+	const unsigned long long n = host_info->director.nat_connections;
+
+	if (n < MANY_CONNECTIONS || 2 * n <= host_info_number(host_info, TEXT_CONNTRACK_MAX))
+		return;
+	warn("ManyConnections", xstrdup("connection tracking"),
+	     xfmt("with sluice, each of the %llu connections through NAT needs an entry, and new ones fail if the table is full", n),
+	     xfmt("sluice run --conntrack-min=%llu" OR_UNTRACKED, 2 * n), ret);
+}
+
+static bool has_tracking_rules(const struct foreign *foreign)
+{
+	for (size_t i = 0; i < foreign->chains.n; i++)
+		if (foreign->chains.v[i].tracks)
+			return true;
+	return false;
+}
+
+/* The filter knows only sluice's own virtual servers, but vs/conntrack applies to all. */
+static void judge_left_out(const struct host_info *host_info, struct findings *ret)
+{
+	for (size_t i = 0; i < host_info->director.table.n; i++) {
+		if (host_info->director.table.v[i].vs.port || !has_tracking_rules(&host_info->foreign))
+			continue;
+		warn("VirtualServerLeftOut", xstrdup("virtual servers"),
+		     xstrdup("one has a firewall mark or port 0. If it stays beside sluice, nat rules will see its packets, and "
+			     "direct routing will not pass a firewall that drops invalid packets"),
+		     xstrdup("replace it with Services, as `sluice export` explains" OR_UNTRACKED), ret);
+		return;
+	}
+}
+
+static void judge_forwarding(const struct host_info *host_info, struct findings *ret)
+{
+	if (host_info_number(host_info, TEXT_FORWARDING) || !host_info->director.many_networks)
+		return;
+	warn("ForwardingBegins", xstrdup("forwarding"),
+	     xstrdup("sluice sets ip_forward, so this machine will forward packets between its networks"),
+	     xstrdup("if it must not, let its firewall drop them at the hook forward; direct routing and tunnels do not pass there"),
+	     ret);
+}
+
+static bool has_nat(const struct host_info_director *director, uint16_t port)
+{
+	for (size_t i = 0; i < director->table.n; i++)
+		if (!director->table.v[i].direct && (!port || director->table.v[i].vs.port == port))
+			return true;
+	return false;
+}
+
+/* These follow from vs/conntrack. */
+static void judge_tracked_packets(const struct host_info *host_info, struct findings *ret)
+{
+	doctor_judge_masquerading(host_info, ret);
+	judge_untracked(&host_info->foreign, ret);
+	judge_limits(host_info, HOOK_PREROUTING, ret);
+	judge_limits(host_info, HOOK_INPUT, ret);
+	judge_room(host_info, ret);
+	judge_left_out(host_info, ret);
+}
+
+void doctor_judge_move(const struct host_info *host_info, struct findings *ret)
+{
+	if (!host_info->director.table.n)
+		return;
+	judge_forwarding(host_info, ret);
+	if (has_nat(&host_info->director, FTP_PORT))
+		note("FtpInDrain", "FTP", "with sluice, IPVS refuses new data connections to a server that drains",
+		     "its clients have to log in again; transfers that have begun finish", ret);
+	if (host_info->untracked)
+		return;
+	if (!host_info_number(host_info, TEXT_IPVS_CONNTRACK))
+		judge_tracked_packets(host_info, ret);
+	judge_mark(&host_info->foreign, ret);
+	if (has_nat(&host_info->director, 0))
+		note("OwnConnections", "this machine as a client", "sluice will masquerade its own connections to Services with NAT",
+		     "servers then see its address in their network, instead of the service address", ret);
+	note("OtherSysctls", "other sysctls", "sluice will set conntrack's size and TCP timeouts, and turn off early demux",
+	     "`sluice plan` shows the values, which apply to other programs' connections too", ret);
+}

@@ -1,0 +1,96 @@
+/* Reads a director's table, the devices that lead to its servers, and its networks. */
+#include "kernel/inspect/director.h"
+
+#include "kernel/ipvs/survey.h"
+#include "kernel/route_lookup.h"
+
+#include <errno.h>
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <netinet/in.h>
+
+static int device_row(void *device, const struct nlmsghdr *nlh)
+{
+	static const struct nl_rule rules[] = { [RTA_OIF] = { sizeof(uint32_t), true, false } };
+	const struct nlattr *at[ARRAY_SIZE(rules)];
+
+	if (nl_attrs_of(nlh, sizeof(struct rtmsg), rules, ARRAY_SIZE(rules), at) < 0)
+		return -EBADMSG;
+	(void)if_indextoname(nl_u32(at[RTA_OIF]), device);
+	return 0;
+}
+
+static void add_server(struct nl_sock *nl, const struct vs_key *vs, const struct rs_row *rs, struct host_info_director *ret)
+{
+	struct balanced *row = vec_push(&ret->table);
+
+	*row = (struct balanced){
+		.vs = *vs,
+		.server = { .ip = rs->key.ip, .proto = vs->proto, .port = rs->key.port },
+		.direct = forwarding_is_direct(&rs->attrs.forwarding),
+	};
+	if (row->direct)
+		return;
+	ret->nat_connections += (uint64_t)rs->active + rs->inactive;
+	(void)route_lookup(nl, &rs->key.ip, device_row, row->device);
+}
+
+static void read_table(struct host_info_director *ret)
+{
+	CLEANUP(survey_fini) struct survey survey = { 0 };
+	struct nl_sock nl = { .fd = -1 };
+	struct err err;
+
+	if (survey_read(&survey, &err) < 0 || nl_open(&nl, NETLINK_ROUTE, &err) < 0)
+		return;
+	for (size_t i = 0; i < survey.list.n; i++)
+		for (size_t k = 0; k < survey.list.v[i].servers.n; k++)
+			add_server(&nl, &survey.list.v[i].entry.key, &survey.list.v[i].servers.v[k].row, ret);
+	nl_close(&nl);
+}
+
+static struct cidr network_of(const struct ifaddrs *a)
+{
+	const bool v6 = a->ifa_addr->sa_family == AF_INET6;
+	const size_t at = v6 ? offsetof(struct sockaddr_in6, sin6_addr) : offsetof(struct sockaddr_in, sin_addr);
+	const uint8_t *address = (const uint8_t *)a->ifa_addr + at, *mask = (const uint8_t *)a->ifa_netmask + at;
+	struct cidr network = { .ip.family = (uint8_t)a->ifa_addr->sa_family };
+
+	for (size_t i = 0; i < ip_size(&network.ip); i++) {
+		network.ip.bytes[i] = address[i] & mask[i];
+		network.bits += (uint8_t)__builtin_popcount(mask[i]);
+	}
+	return network;
+}
+
+static void read_networks(struct host_info_director *ret)
+{
+	struct ifaddrs *all;
+	unsigned first = 0; /* index of a device with an IPv4 address; names may be labels like "eth0:1" */
+
+	if (getifaddrs(&all) < 0)
+		return;
+	for (const struct ifaddrs *a = all; a; a = a->ifa_next) {
+		const int family = a->ifa_addr && a->ifa_netmask ? a->ifa_addr->sa_family : AF_UNSPEC;
+
+		if ((family != AF_INET && family != AF_INET6) || a->ifa_flags & IFF_LOOPBACK)
+			continue;
+		*vec_push(&ret->networks) = (struct own_network){ network_of(a), is_guest_bridge(a->ifa_name) };
+		if (family != AF_INET || is_guest_bridge(a->ifa_name))
+			continue;
+		if (!first)
+			first = if_nametoindex(a->ifa_name);
+		else if (if_nametoindex(a->ifa_name) != first)
+			ret->many_networks = true;
+	}
+	freeifaddrs(all);
+}
+
+void director_read(struct host_info *host_info)
+{
+	if (!host_info->texts[TEXT_IPVS_CONNTRACK] || host_info->foreign.own_nat[HOOK_OUTPUT])
+		return;
+	read_table(&host_info->director);
+	if (host_info->director.table.n)
+		read_networks(&host_info->director);
+}

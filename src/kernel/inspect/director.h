@@ -1,0 +1,6 @@
+/* Reads what decides whether a director works as before once sluice has taken it over. Changes nothing and loads no module. */
+#pragma once
+#include "core/doctor/host_info.h"
+
+/* Fills host_info->director, after host_info_read(). It stays empty if sluice has served here, or if IPVS cannot be read. */
+void director_read(struct host_info *host_info);

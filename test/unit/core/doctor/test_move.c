@@ -1,0 +1,188 @@
+/* What the doctor says before sluice takes over a director. test/vm/differential/keepalived.py compares that with the kernel. */
+#include "core/doctor/doctor.h"
+
+#include "base/text.h"
+#include "test/unit/support/unit.h"
+
+#include <string.h>
+
+#define MAY "ClientsMayBeMasqueraded"
+
+static struct cidr range(const char *text)
+{
+	struct cidr cidr = { 0 };
+
+	assert_true(!text || cidr_parse(text, &cidr) == 0);
+	return cidr;
+}
+
+static void add_chain(struct host_info *s, const char *name, enum filter_hook hook)
+{
+	*vec_push(&s->foreign.chains) =
+		(struct foreign_chain){ .family = "ip", .table = xstrdup("nat"), .name = xstrdup(name), .hook = hook };
+}
+
+/* With NAT to a server behind eth1. The base chain 0 can jump to chain 1. */
+static struct host_info director(void)
+{
+	struct host_info s = { .net_admin = true };
+
+	*vec_push(&s.director.table) =
+		(struct balanced){ .vs = vs_of("192.0.2.10:80/tcp"), .server = vs_of("10.1.0.5:8080/tcp"), .device = "eth1" };
+	*vec_push(&s.director.networks) = (struct own_network){ range("10.1.0.0/24"), false };
+	*vec_push(&s.director.networks) = (struct own_network){ range("10.88.0.0/16"), true };
+	add_chain(&s, "POSTROUTING", HOOK_POSTROUTING);
+	add_chain(&s, "zone", HOOK_NONE);
+	return s;
+}
+
+/* The id of the only warning; "": there is none. Frees s. */
+static const char *warning_of(struct host_info *s)
+{
+	struct findings all = { 0 }, warnings = { 0 };
+	const char *id;
+
+	doctor_judge_move(s, &all);
+	findings_take(&all, DOCTOR_WARNING, &warnings);
+	assert_in_range(warnings.rows.n, 0, 1);
+	id = warnings.rows.n ? warnings.rows.v[0].id : "";
+	findings_fini(&warnings);
+	host_info_fini(s);
+	return id;
+}
+
+struct rule {
+	enum foreign_verdict verdict;
+	uint32_t chain;
+	const char *exit; /* as for iptables: "eth+", "!lo" */
+	const char *from, *to, *not_to;
+	bool vague, needs_mark, is_goto;
+};
+
+static void add_rule(struct host_info *s, const struct rule *r)
+{
+	struct foreign_rule *rule = vec_push(&s->foreign.rules);
+	const bool has_way = r->exit || r->not_to;
+
+	*rule = (struct foreign_rule){
+		.handle = s->foreign.rules.n,
+		.chain = r->chain,
+		.to = 1,
+		.verdict = r->verdict,
+		.from = range(r->from),
+		.goal.to = range(r->to),
+		.not_to = range(r->not_to),
+		.vague = r->vague || r->needs_mark || has_way,
+		.only_way = has_way && !r->vague,
+		.needs_mark = r->needs_mark,
+		.is_goto = r->is_goto,
+	};
+	if (!r->exit)
+		return;
+	rule->exit.inverted = *r->exit == '!';
+	rule->exit.prefix = strchr(r->exit, '+');
+	memcpy(rule->exit.name, r->exit + rule->exit.inverted, strcspn(r->exit + rule->exit.inverted, "+"));
+}
+
+#define SNAT   .verdict = FOREIGN_SNAT
+#define ACCEPT .verdict = FOREIGN_ACCEPT
+#define JUMP   .verdict = FOREIGN_JUMP
+#define RETURN .verdict = FOREIGN_RETURN
+
+static void rules_that_will_masquerade_clients(void **state)
+{
+	static const struct {
+		const char *name, *id;
+		size_t n;
+		struct rule rules[3];
+	} cases[] = {
+		{ "all", FINDING_MASQUERADED, 1, { { SNAT } } },
+		{ "the servers' device", FINDING_MASQUERADED, 1, { { SNAT, .exit = "eth1" } } },
+		{ "a prefix of it", FINDING_MASQUERADED, 1, { { SNAT, .exit = "eth+" } } },
+		{ "all but lo", FINDING_MASQUERADED, 1, { { SNAT, .exit = "!lo" } } },
+		{ "the uplink", "", 1, { { SNAT, .exit = "eth0" } } },
+		{ "a shorter name", "", 1, { { SNAT, .exit = "eth" } } },
+		{ "all but private addresses", "", 1, { { SNAT, .not_to = "10.0.0.0/8" } } },
+		{ "all but others", FINDING_MASQUERADED, 1, { { SNAT, .not_to = "172.16.0.0/12" } } },
+		{ "Docker", "", 1, { { SNAT, .exit = "!docker0", .from = "172.17.0.0/16" } } },
+		{ "Podman", "", 2, { { JUMP, .from = "10.88.0.7/32" }, { SNAT, .chain = 1 } } },
+		{ "the servers' own connections", "", 1, { { SNAT, .from = "10.1.0.0/24" } } },
+		{ "a wider range", MAY, 1, { { SNAT, .from = "10.0.0.0/8" } } },
+		{ "a VPN", MAY, 1, { { SNAT, .exit = "!wg0", .from = "10.8.0.0/24" } } },
+		{ "a mark", "", 1, { { SNAT, .needs_mark = true } } },
+		{ "an unknown condition", MAY, 1, { { SNAT, .vague = true } } },
+		{ "an exception", "", 2, { { ACCEPT, .to = "10.1.0.0/24" }, { SNAT } } },
+		{ "one for others", FINDING_MASQUERADED, 2, { { ACCEPT, .to = "10.2.0.0/24" }, { SNAT } } },
+		{ "one for some clients", FINDING_MASQUERADED, 2, { { ACCEPT, .from = "10.8.0.0/24" }, { SNAT } } },
+		{ "an unknown one", MAY, 2, { { ACCEPT, .vague = true }, { SNAT } } },
+		{ "one in a chain", "", 3, { { JUMP }, { SNAT }, { ACCEPT, .chain = 1 } } },
+		{ "a return from it", FINDING_MASQUERADED, 3, { { JUMP }, { SNAT }, { RETURN, .chain = 1 } } },
+		{ "another zone", "", 2, { { JUMP, .exit = "eth1", .is_goto = true }, { SNAT } } },
+		{ "a circle", "", 2, { { JUMP }, { JUMP, .chain = 1 } } },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct host_info s = director();
+		const char *id;
+
+		for (size_t k = 0; k < cases[i].n; k++)
+			add_rule(&s, &cases[i].rules[k]);
+		id = warning_of(&s);
+		if (strcmp(id, cases[i].id) != 0)
+			fail_msg("%s: \"%s\"", cases[i].name, id);
+	}
+}
+
+static void a_rule_that_changes_nothing_gets_no_warning(void **state)
+{
+	enum { DIRECT, IN_FORCE_ALREADY, WITHOUT_TRACKING, COUNT };
+
+	for (int i = 0; i < COUNT; i++) {
+		struct host_info s = director();
+
+		add_rule(&s, &(struct rule){ SNAT });
+		s.director.table.v[0].direct = i == DIRECT;
+		s.texts[TEXT_IPVS_CONNTRACK] = xstrdup(i == IN_FORCE_ALREADY ? "1" : "0");
+		s.untracked = i == WITHOUT_TRACKING;
+		assert_string_equal(warning_of(&s), "");
+	}
+}
+
+static void many_connections_need_room(void **state)
+{
+	static const struct {
+		uint64_t connections;
+		const char *max, *id;
+	} cases[] = { { 5000, "4096", "" }, { 200000, "262144", "ManyConnections" }, { 200000, "1048576", "" } };
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct host_info s = director();
+
+		s.director.nat_connections = cases[i].connections;
+		s.texts[TEXT_CONNTRACK_MAX] = xstrdup(cases[i].max);
+		assert_string_equal(warning_of(&s), cases[i].id);
+	}
+}
+
+static void a_firewall_mark_matters_beside_tracking_rules(void **state)
+{
+	for (int tracks = 0; tracks < 2; tracks++) {
+		struct host_info s = director();
+
+		s.director.table.v[0].vs.port = 0;
+		s.foreign.chains.v[0].tracks = tracks;
+		assert_string_equal(warning_of(&s), tracks ? "VirtualServerLeftOut" : "");
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(rules_that_will_masquerade_clients),
+		cmocka_unit_test(a_rule_that_changes_nothing_gets_no_warning),
+		cmocka_unit_test(many_connections_need_room),
+		cmocka_unit_test(a_firewall_mark_matters_beside_tracking_rules),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
