@@ -43,7 +43,8 @@ struct reconcile_options {
 	/* Are all UDP flows in IPVS DNS queries? Called after each list of virtual servers, and with false before sluice adds one
 	 * for other flows; may be NULL. */
 	void (*on_udp_use)(void *ctx, bool only_dns);
-	void (*on_filter)(void *ctx); /* called once, when the packet filter covers the virtual servers that were found; may be NULL */
+	/* Called once, when the packet filter covers the virtual servers that were found; may be NULL. */
+	void (*on_filter)(void *ctx);
 	void *settings_ctx; /* for these three */
 	/* As in struct source_vtbl. NULL: the model always has all Nodes. */
 	bool (*has_nodes)(void *ctx, struct mono since, bool can_wait);

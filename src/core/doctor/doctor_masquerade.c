@@ -84,7 +84,8 @@ static enum match match_of(const struct walk *w, const struct foreign_rule *rule
 		return NEVER;
 	if (rule->needs_mark || rule->by_route || is_for_no_client(w, rule))
 		return NEVER;
-	if (rule->not_to.ip.family && (rule->not_to.ip.family != w->to->server.ip.family || cidr_has(&rule->not_to, &w->to->server.ip)))
+	if (rule->not_to.ip.family &&
+	    (rule->not_to.ip.family != w->to->server.ip.family || cidr_has(&rule->not_to, &w->to->server.ip)))
 		return NEVER;
 	if (exit == CERTAINLY && rule->vague && !rule->only_way)
 		return PERHAPS;
@@ -170,7 +171,8 @@ static void add_caught(const struct foreign *foreign, const struct foreign_rule 
 
 	if (findings_have(ret, name, DOCTOR_WARNING)) /* for another element of its set */
 		return;
-	text_add(&found, "with sluice, this rule %s also masquerade connections through %s", will, vs_format(&caught->first->vs, vs));
+	text_add(&found, "with sluice, this rule %s also masquerade connections through %s", will,
+		 vs_format(&caught->first->vs, vs));
 	if (caught->path.clients.ip.family)
 		text_add(&found, " from %s/%u", ip_format(&caught->path.clients.ip, clients), caught->path.clients.bits);
 	text_add(&found, ", so servers %s no longer see their clients", will);

@@ -8,10 +8,10 @@
 
 #include <string.h>
 
-#define MASQUERADE_BIT   0x4000u /* by default */
+#define MASQUERADE_BIT 0x4000u        /* by default */
 #define UNTRACKED_STATES (64u | 256u) /* in nf_tables, and in the match "conntrack" of iptables */
-#define MANY_CONNECTIONS 100000u /* sluice gives conntrack room for at least 131,072 */
-#define OR_UNTRACKED     "; or run sluice with --connection-tracking=off"
+#define MANY_CONNECTIONS 100000u      /* sluice gives conntrack room for at least 131,072 */
+#define OR_UNTRACKED "; or run sluice with --connection-tracking=off"
 
 static void warn(const char *id, char *entry, char *found, char *advice, struct findings *ret)
 {
@@ -63,8 +63,7 @@ static void judge_untracked(const struct foreign *foreign, struct findings *ret)
 			continue;
 		warn("RuleForUntracked", foreign_rule_name(foreign, rule),
 		     xstrdup("accepts untracked packets at the hook output, but with sluice those that IPVS sends are tracked"),
-		     xstrdup("accept packets to the servers there, and with direct routing those to the service addresses" OR_UNTRACKED),
-		     ret);
+		     xstrdup("accept packets to the servers and to the service addresses there" OR_UNTRACKED), ret);
 		return;
 	}
 }
@@ -84,7 +83,8 @@ static void judge_limits(const struct host_info *host_info, enum filter_hook hoo
 			if (!vs->port || !foreign_may_match(foreign, rule, vs))
 				continue;
 			warn("ConnectionLimit", foreign_rule_name(foreign, rule),
-			     xfmt("counts connections, and with sluice also those to %s, until IPVS forgets them", vs_format(vs, text)),
+			     xfmt("counts connections, and with sluice also those to %s, until IPVS forgets them",
+				  vs_format(vs, text)),
 			     xstrdup("exempt the service addresses from it, or raise its limit" OR_UNTRACKED), ret);
 			return;
 		}
@@ -98,7 +98,7 @@ static void judge_room(const struct host_info *host_info, struct findings *ret)
 	if (n < MANY_CONNECTIONS || 2 * n <= host_info_number(host_info, TEXT_CONNTRACK_MAX))
 		return;
 	warn("ManyConnections", xstrdup("connection tracking"),
-	     xfmt("with sluice, each of the %llu connections through NAT needs an entry, and new ones fail if the table is full", n),
+	     xfmt("with sluice, the %llu connections through NAT need entries, and new ones fail if the table is full", n),
 	     xfmt("sluice run --conntrack-min=%llu" OR_UNTRACKED, 2 * n), ret);
 }
 
@@ -130,8 +130,7 @@ static void judge_forwarding(const struct host_info *host_info, struct findings 
 		return;
 	warn("ForwardingBegins", xstrdup("forwarding"),
 	     xstrdup("sluice sets ip_forward, so this machine will forward packets between its networks"),
-	     xstrdup("if it must not, let its firewall drop them at the hook forward; direct routing and tunnels do not pass there"),
-	     ret);
+	     xstrdup("if it must not, drop them at the hook forward, which direct routing and tunnels do not pass"), ret);
 }
 
 static bool has_nat(const struct host_info_director *director, uint16_t port)
@@ -167,7 +166,8 @@ void doctor_judge_move(const struct host_info *host_info, struct findings *ret)
 		judge_tracked_packets(host_info, ret);
 	judge_mark(&host_info->foreign, ret);
 	if (has_nat(&host_info->director, 0))
-		note("OwnConnections", "this machine as a client", "sluice will masquerade its own connections to Services with NAT",
+		note("OwnConnections", "this machine as a client",
+		     "sluice will masquerade its own connections to Services with NAT",
 		     "servers then see its address in their network, instead of the service address", ret);
 	note("OtherSysctls", "other sysctls", "sluice will set conntrack's size and TCP timeouts, and turn off early demux",
 	     "`sluice plan` shows the values, which apply to other programs' connections too", ret);

@@ -23,9 +23,9 @@
 #include "kernel/filter/rules.h"
 
 #define RESERVED_AT 12
-#define RESERVED    0x0e /* the lowest bit of that byte belongs to accurate ECN */
-#define WAS_SYN     0x08
-#define WAS_FIN     0x04
+#define RESERVED 0x0e /* the lowest bit of that byte belongs to accurate ECN */
+#define WAS_SYN 0x08
+#define WAS_FIN 0x04
 
 #define HAS(flags, reserved) \
 	TCP, FLAGS(TCP_SYN_RST_ACK | TCP_FIN, flags), BYTE(RESERVED_AT, RESERVED, reserved, reserved), TO_LOCAL

@@ -70,7 +70,8 @@
  * translate connections to local addresses, and service addresses are local. Netfilter translates a
  * destination only once, so the first rule wins. */
 #define PRIORITY_KEEP (-101)
-/* Right beside conntrack (-200), so that other programs see a packet as it came. No nat chain can come earlier than the second. */
+/* Right beside conntrack (-200), so that other programs see a packet as it came. The second is also the earliest
+ * priority for a nat chain. */
 #define PRIORITY_BEFORE_CT (-201)
 #define PRIORITY_AFTER_CT  (-199)
 #define PRIORITY_STEER 300 /* after the chains of other programs, which must not see the anchor */

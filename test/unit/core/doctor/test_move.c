@@ -84,9 +84,9 @@ static void add_rule(struct host_info *s, const struct rule *r)
 	memcpy(rule->exit.name, r->exit + rule->exit.inverted, strcspn(r->exit + rule->exit.inverted, "+"));
 }
 
-#define SNAT   .verdict = FOREIGN_SNAT
+#define SNAT .verdict = FOREIGN_SNAT
 #define ACCEPT .verdict = FOREIGN_ACCEPT
-#define JUMP   .verdict = FOREIGN_JUMP
+#define JUMP .verdict = FOREIGN_JUMP
 #define RETURN .verdict = FOREIGN_RETURN
 
 static void rules_that_will_masquerade_clients(void **state)
