@@ -89,7 +89,7 @@ static bool one(const struct contract_test *test, bool real)
 int main(int argc, char **argv)
 {
 	const struct contract_test *const tables[] = { contract_ipvs, contract_net, contract_bind, contract_rounds, contract_flows,
-						       contract_wire };
+						       contract_wire, contract_sessions };
 	bool real = argc > 1 && !strcmp(argv[1], "--real");
 	const char *only = argc > 1 + real ? argv[1 + real] : NULL;
 	const bool quick = only && !strcmp(only, "-q"); /* all but the rounds */

@@ -21,7 +21,7 @@ struct contract_test {
 
 /* Tables of tests; the last entry has a NULL name. */
 extern const struct contract_test contract_ipvs[], contract_net[], contract_bind[], contract_rounds[], contract_flows[];
-extern const struct contract_test contract_wire[];
+extern const struct contract_test contract_wire[], contract_sessions[];
 
 void contract_fail(struct contract *c, const char *file, int line, const char *fmt, ...) PRINTF(4, 5);
 /* Ends the test as failed if the condition is false. */

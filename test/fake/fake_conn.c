@@ -55,7 +55,7 @@ static bool is_on(const struct fake_conn *c, const struct vs_key *vs, const stru
 void conn_counts(const struct fake_kernel *f, const struct vs_key *vs, const struct fake_rs *rs, struct rs_row *ret)
 {
 	*ret = (struct rs_row){ .key = rs->key, .attrs.forwarding = rs->forwarding, .attrs.weight = rs->weight,
-				.active = rs->active, .inactive = rs->inactive,
+				.active = rs->active, .inactive = rs->inactive, .templates = templates_count(f, vs, &rs->key),
 				.packets = { rs->packets[0], rs->packets[1] }, .bytes = { rs->bytes[0], rs->bytes[1] },
 				.connections = rs->connections };
 	for (size_t i = 0; i < f->conns.n; i++) {
@@ -139,9 +139,6 @@ void conn_orphan(struct fake_kernel *f, const struct vs_key *vs, const struct fa
 	for (size_t i = 0; i < f->conns.n; i++)
 		if (is_on(&f->conns.v[i], vs, &rs->key) && !mono_set(f->conns.v[i].orphan_since))
 			f->conns.v[i].orphan_since = f->now;
-	for (size_t i = 0; i < f->templates.n; i++)
-		if (!memcmp(&f->templates.v[i].vs, vs, sizeof(*vs)) && !memcmp(&f->templates.v[i].rs, &rs->key, sizeof(rs->key)))
-			f->templates.v[i].expires = f->now;
 }
 
 /* An add in the same instant comes before the delayed flush: the kernel reuses the old structure
@@ -198,6 +195,7 @@ static void flush_gone(struct fake_kernel *f)
 
 			gone->flushed = true;
 			flush_conns(f, gone);
+			templates_flush(f, &gone->vs, &gone->rs);
 			if (gone->active + gone->inactive && gone->vs.proto != PROTO_UDP && !gone->foreign)
 				watch_blame(f, FAKE_CUT, rs_format(&gone->rs, text), &gone->rs, gone->active + gone->inactive, &gone->by);
 		}
@@ -258,6 +256,8 @@ static void expire(struct fake_kernel *f)
 	for (size_t i = 0; i < f->conns.n; i++) {
 		struct fake_conn *c = &f->conns.v[i];
 
+		if (has_entry(c) && c->template)
+			template_hold(f, c->template, c->expires);
 		if (!has_entry(c) || !mono_reached(c->expires, f->now))
 			continue;
 		/* A half-closed connection is forgotten too, although TCP may still use it; it
@@ -295,30 +295,6 @@ static struct fake_rs *pick(struct fake_kernel *f, const struct fake_vs *vs)
 		}
 	}
 	return best;
-}
-
-/* With expire_quiescent_template=1 the kernel ignores a template whose server has weight 0. */
-static struct fake_rs *pick_persistent(struct fake_kernel *f, const struct fake_vs *vs, const char *client)
-{
-	struct fake_template *t = NULL;
-	struct fake_rs *rs;
-
-	for (size_t i = 0; i < f->templates.n && !t; i++)
-		if (!strcmp(f->templates.v[i].client, client) && !memcmp(&f->templates.v[i].vs, &vs->key, sizeof(vs->key)))
-			t = &f->templates.v[i];
-	rs = t && t->expires.ms > f->now.ms ? table_rs(vs, &t->rs) : NULL;
-	if (!rs || rs->weight <= 0)
-		rs = pick(f, vs);
-	if (!rs)
-		return NULL;
-	if (!t) {
-		t = vec_push(&f->templates);
-		(void)snprintf(t->client, sizeof(t->client), "%s", client);
-		t->vs = vs->key;
-	}
-	t->rs = rs->key;
-	t->expires = mono_after(f->now, (int64_t)vs->attrs.timeout_s * 1000);
-	return rs;
 }
 
 struct fake_conn *conn_find(const struct fake_kernel *f, const char *name)
@@ -433,10 +409,13 @@ enum fake_answer fake_connect(struct fake_kernel *f, const char *name, const cha
 
 	if (answer != FAKE_ACCEPTED)
 		return answer;
-	rs = vs->attrs.flags & VS_FLAG_PERSISTENT ? pick_persistent(f, vs, client) : pick(f, vs);
+	rs = template_follow(f, vs, client);
+	if (!rs)
+		rs = pick(f, vs);
 	if (!rs)
 		return FAKE_REFUSED;
 	c = open_conn(f, name, client, &vs->key, &rs->key);
+	c->template = template_renew(f, vs, client, &rs->key);
 	rs->connections++;
 	carry(f, vs, c, 2);
 	if (ret_rs)

@@ -122,6 +122,7 @@ void fake_revive(struct fake_kernel *f);
 void fake_on_death(struct fake_kernel *f, void (*fn)(void *ctx), void *ctx);
 void fake_interrupt(struct fake_kernel *f, size_t lists); /* the next lists end with -EAGAIN */
 void fake_tcp_timeout(struct fake_kernel *f, int64_t ms); /* how long IPVS keeps an idle connection */
+void fake_keep_sessions(struct fake_kernel *f, bool keep); /* expire_quiescent_template=0; the default is 1 */
 void fake_conntrack(struct fake_kernel *f, bool there);   /* false: connections cannot be listed; the default is true */
 /* The next `dumps` dumps of vs leave out this row (another writer moved the positions) or show
  * it twice. rs all 0: this applies to vs itself in lists of virtual servers. */

@@ -65,16 +65,19 @@ struct fake_conn {
 	bool full, lost, lagged, blackholed; /* enum fake_trouble */
 	bool acked;               /* its client has answered a prompt, and sluice has not read that yet */
 	bool notified, server_notified;
+	size_t template;          /* as from template_renew() */
 	bool stranded;            /* another program removed the virtual server or the address */
 	struct mono expires;
 	struct mono leaves;       /* when its client resets it; MONO_NEVER */
 	struct mono orphan_since; /* when its server was deleted; MONO_NEVER */
 };
+#define CLIENT_TEXT 64
 struct fake_template {
-	char client[64];
+	char client[CLIENT_TEXT];
 	struct vs_key vs;
 	struct rs_key rs;
 	struct mono expires;
+	bool invalid; /* its client has moved, but it is counted until it expires */
 };
 
 struct fault_rule {
@@ -114,6 +117,7 @@ struct fake_kernel {
 	VEC(struct fake_gone_rs) trash;
 	VEC(struct fake_conn) conns;
 	VEC(struct fake_template) templates;
+	bool keeps_sessions; /* expire_quiescent_template=0 */
 
 	VEC(struct fault_rule) faults;
 	VEC(struct row_rule) row_rules;
@@ -177,6 +181,14 @@ void conn_count(const struct fake_kernel *f, const struct fake_conn *c, int back
 void conn_unbound(struct fake_kernel *f, const struct ip *ip);
 void conn_unsteered(struct fake_kernel *f, const struct vs_key *vs);
 void conn_tick(struct fake_kernel *f);
+
+/* fake_template.c */
+struct fake_rs *template_follow(struct fake_kernel *f, const struct fake_vs *vs, const char *client); /* NULL: schedule it */
+/* For a new connection. Returns a number for its template; 0: the virtual server has no affinity. */
+size_t template_renew(struct fake_kernel *f, const struct fake_vs *vs, const char *client, const struct rs_key *rs);
+void template_hold(struct fake_kernel *f, size_t template, struct mono until); /* one of its connections lasts until then */
+uint32_t templates_count(const struct fake_kernel *f, const struct vs_key *vs, const struct rs_key *rs);
+void templates_flush(struct fake_kernel *f, const struct vs_key *vs, const struct rs_key *rs);
 
 /* fake_watch.c: violations */
 void watch_blame(struct fake_kernel *f, enum fake_wrong wrong, const char *what, const struct rs_key *rs, uint32_t count,

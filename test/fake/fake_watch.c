@@ -47,6 +47,8 @@ static bool starved(const struct fake_kernel *f, const struct fake_vs *vs)
 
 	if (vs->foreign || !table_served(f, &vs->key))
 		return false;
+	if (f->keeps_sessions && vs->attrs.flags & VS_FLAG_PERSISTENT) /* it is served for its clients with affinity */
+		return false;
 	HASH_ITER(hh, vs->rss, rs, next)
 		if (rs->weight > 0)
 			return false;

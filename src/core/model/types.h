@@ -115,6 +115,7 @@ struct rs_row {
 	struct rs_key key;
 	struct rs_attrs attrs;
 	uint32_t active, inactive; /* ActiveConn, InActConn */
+	uint32_t templates;        /* PersistConn: one for each client with affinity */
 	uint32_t packets[2]; /* to the server, and back; the kernel updates them every 2 s */
 	uint32_t bytes[2], connections; /* all so far; updated together with the packets */
 };

@@ -294,6 +294,7 @@ int ipvs_get_rs_entry(const struct nlmsghdr *nlh, const struct vs_key *vs, struc
 				  at[IPVS_DEST_ATTR_TUN_FLAGS] ? nl_u16(at[IPVS_DEST_ATTR_TUN_FLAGS]) : 0);
 	row.active = nl_u32(at[IPVS_DEST_ATTR_ACTIVE_CONNS]);
 	row.inactive = nl_u32(at[IPVS_DEST_ATTR_INACT_CONNS]);
+	row.templates = nl_u32(at[IPVS_DEST_ATTR_PERSIST_CONNS]);
 	if (nl_ip(at[IPVS_DEST_ATTR_ADDR], (uint8_t)family, &row.key.ip) < 0 ||
 	    (at[IPVS_DEST_ATTR_STATS64] && get_stats(at[IPVS_DEST_ATTR_STATS64], &traffic_count, &row.connections) < 0))
 		return -EBADMSG;

@@ -83,7 +83,7 @@ size_t ipvs_sockopt_take_rs(const struct ip_vs_dest_entry *entries, size_t n, co
 	for (i = 0; i < n && entries[i].addr; i++) {
 		const struct ip_vs_dest_entry *e = &entries[i];
 		struct rs_row row = { .key = ipvs_rs_key(vs, e->port), .active = e->activeconns,
-				      .inactive = e->inactconns,
+				      .inactive = e->inactconns, .templates = e->persistconns,
 				      .attrs = ipvs_rs_attrs((uint32_t)e->weight, e->conn_flags, 0, 0, 0),
 				      .packets = { e->stats.inpkts, e->stats.outpkts }, .connections = e->stats.conns,
 				      .bytes = { (uint32_t)e->stats.inbytes, (uint32_t)e->stats.outbytes } };

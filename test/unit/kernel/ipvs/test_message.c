@@ -462,7 +462,7 @@ static void real_servers_end_with_an_empty_one(void **state)
 		{ 0 },
 	};
 	const struct rs_row want = { .key = { .ip = { AF_INET, { 10, 1, 0, 5 } }, .port = 8080 }, .attrs.weight = 1, .active = 2,
-				     .inactive = 3 };
+				     .inactive = 3, .templates = 4 };
 	struct kernel_rss rss = { 0 };
 
 	assert_int_equal(ipvs_sockopt_take_rs(entries, 3, &v4, &rss), 2);
