@@ -17,6 +17,9 @@ weight 0, so that one change puts it back into service.
 Without *--wait*, the command returns once the kernel gives the backend no new connections. If that is not confirmed within 5 seconds,
 it says so and exits with 0; the drain stays in place.
 
+If the daemon has *--drain-sessions=keep*, clients with session affinity stay, also with new connections, and the command says so.
+They hold *--wait* until their affinity expires, or until the limit moves them.
+
 _ADDR_ without a port means all ports of that address. Write an IPv6 address with a port as [fd00::5]:8080.
 You can give up to 64 addresses, such as both of a dual-stack server. If one is refused, none is drained.
 

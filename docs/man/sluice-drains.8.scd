@@ -64,6 +64,7 @@ in brackets:
 
 *it no longer serves* (not-serving)
 	It is a UDP server whose endpoint is gone, no longer serves, or fails; or a name server after its 2 seconds.
+	With *--drain-sessions=keep*, also a backend whose clients with affinity had to move.
 
 *deleted by another program* (lost)
 	It vanished from the kernel.
@@ -119,6 +120,7 @@ operator drain. silentSeconds: for this long, the server has ignored packets and
 is known. livenessUnknown is present if sluice cannot tell whether the server is alive, and says why. standing is as in *sluice-status*(8).++
 Each drain has progress: {drained, openConnections, reason, text}, and with it obstacle, a sentence, if its end cannot be proved. drained is
 true if a wait would end. Otherwise reason is open, checking, unchecked, large-table, unprovable, untracked, direct or until-empty.
+With *--drain-sessions=keep* it may be affinity; clientsWithAffinity then counts those clients, and obstacle is present too.
 server: {backend, progress} is the same for its whole server, where reason may also be in-service; *sluice-status*(8) leaves it out.++
 With *--holders*, drains that were checked also have states: {"established": 3, ...} and holders: list of {client, port, state,
 forgottenInSeconds}; the last is null if it is unknown. States are syn, established, fin-wait, close-wait, last-ack, time-wait, close

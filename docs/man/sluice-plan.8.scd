@@ -141,6 +141,9 @@ and mean the same as for the daemon, whose man page describes them in full:
 *--dead-drain-limit* _TIME_|*none*
 	Delete a draining backend that has not answered any client for this long (default *30s*).
 
+*--drain-sessions* *move*|*keep*
+	Whether clients with session affinity stay at a draining backend (default *move*).
+
 *--hook-port* _N_
 	The port for preStop hooks of pods (default *10261*).
 

@@ -264,6 +264,12 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	Delete a draining backend that has answered neither its clients' data nor keepalives in their name for this long (default
 	*30s*). Backends that answer are not affected, ready or not. TCP only.
 
+*--drain-sessions* *move*|*keep*
+	What a client with session affinity does when its backend drains. *move* (default): its next connection goes to another backend.
+	*keep*: it stays, and holds the drain and all waits until its affinity expires, or until a limit. A backend with such clients is
+	then deleted if it fails its health check, or in a cluster if it no longer serves. That moves them, and cuts its connections.
+	See *docs/drain.md*.
+
 *--notify-clients* *on*|*off*
 	Send TCP segments that reset the clients of cut connections, test the idle connections of withdrawn backends, and end those of
 	vanished clients. The default is *on*. It needs CAP_NET_RAW; without that, sluice warns once. See *docs/drain.md*.
@@ -438,7 +444,8 @@ Only virtual servers and addresses that are in its journal. Without a journal (a
 it takes over the virtual servers that the Services need and the addresses on its device, and no connection is affected. It never
 changes other virtual servers; if one is in the way, the log says so.
 
-Sysctls, if they differ: net.ipv4.vs.conntrack=1 (0 with *--connection-tracking=off*), expire_nodest_conn=1, expire_quiescent_template=1, conn_reuse_mode (1; before
+Sysctls, if they differ: net.ipv4.vs.conntrack=1 (0 with *--connection-tracking=off*), expire_nodest_conn=1,
+expire_quiescent_template=1 (0 with *--drain-sessions=keep*), conn_reuse_mode (1; before
 Linux 5.9: 0), net.ipv4.ip_forward=1. sluice does not start without them, and checks them in each sync period. Before Linux 6.2
 it also sets run_estimation=0 if there are more than 50,000 servers.
 

@@ -14,6 +14,8 @@ sluice-wait - wait until a backend is quiet or drained, for scripts and units
 *drained* waits until, besides, all its connections have closed. The command does not start a drain: the cluster does,
 or *sluice-drain*(8). With several addresses, it waits for all of them.
 
+If the daemon has *--drain-sessions=keep*, both also wait until no client has session affinity to the backend.
+
 If sluice cannot prove that the connections have closed, the command says why, and waits until the kernel forgets them.
 
 *Only this node is checked*, unless *--cluster* is given. Other nodes may still have connections to the backend.

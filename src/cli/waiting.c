@@ -33,17 +33,19 @@ struct progress {
 	char name[BACKEND_TEXT];
 	char *path;
 	json_t *answer;         /* the last one; NULL: the daemon has not read its sources yet */
-	double open, most;      /* connections; most: since the wait began */
+	double open, most;      /* connections; most: of holders(), since the wait began */
+	double sessions;        /* clients with affinity */
 	struct mono changed_at; /* of open */
 	double age_s;           /* of the oldest drain */
 	double limit_s;         /* until the first limit; < 0: none */
 	double cut;             /* connections cut by drains that ended during the wait */
+	bool cut_as_failed;     /* one of those drains ended because the backend no longer served */
 	bool served;            /* some virtual server still gives it new connections */
 	bool ejected;           /* some virtual server gives it none only because it fails */
 	bool uncounted;         /* a drain has just begun: its counts are from before weight 0 */
 	bool only_tcp;
 	bool reached;
-	double printed; /* open connections in the last line; < 0: no line yet */
+	double printed; /* holders() in the last line; < 0: no line yet */
 	struct mono printed_at;
 	char *obstacle;    /* the one that was printed last */
 	bool none_healthy; /* one of its Services has no healthy backend in service, and the warning was printed */
@@ -66,6 +68,18 @@ static bool is_uncounted(const json_t *drain)
 	       member_number(drain, "ageSeconds") < 1;
 }
 
+static double holders(const struct progress *p)
+{
+	return p->open + p->sessions;
+}
+
+static bool meets(const json_t *answer, enum condition until)
+{
+	if (member_number(answer, "inService") > 0 || member_number(answer, "keepsClients") > 0)
+		return false;
+	return until == CONDITION_QUIET || member_number(answer, "draining") <= 0;
+}
+
 static void update(const struct wait *w, struct progress *p)
 {
 	double waited_s = (double)(mono_now().ms - w->began.ms) / 1000, open = 0, cut = 0;
@@ -74,7 +88,8 @@ static void update(const struct wait *w, struct progress *p)
 
 	p->served = member_number(p->answer, "inService") > 0;
 	p->ejected = member_number(p->answer, "ejected") > 0;
-	p->reached = !p->served && (w->options->until == CONDITION_QUIET || member_number(p->answer, "draining") <= 0);
+	p->reached = meets(p->answer, w->options->until);
+	p->sessions = member_number(json_object_get(p->answer, "progress"), "clientsWithAffinity");
 	p->age_s = 0;
 	p->limit_s = -1;
 	p->uncounted = false;
@@ -89,28 +104,33 @@ static void update(const struct wait *w, struct progress *p)
 		if (json_is_number(left) && (p->limit_s < 0 || json_number_value(left) < p->limit_s))
 			p->limit_s = json_number_value(left);
 	}
-	json_array_foreach(json_object_get(p->answer, "outcomes"), i, item)
-		if (member_number(item, "endedSecondsAgo") <= waited_s)
-			cut += member_number(item, "connectionsCut");
+	json_array_foreach(json_object_get(p->answer, "outcomes"), i, item) {
+		if (member_number(item, "endedSecondsAgo") > waited_s)
+			continue;
+		cut += member_number(item, "connectionsCut");
+		if (strcmp(member_text(item, "outcome"), drain_outcome_word(OUTCOME_NOT_SERVING)) == 0)
+			p->cut_as_failed = true;
+	}
 	p->cut = MAX(p->cut, cut);
-	if (open != p->open || p->served || p->ejected)
+	if (open != p->open || p->served || p->ejected || p->sessions > 0)
 		p->changed_at = mono_now();
 	p->open = open;
 	if (!p->uncounted)
-		p->most = MAX(p->most, open);
+		p->most = MAX(p->most, holders(p));
 }
 
 /* An older daemon sends no words. */
 static void add_state(const struct progress *p, struct text *ret)
 {
 	const json_t *progress = json_object_get(p->answer, "progress");
+	const struct drain_progress guess = { .hold = p->open > 0 ? HOLD_OPEN : HOLD_CHECKING, .open = (uint32_t)p->open };
 
 	if (p->served || p->ejected)
 		text_add(ret, "%s", p->served ? "still in service" : "ejected, but still an endpoint");
 	else if (progress)
 		text_add(ret, "%s", member_text(progress, "text"));
 	else
-		drain_progress_text((struct drain_progress){ p->open > 0 ? HOLD_OPEN : HOLD_CHECKING, (uint32_t)p->open }, ret);
+		drain_progress_text(guess, ret);
 }
 
 /* "3 connections are open (12s, cut in 48s)" */
@@ -131,7 +151,7 @@ static void add_words(const struct progress *p, struct text *ret)
 static void draw_bar(const struct progress *p)
 {
 	const size_t columns = terminal_columns(), room = columns > 1 ? columns - 1 : 79;
-	const int done = p->most > 0 ? (int)((BAR - 1) * (p->most - p->open) / p->most) : 0;
+	const int done = p->most > 0 ? (int)((BAR - 1) * (p->most - holders(p)) / p->most) : 0;
 	CLEANUP(text_fini) struct text line = { 0 }, words = { 0 };
 	CLEANUP(free_p) char *picture = NULL;
 
@@ -151,9 +171,9 @@ static void print_line(struct progress *p)
 	const struct mono now = mono_now();
 	struct text line = { 0 };
 
-	if (p->printed == p->open || (p->printed >= 0 && now.ms - p->printed_at.ms < LINE_MS))
+	if (p->printed == holders(p) || (p->printed >= 0 && now.ms - p->printed_at.ms < LINE_MS))
 		return;
-	p->printed = p->open;
+	p->printed = holders(p);
 	p->printed_at = now;
 	text_add(&line, "%s: ", p->name);
 	add_words(p, &line);
@@ -191,7 +211,7 @@ static void explain_delay(struct wait *w, struct progress *p)
 
 		free(p->obstacle);
 		p->obstacle = xstrdup(obstacle);
-		p->printed = p->open;
+		p->printed = holders(p);
 		clear(w);
 		(void)put_sentence(line);
 	}
@@ -226,7 +246,8 @@ static int print_reached(const struct wait *w, const struct progress *p)
 	text_add(&line, "%s is drained: no connection is left on this node (waited %s", p->name,
 		 span_format(mono_now().ms - w->began.ms, span));
 	if (p->cut > 0)
-		text_add(&line, "; its limit cut %.0f connection%s", p->cut, p->cut == 1 ? "" : "s");
+		text_add(&line, "; %s cut %.0f connection%s", p->cut_as_failed ? "it no longer served, so sluice" : "its limit",
+			 p->cut, p->cut == 1 ? "" : "s");
 	text_add(&line, ")");
 	return put_sentence(text_str(&line));
 }
@@ -242,7 +263,7 @@ static void print_not_reached(const struct progress *p, const char *why)
 		say("%s: %s; it is still in service", p->name, why);
 	else if (p->ejected)
 		say("%s: %s; it is ejected, and returns when it works: drain it, or remove the endpoint", p->name, why);
-	else if (p->open > 0)
+	else if (p->open > 0 && p->sessions < 1)
 		say("%s: %s with %.0f connection%s left open; the drain continues",
 		    p->name, why, p->open, p->open == 1 ? "" : "s");
 	else

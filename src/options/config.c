@@ -110,6 +110,9 @@ const struct option_row config_rows[] = {
 	  "sluice/service-drain-limit (default 60s; in a cluster, none for cluster IPs and node ports)" },
 	{ "dead-drain-limit", 0, OPTION_TEXT, 0, MEMBER(dead_drain_limit), "TIME|none", "30s", NULL,
 	  "delete a draining backend that has not answered any client for this long, and reset its connections; annotation sluice/dead-drain-limit" },
+	{ "drain-sessions", 0, OPTION_TEXT, 0, MEMBER(drain_sessions), "WHAT", "move", "move|keep",
+	  "move clients with session affinity away from a draining backend, or keep them there until their affinity expires; "
+	  "with keep, a failing backend of such a Service is deleted, which cuts its connections" },
 	{ "address-linger", 0, OPTION_SPAN, 0, MEMBER(address_linger_ms), "TIME", "10s", NULL,
 	  "how long an address keeps refusing connections after its last Service is gone" },
 	{ "second-try", 0, OPTION_TEXT, 0, MEMBER(second_try), "on|off", "on", "on|off",
@@ -286,6 +289,7 @@ static int check_values(struct config *config, enum config_command command, stru
 	    parse_limit(config, "service-drain-limit", or_standard(config->service_drain_limit, "60s"), &config->drain.gone_limit_ms, err) < 0 ||
 	    parse_limit(config, "dead-drain-limit", or_standard(config->dead_drain_limit, "30s"), &config->drain.dead_limit_ms, err) < 0)
 		return -EINVAL;
+	config->drain.keeps_sessions = strcmp(config->drain_sessions, "keep") == 0;
 	config->drain.spares_own = !config->manifests && !config->service_drain_limit;
 	if (config_check_cluster(config, err) < 0 ||
 	    parse_address(config, "healthz", config->healthz_address, config->healthz_port, &config->healthz_at, err) < 0 ||

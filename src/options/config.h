@@ -71,6 +71,7 @@ struct config {
 	struct drain_settings drain;   /* the same; set by config_check() */
 	int64_t address_linger_ms;
 	const char *health_checks;     /* "auto", "on", "off" */
+	const char *drain_sessions;    /* "move", "keep" */
 	const char *if_all_fail;       /* "keep", "refuse" */
 	int64_t sync_period_ms;
 	bool strict_arp, binds_balancers;

@@ -262,6 +262,8 @@ static void take_result(struct reconcile *r, const struct op *op, struct op_resu
 	}
 	if (vs && (!s.done || op->kind == OP_SERVE || op->kind == OP_UNSERVE || op->kind == OP_VS_ADD || op->kind == OP_VS_SET))
 		service_problems_recheck_vs(r, &op->vs);
+	else if (vs && seen_vs_keeps_sessions(vs)) /* its key stays served without a weight above 0 */
+		service_problems_recheck_vs(r, &op->vs);
 	if (vs && vs->n_watched)
 		schedule_check(r, vs, now);
 	r->counters.ops[op->kind][end]++;

@@ -336,7 +336,7 @@ static bool none_is_healthy(const struct reconcile *r, const struct seen_vs *vs)
 static void add_vs(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend,
 		   enum drain_interest interest, struct view_backend *ret)
 {
-	bool ejected, served = is_served(r, vs, backend, &ejected), drains;
+	bool ejected, served = is_served(r, vs, backend, &ejected), drains, keeps_clients = false;
 	struct drain_progress progress = { 0 };
 
 	for (size_t i = 0; i < vs->n_rs; i++) {
@@ -345,11 +345,13 @@ static void add_vs(const struct reconcile *r, const struct seen_vs *vs, const st
 		if (!backend_is(backend, vs->service, &rs->key))
 			continue;
 		served = served || rs->attrs.weight != 0 || seen_rs_in_grace(vs, rs);
+		keeps_clients = keeps_clients || seen_rs_keeps_clients(vs, rs);
 		drain_progress_add(&progress, seen_rs_progress(vs, rs, interest));
 	}
 	drains = progress.hold != HOLD_NONE;
 	drain_progress_add(&ret->progress, progress);
 	ret->in_service += served;
+	ret->keeps_clients += keeps_clients;
 	ret->draining += drains && !served;
 	ret->ejected += drains && !served && ejected;
 	ret->none_healthy += ret->by_operator && concerns(r, vs, backend) && none_is_healthy(r, vs);

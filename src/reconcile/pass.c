@@ -75,7 +75,7 @@ enum vs_state pass_vs_state(const struct reconcile *r, const struct seen_vs *vs,
 
 	if (vs->present && !vs->ours)
 		return VS_FOREIGN;
-	if (w && vs->present && vs->served)
+	if (w && seen_vs_takes_clients(vs))
 		return VS_SERVING;
 	if (w && refusal_is(&weights, &why))
 		return VS_REFUSING;

@@ -40,6 +40,7 @@ struct reconcile *reconcile_new(const struct reconcile_options *options, struct 
 	r->facts.now.verdicts = &r->overrides.verdicts;
 	r->facts.now.drains = &r->overrides.drains;
 	r->facts.now.second_try = options->second_try;
+	r->facts.now.synced = options->synced;
 	r->facts.now.masquerade_all = options->facts.traffic.masquerade_all;
 	r->detectors = (struct detectors){
 		.verdicts = &r->overrides.verdicts, .facts = &r->facts.now, .model = r->model, .wanted = r->wanted,

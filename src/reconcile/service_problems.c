@@ -64,8 +64,14 @@ static void find_refusal(struct inquiry *q)
 	const bool partial = q->r->lists.partial;
 	enum problem_kind kind;
 
-	if ((q->vs->present && q->vs->served && (!q->r->dry || partial)) || !refusal_is(&q->weights, &kind))
+	if ((seen_vs_takes_clients(q->vs) && (!q->r->dry || partial)) || !refusal_is(&q->weights, &kind))
 		return;
+	if (kind == PROBLEM_DRAINED && q->vs->served && seen_vs_keeps_clients(q->vs)) {
+		CLEANUP(free_p) char *sentence = refusal_sentence(&q->weights, kind);
+
+		add(q, kind, xfmt("%s, except those of clients with affinity", sentence), NULL);
+		return;
+	}
 	add(q, kind, kind != PROBLEM_NO_SLICE || !partial ? refusal_sentence(&q->weights, kind) :
 		     xstrdup("no EndpointSlice of it can be read: connections are refused"), NULL);
 }
@@ -273,7 +279,7 @@ static void check_vs(struct reconcile *r, const struct problem_check *check, con
 	}
 	if (!vs || w->exposure == EXPOSURE_HOST)
 		return;
-	if (!r->dry && vs->present && vs->ours && vs->served && !vs->no_sched && !vs->unanswered && !vs->retry.tries &&
+	if (!r->dry && vs->ours && seen_vs_takes_clients(vs) && !vs->no_sched && !vs->unanswered && !vs->retry.tries &&
 	    !w->inside_only && !w->any_backup && !verdicts_of(&r->overrides.verdicts, service))
 		return; /* fast path */
 	problems_of_vs(r, vs, w, service, arena, &all);

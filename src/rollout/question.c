@@ -176,6 +176,7 @@ static void describe_progress(struct drain_progress progress, struct text *ret)
 static void describe_here(const struct question *question, struct text *ret)
 {
 	const struct backend_state *now = &question->here.now;
+	const bool needs_drain = question->until == CONDITION_DRAINED || now->keeps_clients;
 
 	if (question->fate == FATE_PUBLISHED)
 		text_add(ret, "; it stays ready while it terminates, because its Service has publishNotReadyAddresses");
@@ -186,7 +187,7 @@ static void describe_here(const struct question *question, struct text *ret)
 		text_add(ret, "; this node has ejected it, but it is still an endpoint and may return");
 	else if (now->served && !now->unsure)
 		text_add(ret, "; this node still sends it new connections, perhaps because no other endpoint is ready");
-	else if (now->progress.hold != HOLD_NONE && !now->unsure && question->until == CONDITION_DRAINED)
+	else if (now->progress.hold != HOLD_NONE && !now->unsure && needs_drain)
 		describe_progress(now->progress, ret);
 	else
 		text_add(ret, "; this node does not know it yet");

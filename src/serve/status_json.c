@@ -156,10 +156,12 @@ static json_t *holders(const struct view_drain *drain)
 json_t *status_progress(struct drain_progress progress)
 {
 	CLEANUP(text_fini) struct text text = { 0 };
+	json_t *sessions = progress.sessions ? json_integer(progress.sessions) : NULL;
 
 	drain_progress_text(progress, &text);
-	return json_pack("{s:b, s:I, s:s, s:s, s:s*}", "drained", progress.hold == HOLD_NONE,
-			 "openConnections", (json_int_t)progress.open, "reason", WORD_OF(DRAIN_HOLDS, progress.hold),
+	return json_pack("{s:b, s:I, s:o*, s:s, s:s, s:s*}", "drained", progress.hold == HOLD_NONE,
+			 "openConnections", (json_int_t)progress.open, "clientsWithAffinity", sessions,
+			 "reason", WORD_OF(DRAIN_HOLDS, progress.hold),
 			 "text", text_str(&text), "obstacle", drain_progress_obstacle(progress));
 }
 
@@ -363,6 +365,8 @@ static void add_backend(const void *of, size_t i, struct text *ret)
 	status_add_json(ret, JSON_COMPACT, status_progress(b->progress));
 	if (b->ejected)
 		text_add(ret, ",\"ejected\":%zu", b->ejected);
+	if (b->keeps_clients)
+		text_add(ret, ",\"keepsClients\":%zu", b->keeps_clients);
 	if (b->none_healthy)
 		text_add(ret, ",\"noHealthyBackend\":%zu", b->none_healthy);
 	for (size_t at = 0; at < b->n_remaining; at++) {

@@ -115,7 +115,7 @@ static struct view *busy(void)
 	add_rs(server, "192.0.2.11:8080", 1, 1, 0);
 	view->drains[view->n_drains++] = (struct view_drain){
 		vs("203.0.113.10:80/tcp"), rs("192.0.2.12:8080"), "default/web", 1240000, 3, 0, 1, 2, -1, 1000, -1,
-		"conntrack does not show all its connections", "keep", .progress = { HOLD_OPEN, 1 },
+		"conntrack does not show all its connections", "keep", .progress = { .hold = HOLD_OPEN, .open = 1 },
 		.past = arena_dup(view->arena, (const uint32_t[]){ 3, 3, 2, 1 }, 4 * sizeof(uint32_t)), .n_past = 4 };
 	view->drains[view->n_drains++] = (struct view_drain){
 		vs("10.96.0.77:443/tcp"), rs("10.1.0.9:8443"), "default/old", 350, 0, 2, 0, 2, 59650, 250, 12000, NULL,
@@ -191,7 +191,7 @@ static struct view *checked(void)
 	view->drains[view->n_drains++] = (struct view_drain){
 		vs("203.0.113.10:80/tcp"), rs("192.0.2.12:8080"), "default/web", 12000, 3, 0, 1, 2, -1, 1000, -1, NULL,
 		"keep", false, false,
-		.check = &failing, .progress = { HOLD_OPEN, 1 } };
+		.check = &failing, .progress = { .hold = HOLD_OPEN, .open = 1 } };
 	view->n_drains++;
 	follow_drains(view);
 	return view;
@@ -277,7 +277,7 @@ static void crowd_drains(struct view *view, int64_t seconds)
 		for (size_t k = 0; k < ARRAY_SIZE(past); k++)
 			points[k] = past[k] >> i;
 		view->drains[view->n_drains++] = (struct view_drain){
-			.progress = { HOLD_OPEN, left },
+			.progress = { .hold = HOLD_OPEN, .open = left },
 			.vs = nth_vs(i * 100), .rs = nth_rs(i * 100, 3), .service = names[i], .age_ms = 1000 * (seconds + 900 / (i + 1)),
 			.active_start = 210u >> i, .inactive_start = 4, .active = left, .inactive = i == 1 ? 6 : 0,
 			.limit_left_ms = i % 2 ? 1000 * (1800 - seconds) : -1, .period_ms = 1000, .verdict = left ? "keep" : "settle",

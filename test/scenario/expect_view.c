@@ -66,6 +66,40 @@ bool ex_hook(struct play *p, char **a, size_t n)
 	return word_is(a[1], is) || play_fail(p, "the hook: %s", is);
 }
 
+static size_t find_checked(const struct world *w, const struct rs_key *rs)
+{
+	size_t i = 0;
+
+	while (i < w->checked.n && !rs_equal(&w->checked.v[i], rs))
+		i++;
+	return i;
+}
+
+static void hear_check(void *ctx, const char *service, const struct check *check, const struct rs_key *rs,
+		       enum check_verdict verdict)
+{
+	struct world *w = ctx;
+	const size_t i = find_checked(w, rs);
+
+	if (check && i == w->checked.n)
+		*vec_push(&w->checked) = *rs;
+	else if (!check && i < w->checked.n)
+		w->checked.v[i] = w->checked.v[--w->checked.n];
+}
+
+/* checked RS yes|no: would the checker check it? */
+bool ex_checked(struct play *p, char **a, size_t n)
+{
+	struct rs_key rs;
+	const char *is;
+
+	if (!play_need(p, n, 2) || !word_rs(p, a[0], &rs))
+		return false;
+	(void)checks_take_news(reconcile_detectors(p->w.r), hear_check, &p->w);
+	is = find_checked(&p->w, &rs) < p->w.checked.n ? "yes" : "no";
+	return word_is(a[1], is) || play_fail(p, "checked: %s", is);
+}
+
 /* outcome RS WORD [cut N] | outcome none */
 bool ex_outcome(struct play *p, char **a, size_t n)
 {

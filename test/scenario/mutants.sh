@@ -7,7 +7,7 @@ trap 'rm -rf "$w"' EXIT
 passed=0 failed=0
 no() { echo "FAIL $*"; failed=$((failed + 1)); }
 mkdir "$w/scenarios"
-grep -lE '^(option second-try on|check )' "$tree"/test/scenario/*.sc | xargs cp -t "$w/scenarios"
+grep -lE '^(option second-try on|option drain-sessions keep|check )' "$tree"/test/scenario/*.sc | xargs cp -t "$w/scenarios"
 libraries=
 for library in test/scenario/libplay test/fake/libfake src/reconcile/libreconcile src/kernel/libkernel src/store/libstore \
 	src/core/libcore src/base/libbase; do
@@ -98,5 +98,17 @@ mutant "lets stand-ins that fail serve" weight.c 's/ && !(want->stand_in && weig
 mutant "moves flows in a pause" plan/plan.c 's/(ejected->firm || /(1 || /'
 mutant "drops outside clients in a pause" locality.c 's/ || !leaves/ || 1/'
 mutant "opens no zone for a failed check" locality.c 's/if (verdict->check || /if (/'
+mutant "ends a drain beside sessions" drain/drain.c 's/drain->sessions == 0 && active == 0/active == 0/'
+mutant "calls a backend with sessions quiet" drain/backend_state.c 's/ || use->keeps_clients//'
+mutant "keeps sessions at a failing backend" plan_sessions.c 's/->check == VERDICT_FAILS/->check == 9/'
+mutant "moves sessions before a first check" plan_sessions.c 's/->check == VERDICT_FAILS/->check != VERDICT_PASSES/'
+mutant "deletes a failing backend without sessions" plan_sessions.c 's/!rs->drain->sessions || //'
+mutant "keeps sessions on the sorry page" plan_sessions.c 's/return want->backup && /return 0 \&\& /'
+mutant "takes a file for the kubelet" plan_sessions.c 's/p->observed->facts->from_files || //'
+mutant "refuses the sessions of the only backend" plan/plan.c 's/)) || seen_vs_keeps_clients(vs))/)))/'
+mutant "inherits a failure that moves sessions" health/checks.c 's/if (seen_vs_keeps_sessions(vs))/if (0)/'
+mutant "stops checking a backend with sessions" health/checks.c 's/ || leavers_adopt(d, service, rs)//'
+mutant "lets a standby follow its sessions" plan_sessions.c 's/w->role != ROLE_STANDBY_SERVER/1/'
+mutant "checks a leaver for ever" health/checks.c '/leavers_review(/d'
 echo "$passed passed, $failed failed"
 [ "$failed" = 0 ]

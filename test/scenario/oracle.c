@@ -92,7 +92,8 @@ static void find_kinds(const struct reconcile *r, const struct seen_vs *vs, cons
 {
 	const struct wanted_vs *w = weights->vs;
 	const struct census c = census_of(weights, vs);
-	const bool refuses = !c.in_service && !(vs->present && vs->served);
+	const bool only_for_sessions = seen_vs_keeps_sessions(vs) && !c.weighted;
+	const bool refuses = !c.in_service && (!(vs->present && vs->served) || only_for_sessions);
 	const bool on_backups = weights->on_backups && !weights->all_ejected && c.backups_in_kernel;
 	const bool all_fail = weights->all_fail && !on_backups;
 	const bool none_works = c.ejected && weights->all_ejected;

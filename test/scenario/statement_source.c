@@ -369,6 +369,14 @@ bool st_option(struct play *p, char **a, size_t n)
 		o->facts.drain.udp = strstr(a[1], "udp");
 		return true;
 	}
+	if (word_is(a[0], "drain-sessions")) {
+		o->facts.drain.keeps_sessions = word_is(a[1], "keep");
+		return true;
+	}
+	if (word_is(a[0], "connection-sync")) {
+		o->synced = word_is(a[1], "on");
+		return true;
+	}
 	if (word_is(a[0], "brake"))
 		return word_span(p, a[1], &o->brake_ms);
 	if (word_is(a[0], "pair")) {

@@ -138,6 +138,7 @@ void world_fini(struct world *w)
 	free(w->run_dir);
 	free(w->sched);
 	free(w->excluded.list.v);
+	free(w->checked.v);
 	fake_kernel_free(w->fake);
 }
 
@@ -156,6 +157,7 @@ void world_start(struct world *w)
 	if (warning.text[0])
 		text_add(&w->log, "warn %s\n", warning.text);
 	w->options.facts.sched = w->sched;
+	fake_keep_sessions(w->fake, w->options.facts.drain.keeps_sessions);
 	w->r = reconcile_new(&w->options, fake_port(w->fake), w->journal);
 	history_file_open(&w->history, w->run_dir, reconcile_history(w->r), &warning);
 	if (warning.text[0])
@@ -185,7 +187,7 @@ void world_stop(struct world *w)
 {
 	if (w->r)
 		save_history(w);
-	w->network.answers.n = 0;
+	w->network.answers.n = w->checked.n = 0;
 	reconcile_free(TAKE(w->r));
 	journal_close(TAKE(w->journal));
 	log_sink(NULL, NULL);

@@ -63,6 +63,7 @@ struct world {
 	struct cidrs excluded;
 	VEC(struct world_service) services;
 	VEC(struct world_slice) slices;
+	VEC(struct rs_key) checked; /* what the checker of this process has heard so far */
 	bool manual_sync;     /* lists are complete only when the scenario says so */
 	bool synced, partial; /* what was reported to the reconciler so far */
 	char *journal_copy;   /* the journal when the process died */

@@ -58,6 +58,7 @@ foreach name, script : {
   'vm_promise': 'waits/promise.py',
   'vm_promises_kept': 'promises_kept.py',
   'vm_server_restarts': 'waits/restarts.py',
+  'vm_sessions': 'sessions.py',
   'vm_soak': 'soak.py',
   'vm_standby': 'standby.py',
   'vm_switch': 'differential/switch.py',

@@ -63,14 +63,35 @@ static int print_unconfirmed(const struct backend *backend)
 	return put_sentence(line);
 }
 
-static int print_result(const struct backend *backend, bool known)
+static bool keeps_clients(const char *run_dir, const struct backend *backend)
 {
-	char at[BACKEND_TEXT];
-	CLEANUP(free_p) char *of = *backend->service ? xfmt(" --service %s", backend->service) : xstrdup("");
-	CLEANUP(free_p) char *line = xfmt("%s gets no new connections until `sluice undrain %s%s`. %s",
-					  backend_format(&backend->at, at), at, of,
-					  known ? "Open ones continue: `sluice drains` shows them." : "No Service has it now.");
+	CLEANUP(free_p) char *path = backend_state_path(backend, CONDITION_QUIET);
+	struct err err;
+	json_t *answer;
+	bool keeps;
 
+	if (client_get(run_dir, path, NULL, &answer, &err) < 0)
+		return false;
+	keeps = json_integer_value(json_object_get(answer, "keepsClients")) > 0;
+	json_decref(answer);
+	return keeps;
+}
+
+static int print_result(const char *run_dir, const struct backend *backend, bool known)
+{
+	CLEANUP(free_p) char *of = *backend->service ? xfmt(" --service %s", backend->service) : xstrdup("");
+	CLEANUP(free_p) char *line = NULL;
+	const char *what = "connections", *rest = "Open ones continue: `sluice drains` shows them.";
+	char at[BACKEND_TEXT];
+
+	if (!known) {
+		rest = "No Service has it now.";
+	} else if (keeps_clients(run_dir, backend)) {
+		what = "clients";
+		rest = "Clients with affinity stay, also with new connections, until it expires or a limit moves them: "
+		       "`sluice drains` counts them.";
+	}
+	line = xfmt("%s gets no new %s until `sluice undrain %s%s`. %s", backend_format(&backend->at, at), what, at, of, rest);
 	return put_sentence(line);
 }
 
@@ -86,7 +107,7 @@ static int print_results(const struct drain_options *o, const struct backend_lis
 		if (known && !o->wait && !leaves_service(o->run_dir, &backends->v[i], end)) /* --wait shows that itself */
 			code = print_unconfirmed(&backends->v[i]);
 		else
-			code = print_result(&backends->v[i], known);
+			code = print_result(o->run_dir, &backends->v[i], known);
 	}
 	return code;
 }
@@ -152,6 +173,7 @@ const struct command command_drain = {
 	.text = "Takes a backend out of service on this node until `sluice undrain`, whatever its EndpointSlice says. Its weight becomes 0:\n"
 		"new connections go to other backends, open ones continue. The drain survives restarts of sluice, but not of the node,\n"
 		"and applies to Services that are created later. It affects this node only.\n"
+		"If the daemon has --drain-sessions=keep, clients with session affinity stay, and hold the wait.\n"
 		"Give a dual-stack server's addresses together: if one is refused, none is drained.",
 	.options.rows = rows,
 	.size = sizeof(struct drain_options),

@@ -90,6 +90,11 @@ static bool is_silent(const json_t *drain)
 	return json_is_number(json_object_get(drain, "silentSeconds"));
 }
 
+static double count_sessions(const json_t *drain)
+{
+	return member_number(json_object_get(drain, "progress"), "clientsWithAffinity");
+}
+
 static const char *state_of(const json_t *drain)
 {
 	if (is_silent(drain))
@@ -259,7 +264,7 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 {
 	struct table now = { .columns = now_columns, .n_columns = screen_wide(options) ? ARRAY_SIZE(now_columns) : NARROW };
 	const json_t *item;
-	size_t i, n_long = 0, n_silent = 0, n_unknown = 0;
+	size_t i, n_long = 0, n_silent = 0, n_unknown = 0, n_kept = 0;
 	struct text unknown = { 0 };
 	bool any;
 
@@ -269,6 +274,7 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 		add_drain(&now, item);
 		n_long += kept_long(item);
 		n_silent += is_silent(item);
+		n_kept += count_sessions(item) > 0;
 		if (doubt_matters(item) && n_unknown++ < UNKNOWN_SHOWN)
 			text_add(&unknown, "%s %s: %s\n", member_text(item, "virtualServer"), member_text(item, "realServer"),
 				 member_text(item, "livenessUnknown"));
@@ -284,6 +290,9 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 			      "which include closed connections for up to two minutes.\n",
 			 options->holders ? "" : " (--holders lists their clients)");
 	}
+	if (n_kept && !options->no_headers)
+		text_add(ret, "\n%zu kept by clients with affinity (--drain-sessions=keep), which move at its LIMIT; "
+			      "`ipvsadm -Lnc` lists them\n", n_kept);
 	if (n_silent && !options->no_headers)
 		text_add(ret, "\n%zu silent: such a backend answers no client. Unless it does before its LIMIT runs out, "
 			      "it is deleted and its connections are reset\n", n_silent);

@@ -24,5 +24,7 @@ bool backend_state_reached(const struct backend_state *use, enum condition until
 {
 	const bool late = use->version && use->version < version;
 
-	return !use->unsure && !late && !use->served && (until == CONDITION_QUIET || use->progress.hold == HOLD_NONE);
+	if (use->unsure || late || use->served || use->keeps_clients)
+		return false;
+	return until == CONDITION_QUIET || use->progress.hold == HOLD_NONE;
 }

@@ -8,6 +8,7 @@ struct backend_state {
 	bool awaited;         /* set by the one who asks: it waits for CONDITION_DRAINED */
 	bool unsure;          /* it could not be read yet: the rest may be wrong */
 	bool served;          /* it gets new connections, or is about to */
+	bool keeps_clients;   /* clients with affinity may still connect to it, whatever its weight */
 	bool ejected;         /* somewhere it only counts as served because it may return at any time */
 	struct drain_progress progress; /* of all its real servers */
 	uint64_t version;     /* all this is true of this version of the slices, or a later one; 0: they have no versions */

@@ -42,7 +42,7 @@ const char *drain_outcome_word(enum drain_outcome outcome)
 
 static bool is_zero(const struct drain *drain, uint32_t active, uint32_t inactive)
 {
-	return active == 0 && inactive <= (drain->ends_closed ? drain->closed : 0);
+	return drain->sessions == 0 && active == 0 && inactive <= (drain->ends_closed ? drain->closed : 0);
 }
 
 struct mono drain_limit(const struct drain *drain)
@@ -82,13 +82,18 @@ void drain_begin(struct drain *drain, struct mono since, struct mono now, int64_
 	};
 }
 
+static void forget_proof(struct drain *drain)
+{
+	drain->closed = drain->closed_active = 0;
+	drain->only_closed = drain->has_census = false;
+	drain->progress = (struct drain_progress){ 0 };
+}
+
 void drain_again(struct drain *drain, struct mono now)
 {
 	drain->zeroed_at = now;
 	drain->zero_since = MONO_NEVER;
-	drain->closed = drain->closed_active = 0;
-	drain->only_closed = drain->has_census = false;
-	drain->progress = (struct drain_progress){ 0 };
+	forget_proof(drain);
 	drain->next_check = mono_after(now, DRAIN_TWICE_MS);
 	drain->verdict = DRAIN_SETTLE;
 }
@@ -130,7 +135,7 @@ void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct 
 		drain->inactive_start = inactive;
 	} else if (zero && active_before > 0) {
 		drain->dropped_at_once = true;
-	} else if (active > active_before && counted_at.ms - drain->zeroed_at.ms > STRAGGLERS_MS) {
+	} else if (active > active_before && counted_at.ms - drain->zeroed_at.ms > STRAGGLERS_MS && !drain->sessions) {
 		drain->grew = true;
 	}
 	if (drain->checks < UINT8_MAX)
@@ -149,6 +154,20 @@ void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct 
 		drain->zero_since = counted_at;
 	}
 	drain->next_check = drain_check_after(counted_at, wait_ms(drain, period_ms));
+}
+
+/* A proof that all connections are closed relies on no new one arriving. */
+void drain_note_sessions(struct drain *drain, uint32_t sessions)
+{
+	drain->sessions = sessions;
+	if (sessions)
+		forget_proof(drain);
+}
+
+/* A packet that was past the scheduler when the weight changed may still make a session. */
+bool drain_has_no_sessions(const struct drain *drain)
+{
+	return drain->sessions == 0 && drain->counted_at.ms - drain->zeroed_at.ms >= DRAIN_TWICE_MS;
 }
 
 #define AWAITED_CHECKS 20

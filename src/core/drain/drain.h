@@ -16,7 +16,7 @@
 /* What to do now. The words are part of the JSON output. */
 #define DRAIN_VERDICTS(X)                                                            \
 	X(DRAIN_SETTLE, "settle")       /* counted zero, but not twice yet */          \
-	X(DRAIN_KEEP, "keep")           /* it still has connections */                 \
+	X(DRAIN_KEEP, "keep")           /* it still has connections or sessions */     \
 	X(DRAIN_DELETE, "delete")       /* counted zero twice */                       \
 	X(DRAIN_DRAINED, "drained")     /* the same, but it stays: an operator drained it */ \
 	X(DRAIN_FORCE, "force")         /* its limit is reached: delete it with its connections */
@@ -61,6 +61,7 @@ struct drain {
 	struct mono deadline;    /* the first of all limits, its virtual server's too */
 	struct mono next_check;
 	uint32_t active_start, inactive_start;
+	uint32_t sessions;       /* clients that still get to it by their affinity, at the last count */
 	uint32_t closed;         /* this many connections are known to be closed, and no other is left */
 	uint32_t closed_active;  /* those of them that IPVS counts as active: handshakes that the client has reset */
 	bool only_closed;        /* a later count has confirmed that */
@@ -86,6 +87,10 @@ void drain_again(struct drain *drain, struct mono now);
 /* Records the counts that were read at counted_at, and sets next_check: 50 ms after the first count, 250 ms after the second,
  * then every period_ms; 10 ms after a first zero. Counts from before weight 0 are ignored. */
 void drain_note(struct drain *drain, uint32_t active, uint32_t inactive, struct mono counted_at, uint32_t active_before, int64_t period_ms);
+/* Records the sessions of a count. Call it before drain_note(). */
+void drain_note_sessions(struct drain *drain, uint32_t sessions);
+/* Has a count shown that no client can get here by its affinity any more? */
+bool drain_has_no_sessions(const struct drain *drain);
 struct mono drain_check_after(struct mono counted_at, int64_t wait_ms); /* about that much later */
 
 /* A wait has to ask again and again, or its interest declines to that of a view. */

@@ -7,6 +7,7 @@ void drain_progress_add(struct drain_progress *sum, struct drain_progress part)
 {
 	sum->hold = part.hold > sum->hold ? part.hold : sum->hold;
 	sum->open += part.open;
+	sum->sessions += part.sessions;
 }
 
 struct drain_progress drain_progress_of_backend(struct drain_progress sum, bool served, bool unsure)
@@ -16,14 +17,34 @@ struct drain_progress drain_progress_of_backend(struct drain_progress sum, bool 
 	return sum;
 }
 
+static void add_open(uint32_t open, struct text *ret)
+{
+	text_add(ret, "%u %s open", open, open == 1 ? "connection is" : "connections are");
+}
+
+static void add_sessions(struct drain_progress progress, struct text *ret)
+{
+	if (!progress.sessions) {
+		text_add(ret, "counting its clients with affinity");
+		return;
+	}
+	text_add(ret, "%u %s affinity", progress.sessions, progress.sessions == 1 ? "client has" : "clients have");
+	if (progress.open) {
+		text_add(ret, ", and ");
+		add_open(progress.open, ret);
+	}
+}
+
 void drain_progress_text(struct drain_progress progress, struct text *ret)
 {
 	if (progress.hold == HOLD_NONE)
 		text_add(ret, "no connection is open");
 	else if (progress.hold == HOLD_IN_SERVICE)
 		text_add(ret, "still in service");
+	else if (progress.hold == HOLD_AFFINITY)
+		add_sessions(progress, ret);
 	else if (progress.hold == HOLD_OPEN)
-		text_add(ret, "%u %s open", progress.open, progress.open == 1 ? "connection is" : "connections are");
+		add_open(progress.open, ret);
 	else if (progress.hold == HOLD_CHECKING)
 		text_add(ret, "checking that all connections have closed");
 	else
@@ -45,6 +66,10 @@ const char *drain_progress_obstacle(struct drain_progress progress)
 		return "its replies bypass this node" UNTIL_FORGOTTEN " (see --ipvs-tcpfin-timeout)";
 	case HOLD_UNTIL_EMPTY:
 		return "its Service has sluice/drain-until: empty" UNTIL_FORGOTTEN;
+	case HOLD_AFFINITY:
+		if (progress.sessions)
+			return "it lasts while a client keeps connecting, unless you set a limit (`sluice drain --limit`)";
+		break;
 	case HOLD_NONE:
 	case HOLD_CHECKING:
 	case HOLD_OPEN:

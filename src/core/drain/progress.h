@@ -13,6 +13,7 @@
 	X(HOLD_DIRECT, "direct")                                                               \
 	X(HOLD_UNTIL_EMPTY, "until-empty")                                                     \
 	X(HOLD_OPEN, "open")                                                                   \
+	X(HOLD_AFFINITY, "affinity") /* it is not quiet: clients with affinity may connect */  \
 	X(HOLD_IN_SERVICE, "in-service")
 enum drain_hold { DRAIN_HOLDS(AS_ID) };
 
@@ -21,7 +22,8 @@ enum drain_interest { INTEREST_NONE, INTEREST_VIEW, INTEREST_WAIT, INTERESTS };
 
 struct drain_progress { /* {0}: it may be stopped */
 	enum drain_hold hold;
-	uint32_t open; /* connections that are known to be open or half-closed; UDP flows */
+	uint32_t open;     /* connections that are known to be open or half-closed; UDP flows */
+	uint32_t sessions; /* clients that stay by their affinity, once for each virtual server */
 };
 
 void drain_progress_add(struct drain_progress *sum, struct drain_progress part);

@@ -57,6 +57,7 @@ struct node_facts {
 	const struct verdicts *verdicts;    /* what this node has found out about backends; NULL: nothing */
 	const struct operator_drains *drains; /* NULL: none */
 	bool second_try;
+	bool synced; /* --connection-sync */
 	bool masquerade_all;
 	bool from_files;                     /* people write the EndpointSlices, so say which ones belong to no Service */
 };

@@ -113,6 +113,7 @@ struct seen_vs *observed_vs_get(struct observed *o, const struct vs_key *key)
 	vs->key = *key;
 	vs->gone_since = vs->gone_until = vs->retry.at = MONO_NEVER;
 	vs->meant = EXPOSURE_LOCAL;
+	vs->keeps_sessions = o->facts && o->facts->drain.keeps_sessions;
 	vs->policy = (struct drain_policy){ .drains = true, .limit_ms = LIMIT_NONE, .gone_limit_ms = LIMIT_NONE,
 					    .dead_limit_ms = LIMIT_NODE, .silence_limit_ms = LIMIT_NONE };
 	vs->addr = observed_addr_get(o, vs_mark(key) ? &none : &key->ip);
@@ -307,10 +308,12 @@ struct drain_progress seen_rs_progress(const struct seen_vs *vs, const struct se
 	enum drain_hold hold = HOLD_CHECKING;
 
 	if (!drain->on)
-		return (struct drain_progress){ HOLD_IN_SERVICE, open };
+		return (struct drain_progress){ .hold = HOLD_IN_SERVICE, .open = open };
 	drain_take_interest(drain, interest);
+	if (seen_rs_keeps_clients(vs, rs))
+		return (struct drain_progress){ .hold = HOLD_AFFINITY, .open = open, .sessions = drain->sessions };
 	if (drain->verdict == DRAIN_DRAINED || (drain->only_closed && vs->policy.until != UNTIL_EMPTY))
-		return (struct drain_progress){ HOLD_NONE, 0 };
+		return (struct drain_progress){ .hold = HOLD_NONE };
 	if (open)
 		hold = HOLD_OPEN;
 	else if (!drain->counted || rs->active + rs->inactive == 0)
@@ -321,7 +324,7 @@ struct drain_progress seen_rs_progress(const struct seen_vs *vs, const struct se
 		hold = drain->progress.hold;
 	else if (drain->interest == INTEREST_NONE || (drain->interest == INTEREST_VIEW && drain->progress.hold == HOLD_UNCHECKED))
 		hold = HOLD_UNCHECKED;
-	return (struct drain_progress){ hold, open };
+	return (struct drain_progress){ .hold = hold, .open = open };
 }
 
 bool seen_rs_in_grace(const struct seen_vs *vs, const struct seen_rs *rs)
@@ -395,12 +398,47 @@ void seen_elements_set(struct seen_elements *elements, const struct element *ele
 	}
 }
 
-bool seen_vs_can_serve(const struct seen_vs *vs)
+static bool any_has_weight(const struct seen_vs *vs)
 {
 	for (size_t i = 0; i < vs->n_rs; i++)
 		if (vs->rs[i].attrs.weight > 0)
 			return true;
 	return false;
+}
+
+bool seen_vs_can_serve(const struct seen_vs *vs)
+{
+	return any_has_weight(vs) || seen_vs_keeps_clients(vs);
+}
+
+/* Templates outlive the flag, but the kernel then ignores them. */
+bool seen_vs_keeps_sessions(const struct seen_vs *vs)
+{
+	return vs->keeps_sessions && vs->attrs.flags & VS_FLAG_PERSISTENT;
+}
+
+bool seen_rs_keeps_clients(const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	if (!seen_vs_keeps_sessions(vs))
+		return false;
+	if (rs->drain->on)
+		return !drain_has_no_sessions(rs->drain);
+	return vs->policy.drains; /* only a drain counts them */
+}
+
+bool seen_vs_keeps_clients(const struct seen_vs *vs)
+{
+	for (size_t i = 0; seen_vs_keeps_sessions(vs) && i < vs->n_rs; i++)
+		if (seen_rs_keeps_clients(vs, &vs->rs[i]))
+			return true;
+	return false;
+}
+
+bool seen_vs_takes_clients(const struct seen_vs *vs)
+{
+	if (!vs->present || !vs->served)
+		return false;
+	return !seen_vs_keeps_sessions(vs) || any_has_weight(vs);
 }
 
 void retry_later(struct retry *retry, struct mono now)

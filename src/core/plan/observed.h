@@ -21,7 +21,7 @@
  * read before it is planned again.
  *
  * Invariants. test/exhaustive checks them in every state; the code that keeps one names it.
- *   I1   No connection is cut, unless a limit is reached, or the protocol does not drain.
+ *   I1   No connection is cut, unless a limit is reached, the protocol does not drain, or sessions have to move.
  *   I2   No real server is deleted because of a count from before its weight became 0.
  *   I3   Nothing waits for ever: whatever is not done yet has a time when it is looked at again.
  *   I4   No wanted real server stays at weight 0, unless core/weight/weight gives a reason.
@@ -90,6 +90,7 @@ struct seen_vs {
 	bool unanswered : 1;  /* the passive check of a real server fails or settles (core/health/passive_check.h) */
 	bool lacks_sched : 1; /* its last OP_VS_ADD failed, because the kernel has neither its scheduler nor a fallback */
 	bool lingers : 1;     /* it is deleted, and its key stays steered until gone_until */
+	bool keeps_sessions : 1; /* --drain-sessions=keep; ask seen_vs_keeps_sessions() */
 	bool gone_journaled : 1; /* the journal has gone_since */
 	enum exposure exposure : 8; /* how it is served now */
 	enum exposure meant : 8; /* how it was wanted last … */
@@ -199,7 +200,12 @@ enum address_rule seen_vs_rule(const struct observed *o, const struct seen_vs *v
 bool seen_addr_may_bind(const struct observed *o, const struct seen_addr *addr);   /* and guard (I11) */
 bool seen_vs_drops(const struct seen_vs *vs);                                      /* the filter has its ELEMENT_NO_LOCAL */
 void seen_elements_set(struct seen_elements *elements, const struct element *element, bool there);
-bool seen_vs_can_serve(const struct seen_vs *vs);                                  /* one of its real servers has a weight above 0 */
+bool seen_vs_can_serve(const struct seen_vs *vs); /* one of its real servers has a weight above 0, or keeps clients */
+/* --drain-sessions=keep. A *session* is the kernel's template that ties a client to a real server. */
+bool seen_vs_keeps_sessions(const struct seen_vs *vs);  /* its sessions outlast a weight of 0 */
+bool seen_rs_keeps_clients(const struct seen_vs *vs, const struct seen_rs *rs); /* ... and this server may have some */
+bool seen_vs_keeps_clients(const struct seen_vs *vs);   /* ... or any of its servers */
+bool seen_vs_takes_clients(const struct seen_vs *vs);   /* its key is served, and not only for those sessions */
 
 /* After a failure: the next try is in 0.1 s, 0.2 s, … 30 s. */
 void retry_later(struct retry *retry, struct mono now);

@@ -11,6 +11,18 @@ static void changed(struct observed *o, struct seen_vs *vs, const struct seen_rs
 	observed_dirty(o, vs);
 }
 
+/* The first and the last session decide whether it is deleted, and whether its key is served. */
+static void count_drain(struct observed *o, struct seen_vs *vs, struct seen_rs *rs, const struct rs_row *row,
+			uint32_t active_before, struct mono dumped_at, int64_t period_ms)
+{
+	const bool had_sessions = rs->drain->sessions, kept_clients = seen_rs_keeps_clients(vs, rs);
+
+	drain_note_sessions(rs->drain, seen_vs_keeps_sessions(vs) ? row->templates : 0);
+	drain_note(rs->drain, rs->active, rs->inactive, dumped_at, active_before, period_ms);
+	if (had_sessions != (rs->drain->sessions > 0) || kept_clients != seen_rs_keeps_clients(vs, rs))
+		observed_dirty(o, vs);
+}
+
 static void take_row(struct observed *o, struct seen_vs *vs, const struct rs_row *row, struct mono dumped_at,
 		     int64_t period_ms, const struct observed_listener *listener)
 {
@@ -42,7 +54,7 @@ static void take_row(struct observed *o, struct seen_vs *vs, const struct rs_row
 		rs->liveness->next_count = drain_check_after(dumped_at, period_ms);
 	}
 	if (rs->drain->on)
-		drain_note(rs->drain, rs->active, rs->inactive, dumped_at, active_before, period_ms);
+		count_drain(o, vs, rs, row, active_before, dumped_at, period_ms);
 }
 
 static bool only_waits(const struct seen_rs *rs)

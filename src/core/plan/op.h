@@ -41,7 +41,7 @@ enum op_kind {
 	X(CAUSE_SLOW_START, "slow-start")     /* a step on the way to its full weight */          \
 	X(CAUSE_UNDRAINED, "undrained")       /* it is wanted in service again */                 \
 	X(CAUSE_NOT_DRAINED, "not-drained")   /* its protocol does not drain */                   \
-	X(CAUSE_NOT_SERVING, "not-serving")   /* a UDP backend that cannot keep its flows */      \
+	X(CAUSE_NOT_SERVING, "not-serving")   /* it cannot keep its UDP flows, or its sessions */ \
 	X(CAUSE_MISSED, "missed")             /* dumps lack it: an edit shows whether it exists */ \
 	X(CAUSE_FORWARDING, "forwarding")     /* new connections get another way */               \
 	X(CAUSE_TUNNEL, "tunnel")             /* all connections get another tunnel */            \
@@ -63,14 +63,15 @@ struct op {
 	enum exposure old_exposure; /* OP_SERVE: the set that had it before; if none had it, the same as exposure */
 	bool last_on_ip;        /* OP_UNSERVE: no other key on this address is served. Set when it is sent, from plan_last_on_ip() */
 	bool forget;            /* OP_RS_ZERO, OP_SERVE: delete its unanswered connections from conntrack. Set when it is sent */
+	bool keeps_sessions;    /* OP_RS_ZERO: clients with affinity stay. Not sent */
 	enum op_cause why;
 	enum drain_outcome outcome; /* CAUSE_DRAIN_ENDED */
 };
 
-/* Does it delete a UDP backend that cannot keep its flows? */
+/* Does it delete a backend so that its UDP flows, or its clients with affinity, move? */
 static inline bool op_moves_flows(const struct op *op)
 {
-	return op->kind == OP_RS_DEL && (op->why == CAUSE_NOT_SERVING || op->why == CAUSE_EJECTED);
+	return op->kind == OP_RS_DEL && (op->why == CAUSE_NOT_SERVING || op->why == CAUSE_EJECTED || op->why == CAUSE_PASSIVE);
 }
 
 const char *op_word(enum op_kind kind); /* "rs-add" */

@@ -46,6 +46,8 @@ void op_add_effect(struct text *ret, const struct op *op)
 
 	if (op->kind == OP_FILTER || op->kind == OP_UNFILTER)
 		add_element(ret, op);
+	else if (op->kind == OP_RS_ZERO && op->keeps_sessions)
+		text_add(ret, "backend gets no new clients");
 	else
 		text_add(ret, "%s", effects[op->kind]);
 }

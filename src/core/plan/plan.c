@@ -14,6 +14,7 @@ static struct op *emit_rs(struct planner *p, enum op_kind kind, const struct see
 	op->rs = rs->key;
 	op->rs_attrs = rs->attrs;
 	op->rs_attrs.weight = kind == OP_RS_RAISE;
+	op->keeps_sessions = seen_vs_keeps_sessions(vs);
 	return op;
 }
 
@@ -105,7 +106,10 @@ static void plan_drain(struct planner *p, struct seen_vs *vs, struct seen_rs *rs
 	rs->drain->by_checks = weight.why == WEIGHT_FAILING;
 	rs->drain->operator_limited = by_operator && by_operator->limited;
 	rs->drain->operator_until = by_operator ? by_operator->until : MONO_NEVER;
-	follow_drain(p, vs, rs);
+	if (sessions_must_move(p, vs, rs))
+		emit_rs(p, OP_RS_DEL, vs, rs, CAUSE_NOT_SERVING);
+	else
+		follow_drain(p, vs, rs);
 }
 
 /* When the observer may begin to test a wanted backend, whatever its weight; MONO_NEVER. That takes keepalives, which idle clients
@@ -193,6 +197,8 @@ static void plan_new_rss(struct planner *p, struct seen_vs *vs, const struct wan
 		missing[n].weight = weight.value;
 		if (!weight.value && weight.why != WEIGHT_PASSIVE) /* synced connections count only for a server that exists */
 			continue;
+		if (sessions_would_bounce(p, vs, key))
+			continue;
 		missing[n].rank = sorted ? i : hash_bytes(seed, key, sizeof(*key));
 		missing[n++].rs = want;
 	}
@@ -242,7 +248,9 @@ static void plan_wanted_rs(struct planner *p, struct seen_vs *vs, struct seen_rs
 		return;
 	}
 	if (weight.why == WEIGHT_PASSIVE) {
-		if (rs->attrs.weight || rs->missed || rs->drain->on)
+		if (sessions_would_bounce(p, vs, &rs->key))
+			emit_rs(p, OP_RS_DEL, vs, rs, CAUSE_PASSIVE);
+		else if (rs->attrs.weight || rs->missed || rs->drain->on)
 			emit_rs(p, OP_RS_ZERO, vs, rs, CAUSE_PASSIVE);
 		return;
 	}
@@ -287,10 +295,10 @@ static bool serves_unlisted_rs(const struct planner *p, const struct seen_vs *vs
 	return false;
 }
 
-/* Will any real server be in service after this pass? */
+/* Will any real server be in service after this pass, if only for its clients with affinity? IPVS refuses the others then. */
 static bool will_serve(const struct planner *p, const struct seen_vs *vs, const struct wanted_vs *w, bool held)
 {
-	if (held && serves_held_rs(p, vs))
+	if ((held && serves_held_rs(p, vs)) || seen_vs_keeps_clients(vs))
 		return true;
 	for (size_t i = 0; i < w->n_rs; i++)
 		if (weight_wanted(&p->weights, &w->rs[i]).value)
@@ -406,7 +414,9 @@ static bool held_vs_serves(const struct planner *p, const struct seen_vs *vs)
 
 	if (vs->ranged && !elements_limit(vs->elements.list.v, vs->elements.list.n))
 		return false;
-	return serves_held_rs(p, vs) && rule != ADDRESS_TAKEN && rule != ADDRESS_ELSEWHERE;
+	if (rule == ADDRESS_TAKEN || rule == ADDRESS_ELSEWHERE)
+		return false;
+	return serves_held_rs(p, vs) || (vs->served && seen_vs_keeps_clients(vs));
 }
 
 static void plan_unwanted_vs(struct planner *p, struct seen_vs *vs)

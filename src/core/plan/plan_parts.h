@@ -66,6 +66,11 @@ struct rs_key forwarding_new_key(const struct seen_vs *vs, const struct rs_key *
  * connections until the next plan. */
 bool forwarding_changes(const struct planner *p, const struct wanted_vs *w);
 void forwarding_pause(struct planner *p, struct seen_vs *vs, const struct wanted_vs *w);
+/* plan_sessions.c. Does this draining server have to be deleted, so that its clients with affinity get another one? */
+bool sessions_must_move(const struct planner *p, const struct seen_vs *vs, const struct seen_rs *rs);
+/* For a wanted virtual server. Is this node a standby and a backend, whose sessions at this server would send on what the
+ * active director has sent here? */
+bool sessions_would_bounce(const struct planner *p, const struct seen_vs *vs, const struct rs_key *rs);
 /* plan_addr.c. Call it after all virtual servers are planned. */
 void plan_addr(struct planner *p, struct seen_addr *addr);
 /* Does the filter let a key on this address pass whose virtual server is missing, or may be? */

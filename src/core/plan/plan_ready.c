@@ -2,7 +2,7 @@
 #include "core/plan/plan_parts.h"
 
 /* I1, I2: weight 0 was acknowledged, and afterwards the kernel counted zero twice, or the limit was reached.
- * A server that does not drain needs none of this, nor one whose UDP flows have to move. */
+ * A server that does not drain needs none of this, nor one whose UDP flows or sessions have to move. */
 static bool may_delete(const struct op *op, const struct seen_vs *vs)
 {
 	const struct seen_rs *rs = seen_rs_find(vs, &op->rs);

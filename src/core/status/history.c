@@ -118,6 +118,7 @@ void history_op(struct history *history, const char *service, const struct op *o
 	record->vs = op->vs;
 	record->rs = op->rs;
 	record->why = op_why_text(op);
+	record->keeps_sessions = op->keeps_sessions;
 	record->n = 1;
 }
 
@@ -192,7 +193,8 @@ char *record_text(const struct record *record)
 	case OP_RS_RAISE:
 		return xfmt("%s: backend %s%s get%s new connections", vs, rs, more, one ? "s" : "");
 	case OP_RS_ZERO:
-		return xfmt("%s: backend %s%s get%s no new connections", vs, rs, more, one ? "s" : "");
+		return xfmt("%s: backend %s%s get%s no new %s", vs, rs, more, one ? "s" : "",
+			    record->keeps_sessions ? "clients" : "connections");
 	case OP_RS_DEL:
 		return xfmt("%s: backend %s%s deleted%s%s%s", vs, rs, more, record->why ? " (" : "", record->why ? record->why : "", record->why ? ")" : "");
 	case OP_GUARD:

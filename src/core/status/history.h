@@ -27,6 +27,7 @@ struct record {
 	struct rs_key rs;
 	uint32_t n;         /* … and how many there were */
 	uint16_t kind;      /* enum op_kind */
+	bool keeps_sessions; /* as in struct op */
 	struct recorded *of;
 	struct record *prev, *next;       /* of all Services */
 	struct record *prev_of, *next_of; /* of this one */

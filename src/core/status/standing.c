@@ -63,6 +63,7 @@ struct view_rs standing_row(const struct weights *weights, const struct seen_vs 
 		row.active = seen->active;
 		row.inactive = seen->inactive;
 		row.draining = seen->drain->on;
+		row.keeps_clients = seen_rs_keeps_clients(vs, seen);
 		row.progress = seen_rs_progress(vs, seen, INTEREST_NONE);
 	}
 	if (row.draining)
@@ -155,7 +156,9 @@ static void add_cause(const struct view_rs *rs, struct text *ret)
 		text_add(ret, "%shas %d %% of its weight, which still rises", next(ret), s->step * 100 / RAMP_STEPS);
 	else if (rs->note && s->kind != STANDING_ON_TRIAL)
 		text_add(ret, "%s%s", next(ret), rs->note->text);
-	if (kinds[s->kind].then)
+	if (s->kind == STANDING_EJECTED && rs->keeps_clients)
+		text_add(ret, "%sgets no new clients, but those with affinity stay", next(ret));
+	else if (kinds[s->kind].then)
 		text_add(ret, "%s%s", next(ret), kinds[s->kind].then);
 	if (shows_progress(rs)) {
 		text_add(ret, "%s", next(ret));

@@ -115,9 +115,12 @@ static bool pass_guard(const struct trace_query *ask, struct arena *arena, struc
 
 	if (served && !dropped) {
 		add(trace, arena, "packet filter", xstrdup("accepts new connections"));
-		return true;
+		if (seen_vs_takes_clients(ask->vs))
+			return true;
+		add(trace, arena, "virtual server", xstrdup("serves only clients that have affinity to a draining backend"));
+	} else {
+		add(trace, arena, "packet filter", xfmt("%s new connections", dropped ? "drops" : "refuses"));
 	}
-	add(trace, arena, "packet filter", xfmt("%s new connections", dropped ? "drops" : "refuses"));
 	if (dropped)
 		end(trace, arena, TRACE_DROPPED, xstrdup(ask->wanted->gap->text), problem_advice(ask->wanted->gap->kind, ask->service));
 	else if (refusal_is(&refusal, &kind))

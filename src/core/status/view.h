@@ -65,6 +65,7 @@ struct view_rs {
 	struct rs_attrs attrs;
 	uint32_t active, inactive;
 	bool draining;
+	bool keeps_clients; /* seen_rs_keeps_clients() */
 	const struct view_check *check; /* NULL: it is not checked */
 	enum ejection ejected;
 	const struct weight_note *note; /* static; NULL: none */
@@ -142,6 +143,7 @@ struct view_backend {
 	size_t in_service;     /* virtual servers that send it new connections, or are about to */
 	size_t draining;       /* virtual servers that do not, but in which it may still have connections */
 	size_t ejected;        /* those of the draining ones that have ejected it: no drain is under way, and it may return */
+	size_t keeps_clients;  /* virtual servers in which clients with affinity may connect to it, whatever its weight */
 	size_t none_healthy;   /* virtual servers in which an operator drained it, and no healthy backend is in service */
 	struct drain_progress progress;
 	struct view_remaining *remaining;

@@ -257,6 +257,8 @@ static void add_port(struct layout *l, const struct service_port *port)
 	l->offers.fitness.proto = port->proto;
 	l->port_name = arena_strdup(l->out->arena, port->name);
 	l->offers.list_serving = port->proto == PROTO_UDP && drain_keeps_flows(&l->facts->drain, &l->service->drain, port->port);
+	if (l->facts->drain.keeps_sessions && l->service->affinity_s)
+		l->offers.list_serving |= drain_policy(&l->facts->drain, &l->service->drain, port->proto).drains;
 	for (int i = 0; i < 2; i++) {
 		const struct vs_key vs = { .ip.family = i ? AF_INET6 : AF_INET, .proto = port->proto, .port = port->port };
 

@@ -36,6 +36,12 @@ static bool complain(const struct wanted_vs *vs, const char *trouble, struct are
 	return true;
 }
 
+/* A sync message never changes the server of a template (ip_vs_proc_conn()), so the copy may name an earlier one. */
+static bool follows_copied_sessions(const struct wanted_vs *vs, const struct node_facts *facts)
+{
+	return facts->synced && facts->drain.keeps_sessions && vs->attrs.flags & VS_FLAG_PERSISTENT;
+}
+
 bool director_assign(struct wanted_vs *vs, const struct node_facts *facts, struct arena *arena, struct gap *ret_gap)
 {
 	const bool local = ips_have(facts->own, &vs->key.ip);
@@ -52,6 +58,9 @@ bool director_assign(struct wanted_vs *vs, const struct node_facts *facts, struc
 	vs->role = !local ? ROLE_STANDBY : self ? ROLE_STANDBY_SERVER : ROLE_ACTIVE;
 	if (vs->role == ROLE_STANDBY_SERVER)
 		mark_own(vs, facts, arena);
+	if (vs->role == ROLE_STANDBY_SERVER && follows_copied_sessions(vs, facts))
+		return complain(vs, "and with --drain-sessions=keep, an outdated copy of a client's affinity may send its "
+				    "packets back. Leave out --connection-sync, or use --drain-sessions=move", arena, ret_gap);
 	return !local && self && !self->backup &&
 	       complain(vs, "but does not have that address, so it cannot answer what the active director sends: put it on "
 			    "lo, as on any server (docs/forwarding.md)", arena, ret_gap);

@@ -195,6 +195,11 @@ struct local_pods *wanted_local_pods(struct wanted *wanted)
 	return &wanted->local_pods;
 }
 
+bool wanted_has_local_pod(const struct wanted *wanted, const struct ip *ip)
+{
+	return local_pods_have(&wanted->local_pods, ip);
+}
+
 void wanted_next_generation(struct wanted *wanted)
 {
 	wanted->pods.generation++;

@@ -36,6 +36,7 @@ bool wanted_pods_changed(const struct wanted *wanted, const struct pod_index *am
 bool wanted_other_pod(const struct wanted *wanted, uint8_t proto, const struct rs_key *at, uint32_t uid);
 
 struct local_pods *wanted_local_pods(struct wanted *wanted); /* borrowed; whoever uses ->changed sets it back */
+bool wanted_has_local_pod(const struct wanted *wanted, const struct ip *ip);
 
 const struct compiled *wanted_compiled(const struct wanted *wanted, const char *service); /* borrowed until wanted_set(); NULL: it wants nothing */
 /* May the Service have wanted more before this start than it does now, because part of it could

@@ -33,6 +33,11 @@ static void note(void *ctx, const struct wanted_vs *vs, const struct wanted_rs *
 	*vec_push(&n->news->backends) = rs->key;
 }
 
+static void note_leaver(struct detectors *d, const char *service, const struct rs_key *rs)
+{
+	note(&(struct noting){ d, service, NULL }, NULL, &(struct wanted_rs){ .key = *rs });
+}
+
 /* A verdict of the last run counts only for a backend that is checked, because nothing else would ever end it. */
 static void note_checked(void *ctx, const struct wanted_vs *vs, const struct wanted_rs *rs)
 {
@@ -45,6 +50,24 @@ static void note_checked(void *ctx, const struct wanted_vs *vs, const struct wan
 	note(ctx, vs, rs);
 }
 
+/* The checks of this Service begin, change or end, also for backends that left it before. now NULL: they end. */
+static void note_leavers(struct detectors *d, const char *service, const struct compiled *now)
+{
+	for (size_t i = 0; i < d->leavers.n; i++)
+		if (strcmp(d->leavers.v[i].service, service) == 0)
+			note_leaver(d, service, &d->leavers.v[i].rs);
+	for (size_t i = 0; now && d->facts->drain.keeps_sessions && i < now->n_vss; i++) {
+		const struct seen_vs *vs = observed_vs(d->observed, &now->vss[i].key);
+
+		for (size_t j = 0; vs && j < vs->n_rs; j++) {
+			const struct rs_key backend = rs_first(&vs->rs[j].key);
+
+			if (seen_rs_keeps_clients(vs, &vs->rs[j]) && !backends_find(now, &backend))
+				note_leaver(d, service, &backend);
+		}
+	}
+}
+
 void checks_compare(struct detectors *d, const char *service, const struct compiled *was, const struct compiled *now)
 {
 	struct noting n = { d, service, NULL };
@@ -55,6 +78,8 @@ void checks_compare(struct detectors *d, const char *service, const struct compi
 	if (was && now && !check_equal(&was->checked->check, &now->checked->check))
 		was = NULL;
 	backends_each_beyond(now, was, note_checked, &n);
+	if (!was || !now)
+		note_leavers(d, service, now);
 }
 
 /* A backend that is no longer checked stops failing too, but it has passed nothing. */
@@ -63,10 +88,21 @@ static bool is_checked(const struct compiled *compiled, const struct rs_key *rs)
 	return compiled && compiled->checked && backends_find(compiled, rs);
 }
 
+/* NULL: it is not checked. */
+static const struct check *check_for(struct detectors *d, const char *service, const struct compiled *compiled,
+				     const struct rs_key *rs)
+{
+	if (!compiled || !compiled->checked)
+		return NULL;
+	return is_checked(compiled, rs) || leavers_adopt(d, service, rs) ? &compiled->checked->check : NULL;
+}
+
 bool checks_take_news(struct detectors *d, check_news_fn *each, void *ctx)
 {
-	const bool any = d->check_news.n;
+	bool any;
 
+	leavers_review(d, note_leaver);
+	any = d->check_news.n;
 	for (size_t i = 0; i < d->check_news.n; i++) {
 		const struct check_news *news = &d->check_news.v[i];
 		const struct compiled *compiled = wanted_compiled(d->wanted, news->service);
@@ -74,7 +110,7 @@ bool checks_take_news(struct detectors *d, check_news_fn *each, void *ctx)
 		for (size_t j = 0; j < news->backends.n; j++) {
 			const struct rs_key *rs = &news->backends.v[j];
 
-			each(ctx, news->service, is_checked(compiled, rs) ? &compiled->checked->check : NULL, rs,
+			each(ctx, news->service, check_for(d, news->service, compiled, rs), rs,
 			     verdicts_check(d->verdicts, news->service, rs));
 		}
 	}
@@ -118,6 +154,15 @@ static bool has_weight_0(const struct seen_vs *vs, size_t i)
 	return true;
 }
 
+/* A failure would delete a backend that keeps clients, and its weight may be an operator's. So a check has to decide. */
+static void inherit_one(struct detectors *d, const char *service, const struct seen_vs *vs, const struct rs_key *rs)
+{
+	if (seen_vs_keeps_sessions(vs))
+		(void)verdicts_set_check(d->verdicts, service, rs, VERDICT_UNCHECKED, detectors_now(d));
+	else if (verdicts_set_check(d->verdicts, service, rs, VERDICT_FAILS, detectors_now(d)))
+		write_down(d, service, rs, true);
+}
+
 /* Released versions keep no verdicts. After them, a weight of 0 is the only trace of one. */
 static void inherit(void *ctx, const char *service, const struct compiled *compiled)
 {
@@ -130,9 +175,8 @@ static void inherit(void *ctx, const char *service, const struct compiled *compi
 			const struct wanted_rs *want = wanted_vs_find(&compiled->vss[i], &vs->rs[j].key);
 
 			if (want && !want->backup && compiled->vss[i].role != ROLE_STANDBY_SERVER && has_weight_0(vs, j) &&
-			    !operator_drains_find(d->facts->drains, service, &want->key) &&
-			    verdicts_set_check(d->verdicts, service, &want->key, VERDICT_FAILS, detectors_now(d)))
-				write_down(d, service, &want->key, true);
+			    !operator_drains_find(d->facts->drains, service, &want->key))
+				inherit_one(d, service, vs, &want->key);
 		}
 	}
 }

@@ -9,6 +9,7 @@ void detectors_fini(struct detectors *d)
 {
 	verdicts_fini(&d->remembered);
 	checks_forget_news(d);
+	leavers_fini(d);
 	outliers_fini(&d->outliers);
 }
 
@@ -88,6 +89,7 @@ void detectors_changed(struct detectors *d, const char *service, const struct rs
 		if (vs)
 			observed_dirty(d->observed, vs);
 	}
+	leavers_replan(d, service, rs);
 	d->recheck(d->recheck_ctx, service); /* each verdict recomputes all problems of its Service */
 	detectors_reconsider(d, service);
 }

@@ -16,6 +16,12 @@ struct check_news {
 	VEC(struct rs_key) backends;
 };
 
+/* A backend that its Service no longer wants, and that is still checked, because clients with affinity stay there. */
+struct leaver {
+	char *service;
+	struct rs_key rs;
+};
+
 struct detectors {
 	/* Borrowed from the reconciler. */
 	struct verdicts *verdicts;
@@ -37,6 +43,7 @@ struct detectors {
 	bool started;                      /* the kernel has been read */
 	struct verdicts remembered;        /* of the last run, for backends that no Service has asked to check yet */
 	VEC(struct check_news) check_news; /* what the checker has not heard yet */
+	VEC(struct leaver) leavers;
 	struct outliers outliers;
 	size_t next_route;                 /* where the search for backends without a route goes on */
 };
@@ -64,6 +71,14 @@ void checks_compare(struct detectors *d, const char *service, const struct compi
 void checks_start(struct detectors *d);       /* takes over the verdicts of the last run */
 void checks_drop_unused(struct detectors *d); /* those of them that no Service has asked for; only if all Services are known */
 void checks_forget_news(struct detectors *d);
+
+/* leavers.c */
+/* For a backend that its Service does not want: do clients with affinity stay there? If so, it is a leaver from now on. */
+bool leavers_adopt(struct detectors *d, const char *service, const struct rs_key *rs);
+/* Forgets the leavers that are wanted again or keep no clients any more, and calls ended() for each. */
+void leavers_review(struct detectors *d, void (*ended)(struct detectors *d, const char *service, const struct rs_key *rs));
+void leavers_replan(struct detectors *d, const char *service, const struct rs_key *rs); /* its verdict has changed */
+void leavers_fini(struct detectors *d);
 
 /* first_check.c. Returns whether a backend begins to wait. */
 bool first_checks_compare(struct detectors *d, const char *service, const struct compiled *was, const struct compiled *now);

@@ -23,6 +23,8 @@ static enum drain_interest interest_in(const struct seen_vs *vs, const struct se
 
 static bool needs_proof(const struct seen_vs *vs, const struct seen_rs *rs)
 {
+	if (rs->drain->sessions) /* new connections may still arrive */
+		return false;
 	return rs->drain->on && !rs->drain->only_closed && rs->active + rs->inactive && vs->key.proto != PROTO_UDP &&
 	       vs->policy.until != UNTIL_EMPTY;
 }

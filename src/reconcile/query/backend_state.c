@@ -58,6 +58,7 @@ static void look_at(const struct reconcile *r, const struct seen_vs *vs, const s
 			const enum drain_interest interest = use->awaited ? INTEREST_WAIT : INTEREST_NONE;
 
 			use->served = use->served || rs->attrs.weight || seen_rs_in_grace(vs, rs);
+			use->keeps_clients = use->keeps_clients || seen_rs_keeps_clients(vs, rs);
 			drain_progress_add(&use->progress, seen_rs_progress(vs, rs, interest));
 			use->unsure = use->unsure || vs->stale;
 		}

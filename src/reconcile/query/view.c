@@ -133,7 +133,7 @@ static void add_vss(const struct reconcile *r, struct view *view, const struct v
 			.weight_factor = weight_factor(r, w, service),
 		};
 		problems.n = 0;
-		if (w && (!vs->served || w->inside_only || causes))
+		if (w && (!seen_vs_takes_clients(vs) || w->inside_only || causes))
 			problems_of_vs(r, vs, w, service, view->arena, &problems);
 		out->state = state_word(r, vs, w, &problems);
 		if (problems.n) {

@@ -12,10 +12,10 @@ static void a_wait_ends_with_the_last_node(void **state)
 	wait_for(&c, CONDITION_QUIET, 60000);
 	run_for(&c, 200);
 	assert_int_equal(c.ended, -1);
-	set(&c.mine, (struct backend_state){ .progress = { HOLD_OPEN, 3 } });
+	set(&c.mine, (struct backend_state){ .progress = { .hold = HOLD_OPEN, .open = 3 } });
 	run_for(&c, 100);
 	assert_int_equal(c.ended, -1);
-	set(&c.others, (struct backend_state){ .progress = { HOLD_OPEN, 3 } });
+	set(&c.others, (struct backend_state){ .progress = { .hold = HOLD_OPEN, .open = 3 } });
 	run_until_ended(&c);
 	assert_int_equal(c.ended, WAIT_REACHED);
 	assert_string_equal(text_str(&c.text), POD " is quiet on 4 of 4 nodes\n");
@@ -28,7 +28,7 @@ static void drained_counts_connections(void **state)
 	struct cluster c;
 
 	begin(&c, 1);
-	set(&c.others, (struct backend_state){ .progress = { HOLD_OPEN, 3 } });
+	set(&c.others, (struct backend_state){ .progress = { .hold = HOLD_OPEN, .open = 3 } });
 	wait_for(&c, CONDITION_DRAINED, 60000);
 	run_for(&c, 200);
 	assert_int_equal(c.ended, -1);

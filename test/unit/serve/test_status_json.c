@@ -23,10 +23,10 @@ static struct view full(void)
 	virtuals[1] = (struct view_vs){ vs_of("[fd00::10]:53/udp"), { "rr", VS_FLAG_HASHED, 360 }, "kube-system/dns", "", "refusing",
 					"NoEndpoint", "it has none", NULL, 0, 0 };
 	drains[0] = (struct view_drain){ vs_of("10.96.0.10:80/tcp"), rs_of("10.1.0.6:8080"), "default/web", 12345, 5, 0, 4, 1, -1, 1000, -1,
-					 NULL, "keep", true, .progress = { HOLD_OPEN, 1 } };
+					 NULL, "keep", true, .progress = { .hold = HOLD_OPEN, .open = 1 } };
 	drains[1] = (struct view_drain){ vs_of("[fd00::10]:53/tcp"), rs_of("[fd00::5]:53"), "", 0, 0, 0, 0, 0,
 					 59650, 250, -1, NULL, "settle",
-					 false, .progress = { HOLD_OPEN, 1 } };
+					 false, .progress = { .hold = HOLD_OPEN, .open = 1 } };
 	outcomes[0] = (struct view_outcome){ vs_of("10.96.0.10:80/tcp"), rs_of("10.1.0.7:8080"), "default/web", "limit",
 					     4000, 131250, 7, 6, false };
 	problems[0] = (struct view_problem){ .object = "default/copy", .kind = PROBLEM_CONFLICT, .text = "10.96.0.10:80/tcp belongs to default/web" };
@@ -135,7 +135,7 @@ static void one_backend_is_told_of(void **state)
 {
 	struct view view = { .backend = { .ready = true, .known = true, .by_operator = false, .in_service = 2, .draining = 1 } };
 
-	view.backend.progress = (struct drain_progress){ HOLD_IN_SERVICE, 3 };
+	view.backend.progress = (struct drain_progress){ .hold = HOLD_IN_SERVICE, .open = 3 };
 	expect_page(backend_text, &view,
 		    "{\"version\":\"" SLUICE_VERSION "\",\"ready\":true,\"known\":true,\"byHand\":false,\"inService\":2,"
 		    "\"draining\":1," IN_SERVICE ",\"drains\":[],\"outcomes\":[]}");

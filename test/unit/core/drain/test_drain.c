@@ -161,10 +161,49 @@ static void an_abandoned_wait_pays_for_no_more_reads(void **state)
 	assert_int_equal(d.interest, INTEREST_VIEW);
 }
 
+static void count(struct drain *d, uint32_t sessions, uint32_t inactive, int64_t at_ms)
+{
+	drain_note_sessions(d, sessions);
+	drain_note(d, 0, inactive, (struct mono){ at_ms }, 0, 1000);
+}
+
+static void a_session_voids_the_proof_that_all_have_closed(void **state)
+{
+	struct drain d;
+
+	(void)state;
+	drain_begin(&d, (struct mono){ 1000 }, (struct mono){ 1000 }, LIMIT_NONE);
+	drain_all_closed(&d, 2, 0, true, (struct mono){ 1000 });
+	count(&d, 0, 2, 2000);
+	assert_true(d.only_closed);
+	count(&d, 1, 2, 3000);
+	count(&d, 0, 2, 4000);
+	count(&d, 0, 2, 5000);
+	assert_false(d.only_closed);
+	assert_int_equal(drain_judge(&d, 0, 2, (struct mono){ 5000 }), DRAIN_KEEP);
+}
+
+static void an_early_count_rules_out_no_session(void **state)
+{
+	struct drain d;
+
+	(void)state;
+	drain_begin(&d, (struct mono){ 1000 }, (struct mono){ 1000 }, LIMIT_NONE);
+	assert_false(drain_has_no_sessions(&d));
+	count(&d, 0, 0, 1001);
+	assert_false(drain_has_no_sessions(&d));
+	count(&d, 0, 0, 1000 + DRAIN_TWICE_MS);
+	assert_true(drain_has_no_sessions(&d));
+	drain_again(&d, (struct mono){ 2000 });
+	assert_false(drain_has_no_sessions(&d));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(an_abandoned_wait_pays_for_no_more_reads),
+		cmocka_unit_test(a_session_voids_the_proof_that_all_have_closed),
+		cmocka_unit_test(an_early_count_rules_out_no_session),
 		cmocka_unit_test(verdicts), cmocka_unit_test(kept_when_it_is_empty), cmocka_unit_test(checks_are_fast_then_slow), cmocka_unit_test(a_connection_breaks_the_row_of_zeros),
 		cmocka_unit_test(idle_expiry_is_told_from_emptiness), cmocka_unit_test(an_old_reading_is_not_taken),
 		cmocka_unit_test(one_dear_check_does_not_slow_the_rest), cmocka_unit_test(many_checks_take_one_percent),

@@ -1,0 +1,52 @@
+/* Decides when clients with affinity have to leave a draining server in spite of --drain-sessions=keep.
+ *
+ * The kernel follows a client's template to a server of any weight, and each attempt renews the
+ * template. So a client stays at a broken server for as long as it keeps trying. Only deleting the
+ * server ends its templates (ip_vs_check_template()), and that cuts its connections. So it takes a
+ * failed check or the source's word: an ejection or a pending first check is neither. */
+#include "core/plan/plan_parts.h"
+
+/* In a cluster, the slices carry the kubelet's health checks. Files only say what the operator wants. */
+static bool is_lost_to_cluster(const struct planner *p, const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	const struct wanted_vs *w = p->weights.vs;
+
+	if (p->observed->facts->from_files || plan_holds(p->wanted, vs, w, p->set->hold))
+		return false;
+	if (!serving_has(w->serving, &rs->key))
+		return true;
+	if (w->exposure != EXPOSURE_LOCAL || w->inside_only)
+		return false;
+	/* Outside clients are not masqueraded, so the replies of a pod on another node would bypass this one. */
+	return !wanted_has_local_pod(p->wanted, &rs->key.ip);
+}
+
+/* With --connection-sync the servers have to stay, or their connections would not be counted: see director_assign(). */
+bool sessions_would_bounce(const struct planner *p, const struct seen_vs *vs, const struct rs_key *rs)
+{
+	const struct wanted_vs *w = p->weights.vs;
+
+	if (!vs->keeps_sessions || w->role != ROLE_STANDBY_SERVER || !(w->attrs.flags & VS_FLAG_PERSISTENT))
+		return false;
+	return !p->observed->facts->synced && !ips_have(p->observed->facts->own, &rs->ip);
+}
+
+bool sessions_must_move(const struct planner *p, const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	const struct wanted_vs *w = p->weights.vs;
+	const struct rs_key backend = rs_first(&rs->key);
+	const struct wanted_rs *want;
+
+	if (!rs->drain->sessions || !seen_vs_keeps_sessions(vs))
+		return false;
+	if (!w) /* no other server could take them */
+		return false;
+	if (verdict_find(p->weights.verdicts, &backend)->check == VERDICT_FAILS || sessions_would_bounce(p, vs, &backend))
+		return true;
+	if (forwarding_is_direct(&rs->attrs.forwarding) != forwarding_is_direct(&w->forwarding))
+		return true; /* the packet filter treats all new connections as those of the new method */
+	want = wanted_vs_find(w, &rs->key);
+	if (!want)
+		return is_lost_to_cluster(p, vs, rs);
+	return want->backup && !p->weights.on_backups; /* they would stay on the sorry page */
+}

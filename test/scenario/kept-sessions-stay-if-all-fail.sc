@@ -1,0 +1,19 @@
+# The last backend to fail stays in service with its clients, unless the Service refuses then.
+option drain-sessions keep
+option source manifests
+service web/http 10.96.0.10:80/tcp affinity 600s health-check tcp
+endpoint web/http 10.1.0.5:8080
+endpoint web/http 10.1.0.6:8080
+pass
+connect c1 10.96.0.10:80/tcp to 10.1.0.5:8080 from alice
+check 10.1.0.6:8080 of web fails
+run 1s
+check 10.1.0.5:8080 of web fails
+run 1s
+expect ops rs-raise 10.1.0.6:8080; conn c1 open
+connect c2 10.96.0.10:80/tcp to 10.1.0.5:8080 from alice
+service web/http 10.96.0.10:80/tcp affinity 600s health-check tcp if-all-fail refuse
+run 1s
+expect rs 10.1.0.5:8080 none; cut c1; cut c2; served 10.96.0.10:80/tcp no
+check 10.1.0.5:8080 of web passes
+check 10.1.0.6:8080 of web passes
