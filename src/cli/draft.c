@@ -10,7 +10,23 @@
 
 #define DNS_PORT 53
 
-/* In quotes, unless YAML reads it as a string anyway. */
+/* Adds the character at value, which is UTF-8, as an escape of YAML. Returns its length. */
+static size_t add_escape(struct text *ret, const char *value)
+{
+	const unsigned char *bytes = (const unsigned char *)value;
+	uint32_t code = *bytes;
+	size_t n = 1;
+
+	if (code >= 0xc0) {
+		for (; n < 4 && (bytes[n] & 0xc0) == 0x80; n++)
+			code = code << 6 | (bytes[n] & 0x3f);
+		code &= (1U << (5 * n + 1)) - 1;
+	}
+	text_add(ret, code > 0xffff ? "\\U%08x" : "\\u%04x", code);
+	return n;
+}
+
+/* In quotes, unless YAML reads it as a string anyway. The result is printable ASCII. */
 static void add_value(struct text *ret, const char *value)
 {
 	static const char *const others[] = { "y", "n", "yes", "no", "on", "off", "true", "false", "null" };
@@ -19,8 +35,15 @@ static void add_value(struct text *ret, const char *value)
 	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
 		plain = plain && strcmp(value, others[i]) != 0;
 	text_add(ret, "%s", plain ? "" : "\"");
-	for (; *value; value++)
-		text_add(ret, "%s%c", *value == '"' || *value == '\\' ? "\\" : "", *value);
+	while (*value) {
+		if (*value < ' ' || *value > '~') {
+			value += add_escape(ret, value);
+			continue;
+		}
+		if (*value == '"' || *value == '\\')
+			text_add(ret, "\\");
+		text_add_bytes(ret, value++, 1);
+	}
 	text_add(ret, "%s", plain ? "" : "\"");
 }
 
