@@ -11,31 +11,50 @@ sluice-export - print the kernel's IPVS table as manifests
 # DESCRIPTION
 
 Prints a Service and its EndpointSlices for each virtual server in the kernel, whether keepalived, ldirectord or ipvsadm has
-made it: address, port, scheduler, persistence, forwarding, servers and weights. Changes nothing, loads no module, and needs
-root.
+made it: address, port, scheduler, persistence, forwarding, servers and weights. The old configuration adds the health checks,
+the servers that fail them now, and the sorry servers. Changes nothing, loads no module, and needs root.
 
-With these manifests, *sluice run* takes the virtual servers over as they are. Only *sh* and *mh* gain the fallback flag, with a
-note: it matters for the clients of a server with weight 0, which get another server instead of a refusal.
+With these manifests, *sluice run* takes the virtual servers over as they are, with two exceptions that have a note. *sh* and
+*mh* gain the fallback flag: the clients of a server with weight 0 get another server instead of a refusal. With *rr*, *lc* and
+*dh*, which ignore weights, each server gets weight 1.
+
+UDP Services get *sluice/drain-udp*, except on port 53. Notes name the options of *sluice run* that keep other behaviour, such as
+*--drain-sessions=keep* for persistence.
 
 A Service is named by protocol and port, like *tcp-80*, or *tcp-80-203-0-113-10* if several addresses have that port. Notes are
 comments in the output. If that is no terminal, they go to standard error too.
 
-# WHAT THE TABLE DOES NOT HAVE
+# WHAT THE CONFIGURATION ADDS
 
 Health checks
-	A Service has its check as a comment. Remove the *#*, or write another check. With the exported *sluice/if-all-fail*, only
-	backups serve while all servers fail.
+	*TCP_CHECK*, *HTTP_GET*, *SSL_GET*, *DNS_CHECK*, *UDP_CHECK* and *SMTP_CHECK*; ldirectord's *connect*, and its services
+	*http*, *https*, *smtp*, *submission*, *pop*, *imap* and *simpletcp*. Each has its port, host, statuses, text and timing,
+	also where these are inherited or defaults. A virtual server without a check gets none. With the exported
+	*sluice/if-all-fail*, only backups serve while all servers fail.
 
-Scripts and other settings
-	The configuration of keepalived or ldirectord is read too. A note names each kind of setting to add by hand, and each that is
-	*lost*: scripts, a quorum, checks that sluice does not have, and all keywords that it does not know.
+Servers that fail their checks
+	A server that is missing from the table, or has weight 0 through *inhibit_on_failure* or *quiescent*, gets its configured
+	weight. *sluice/health-check-first* keeps it out until it passes. Any other server that is out of service gets weight 0 and
+	a note, as does one whose check is lost. sluice drains and deletes it.
 
-Servers that are out of service
-	Add those that fail their checks now, and sorry servers. A sorry server that is in use is exported as an ordinary server:
-	give its EndpointSlice the annotation *sluice/backup*.
+Sorry servers
+	A *sorry_server* or *fallback* becomes a backup, whether it is in use or not. One on a loopback address gets an address of
+	this director that VRRP does not move, and has to listen there. So run the export on each director.
 
-The weight of a server with weight 0
-	It is exported with 0, so sluice drains and deletes it; for UDP, at once. If it only fails a check, write its weight.
+Includes, groups and parameters of one line (*$NAME=*) are followed. Host names in _ldirectord.cf_ are resolved.
+
+These are *lost*, and a note names the file and line or the virtual server:
+
+- scripts, a quorum, and all keywords that sluice does not know
+- other checks, a login, a *digest*, and the address that ldirectord's *dns* expects
+- a *regex* or *receive* that is a pattern. A dot makes it one, unless it follows a backslash
+- several checks of one server, and different checks in one virtual server
+- a sorry server on another machine with its own way of forwarding, or one that is among several real servers
+- conditions (*@*) on virtual servers, and files in *maintenancedir*
+- the checks of a virtual server that the configuration does not define, if it defines others
+
+Without any configuration, as after *ipvsadm*, each Service has a check as a comment. If keepalived or ldirectord runs and its
+file is not found, that is a loss too.
 
 # WHAT MANIFESTS CANNOT EXPRESS
 

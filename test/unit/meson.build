@@ -33,7 +33,8 @@ unit_tests = {
   'options': ['config', 'config_file', 'option'],
   'daemon': ['history_saver', 'kube_events', 'process', 'systemd'],
   'ownership': ['machine'],
-  'cli': ['deferred', 'doctor_text', 'export_losses', 'names', 'plan_text', 'saved_history', 'table', 'traffic_text'],
+  'cli': ['deferred', 'doctor_text', 'names', 'plan_text', 'saved_history', 'table', 'traffic_text'],
+  'cli/export': ['keepalived', 'keepalived_syntax', 'ldirectord', 'pool', 'random'],
 }
 # A test links the library of its folder, and these.
 unit_libraries = {
@@ -51,7 +52,7 @@ unit_libraries = {
   'options': [options, reconcile, kernel, decode, store, core, base],
   'daemon': [daemon, reconcile, check, serve, kernel, store, http, core, base],
   'ownership': [ownership, base],
-  'cli': [cli, reconcile, serve, kernel, store, http, core, base],
+  'cli': [cli, reconcile, serve, kernel, decode, store, http, core, base],
 }
 
 foreach folder, names : unit_tests

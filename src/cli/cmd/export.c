@@ -1,12 +1,11 @@
 /* `sluice export`: prints the kernel's IPVS table as manifests, whichever program has made it. */
 #include "cli/cmd/commands.h"
 
-#include "cli/export_losses.h"
-#include "cli/export_text.h"
-#include "cli/keepalived_conf.h"
+#include "cli/export/keepalived.h"
+#include "cli/export/ldirectord.h"
+#include "cli/export/lvs_file.h"
+#include "cli/export/print.h"
 #include "kernel/linux/linux.h"
-
-#include <string.h>
 
 #define IPVS_FILE "/proc/net/ip_vs"
 #define KEEPALIVED_FILE "/etc/keepalived/keepalived.conf"
@@ -16,66 +15,120 @@ struct export_options {
 	bool vrrp_only;
 };
 
+/* The old configuration, and whose files it is from. */
+struct configuration {
+	struct lvs_conf conf;
+	bool of_keepalived, of_ldirectord;
+};
+
 static int print_vrrp(const char *path)
 {
-	CLEANUP(text_fini) struct text rest = { 0 };
+	CLEANUP(free_p) char *text = NULL, *rest = NULL;
 	struct err err;
 
-	if (keepalived_conf_read(path, NULL, NULL, &rest, &err) < 0) {
+	if (lvs_file_read(path, &text, &err) < 0 || keepalived_vrrp_only(path, text, &machine_lookups, &rest, &err) < 0) {
 		say("%s: remove the virtual servers yourself", err.text);
 		return EXIT_FAILED;
 	}
-	return put(text_str(&rest));
+	return put(rest);
 }
 
-/* Returns false if something is lost. */
-static bool note_losses(const char *from, struct text *ret_notes)
+/* Its content tells which program it is for. */
+static void read_file(const char *path, struct configuration *old, struct notes *notes)
+{
+	CLEANUP(free_p) char *text = NULL;
+	struct err err;
+	int r = lvs_file_read(path, &text, &err);
+
+	if (r == 0 && ldirectord_recognize(text)) {
+		old->of_ldirectord = true;
+		ldirectord_read(path, text, &machine_lookups, &old->conf, notes);
+	} else if (r == 0) {
+		old->of_keepalived = true;
+		r = keepalived_read(path, text, &machine_lookups, &old->conf, notes, &err);
+	}
+	if (r < 0)
+		notes_add(notes, NOTE_LOSS, "%s: its checks, sorry servers and scripts are lost", err.text);
+}
+
+static void note_unread(const char *program, struct notes *notes)
+{
+	if (machine_runs(program))
+		notes_add(notes, NOTE_LOSS, "%s runs, and its checks are lost: name its configuration with --from", program);
+}
+
+static void read_configuration(const char *from, struct configuration *old, struct notes *notes)
 {
 	static const char *const usual[] = { KEEPALIVED_FILE, "/etc/ha.d/ldirectord.cf", "/etc/ha.d/conf/ldirectord.cf",
 					     "/etc/ldirectord.cf" };
-	bool complete = true, found = false;
 
-	if (from && *from)
-		return export_losses(from, ret_notes);
-	for (size_t i = 0; i < ARRAY_SIZE(usual); i++) {
-		if (access(usual[i], F_OK) < 0)
-			continue;
-		found = true;
-		complete = export_losses(usual[i], ret_notes) && complete;
+	if (from)
+		read_file(from, old, notes);
+	for (size_t i = 0; !from && i < ARRAY_SIZE(usual); i++)
+		if (access(usual[i], F_OK) == 0)
+			read_file(usual[i], old, notes);
+	if (old->conf.virtuals.n) /* then each virtual server that it does not define is a loss */
+		return;
+	if (!old->of_keepalived)
+		note_unread("keepalived", notes);
+	if (!old->of_ldirectord)
+		note_unread("ldirectord", notes);
+}
+
+/* The notes that are not comments yet come first. On a terminal, the comments suffice. */
+static int print_all(const struct text *manifests, struct notes *notes)
+{
+	CLEANUP(text_fini) struct text all = { 0 };
+	int code;
+
+	notes_write(notes, &all);
+	text_add_bytes(&all, text_str(manifests), manifests->n);
+	code = put(text_str(&all));
+	for (size_t i = 0; i < notes->list.n && !isatty(STDOUT_FILENO); i++) {
+		CLEANUP(free_p) char *sentence = note_sentence(&notes->list.v[i]);
+
+		say("%s", sentence);
 	}
-	if (!found)
-		text_add(ret_notes, "If keepalived or ldirectord made this table, name its file with --from: it may have scripts "
-				    "and checks that would be lost.\n");
-	return complete;
+	return notes->any_loss ? EXIT_FAILED : code;
+}
+
+/* Each step may add notes. A NOTE_LOSS makes the command exit with 1. */
+static int export_table(struct survey *table, const char *from)
+{
+	CLEANUP(text_fini) struct text manifests = { 0 };
+	CLEANUP(notes_fini) struct notes notes = { 0 };
+	struct configuration old = { 0 };
+	struct own_addresses own = { 0 };
+
+	lvs_conf_init(&old.conf);
+	read_configuration(from, &old, &notes);
+	machine_addresses(&own);
+	export_print(&(struct old_director){ table, &old.conf, &own }, &notes, &manifests);
+	free(own.list.v);
+	lvs_conf_fini(&old.conf);
+	return print_all(&manifests, &notes);
 }
 
 static int run(void *target, const char *const *args, size_t n)
 {
 	const struct export_options *o = target;
-	CLEANUP(survey_fini) struct survey survey = { 0 };
-	CLEANUP(text_fini) struct text manifests = { 0 }, losses = { 0 }, notes = { 0 };
+	const char *from = o->from && *o->from ? o->from : NULL;
+	CLEANUP(survey_fini) struct survey table = { 0 };
 	struct err err = { "" };
-	bool complete;
-	int code;
 
 	if (o->vrrp_only)
-		return print_vrrp(o->from && *o->from ? o->from : KEEPALIVED_FILE);
+		return print_vrrp(from ? from : KEEPALIVED_FILE);
 	if (!kernel_linux_net_admin()) {
 		say("`sluice export` needs CAP_NET_ADMIN: run it as root");
 		return EXIT_FAILED;
 	}
-	if (access(IPVS_FILE, F_OK) == 0 && survey_read(&survey, &err) < 0)
+	if (access(IPVS_FILE, F_OK) == 0 && survey_read(&table, &err) < 0)
 		return say_failed(&err);
-	if (!survey.list.n) {
+	if (!table.list.n) {
 		say("IPVS has no virtual server: export its table while keepalived, ldirectord or ipvsadm has filled it");
 		return EXIT_FAILED;
 	}
-	complete = note_losses(o->from, &losses);
-	complete = export_text(&survey, text_str(&losses), &manifests, &notes) && complete;
-	code = put(text_str(&manifests));
-	for (const char *line = text_str(&notes), *end; !isatty(STDOUT_FILENO) && (end = strchr(line, '\n')); line = end + 1)
-		say("%.*s", (int)(end - line), line);
-	return complete ? code : EXIT_FAILED;
+	return export_table(&table, from);
 }
 
 static const struct option_row rows[] = {
@@ -90,8 +143,9 @@ const struct command command_export = {
 	.name = "export",
 	.brief = "print the kernel's IPVS table as manifests",
 	.text = "Prints a Service and its EndpointSlices for each virtual server of keepalived, ldirectord or ipvsadm:\n"
-		"forwarding, scheduler, persistence, servers and weights. Changes nothing. With this file, sluice takes the\n"
-		"table over as it is. Add health checks and the servers that are out of service: the table does not have them.\n"
+		"forwarding, scheduler, persistence, servers and weights. From keepalived.conf or ldirectord.cf it adds the\n"
+		"health checks, the servers that fail them now, and the sorry servers. Changes nothing. With this file,\n"
+		"sluice takes the table over as it is. Run it on each director.\n"
 		"Exit code 1 if something in the table or in the old configuration would be lost, such as a script;\n"
 		"comments and messages name it.",
 	.options.rows = rows,

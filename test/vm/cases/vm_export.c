@@ -1,6 +1,7 @@
-/* `sluice export` of tables that ipvsadm has made: sluice takes them over as they are. */
+/* `sluice export` of tables that ipvsadm has made, some with a configuration: sluice takes them over as they are. */
 #include "vm/harness/scene.h"
 
+#include <netinet/in.h>
 #include <string.h>
 
 static const char expressed[] =
@@ -117,11 +118,87 @@ static void sh_gets_its_fallback_flag(void)
 	await(START_MS, strstr(saved(w), "-s sh -b sh-fallback\n"), "the table is\n%s", saved(w));
 }
 
+/* Each of them has a server in service, one that is missing, one at weight 0, and a sorry server. */
+static void write_director(const struct world *w, unsigned n)
+{
+	CLEANUP(free_p) char *path = xfmt("%s/keepalived.conf", w->dir);
+	CLEANUP(text_fini) struct text conf = { 0 }, table = { 0 };
+
+	for (unsigned port = 1000; port < 1000 + n; port++) {
+		text_add(&table, "-A -t 203.0.113.10:%u -s wrr\n", port);
+		text_add(&table, "-a -t 203.0.113.10:%u -r 192.0.2.11:80 -m -w 11\n", port);
+		text_add(&table, "-a -t 203.0.113.10:%u -r 192.0.2.13:80 -m -w 0\n", port);
+		text_add(&conf, "virtual_server 203.0.113.10 %u {\n", port);
+		text_add(&conf, "protocol TCP\ndelay_loop 20\nsorry_server 192.0.2.19 80\n");
+		for (unsigned i = 11; i <= 13; i++)
+			text_add(&conf, "real_server 192.0.2.%u 80 {\nweight %u\ninhibit_on_failure %s\nTCP_CHECK {\n}\n}\n",
+				 i, i, i == 13 ? "on" : "off");
+		text_add(&conf, "}\n");
+	}
+	write_text(path, conf.s);
+	restore(w, table.s);
+}
+
+/* Of all virtual servers together. */
+static bool in_service_are(const struct world *w, const char *counts)
+{
+	CLEANUP(free_p) char *are =
+		world_output(w, NODE, "ipvsadm -Sn | awk '$1 == \"-a\" && $NF { print $5, $NF }' | sort | uniq -c | xargs");
+
+	return strncmp(are, counts, strlen(counts)) == 0 && strspn(are + strlen(counts), "\n") == strlen(are + strlen(counts));
+}
+
+static int listen_at(const struct world *w, enum place place)
+{
+	const struct sockaddr_in any = { .sin_family = AF_INET, .sin_port = htons(80) };
+	const int fd = world_socket(w, place, AF_INET, SOCK_STREAM);
+
+	need(bind(fd, (const struct sockaddr *)&any, sizeof(any)) == 0 && listen(fd, 1000) == 0, "cannot listen");
+	return fd;
+}
+
+static void failed_servers_stay_out_until_they_pass(void)
+{
+	struct world *w = world_new();
+
+	(void)listen_at(w, BACKEND1);
+	write_director(w, 475);
+	world_must(w, NODE, "%s export --from %s/keepalived.conf >%s/lvs.yaml 2>%s/notes", sluice_path(), w->dir,
+		   w->manifests, w->dir);
+	world_must(w, NODE, "! grep . %s/notes", w->dir);
+	world_must(w, NODE, "%s plan --manifests %s >%s/plan 2>%s/problems", sluice_path(), w->manifests, w->dir, w->dir);
+	world_must(w, NODE, "! grep -v 'fails its health checks: 192.0.2.13:80$' %s/problems", w->dir);
+	world_must(w, NODE, "! grep -E 'rs-(add|raise|zero)|vs-' %s/plan", w->dir);
+	(void)daemon_start(w, "");
+	await(120000, log_count(w, " took over 475 virtual servers") && log_count(w, " serve "), "sluice does not take over");
+	need(in_service_are(w, "475 192.0.2.11:80 11"), "the table is\n%.1000s", saved(w));
+	(void)listen_at(w, BACKEND2);
+	(void)listen_at(w, BACKEND3);
+	await(120000, in_service_are(w, "475 192.0.2.11:80 11 475 192.0.2.12:80 12 475 192.0.2.13:80 13"),
+	      "the table is\n%.1000s", saved(w));
+	free(sluice_says(w, "status --brief"));
+	world_must(w, NODE, "%s plan --strict --manifests %s >/dev/null", sluice_path(), w->manifests);
+}
+
+/* The program may have been started with another file. */
+static void checks_of_an_unknown_file_are_lost(void)
+{
+	struct world *w = world_new();
+
+	restore(w, "-A -t 203.0.113.10:80 -s rr\n-a -t 203.0.113.10:80 -r 192.0.2.11:80 -g\n");
+	world_must(w, NODE,
+		   "cd %s; cp /bin/sh ldirectord; ./ldirectord -c '%s export --from /dev/null 2>notes; [ $? = 1 ]' >/dev/null && "
+		   "grep -q 'ldirectord runs' notes",
+		   w->dir, sluice_path());
+}
+
 int main(int argc, char **argv)
 {
 	static const struct check_test tests[] = {
 		{ "the-table-stays-and-comes-back", the_table_stays_and_comes_back, 0, false },
 		{ "sh-gets-its-fallback-flag", sh_gets_its_fallback_flag, 0, false },
+		{ "failed-servers-stay-out-until-they-pass", failed_servers_stay_out_until_they_pass, 0, false },
+		{ "checks-of-an-unknown-file-are-lost", checks_of_an_unknown_file_are_lost, 0, false },
 		{ "what-cannot-be-expressed-is-named", what_cannot_be_expressed_is_named, 0, false },
 	};
 

@@ -5,7 +5,7 @@ import re
 from machines import HERE
 
 GUIDE = os.path.join(HERE, "../../../docs/directors.md")
-CONF, MANIFESTS = "/etc/keepalived/keepalived.conf", "/etc/sluice/lvs.yaml"
+CONF = "/etc/keepalived/keepalived.conf"
 
 
 def block(heading, language):

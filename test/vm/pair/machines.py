@@ -235,7 +235,7 @@ class Held:
 
 @contextlib.contextmanager
 def load(machine, addresses, held, when):
-    """New connections, and packets on open ones, all the time. None may fail."""
+    """New connections, and packets on open ones, all the time. None may fail. Gives the count of each answer."""
     results, over = collections.Counter(), threading.Event()
 
     def work():
@@ -251,7 +251,7 @@ def load(machine, addresses, held, when):
 
     worker = thread(work)
     try:
-        yield
+        yield results
     finally:
         over.set()
         worker.join()

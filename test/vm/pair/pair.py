@@ -11,7 +11,7 @@ import traceback
 
 sys.dont_write_bytecode = True
 import single  # noqa: E402
-from guide import CONF, MANIFESTS, block, patched  # noqa: E402
+from guide import CONF, block, patched  # noqa: E402
 from machines import (DNS, NAT, WEB, WEB6, Director, Held, Machine, Network, Server, call, calls, load, reset,  # noqa: E402
                       service, until)
 
@@ -67,7 +67,7 @@ def assert_well(*directors):
 
 def the_guide():
     """The move, a fail-over in each direction, and the way back, with the commands of the guide."""
-    p, conf, diff = Pair(), block("From a keepalived pair", "text"), block("1. Export the table", "diff")
+    p, conf = Pair(), block("From a keepalived pair", "text")
     export, compare, change, back = (block(heading, "sh") for heading in
                                      ("1. Export the table", "2. Compare", "3. Switch over", "Switch back"))
     r1, r2, sorry = (Server(direct_server(p.network.plug(Machine(name), "lan", n)), (DNS, "203.0.113.%d" % n))
@@ -79,10 +79,8 @@ def the_guide():
     table = p.d1.table()
 
     with load(p.client, (WEB, DNS), busy, "the move"):
-        p.d1.sh(export)
-        manifests = patched(p.d1.sh("cat " + MANIFESTS), diff)
         for director in p.both:
-            director.write(MANIFESTS, manifests)
+            director.sh(export)
             plan = director.sh(compare)
             assert not re.search(r"\b[rv]s-[a-z]+", plan), plan
         for director in reversed(p.both):
@@ -149,6 +147,34 @@ def the_guide():
     idle.use("after the way back")
     r2.well = False
     until(lambda: not any("203.0.113.22:80" in row for row in p.d1.table()), "keepalived does not own the table again")
+
+
+def a_sorry_page_on_the_directors():
+    """The scheduler ignores the weights, and one server fails during the move."""
+    p = Pair()
+    r1, r2 = (Server(direct_server(p.network.plug(Machine(name), "lan", n))) for name, n in (("r1", 21), ("r2", 22)))
+    for director in p.both:
+        Server(director)
+    r2.well = False
+    servers = "".join("real_server 203.0.113.%d 80 {\nweight %d\nHTTP_GET {\nurl {\npath /\nregex ok\n}\n}\n}\n" % row
+                      for row in ((21, 5), (22, 2)))
+    p.start_keepalived(block("From a keepalived pair", "text").split("virtual_server")[0] +
+                       f"virtual_server {WEB} 80 {{\ndelay_loop 2\nlb_algo rr\nlb_kind DR\nprotocol TCP\ninhibit_on_failure\n"
+                       f"sorry_server 127.0.0.1 80\n{servers}}}\n", WEB)
+    until(lambda: all([row.split()[-1] for row in d.table()] == ["rr", "5", "0"] for d in p.both), lambda: str(p.d1.table()))
+    held = Held(p.client, [WEB] * 2)
+    with load(p.client, [WEB], held, "the move") as answers:
+        for heading in ("1. Export the table", "2. Compare", "3. Switch over"):
+            for director in reversed(p.both):
+                director.sh(block(heading, "sh"))
+    assert set(answers) == {"r1"}, answers
+    r2.well = True
+    until(lambda: all(d.status()["summary"]["ok"] for d in p.both), lambda: p.d1.sh("sluice status"))
+    assert (got := calls(p.client, WEB, 8)) == {"r1": 4, "r2": 4}, got
+    r1.well = r2.well = False
+    until(lambda: call(p.client, WEB) == "d1", "the active director does not show its sorry page")
+    p.d1.sh("systemctl stop keepalived")
+    until(lambda: p.d2.has(WEB) and call(p.client, WEB) == "d2", "the other director does not show its sorry page")
 
 
 def both_are_servers():
@@ -265,8 +291,8 @@ def the_daemons():
 
 
 CASES = {case.__name__.replace("_", "-"): case
-         for case in (the_guide, both_are_servers, nat_and_drains, a_reset_by_the_backend, quiet_connections, the_daemons,
-                      *single.CASES)}
+         for case in (the_guide, a_sorry_page_on_the_directors, both_are_servers, nat_and_drains, a_reset_by_the_backend,
+                      quiet_connections, the_daemons, *single.CASES)}
 
 
 def passes(name):

@@ -7,7 +7,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from guide import CONF, MANIFESTS, block
+from guide import CONF, block
 from machines import HERE, NAT, Director, Held, Machine, Network, Server, call, calls, load, service, thread, until
 
 FILE = "/etc/sluice/all.yaml"
@@ -169,10 +169,6 @@ def the_last_working_backend_stays():
     d.sh("sluice drain --force 192.0.2.11")
 
 
-def add_check(director):
-    director.sh("sed -i 's|# sluice/health-check: tcp|sluice/health-check: /|' " + MANIFESTS)
-
-
 def scripts_and_includes():
     """The export names a script, and the guide has its replacement. The file's layout does not matter."""
     s = Site()
@@ -180,13 +176,13 @@ def scripts_and_includes():
     d.write(CONF, "vrrp_instance lb {\ninterface eth0\nvirtual_router_id 51\npriority 150\nvirtual_ipaddress {\n%s\n}\n}\n"
                   "include *.vs" % NAT)
     d.write("/etc/keepalived/web.vs", f"  virtual_server {NAT} 80\n{{\nlb_algo rr\nlb_kind NAT\nprotocol TCP\n"
-            'quorum_down "/bin/echo }"\n' + "".join("real_server 192.0.2.%d 80 {\nweight 1\n}\n" % n for n in (11, 12)) + " }")
+            'quorum_down "/bin/echo }"\ndelay_loop 2\n' +
+            "".join("real_server 192.0.2.%d 80 {\nHTTP_GET {\nurl {\npath /\n}\n}\n}\n" % n for n in (11, 12)) + " }")
     d.sh("systemctl start keepalived")
     until(lambda: d.has(NAT) and s.weights() == [1, 1], "keepalived does not serve")
     held = Held(s.client, [NAT] * 2)
     export = d.attempt(block("1. Export the table", "sh"))
     assert export.returncode == 1 and "web.vs:6: quorum_down is lost" in export.stdout, export.stdout
-    add_check(d)
     with load(s.client, [NAT], held, "the move"):
         d.sh(block("2. Compare", "sh"))
         d.sh(block("3. Switch over", "sh"))
@@ -203,26 +199,30 @@ def scripts_and_includes():
 
 
 def from_ldirectord():
+    """One server fails during the move. The fallback is that of Debian's sample file."""
     s = Site()
-    d, servers = s.director, [Server(machine) for machine in s.machines]
-    d.write("/etc/ha.d/ldirectord.cf", f"checkinterval=1\nvirtual={NAT}:80\n\tscheduler=rr\n"
-            "\treal=192.0.2.11:80 masq\n\treal=192.0.2.12:80 masq\n\tchecktype=connect\n\tprotocol=tcp")
+    d, (first, second) = s.director, [Server(machine) for machine in s.machines]
+    Server(d)
+    second.well = False
+    d.write("/etc/ha.d/ldirectord.cf", f"checkinterval=1\nvirtual={NAT}:80\n\treal=192.0.2.11:80 masq\n"
+            '\treal=192.0.2.12:80 masq 2\n\tfallback=127.0.0.1:80 gate\n\trequest="healthz"\n\treceive="ok"')
     d.sh("mkdir -p /run/lock/subsys")  # for its unit: systemd-tmpfiles does not run here
     d.sh(f"ip addr add {NAT}/32 dev eth0; systemctl start ldirectord")
-    until(lambda: s.weights() == [1, 1], "ldirectord does not serve")
+    until(lambda: [row.split()[4] for row in d.table()[1:]] == ["192.0.2.11:80"] and  # it adds each server for a moment first
+          "Deleted fallback" in (log := d.sh("cat /var/log/ldirectord.log")) and log.count("Added real server: 192.0.2.11") == 2,
+          lambda: "ldirectord does not serve:\n" + d.sh("cat /var/log/ldirectord.log"))
     held = Held(s.client, [NAT] * 4)
-    with load(s.client, [NAT], held, "the move"):
-        assert "ldirectord.cf:6: checktype is not in the table" in d.sh(block("1. Export the table", "sh"))
-        add_check(d)
+    with load(s.client, [NAT], held, "the move") as answers:
+        d.sh(block("1. Export the table", "sh"))
         d.sh(block("2. Compare", "sh"))
         d.sh(block("From ldirectord", "sh"))
         until(lambda: d.attempt("pgrep ldirectord").returncode == 1, "ldirectord still runs")  # systemd runs its ExecStop
-    for server in servers:
-        server.well = False
-    until(lambda: call(s.client, NAT).startswith("failed"), "servers that all fail stay in service")
-    for server in servers:
-        server.well = True
-    until(lambda: s.weights() == [1, 1], "the servers do not return")
+    assert set(answers) == {"n1"}, answers
+    first.well = False
+    until(lambda: call(s.client, NAT) == "d1", "the fallback does not serve")
+    first.well = second.well = True
+    until(lambda: [weight for weight in s.weights() if weight] == [1, 2], "the servers do not return")
+    d.sh("sluice status --brief")
     with load(s.client, [NAT], held, "the way back"):
         d.sh("systemctl disable --now sluice; sluice cleanup --hand-over; systemctl enable --now ldirectord")
         time.sleep(5)

@@ -1,10 +1,6 @@
-#include "test/unit/support/unit.h"
+#include "test/unit/support/export.h"
 
-#include "cli/export_losses.h"
-#include "cli/keepalived_conf.h"
-
-#include <stdio.h>
-#include <string.h>
+#include "cli/export/lvs_file.h"
 
 static char folder[] = "/tmp/sluice-export-XXXXXX";
 static const char *const files[] = { "main", "a.conf", "b.conf", "vrrp" };
@@ -21,11 +17,13 @@ static void put(const char *name, const char *text)
 /* The rest, or the error. owned: free() */
 static char *rest_of(const char *text)
 {
-	CLEANUP(text_fini) struct text rest = { 0 };
+	CLEANUP(free_p) char *read = NULL;
 	struct err err;
+	char *rest;
 
 	put("main", text);
-	return xstrdup(keepalived_conf_read("main", NULL, NULL, &rest, &err) < 0 ? err.text : text_str(&rest));
+	assert_int_equal(lvs_file_read("main", &read, &err), 0);
+	return keepalived_vrrp_only("main", read, &machine_lookups, &rest, &err) < 0 ? xstrdup(err.text) : rest;
 }
 
 static void assert_has(const char *text, const char *part)
@@ -77,60 +75,69 @@ static void what_is_uncertain_is_refused(void **state)
 	static const char *const cases[][2] = {
 		{ "\nvirtual_server 192.0.2.1 80 {\nvrrp_instance a {\n}\n", "main:2: virtual_server lacks its closing brace" },
 		{ "$VS= \\\nvirtual_server 192.0.2.1 80 { \\\n}\n$VS\n", "main:4: $VS is a macro" },
+		{ "$VS=virtual_server 192.0.2.1 80 {\n$VS\n}\n", "main:2: $VS is a macro" },
+		{ "$A=$B\n$B=$A\n$A\n", "is a macro" },
 		{ "~SEQ(n, 1, 3) virtual_server 192.0.2.$n 80 {\n}\n", "is a macro" },
 		{ "include main\n", "is nested too deeply" },
 		{ "@one include a.conf\n", "has a condition" },
+		{ "include /dev/zero\n", "not a text file" },
 	};
 
 	put("a.conf", "virtual_server 192.0.2.1 80 {\n}\n");
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		CLEANUP(free_p) char *error = rest_of(cases[i][0]);
-		CLEANUP(text_fini) struct text notes = { 0 };
 
 		assert_has(error, cases[i][1]);
-		assert_false(export_losses("main", &notes));
-		assert_has(text_str(&notes), cases[i][1]);
 	}
 }
 
-#define SERVER(settings) "virtual_server 192.0.2.1 80 {\n quorum 1\n real_server 192.0.2.2 80 {\n" settings "\n}\n}\n"
-#define VIRTUAL(settings) "checkinterval=2\nvirtual = 192.0.2.1:80\n\treal=192.0.2.2:80 gate # x\n" settings "\n"
-
-static void each_loss_is_named(void **state)
+static void includes_cannot_multiply_without_limit(void **state)
 {
-	static const struct {
-		const char *text, *note; /* the only one */
-		bool complete;
-	} cases[] = {
-		{ "vrrp_instance a {\n notify_stop x\n}\n" SERVER("weight 2"), NULL, true },
-		{ "virtual_server_group g {\n 192.0.2.1 80\n}\n", NULL, true },
-		{ SERVER("TCP_CHECK {\n connect_ip 192.0.2.2\n}"), "main:4: TCP_CHECK is not in the table", true },
-		{ SERVER("notify_down /a") SERVER("notify_down /b"), "main:4: notify_down (and 1 more) is lost", false },
-		{ SERVER("MISC_CHECK {\n misc_path /a\n}"), "main:4: MISC_CHECK is lost", false },
-		{ SERVER("include a.conf"), "a.conf:1: quorum_down is lost", false },
-		{ SERVER("not_invented_yet"), "not_invented_yet is lost", false },
-		{ SERVER("url {\n}\nurl {\n}"), "main:6: url is lost", false },
-		{ "global_defs {\n lvs_notify_fifo /a\n}\n", "lvs_notify_fifo is lost", false },
-		{ VIRTUAL("\tchecktype=on"), NULL, true },
-		{ VIRTUAL("\tservice = http"), "main:4: service is not in the table", true },
-		{ VIRTUAL("\tservice=mysql"), "main:4: service is lost", false },
-		{ VIRTUAL("\tfallbackcommand=\"/a b\""), "fallbackcommand is lost", false },
-		{ VIRTUAL("\treal=192.0.2.3:80 gate \"a\", \"b\""), "main:4: real is lost", false },
-	};
+	CLEANUP(text_fini) struct text many_a = { 0 }, many_b = { 0 };
+	CLEANUP(free_p) char *error = NULL;
 
-	put("a.conf", "quorum_down /a\n");
-	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		CLEANUP(text_fini) struct text notes = { 0 };
-
-		put("main", cases[i].text);
-		assert_int_equal(export_losses("main", &notes), cases[i].complete);
-		if (!cases[i].note) {
-			assert_string_equal(text_str(&notes), "");
-			continue;
-		}
-		assert_has(text_str(&notes), cases[i].note);
-		assert_string_equal(strchr(text_str(&notes), '\n'), "\n");
+	for (int i = 0; i < 1000; i++) {
+		text_add(&many_a, "include a.conf\n");
+		text_add(&many_b, "include b.conf\n");
 	}
+	put("a.conf", many_b.s);
+	put("b.conf", "");
+	error = rest_of(many_a.s);
+	assert_has(error, "is beyond the size that sluice reads");
+}
+
+static void a_byte_order_mark_hides_no_setting(void **state)
+{
+	CLEANUP(free_p) char *rest = rest_of("\xef\xbb\xbfvirtual_server 192.0.2.1 80 {\n}\nvrrp_instance a {\n}\n");
+
+	assert_string_equal(rest, "vrrp_instance a {\n}\n");
+}
+
+#define TABLE "192.0.2.1:80/tcp wrr\n 10.0.0.1:80 nat 1"
+
+static void included_settings_count_where_they_stand(void **state)
+{
+	CLEANUP(free_p) char *conf = xfmt("virtual_server 192.0.2.1 80 {\n include %s/a.conf\n}\n", folder);
+	CLEANUP(free_p) char *conditional = xfmt("virtual_server 192.0.2.1 80 {\n @one include %s/a.conf\n}\n", folder);
+	const char *summary = "192.0.2.1:80 tcp 7000/5000/2\n 10.0.0.1:80 1\n 10.0.0.2:80 1\n";
+
+	put("a.conf",
+	    "real_server 10.0.0.1 80 {\ninclude b.conf\n}\nreal_server 10.0.0.2 80 {\ninclude b.conf\n}\ndelay_loop 7\n");
+	put("b.conf", "TCP_CHECK {\n}\n");
+	assert_export(TABLE, conf, COMPLETE, summary, NULL);
+	assert_export(TABLE, conditional, LOSES, summary, "which conditions");
+	put("b.conf", "TCP_CHECK {\n}\nnotify_down /a\n");
+	assert_export(TABLE, conf, LOSES, summary, "b.conf:3 (and 1 more): notify_down is lost");
+}
+
+static void parameters_are_replaced(void **state)
+{
+	assert_export(TABLE,
+		      "$NET=10.0.0\n$VS = 192.0.2.1 $PORT # late\n$PORT=80\n$NOTHING=\nvirtual_server $VS {\n $NOTHING\n"
+		      " real_server ${NET}.1 $PORT {\n HTTP_GET {\n url {\n path /${PORT}/$PORT/a\n}\n}\n}\n}\n",
+		      COMPLETE, "192.0.2.1:80 http:///80/$PORT/a status=200-299 60000/5000/2\n 10.0.0.1:80 1\n", NULL);
+	assert_export(TABLE, "virtual_server $UNKNOWN 80 {\n}\n", LOSES, "192.0.2.1:80 unchecked\n 10.0.0.1:80 1\n",
+		      "/conf:1: virtual_server is lost");
 }
 
 static int enter(void **state)
@@ -151,7 +158,10 @@ int main(void)
 		cmocka_unit_test(blocks_are_found_however_they_are_indented),
 		cmocka_unit_test(includes_are_followed),
 		cmocka_unit_test(what_is_uncertain_is_refused),
-		cmocka_unit_test(each_loss_is_named),
+		cmocka_unit_test(includes_cannot_multiply_without_limit),
+		cmocka_unit_test(a_byte_order_mark_hides_no_setting),
+		cmocka_unit_test(included_settings_count_where_they_stand),
+		cmocka_unit_test(parameters_are_replaced),
 	};
 
 	return cmocka_run_group_tests(tests, enter, leave);

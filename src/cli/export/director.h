@@ -1,0 +1,27 @@
+/* All that the export knows about the director, and which part of the configuration belongs to a virtual server. Pure. */
+#pragma once
+#include "cli/export/machine.h"
+#include "cli/export/notes.h"
+#include "kernel/ipvs/survey.h"
+
+struct old_director { /* the members are borrowed */
+	struct survey *table;
+	const struct lvs_conf *conf;
+	const struct own_addresses *own;
+};
+
+/* The blocks that define one virtual server of the table. keepalived joins the servers of several. */
+struct definitions {
+	VEC(const struct lvs_virtual *) list;
+};
+
+/* Sorts the table by mark, port, protocol and address, and returns the definitions of each of its virtual servers.
+ * Notes the blocks that have none in the table. owned: definitions_free() */
+struct definitions *old_director_match(const struct old_director *director, struct notes *notes);
+void definitions_free(struct definitions *all, size_t n);
+
+/* Is it an address of the director itself? */
+bool old_director_has(const struct old_director *director, const struct ip *ip);
+/* An address that stays with this director: if possible in the network of near, else in that of the service address. */
+MUST_CHECK bool old_director_address(const struct old_director *director, const struct ip *service, const struct ip *near,
+				     struct ip *ret);

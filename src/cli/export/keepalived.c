@@ -1,0 +1,269 @@
+/* Turns the settings of keepalived.conf into virtual servers with their addresses, real servers and sorry server. */
+#include "cli/export/keepalived.h"
+
+#include "base/cidr.h"
+#include "base/map.h"
+#include "cli/export/keepalived_check.h"
+
+#include <sys/socket.h>
+
+struct group {
+	const char *name;
+	struct lvs_range *ranges;
+	size_t n_ranges;
+};
+
+static size_t count_settings(const struct setting *block)
+{
+	size_t n = 0;
+
+	SETTING_EACH(s, block)
+		n++;
+	return n;
+}
+
+/* "" is port 0. */
+static bool parse_port(const char *text, uint16_t *ret)
+{
+	uint32_t port = 0;
+
+	if (*text && !lvs_number(text, UINT16_MAX, &port))
+		return false;
+	*ret = (uint16_t)port;
+	return true;
+}
+
+static bool parse_network(const char *text, struct lvs_range *ret)
+{
+	struct cidr cidr;
+
+	if (cidr_parse(text, &cidr) < 0)
+		return false;
+	ret->first = ret->last = cidr.ip;
+	for (size_t bit = cidr.bits; bit < 8 * ip_size(&cidr.ip); bit++)
+		ret->last.bytes[bit / 8] |= (uint8_t)(0x80 >> bit % 8);
+	return true;
+}
+
+/* "192.0.2.1", "192.0.2.8/29", "192.0.2.1-192.0.2.9", or with only the last part of the second address: "192.0.2.1-9" */
+static bool parse_addresses(const char *text, struct lvs_range *ret)
+{
+	const char *dash = strchr(text, '-'), *last_part;
+	CLEANUP(free_p) char *first = xfmt("%.*s", (int)strcspn(text, "-"), text), *last = NULL;
+
+	if (strchr(text, '/'))
+		return parse_network(text, ret);
+	if (ip_parse(first, &ret->first) < 0)
+		return false;
+	ret->last = ret->first;
+	if (!dash)
+		return true;
+	last_part = strrchr(first, strchr(first, '.') ? '.' : ':') + 1;
+	if (strpbrk(dash, ".:"))
+		last = xstrdup(dash + 1);
+	else
+		last = xfmt("%.*s%s", (int)(last_part - first), first, dash + 1);
+	return ip_parse(last, &ret->last) == 0 && ret->last.family == ret->first.family;
+}
+
+static bool has_name(const void *group, const void *name)
+{
+	return strcmp(((const struct group *)group)->name, name) == 0;
+}
+
+static struct group *find_group(const struct map *groups, const char *name)
+{
+	return map_find(groups, name, strlen(name), has_name);
+}
+
+static void read_group(struct keepalived_reading *r, const struct setting *block, struct map *groups)
+{
+	struct group *group = arena_alloc(r->arena, sizeof(*group));
+
+	group->name = setting_word(block, 0);
+	group->ranges = arena_alloc(r->arena, count_settings(block) * sizeof(*group->ranges));
+	SETTING_EACH(s, block) {
+		struct lvs_range *range = &group->ranges[group->n_ranges];
+
+		if (setting_is(s, "fwmark"))
+			continue;
+		if (parse_addresses(s->keyword, range) && parse_port(setting_word(s, 0), &range->port))
+			group->n_ranges++;
+		else
+			keepalived_lose(r, s, LVS_UNREADABLE);
+	}
+	if (find_group(groups, group->name))
+		keepalived_lose(r, block, "an earlier group has this name: rename one");
+	else
+		map_add(groups, group->name, strlen(group->name), group);
+}
+
+/* Returns false if the block has no addresses. */
+static bool take_addresses(struct keepalived_reading *r, const struct setting *block, const struct map *groups,
+			   struct lvs_virtual *virtual)
+{
+	const struct group *group = find_group(groups, setting_word(block, 1));
+	const char *first = setting_word(block, 0);
+	struct lvs_range range = { 0 };
+
+	if (strcmp(first, "fwmark") == 0)
+		return true;
+	if (strcmp(first, "group") == 0 && group) {
+		virtual->ranges = group->ranges;
+		virtual->n_ranges = group->n_ranges;
+		return true;
+	}
+	if (ip_parse(first, &range.first) < 0 || !parse_port(setting_word(block, 1), &range.port)) {
+		keepalived_lose(r, block, "its address, port or group is not understood: correct it");
+		return false;
+	}
+	range.last = range.first;
+	virtual->ranges = arena_dup(r->arena, &range, sizeof(range));
+	virtual->n_ranges = 1;
+	return true;
+}
+
+static bool take_key(struct keepalived_reading *r, const struct setting *s, struct rs_key *ret)
+{
+	if (ip_parse(setting_word(s, 0), &ret->ip) == 0 && parse_port(setting_word(s, 1), &ret->port))
+		return true;
+	keepalived_lose(r, s, LVS_UNREADABLE);
+	return false;
+}
+
+/* lb_kind is the older name of lvs_method. */
+static struct forwarding forwarding_in(struct keepalived_reading *r, const struct setting *block, struct forwarding way)
+{
+	SETTING_EACH(s, block)
+		if (setting_is(s, "lb_kind") || setting_is(s, "lvs_method"))
+			way = keepalived_forwarding(r, s, way);
+	return way;
+}
+
+/* server has the settings of the virtual server already. */
+static void take_real(struct keepalived_reading *r, const struct setting *block, struct keepalived_defaults defaults,
+		      struct lvs_server *server)
+{
+	server->weight = keepalived_number(r, setting_find(block, "weight"), INT32_MAX, 1);
+	server->forwarding = forwarding_in(r, block, server->forwarding);
+	server->limited = keepalived_number(r, setting_find(block, "uthreshold"), UINT32_MAX, 0);
+	server->stays_in_table = keepalived_switch(r, setting_find(block, "inhibit_on_failure"), server->stays_in_table);
+	keepalived_check_read(r, block, keepalived_inherit(r, block, defaults), server);
+}
+
+static const struct lvs_server *read_sorry(struct keepalived_reading *r, const struct setting *block, struct forwarding way)
+{
+	const struct setting *s = setting_find(block, "sorry_server");
+	struct lvs_server sorry = { .weight = 1 };
+
+	if (!s || !take_key(r, s, &sorry.key))
+		return NULL;
+	sorry.forwarding = keepalived_forwarding(r, setting_find(block, "sorry_server_lvs_method"), way);
+	return arena_dup(r->arena, &sorry, sizeof(sorry));
+}
+
+static void take_servers(struct keepalived_reading *r, const struct setting *block, struct lvs_virtual *virtual)
+{
+	const struct keepalived_defaults defaults = keepalived_inherit(r, block, KEEPALIVED_DEFAULTS);
+	const struct lvs_server common = {
+		.forwarding = forwarding_in(r, block, (struct forwarding){ .method = FORWARD_MASQUERADE }),
+		.stays_in_table = keepalived_switch(r, setting_find(block, "inhibit_on_failure"), false),
+	};
+	VEC(struct lvs_server) servers = { 0 };
+
+	SETTING_EACH(s, block) {
+		struct lvs_server server = common;
+
+		if (lvs_listed(KEEPALIVED_CHECKS, s->keyword))
+			keepalived_lose(r, s, "it is outside of a real_server: check the braces");
+		if (!setting_is(s, "real_server") || !take_key(r, s, &server.key))
+			continue;
+		if (!s->has_block)
+			keepalived_lose(r, s,
+					"without braces, keepalived takes the next settings for those of the server: add them");
+		take_real(r, s, defaults, &server);
+		*vec_push(&servers) = server;
+	}
+	if (servers.n)
+		virtual->servers = arena_dup(r->arena, servers.v, servers.n * sizeof(*servers.v));
+	virtual->n_servers = servers.n;
+	virtual->sorry = read_sorry(r, block, common.forwarding);
+	free(servers.v);
+}
+
+static void read_virtual(struct keepalived_reading *r, const struct setting *block, const struct map *groups,
+			 struct lvs_conf *conf)
+{
+	CLEANUP(free_p) char *place = xfmt("%s:%u", block->file, block->line);
+	const struct setting *protocol = setting_find(block, "protocol");
+	struct lvs_virtual virtual = { .place = arena_strdup(r->arena, place) };
+
+	if (protocol && proto_parse(setting_word(protocol, 0), &virtual.proto) < 0)
+		keepalived_lose(r, protocol, LVS_UNREADABLE);
+	if (!take_addresses(r, block, groups, &virtual))
+		return;
+	take_servers(r, block, &virtual);
+	*vec_push(&conf->virtuals) = virtual;
+}
+
+static void read_moving(const struct setting *instance, struct lvs_conf *conf)
+{
+	SETTING_EACH(block, instance) {
+		if (!lvs_listed(" virtual_ipaddress virtual_ipaddress_excluded ", block->keyword))
+			continue;
+		SETTING_EACH(s, block) {
+			CLEANUP(free_p) char *address = xfmt("%.*s", (int)strcspn(s->keyword, "/"), s->keyword);
+			struct ip ip;
+
+			if (ip_parse(address, &ip) == 0)
+				*vec_push(&conf->moving) = ip;
+		}
+	}
+}
+
+/* A group may follow the virtual servers that use it. */
+static void read_top(struct keepalived_reading *r, const struct setting *top, struct lvs_conf *conf)
+{
+	CLEANUP(map_fini) struct map groups = { 0 };
+
+	keepalived_note_file(r, top);
+	SETTING_EACH(s, top)
+		if (setting_is(s, "virtual_server_group"))
+			read_group(r, s, &groups);
+	SETTING_EACH(s, top) {
+		if (setting_is(s, "virtual_server"))
+			read_virtual(r, s, &groups, conf);
+		else if (setting_is(s, "vrrp_instance"))
+			read_moving(s, conf);
+		else if (setting_is(s, "real_server") || lvs_listed(KEEPALIVED_CHECKS, s->keyword))
+			keepalived_lose(r, s, "it is outside of a virtual_server: check the braces");
+	}
+}
+
+int keepalived_read(const char *path, const char *text, const struct lvs_lookups *lookups, struct lvs_conf *conf,
+		    struct notes *notes, struct err *err)
+{
+	struct keepalived_reading reading = { .arena = conf->arena, .notes = notes };
+	struct arena *settings = arena_new();
+	struct keepalived_file file;
+	const int r = keepalived_parse(path, text, lookups, settings, &file, err);
+
+	if (r == 0)
+		read_top(&reading, &file.top, conf);
+	text_fini(&file.rest);
+	arena_free(settings);
+	return r;
+}
+
+int keepalived_vrrp_only(const char *path, const char *text, const struct lvs_lookups *lookups, char **ret, struct err *err)
+{
+	struct arena *settings = arena_new();
+	struct keepalived_file file;
+	const int r = keepalived_parse(path, text, lookups, settings, &file, err);
+
+	if (r == 0)
+		*ret = xstrdup(text_str(&file.rest));
+	text_fini(&file.rest);
+	arena_free(settings);
+	return r;
+}

@@ -1,0 +1,26 @@
+/* The keywords of keepalived.conf that sluice knows, and their values. Each function notes what it cannot use. */
+#pragma once
+#include "cli/export/keepalived_syntax.h"
+#include "cli/export/notes.h"
+
+#define KEEPALIVED_CHECKS " TCP_CHECK HTTP_GET SSL_GET DNS_CHECK UDP_CHECK SMTP_CHECK "
+#define KEEPALIVED_OTHER_CHECKS " MISC_CHECK BFD_CHECK FILE_CHECK PING_CHECK "
+
+struct keepalived_reading {
+	struct arena *arena; /* of the result */
+	struct notes *notes;
+	size_t n_losses; /* so far */
+};
+
+/* "FILE:LINE: KEYWORD is lost: ADVICE" */
+void keepalived_lose(struct keepalived_reading *r, const struct setting *s, const char *advice);
+/* Notes each setting in the block, and in its blocks, that the manifests cannot have. Does not look into checks. */
+void keepalived_note_block(struct keepalived_reading *r, const struct setting *block);
+/* The same for the whole file. */
+void keepalived_note_file(struct keepalived_reading *r, const struct setting *top);
+
+/* The value of a setting. usual: the result if s is NULL, or if its value is wrong. */
+uint32_t keepalived_number(struct keepalived_reading *r, const struct setting *s, uint32_t max, uint32_t usual);
+int64_t keepalived_timer_ms(struct keepalived_reading *r, const struct setting *s, int64_t usual_ms);
+bool keepalived_switch(struct keepalived_reading *r, const struct setting *s, bool usual);
+struct forwarding keepalived_forwarding(struct keepalived_reading *r, const struct setting *s, struct forwarding usual);

@@ -1,0 +1,111 @@
+/* What the readers of keepalived.conf and ldirectord.cf share: their result, and the values that both files have. */
+#include "cli/export/lvs_conf.h"
+
+#include <ctype.h>
+#include <jansson.h>
+
+#define ANYTHING ".*"
+
+void lvs_conf_init(struct lvs_conf *conf)
+{
+	*conf = (struct lvs_conf){ .arena = arena_new() };
+}
+
+void lvs_conf_fini(struct lvs_conf *conf)
+{
+	arena_free(conf->arena);
+	free(conf->virtuals.v);
+	free(conf->moving.v);
+}
+
+bool lvs_listed(const char *list, const char *word)
+{
+	const size_t n = strlen(word);
+
+	if (!n || strchr(word, ' '))
+		return false;
+	for (const char *at = list; (at = strstr(at, word)); at++)
+		if (at > list && at[-1] == ' ' && at[n] == ' ')
+			return true;
+	return false;
+}
+
+bool lvs_number(const char *text, uint32_t max, uint32_t *ret)
+{
+	const size_t n = strspn(text, "0123456789");
+	unsigned long long number;
+
+	if (!n || text[n])
+		return false;
+	number = strtoull(text, NULL, 10);
+	if (number > max)
+		return false;
+	*ret = (uint32_t)number;
+	return true;
+}
+
+static bool is_utf8(const char *text)
+{
+	json_t *string = json_string(text);
+	const bool valid = string;
+
+	json_decref(string);
+	return valid;
+}
+
+/* A brace is special only where it begins a count, so that JSON needs no backslashes. */
+static bool is_operator(const char *at)
+{
+	if (*at == '{')
+		return isdigit((unsigned char)at[1]) || at[1] == ',';
+	return strchr("^$.|?*+()[", *at);
+}
+
+const char *lvs_literal(const char *pattern, struct arena *arena)
+{
+	CLEANUP(text_fini) struct text text = { 0 };
+	const char *at = pattern;
+
+	if (strncmp(at, ANYTHING, strlen(ANYTHING)) == 0)
+		at += strlen(ANYTHING);
+	for (; *at && strcmp(at, ANYTHING) != 0; at++) {
+		if (is_operator(at))
+			return NULL;
+		if (*at == '\\') {
+			at++;
+			if (!ispunct((unsigned char)*at) && *at != ' ')
+				return NULL;
+		}
+		text_add_bytes(&text, at, 1);
+	}
+	if (!text.n || text.n > CHECK_TEXT_MAX || !is_utf8(text.s))
+		return NULL;
+	return arena_strdup(arena, text.s);
+}
+
+/* also: printable characters that are encoded too. */
+static void add_encoded(struct text *ret, const char *bytes, size_t n, const char *also)
+{
+	for (const unsigned char *c = (const unsigned char *)bytes; n; c++, n--) {
+		if (*c <= ' ' || *c > '~' || strchr(also, *c))
+			text_add(ret, "%%%02x", *c);
+		else
+			text_add_bytes(ret, c, 1);
+	}
+}
+
+void lvs_add_payload(struct text *ret, const char *bytes, size_t n)
+{
+	add_encoded(ret, bytes, n, "#%");
+}
+
+bool lvs_http_request(const char *scheme, const char *path, struct arena *arena, struct check *check)
+{
+	CLEANUP(text_fini) struct text url = { 0 };
+
+	if (*path != '/')
+		return false;
+	text_add(&url, "%s://", scheme);
+	add_encoded(&url, path, strlen(path), "");
+	return check_parse(url.s, arena, check) == 0;
+}

@@ -1,0 +1,79 @@
+/* What the configuration of keepalived or ldirectord says beyond the kernel's table. The readers fill it in, with all
+ * defaults and inherited settings applied. */
+#pragma once
+#include "base/text.h"
+#include "core/model/check_spec.h"
+#include "core/model/types.h"
+
+#include <glob.h>
+
+enum lvs_checking {
+	LVS_UNCHECKED, /* the old program never takes the server out */
+	LVS_CHECKED,   /* by the check of its struct lvs_server */
+	LVS_WEAKER,    /* the same, but the old check demands more. A note has the loss */
+	LVS_LOST,      /* sluice has no such check. A note has the loss */
+};
+
+struct lvs_server {
+	struct rs_key key; /* port 0: that of the virtual server */
+	uint32_t weight;
+	struct forwarding forwarding;
+	bool limited;        /* it has a threshold of connections */
+	bool stays_in_table; /* with weight 0, while it fails */
+	enum lvs_checking checking;
+	struct check check; /* port 0: that of key */
+};
+
+/* The virtual servers at a range of addresses. */
+struct lvs_range {
+	struct ip first, last;
+	uint16_t port;
+};
+
+struct lvs_virtual {
+	const char *place;              /* "FILE:LINE" */
+	const struct lvs_range *ranges; /* none for a firewall mark */
+	size_t n_ranges;
+	uint8_t proto; /* 0: not set; the versions of keepalived differ in their default */
+	const struct lvs_server *servers;
+	size_t n_servers;
+	const struct lvs_server *sorry; /* NULL: none */
+};
+
+struct lvs_conf {
+	struct arena *arena; /* has all that the members point to */
+	VEC(struct lvs_virtual) virtuals;
+	VEC(struct ip) moving; /* addresses that VRRP moves between directors */
+};
+void lvs_conf_init(struct lvs_conf *conf);
+void lvs_conf_fini(struct lvs_conf *conf);
+
+/* How the readers find what a file refers to. Tests replace it. */
+struct lvs_lookups {
+	void (*files)(const char *pattern, glob_t *ret); /* names of folders end with a slash. owned: globfree() */
+	bool (*host)(const char *name, uint8_t family, struct ip *ret);
+	bool (*port)(const char *name, uint16_t *ret);
+};
+
+/* Advice that both readers give. */
+#define LVS_NO_SCRIPTS                                                                                        \
+	"sluice runs no scripts. To give up an address when no server is left, let VRRP track `sluice why`; " \
+	"for alerts, use its metrics or `sluice status --brief`"
+#define LVS_NO_CHECK "sluice checks with tcp, http, https, dns or udp. Let the servers offer the result on such a port"
+#define LVS_NO_MAIL "sluice sends no mail about servers: use its metrics or `sluice status --brief`"
+#define LVS_NO_PATTERN \
+	"sluice/health-check-text is a plain text of 1 to 1024 bytes, not a pattern: choose one that the response has"
+#define LVS_UNKNOWN "sluice has no such setting"
+#define LVS_UNREADABLE "its value is not understood: correct it, or add the setting to the manifests"
+
+/* list: words, each between blanks. */
+bool lvs_listed(const char *list, const char *word);
+/* Only digits, and at most max. */
+MUST_CHECK bool lvs_number(const char *text, uint32_t max, uint32_t *ret);
+/* The only text that a regular expression of Perl or PCRE finds, in arena. NULL: there are several, or no check can
+ * look for it. */
+const char *lvs_literal(const char *pattern, struct arena *arena);
+/* Adds bytes with percent-encoding, as the payload of a check. */
+void lvs_add_payload(struct text *ret, const char *bytes, size_t n);
+/* Sets the kind and the request of check from "http" and a path like "/a b". False: sluice cannot send that. */
+MUST_CHECK bool lvs_http_request(const char *scheme, const char *path, struct arena *arena, struct check *check);

@@ -1,0 +1,101 @@
+/* The only file of the export that asks the system, apart from reading files and the table. It decides nothing. */
+#include "cli/export/machine.h"
+
+#include "base/file.h"
+
+#include <arpa/inet.h>
+#include <dirent.h>
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <netdb.h>
+#include <sys/stat.h>
+
+static struct ip ip_of_socket(const struct sockaddr *address, int family)
+{
+	struct ip ip = { .family = (uint8_t)family };
+	const size_t at = family == AF_INET ? offsetof(struct sockaddr_in, sin_addr) : offsetof(struct sockaddr_in6, sin6_addr);
+
+	memcpy(ip.bytes, (const char *)address + at, ip_size(&ip));
+	return ip;
+}
+
+static void find_files(const char *pattern, glob_t *ret)
+{
+	(void)glob(pattern, GLOB_BRACE | GLOB_MARK, NULL, ret);
+}
+
+static bool find_host(const char *name, uint8_t family, struct ip *ret)
+{
+	const struct addrinfo hints = { .ai_family = family, .ai_socktype = SOCK_STREAM };
+	struct addrinfo *found;
+
+	if (getaddrinfo(name, NULL, &hints, &found) != 0)
+		return false;
+	*ret = ip_of_socket(found->ai_addr, family);
+	freeaddrinfo(found);
+	return true;
+}
+
+static bool find_port(const char *name, uint16_t *ret)
+{
+	const struct servent *found = getservbyname(name, NULL);
+
+	if (found)
+		*ret = ntohs((uint16_t)found->s_port);
+	return found;
+}
+
+const struct lvs_lookups machine_lookups = { find_files, find_host, find_port };
+
+static struct own_address own_address_of(const struct ifaddrs *a)
+{
+	const struct ip mask = ip_of_socket(a->ifa_netmask, a->ifa_addr->sa_family);
+	struct own_address own = { .ip = ip_of_socket(a->ifa_addr, a->ifa_addr->sa_family) };
+
+	own.network.ip = own.ip;
+	for (size_t i = 0; i < ip_size(&mask); i++) {
+		own.network.ip.bytes[i] &= mask.bytes[i];
+		own.network.bits += (uint8_t)__builtin_popcount(mask.bytes[i]);
+	}
+	return own;
+}
+
+void machine_addresses(struct own_addresses *ret)
+{
+	struct ifaddrs *all;
+
+	if (getifaddrs(&all) < 0)
+		return;
+	for (const struct ifaddrs *a = all; a; a = a->ifa_next) {
+		if (!a->ifa_addr || !a->ifa_netmask || (a->ifa_flags & (IFF_UP | IFF_LOOPBACK)) != IFF_UP)
+			continue;
+		if (a->ifa_addr->sa_family == AF_INET || a->ifa_addr->sa_family == AF_INET6)
+			*vec_push(&ret->list) = own_address_of(a);
+	}
+	freeifaddrs(all);
+}
+
+static bool shares_network(const char *pid)
+{
+	CLEANUP(free_p) char *path = xfmt("/proc/%s/ns/net", pid);
+	struct stat theirs, ours;
+
+	return stat(path, &theirs) == 0 && stat("/proc/self/ns/net", &ours) == 0 && theirs.st_ino == ours.st_ino;
+}
+
+bool machine_runs(const char *name)
+{
+	DIR *proc = opendir("/proc");
+	bool found = false;
+
+	if (!proc)
+		return false;
+	for (const struct dirent *entry; !found && (entry = readdir(proc));) {
+		char command[32];
+
+		if (file_read(command, sizeof(command), "/proc/%s/comm", entry->d_name) > 0)
+			found = strncmp(command, name, strlen(name)) == 0 && shares_network(entry->d_name);
+	}
+	(void)closedir(proc);
+	return found;
+}

@@ -1,0 +1,21 @@
+/* What the export asks of the machine that it runs on. */
+#pragma once
+#include "base/cidr.h"
+#include "cli/export/lvs_conf.h"
+
+/* By the file system and the resolver. */
+extern const struct lvs_lookups machine_lookups;
+
+/* An address of this director, in the network of its device. */
+struct own_address {
+	struct ip ip;
+	struct cidr network;
+};
+struct own_addresses {
+	VEC(struct own_address) list; /* owned: free(list.v) */
+};
+/* Appends those of all devices that are up, other than lo, in the kernel's order. */
+void machine_addresses(struct own_addresses *ret);
+
+/* Does a process whose name begins like this run in our network namespace? */
+bool machine_runs(const char *name);

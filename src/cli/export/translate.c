@@ -1,0 +1,190 @@
+/* Makes one Service of a virtual server. If sluice would change the virtual server to match it, the Service is left out: then
+ * sluice leaves the virtual server alone. */
+#include "cli/export/translate.h"
+
+#include "cli/export/pool.h"
+#include "core/model/policy.h"
+
+#include <linux/ip_vs.h>
+
+#define AFFINITY_MAX_S 86400
+#define DNS_PORT 53
+
+static void take_scheduler(struct translation *t, const struct vs_attrs *attrs)
+{
+	const uint32_t flags = attrs->flags & ~(uint32_t)(VS_FLAG_PERSISTENT | VS_FLAG_HASHED | IP_VS_SVC_F_ONEPACKET);
+	const enum hash_port port = flags & IP_VS_SVC_F_SCHED_SH_PORT ? HASH_PORT_ON : HASH_PORT_OFF;
+	const uint32_t usual = sched_flags(attrs->sched, HASH_PORT_USUAL), ours = sched_flags(attrs->sched, port);
+
+	draft_annotate(&t->draft, "scheduler", attrs->sched);
+	if (usual != ours)
+		draft_annotate(&t->draft, "scheduler-flags", port == HASH_PORT_OFF ? "none" : "sh-port");
+	if (flags == ours)
+		return;
+	if (usual && (flags | IP_VS_SVC_F_SCHED_SH_FALLBACK) == ours)
+		notes_tally(t->general, NOTE_ADVICE, t->subject,
+			    "sluice adds the flag %s-fallback (vs-set in its plan). Clients keep their server; "
+			    "those of a server with weight 0 get another one, and are no longer refused",
+			    attrs->sched);
+	else
+		translation_note(t, EFFECT_LEFT_OUT, "its scheduler has other flags (ipvsadm -b) than sluice gives %s",
+				 attrs->sched);
+}
+
+static void take_persistence(struct translation *t, const struct vs_entry *vs)
+{
+	const bool persistent = vs->attrs.flags & VS_FLAG_PERSISTENT;
+	const uint32_t timeout_s = vs->attrs.timeout_s;
+
+	if (persistent) {
+		t->draft.affinity_s = timeout_s < AFFINITY_MAX_S ? timeout_s : AFFINITY_MAX_S;
+		notes_tally(t->general, NOTE_ADVICE, t->subject,
+			    "it has persistence. To keep clients at a server that you drain, as weight 0 did: "
+			    "sluice run --drain-sessions=keep");
+	}
+	if (t->draft.affinity_s != timeout_s || (persistent && !timeout_s))
+		translation_note(t, EFFECT_LEFT_OUT, "its timeout is %u s, and sluice has persistence for 1 to %d s", timeout_s,
+				 AFFINITY_MAX_S);
+	if (vs->by_network)
+		translation_note(t, EFFECT_LOST,
+				 "sluice has persistence for each client, not for networks (persistence_granularity)");
+	if (*vs->engine)
+		translation_note(t, EFFECT_LOST, "sluice has no persistence engine (%s)", vs->engine);
+}
+
+/* Weight 0 let flows finish. A query to a name server is over at once, and a resolver that keeps its port would hold a drain. */
+static void take_protocol(struct translation *t, const struct vs_entry *vs)
+{
+	if (vs->attrs.flags & IP_VS_SVC_F_ONEPACKET)
+		translation_note(t, EFFECT_LEFT_OUT, "sluice has no one-packet scheduling (ops)");
+	if (vs->key.proto == PROTO_UDP && vs->key.port != DNS_PORT)
+		draft_annotate(&t->draft, "drain-udp", "true");
+	if (vs->key.proto == PROTO_SCTP)
+		notes_tally(t->general, NOTE_ADVICE, t->subject,
+			    "to keep SCTP associations at a server that you drain: sluice run --drain-protocols=tcp,sctp");
+}
+
+static void annotate_number(struct draft *d, const char *key, uint32_t number)
+{
+	CLEANUP(free_p) char *text = xfmt("%u", number);
+
+	draft_annotate(d, key, text);
+}
+
+static void annotate_span(struct draft *d, const char *key, int64_t ms)
+{
+	CLEANUP(text_fini) struct text text = { 0 };
+
+	text_add_span(&text, ms);
+	draft_annotate(d, key, text.s);
+}
+
+static void take_way(struct translation *t, const struct forwarding *way)
+{
+	static const char *const checksums[] = { NULL, "csum", "remcsum" };
+	static const char *const tunnels[] = { [FORWARD_GUE] = "gue", [FORWARD_GRE] = "gre" };
+
+	if (way->method > FORWARD_GRE || way->checksum >= ARRAY_SIZE(checksums)) {
+		translation_note(t, EFFECT_LEFT_OUT, "sluice does not have its way of forwarding");
+		return;
+	}
+	if (forwarding_is_direct(way))
+		draft_annotate(&t->draft, "forwarding", way->method == FORWARD_ROUTE ? "route" : "tunnel");
+	draft_annotate(&t->draft, "tunnel-type", tunnels[way->method]);
+	if (way->port)
+		annotate_number(&t->draft, "tunnel-port", way->port);
+	draft_annotate(&t->draft, "tunnel-checksum", checksums[way->checksum]);
+}
+
+/* health-check-first keeps the servers out that fail now. Those in service stay in: the kernel has them already. */
+static void take_check(struct draft *d, const struct check *check)
+{
+	CLEANUP(free_p) char *url = check_format(check);
+
+	draft_check(d, url, false);
+	draft_annotate(d, "health-check-host", check->host_header);
+	draft_annotate(d, "health-check-status", check->statuses);
+	draft_annotate(d, "health-check-text", check->text);
+	annotate_span(d, "health-check-interval", check->interval_ms);
+	annotate_span(d, "health-check-timeout", check->timeout_ms);
+	annotate_number(d, "health-check-fall", check->fall);
+	annotate_number(d, "health-check-rise", check->rise);
+	draft_annotate(d, "health-check-first", "true");
+}
+
+static void take_member(struct translation *t, const struct member *member, const struct forwarding *way)
+{
+	const struct rs_entry *rs = &member->entry;
+	const struct vs_key *vs = &t->draft.vs;
+	const enum effect if_omitted = member->in_service ? EFFECT_LEFT_OUT : EFFECT_LOST;
+	struct draft_backend backend = { .key = rs->row.key, .weight = rs->row.attrs.weight };
+	char name[RS_TEXT], own[FORWARDING_TEXT], usual[FORWARDING_TEXT];
+
+	(void)rs_format(&backend.key, name);
+	if (backend.key.ip.family != vs->ip.family) {
+		translation_note(t, EFFECT_LEFT_OUT, "server %s has another address family", name);
+		return;
+	}
+	if (!forwarding_equal(&rs->row.attrs.forwarding, way)) {
+		translation_note(t, if_omitted, "a Service has one way of forwarding, here %s, but %s has %s",
+				 forwarding_format(way, usual), name, forwarding_format(&rs->row.attrs.forwarding, own));
+		return;
+	}
+	if (forwarding_is_direct(way) && backend.key.port != vs->port) {
+		translation_note(t, EFFECT_LEFT_OUT,
+				 "server %s gets its packets at port %u, and sluice needs that port in the table", name,
+				 vs->port);
+		backend.key.port = vs->port;
+	}
+	if (rs->weight != backend.weight)
+		translation_note(t, EFFECT_LOST, "server %s has weight %u, and sluice has at most %u", name, rs->weight,
+				 backend.weight);
+	if (rs->limited)
+		translation_note(t, EFFECT_LOST, "server %s has a limit of connections (uthreshold)", name);
+	*vec_push(&t->draft.backends) = backend;
+}
+
+/* sluice reports a weight that its scheduler ignores. Another scheduler would change the distribution. */
+static void drop_weights(struct translation *t, const char *sched)
+{
+	bool any = false;
+
+	for (size_t i = 0; i < t->draft.backends.n; i++) {
+		if (t->draft.backends.v[i].weight > 1) {
+			t->draft.backends.v[i].weight = 1;
+			any = true;
+		}
+	}
+	if (any)
+		notes_tally(t->general, NOTE_ADVICE, t->subject,
+			    "the scheduler %s ignores weights, so its servers get weight 1. The plan shows that change, "
+			    "and connections are distributed as before",
+			    sched);
+}
+
+void translate(const struct old_director *director, const struct survey_vs *vs, const struct definitions *definitions,
+	       struct translation *t)
+{
+	CLEANUP(pool_fini) struct pool pool;
+
+	t->draft.vs = vs->entry.key;
+	t->draft.brief = true;
+	pool_join(director, vs, definitions, t, &pool);
+	take_scheduler(t, &vs->entry.attrs);
+	take_persistence(t, &vs->entry);
+	take_way(t, &pool.way);
+	take_protocol(t, &vs->entry);
+	if (pool.check.kind != CHECK_NONE)
+		take_check(&t->draft, &pool.check);
+	else if (!definitions->list.n)
+		draft_check(&t->draft, NULL, true);
+	draft_annotate(&t->draft, "if-all-fail", pool.always_serves ? "keep" : EXPORT_IF_ALL_FAIL);
+	for (size_t i = 0; i < pool.members.n; i++)
+		take_member(t, &pool.members.v[i], &pool.way);
+	if (sched_ignores_weights(vs->entry.attrs.sched))
+		drop_weights(t, vs->entry.attrs.sched);
+	if (pool.has_backup)
+		*vec_push(&t->draft.backends) = (struct draft_backend){ .key = pool.backup, .weight = 1, .backup = true };
+	if (!t->draft.backends.n)
+		translation_note(t, EFFECT_NONE, "it has no server now, so its way of forwarding is unknown too: add both");
+}

@@ -1,0 +1,162 @@
+#include "test/unit/support/export.h"
+
+#define TABLE "192.0.2.1:80/tcp wrr\n 10.0.0.1:80 nat 1"
+#define URL(settings) "HTTP_GET {\nurl {\npath /\n" settings "\n}\n}"
+#define HTTP "http:/// status=200-299"
+#define USUAL " 60000/5000/2"
+
+struct row {
+	const char *settings; /* of the real server, from line 4 on */
+	const char *check, *note;
+};
+
+static void assert_rows(const struct row *rows, size_t n, enum outcome outcome)
+{
+	for (const struct row *row = rows; row < rows + n; row++) {
+		CLEANUP(free_p) char *conf =
+			xfmt("virtual_server 192.0.2.1 80 {\n quorum 1\n real_server 10.0.0.1 80 {\n%s\n}\n}\n", row->settings);
+		CLEANUP(free_p) char *summary = xfmt("192.0.2.1:80 %s\n 10.0.0.1:80 1\n", row->check);
+
+		assert_export(TABLE, conf, outcome, summary, row->note);
+	}
+}
+
+static void checks_are_translated(void **state)
+{
+	static const struct row rows[] = {
+		{ "weight 1", "unchecked", NULL },
+		{ "TCP_CHECK {\n connect_ip 10.0.0.1\n connect_port 80\n}", "tcp" USUAL, NULL },
+		{ "TCP_CHECK { connect_port 81 }", "tcp://:81" USUAL, NULL },
+		{ "TCP_CHECK {\n nb_get_retry 5\n connect_timeout 0.25\n}", "tcp 60000/250/2", NULL },
+		{ "TCP_CHECK {\n retry 0\n delay_loop 0.001\n}", "tcp 10/5000/1", NULL },
+		{ "TCP_CHECK {\n retry 500\n delay_loop 600\n}", "tcp 600000/5000/100", NULL },
+		{ URL(""), HTTP USUAL, NULL },
+		{ URL("connect_timeout 9"), HTTP USUAL, NULL },
+		{ URL("status_code 200 301-302\nstatus_code 404"), "http:/// status=200,301-302,404" USUAL, NULL },
+		{ "virtualhost a\n" URL("virtualhost b:81"), "http:/// host=b:81 status=200-299" USUAL, NULL },
+		{ "SSL_GET {\n url {\n path \"/a b?c=%20\"\n}\n nb_get_retry 3\n connect_port 8443\n virtualhost a\n}",
+		  "https://:8443/a%20b?c=%20 host=a status=200-299 60000/5000/4", NULL },
+		{ URL("regex OK"), HTTP " text=OK" USUAL, NULL },
+		{ URL("regex \"a\\.b \\\"x\\\" #y\""), HTTP " text=a.b \"x\" #y" USUAL, NULL },
+		{ URL("regex '{\"up\": true} \\\\(\\\\\\\\'"), HTTP " text={\"up\": true} (\\" USUAL, NULL },
+		{ URL("regex \".*\xc3\xa4\t\xe2\x80\xa8\xf0\x9f\x98\x80\x1b.*\""),
+		  HTTP " text=\xc3\xa4\t\xe2\x80\xa8\xf0\x9f\x98\x80\x1b" USUAL, NULL },
+		{ "DNS_CHECK {\n}", "dns://. 60000/5000/4", NULL },
+		{ "DNS_CHECK {\n name example.org\n type a\n connect_port 53\n}", "dns://example.org:53?type=A 60000/5000/4",
+		  NULL },
+		{ "UDP_CHECK {\n payload 01\n}", "udp" USUAL, NULL },
+		{ "UDP_CHECK {\n require_reply\n}", "udp:///ping" USUAL, NULL },
+		{ "UDP_CHECK {\n payload 4125f 0 23\n require_reply 4f4B\n}", "udp:///A%25%0f%00%23 text=OK" USUAL, NULL },
+		{ "SMTP_CHECK {\n helo_name a\n}", "tcp text=220" USUAL, NULL },
+		{ "SMTP_CHECK {\n host {\n connect_port 25\n connect_timeout 8\n}\n}", "tcp://:25 text=220 60000/8000/2", NULL },
+		{ "smtp_alert on", "unchecked", "/conf:4: smtp_alert is not exported" },
+	};
+
+	assert_rows(rows, ARRAY_SIZE(rows), COMPLETE);
+}
+
+static void each_loss_is_named(void **state)
+{
+	static const struct row rows[] = {
+		{ "MISC_CHECK {\n misc_path /a\n}", "unchecked", "/conf:4: MISC_CHECK is lost" },
+		{ "PING_CHECK {\n}\nTCP_CHECK {\n}", "tcp" USUAL, "PING_CHECK is lost" },
+		{ "not_invented_yet", "unchecked", "not_invented_yet is lost" },
+		{ "TCP_CHECK {\n bindto 10.0.0.100\n}", "tcp" USUAL, "bindto is lost" },
+		{ "TCP_CHECK {\n connect_ip 10.0.0.2\n}", "unchecked", "/conf:5: connect_ip is lost" },
+		{ "TCP_CHECK {\n connect_port 0\n}", "unchecked", "port 0" },
+		{ "TCP_CHECK {\n connect_timeout 1e1\n}", "tcp" USUAL, "connect_timeout is lost" },
+		{ "TCP_CHECK {\n retry -1\n}", "tcp" USUAL, "retry is lost" },
+		{ "TCP_CHECK\nweight 1", "unchecked", "without braces" },
+		{ "TCP_CHECK {\n}\n" URL(""), "tcp" USUAL, "/conf:6: HTTP_GET is lost" },
+		{ "@one TCP_CHECK {\n}", "tcp" USUAL, "which conditions" },
+		{ "}\nTCP_CHECK {\n", "unchecked", "outside of a real_server" },
+		{ "HTTP_GET {\n}", "unchecked", "no url" },
+		{ URL("}\nurl {\npath /b"), HTTP USUAL, "/conf:8: url is lost" },
+		{ URL("path a"), "unchecked", "begins with a slash" },
+		{ URL("digest 00"), HTTP USUAL, "digest is lost" },
+		{ URL("status_code 100"), "unchecked", "status_code is lost" },
+		{ URL("virtualhost \"a b\""), "unchecked", "no host name" },
+		{ URL("regex ^OK"), HTTP USUAL, "regex is lost" },
+		{ URL("regex a.b"), HTTP USUAL, "regex is lost" },
+		{ URL("regex \"a{2}\""), HTTP USUAL, "regex is lost" },
+		{ URL("regex \"a\\\\d\""), HTTP USUAL, "regex is lost" },
+		{ URL("regex a b"), HTTP USUAL, "regex is lost" },
+		{ URL("regex \xff"), HTTP USUAL, "regex is lost" },
+		{ URL("regex down\nregex_no_match"), HTTP USUAL, "regex_no_match is lost" },
+		{ URL("regex ok\nregex_options caseless"), HTTP USUAL, "regex_options is lost" },
+		{ "DNS_CHECK {\n type DNSKEY\n}", "unchecked", "DNS_CHECK is lost" },
+		{ "UDP_CHECK {\n payload 01\n require_reply 4fxx\n}", "udp:///%01" USUAL, "require_reply is lost" },
+		{ "SMTP_CHECK {\n connect_timeout 5\n host {\n connect_port 25\n}\n}", "tcp://:25 text=220" USUAL,
+		  "host is lost" },
+		{ "\x1b[2J\xc2\x9b", "unchecked", "/conf:4: ?[2J?? is lost" },
+	};
+
+	assert_rows(rows, ARRAY_SIZE(rows), LOSES);
+}
+
+static void only_load_balancing_is_judged(void **state)
+{
+	const char *summary = "192.0.2.1:80 unchecked\n 10.0.0.1:80 1\n";
+
+	assert_export(TABLE, "vrrp_instance a {\n @a notify_stop x\n}\nvirtual_server 192.0.2.1 80 {\n}\n", COMPLETE, summary,
+		      NULL);
+	assert_export(TABLE, "global_defs {\n lvs_notify_fifo /a\n}\n", LOSES, summary, "/conf:2: lvs_notify_fifo is lost");
+}
+
+static void settings_are_inherited_in_any_order(void **state)
+{
+	assert_export(TABLE,
+		      "virtual_server 192.0.2.1 80 {\n real_server 10.0.0.1 80 {\n" URL(
+			      "") "\n retry 4\n}\n"
+				  " retry 9\n delay_loop 2.5\n connect_timeout 9\n virtualhost a\n}\n",
+		      COMPLETE, "192.0.2.1:80 http:/// host=a status=200-299 2500/9000/5\n 10.0.0.1:80 1\n", NULL);
+}
+
+static void each_member_of_a_group_gets_the_servers(void **state)
+{
+	static const char *const inside[] = { "192.0.2.9", "192.0.2.10", "192.0.2.16", "192.0.2.23", "192.0.2.255", "192.0.3.1" };
+	static const char *const outside[] = { "192.0.2.8", "192.0.2.11", "192.0.2.24", "192.0.3.2" };
+	const char *conf =
+		"virtual_server group g {\n protocol TCP\n lb_kind DR\n real_server 10.0.0.1 8080 {\n TCP_CHECK {\n}\n}\n}\n"
+		"virtual_server_group g {\n 192.0.2.9-10 80\n 192.0.2.16/29 80\n 192.0.2.250-192.0.3.1 80\n fwmark 1\n}\n";
+
+	for (size_t i = 0; i < ARRAY_SIZE(inside); i++) {
+		CLEANUP(free_p) char *table = xfmt("%s:80/tcp wrr", inside[i]);
+		CLEANUP(free_p) char *summary = xfmt("%s:80 route tcp://:8080" USUAL "\n 10.0.0.1:80 1\n", inside[i]);
+
+		assert_export(table, conf, COMPLETE, summary, NULL);
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(outside); i++) {
+		CLEANUP(free_p) char *table = xfmt("%s:80/tcp wrr", outside[i]), *summary = xfmt("%s:80 unchecked\n", outside[i]);
+
+		assert_export(table, conf, LOSES, summary, "it is not in the configuration");
+	}
+	assert_export(
+		"[fd01::10]:80/tcp wrr",
+		"virtual_server_group g {\n fd01::e-11 80\n}\nvirtual_server group g {\n lvs_method TUN type gue port 6080 csum\n"
+		" real_server fd00::1 80 {\n TCP_CHECK {\n}\n}\n}\n",
+		COMPLETE, "[fd01::10]:80 gue:6080 csum tcp" USUAL "\n [fd00::1]:80 1\n", NULL);
+}
+
+static void a_block_without_a_protocol_takes_what_is_left(void **state)
+{
+	assert_export("192.0.2.1:53/tcp wrr\n192.0.2.1:53/udp wrr",
+		      "virtual_server 192.0.2.1 53 {\n real_server 10.0.0.1 53 {\n DNS_CHECK {\n}\n}\n}\n"
+		      "virtual_server 192.0.2.1 53 {\n protocol TCP\n real_server 10.0.0.2 53 {\n TCP_CHECK {\n}\n}\n}\n",
+		      COMPLETE, "192.0.2.1:53 tcp" USUAL "\n 10.0.0.2:53 1\n192.0.2.1:53 dns://. 60000/5000/4\n 10.0.0.1:53 1\n",
+		      NULL);
+}
+
+int main(void)
+{
+	static const struct CMUnitTest tests[] = {
+		cmocka_unit_test(checks_are_translated),
+		cmocka_unit_test(each_loss_is_named),
+		cmocka_unit_test(only_load_balancing_is_judged),
+		cmocka_unit_test(settings_are_inherited_in_any_order),
+		cmocka_unit_test(each_member_of_a_group_gets_the_servers),
+		cmocka_unit_test(a_block_without_a_protocol_takes_what_is_left),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

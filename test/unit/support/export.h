@@ -1,0 +1,200 @@
+/* Exports a table and a configuration that are given as texts, and reads the manifests back with sluice's own decoder. */
+#pragma once
+#include "test/unit/support/unit.h"
+
+#include "cli/export/keepalived.h"
+#include "cli/export/ldirectord.h"
+#include "cli/export/print.h"
+#include "decode/object/object.h"
+#include "decode/yaml/document.h"
+
+#include <stdio.h>
+#include <sys/socket.h>
+
+/* The name "two" is 10.0.0.2, and the port "http" is 80. */
+static inline bool test_host(const char *name, uint8_t family, struct ip *ret)
+{
+	*ret = ip_of("10.0.0.2");
+	return strcmp(name, "two") == 0 && family == AF_INET;
+}
+
+static inline bool test_port(const char *name, uint16_t *ret)
+{
+	*ret = 80;
+	return strcmp(name, "http") == 0;
+}
+
+/* A line is a virtual server, or after a blank one of its servers:
+ *
+ *   192.0.2.1:80/tcp wrr [PERSISTENCE]
+ *    10.0.0.1:80 nat|dr WEIGHT */
+static inline void table_add_line(struct survey *table, const char *line)
+{
+	char key[64], word[SCHED_MAX] = "", digits[16] = "0";
+	uint32_t number;
+
+	assert_true(sscanf(line, "%63s %15s %15s", key, word, digits) >= 2);
+	assert_true(lvs_number(digits, UINT16_MAX, &number));
+	if (*line == ' ') {
+		const uint8_t method = strcmp(word, "dr") == 0 ? FORWARD_ROUTE : FORWARD_MASQUERADE;
+		const struct rs_attrs attrs = { (uint16_t)number, { .method = method } };
+
+		*vec_push(&table->list.v[table->list.n - 1].servers) =
+			(struct rs_entry){ .row = { .key = rs_of(key), .attrs = attrs }, .weight = number };
+	} else {
+		struct survey_vs vs = { .entry = { .key = vs_of(key),
+						   .attrs = { "", number ? VS_FLAG_PERSISTENT : 0, number } } };
+
+		memcpy(vs.entry.attrs.sched, word, sizeof(word));
+		*vec_push(&table->list) = vs;
+	}
+}
+
+struct exported {
+	struct text manifests, notes;
+	/* A line for each Service, and one for each of its backends:
+	 *
+	 *   192.0.2.1:80 [route] [drain-udp] [keep] CHECK [host=H] [status=S] [text=T] INTERVAL/TIMEOUT/FALL
+	 *    10.0.0.1:80 WEIGHT|backup
+	 *
+	 * The times are in milliseconds. Without a check, the line ends with "unchecked". */
+	struct text summary;
+	bool loses;
+};
+
+static inline void exported_fini(struct exported *e)
+{
+	text_fini(&e->manifests);
+	text_fini(&e->notes);
+	text_fini(&e->summary);
+}
+
+static inline void summarize_check(const struct service *service, struct text *ret)
+{
+	const struct check *check = &service->check;
+	CLEANUP(free_p) char *url = check_format(check);
+
+	assert_true(service->check_first);
+	assert_int_equal(check->rise, 1);
+	text_add(ret, " %s", url);
+	if (check->host_header)
+		text_add(ret, " host=%s", check->host_header);
+	if (check->statuses)
+		text_add(ret, " status=%s", check->statuses);
+	if (check->text)
+		text_add(ret, " text=%s", check->text);
+	text_add(ret, " %d/%d/%u\n", (int)check->interval_ms, (int)check->timeout_ms, check->fall);
+}
+
+static inline void summarize_service(const struct service *service, struct text *ret)
+{
+	char name[RS_TEXT];
+
+	text_add(ret, "%s", rs_format(&(struct rs_key){ .ip = service->cluster_ips[0], .port = service->ports[0].port }, name));
+	if (forwarding_is_direct(&service->forwarding))
+		text_add(ret, " %s", forwarding_format(&service->forwarding, name));
+	if (service->drain.udp == DRAIN_UDP_ON)
+		text_add(ret, " drain-udp");
+	if (service->if_all_fail != ALL_FAIL_BACKUP_OR_REFUSE)
+		text_add(ret, " keep");
+	if (service->check.kind == CHECK_NONE)
+		text_add(ret, " unchecked\n");
+	else
+		summarize_check(service, ret);
+}
+
+static inline void summarize_slice(const struct slice *slice, struct text *ret)
+{
+	char name[RS_TEXT];
+
+	for (size_t i = 0; i < slice->n_endpoints; i++) {
+		text_add(ret, " %s ",
+			 rs_format(&(struct rs_key){ .ip = slice->endpoints[i].ip, .port = slice->ports[0].port }, name));
+		if (slice->backup)
+			text_add(ret, "backup\n");
+		else if (slice->weight || slice->no_weight)
+			text_add(ret, "%u\n", slice->weight);
+		else
+			text_add(ret, "1\n");
+	}
+}
+
+static inline void summarize(void *ctx, struct json_t *tree, unsigned index)
+{
+	struct object_error error;
+	struct change change;
+
+	assert_int_equal(kube_object_decode(tree, &change, &error), OBJECT_OK);
+	assert_string_equal(error.reason, "");
+	assert_null(change_wrong(&change));
+	if (change.kind == CHANGE_SERVICE)
+		summarize_service(change.service, ctx);
+	else
+		summarize_slice(change.slice, ctx);
+	change_fini(&change);
+}
+
+/* The director has 192.0.2.1 and 192.0.2.200 towards the clients, and 10.0.0.254 and 10.0.0.100 towards the servers. */
+static inline void add_own_addresses(struct own_addresses *own)
+{
+	static const char *const all[] = { "192.0.2.1/24",  "192.0.2.200/24", "10.0.0.254/24",
+					   "10.0.0.100/24", "fe80::1/64",     "fd00::100/64" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
+		CLEANUP(free_p) char *ip = xfmt("%.*s", (int)strcspn(all[i], "/"), all[i]);
+		struct own_address *address = vec_push(&own->list);
+
+		address->ip = ip_of(ip);
+		assert_int_equal(cidr_parse(all[i], &address->network), 0);
+	}
+}
+
+/* The configuration is the file /conf. owned: exported_fini() */
+static inline struct exported export_of(const char *table_text, const char *conf_text)
+{
+	const struct lvs_lookups lookups = { machine_lookups.files, test_host, test_port };
+	CLEANUP(free_p) char *lines = xstrdup(table_text);
+	CLEANUP(survey_fini) struct survey table = { 0 };
+	CLEANUP(notes_fini) struct notes notes = { 0 };
+	CLEANUP(lvs_conf_fini) struct lvs_conf conf;
+	struct own_addresses own = { 0 };
+	struct document_error error;
+	struct exported e = { 0 };
+	struct err err;
+
+	for (char *rest = lines, *line; (line = strsep(&rest, "\n"));)
+		if (*line)
+			table_add_line(&table, line);
+	lvs_conf_init(&conf);
+	if (ldirectord_recognize(conf_text))
+		ldirectord_read("/conf", conf_text, &lookups, &conf, &notes);
+	else if (keepalived_read("/conf", conf_text, &lookups, &conf, &notes, &err) < 0)
+		fail_msg("%s in:\n%s", err.text, conf_text);
+	add_own_addresses(&own);
+	export_print(&(struct old_director){ &table, &conf, &own }, &notes, &e.manifests);
+	free(own.list.v);
+	for (size_t i = 0; i < notes.list.n; i++) {
+		CLEANUP(free_p) char *sentence = note_sentence(&notes.list.v[i]);
+
+		text_add(&e.notes, "%s\n", sentence);
+	}
+	notes_write(&notes, &e.manifests);
+	e.loses = notes.any_loss;
+	assert_int_equal(document_parse(e.manifests.s, e.manifests.n, false, summarize, &e.summary, &error), 0);
+	return e;
+}
+
+enum outcome { COMPLETE, LOSES };
+
+/* note: a part of the notes; NULL: there are none. */
+static inline void assert_export(const char *table, const char *conf, enum outcome outcome, const char *summary, const char *note)
+{
+	CLEANUP(exported_fini) struct exported e = export_of(table, conf);
+	const bool noted = note ? strstr(text_str(&e.notes), note) != NULL : !e.notes.n;
+
+	if (e.loses == (outcome == LOSES) && noted && strcmp(text_str(&e.summary), summary) == 0)
+		return;
+	(void)fprintf(stderr, "%s\n%s\n-- gives:\n%s%s-- in place of:\n%s%s\n", table, conf, text_str(&e.summary),
+		      text_str(&e.notes), summary, note ? note : "");
+	fail_msg("the export %s", e.loses ? "loses something" : "is complete");
+}
