@@ -73,7 +73,7 @@ clients. With *--from*, rules for clients' addresses are followed too.
 # JSON
 
 *ways*: list of {to, service, portName, steps, end, why, advice, remoteBackends}; steps is a list of {at, text}. remoteBackends are those in
-service whose replies this node forwards, 1,000 at most.++
+service whose replies this node forwards, 1,000 at most. keepsSource is present, and true, if the client is certainly not masqueraded.++
 *problems*: list of {object, reason, text, severity, advice}, as in *sluice-status*(8).++
 *node*: problems and warnings of this node: list of {level, subject, found, advice}.++
 *version*.

@@ -482,9 +482,11 @@ static json_t *trace_json(const struct trace *trace)
 		(void)json_array_append_new(backends, json_string(rs_format(&trace->remote[i], rs)));
 	for (size_t i = 0; i < trace->n_steps; i++)
 		(void)json_array_append_new(steps, json_pack("{s:s, s:o}", "at", trace->steps[i].at, "text", status_word(trace->steps[i].text)));
-	return json_pack("{s:o, s:o, s:o, s:o, s:s, s:o, s:o, s:o}", "to", status_word(trace->to), "service", status_word(trace->service), "portName",
-			 status_word(trace->port_name), "steps", steps, "end", trace_end_word(trace->end), "why", status_word(trace->why), "advice",
-			 trace->advice ? status_word(trace->advice) : json_null(), "remoteBackends", backends);
+	return json_pack("{s:o, s:o, s:o, s:o, s:s, s:o, s:o, s:o, s:o*}", "to", status_word(trace->to), "service",
+			 status_word(trace->service), "portName", status_word(trace->port_name), "steps", steps, "end",
+			 trace_end_word(trace->end), "why", status_word(trace->why), "advice",
+			 trace->advice ? status_word(trace->advice) : json_null(), "remoteBackends", backends, "keepsSource",
+			 trace->keeps_source ? json_true() : NULL);
 }
 
 void traces_text(const struct view *view, struct text *ret)

@@ -144,8 +144,12 @@ static void find_node_problems(const char *run_dir, const struct ip *client, con
 	doctor_host_info(run_dir, &host_info);
 	host_info_set_client(client, &host_info);
 	host_info.services.n = host_info.ways.backends.n = 0; /* the daemon has followed the ways to its backends */
-	json_array_foreach(traces, i, trace)
+	host_info.keeps_source = true;
+	json_array_foreach(traces, i, trace) {
 		add_service(trace, &host_info);
+		if (!json_is_true(json_object_get(trace, "keepsSource")))
+			host_info.keeps_source = false;
+	}
 	doctor_problems(run_dir, &host_info, ret);
 	for (size_t k = 0; k < ret->rows.n; k++)
 		if (ret->rows.v[k].id && strcmp(ret->rows.v[k].id, FINDING_NAT_IGNORED) == 0)

@@ -233,6 +233,7 @@ struct host_info {
 	VEC(uint16_t) node_ports;    /* of those at the node's own addresses; one may come more than once */
 	struct catch_alls catch_alls;
 	struct ip client;            /* whose connections are followed through firewalls; family 0: anybody's */
+	bool keeps_source;           /* its connections to these services are not masqueraded */
 	bool client_here;            /* it is the node itself */
 	uint16_t proxy_port;     /* where kube-proxy answers; 0: nowhere, or not asked */
 	bool health_port_taken;  /* a program other than sluice listens on TCP port 10256 */

@@ -331,6 +331,7 @@ void trace_find(const struct trace_query *ask, struct arena *arena, struct trace
 		return;
 	add_backends(ask, arena, ret);
 	needs_route = add_masquerade(ask, arena, ret);
+	ret->keeps_source = needs_route || ask->wanted->exposure == EXPOSURE_DIRECT;
 	if (drops_own_answers(ask) && ask->kind == CLIENT_NODE) {
 		end(ret, arena, TRACE_UNANSWERED, xstrdup("this node itself cannot use a Service with sluice/forwarding"), xstrdup("try it from another machine"));
 		return;
