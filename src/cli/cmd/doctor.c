@@ -2,6 +2,7 @@
  * how to fix it. */
 #include "cli/client.h"
 #include "cli/cmd/commands.h"
+#include "cli/daemon_options.h"
 #include "cli/doctor_text.h"
 #include "cli/screen.h"
 #include "core/doctor/network_policy.h"
@@ -28,15 +29,33 @@ static char *device_of(const struct doctor_options *options)
 	return device ? device : xstrdup("kube-ipvs0");
 }
 
+/* Adds what the running sluice was told, because that decides which sysctls are right. */
+static void add_daemon_options(const char *run_dir, struct host_info_options *options)
+{
+	struct err err = { "" };
+	json_t *flags = NULL;
+
+	if (daemon_options_get(run_dir, &flags, &err) < 0)
+		return;
+	options->keeps_sessions = strcmp(member_text(flags, "drain-sessions"), "keep") == 0;
+	if (strcmp(member_text(flags, "connection-tracking"), "off") == 0)
+		options->untracked = true;
+	json_decref(flags);
+}
+
 static void host_info_all(const struct doctor_options *options, const char *device, struct host_info *ret)
 {
+	const bool untracked = strcmp(options->tracking, "off") == 0;
+	struct host_info_options what = { "", options->sched, device, untracked, .whole_table = true };
 	struct journal *journal = NULL;
 	struct vs_keys keys = { 0 };
 
 	if (journal_peek(options->run_dir, &journal, NULL) == 0)
 		journal_keys(journal, &keys);
 	journal_close(journal);
-	host_info_read(&(struct host_info_options){ "", options->sched, device, strcmp(options->tracking, "off") == 0, true, &keys }, ret);
+	what.expected = &keys;
+	add_daemon_options(options->run_dir, &what);
+	host_info_read(&what, ret);
 	free(keys.list.v);
 }
 
@@ -157,8 +176,10 @@ static bool judge_sluice(const char *run_dir, struct findings *ret, json_t **ret
 void doctor_host_info(const char *run_dir, struct host_info *ret)
 {
 	CLEANUP(free_p) char *device = device_of(&(struct doctor_options){ .run_dir = run_dir });
+	struct host_info_options what = { "", "rr", .device = device };
 
-	host_info_read(&(struct host_info_options){ "", "rr", device, false, false, NULL }, ret);
+	add_daemon_options(run_dir, &what);
+	host_info_read(&what, ret);
 	ret->sluice_runs = true;
 }
 

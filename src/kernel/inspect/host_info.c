@@ -100,10 +100,13 @@ static void on_sysctl(void *ctx, const struct sysctl_note *note)
 	memcpy(s->found, *note->found ? note->found : "unreadable", *note->found ? sizeof(s->found) : sizeof("unreadable"));
 }
 
-static void compare_sysctls(const char *root, struct host_info *ret)
+static void compare_sysctls(const struct host_info_options *of, struct host_info *ret)
 {
-	CLEANUP(free_p) char *sys = xfmt("%s%s", root, sysctl_root());
-	const struct sysctl_options options = { .root = sys, .untracked = ret->untracked, .read_only = true, .release = ret->texts[TEXT_RELEASE] };
+	CLEANUP(free_p) char *sys = xfmt("%s%s", of->root, sysctl_root());
+	const struct sysctl_options options = {
+		.root = sys, .untracked = of->untracked, .keeps_sessions = of->keeps_sessions, .read_only = true,
+		.release = ret->texts[TEXT_RELEASE],
+	};
 	struct sysctl_reading reading = { sys, ret };
 	int first = sysctl_apply(&options, on_sysctl, &reading, NULL);
 
@@ -365,7 +368,7 @@ void host_info_read(const struct host_info_options *options, struct host_info *r
 	*ret = (struct host_info){ .untracked = options->untracked, .net_admin = kernel_linux_net_admin(), .clock_unsynced = is_clock_unsynced() };
 	read_texts(options->root, ret);
 	find_modules(options, ret);
-	compare_sysctls(options->root, ret);
+	compare_sysctls(options, ret);
 	catch_alls = read_ipvs(options->root, ret);
 	find_managers(options, ret);
 	find_mark_chain_user(options->root, ret);

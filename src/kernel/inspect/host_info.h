@@ -11,6 +11,7 @@ struct host_info_options {
 	bool untracked;     /* sluice runs with --connection-tracking=off */
 	bool whole_table;   /* read all virtual servers, even if that takes seconds */
 	const struct vs_keys *expected; /* as for list_vs() in kernel.h */
+	bool keeps_sessions; /* sluice runs with --drain-sessions=keep */
 };
 
 /* Never fails: a fact that cannot be read is missing in ret, or ret says why. owned: host_info_fini(ret). */

@@ -61,7 +61,7 @@ static int teardown(void **state)
 
 static const struct host_info *look(struct world *w)
 {
-	const struct host_info_options options = { w->root, "wrr", "kube-ipvs0", false, false, NULL };
+	const struct host_info_options options = { w->root, "wrr", .device = "kube-ipvs0" };
 
 	host_info_fini(&w->host_info);
 	host_info_read(&options, &w->host_info);
