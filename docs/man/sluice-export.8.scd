@@ -75,6 +75,12 @@ These settings are *lost*. They stay in the kernel until sluice changes that ent
 - persistence for networks (*persistence_granularity*), and persistence engines
 - limits of connections (*uthreshold*, *lthreshold*), and weights over 65535
 
+# OTHER PROGRAMS' RULES
+
+Notes repeat the warnings of *sluice-doctor*(8) about the move. It is a loss if a masquerade rule will certainly match all
+clients of a virtual server with NAT, because servers then no longer see them. If you want that, or will use
+*--connection-tracking=off*, the manifests are complete all the same.
+
 # OPTIONS
 
 *--from* _FILE_

@@ -5,7 +5,12 @@
 #include "cli/export/ldirectord.h"
 #include "cli/export/lvs_file.h"
 #include "cli/export/print.h"
+#include "core/doctor/doctor.h"
+#include "kernel/inspect/director.h"
+#include "kernel/inspect/host_info.h"
 #include "kernel/linux/linux.h"
+
+#include <string.h>
 
 #define IPVS_FILE "/proc/net/ip_vs"
 #define KEEPALIVED_FILE "/etc/keepalived/keepalived.conf"
@@ -75,6 +80,26 @@ static void read_configuration(const char *from, struct configuration *old, stru
 		note_unread("ldirectord", notes);
 }
 
+/* What `sluice doctor` warns of before the move. Most of it may be harmless, but not that servers lose their clients' addresses. */
+static void note_other_programs(struct notes *notes)
+{
+	struct findings found = { 0 };
+	struct host_info host;
+
+	host_info_read_running(true, NULL, &host);
+	director_read(&host);
+	doctor_judge_move(&host, &found);
+	for (size_t i = 0; i < found.rows.n; i++) {
+		const struct finding *f = &found.rows.v[i];
+		const enum note_kind kind = strcmp(f->id, FINDING_MASQUERADED) == 0 ? NOTE_LOSS : NOTE_ADVICE;
+
+		if (f->level >= DOCTOR_WARNING)
+			notes_add(notes, kind, "%s: %s. Remedy: %s", f->entry, f->found, f->advice);
+	}
+	findings_fini(&found);
+	host_info_fini(&host);
+}
+
 /* The notes that are not comments yet come first. On a terminal, the comments suffice. */
 static int print_all(const struct text *manifests, struct notes *notes)
 {
@@ -102,6 +127,7 @@ static int export_table(struct survey *table, const char *from)
 
 	lvs_conf_init(&old.conf);
 	read_configuration(from, &old, &notes);
+	note_other_programs(&notes);
 	machine_addresses(&own);
 	export_print(&(struct old_director){ table, &old.conf, &own }, &notes, &manifests);
 	free(own.list.v);
