@@ -11,10 +11,12 @@ import os
 import socket
 import struct
 import subprocess
+import tempfile
 import threading
 import time
 
 import rig
+from firewalld import Firewalld
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 WAIT_S = int(os.environ.get("WAIT_S", 120))  # on the slowest machine
@@ -110,6 +112,12 @@ class Director(Machine):
         self.write("/etc/default/sluice", 'SLUICE_OPTIONS="--manifests /etc/sluice %s"' % options)
         self.sh("systemctl start sluice")
         assert self.states() and self.states() <= {"serving", "failing", "standby"}, "sluice does not serve"
+
+    def start_firewalld(self, public):
+        """In its network, but not under its systemd."""
+        self.folder = tempfile.TemporaryDirectory()
+        with rig.Namespace("/proc/%d/ns/net" % self.pid).entered():
+            self.children += Firewalld(self.folder.name, public).processes
 
     def status(self):
         return json.loads(self.attempt("sluice status -o json").stdout)

@@ -177,6 +177,51 @@ def a_sorry_page_on_the_directors():
     until(lambda: p.d2.has(WEB) and call(p.client, WEB) == "d2", "the other director does not show its sorry page")
 
 
+def direct_routing_and_persistence_behind_firewalld():
+    """The move under traffic, maintenance, a fail-over and the way back. No client may fail or change its server."""
+    p = Pair()
+    for name, n in ("r1", 21), ("r2", 22):
+        Server(direct_server(p.network.plug(Machine(name), "lan", n)))
+    clients = [p.client, *(p.network.plug(Machine("c%d" % n), "lan", n) for n in (3, 4, 5))]
+    for director in p.both:
+        director.start_firewalld('<service name="http"/><protocol value="vrrp"/><port protocol="udp" port="8848"/><masquerade/>')
+    conf = block("From a keepalived pair", "text").split("virtual_server " + DNS)[0]
+    p.start_keepalived(conf.replace("sorry_server 203.0.113.29 80", "persistence_timeout 600").replace("weight 3", ""), WEB)
+    until(lambda: len(p.d1.table()) == len(p.d2.table()) == 3, "keepalived does not fill the table")
+    servers = [call(client, WEB) for client in clients]
+    assert set(servers) == {"r1", "r2"}, servers
+    held = Held(p.client, [WEB] * 4)
+
+    def all_stay(when):
+        assert (now := [call(client, WEB) for client in clients]) == servers, f"{when}: {now} instead of {servers}"
+        held.use(when)
+
+    with load(p.client, [WEB], held, "the move"):
+        for heading in ("1. Export the table", "2. Compare", "3. Switch over"):
+            for director in reversed(p.both):
+                director.sh(block(heading, "sh"))
+        p.await_roles(p.d1, p.d2)
+    all_stay("after the move")
+    assert_well(*p.both)
+    for director in p.both:
+        director.sh("sluice drain 203.0.113.21")
+    all_stay("in a drain")
+    assert call(p.network.plug(Machine("new"), "lan", 6), WEB) == "r2"
+    assert p.d1.attempt("sluice wait drained 203.0.113.21 --timeout 3s").returncode == 3
+    await_sync(p.d2, held)
+    until(lambda: all_stay("before a fail-over") or p.d2.sh("cat /proc/net/ip_vs_conn").count(" 0000 ") > len(clients),
+          "the standby does not learn the affinities")
+    p.d1.sh("systemctl stop keepalived")
+    until(lambda: p.d2.has(WEB), "no fail-over")
+    all_stay("after a fail-over")
+    for director in p.both:
+        director.sh("sluice undrain 203.0.113.21")
+    with load(p.client, [WEB], held, "the way back"):
+        p.d2.sh(block("Switch back", "sh"))
+        time.sleep(3)
+    all_stay("after the way back")
+
+
 def both_are_servers():
     p = Pair()
     for director in p.both:
@@ -291,8 +336,8 @@ def the_daemons():
 
 
 CASES = {case.__name__.replace("_", "-"): case
-         for case in (the_guide, a_sorry_page_on_the_directors, both_are_servers, nat_and_drains, a_reset_by_the_backend,
-                      quiet_connections, the_daemons, *single.CASES)}
+         for case in (the_guide, a_sorry_page_on_the_directors, direct_routing_and_persistence_behind_firewalld,
+                      both_are_servers, nat_and_drains, a_reset_by_the_backend, quiet_connections, the_daemons, *single.CASES)}
 
 
 def passes(name):
