@@ -129,7 +129,7 @@ static void write_director(const struct world *w, unsigned n)
 		text_add(&table, "-a -t 203.0.113.10:%u -r 192.0.2.11:80 -m -w 11\n", port);
 		text_add(&table, "-a -t 203.0.113.10:%u -r 192.0.2.13:80 -m -w 0\n", port);
 		text_add(&conf, "virtual_server 203.0.113.10 %u {\n", port);
-		text_add(&conf, "protocol TCP\ndelay_loop 20\nsorry_server 192.0.2.19 80\n");
+		text_add(&conf, "protocol TCP\ndelay_loop 20\nsorry_server 192.0.2.1 80\n");
 		for (unsigned i = 11; i <= 13; i++)
 			text_add(&conf, "real_server 192.0.2.%u 80 {\nweight %u\ninhibit_on_failure %s\nTCP_CHECK {\n}\n}\n",
 				 i, i, i == 13 ? "on" : "off");
