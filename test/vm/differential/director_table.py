@@ -4,7 +4,7 @@ A new set-up is a function that changes the director before keepalived starts, b
 Each sysctl and rule that sluice has, and keepalived has not, needs a set-up in which it could matter:
 
     vs/conntrack                      the firewalls, and the set-ups with nat rules, zones or no tracking
-    vs/expire_quiescent_template      maintenance and crash, in plain
+    vs/expire_quiescent_template      maintenance, in plain, and crash
     vs/expire_nodest_conn             the same, and ftp
     vs/conn_reuse_mode                same_port_again
     ip_forward                        no-forwarding
@@ -12,7 +12,7 @@ Each sysctl and rule that sluice has, and keepalived has not, needs a set-up in 
     the guard                         own_port and ping
     the kept destination              redirect
     the mark, masquerading            mark, and the director as a client
-    the second try                    crash, in plain
+    the second try                    crash
     the rules for direct routing      the firewalls, no-pickup, and standby-as-a-router"""
 import collections
 import itertools
@@ -100,11 +100,16 @@ ROUTED = each(talks.past_the_director, ["NAT"], clients=["inside"])
 
 
 @setup(*BASICS, *LARGE, *ROUTED, *each(talks.half_close), *each(talks.same_port_again), *each(talks.ping),
-       *each(talks.maintenance, protocols=("tcp", "udp")), *each(talks.crash), Case(talks.settings, "NAT"),
+       *each(talks.maintenance, protocols=("tcp", "udp")), Case(talks.settings, "NAT"),
        *calls(methods=["NAT"], clients=["inside"]),
        *each(talks.source, ["NAT"], clients=["director"]), changes=("Other sysctls", "The director as a client"))
 def plain(net):
     pass
+
+
+@setup(*each(talks.crash))
+def crash(net):
+    """Apart from plain, because clients with affinity change their server."""
 
 
 # ---- firewalls ----
