@@ -22,13 +22,10 @@
  * a rule like "ct state new accept". */
 #include "kernel/filter/rules.h"
 
-#define RESERVED_AT 12
-#define RESERVED 0x0e /* the lowest bit of that byte belongs to accurate ECN */
-#define WAS_SYN 0x08
+#define WAS_SYN 0x08 /* reserved bits */
 #define WAS_FIN 0x04
 
-#define HAS(flags, reserved) \
-	TCP, FLAGS(TCP_SYN_RST_ACK | TCP_FIN, flags), BYTE(RESERVED_AT, RESERVED, reserved, reserved), TO_LOCAL
+#define HAS(flags, reserved) TCP, FLAGS(TCP_SYN_RST_ACK | TCP_FIN, flags), RESERVED(reserved), TO_LOCAL
 #define SWAP_SYN NUMBER(STEP_FLIP_FLAGS, WAS_SYN << 8 | TCP_SYN | TCP_ACK)
 #define SWAP_FIN NUMBER(STEP_FLIP_FLAGS, WAS_FIN << 8 | TCP_FIN)
 

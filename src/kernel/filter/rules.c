@@ -21,7 +21,9 @@
 
 static const struct filter_rule base_chains[] = {
 	/* ---- prerouting, before and after conntrack */
+	{ CHAIN_BEFORE_CT, "most packets", { MID_STREAM, ACCEPT }, 0 },
 	{ CHAIN_BEFORE_CT, "", { TCP, BOTH, IN(SET_ONE_WAY), GOTO(CHAIN_SWAP) }, 0 },
+	{ CHAIN_AFTER_CT, "most packets", { MID_STREAM, ACCEPT }, 0 },
 	{ CHAIN_AFTER_CT, "", { TCP, BOTH, IN(SET_ONE_WAY), GOTO(CHAIN_SWAP_BACK) }, 0 },
 
 	/* ---- prerouting, nat: the first packet of a connection from a pod or another machine */

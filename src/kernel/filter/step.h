@@ -160,6 +160,8 @@ enum { DESTINATION, SOURCE };
 #define TCP_SYN_RST_ACK 0x16
 #define TCP_RST_ACK 0x14
 #define FLAGS(mask, bits) BYTE(TCP_FLAGS, mask, bits, bits) /* of the TCP flags in mask, exactly these are set */
+#define RESERVED(bits) BYTE(TCP_FLAGS - 1, 0x0e, bits, bits) /* of TCP; the lowest bit of that byte is for accurate ECN */
+#define MID_STREAM TCP, FLAGS(TCP_SYN | TCP_FIN | TCP_RST, 0), RESERVED(0)
 #define NEW_TCP TCP, FLAGS(TCP_SYN_RST_ACK, TCP_SYN)
 #define NO_SYN TCP, FLAGS(TCP_SYN, 0)
 #define TO_HIGH_PORT BYTE(2, 0xff, 1024 >> 8, 0xff)
