@@ -3,6 +3,7 @@
 
 #include "base/log.h"
 #include "core/doctor/doctor.h"
+#include "core/doctor/firewall_eval.h"
 #include "core/doctor/network_policy.h"
 #include "core/problem/problems.h"
 #include "daemon/health.h"
@@ -29,6 +30,17 @@ static bool proxy_translates(struct calico_wait *ret_calico)
 		ret_calico->state = CALICO_NEEDS_DEVICE;
 	host_info_fini(&host);
 	return translates;
+}
+
+/* See kernel/filter/one_way.c. */
+static void fit_to_firewall(struct kernel_traffic *traffic)
+{
+	struct host_info host;
+
+	host_info_read_running(true, NULL, &host);
+	traffic->shows_flags[0] = firewall_find_pickup_drop(&host.foreign, AF_INET);
+	traffic->shows_flags[1] = firewall_find_pickup_drop(&host.foreign, AF_INET6);
+	host_info_fini(&host);
 }
 
 /* A missing right to open raw sockets is no reason not to serve. */
@@ -72,6 +84,8 @@ struct reconcile *start_reconcile(const struct config *config, struct reconcile_
 		err_wrap(&no_hooks, "preStop hooks cannot reach sluice (--hook-port=0 accepts that)");
 	}
 	traffic->yields = !traffic->untracked && proxy_translates(ret_calico);
+	if (config->manifests)
+		fit_to_firewall(traffic);
 	if (!traffic->untracked)
 		open_wire(config, kernel, options);
 	reconcile = reconcile_new(options, kernel, journal);

@@ -463,6 +463,7 @@ void doctor_judge_daemon(const struct host_info *host_info, struct findings *ret
 	findings_take(&packets, DOCTOR_PROBLEM, ret);
 	doctor_judge_steered(host_info, &packets);
 	doctor_judge_replies(host_info, &packets);
+	doctor_judge_pickups(host_info, &packets);
 	findings_take(&packets, DOCTOR_WARNING, ret);
 	judge_forwarding4(host_info, ret);
 	judge_forwarding6(host_info, ret);

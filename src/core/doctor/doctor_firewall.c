@@ -6,6 +6,7 @@
 #include "core/doctor/firewall_eval.h"
 
 #include <string.h>
+#include <sys/socket.h>
 
 /* IPVS takes requests out of the input hook at this priority, so later chains never see them. */
 #define IPVS_INPUT_PRIORITY 98
@@ -226,6 +227,8 @@ bool doctor_needs_services(const struct foreign *foreign)
 	for (size_t i = 0; i < foreign->chains.n; i++)
 		if (is_passed(&foreign->chains.v[i]) && (is_serious(foreign, i) || firewall_may_close(foreign, i)))
 			return true;
+	if (firewall_find_pickup_drop(foreign, AF_INET) || firewall_find_pickup_drop(foreign, AF_INET6))
+		return true;
 	return doctor_asks_for_local(foreign);
 }
 
@@ -339,6 +342,23 @@ static size_t judge_invalid(const struct host_info *host_info, const bool *forwa
 	return n;
 }
 
+/* conntrack forgets a SYN without a reply after two minutes, and takes the next packet for new. */
+void doctor_judge_pickups(const struct host_info *host_info, struct findings *ret)
+{
+	const struct foreign_rule *rule = NULL;
+
+	if (host_info->has_direct[0])
+		rule = firewall_find_pickup_drop(&host_info->foreign, AF_INET);
+	if (host_info->has_direct[1] && !rule)
+		rule = firewall_find_pickup_drop(&host_info->foreign, AF_INET6);
+	if (!rule)
+		return;
+	findings_add(ret, DOCTOR_WARNING, foreign_rule_name(&host_info->foreign, rule),
+		     xstrdup("drops new packets that are no SYN, so connections with direct routing or a tunnel "
+			     "break, after two minutes at the latest"),
+		     xstrdup("accept packets to the service addresses before this rule, and restart sluice"));
+}
+
 /* Network policies and others that filter at the forward hook. One finding is enough. */
 static void judge_policy(const struct foreign *foreign, const bool *forwarded, struct findings *ret)
 {
@@ -375,6 +395,7 @@ void doctor_judge_foreign(const struct host_info *host_info, struct findings *re
 	n += judge_invalid(host_info, forwarded, ret);
 	if (!n)
 		findings_add(ret, DOCTOR_OK, xstrdup("packet filters"), xstrdup("no firewall blocks all Services"), NULL);
+	doctor_judge_pickups(host_info, ret);
 	note_steering_ahead(host_info, ret);
 	if (host_info_forwards_replies(host_info))
 		judge_policy(foreign, forwarded, ret);

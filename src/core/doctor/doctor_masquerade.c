@@ -11,6 +11,7 @@
 
 #define DEPTH_MAX 16
 #define STEPS_MAX 5000000u /* rules for all servers together */
+#define STATE_DNAT 128u    /* in the match "conntrack" of iptables. IPVS does not set that status */
 
 enum match { NEVER, PERHAPS, CERTAINLY };
 
@@ -82,12 +83,12 @@ static enum match match_of(const struct walk *w, const struct foreign_rule *rule
 
 	if (!foreign_may_match(&w->host_info->foreign, rule, &w->to->server) || !foreign_takes_requests(rule))
 		return NEVER;
-	if (rule->needs_mark || rule->by_route || is_for_no_client(w, rule))
+	if (rule->needs_mark || rule->states == STATE_DNAT || rule->not_types & TYPE_NOT_LOCAL || is_for_no_client(w, rule))
 		return NEVER;
 	if (rule->not_to.ip.family &&
 	    (rule->not_to.ip.family != w->to->server.ip.family || cidr_has(&rule->not_to, &w->to->server.ip)))
 		return NEVER;
-	if (exit == CERTAINLY && rule->vague && !rule->only_way)
+	if (exit == CERTAINLY && rule->vague && !rule->only_way && !rule->only_type)
 		return PERHAPS;
 	return exit;
 }

@@ -124,6 +124,14 @@ static void judge_left_out(const struct host_info *host_info, struct findings *r
 	}
 }
 
+static void note_reloads(const struct host_info *host_info, struct findings *ret)
+{
+	if ((host_info->has_direct[0] || host_info->has_direct[1]) && has_tracking_rules(&host_info->foreign))
+		note("FirewallReload", "reload of the firewall",
+		     "direct routing will need sluice's rules, and hangs if they are flushed while sluice is stopped",
+		     "let the firewall flush only its own table, not the whole ruleset", ret);
+}
+
 static void judge_forwarding(const struct host_info *host_info, struct findings *ret)
 {
 	if (host_info_number(host_info, TEXT_FORWARDING) || !host_info->director.many_networks)
@@ -150,6 +158,7 @@ static void judge_tracked_packets(const struct host_info *host_info, struct find
 	judge_limits(host_info, HOOK_INPUT, ret);
 	judge_room(host_info, ret);
 	judge_left_out(host_info, ret);
+	note_reloads(host_info, ret);
 }
 
 void doctor_judge_move(const struct host_info *host_info, struct findings *ret)

@@ -211,6 +211,70 @@ struct closed firewall_find_closed(const struct host_info *host_info, size_t bas
 	return closed;
 }
 
+#define SSH_PORT 22
+
+static bool may_take_pickups(const struct foreign_rule *rule)
+{
+	const bool for_ssh = rule->goal.port_from == SSH_PORT && rule->goal.port_to == SSH_PORT;
+
+	return foreign_takes_requests(rule) && (!rule->goal.proto || rule->goal.proto == PROTO_TCP) && !for_ssh;
+}
+
+static bool is_for_all_services(const struct foreign_rule *rule)
+{
+	const struct foreign_goal *goal = &rule->goal;
+
+	if (rule->from.bits || goal->to.bits || goal->family)
+		return false;
+	return !goal->port_from && (!goal->port_to || goal->port_to == UINT16_MAX);
+}
+
+/* certain: all such packets get to this chain. */
+static enum fate walk_pickups(struct walk *w, size_t chain, bool certain, unsigned depth)
+{
+	const struct foreign *foreign = w->foreign;
+
+	for (size_t i = w->starts[chain]; i < foreign->rules.n && foreign->rules.v[i].chain == chain; i++) {
+		const struct foreign_rule *rule = &foreign->rules.v[i];
+		const bool for_all = is_for_all_services(rule);
+		enum fate fate = RETURNS;
+
+		if (++w->steps > STEPS_MAX || depth > DEPTH_MAX)
+			return ACCEPTED;
+		if (!may_take_pickups(rule))
+			continue;
+		if (rule->verdict == FOREIGN_DROP && rule->only_no_syn && rule->states & CT_NEW && for_all && certain) {
+			w->dropped_by = rule;
+			return DROPPED;
+		}
+		if (rule->verdict == FOREIGN_ACCEPT)
+			return ACCEPTED;
+		if (rule->verdict == FOREIGN_JUMP)
+			fate = walk_pickups(w, rule->to, certain && for_all && !rule->vague, depth + 1);
+		if (fate != RETURNS)
+			return fate;
+		if (rule->verdict == FOREIGN_RETURN || rule->is_goto)
+			certain = false;
+	}
+	return RETURNS;
+}
+
+const struct foreign_rule *firewall_find_pickup_drop(const struct foreign *foreign, uint8_t family)
+{
+	CLEANUP(free_p) size_t *starts = foreign_find_starts(foreign);
+	struct walk w = { .foreign = foreign, .starts = starts };
+
+	for (size_t i = 0; i < foreign->chains.n; i++) {
+		const struct foreign_chain *chain = &foreign->chains.v[i];
+
+		if (chain->hook != HOOK_PREROUTING && chain->hook != HOOK_INPUT)
+			continue;
+		if (foreign_is_of_family(chain, family) && walk_pickups(&w, i, true, 0) == DROPPED)
+			return w.dropped_by;
+	}
+	return NULL;
+}
+
 /* The rules that a packet can reach, whichever way the vague ones go. */
 struct reach {
 	struct walk *w;

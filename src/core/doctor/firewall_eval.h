@@ -34,6 +34,9 @@ bool firewall_may_close(const struct foreign *foreign, size_t base);
 /* Does a rule that sluice understands accept the connections to each of them? */
 bool firewall_is_open(const struct host_info *host_info, size_t base);
 
+/* The rule that certainly drops all TCP packets of a family that are new to conntrack but no SYN; NULL: none. */
+const struct foreign_rule *firewall_find_pickup_drop(const struct foreign *foreign, uint8_t family);
+
 /* Services that a base chain at input or prerouting closes because their address is not local. */
 struct not_local {
 	const struct vs_key *first;      /* NULL: none */

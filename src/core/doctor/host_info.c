@@ -4,6 +4,7 @@
 #include "base/text.h"
 
 #include <string.h>
+#include <sys/socket.h>
 
 uint64_t take_number(const char **text)
 {
@@ -31,9 +32,17 @@ bool is_guest_bridge(const char *device)
 	return false;
 }
 
+void host_info_add_method(struct host_info *host_info, uint8_t family, bool direct)
+{
+	if (direct)
+		host_info->has_direct[family == AF_INET6] = true;
+	else
+		host_info->has_nat = true;
+}
+
 bool host_info_forwards_replies(const struct host_info *host_info)
 {
-	return host_info->n_nat || !host_info->n_direct;
+	return host_info->has_nat || (!host_info->has_direct[0] && !host_info->has_direct[1]);
 }
 
 bool host_info_is_own(const struct host_info *host_info, const struct ip *ip)

@@ -36,6 +36,16 @@ int entry_fetch(struct nl_sock *nl, struct connection *connection)
 	return nl_read(nl, &ask, &(struct nl_reader){ take_row, NULL, connection }, NULL);
 }
 
+int entry_delete(struct nl_sock *nl, const struct connection *connection)
+{
+	CLEANUP(nl_batch_fini) struct nl_batch batch = { 0 };
+	int code;
+
+	nl_batch_end(&batch, put(&batch, IPCTNL_MSG_CT_DELETE, 0, connection));
+	nl_apply(nl, &batch, 1, &code);
+	return code;
+}
+
 /* state: NONE changes only flags, and CLOSE makes a new entry. */
 static int request(struct nl_sock *nl, const struct connection *c, enum tcp_conntrack state, struct nf_ct_tcp_flags flags)
 {

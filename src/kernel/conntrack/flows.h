@@ -26,6 +26,10 @@ size_t flows_forget(struct flows *flows, const struct op *ops, size_t n);
  * unanswered connections that have no backend, and with unfiltered the unanswered ones that are not masqueraded. */
 void flows_forget_gap(struct flows *flows, struct vs_key *keys, size_t n, bool unfiltered);
 
+/* Fits the older entries of these virtual servers to the filter's rules for direct routing. Sorts keys. A failure costs only
+ * those connections. */
+void flows_adopt_one_way(struct flows *flows, struct vs_key *keys, size_t n);
+
 /* For tests: the request, and one row of the answer. */
 void flows_put(struct nl_batch *batch, const struct vs_key *vs, const struct rs_key *rs);
 /* 0: *ret is written; 1: not a connection through this real server; -EBADMSG. */

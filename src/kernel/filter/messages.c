@@ -206,6 +206,11 @@ static bool is_for_service_ranges(const struct filter_rule *rule)
 	return has_step(rule, STEP_TO_RANGE) || has_step(rule, STEP_FROM_RANGE);
 }
 
+static bool is_beside_conntrack(const struct filter_rule *rule)
+{
+	return strcmp(rule->chain, CHAIN_BEFORE_CT) == 0 || strcmp(rule->chain, CHAIN_AFTER_CT) == 0;
+}
+
 /* The number of rules that this row makes now for one family. */
 static size_t count_rules(const struct filter_rule *rule, const struct kernel_traffic *traffic, uint8_t family)
 {
@@ -216,6 +221,8 @@ static size_t count_rules(const struct filter_rule *rule, const struct kernel_tr
 	if ((rule->when == WHEN_MASQUERADE_SOME && traffic->masquerade_all) ||
 	    (rule->when == WHEN_5_10 && traffic->before_5_10) ||
 	    (rule->when == WHEN_PODS_KNOWN && !traffic->masquerade_all && !knows_pods(traffic, family)))
+		return 0;
+	if (family != AF_UNSPEC && traffic->shows_flags[family == AF_INET6] && is_beside_conntrack(rule))
 		return 0;
 	if (is_for_service_ranges(rule))
 		return traffic->binding.n_ranges;

@@ -19,12 +19,18 @@
  * before the input hook. */
 #include "kernel/filter/rules.h"
 
+/* With persistence, IPVS sends each high port of the address to the servers of FTP, unless a Service has that port. */
+#define TO_ONE_WAY_FTP TCP, TO_HIGH_PORT, BOTH, FTP_IN(SET_ONE_WAY)
+#define TO_NO_OTHER NOT_IN(SET_CLUSTER), NOT_IN(SET_EXTERNAL), NOT_IN(SET_LOCAL)
+
 static const struct filter_rule base_chains[] = {
 	/* ---- prerouting, before and after conntrack */
 	{ CHAIN_BEFORE_CT, "most packets", { MID_STREAM, ACCEPT }, 0 },
 	{ CHAIN_BEFORE_CT, "", { TCP, BOTH, IN(SET_ONE_WAY), GOTO(CHAIN_SWAP) }, 0 },
+	{ CHAIN_BEFORE_CT, "data of FTP", { TO_ONE_WAY_FTP, TO_NO_OTHER, GOTO(CHAIN_SWAP) }, WHEN_FTP },
 	{ CHAIN_AFTER_CT, "most packets", { MID_STREAM, ACCEPT }, 0 },
 	{ CHAIN_AFTER_CT, "", { TCP, BOTH, IN(SET_ONE_WAY), GOTO(CHAIN_SWAP_BACK) }, 0 },
+	{ CHAIN_AFTER_CT, "data of FTP", { TO_ONE_WAY_FTP, TO_NO_OTHER, GOTO(CHAIN_SWAP_BACK) }, WHEN_FTP },
 
 	/* ---- prerouting, nat: the first packet of a connection from a pod or another machine */
 	{ CHAIN_PRE, "", { GOTO(CHAIN_KEEP) }, 0 },
@@ -88,6 +94,7 @@ static const struct filter_rule base_chains[] = {
 	/* ---- postrouting, nat: the first packet of a connection */
 	/* Only IPVS sends a packet with a local destination to another machine. one_way.c has the reason. */
 	{ CHAIN_KEEP_SOURCE, "", { BOTH, IN(SET_ONE_WAY), TO_LOCAL, STEP(STEP_KEEP_SOURCE) }, 0 },
+	{ CHAIN_KEEP_SOURCE, "data of FTP", { TO_ONE_WAY_FTP, TO_LOCAL, STEP(STEP_KEEP_SOURCE) }, WHEN_FTP },
 	/* Clear the bit: the packet may pass here again, inside another packet. */
 	{ CHAIN_POST, "", { STEP(STEP_MASQ_IS_SET), STEP(STEP_MASQ_CLEAR), GOTO(CHAIN_MASQUERADE) }, 0 },
 	{ CHAIN_POST, "a pod reaches itself", { BOTH, IN(SET_LOOP_BACK), GOTO(CHAIN_MASQUERADE) }, 0 },

@@ -1,6 +1,7 @@
 /* Reads a director's table, the devices that lead to its servers, and its networks. */
 #include "kernel/inspect/director.h"
 
+#include "core/doctor/doctor.h"
 #include "kernel/ipvs/survey.h"
 #include "kernel/route_lookup.h"
 
@@ -89,6 +90,8 @@ static void read_networks(struct host_info_director *ret)
 void director_read(struct host_info *host_info)
 {
 	if (!host_info->texts[TEXT_IPVS_CONNTRACK] || host_info->foreign.own_nat[HOOK_OUTPUT])
+		return;
+	if (doctor_sees_proxy_rules(&host_info->foreign, AF_INET) || doctor_sees_proxy_rules(&host_info->foreign, AF_INET6))
 		return;
 	read_table(&host_info->director);
 	if (host_info->director.table.n)

@@ -2,5 +2,5 @@
 #pragma once
 #include "core/doctor/host_info.h"
 
-/* Fills host_info->director, after host_info_read(). It stays empty if sluice has served here, or if IPVS cannot be read. */
+/* Fills host_info->director, after host_info_read(). It stays empty if sluice or kube-proxy serves, or if IPVS cannot be read. */
 void director_read(struct host_info *host_info);

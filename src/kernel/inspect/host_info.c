@@ -141,14 +141,6 @@ static bool add_service(const char *proto, const char *at, struct host_info *ret
 	return vs.port;
 }
 
-static void count_method(bool direct, struct host_info *ret)
-{
-	if (direct)
-		ret->n_direct++;
-	else
-		ret->n_nat++;
-}
-
 /* Reads /proc/net/ip_vs: "IP Virtual Server version 1.2.1 (size=4096)", "TCP  0A600005:0050 rr" and
  * "  -> 0A600005:1F90 Masq 1 3 20". The list of connections itself would be slow: for each page of it the
  * kernel walks its table from the start. Returns whether it has seen a catch-all. */
@@ -171,7 +163,7 @@ static bool read_ipvs(const char *root, struct host_info *ret)
 		if (size) {
 			ret->ipvs_rows = strtoull(size + strlen("(size="), NULL, 10);
 		} else if (sscanf(line, " -> %63s %7s %*d %" SCNu64 " %" SCNu64, address, method, &active, &inactive) == 4) {
-			count_method(strcmp(method, "Masq") != 0, ret);
+			host_info_add_method(ret, parse_hex(address).ip.family, strcmp(method, "Masq") != 0);
 			ret->ipvs_connections += active + inactive;
 			*vec_push(&ret->ways.backends) = parse_hex(address).ip;
 		} else if (sscanf(line, "%7[A-Z] %63s", proto, address) == 2 && strlen(proto) > 2) { /* not the titles */
@@ -180,7 +172,7 @@ static bool read_ipvs(const char *root, struct host_info *ret)
 	}
 	(void)fclose(f);
 	if (ret->services.n == SERVICES_MAX)
-		ret->n_direct = ret->n_nat = 0;
+		ret->has_nat = true; /* the rest may have it */
 	return any;
 }
 
@@ -195,8 +187,10 @@ static void read_large_ipvs(const struct vs_keys *expected, struct host_info *re
 
 	if (ipvs_open(&ipvs, &err) < 0)
 		return;
-	if (ipvs_list_vs(&ipvs, expected, &vss, &err) == 0)
-		ret->ipvs_connections = ret->services.n = ret->ways.backends.n = ret->n_direct = ret->n_nat = 0;
+	if (ipvs_list_vs(&ipvs, expected, &vss, &err) == 0) {
+		ret->ipvs_connections = ret->services.n = ret->ways.backends.n = 0;
+		ret->has_nat = false;
+	}
 	for (size_t i = 0; i < vss.rows.n; i++) {
 		const struct vs_key *vs = &vss.rows.v[i].key;
 
@@ -207,7 +201,7 @@ static void read_large_ipvs(const struct vs_keys *expected, struct host_info *re
 			*vec_push(&ret->services) = *vs;
 		for (size_t k = 0; k < rss.rows.n; k++) {
 			ret->ipvs_connections += (uint64_t)rss.rows.v[k].active + rss.rows.v[k].inactive;
-			count_method(forwarding_is_direct(&rss.rows.v[k].attrs.forwarding), ret);
+			host_info_add_method(ret, vs->ip.family, forwarding_is_direct(&rss.rows.v[k].attrs.forwarding));
 			*vec_push(&ret->ways.backends) = rss.rows.v[k].key.ip;
 		}
 	}

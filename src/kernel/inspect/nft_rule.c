@@ -21,6 +21,7 @@
 #define PROTOCOL 9
 #define PROTOCOL6 6
 #define DPORT 2
+#define FLAGS 13
 
 #define LO 1u /* the index of lo in each network namespace */
 
@@ -30,6 +31,7 @@ enum content {
 	HAS_STATE, HAS_STATUS, HAS_DIRECTION,         /* of conntrack */
 	HAS_FAMILY, HAS_ADDRESS, HAS_PROTO, HAS_PORT, /* the port is the destination's */
 	HAS_PORTS,                                    /* of both ends, in one load */
+	HAS_FLAGS,                                    /* of TCP */
 	HAS_NUMBER,                                   /* a constant, or what becomes of the mark 0 */
 	HAS_DEVICE, HAS_DEVICE_NAME,                  /* where the packet comes in or leaves */
 	HAS_TYPE,                                     /* of the destination, by the node's routes */
@@ -140,6 +142,11 @@ static size_t read_bytes(const struct nlattr *data, void *ret, size_t size)
 	return n;
 }
 
+static bool can_be_masked(enum content content)
+{
+	return content == HAS_ADDRESS || content == HAS_STATE || content == HAS_STATUS || content == HAS_FLAGS;
+}
+
 /* "ip daddr 10.96.0.0/12" has a mask for the prefix, "ct state new" for the state. */
 static int see_bitwise(struct reading *r, const struct nlattr *data)
 {
@@ -155,7 +162,7 @@ static int see_bitwise(struct reading *r, const struct nlattr *data)
 		memcpy(&r->number, flips, sizeof(r->number));
 		return 0;
 	}
-	if ((r->content != HAS_ADDRESS && r->content != HAS_STATE && r->content != HAS_STATUS) || memcmp(flips, none, sizeof(none)) != 0 ||
+	if (!can_be_masked(r->content) || memcmp(flips, none, sizeof(none)) != 0 ||
 	    !read_bytes(at[NFTA_BITWISE_MASK], r->mask, sizeof(r->mask)))
 		r->content = HAS_OTHER;
 	return 0;
@@ -181,6 +188,8 @@ static int see_payload(struct reading *r, const struct nlattr *data)
 		r->content = HAS_PORT;
 	if (base == NFT_PAYLOAD_TRANSPORT_HEADER && offset == 0 && len == 2 * sizeof(uint16_t))
 		r->content = HAS_PORTS;
+	if (base == NFT_PAYLOAD_TRANSPORT_HEADER && offset == FLAGS && len == 1)
+		r->content = HAS_FLAGS;
 	if (base != NFT_PAYLOAD_NETWORK_HEADER)
 		return 0;
 	if (((offset == SADDR || offset == DADDR) && len <= 4) || (offset == DADDR6 && len <= 16) ||
@@ -282,6 +291,8 @@ static bool see_goal(const struct reading *r, uint32_t op, const struct nlattr *
 		foreign_limit_address(rule, r->source, &value, mask);
 	else if (r->content == HAS_ADDRESS && op == NFT_CMP_NEQ && !r->source)
 		foreign_exclude_destination(rule, &value, mask);
+	else if (r->content == HAS_FLAGS && op <= NFT_CMP_NEQ)
+		foreign_limit_flags(rule, mask[0], value.bytes[0], op == NFT_CMP_NEQ);
 	else if (r->content == HAS_PROTO && op == NFT_CMP_EQ)
 		foreign_limit_proto(rule, value.bytes[0]);
 	else if (r->content == HAS_FAMILY && op == NFT_CMP_EQ)
@@ -368,7 +379,8 @@ static int see_lookup(struct reading *r, const struct nlattr *data)
 	verdict = at[NFTA_LOOKUP_DREG] && ntohl(nl_u32(at[NFTA_LOOKUP_DREG])) == NFT_REG_VERDICT;
 	r->content = HAS_OTHER;
 	r->loads = 0;
-	if (*r->ret->set && r->ret->keys == KEYS_TYPES) { /* only one set is read, and any other tells more */
+	/* Only one set is read, and any other tells more. */
+	if (*r->ret->set && (r->ret->keys == KEYS_TYPES || r->ret->keys == KEYS_EXITS)) {
 		*r->ret->set = 0;
 		r->ret->rule.vague = true;
 	}
@@ -382,6 +394,10 @@ static int see_lookup(struct reading *r, const struct nlattr *data)
 	    !*r->ret->set) {
 		r->ret->keys = key == HAS_STATE ? KEYS_STATES : key == HAS_PORT ? KEYS_PORTS : KEYS_PROTOS;
 		r->ret->map = verdict;
+		return nl_str(at[NFTA_LOOKUP_SET], r->ret->set, sizeof(r->ret->set));
+	}
+	if (key == HAS_DEVICE_NAME && r->leaves && !at[NFTA_LOOKUP_DREG] && !nl_u32(at[NFTA_LOOKUP_FLAGS]) && !*r->ret->set) {
+		r->ret->keys = KEYS_EXITS;
 		return nl_str(at[NFTA_LOOKUP_SET], r->ret->set, sizeof(r->ret->set));
 	}
 	r->ret->rule.vague = true;

@@ -14,6 +14,7 @@
  * range up to the highest key has no end. */
 struct member {
 	uint32_t key;
+	char name[16]; /* the key of KEYS_EXITS */
 	bool end;
 	struct rule_reading rule; /* with the element's verdict */
 };
@@ -24,17 +25,19 @@ struct reading {
 	bool vague; /* some elements are not in members */
 };
 
-static bool read_key(enum set_keys keys, const struct nlattr *data, uint32_t *ret)
+static bool read_key(enum set_keys keys, const struct nlattr *data, struct member *ret)
 {
 	uint8_t bytes[2];
 
 	if (!data) /* the catch-all element */
 		return false;
+	if (keys == KEYS_EXITS)
+		return filter_get_value(data, ret->name, sizeof(ret->name)) == 0;
 	if (keys == KEYS_STATES || keys == KEYS_TYPES)
-		return filter_get_value(data, ret, sizeof(*ret)) == 0;
+		return filter_get_value(data, &ret->key, sizeof(ret->key)) == 0;
 	if (filter_get_value(data, bytes, keys == KEYS_PORTS ? 2 : 1) < 0)
 		return false;
-	*ret = keys == KEYS_PORTS ? (uint32_t)(bytes[0] << 8 | bytes[1]) : bytes[0];
+	ret->key = keys == KEYS_PORTS ? (uint32_t)(bytes[0] << 8 | bytes[1]) : bytes[0];
 	return true;
 }
 
@@ -49,7 +52,7 @@ static int element_row(void *ctx, const struct nlattr *elem)
 
 	if (nl_attrs_in(elem, rules, ARRAY_SIZE(rules), at) < 0)
 		return -EBADMSG;
-	if (r->members.n == ELEMENTS_MAX || !read_key(r->rule->keys, at[NFTA_SET_ELEM_KEY], &member.key)) {
+	if (r->members.n == ELEMENTS_MAX || !read_key(r->rule->keys, at[NFTA_SET_ELEM_KEY], &member)) {
 		r->vague = true;
 		return 0;
 	}
@@ -127,6 +130,8 @@ static void apply_keys(struct reading *r)
 			foreign_limit_states(&m->rule.rule, m->key);
 		else if (r->rule->keys == KEYS_TYPES)
 			foreign_limit_types(&m->rule, foreign_type_bit(m->key), false);
+		else if (r->rule->keys == KEYS_EXITS)
+			foreign_limit_exit(&m->rule.rule, m->name, sizeof(m->name), false);
 		else if (r->rule->keys == KEYS_PROTOS)
 			foreign_limit_proto(&m->rule.rule, (uint8_t)m->key);
 		else

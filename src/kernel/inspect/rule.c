@@ -2,6 +2,7 @@
 #include "kernel/inspect/rule.h"
 
 #include <linux/rtnetlink.h>
+#include <netinet/tcp.h>
 #include <string.h>
 
 void foreign_set_verdict(struct rule_reading *ret, enum foreign_verdict verdict)
@@ -87,6 +88,17 @@ void foreign_limit_exit(struct foreign_rule *rule, const char *name, size_t n, b
 	memcpy(rule->exit.name, name, length);
 }
 
+void foreign_limit_flags(struct foreign_rule *rule, uint8_t mask, uint8_t flags, bool inverted)
+{
+	const bool takes_syn = ((TH_SYN & mask) == flags) != inverted;
+	const bool takes_ack = ((TH_ACK & mask) == flags) != inverted;
+
+	if (takes_ack && !takes_syn)
+		rule->no_syn = true;
+	else
+		rule->vague = true;
+}
+
 uint32_t foreign_type_bit(uint32_t rtn)
 {
 	return 1u << (rtn <= RTN_MAX ? rtn : RTN_UNSPEC);
@@ -110,15 +122,18 @@ void foreign_limit_types(struct rule_reading *ret, uint32_t types, bool inverted
 		ret->rule.not_types |= TYPE_NOT_LOCAL;
 }
 
-/* Most checks know neither the type of an address nor the way to it, so for them these are vague conditions. */
+/* Most checks know no type of an address, no way to it and no flags, so for them these are vague conditions. */
 static void push(struct foreign *foreign, struct foreign_rule rule, bool typed)
 {
 	const bool has_way = *rule.exit.name || rule.not_to.ip.family;
 
 	if (!rule.vague) {
-		rule.only_type = typed && !has_way;
-		rule.only_way = has_way && !typed;
-		rule.vague = typed || has_way;
+		const int n = typed + has_way + rule.no_syn;
+
+		rule.only_type = n == 1 && typed;
+		rule.only_way = n == 1 && has_way;
+		rule.only_no_syn = n == 1 && rule.no_syn;
+		rule.vague = n > 0;
 	}
 	*vec_push(&foreign->rules) = rule;
 }

@@ -5,7 +5,14 @@
 #define FOREIGN_NAME 256  /* of tables, chains and sets, with NUL */
 #define FOREIGN_RANGES 15 /* in a multiport match of iptables */
 
-enum set_keys { KEYS_STATES, KEYS_PORTS, KEYS_PROTOS, KEYS_TYPES, KEYS_DEVICES /* only of a verdict map */ };
+enum set_keys {
+	KEYS_STATES,
+	KEYS_PORTS,
+	KEYS_PROTOS,
+	KEYS_TYPES,
+	KEYS_EXITS,   /* names of the devices where a packet leaves */
+	KEYS_DEVICES, /* only of a verdict map */
+};
 struct rule_reading {
 	struct foreign_rule rule;
 	bool has_verdict;
@@ -31,6 +38,8 @@ void foreign_limit_address(struct foreign_rule *rule, bool source, const struct 
 void foreign_exclude_destination(struct foreign_rule *rule, const struct ip *address, const uint8_t mask[16]);
 /* name: n bytes. Without a NUL among them, it is a prefix. */
 void foreign_limit_exit(struct foreign_rule *rule, const char *name, size_t n, bool inverted);
+/* TCP's flags in mask are these, or with inverted are not. */
+void foreign_limit_flags(struct foreign_rule *rule, uint8_t mask, uint8_t flags, bool inverted);
 /* types: a bit for each RTN_ value, as in xt_addrtype. */
 void foreign_limit_types(struct rule_reading *ret, uint32_t types, bool inverted);
 uint32_t foreign_type_bit(uint32_t rtn);

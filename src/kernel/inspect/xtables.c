@@ -63,7 +63,9 @@ static bool read_ports(const struct xt_part *match, struct rule_reading *ret)
 	if (is_named(match, "tcp")) {
 		copy_info(match, &tcp, sizeof(tcp));
 		set_ports(tcp.dpts, tcp.invflags & XT_TCP_INV_DSTPT, ret);
-		return is_any_port(tcp.spts) && !tcp.invflags && !tcp.option && !tcp.flg_mask && !tcp.flg_cmp;
+		if (tcp.flg_mask || tcp.flg_cmp || tcp.invflags & XT_TCP_INV_FLAGS)
+			foreign_limit_flags(&ret->rule, tcp.flg_mask, tcp.flg_cmp, tcp.invflags & XT_TCP_INV_FLAGS);
+		return is_any_port(tcp.spts) && !(tcp.invflags & ~XT_TCP_INV_FLAGS) && !tcp.option;
 	}
 	if (is_named(match, "udp")) {
 		copy_info(match, &udp, sizeof(udp));

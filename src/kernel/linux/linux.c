@@ -175,6 +175,41 @@ static void take_flows(struct kernel_linux *l, const struct filter_rows *want)
 	(void)flows_forget(&l->flows, ops, n);
 }
 
+static void add_one_way(const struct kernel_linux *l, const struct element *element, struct vs_keys *ret)
+{
+	if (element->kind != ELEMENT_ONE_WAY || element->key.proto != PROTO_TCP)
+		return;
+	if (!l->traffic.shows_flags[element->key.ip.family == AF_INET6])
+		*vec_push(&ret->list) = element->key;
+}
+
+/* Frees keys. */
+static void adopt_one_way(struct kernel_linux *l, struct vs_keys *keys)
+{
+	if (keys->list.n && !l->traffic.untracked)
+		flows_adopt_one_way(&l->flows, keys->list.v, keys->list.n);
+	free(keys->list.v);
+}
+
+static void adopt_all_one_way(struct kernel_linux *l, const struct filter_rows *want)
+{
+	struct vs_keys keys = { 0 };
+
+	for (size_t i = 0; i < want->n_elements; i++)
+		add_one_way(l, &want->elements[i], &keys);
+	adopt_one_way(l, &keys);
+}
+
+static void adopt_new_one_way(struct kernel_linux *l, const struct op *ops, size_t n, const struct op_result *results)
+{
+	struct vs_keys keys = { 0 };
+
+	for (size_t i = 0; i < n; i++)
+		if (!ops[i].gone && results[i].code == 0)
+			add_one_way(l, &ops[i].element, &keys);
+	adopt_one_way(l, &keys);
+}
+
 static int prepare(struct kernel *k, const struct filter_rows *want, struct err *err)
 {
 	struct kernel_linux *l = self(k);
@@ -189,6 +224,7 @@ static int prepare(struct kernel *k, const struct filter_rows *want, struct err 
 		if (l->yielded && !l->traffic.yields)
 			take_flows(l, want);
 		l->yielded = l->traffic.yields;
+		adopt_all_one_way(l, want);
 	}
 	if (!code)
 		code = binding_prepare(&l->binding, err);
@@ -264,9 +300,12 @@ static void apply(struct kernel *k, const struct op *ops, size_t n, struct op_re
 		if (!self(k)->traffic.untracked && !self(k)->traffic.yields)
 			(void)flows_forget(&self(k)->flows, ops, n);
 		return;
+	case OP_FILTER:
+		write_filter(self(k), ops, n, ret);
+		adopt_new_one_way(self(k), ops, n, ret);
+		return;
 	case OP_GUARD:
 	case OP_UNSERVE:
-	case OP_FILTER:
 	case OP_UNFILTER:
 		write_filter(self(k), ops, n, ret);
 		return;

@@ -273,10 +273,7 @@ void reconcile_host_info(const struct reconcile *r, uint8_t family, struct host_
 		if (!vs->present || !vs->served || (family && family != vs->key.ip.family))
 			continue;
 		*vec_push(&ret->services) = vs->key;
-		if (vs->exposure == EXPOSURE_DIRECT)
-			ret->n_direct += vs->n_rs;
-		else
-			ret->n_nat += vs->n_rs;
+		host_info_add_method(ret, vs->key.ip.family, vs->exposure == EXPOSURE_DIRECT);
 		if (seen_vs_steered(vs))
 			ips_set(&ret->steered, &vs->key.ip, true);
 		for (size_t i = 0; i < vs->n_rs && (ret->backends.n == before || ret->backends.n < BACKENDS_SURVEYED); i++)

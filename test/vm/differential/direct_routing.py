@@ -4,6 +4,7 @@ connection close, or a wait takes 15 minutes. keepalived.py compares the rest.
 
     direct_routing.py [-l | -q | -m] [CASE…]    as root on a kernel with IPVS; SLUICE names the program"""
 import itertools
+import signal
 import socket
 import subprocess
 import sys
@@ -12,8 +13,8 @@ import time
 
 import director_talks as talks
 import rig
-from director_network import PORT, Network, Virtual, addresses
-from director_table import DIRECT, masquerade, stateful_firewall
+from director_network import PORT, Network, Virtual, address, addresses
+from director_table import DIRECT, iptables, masquerade, nft, stateful_firewall
 from director_talks import Case
 
 CASES = [Case(talks.source, method, "tcp", family) for method, family in itertools.product(DIRECT, rig.FAMILIES)]
@@ -138,6 +139,51 @@ def a_firewall_sees_the_true_flags(net):
     assert "packets 0" not in rules, rules
 
 
+def a_reload_of_the_firewall_leaves_no_connection_hanging(net):
+    """sluice pauses, so that the handshake falls between the loss of its table and the repair."""
+    net.options = "--shared-filter"
+    move(net)
+    net.sluice.process.send_signal(signal.SIGSTOP)
+    rig.run("nft flush ruleset")
+    stateful_firewall()
+    conns = [talks.connect(net, case) for case in CASES]
+    net.sluice.process.send_signal(signal.SIGCONT)
+    for conn in conns:
+        talks.ask(conn)
+
+
+def a_half_close_works_after_a_change_from_nat(net):
+    """conntrack checks the sequence numbers of the older connection, whose FIN it does not see."""
+    def serve(forwarding):
+        rig.write_manifest(net.manifests, rig.service("web", address("DR", 4), [address("d1", 4)], PORT, PORT,
+                                                      annotations={"sluice/forwarding": forwarding}))
+
+    net.keep_only_vrrp(net.export("--vrrp-only").stdout)
+    rig.run("ipvsadm -C")
+    serve("masquerade")
+    net.sluice.start(f"--manifests {net.manifests} --bind-mode=vrrp --masquerade-all")
+    net.sluice.await_ready()
+    conn = talks.connect(net, CASES[0])
+    talks.ask(conn)
+    serve("route")
+    rig.until(lambda: "Route" in rig.run("ipvsadm -Ln"), "the Service does not change", pause_s=1)
+    close_in_order(conn)
+
+
+def a_firewall_that_wants_syns_passes_short_connections(net):
+    """It never worked with keepalived. Such rules usually come first."""
+    for load in (lambda: iptables("-A INPUT -p tcp ! --syn -m state --state NEW -j DROP", tools=["iptables-legacy"]),
+                 lambda: iptables("-A INPUT -p tcp ! --syn -m state --state NEW -j DROP", tools=["iptables-nft"]),
+                 lambda: nft("chain input { type filter hook input priority 0; tcp flags != syn ct state new drop; }")):
+        net.sluice.stop()
+        rig.run("nft flush ruleset")
+        rig.run("iptables-legacy -F")
+        load()
+        net.start_sluice(net.export())
+        assert talks.result(net, CASES[0])
+        assert "no SYN" in net.sluice.says("status")
+
+
 def a_saved_ruleset_loads(net):
     move(net)
     net.sluice.stop()
@@ -147,7 +193,9 @@ def a_saved_ruleset_loads(net):
 
 ALL = rig.by_name(a_wait_ends_two_minutes_after_the_last_close, also_without_connection_tracking, also_after_a_long_pause,
                   a_reset_ends_a_wait, a_late_reset_passes_an_open_port, a_reused_port_is_not_delayed,
-                  no_call_fails_while_sluice_starts, a_firewall_sees_the_true_flags, a_saved_ruleset_loads)
+                  no_call_fails_while_sluice_starts, a_firewall_sees_the_true_flags,
+                  a_reload_of_the_firewall_leaves_no_connection_hanging, a_half_close_works_after_a_change_from_nat,
+                  a_firewall_that_wants_syns_passes_short_connections, a_saved_ruleset_loads)
 
 if __name__ == "__main__":
     sys.exit(rig.main(__doc__, ALL, lambda name: rig.play(name, with_keepalived, ALL[name]), quick=list(ALL)[:1]))

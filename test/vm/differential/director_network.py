@@ -22,7 +22,7 @@ import time
 import rig
 from rig import FAMILIES, both, sysctl
 
-PORT, STICKY_PORT, OWN_PORT, FTP_PORT = 80, 443, 22, 21
+PORT, STICKY_PORT, OWN_PORT, FTP_PORT, DATA_PORT = 80, 443, 22, 21, 50000
 METHODS = ("NAT", "DR", "TUN")
 SERVERS = {"NAT": ("n1", "n2"), "DR": ("d1", "d2"), "TUN": ("d1", "d2")}
 NUMBERS = {"router": 1, "director": 2, "NAT": 10, "DR": 11, "TUN": 12, "n1": 21, "n2": 22, "d1": 31, "d2": 32}
@@ -93,7 +93,8 @@ class Server:
         with conn, contextlib.suppress(OSError):
             while data := conn.recv(1 << 16):
                 if data == b"PASV\r\n":
-                    conn.sendall(b"227 Entering Passive Mode (%s,1,187)\r\n" % address(self.name, 4).replace(".", ",").encode())
+                    conn.sendall(b"227 Entering Passive Mode (%s,%d,%d)\r\n" %
+                                 (address(self.name, 4).replace(".", ",").encode(), *divmod(DATA_PORT, 256)))
                 elif data.endswith(b"\n"):
                     conn.sendall(self.reply(peer))
             conn.sendall(b"bye\n")
@@ -149,7 +150,7 @@ class Network:
             sysctl("ipv4/conf/all/arp_announce", 2)
             self.spaces[name].ip([*rig.address_lines("lo", shared), "link set tunl0 up", "link set ip6tnl0 up",
                                   f"address add {address('TUN', 4)} dev tunl0"])
-        self.servers[name] = Server(self.spaces[name], name, [PORT, STICKY_PORT, FTP_PORT], addresses(name) + shared)
+        self.servers[name] = Server(self.spaces[name], name, [PORT, STICKY_PORT, FTP_PORT, DATA_PORT], addresses(name) + shared)
 
     # ---- keepalived ----
 
@@ -157,9 +158,10 @@ class Network:
         check = "TCP_CHECK {\n connect_timeout 2\n }" if vs.protocol == "tcp" else ""
         servers = "".join(f" real_server {address(name, vs.family)} {vs.port} {{\n weight {int(name not in drained)}\n"
                           f" {check}\n }}\n" for name in SERVERS[vs.method])
+        sticky = vs.port == STICKY_PORT or (vs.port, vs.method) == (FTP_PORT, "DR")
         return (f"virtual_server {address(vs.method, vs.family)} {vs.port} {{\n delay_loop 20\n lb_algo wrr\n"
                 f" lb_kind {vs.method}\n protocol {vs.protocol.upper()}\n"
-                f" {'persistence_timeout 3000' * (vs.port == STICKY_PORT)}\n{servers}}}\n")
+                f" {'persistence_timeout 3000' * sticky}\n{servers}}}\n")
 
     def configuration(self, drained=()):
         v4, v6 = ("".join(f"  {address(method, family)}\n" for method in self.holds) for family in FAMILIES)

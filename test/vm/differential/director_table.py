@@ -18,7 +18,8 @@ import collections
 import itertools
 
 import director_talks as talks
-from director_network import FTP_PORT, INSIDE, LAN, METHODS, OWN_PORT, SERVERS, Virtual, address, addresses, virtual_servers
+from director_network import (DATA_PORT, FTP_PORT, INSIDE, LAN, METHODS, OWN_PORT, SERVERS, Virtual, address, addresses,
+                              virtual_servers)
 from director_talks import Case
 from firewalld import Firewalld
 from rig import FAMILIES, run, sysctl
@@ -36,6 +37,7 @@ CHANGES = {
     "Packet mark": Change(lambda case, lost: case.method == "NAT" and all("sees" in fact for fact in lost), "0x4000"),
     "Rule for untracked packets": Change(lambda case, lost: True, "accepts untracked packets"),
     "Connection limit": Change(lambda case, lost: case.talk is talks.many_at_once, "counts connections"),
+    "Reload of the firewall": Change(lambda case, lost: case.talk is talks.reload_while_stopped, "are flushed", is_general=True),
     "Forwarding": Change(lambda case, lost: case.talk is talks.past_the_director, "forward packets between its networks"),
     "Other sysctls": Change(lambda case, lost: case.talk is talks.settings, "early demux", is_general=True),
     "The director as a client": Change(lambda case, lost: case.client == "director" and "works" not in lost,
@@ -126,6 +128,11 @@ def nftables(net):
     stateful_firewall()
 
 
+@setup(Case(talks.reload_while_stopped, "DR"), methods=["DR"], changes=["Reload of the firewall"])
+def reload(net):
+    stateful_firewall()
+
+
 def classic_firewall(tools):
     iptables("-A INPUT -m state --state RELATED,ESTABLISHED -j ACCEPT", "-A INPUT -i lo -j ACCEPT", "-A INPUT -p 112 -j ACCEPT",
              "-A INPUT -p icmp -j ACCEPT", "-A INPUT -p ipv6-icmp -j ACCEPT",
@@ -156,6 +163,14 @@ def firewalld(net):
     """It drops the replies of NAT under keepalived, as invalid."""
     net.others.append(Firewalld(net.folder, '<service name="http"/><service name="https"/><port protocol="udp" port="80"/>'
                                             '<protocol value="vrrp"/><masquerade/><forward/>'))
+
+
+@setup(*calls(families=[4]), methods=DIRECT)
+def syns_only_for_ipv6(net):
+    """That rule would make sluice show conntrack the true flags, but only those of its family."""
+    stateful_firewall()
+    iptables("-A INPUT -p tcp ! --syn -m state --state NEW -j DROP", tools=["ip6tables-nft"])
+    net.table = [vs for vs in net.table if vs.family == 4]
 
 
 @setup(*BASICS)
@@ -220,7 +235,14 @@ def masquerade_elsewhere(net):
     """None of these rules can match."""
     iptables("-t nat -A POSTROUTING -s 172.17.0.0/16 ! -o docker0 -j MASQUERADE", "-t nat -A POSTROUTING -o eth1 -j MASQUERADE",
              f"-t nat -A POSTROUTING ! -d {LAN[4]}0/24 -j MASQUERADE", "-t nat -A POSTROUTING -m mark --mark 8 -j MASQUERADE",
-             f"-t nat -A POSTROUTING -s {LAN[4]}0/24 -o eth0 -j MASQUERADE", tools=["iptables-nft"])
+             f"-t nat -A POSTROUTING -s {LAN[4]}0/24 -o eth0 -j MASQUERADE",
+             "-t nat -A POSTROUTING -m conntrack --ctstate DNAT -j MASQUERADE", tools=["iptables-nft"])
+    masquerade('oifname { "eth1", "eth2" }')
+
+
+@setup(*calls(), methods=["NAT"], changes=["Masquerade rule"])
+def masquerade_by_sets(net):
+    masquerade('oifname { "eth0", "eth1" }')
 
 
 @setup(*calls(), methods=["NAT"])
@@ -265,6 +287,13 @@ def forward_drops(net):
     """As with ufw or Docker, and as the doctor advises. Replies do not pass the director."""
     iptables("-P FORWARD DROP")
     sysctl("ipv6/conf/all/forwarding", 0)
+
+
+@setup(Case(talks.ftp_data, "DR"), Case(talks.source, "DR"), methods=["DR"])
+def ftp_with_persistence(net):
+    stateful_firewall(first=f"tcp dport {{ {FTP_PORT}, {DATA_PORT} }} ct state new accept")
+    masquerade("oifname eth0")
+    net.table.append(Virtual("DR", 4, "tcp", FTP_PORT))
 
 
 @setup(Case(talks.ftp_in_maintenance, "NAT"), methods=["NAT"], changes=["FTP"])

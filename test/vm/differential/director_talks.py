@@ -6,7 +6,7 @@ import subprocess
 import time
 
 import rig
-from director_network import AFFINE, FTP_PORT, OUTSIDE, OWN_PORT, PORT, SERVERS, STICKY_PORT, address
+from director_network import AFFINE, DATA_PORT, FTP_PORT, OUTSIDE, OWN_PORT, PORT, SERVERS, STICKY_PORT, address
 
 TIMEOUT_S = 4
 LONG_PAUSE_S = 400  # conntrack keeps an entry that has seen no reply for 300 s, and IPVS a connection for 900 s
@@ -146,14 +146,31 @@ def settings(net, case):
     return set(rig.run("sysctl " + " ".join("net/" + key for key in keys)).splitlines())
 
 
+def reload_while_stopped(net, case):
+    rules, ran = rig.run("nft list table inet operator"), net.runs_sluice()
+    net.sluice.stop()
+    rig.run("nft -f -", "flush ruleset\n" + rules)
+    try:
+        return source(net, case)
+    finally:
+        if ran:
+            net.sluice.launch(net.sluice.process.args)
+            net.sluice.await_ready()
+
+
+def ftp_data(net, case):
+    """With persistence, IPVS sends high ports to the client's server."""
+    return {"works"} if call(net, case, port=FTP_PORT) == call(net, case, port=DATA_PORT) else set()
+
+
 def ftp_in_maintenance(net, case):
-    """A client that is logged in at a server which is taken out starts a transfer. The data port is STICKY_PORT."""
+    """A client that is logged in at a server which is taken out starts a transfer."""
     with connect(net, case, FTP_PORT) as control:
         net.take_out(ask(control)[0])
         try:
             control.sendall(b"PASV\r\n")
             control.recv(99)
-            call(net, case, port=STICKY_PORT)
+            call(net, case, port=DATA_PORT)
         finally:
             net.take_out()
     return {"works"}

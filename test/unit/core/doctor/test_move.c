@@ -2,9 +2,11 @@
 #include "core/doctor/doctor.h"
 
 #include "base/text.h"
+#include "core/doctor/firewall_eval.h"
 #include "test/unit/support/unit.h"
 
 #include <string.h>
+#include <sys/socket.h>
 
 #define MAY "ClientsMayBeMasqueraded"
 
@@ -175,6 +177,31 @@ static void a_firewall_mark_matters_beside_tracking_rules(void **state)
 	}
 }
 
+/* sluice leaves the flags alone only if no earlier rule can let a Service's packets pass. */
+static void a_rule_against_pickups_counts_if_nothing_precedes_it(void **state)
+{
+	static const struct {
+		uint16_t accepted_port; /* 0: no rule precedes it */
+		bool certain;
+	} cases[] = { { 0, true }, { 22, true }, { 80, false } };
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		const uint16_t port = cases[i].accepted_port;
+		struct host_info s = director();
+
+		s.foreign.chains.v[0].hook = HOOK_INPUT;
+		if (port)
+			*vec_push(&s.foreign.rules) =
+				(struct foreign_rule){ ACCEPT, .goal = { .port_from = port, .port_to = port } };
+		*vec_push(&s.foreign.rules) = (struct foreign_rule){
+			.verdict = FOREIGN_DROP, .states = CT_NEW, .vague = true, .no_syn = true, .only_no_syn = true
+		};
+		assert_int_equal(firewall_find_pickup_drop(&s.foreign, AF_INET) != NULL, cases[i].certain);
+		assert_null(firewall_find_pickup_drop(&s.foreign, AF_INET6));
+		host_info_fini(&s);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -182,6 +209,7 @@ int main(void)
 		cmocka_unit_test(a_rule_that_changes_nothing_gets_no_warning),
 		cmocka_unit_test(many_connections_need_room),
 		cmocka_unit_test(a_firewall_mark_matters_beside_tracking_rules),
+		cmocka_unit_test(a_rule_against_pickups_counts_if_nothing_precedes_it),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

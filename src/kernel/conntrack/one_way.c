@@ -1,0 +1,55 @@
+/* Entries that conntrack made without the rules of kernel/filter/one_way.c: before an upgrade, while a Service used NAT, or while
+ * a firewall's reload had removed the filter. */
+#include "kernel/conntrack/entry.h"
+#include "kernel/conntrack/flows.h"
+
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/netfilter/nfnetlink_conntrack.h>
+
+struct search {
+	const struct vs_key *keys; /* sorted */
+	size_t n_keys;
+	VEC(struct connection) found;
+};
+
+static int key_order(const void *a, const void *b)
+{
+	return vs_cmp(a, b);
+}
+
+static int take_row(void *ctx, const struct nlmsghdr *nlh)
+{
+	struct search *search = ctx;
+	struct connection c;
+
+	if (flows_get_any(nlh, 0, &c) != 0 || c.vs.proto != PROTO_TCP || c.flow.picked_up || flow_is_closed(&c.flow))
+		return 0;
+	if (bsearch(&c.vs, search->keys, search->n_keys, sizeof(*search->keys), key_order))
+		*vec_push(&search->found) = c;
+	return 0;
+}
+
+static void adopt(struct nl_sock *nl, const struct connection *c)
+{
+	const bool direct = c->rs.port == c->vs.port && ip_equal(&c->rs.ip, &c->vs.ip);
+
+	if (direct && c->flow.state == FLOW_SYN) /* it would wait for a reply, and call the client's packets invalid */
+		(void)entry_delete(nl, c);
+	else /* the server will acknowledge a FIN that conntrack has not seen, which is invalid too */
+		(void)entry_trust(nl, c);
+}
+
+void flows_adopt_one_way(struct flows *flows, struct vs_key *keys, size_t n)
+{
+	const struct nfgenmsg head = { .nfgen_family = AF_UNSPEC, .version = NFNETLINK_V0 };
+	const uint16_t type = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET;
+	CLEANUP(nl_batch_fini) struct nl_batch request = { 0 };
+	struct search search = { .keys = keys, .n_keys = n };
+
+	qsort(keys, n, sizeof(*keys), key_order);
+	nl_batch_end(&request, nl_batch_put(&request, type, NLM_F_DUMP, &head, sizeof(head), 0));
+	(void)!nl_read(&flows->nl, &request, &(struct nl_reader){ take_row, NULL, &search }, NULL);
+	for (size_t i = 0; i < search.found.n; i++)
+		adopt(&flows->nl, &search.found.v[i]);
+	free(search.found.v);
+}
