@@ -226,8 +226,8 @@ persistenceTimeoutSeconds. filter and unfilter have filter: {kind, added, source
 *problems*: list of {object, reason, text, severity, advice}, as in *sluice-status*(8). severity is "error", "warning" or "advice".++
 *wanted*: {virtualServers, boundAddresses, servedKeys, healthChecks}: the state that the Services need. virtualServers is a list as in
 *sluice-status*(8), with address, port and weight of the realServers. servedKeys are the keys that accept new connections, such as
-"10.96.0.10:80/tcp". healthChecks is a list of {service, check, intervalSeconds, timeoutSeconds, fall, rise, status, text, host,
-first, made}; made is false if *--health-checks* turns it off.++
+"10.96.0.10:80/tcp". healthChecks is a list of {service, check, intervalSeconds, timeoutSeconds, retrySeconds, fall, rise,
+status, text, host, first, made}; made is false if *--health-checks* turns it off.++
 *complete*: false if some objects could not be read.
 
 # EXIT STATUS

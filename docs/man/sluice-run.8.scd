@@ -421,6 +421,10 @@ A Service can have settings of its own. A wrong value is reported, and the annot
 *sluice/health-check-text*: _TEXT_
 	The page or the response has to contain this text. A *tcp* check without a payload looks for it in the server's greeting.
 
+*sluice/health-check-retry*: _DURATION_
+	The pause between the end of a failed check and the next one, until the backend is out of service. Without it, the next
+	check is due within a second.
+
 *sluice/health-check-first*: *true* or *false*
 	*true*: a new backend gets no connections before it has passed a check. At a start, backends that the kernel has in
 	service are not new.

@@ -29,6 +29,8 @@ struct mono rise_fall_next(const struct rise_fall *verdict, const struct check *
 
 	if (!mono_set(began))
 		return verdict->first ? now : slot(check, phase, now);
+	if (verdict->against && !verdict->failing && check->retry_ms)
+		return mono_after(now, check->retry_ms);
 	next = verdict->against ? mono_after(began, check->interval_ms < AGAIN_MS ? check->interval_ms : AGAIN_MS)
 				: slot(check, phase, mono_after(began, (check->interval_ms + 1) / 2));
 	return next.ms > now.ms ? next : now;

@@ -17,5 +17,6 @@ struct rise_fall {
 bool rise_fall_add(struct rise_fall *verdict, const struct check *check, bool passed, struct mono now);
 
 /* When the next check begins; began: the last one, MONO_NEVER if there was none. phase: any number that differs between backends. It spreads
- * their checks evenly over the interval, and keeps them so. */
+ * their checks evenly over the interval, and keeps them so. After a check, now is its end.
+ * check->retry_ms replaces AGAIN_MS for failures, and counts from that end. */
 struct mono rise_fall_next(const struct rise_fall *verdict, const struct check *check, uint64_t phase, struct mono began, struct mono now);

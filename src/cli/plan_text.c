@@ -207,7 +207,14 @@ static void add_check_settings(const struct check *check, struct text *ret)
 
 	text_add(ret, "every ");
 	text_add_span(ret, check->interval_ms);
-	text_add(ret, "%s, timeout ", check->interval_ms > 1000 ? " (1s to confirm a change)" : "");
+	if (check->retry_ms) {
+		text_add(ret, " (");
+		text_add_span(ret, check->retry_ms);
+		text_add(ret, " after a failure)");
+	} else if (check->interval_ms > 1000) {
+		text_add(ret, " (1s to confirm a change)");
+	}
+	text_add(ret, ", timeout ");
 	text_add_span(ret, check->timeout_ms);
 	text_add(ret, ", out after %" PRIu32 " failed, back after %" PRIu32 " passed", check->fall, check->rise);
 	for (size_t i = 0; i < ARRAY_SIZE(more); i++)
@@ -393,8 +400,9 @@ static void add_check(const void *of, size_t i, struct text *ret)
 	CLEANUP(free_p) char *url = check_format(c);
 
 	status_add_json(ret, JSON_COMPACT, json_pack(
-		"{s:s, s:s, s:o, s:o, s:i, s:i, s:o, s:o, s:o, s:b, s:b}", "service", plan->checks[i].service, "check", url,
+		"{s:s, s:s, s:o, s:o, s:o, s:i, s:i, s:o, s:o, s:o, s:b, s:b}", "service", plan->checks[i].service, "check", url,
 		"intervalSeconds", status_seconds(c->interval_ms), "timeoutSeconds", status_seconds(c->timeout_ms),
+		"retrySeconds", c->retry_ms ? status_seconds(c->retry_ms) : json_null(),
 		"fall", (int)c->fall, "rise", (int)c->rise, "status", status_word(c->statuses), "text", status_word(c->text),
 		"host", status_word(c->host_header), "first", plan->checks[i].first, "made", !plan->checks_off));
 }

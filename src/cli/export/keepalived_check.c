@@ -6,11 +6,23 @@
 
 #define RETRY 1
 #define RETRY_DNS 3
+#define RETRY_MS 1000
+#define RETRY_HTTP_MS 3000
 #define STATUSES "200-299"
 #define SMTP_GREETING "220"
 #define ANY_PAYLOAD "ping" /* keepalived sends random bytes */
 #define SECOND_CHECK "a Service has one check with one request, and this server has more"
 #define REGEX_OPTIONS " regex_no_match regex_options regex_min_offset regex_max_offset "
+
+/* Unlike the other timers, it may be 0. */
+static int64_t retry_delay_ms(struct keepalived_reading *r, const struct setting *s, int64_t usual_ms)
+{
+	const char *word = s ? setting_word(s, 0) : "";
+
+	if (*word == '0' && !word[strspn(word, "0.")])
+		return CHECK_SPAN_MIN_MS;
+	return keepalived_timer_ms(r, s, usual_ms);
+}
 
 struct keepalived_defaults keepalived_inherit(struct keepalived_reading *r, const struct setting *block,
 					      struct keepalived_defaults outer)
@@ -19,6 +31,7 @@ struct keepalived_defaults keepalived_inherit(struct keepalived_reading *r, cons
 
 	outer.interval_ms = keepalived_timer_ms(r, setting_find(block, "delay_loop"), outer.interval_ms);
 	outer.timeout_ms = keepalived_timer_ms(r, setting_find(block, "connect_timeout"), outer.timeout_ms);
+	outer.retry_ms = retry_delay_ms(r, setting_find(block, "delay_before_retry"), outer.retry_ms);
 	outer.retry = keepalived_number(r, setting_find(block, "retry"), INT32_MAX, outer.retry);
 	if (virtualhost)
 		outer.virtualhost = setting_word(virtualhost, 0);
@@ -232,6 +245,13 @@ static bool take_smtp_host(struct keepalived_reading *r, const struct setting *s
 	return true;
 }
 
+static int64_t usual_retry_ms(const struct setting *s, int64_t interval_ms)
+{
+	if (lvs_listed(" HTTP_GET SSL_GET ", s->keyword))
+		return RETRY_HTTP_MS;
+	return setting_is(s, "DNS_CHECK") ? interval_ms : RETRY_MS;
+}
+
 /* The first failure is no retry. One success brings a server back. */
 static void take_timing(struct keepalived_reading *r, const struct setting *s, struct keepalived_defaults own,
 			struct check *check)
@@ -244,6 +264,8 @@ static void take_timing(struct keepalived_reading *r, const struct setting *s, s
 	check->timeout_ms = own.timeout_ms;
 	check->fall = own.retry < CHECK_TIMES_MAX ? own.retry + 1 : CHECK_TIMES_MAX;
 	check->rise = 1;
+	if (check->fall > 1)
+		check->retry_ms = own.retry_ms ? own.retry_ms : usual_retry_ms(s, own.interval_ms);
 }
 
 static bool take_check(struct keepalived_reading *r, const struct setting *s, struct keepalived_defaults defaults,

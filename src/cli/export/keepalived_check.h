@@ -5,11 +5,12 @@
 /* What a check inherits from its real server, and that from its virtual server. */
 struct keepalived_defaults {
 	int64_t interval_ms, timeout_ms;
+	int64_t retry_ms;        /* 0: each kind of check has its own default */
 	uint32_t retry;          /* KEEPALIVED_NO_RETRY: each kind of check has its own default */
 	const char *virtualhost; /* NULL: none */
 };
 #define KEEPALIVED_NO_RETRY UINT32_MAX
-#define KEEPALIVED_DEFAULTS ((struct keepalived_defaults){ 60000, 5000, KEEPALIVED_NO_RETRY, NULL })
+#define KEEPALIVED_DEFAULTS ((struct keepalived_defaults){ 60000, 5000, 0, KEEPALIVED_NO_RETRY, NULL })
 
 /* outer, with the settings of block in place of its own. */
 struct keepalived_defaults keepalived_inherit(struct keepalived_reading *r, const struct setting *block,

@@ -82,6 +82,8 @@ static void take_timing(struct ldirectord_checker *c, struct ldirectord_times ow
 	c->check.timeout_ms = INT64_C(1000) * timeout_s(own, global, c->probe == PROBE_CONNECT);
 	c->check.fall = failures < CHECK_TIMES_MAX ? failures : CHECK_TIMES_MAX;
 	c->check.rise = 1;
+	if (c->check.fall > 1)
+		c->check.retry_ms = c->check.interval_ms;
 }
 
 /* A number N as type means N connects between two negotiations. For UDP, "connect" is a ping. */

@@ -178,6 +178,7 @@ static void compare_check(struct comparison *c, const struct member *m)
 	check.interval_ms = first->interval_ms;
 	check.timeout_ms = first->timeout_ms;
 	check.fall = first->fall;
+	check.retry_ms = first->retry_ms;
 	if (!check_equal(first, &check))
 		c->other_request = m;
 }

@@ -108,6 +108,8 @@ static void take_check(struct draft *d, const struct check *check)
 	annotate_span(d, "health-check-interval", check->interval_ms);
 	annotate_span(d, "health-check-timeout", check->timeout_ms);
 	annotate_number(d, "health-check-fall", check->fall);
+	if (check->retry_ms)
+		annotate_span(d, "health-check-retry", check->retry_ms);
 	annotate_number(d, "health-check-rise", check->rise);
 	draft_annotate(d, "health-check-first", "true");
 }

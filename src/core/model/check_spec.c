@@ -318,9 +318,9 @@ static bool texts_equal(const char *a, const char *b)
 
 bool check_equal(const struct check *a, const struct check *b)
 {
-	_Static_assert(sizeof(void *) != 8 || sizeof(struct check) == 72, "compare the new member too, and change test_model.c");
+	_Static_assert(sizeof(void *) != 8 || sizeof(struct check) == 80, "compare the new member too, and change test_model.c");
 	return a->kind == b->kind && a->port == b->port && a->rise == b->rise && a->fall == b->fall && a->interval_ms == b->interval_ms &&
 	       a->timeout_ms == b->timeout_ms && strcmp(a->host, b->host) == 0 && strcmp(a->path, b->path) == 0 &&
-	       a->dns_type == b->dns_type && texts_equal(a->host_header, b->host_header) &&
+	       a->retry_ms == b->retry_ms && a->dns_type == b->dns_type && texts_equal(a->host_header, b->host_header) &&
 	       texts_equal(statuses_of(a), statuses_of(b)) && texts_equal(a->text, b->text);
 }

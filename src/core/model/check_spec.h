@@ -18,6 +18,7 @@ struct check {
 	uint16_t dns_type;   /* of the query; 0 for other kinds */
 	uint32_t rise, fall; /* how many answers in a row put a backend back into service, or out of it */
 	int64_t interval_ms, timeout_ms;
+	int64_t retry_ms;    /* the pause after a failed check of a backend in service; 0: see check/rise_fall.h */
 	const char *host;    /* http: goes into the Host header, with the port; dns: the name to ask for; "": none */
 	const char *path;    /* http: "/healthz"; tcp, udp: what to send, with escapes like %00; else "" */
 	const char *host_header; /* sent as it is, in place of host; NULL: none */

@@ -77,6 +77,8 @@ static const struct annotation {
 	  "Successes in a row that bring a backend back into service." },
 	{ PREFIX "health-check-fall", SERVICE(check.fall), &a_count, "3", NULL,
 	  "Failures in a row that take a backend out of service." },
+	{ PREFIX "health-check-retry", SERVICE(check.retry_ms), &a_span, NULL, NULL,
+	  "The pause after a failed check, until the backend is out of service. Without it, the next check is due within 1 s." },
 	{ PREFIX "health-check-first", SERVICE(check_first), &a_truth, "false", "true",
 	  "A new backend gets no connections before it has passed a check." },
 	{ PREFIX "if-all-fail", SERVICE(if_all_fail), &a_last_resort, "--if-all-fail", "backup-or-refuse",
@@ -179,6 +181,7 @@ static const char *translate(const char *name)
 		{ "tcp-check", PREFIX "health-check" },
 		{ "http-get", PREFIX "health-check" },
 		{ "delay-loop", PREFIX "health-check-interval" },
+		{ "delay-before-retry", PREFIX "health-check-retry" },
 		{ "connect-timeout", PREFIX "health-check-timeout" },
 	};
 

@@ -75,6 +75,30 @@ static void fall_and_rise(void **state)
 	assert_true(verdict.known);
 }
 
+/* Each check takes 500 ms. Returns the pause after it. */
+static int64_t pause_after(struct rise_fall *verdict, const struct check *check, bool passed)
+{
+	const struct mono began = { 100000 }, end = { 100500 };
+
+	(void)rise_fall_add(verdict, check, passed, end);
+	return rise_fall_next(verdict, check, 0, began, end).ms - end.ms;
+}
+
+static void a_short_outage_is_ridden_out(void **state)
+{
+	struct rise_fall verdict = { .since = { 0 } };
+	struct check check = standard;
+
+	assert_int_equal(pause_after(&verdict, &check, false), 500);
+	check.retry_ms = 7000;
+	assert_int_equal(pause_after(&verdict, &check, true), 4500);
+	assert_int_equal(pause_after(&verdict, &check, false), 7000);
+	assert_int_equal(pause_after(&verdict, &check, false), 7000);
+	assert_int_equal(pause_after(&verdict, &check, false), 4500);
+	assert_true(verdict.failing);
+	assert_int_equal(pause_after(&verdict, &check, true), 500);
+}
+
 /* A small generator, so that a failure can be repeated. */
 static uint32_t chance(uint32_t *seed, uint32_t n)
 {
@@ -154,7 +178,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(annotations_for_checks), cmocka_unit_test(fall_and_rise), cmocka_unit_test(schedules_keep_their_promise),
-		cmocka_unit_test(checks_are_spread),
+		cmocka_unit_test(checks_are_spread), cmocka_unit_test(a_short_outage_is_ridden_out),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -58,6 +58,31 @@ static void a_service_has_one_check(void **state)
 		      "differ in their timing");
 }
 
+/* pause NULL: the annotation is missing. */
+static void assert_retry(const char *conf, const char *pause)
+{
+	CLEANUP(exported_fini) struct exported e = export_of(FIRST_IN, conf);
+	CLEANUP(free_p) char *line = xfmt("sluice/health-check-retry: \"%s\"\n", pause ? pause : "");
+
+	assert_false(e.loses);
+	if (pause ? !strstr(e.manifests.s, line) : !!strstr(e.manifests.s, "health-check-retry"))
+		fail_msg("%s\ngives:\n%s", conf, e.manifests.s);
+}
+
+static void the_pause_before_a_retry_is_kept(void **state)
+{
+	assert_retry(BLOCK(ONE), "1s");
+	assert_retry(BLOCK(REAL("10.0.0.1 80", "HTTP_GET {\nurl {\npath /\n}\n}")), "3s");
+	assert_retry(BLOCK("delay_loop 7\n" REAL("10.0.0.1 80", "DNS_CHECK {\n}")), "7s");
+	assert_retry(BLOCK("delay_before_retry 4\n" ONE), "4s");
+	assert_retry(BLOCK("delay_before_retry 4\n" REAL("10.0.0.1 80", TCP("delay_before_retry 0"))), "10ms");
+	assert_retry(BLOCK("delay_before_retry 4\nretry 0\n" ONE), NULL);
+	assert_retry("checkinterval=6\nfailurecount=2\nvirtual=192.0.2.1:80\n\treal=10.0.0.1:80 masq", "6s");
+	assert_retry("checkinterval=6\nvirtual=192.0.2.1:80\n\treal=10.0.0.1:80 masq", NULL);
+	assert_export(FIRST_IN, BLOCK(ONE REAL("10.0.0.2 80", TCP("delay_before_retry 2"))), LOSES,
+		      CHECKED FIRST " 10.0.0.2:80 3\n", "differ in their timing");
+}
+
 static void the_sorry_server_is_a_backup(void **state)
 {
 	static const char *const tables[] = { FIRST_IN, VS " 10.0.0.9:81 nat 1", FIRST_IN " 10.0.0.9:81 nat 0" };
@@ -132,6 +157,7 @@ int main(void)
 		cmocka_unit_test(a_server_that_no_check_has_taken_out_stays_out),
 		cmocka_unit_test(the_table_decides_for_servers_in_service),
 		cmocka_unit_test(a_service_has_one_check),
+		cmocka_unit_test(the_pause_before_a_retry_is_kept),
 		cmocka_unit_test(the_sorry_server_is_a_backup),
 		cmocka_unit_test(a_backend_is_never_listed_twice),
 		cmocka_unit_test(a_sorry_page_on_the_director_gets_an_address_that_stays),

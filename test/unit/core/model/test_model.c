@@ -144,7 +144,7 @@ static void every_field_of_a_service_counts(void **state)
 	struct cidr ranges[] = { { ips[0], 32 } };
 
 	(void)state;
-	for (int field = 0; field <= 47; field++) {
+	for (int field = 0; field <= 48; field++) {
 		struct service *b = a_service("web", "10.96.0.10");
 
 		switch (field) {
@@ -196,6 +196,7 @@ static void every_field_of_a_service_counts(void **state)
 		case 37: b->check.host_header = "x"; break;
 		case 38: b->check.statuses = "200"; break;
 		case 39: b->check.text = "x"; break;
+		case 48: b->check.retry_ms = 1; break;
 		}
 		assert_int_equal(service_equal(a, b), field == 0);
 		service_free(b);

@@ -31,6 +31,7 @@ static void annotations_for_health_checks(void **state)
 {
 	struct outcome o;
 	struct service *s = service_of(&o, ANNOTATED("sluice/health-check: 'http://:8080/healthz', sluice/health-check-interval: 1m, "
+						     "sluice/health-check-retry: 3s, "
 						     "sluice/health-check-timeout: 500ms, sluice/health-check-rise: '1', sluice/health-check-fall: 100"));
 	const struct check standard = CHECK_STANDARD;
 
@@ -41,6 +42,7 @@ static void annotations_for_health_checks(void **state)
 	assert_string_equal(s->check.path, "/healthz");
 	assert_int_equal(s->check.interval_ms, 60000);
 	assert_int_equal(s->check.timeout_ms, 500);
+	assert_int_equal(s->check.retry_ms, 3000);
 	assert_int_equal(s->check.rise, 1);
 	assert_int_equal(s->check.fall, 100);
 	change_fini(&o.change);
