@@ -13,7 +13,7 @@
 	" ha_suspend warmup inhibit_on_failure log_all_failures url path status_code virtualhost connect_ip connect_port"  \
 	" connect_timeout delay_loop retry nb_get_retry delay_before_retry http_protocol enable_sni fast_recovery regex"   \
 	" regex_stack name type payload require_reply helo_name host snmp_name sorry_server sorry_server_inhibit"          \
-	" sorry_server_lvs_method "
+	" sorry_server_lvs_method net_mask "
 
 /* Outside of virtual servers, but only they use them. */
 #define GLOBAL " smtp_server notify_fifo lvs_notify_fifo SSL "

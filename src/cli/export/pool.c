@@ -206,7 +206,7 @@ static struct comparison compare_checks(const struct pool *pool)
 }
 
 /* Returns whether a server that passes pool->check would also pass its old one. */
-static bool take_check(struct pool *pool, struct translation *t)
+static bool take_check(struct pool *pool, const struct vs_key *vs, struct translation *t)
 {
 	const struct comparison c = compare_checks(pool);
 	const struct member *other = c.other_request ? c.other_request : c.other_timing;
@@ -223,6 +223,9 @@ static bool take_check(struct pool *pool, struct translation *t)
 		return false;
 	pool->check = c.first->configured->check;
 	pool->check.port = c.own_ports ? 0 : check_port(c.first);
+	/* A TCP check without a port counts as a mistake in a Service without a TCP port. */
+	if (vs->proto != PROTO_TCP && !check_is_datagram(&pool->check) && !c.other_port)
+		pool->check.port = check_port(c.first);
 	return !c.any_weaker;
 }
 
@@ -290,7 +293,7 @@ void pool_join(const struct old_director *director, const struct survey_vs *vs, 
 		ret->way = sorry->forwarding;
 	if (sorry)
 		take_sorry(director, sorry, key, t, ret);
-	take_weights(ret, take_check(ret, t), t);
+	take_weights(ret, take_check(ret, key, t), t);
 }
 
 void pool_fini(struct pool *pool)

@@ -25,6 +25,7 @@ static void checks_are_translated(void **state)
 {
 	static const struct row rows[] = {
 		{ "weight 1", "unchecked", NULL },
+		{ "net_mask 255.255.255.0", "unchecked", NULL },
 		{ "TCP_CHECK {\n connect_ip 10.0.0.1\n connect_port 80\n}", "tcp" USUAL, NULL },
 		{ "TCP_CHECK { connect_port 81 }", "tcp://:81" USUAL, NULL },
 		{ "TCP_CHECK {\n nb_get_retry 5\n connect_timeout 0.25\n}", "tcp 60000/250/2", NULL },

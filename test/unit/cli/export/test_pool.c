@@ -58,6 +58,16 @@ static void a_service_has_one_check(void **state)
 		      "differ in their timing");
 }
 
+static void a_tcp_check_of_a_udp_server_keeps_its_port(void **state)
+{
+	const char *table = "192.0.2.1:53/udp wrr\n 10.0.0.1:53 nat 3";
+
+	assert_export(table, "virtual_server 192.0.2.1 53 {\n" REAL("10.0.0.1 53", TCP("")) "}", COMPLETE,
+		      "192.0.2.1:53 tcp://:53 60000/5000/2\n 10.0.0.1:53 3\n", NULL);
+	assert_export(table, "virtual_server 192.0.2.1 53 {\n" REAL("10.0.0.1 53", "UDP_CHECK {\n}") "}", COMPLETE,
+		      "192.0.2.1:53 udp 60000/5000/2\n 10.0.0.1:53 3\n", NULL);
+}
+
 /* pause NULL: the annotation is missing. */
 static void assert_retry(const char *conf, const char *pause)
 {
@@ -157,6 +167,7 @@ int main(void)
 		cmocka_unit_test(a_server_that_no_check_has_taken_out_stays_out),
 		cmocka_unit_test(the_table_decides_for_servers_in_service),
 		cmocka_unit_test(a_service_has_one_check),
+		cmocka_unit_test(a_tcp_check_of_a_udp_server_keeps_its_port),
 		cmocka_unit_test(the_pause_before_a_retry_is_kept),
 		cmocka_unit_test(the_sorry_server_is_a_backup),
 		cmocka_unit_test(a_backend_is_never_listed_twice),
