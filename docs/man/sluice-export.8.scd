@@ -12,7 +12,8 @@ sluice-export - print the kernel's IPVS table as manifests
 
 Prints a Service and its EndpointSlices for each virtual server in the kernel, whether keepalived, ldirectord or ipvsadm has
 made it: address, port, scheduler, persistence, forwarding, servers and weights. The old configuration adds the health checks,
-the servers that fail them now, and the sorry servers. Changes nothing, loads no module, and needs root.
+the servers that fail them now, and the sorry servers. It *sends these checks* to the servers. Changes nothing,
+loads no module, and needs root.
 
 With these manifests, *sluice run* takes the virtual servers over as they are, with two exceptions that have a note. *sh* and
 *mh* gain the fallback flag: the clients of a server with weight 0 get another server instead of a refusal. With *rr*, *lc* and
@@ -34,8 +35,8 @@ Health checks
 
 Servers that fail their checks
 	A server that is missing from the table, or has weight 0 through *inhibit_on_failure* or *quiescent*, gets its configured
-	weight. *sluice/health-check-first* keeps it out until it passes. Any other server that is out of service gets weight 0 and
-	a note, as does one whose check is lost. sluice drains and deletes it.
+	weight if it fails the exported check too. *sluice/health-check-first* keeps it out until it passes. Any other server that
+	is out of service gets weight 0 and a note, as does one whose check is lost. sluice drains and deletes it.
 
 Sorry servers
 	A *sorry_server* or *fallback* becomes a backup, whether it is in use or not. One on a loopback address gets an address of
@@ -55,6 +56,25 @@ These are *lost*, and a note names the file and line or the virtual server:
 
 Without any configuration, as after *ipvsadm*, each Service has a check as a comment. If keepalived or ldirectord runs and its
 file is not found, that is a loss too.
+
+# THE CHECKS ARE TRIED
+
+The export sends each exported check to each server, all at once, and compares the results with the table. Equal checks of one
+server are sent once, and sorry servers get none. That takes up to two timeouts of the slowest check, or longer if the hard limit
+of open files is below two for each check. After two seconds, standard error says what the export waits for.
+
+Each of these is a loss. Its note names the first server and counts the others, and comments above the Services name all.
+
+A server in service fails twice
+	sluice would take it out. Unlike ldirectord, sluice follows no redirects, and keeps the connection open after the request
+	of *simpletcp*. Correct the check in the manifests. If the server has only just failed, export again.
+
+A server that is out of service passes
+	It keeps weight 0, which is right if an operator took it out with *ipvsadm*. Otherwise it has only just recovered, or the
+	old check judges it differently: export again, or correct the check and write its weight.
+
+A check cannot be sent
+	The note has the reason, such as a missing libcurl.
 
 # WHAT MANIFESTS CANNOT EXPRESS
 

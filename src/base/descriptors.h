@@ -23,3 +23,5 @@ enum descriptor_user { DESCRIPTOR_USERS(X) };
 #undef X
 
 size_t descriptors_of(enum descriptor_user user); /* how many it may have open; at least 4 */
+/* For a command with only one such user: raises the limit as far as it may, and returns all but the reserve; at least 4. */
+size_t descriptors_take_all(void);

@@ -336,6 +336,12 @@ struct checker *checker_new(struct uv_loop_s *loop, checker_changed_fn *changed,
 	return checker;
 }
 
+void checker_widen(struct checker *checker, size_t descriptors)
+{
+	checker->queue.places = descriptors / 2;
+	checker->spare = descriptors - checker->queue.places;
+}
+
 void checker_stop(struct checker *checker)
 {
 	struct target *t;
@@ -459,6 +465,14 @@ void checker_drop(struct checker *checker, const char *service, const struct rs_
 	if (t->verdict.failing)
 		checker->changed(checker->ctx, t->key.service, &t->key.rs, false);
 	close_target(t);
+}
+
+struct checked_result checker_result(const struct checker *checker, const char *service, const struct rs_key *rs)
+{
+	const struct target *t = find(checker, service, rs);
+
+	assert(t);
+	return (struct checked_result){ state_of(t), mono_set(t->not_run), t->answer };
 }
 
 static const struct view_check *view_of(const struct checker *checker, struct view *view, const char *service, const struct rs_key *rs)

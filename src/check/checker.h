@@ -17,6 +17,9 @@ struct checker *checker_new(struct uv_loop_s *loop, checker_changed_fn *changed,
 void checker_stop(struct checker *checker); /* closes all handles; run the loop afterwards; NULL is fine */
 void checker_free(struct checker *checker); /* NULL is fine */
 
+/* Before the first check: it may use this many descriptors, in place of its share and of CHECKS_OPEN_MAX. */
+void checker_widen(struct checker *checker, size_t descriptors);
+
 /* Begins to check a backend, or changes its check. failing: the result so far, which a new one starts with. Copies everything. */
 void checker_put(struct checker *checker, const char *service, const struct check *check, const struct rs_key *rs, bool failing);
 /* After checker_put(): check it at once. The next answer alone decides, and is told even if it changes nothing. */
@@ -34,3 +37,11 @@ void checker_problems(struct checker *checker, const struct problem_check *check
 enum checked_state { CHECKED_PASSING, CHECKED_FAILING, CHECKED_UNKNOWN /* no answer yet */, CHECKED_STATES };
 const char *checked_state_word(enum checked_state state);
 void checker_count(const struct checker *checker, uint64_t ret[CHECKED_STATES]); /* backends by state */
+
+struct checked_result {
+	enum checked_state state;
+	bool not_run;       /* the last check could not be made */
+	const char *answer; /* of the last check; borrowed until the loop runs, or the backend is dropped */
+};
+/* Of a backend that is checked. */
+struct checked_result checker_result(const struct checker *checker, const char *service, const struct rs_key *rs);

@@ -49,6 +49,7 @@ static void export_conf(struct lvs_conf *conf, struct notes *notes)
 {
 	CLEANUP(survey_fini) struct survey table = { 0 };
 	CLEANUP(text_fini) struct text manifests = { 0 };
+	CLEANUP(trials_fini) struct trials trials = { 0 };
 	const struct own_addresses own = { 0 };
 	struct document_error error;
 
@@ -60,7 +61,7 @@ static void export_conf(struct lvs_conf *conf, struct notes *notes)
 		if (virtual->n_ranges && table.list.n < VIRTUALS_MAX)
 			add_virtual(&table, virtual);
 	}
-	export_print(&(struct old_director){ &table, conf, &own }, notes, &manifests);
+	export_print(&(struct old_director){ &table, conf, &own, &trials }, notes, &manifests);
 	notes_write(notes, &manifests);
 	for (size_t i = 0; i < manifests.n; i++)
 		assert(manifests.s[i] == '\n' || (manifests.s[i] >= ' ' && manifests.s[i] <= '~'));

@@ -5,6 +5,7 @@
 #include "cli/export/ldirectord.h"
 #include "cli/export/lvs_file.h"
 #include "cli/export/print.h"
+#include "cli/export/trials_run.h"
 #include "core/doctor/doctor.h"
 #include "kernel/inspect/director.h"
 #include "kernel/inspect/host_info.h"
@@ -122,14 +123,20 @@ static int export_table(struct survey *table, const char *from)
 {
 	CLEANUP(text_fini) struct text manifests = { 0 };
 	CLEANUP(notes_fini) struct notes notes = { 0 };
+	CLEANUP(trials_fini) struct trials trials = { 0 };
 	struct configuration old = { 0 };
 	struct own_addresses own = { 0 };
+	const struct old_director director = { table, &old.conf, &own, &trials };
+	struct err err;
 
 	lvs_conf_init(&old.conf);
 	read_configuration(from, &old, &notes);
 	note_other_programs(&notes);
 	machine_addresses(&own);
-	export_print(&(struct old_director){ table, &old.conf, &own }, &notes, &manifests);
+	export_list_trials(&director);
+	if (trials_run(&trials, &err) < 0)
+		notes_add(&notes, NOTE_LOSS, "%s: export again", err.text);
+	export_print(&director, &notes, &manifests);
 	free(own.list.v);
 	lvs_conf_fini(&old.conf);
 	return print_all(&manifests, &notes);
@@ -170,8 +177,9 @@ const struct command command_export = {
 	.brief = "print the kernel's IPVS table as manifests",
 	.text = "Prints a Service and its EndpointSlices for each virtual server of keepalived, ldirectord or ipvsadm:\n"
 		"forwarding, scheduler, persistence, servers and weights. From keepalived.conf or ldirectord.cf it adds the\n"
-		"health checks, the servers that fail them now, and the sorry servers. Changes nothing. With this file,\n"
-		"sluice takes the table over as it is. Run it on each director.\n"
+		"health checks, the servers that fail them now, and the sorry servers. It sends each check to its servers,\n"
+		"and compares the results with the table. Changes nothing. With this file, sluice takes the table over as it\n"
+		"is. Run it on each director.\n"
 		"Exit code 1 if something in the table or in the old configuration would be lost, such as a script;\n"
 		"comments and messages name it.",
 	.options.rows = rows,

@@ -2,12 +2,14 @@
 #pragma once
 #include "cli/export/machine.h"
 #include "cli/export/notes.h"
+#include "cli/export/trials.h"
 #include "kernel/ipvs/survey.h"
 
 struct old_director { /* the members are borrowed */
 	struct survey *table;
 	const struct lvs_conf *conf;
 	const struct own_addresses *own;
+	struct trials *trials; /* the export adds those that it needs; open ones change nothing */
 };
 
 /* The blocks that define one virtual server of the table. keepalived joins the servers of several. */

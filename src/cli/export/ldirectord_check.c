@@ -181,9 +181,6 @@ static enum lvs_checking take_http(const struct ldirectord_checker *c, const str
 	checking = take_receive(c, request, check);
 	if (check->text)
 		check->statuses = "200-299";
-	ldirectord_advise(c->file, c->place,
-			  "sluice follows no redirects in a check: one passes without `receive`, and fails with it. "
-			  "If the request is redirected, write the final path");
 	return checking;
 }
 
@@ -203,10 +200,6 @@ static enum lvs_checking take_simple(const struct ldirectord_checker *c, const s
 		ldirectord_lose(c->file, c->place, "sluice needs a request of up to 1024 bytes, or a text in the greeting");
 		return LVS_LOST;
 	}
-	if (bytes.n && bytes.s[bytes.n - 1] != '\n' && c->proto == PROTO_TCP)
-		ldirectord_advise(c->file, c->place,
-				  "the request ends without a newline, and sluice keeps the connection open after it: "
-				  "make sure that the server responds before the client closes");
 	lvs_add_payload(&encoded, bytes.s, bytes.n);
 	check->kind = c->proto == PROTO_UDP ? CHECK_UDP : CHECK_TCP;
 	check->path = arena_strdup(c->file->arena, text_str(&encoded));

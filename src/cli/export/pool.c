@@ -1,6 +1,8 @@
 /* Decides which servers a Service has, with which weights, which one is its backup, and which check all of them share. */
 #include "cli/export/pool.h"
 
+#include "cli/export/trial_notes.h"
+
 /* With direct routing or a tunnel, both programs give the kernel the port of the virtual server. */
 static struct rs_key key_in_table(const struct lvs_server *server, const struct vs_key *vs)
 {
@@ -229,17 +231,20 @@ static bool take_check(struct pool *pool, const struct vs_key *vs, struct transl
 	return !c.any_weaker;
 }
 
-/* For a member that is out of service. */
-static void restore_weight(struct member *m, bool exact_check, struct translation *t)
+/* For a member that is out of service. exact_check NULL: the exported one demands less than the old one. */
+static void restore_weight(struct member *m, const struct check *exact_check, struct trials *trials, struct translation *t)
 {
 	const struct lvs_server *server = m->configured;
+	const struct rs_key *key = &m->entry.row.key;
 	char name[RS_TEXT];
 
-	(void)rs_format(&m->entry.row.key, name);
+	(void)rs_format(key, name);
 	if (!server) {
 		translation_note(t, EFFECT_NONE,
 				 "server %s has weight 0, so it drains. If it only fails a check, give it its weight", name);
 	} else if (exact_check && (!m->in_table || server->stays_in_table)) {
+		if (!server->weight || trial_note_out_of_service(trials_get(trials, exact_check, key), key, server->weight, t))
+			return;
 		m->entry.weight = server->weight;
 		m->entry.row.attrs.weight = server->weight < UINT16_MAX ? (uint16_t)server->weight : UINT16_MAX;
 	} else if (server->weight) {
@@ -250,14 +255,31 @@ static void restore_weight(struct member *m, bool exact_check, struct translatio
 	}
 }
 
-static void take_weights(struct pool *pool, bool exact_check, struct translation *t)
+/* A real server that is also the sorry server is in service whether it fails or not. */
+static void try_in_service(const struct pool *pool, struct trials *trials, struct translation *t)
+{
+	if (pool->check.kind == CHECK_NONE || pool->always_serves)
+		return;
+	for (size_t i = 0; i < pool->members.n; i++) {
+		const struct member *m = &pool->members.v[i];
+		struct check_trial *trial;
+
+		if (!m->in_service)
+			continue;
+		trial = trials_get(trials, &pool->check, &m->entry.row.key);
+		trial->in_service = true;
+		trial_note_in_service(trial, &m->entry.row.key, t);
+	}
+}
+
+static void take_weights(struct pool *pool, bool exact_check, struct trials *trials, struct translation *t)
 {
 	for (size_t i = 0; i < pool->members.n; i++) {
 		struct member *m = &pool->members.v[i];
 		char name[RS_TEXT];
 
 		if (!m->in_service)
-			restore_weight(m, exact_check, t);
+			restore_weight(m, exact_check ? &pool->check : NULL, trials, t);
 		else if (!m->configured && pool->check.kind != CHECK_NONE)
 			translation_note(t, EFFECT_NONE,
 					 "server %s is not in the configuration, and gets the check of the others",
@@ -293,7 +315,8 @@ void pool_join(const struct old_director *director, const struct survey_vs *vs, 
 		ret->way = sorry->forwarding;
 	if (sorry)
 		take_sorry(director, sorry, key, t, ret);
-	take_weights(ret, take_check(ret, key, t), t);
+	take_weights(ret, take_check(ret, key, t), director->trials, t);
+	try_in_service(ret, director->trials, t);
 }
 
 void pool_fini(struct pool *pool)

@@ -9,7 +9,7 @@
  *   weight above 0   any                                           the table's
  *   missing          is exported in full                           the configured one; it stays out until it passes
  *   weight 0         is exported in full, and fails to weight 0    the same
- *   either of those  otherwise                                     0 */
+ *   either of those  passes its trial, or otherwise                0 */
 struct member {
 	struct rs_entry entry; /* with the weight for the manifests */
 	bool in_table, in_service;

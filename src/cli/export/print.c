@@ -69,6 +69,7 @@ static void print_vs(const struct old_director *director, size_t at, const struc
 		add_manifests(director, at, definitions, &t, &manifests);
 	text_add(ret, "---\n");
 	notes_write(&t.notes, ret);
+	notes_write(&t.remarks, ret);
 	notes_move(written, &t.notes);
 	if (t.left_out)
 		notes_comment_out(text_str(&manifests), ret);
@@ -102,4 +103,12 @@ void export_print(const struct old_director *director, struct notes *notes, stru
 		print_vs(director, i, &definitions[i], notes, &written, ret);
 	notes_move(notes, &written);
 	definitions_free(definitions, n);
+}
+
+void export_list_trials(const struct old_director *director)
+{
+	CLEANUP(text_fini) struct text manifests = { 0 };
+	CLEANUP(notes_fini) struct notes notes = { 0 };
+
+	export_print(director, &notes, &manifests);
 }

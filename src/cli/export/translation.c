@@ -5,6 +5,7 @@ void translation_fini(struct translation *t)
 {
 	draft_fini(&t->draft);
 	notes_fini(&t->notes);
+	notes_fini(&t->remarks);
 }
 
 void translation_note(struct translation *t, enum effect effect, const char *fmt, ...)

@@ -9,6 +9,7 @@ struct translation {
 	struct draft draft;
 	bool left_out;         /* sluice would change the virtual server to match the draft */
 	struct notes notes;    /* about this one alone */
+	struct notes remarks;  /* the same, but only as comments: a general note counts them */
 	struct notes *general; /* for notes that many have in common; borrowed */
 };
 void translation_fini(struct translation *t);

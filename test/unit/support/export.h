@@ -60,6 +60,7 @@ struct exported {
 	 * The times are in milliseconds. Without a check, the line ends with "unchecked". */
 	struct text summary;
 	bool loses;
+	size_t n_trials;
 };
 
 static inline void exported_fini(struct exported *e)
@@ -149,15 +150,19 @@ static inline void add_own_addresses(struct own_addresses *own)
 	}
 }
 
-/* The configuration is the file /conf. owned: exported_fini() */
-static inline struct exported export_of(const char *table_text, const char *conf_text)
+/* The configuration is the file /conf. Nothing is sent: respond() gives each trial its result; NULL: all stay open.
+ * owned: exported_fini() */
+static inline struct exported export_tried(const char *table_text, const char *conf_text,
+					   void (*respond)(struct check_trial *trial))
 {
 	const struct lvs_lookups lookups = { machine_lookups.files, test_host, test_port };
 	CLEANUP(free_p) char *lines = xstrdup(table_text);
 	CLEANUP(survey_fini) struct survey table = { 0 };
 	CLEANUP(notes_fini) struct notes notes = { 0 };
 	CLEANUP(lvs_conf_fini) struct lvs_conf conf;
+	CLEANUP(trials_fini) struct trials trials = { 0 };
 	struct own_addresses own = { 0 };
+	const struct old_director director = { &table, &conf, &own, &trials };
 	struct document_error error;
 	struct exported e = { 0 };
 	struct err err;
@@ -171,7 +176,11 @@ static inline struct exported export_of(const char *table_text, const char *conf
 	else if (keepalived_read("/conf", conf_text, &lookups, &conf, &notes, &err) < 0)
 		fail_msg("%s in:\n%s", err.text, conf_text);
 	add_own_addresses(&own);
-	export_print(&(struct old_director){ &table, &conf, &own }, &notes, &e.manifests);
+	export_list_trials(&director);
+	e.n_trials = trials.list.n;
+	for (size_t i = 0; respond && i < trials.list.n; i++)
+		respond(trials.list.v[i]);
+	export_print(&director, &notes, &e.manifests);
 	free(own.list.v);
 	for (size_t i = 0; i < notes.list.n; i++) {
 		CLEANUP(free_p) char *sentence = note_sentence(&notes.list.v[i]);
@@ -182,6 +191,11 @@ static inline struct exported export_of(const char *table_text, const char *conf
 	e.loses = notes.any_loss;
 	assert_int_equal(document_parse(e.manifests.s, e.manifests.n, false, summarize, &e.summary, &error), 0);
 	return e;
+}
+
+static inline struct exported export_of(const char *table_text, const char *conf_text)
+{
+	return export_tried(table_text, conf_text, NULL);
 }
 
 enum outcome { COMPLETE, LOSES };

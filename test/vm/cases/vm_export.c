@@ -180,6 +180,60 @@ static void failed_servers_stay_out_until_they_pass(void)
 	world_must(w, NODE, "%s plan --strict --manifests %s >/dev/null", sluice_path(), w->manifests);
 }
 
+/* Returns its exit code. */
+static int export_from_conf(const struct world *w)
+{
+	return world_run(w, NODE, "%s export --from %s/keepalived.conf >%s/lvs.yaml 2>%s/notes", sluice_path(), w->dir,
+			 w->manifests, w->dir);
+}
+
+static void servers_that_sluice_judges_differently_are_named(void)
+{
+	struct world *w = world_new();
+
+	(void)listen_at(w, BACKEND3);
+	write_director(w, 3);
+	need(export_from_conf(w) == 1, "the export counts as complete");
+	world_must(w, NODE, "grep -q '192.0.2.11:80 of .*and 2 more.*in service, but fails.*refused' %s/notes", w->dir);
+	world_must(w, NODE, "grep -q '192.0.2.13:80 of .*and 2 more.*keeps weight 0' %s/notes", w->dir);
+	world_must(w, NODE, "[ $(wc -l <%s/notes) = 2 ] && ! grep 'weight: .*13' %s/lvs.yaml", w->dir, w->manifests);
+}
+
+static void one_failure_is_not_believed(void)
+{
+	struct world *w = world_new();
+
+	(void)listen_at(w, BACKEND1);
+	write_director(w, 1);
+	world_must(w, BACKEND1,
+		   "nft 'add table ip t; add chain ip t c { type filter hook input priority 0; }; "
+		   "add rule ip t c tcp dport 80 tcp flags syn limit rate 1/hour burst 1 packets counter reject with tcp reset'");
+	need(export_from_conf(w) == 0, "one refusal is a loss");
+	world_must(w, BACKEND1, "nft list table ip t | grep -q 'counter packets 1 '");
+}
+
+/* They are more than the daemon checks at once. */
+static void silent_servers_take_two_timeouts(void)
+{
+	struct world *w = world_new();
+	CLEANUP(free_p) char *path = xfmt("%s/keepalived.conf", w->dir);
+	CLEANUP(text_fini) struct text conf = { 0 }, table = { 0 };
+
+	text_add(&table, "-A -t 203.0.113.10:80 -s rr\n");
+	text_add(&conf, "virtual_server 203.0.113.10 80 {\nconnect_timeout 5\n");
+	for (unsigned port = 1000; port < 2500; port++) {
+		text_add(&table, "-a -t 203.0.113.10:80 -r 192.0.2.11:%u -m\n", port);
+		text_add(&conf, "real_server 192.0.2.11 %u {\nTCP_CHECK {\n}\n}\n", port);
+	}
+	text_add(&conf, "}\n");
+	write_text(path, conf.s);
+	restore(w, table.s);
+	world_must(w, BACKEND1, "nft 'add table ip t; add chain ip t c { type filter hook input priority 0; policy drop; }'");
+	world_must(w, NODE, "timeout 14 %s export --from %s >/dev/null 2>%s/notes; [ $? = 1 ]", sluice_path(), path, w->dir);
+	world_must(w, NODE, "grep -q 'waiting up to 10s for 1500 of 1500' %s/notes", w->dir);
+	world_must(w, NODE, "grep -q 'and 1499 more.*in service, but fails' %s/notes", w->dir);
+}
+
 /* The program may have been started with another file. */
 static void checks_of_an_unknown_file_are_lost(void)
 {
@@ -198,6 +252,9 @@ int main(int argc, char **argv)
 		{ "the-table-stays-and-comes-back", the_table_stays_and_comes_back, 0, false },
 		{ "sh-gets-its-fallback-flag", sh_gets_its_fallback_flag, 0, false },
 		{ "failed-servers-stay-out-until-they-pass", failed_servers_stay_out_until_they_pass, 0, false },
+		{ "servers-that-sluice-judges-differently-are-named", servers_that_sluice_judges_differently_are_named, 0, false },
+		{ "one-failure-is-not-believed", one_failure_is_not_believed, 0, false },
+		{ "silent-servers-take-two-timeouts", silent_servers_take_two_timeouts, 0, false },
 		{ "checks-of-an-unknown-file-are-lost", checks_of_an_unknown_file_are_lost, 0, false },
 		{ "what-cannot-be-expressed-is-named", what_cannot_be_expressed_is_named, 0, false },
 	};

@@ -3,7 +3,6 @@
 #define TABLE "192.0.2.1:80/tcp wrr\n 10.0.0.1:80 nat 1"
 #define CONNECTS " 10000/5000/1"
 #define NEGOTIATES " 10000/30000/1"
-#define REDIRECTS "follows no redirects"
 
 struct row {
 	const char *global, *settings; /* the latter from line 4 on */
@@ -24,23 +23,23 @@ static void assert_rows(const struct row *rows, size_t n, enum outcome outcome)
 static void checks_are_translated(void **state)
 {
 	static const struct row rows[] = {
-		{ "", "", "http:///" NEGOTIATES, REDIRECTS },
+		{ "", "", "http:///" NEGOTIATES, NULL },
 		{ "", "checktype=on", "unchecked", NULL },
 		{ "", "service=none", "unchecked", NULL },
 		{ "", "checktype=connect\n\tcheckport=81", "tcp://:81" CONNECTS, NULL },
 		{ "", "service=smtp\n\tchecktype=connect", "tcp" CONNECTS, NULL },
 		{ "", "service=mysql\n\tlogin=\"a\"\n\tpasswd=\"b\"\n\tchecktype=connect", "tcp" CONNECTS, NULL },
 		{ "", "service=none\n\tchecktype=3", "tcp" CONNECTS, NULL },
-		{ "", "checktype=3\n\thttpmethod=HEAD", "http:///" NEGOTIATES, REDIRECTS },
+		{ "", "checktype=3\n\thttpmethod=HEAD", "http:///" NEGOTIATES, NULL },
 		{ "", "service=https\n\trequest=\"a b.html\"\n\treceive=\"It works\\.\"\n\tvirtualhost=\"a\"\n\tcheckport=443",
-		  "https://:443/a%20b.html host=a status=200-299 text=It works." NEGOTIATES, REDIRECTS },
+		  "https://:443/a%20b.html host=a status=200-299 text=It works." NEGOTIATES, NULL },
 		{ "", "service=smtp", "tcp text=220" NEGOTIATES, NULL },
 		{ "", "service=submission", "tcp text=220" NEGOTIATES, NULL },
 		{ "", "service=pop", "tcp text=+OK" NEGOTIATES, NULL },
 		{ "", "service=imap", "tcp text=* OK" NEGOTIATES, NULL },
 		{ "", "service=simpletcp\n\trequest=\"PING 1%\\n\"\n\treceive=\"\\+PONG\"",
 		  "tcp:///PING%201%25%0a text=+PONG" NEGOTIATES, NULL },
-		{ "", "service=simpletcp\n\trequest=\"ruok\"", "tcp:///ruok" NEGOTIATES, "without a newline" },
+		{ "", "service=simpletcp\n\trequest=\"ruok\"", "tcp:///ruok" NEGOTIATES, NULL },
 		{ "", "service=simpletcp\n\treceive=\"SSH-\"", "tcp text=SSH-" NEGOTIATES, NULL },
 		{ "maintenancedir=/nonexistent", "checktype=on", "unchecked", "use `sluice drain`" },
 	};
@@ -109,7 +108,7 @@ static void servers_have_names_ranges_and_requests(void **state)
 		      COMPLETE,
 		      "192.0.2.1:80 http:///a status=200-299 text=b, c" NEGOTIATES
 		      "\n 10.0.0.1:80 1\n 10.0.0.2:80 4\n 10.0.0.255:80 5\n 10.0.1.0:80 5\n",
-		      REDIRECTS);
+		      NULL);
 	assert_export("[fd01::1]:25/tcp wrr", "fallback6=[::1]\nvirtual6=[fd01::1]:25\n\treal6=[fd00::1] gate", COMPLETE,
 		      "[fd01::1]:25 route tcp text=220" NEGOTIATES "\n [fd00::1]:25 1\n [fd00::100]:25 backup\n",
 		      "this director");
