@@ -105,7 +105,7 @@ clients of a virtual server with NAT, because servers then no longer see them. I
 
 *--from* _FILE_
 	The old configuration. The default is each of _/etc/keepalived/keepalived.conf_, and _ldirectord.cf_ in _/etc/ha.d_,
-	_/etc/ha.d/conf_ or _/etc_.
+	_/etc/ha.d/conf_ or _/etc_. If keepalived runs with *-f*, that file replaces the first, except for *--vrrp-only*.
 
 *--vrrp-only*
 	Instead, print keepalived's configuration without virtual servers, their groups, *lvs_sync_daemon* and *lvs_flush*. Where

@@ -63,13 +63,36 @@ static void note_unread(const char *program, struct notes *notes)
 		notes_add(notes, NOTE_LOSS, "%s runs, and its checks are lost: name its configuration with --from", program);
 }
 
+/* The files that keepalived runs with, or else its usual one. */
+static void read_keepalived_files(struct configuration *old, struct notes *notes)
+{
+	CLEANUP(file_names_fini) struct file_names files = { 0 };
+
+	machine_keepalived_files(KEEPALIVED_FILE, &files);
+	if (!files.list.n)
+		*vec_push(&files.list) = xstrdup(KEEPALIVED_FILE);
+	for (size_t i = 0; i < files.list.n; i++) {
+		const char *path = files.list.v[i];
+		const bool usual = strcmp(path, KEEPALIVED_FILE) == 0;
+
+		if (!usual)
+			notes_add(notes, NOTE_ADVICE,
+				  "keepalived runs with %s, so that file is exported. At the switch, replace that file, "
+				  "and name it with --from beside --vrrp-only",
+				  path);
+		if (!usual || access(path, F_OK) == 0)
+			read_file(path, old, notes);
+	}
+}
+
 static void read_configuration(const char *from, struct configuration *old, struct notes *notes)
 {
-	static const char *const usual[] = { KEEPALIVED_FILE, "/etc/ha.d/ldirectord.cf", "/etc/ha.d/conf/ldirectord.cf",
-					     "/etc/ldirectord.cf" };
+	static const char *const usual[] = { "/etc/ha.d/ldirectord.cf", "/etc/ha.d/conf/ldirectord.cf", "/etc/ldirectord.cf" };
 
 	if (from)
 		read_file(from, old, notes);
+	else
+		read_keepalived_files(old, notes);
 	for (size_t i = 0; !from && i < ARRAY_SIZE(usual); i++)
 		if (access(usual[i], F_OK) == 0)
 			read_file(usual[i], old, notes);

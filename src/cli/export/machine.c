@@ -10,6 +10,9 @@
 #include <netdb.h>
 #include <sys/stat.h>
 
+#define KEEPALIVED_SWITCHES "aBCdDeGIlLmnPRVxX" /* its short options without a value */
+#define USE_FILE "--use-file"
+
 static struct ip ip_of_socket(const struct sockaddr *address, int family)
 {
 	struct ip ip = { .family = (uint8_t)family };
@@ -83,19 +86,93 @@ static bool shares_network(const char *pid)
 	return stat(path, &theirs) == 0 && stat("/proc/self/ns/net", &ours) == 0 && theirs.st_ino == ours.st_ino;
 }
 
+/* Returns the PID of the next such process; NULL: none. Borrowed until the next call. */
+static const char *next_process(DIR *proc, const char *name)
+{
+	for (const struct dirent *entry; (entry = readdir(proc));) {
+		char command[32];
+
+		if (file_read(command, sizeof(command), "/proc/%s/comm", entry->d_name) > 0 &&
+		    strncmp(command, name, strlen(name)) == 0 && shares_network(entry->d_name))
+			return entry->d_name;
+	}
+	return NULL;
+}
+
 bool machine_runs(const char *name)
 {
 	DIR *proc = opendir("/proc");
-	bool found = false;
+	bool found;
 
 	if (!proc)
 		return false;
-	for (const struct dirent *entry; !found && (entry = readdir(proc));) {
-		char command[32];
-
-		if (file_read(command, sizeof(command), "/proc/%s/comm", entry->d_name) > 0)
-			found = strncmp(command, name, strlen(name)) == 0 && shares_network(entry->d_name);
-	}
+	found = next_process(proc, name);
 	(void)closedir(proc);
 	return found;
+}
+
+void file_names_fini(struct file_names *names)
+{
+	for (size_t i = 0; i < names->list.n; i++)
+		free(names->list.v[i]);
+	free((void *)names->list.v);
+}
+
+/* "-f FILE", "-fFILE", "-nlf FILE", "--use-file FILE" or "--use-file=FILE". The words end with NULs. NULL: none. */
+static const char *file_argument(const char *words, const char *end)
+{
+	const char *file = NULL;
+
+	for (const char *word = words; word < end; word += strlen(word) + 1) {
+		const char *next = word + strlen(word) + 1, *letter;
+
+		if (*word != '-')
+			continue;
+		letter = word + 1 + strspn(word + 1, KEEPALIVED_SWITCHES);
+		if (strncmp(word, USE_FILE "=", strlen(USE_FILE "=")) == 0)
+			file = word + strlen(USE_FILE "=");
+		else if (*letter == 'f' && letter[1])
+			file = letter + 1;
+		else if ((*letter == 'f' || strcmp(word, USE_FILE) == 0) && next < end)
+			file = next;
+	}
+	return file;
+}
+
+/* NULL: the process has ended, or it is another user's, who must not choose what root reads. owned: free() */
+static char *keepalived_file(const char *pid, const char *usual)
+{
+	CLEANUP(free_p) char *folder = xfmt("/proc/%s", pid), *cwd = xfmt("/proc/%s/cwd", pid), *base = NULL;
+	char words[4096];
+	const ssize_t n = file_read(words, sizeof(words), "%s/cmdline", folder);
+	struct stat owner;
+	const char *file;
+
+	if (n <= 0 || stat(folder, &owner) < 0 || owner.st_uid != 0)
+		return NULL;
+	file = file_argument(words, words + n);
+	if (!file)
+		return xstrdup(usual);
+	if (*file == '/')
+		return xstrdup(file);
+	base = realpath(cwd, NULL);
+	return xfmt("%s/%s", base ? base : cwd, file);
+}
+
+void machine_keepalived_files(const char *usual, struct file_names *ret)
+{
+	DIR *proc = opendir("/proc");
+
+	if (!proc)
+		return;
+	for (const char *pid; (pid = next_process(proc, "keepalived"));) {
+		CLEANUP(free_p) char *file = keepalived_file(pid, usual);
+		bool is_new = file;
+
+		for (size_t i = 0; is_new && i < ret->list.n; i++)
+			is_new = strcmp(ret->list.v[i], file) != 0;
+		if (is_new)
+			*vec_push(&ret->list) = TAKE(file);
+	}
+	(void)closedir(proc);
 }

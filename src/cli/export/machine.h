@@ -19,3 +19,10 @@ void machine_addresses(struct own_addresses *ret);
 
 /* Does a process whose name begins like this run in our network namespace? */
 bool machine_runs(const char *name);
+
+struct file_names {
+	VEC(char *) list;
+};
+void file_names_fini(struct file_names *names);
+/* Adds the files that root's keepalived processes in our network namespace have as -f, each once; usual for one without it. */
+void machine_keepalived_files(const char *usual, struct file_names *ret);

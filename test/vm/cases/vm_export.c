@@ -246,6 +246,22 @@ static void checks_of_an_unknown_file_are_lost(void)
 		   w->dir, sluice_path());
 }
 
+static void the_file_of_the_running_keepalived_is_read(void)
+{
+	static const char *const forms[] = { "-f $PWD/keepalived.conf", "-n -Dlfkeepalived.conf", "--use-file keepalived.conf -n",
+					     "--use-file=keepalived.conf" };
+	struct world *w = world_new();
+
+	(void)listen_at(w, BACKEND1);
+	write_director(w, 1);
+	world_must(w, NODE, "cp /bin/sh %s/keepalived", w->dir);
+	for (size_t i = 0; i < ARRAY_SIZE(forms); i++)
+		world_must(w, NODE,
+			   "cd %s; ./keepalived -c '%s export >out 2>notes; [ $? = 0 ]' keepalived %s && "
+			   "grep -q '^ *sluice/health-check: tcp' out && grep -q 'runs with /.*/keepalived.conf' notes",
+			   w->dir, sluice_path(), forms[i]);
+}
+
 int main(int argc, char **argv)
 {
 	static const struct check_test tests[] = {
@@ -256,6 +272,7 @@ int main(int argc, char **argv)
 		{ "one-failure-is-not-believed", one_failure_is_not_believed, 0, false },
 		{ "silent-servers-take-two-timeouts", silent_servers_take_two_timeouts, 0, false },
 		{ "checks-of-an-unknown-file-are-lost", checks_of_an_unknown_file_are_lost, 0, false },
+		{ "the-file-of-the-running-keepalived-is-read", the_file_of_the_running_keepalived_is_read, 0, false },
 		{ "what-cannot-be-expressed-is-named", what_cannot_be_expressed_is_named, 0, false },
 	};
 
