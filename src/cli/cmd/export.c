@@ -104,7 +104,7 @@ static void read_configuration(const char *from, struct configuration *old, stru
 		note_unread("ldirectord", notes);
 }
 
-/* What `sluice doctor` warns of before the move. Most of it may be harmless, but not that servers lose their clients' addresses. */
+/* What `sluice doctor` warns of before the move. Most of it may be harmless, but not that servers lose sight of clients. */
 static void note_other_programs(struct notes *notes)
 {
 	struct findings found = { 0 };
