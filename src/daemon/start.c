@@ -3,7 +3,7 @@
 
 #include "base/log.h"
 #include "core/doctor/doctor.h"
-#include "core/doctor/firewall_eval.h"
+#include "core/doctor/pickups.h"
 #include "core/doctor/network_policy.h"
 #include "core/problem/problems.h"
 #include "daemon/health.h"
@@ -38,8 +38,8 @@ static void fit_to_firewall(struct kernel_traffic *traffic)
 	struct host_info host;
 
 	host_info_read_running(true, NULL, &host);
-	traffic->shows_flags[0] = firewall_find_pickup_drop(&host.foreign, AF_INET);
-	traffic->shows_flags[1] = firewall_find_pickup_drop(&host.foreign, AF_INET6);
+	traffic->shows_flags[0] = firewall_drops_all_pickups(&host.foreign, AF_INET);
+	traffic->shows_flags[1] = firewall_drops_all_pickups(&host.foreign, AF_INET6);
 	host_info_fini(&host);
 }
 

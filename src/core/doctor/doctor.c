@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "core/doctor/network_policy.h"
+#include "core/doctor/pickups.h"
 #include "core/model/policy.h"
 #include "core/problem/busy_node.h"
 

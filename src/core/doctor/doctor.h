@@ -49,8 +49,6 @@ void doctor_judge_steered(const struct host_info *host_info, struct findings *re
 bool doctor_asks_for_local(const struct foreign *foreign); /* false: there is none, whatever the addresses are */
 /* Do they need to know Services and backends? */
 bool doctor_needs_services(const struct foreign *foreign);
-/* Only a firewall that drops the later packets of direct routing. */
-void doctor_judge_pickups(const struct host_info *host_info, struct findings *ret);
 /* Only other programs that make the kernel track connections. */
 void doctor_judge_tracking(const struct foreign *foreign, struct findings *ret);
 /* Only those that may drop replies of backends, or take them past IPVS. */

@@ -4,12 +4,10 @@
 
 #include "base/text.h"
 #include "core/doctor/firewall_eval.h"
+#include "core/doctor/pickups.h"
 
 #include <string.h>
-#include <sys/socket.h>
 
-/* IPVS takes requests out of the input hook at this priority, so later chains never see them. */
-#define IPVS_INPUT_PRIORITY 98
 /* From this priority at prerouting to that at input, a steered packet has the anchor as its destination, which is local. */
 #define ANCHOR_FROM 300
 #define ANCHOR_UNTIL (-10)
@@ -227,9 +225,7 @@ bool doctor_needs_services(const struct foreign *foreign)
 	for (size_t i = 0; i < foreign->chains.n; i++)
 		if (is_passed(&foreign->chains.v[i]) && (is_serious(foreign, i) || firewall_may_close(foreign, i)))
 			return true;
-	if (firewall_find_pickup_drop(foreign, AF_INET) || firewall_find_pickup_drop(foreign, AF_INET6))
-		return true;
-	return doctor_asks_for_local(foreign);
+	return doctor_asks_for_local(foreign) || firewall_may_drop_pickups(foreign);
 }
 
 /* Returns whether packets may be lost. */
@@ -340,23 +336,6 @@ static size_t judge_invalid(const struct host_info *host_info, const bool *forwa
 		     xstrdup("sysctl -w net/netfilter/nf_conntrack_tcp_be_liberal=1, or run sluice with "
 			     "--conntrack-tcp-be-liberal"));
 	return n;
-}
-
-/* conntrack forgets a SYN without a reply after two minutes, and takes the next packet for new. */
-void doctor_judge_pickups(const struct host_info *host_info, struct findings *ret)
-{
-	const struct foreign_rule *rule = NULL;
-
-	if (host_info->has_direct[0])
-		rule = firewall_find_pickup_drop(&host_info->foreign, AF_INET);
-	if (host_info->has_direct[1] && !rule)
-		rule = firewall_find_pickup_drop(&host_info->foreign, AF_INET6);
-	if (!rule)
-		return;
-	findings_add(ret, DOCTOR_WARNING, foreign_rule_name(&host_info->foreign, rule),
-		     xstrdup("drops new packets that are no SYN, so connections with direct routing or a tunnel "
-			     "break, after two minutes at the latest"),
-		     xstrdup("accept packets to the service addresses before this rule, and restart sluice"));
 }
 
 /* Network policies and others that filter at the forward hook. One finding is enough. */

@@ -126,7 +126,7 @@ static void judge_left_out(const struct host_info *host_info, struct findings *r
 
 static void note_reloads(const struct host_info *host_info, struct findings *ret)
 {
-	if ((host_info->has_direct[0] || host_info->has_direct[1]) && has_tracking_rules(&host_info->foreign))
+	if (host_info->direct.n && has_tracking_rules(&host_info->foreign))
 		note("FirewallReload", "reload of the firewall",
 		     "direct routing will need sluice's rules, and hangs if they are flushed while sluice is stopped",
 		     "let the firewall flush only its own table, not the whole ruleset", ret);

@@ -6,6 +6,9 @@
 #define NODE_PORT_MIN 30000u
 #define NODE_PORT_MAX 32767u
 
+/* IPVS takes requests out of the input hook at this priority, so later chains never see them. */
+#define IPVS_INPUT_PRIORITY 98
+
 bool foreign_is_of_family(const struct foreign_chain *chain, uint8_t family);
 /* Is it a chain that only kube-proxy makes with iptables? KUBE-MARK-MASQ, KUBE-POSTROUTING and KUBE-FIREWALL may be
  * the kubelet's. */
@@ -33,9 +36,6 @@ struct closed firewall_find_closed(const struct host_info *host_info, size_t bas
 bool firewall_may_close(const struct foreign *foreign, size_t base);
 /* Does a rule that sluice understands accept the connections to each of them? */
 bool firewall_is_open(const struct host_info *host_info, size_t base);
-
-/* The rule that certainly drops all TCP packets of a family that are new to conntrack but no SYN; NULL: none. */
-const struct foreign_rule *firewall_find_pickup_drop(const struct foreign *foreign, uint8_t family);
 
 /* Services that a base chain at input or prerouting closes because their address is not local. */
 struct not_local {

@@ -4,7 +4,6 @@
 #include "base/text.h"
 
 #include <string.h>
-#include <sys/socket.h>
 
 uint64_t take_number(const char **text)
 {
@@ -32,17 +31,19 @@ bool is_guest_bridge(const char *device)
 	return false;
 }
 
-void host_info_add_method(struct host_info *host_info, uint8_t family, bool direct)
+void host_info_add_method(struct host_info *host_info, const struct vs_key *vs, bool direct)
 {
-	if (direct)
-		host_info->has_direct[family == AF_INET6] = true;
-	else
+	const size_t n = host_info->direct.n;
+
+	if (!direct)
 		host_info->has_nat = true;
+	else if (!n || vs_cmp(&host_info->direct.v[n - 1], vs) != 0)
+		*vec_push(&host_info->direct) = *vs;
 }
 
 bool host_info_forwards_replies(const struct host_info *host_info)
 {
-	return host_info->has_nat || (!host_info->has_direct[0] && !host_info->has_direct[1]);
+	return host_info->has_nat || !host_info->direct.n;
 }
 
 bool host_info_is_own(const struct host_info *host_info, const struct ip *ip)
@@ -106,6 +107,7 @@ void host_info_fini(struct host_info *host_info)
 		free(host_info->texts[i]);
 	free(host_info->sysctls.v);
 	free(host_info->services.v);
+	free(host_info->direct.v);
 	free(host_info->steered.list.v);
 	free(host_info->not_local.list.v);
 	free(host_info->backends.v);

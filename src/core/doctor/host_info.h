@@ -229,7 +229,9 @@ struct host_info {
 	enum managed managers[MANAGER_COUNT];
 	VEC(struct vs_key) services; /* virtual servers, without firewall marks; none: unknown */
 	VEC(struct vs_key) backends; /* of some of them, on other hosts or in pods; none: unknown */
-	bool has_direct[2], has_nat; /* real servers with direct routing or a tunnel (IPv4, IPv6), and with NAT; none: unknown */
+	VEC(struct vs_key) direct;   /* those with direct routing or a tunnel; port 0: one with a firewall mark */
+	bool has_nat;                /* there are others, or may be */
+	bool shows_flags[2];         /* as in the running sluice's kernel_traffic */
 	struct ips steered;          /* their addresses at which sluice takes only single ports, though they are not local */
 	struct ips not_local;        /* those that no other program makes local either; only if a firewall asks for that */
 	VEC(uint16_t) node_ports;    /* of those at the node's own addresses; one may come more than once */
@@ -258,7 +260,7 @@ uint64_t take_number(const char **text); /* reads the number at *text and moves 
 uint64_t host_info_number(const struct host_info *host_info, enum host_info_text id);
 
 bool is_guest_bridge(const char *device); /* by its name: Docker, Podman, libvirt, LXC, LXD or Incus has made it */
-void host_info_add_method(struct host_info *host_info, uint8_t family, bool direct); /* of a real server */
+void host_info_add_method(struct host_info *host_info, const struct vs_key *vs, bool direct); /* of one of its servers */
 bool host_info_forwards_replies(const struct host_info *host_info); /* false: all backends answer directly */
 bool host_info_is_own(const struct host_info *host_info, const struct ip *ip); /* is it in ways.own? */
 

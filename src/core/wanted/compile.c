@@ -191,8 +191,11 @@ static void add_ranges(const struct layout *l, const struct vs_key *key, struct 
  * rely on that. But it would open the ports of pods, and pass source ranges. */
 static bool has_ftp_data(const struct layout *l, const struct wanted_vs *vs)
 {
-	return vs->key.port == FTP_PORT && vs->key.proto == PROTO_TCP &&
-	       (!l->service->affinity_s || (l->facts->from_files && !l->service->n_ranges));
+	if (vs->key.port != FTP_PORT || vs->key.proto != PROTO_TCP)
+		return false;
+	if (l->service->affinity_s)
+		return l->facts->from_files && !l->service->n_ranges;
+	return vs->exposure != EXPOSURE_DIRECT || !l->facts->from_files; /* ip_vs_ftp has to see the replies */
 }
 
 static void add_elements(struct layout *l, struct wanted_vs *vs)

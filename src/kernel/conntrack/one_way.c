@@ -3,6 +3,7 @@
 #include "kernel/conntrack/entry.h"
 #include "kernel/conntrack/flows.h"
 
+#include <netinet/in.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
 
@@ -17,6 +18,24 @@ static int key_order(const void *a, const void *b)
 	return vs_cmp(a, b);
 }
 
+static bool has_key(const struct search *search, const struct vs_key *key)
+{
+	return bsearch(key, search->keys, search->n_keys, sizeof(*search->keys), key_order);
+}
+
+/* It would wait for a reply, and call the client's packets invalid. */
+static bool is_stuck(const struct connection *c)
+{
+	return c->flow.state == FLOW_SYN && c->rs.port == c->vs.port && ip_equal(&c->rs.ip, &c->vs.ip);
+}
+
+static bool is_stuck_ftp_data(const struct search *search, const struct connection *c)
+{
+	const struct vs_key control = { .ip = c->vs.ip, .proto = PROTO_TCP, .port = FTP_PORT };
+
+	return c->vs.port >= IPPORT_RESERVED && is_stuck(c) && has_key(search, &control);
+}
+
 static int take_row(void *ctx, const struct nlmsghdr *nlh)
 {
 	struct search *search = ctx;
@@ -24,16 +43,14 @@ static int take_row(void *ctx, const struct nlmsghdr *nlh)
 
 	if (flows_get_any(nlh, 0, &c) != 0 || c.vs.proto != PROTO_TCP || c.flow.picked_up || flow_is_closed(&c.flow))
 		return 0;
-	if (bsearch(&c.vs, search->keys, search->n_keys, sizeof(*search->keys), key_order))
+	if (has_key(search, &c.vs) || is_stuck_ftp_data(search, &c))
 		*vec_push(&search->found) = c;
 	return 0;
 }
 
 static void adopt(struct nl_sock *nl, const struct connection *c)
 {
-	const bool direct = c->rs.port == c->vs.port && ip_equal(&c->rs.ip, &c->vs.ip);
-
-	if (direct && c->flow.state == FLOW_SYN) /* it would wait for a reply, and call the client's packets invalid */
+	if (is_stuck(c))
 		(void)entry_delete(nl, c);
 	else /* the server will acknowledge a FIN that conntrack has not seen, which is invalid too */
 		(void)entry_trust(nl, c);

@@ -33,10 +33,12 @@
 #define SWAP_FIN NUMBER(STEP_FLIP_FLAGS, WAS_FIN << 8 | TCP_FIN)
 
 const struct filter_rule filter_one_way[] = {
-	{ CHAIN_SWAP, "SYN to ACK", { HAS(TCP_SYN, 0), SWAP_SYN, ACCEPT }, WHEN_TRACKED },
-	{ CHAIN_SWAP, "and back", { HAS(TCP_ACK, WAS_SYN), SWAP_SYN, ACCEPT }, WHEN_TRACKED },
 	{ CHAIN_SWAP, "FIN to ACK", { HAS(TCP_FIN | TCP_ACK, 0), SWAP_FIN, ACCEPT }, 0 },
 	{ CHAIN_SWAP, "and back", { HAS(TCP_ACK, WAS_FIN), SWAP_FIN, ACCEPT }, 0 },
+	{ CHAIN_SWAP, "", { GOTO(CHAIN_SWAP_SYN) }, 0 },
+
+	{ CHAIN_SWAP_SYN, "SYN to ACK", { HAS(TCP_SYN, 0), SWAP_SYN, ACCEPT }, WHEN_TRACKED },
+	{ CHAIN_SWAP_SYN, "and back", { HAS(TCP_ACK, WAS_SYN), SWAP_SYN, ACCEPT }, WHEN_TRACKED },
 
 	/* conntrack has to see a reset, and delete the entry: IPVS drops the first SYN of a client that
 	 * reuses the ports of a closed connection which still has one (ip_vs_conn_uses_old_conntrack()).

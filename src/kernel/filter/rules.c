@@ -19,18 +19,19 @@
  * before the input hook. */
 #include "kernel/filter/rules.h"
 
-/* With persistence, IPVS sends each high port of the address to the servers of FTP, unless a Service has that port. */
-#define TO_ONE_WAY_FTP TCP, TO_HIGH_PORT, BOTH, FTP_IN(SET_ONE_WAY)
+/* With persistence, IPVS sends each high port of the address to the servers of FTP, unless a Service has that port.
+ * Only their SYNs are swapped: other packets may be replies to connections from that address. */
+#define TO_ONE_WAY_FTP TCP, TO_HIGH_PORT, BOTH, FTP_IN(SET_ONE_WAY), FTP_IN(SET_FTP)
 #define TO_NO_OTHER NOT_IN(SET_CLUSTER), NOT_IN(SET_EXTERNAL), NOT_IN(SET_LOCAL)
 
 static const struct filter_rule base_chains[] = {
 	/* ---- prerouting, before and after conntrack */
 	{ CHAIN_BEFORE_CT, "most packets", { MID_STREAM, ACCEPT }, 0 },
 	{ CHAIN_BEFORE_CT, "", { TCP, BOTH, IN(SET_ONE_WAY), GOTO(CHAIN_SWAP) }, 0 },
-	{ CHAIN_BEFORE_CT, "data of FTP", { TO_ONE_WAY_FTP, TO_NO_OTHER, GOTO(CHAIN_SWAP) }, WHEN_FTP },
+	{ CHAIN_BEFORE_CT, "data of FTP", { TO_ONE_WAY_FTP, TO_NO_OTHER, GOTO(CHAIN_SWAP_SYN) }, WHEN_FTP },
 	{ CHAIN_AFTER_CT, "most packets", { MID_STREAM, ACCEPT }, 0 },
 	{ CHAIN_AFTER_CT, "", { TCP, BOTH, IN(SET_ONE_WAY), GOTO(CHAIN_SWAP_BACK) }, 0 },
-	{ CHAIN_AFTER_CT, "data of FTP", { TO_ONE_WAY_FTP, TO_NO_OTHER, GOTO(CHAIN_SWAP_BACK) }, WHEN_FTP },
+	{ CHAIN_AFTER_CT, "data of FTP", { TO_ONE_WAY_FTP, TO_NO_OTHER, GOTO(CHAIN_SWAP_SYN) }, WHEN_FTP },
 
 	/* ---- prerouting, nat: the first packet of a connection from a pod or another machine */
 	{ CHAIN_PRE, "", { GOTO(CHAIN_KEEP) }, 0 },

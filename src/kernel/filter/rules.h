@@ -54,6 +54,7 @@
 #define CHAIN_STEER_AGAIN "steer-behind-ipvs"
 /* one_way.c */
 #define CHAIN_SWAP "swap-flags"
+#define CHAIN_SWAP_SYN "swap-syn"
 #define CHAIN_SWAP_BACK "swap-flags-back"
 /* pod_hooks.c */
 #define CHAIN_HOOKS "pod-hooks"
@@ -106,7 +107,7 @@ extern const size_t filter_n_chains;
 /* A row of a list. It may make several rules, or none (step.h). */
 struct filter_rule {
 	const char *chain, *comment; /* nft shows the comment */
-	struct step steps[9];        /* the last one must stay STEP_END */
+	struct step steps[10];       /* the last one must stay STEP_END */
 	enum when when;
 };
 /* Each list ends with a row without a chain. All rows of a chain are in one list, in their order. */

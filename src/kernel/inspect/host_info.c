@@ -150,6 +150,7 @@ static bool read_ipvs(const char *root, struct host_info *ret)
 	CLEANUP(free_p) char *line = NULL;
 	size_t cap = 0;
 	FILE *f = fopen(path, "re");
+	struct vs_key vs = { .port = 0 }; /* of the servers that follow */
 	bool any = false;
 
 	if (!f)
@@ -163,11 +164,14 @@ static bool read_ipvs(const char *root, struct host_info *ret)
 		if (size) {
 			ret->ipvs_rows = strtoull(size + strlen("(size="), NULL, 10);
 		} else if (sscanf(line, " -> %63s %7s %*d %" SCNu64 " %" SCNu64, address, method, &active, &inactive) == 4) {
-			host_info_add_method(ret, parse_hex(address).ip.family, strcmp(method, "Masq") != 0);
+			host_info_add_method(ret, &vs, strcmp(method, "Masq") != 0);
 			ret->ipvs_connections += active + inactive;
 			*vec_push(&ret->ways.backends) = parse_hex(address).ip;
 		} else if (sscanf(line, "%7[A-Z] %63s", proto, address) == 2 && strlen(proto) > 2) { /* not the titles */
-			any = !add_service(proto, address, ret) || any;
+			const bool added = add_service(proto, address, ret);
+
+			any = any || !added;
+			vs = added && ret->services.n ? ret->services.v[ret->services.n - 1] : (struct vs_key){ .port = 0 };
 		}
 	}
 	(void)fclose(f);
@@ -188,7 +192,7 @@ static void read_large_ipvs(const struct vs_keys *expected, struct host_info *re
 	if (ipvs_open(&ipvs, &err) < 0)
 		return;
 	if (ipvs_list_vs(&ipvs, expected, &vss, &err) == 0) {
-		ret->ipvs_connections = ret->services.n = ret->ways.backends.n = 0;
+		ret->ipvs_connections = ret->services.n = ret->ways.backends.n = ret->direct.n = 0;
 		ret->has_nat = false;
 	}
 	for (size_t i = 0; i < vss.rows.n; i++) {
@@ -201,7 +205,7 @@ static void read_large_ipvs(const struct vs_keys *expected, struct host_info *re
 			*vec_push(&ret->services) = *vs;
 		for (size_t k = 0; k < rss.rows.n; k++) {
 			ret->ipvs_connections += (uint64_t)rss.rows.v[k].active + rss.rows.v[k].inactive;
-			host_info_add_method(ret, vs->ip.family, forwarding_is_direct(&rss.rows.v[k].attrs.forwarding));
+			host_info_add_method(ret, vs, forwarding_is_direct(&rss.rows.v[k].attrs.forwarding));
 			*vec_push(&ret->ways.backends) = rss.rows.v[k].key.ip;
 		}
 	}

@@ -273,13 +273,18 @@ void reconcile_host_info(const struct reconcile *r, uint8_t family, struct host_
 		if (!vs->present || !vs->served || (family && family != vs->key.ip.family))
 			continue;
 		*vec_push(&ret->services) = vs->key;
-		host_info_add_method(ret, vs->key.ip.family, vs->exposure == EXPOSURE_DIRECT);
+		host_info_add_method(ret, &vs->key, vs->exposure == EXPOSURE_DIRECT);
 		if (seen_vs_steered(vs))
 			ips_set(&ret->steered, &vs->key.ip, true);
 		for (size_t i = 0; i < vs->n_rs && (ret->backends.n == before || ret->backends.n < BACKENDS_SURVEYED); i++)
 			if (pass_is_remote(r, &vs->rs[i]))
 				*vec_push(&ret->backends) = (struct vs_key){ .ip = vs->rs[i].key.ip, .port = vs->rs[i].key.port, .proto = vs->key.proto };
 	}
+}
+
+bool reconcile_shows_flags(const struct reconcile *r, uint8_t family)
+{
+	return r->facts.traffic.shows_flags[family == AF_INET6];
 }
 
 const struct catch_alls *reconcile_catch_alls(const struct reconcile *r)

@@ -182,6 +182,10 @@ def a_firewall_that_wants_syns_passes_short_connections(net):
         net.start_sluice(net.export())
         assert talks.result(net, CASES[0])
         assert "no SYN" in net.sluice.says("status")
+    rig.run("nft delete table inet operator")
+    stateful_firewall()
+    time.sleep(5)
+    assert "no longer drops" in net.sluice.says("status")
 
 
 def a_saved_ruleset_loads(net):

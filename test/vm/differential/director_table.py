@@ -289,9 +289,12 @@ def forward_drops(net):
     sysctl("ipv6/conf/all/forwarding", 0)
 
 
-@setup(Case(talks.ftp_data, "DR"), Case(talks.source, "DR"), methods=["DR"])
+@setup(Case(talks.ftp_data, "DR"), Case(talks.source, "DR"), Case(talks.server_closes_first, "DR", client="inside"),
+       methods=["DR"])
 def ftp_with_persistence(net):
+    """Connections from inside get the same address, so their replies come to its high ports too."""
     stateful_firewall(first=f"tcp dport {{ {FTP_PORT}, {DATA_PORT} }} ct state new accept")
+    nft(f"chain own {{ type nat hook postrouting priority 50; ip saddr {INSIDE[4]}0/24 snat ip to {address('DR', 4)}; }}")
     masquerade("oifname eth0")
     net.table.append(Virtual("DR", 4, "tcp", FTP_PORT))
 

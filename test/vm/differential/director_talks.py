@@ -163,6 +163,19 @@ def ftp_data(net, case):
     return {"works"} if call(net, case, port=FTP_PORT) == call(net, case, port=DATA_PORT) else set()
 
 
+def server_closes_first(net, case):
+    """A server outside, which still reads afterwards."""
+    with net.spaces["outside"].entered():
+        listener = socket.create_server((OUTSIDE[4] + "2", 0))
+    with listener, connect(net, case, listener.getsockname()[1], to=OUTSIDE[4] + "2") as client, listener.accept()[0] as server:
+        server.settimeout(TIMEOUT_S)
+        server.shutdown(socket.SHUT_WR)
+        client.recv(1)
+        time.sleep(1)
+        client.sendall(b"works")
+        return {server.recv(99).decode()}
+
+
 def ftp_in_maintenance(net, case):
     """A client that is logged in at a server which is taken out starts a transfer."""
     with connect(net, case, FTP_PORT) as control:

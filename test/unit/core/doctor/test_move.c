@@ -2,7 +2,7 @@
 #include "core/doctor/doctor.h"
 
 #include "base/text.h"
-#include "core/doctor/firewall_eval.h"
+#include "core/doctor/pickups.h"
 #include "test/unit/support/unit.h"
 
 #include <string.h>
@@ -177,27 +177,41 @@ static void a_firewall_mark_matters_beside_tracking_rules(void **state)
 	}
 }
 
-/* sluice leaves the flags alone only if no earlier rule can let a Service's packets pass. */
-static void a_rule_against_pickups_counts_if_nothing_precedes_it(void **state)
+/* sluice leaves the flags alone only if no earlier rule can let a Service's packets pass. It warns unless one names them. */
+static void a_rule_against_pickups_and_those_before_it(void **state)
 {
 	static const struct {
-		uint16_t accepted_port; /* 0: no rule precedes it */
-		bool certain;
-	} cases[] = { { 0, true }, { 22, true }, { 80, false } };
+		const char *name;
+		struct rule before;
+		bool certain, warns;
+	} cases[] = {
+		{ "none", { .verdict = FOREIGN_MARK }, true, true },
+		{ "the other director", { ACCEPT, .from = "192.0.2.3/32" }, true, true },
+		{ "VRRP", { ACCEPT, .to = "224.0.0.18/32" }, true, true },
+		{ "a network", { ACCEPT, .from = "10.0.0.0/8" }, false, true },
+		{ "a device", { ACCEPT, .vague = true }, false, true },
+		{ "another address", { ACCEPT, .to = "192.0.2.2/32" }, false, true },
+		{ "the Service", { ACCEPT, .to = "192.0.2.10/32" }, false, false },
+		{ "no tracking", { .verdict = FOREIGN_NOTRACK }, true, false },
+	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		const uint16_t port = cases[i].accepted_port;
 		struct host_info s = director();
+		struct findings found = { 0 };
 
 		s.foreign.chains.v[0].hook = HOOK_INPUT;
-		if (port)
-			*vec_push(&s.foreign.rules) =
-				(struct foreign_rule){ ACCEPT, .goal = { .port_from = port, .port_to = port } };
+		host_info_add_method(&s, &s.director.table.v[0].vs, true);
+		add_rule(&s, &cases[i].before);
 		*vec_push(&s.foreign.rules) = (struct foreign_rule){
 			.verdict = FOREIGN_DROP, .states = CT_NEW, .vague = true, .no_syn = true, .only_no_syn = true
 		};
-		assert_int_equal(firewall_find_pickup_drop(&s.foreign, AF_INET) != NULL, cases[i].certain);
-		assert_null(firewall_find_pickup_drop(&s.foreign, AF_INET6));
+		doctor_judge_pickups(&s, &found);
+		if (firewall_drops_all_pickups(&s.foreign, AF_INET) != cases[i].certain || found.rows.n != cases[i].warns)
+			fail_msg("%s", cases[i].name);
+		assert_false(firewall_drops_all_pickups(&s.foreign, AF_INET6));
+		s.foreign.chains.v[0].priority = 100; /* after IPVS */
+		assert_false(firewall_drops_all_pickups(&s.foreign, AF_INET));
+		findings_fini(&found);
 		host_info_fini(&s);
 	}
 }
@@ -209,7 +223,7 @@ int main(void)
 		cmocka_unit_test(a_rule_that_changes_nothing_gets_no_warning),
 		cmocka_unit_test(many_connections_need_room),
 		cmocka_unit_test(a_firewall_mark_matters_beside_tracking_rules),
-		cmocka_unit_test(a_rule_against_pickups_counts_if_nothing_precedes_it),
+		cmocka_unit_test(a_rule_against_pickups_and_those_before_it),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
