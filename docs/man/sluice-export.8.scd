@@ -63,6 +63,9 @@ The export sends each exported check to each server, all at once, and compares t
 server are sent once, and sorry servers get none. That takes up to two timeouts of the slowest check, or longer if the hard limit
 of open files is below two for each check. After two seconds, standard error says what the export waits for.
 
+A standby with *ha_suspend* checks nothing itself, so nothing is compared there. A *udp* check that passes by silence does not
+contradict the table.
+
 Each of these is a loss. Its note names the first server and counts the others, and comments above the Services name all.
 
 A server in service fails twice
@@ -105,7 +108,7 @@ clients of a virtual server with NAT, because servers then no longer see them. I
 
 *--from* _FILE_
 	The old configuration. The default is each of _/etc/keepalived/keepalived.conf_, and _ldirectord.cf_ in _/etc/ha.d_,
-	_/etc/ha.d/conf_ or _/etc_. If keepalived runs with *-f*, that file replaces the first, except for *--vrrp-only*.
+	_/etc/ha.d/conf_ or _/etc_. If keepalived runs with *-f*, that file replaces the first if it can be found, except for *--vrrp-only*.
 
 *--vrrp-only*
 	Instead, print keepalived's configuration without virtual servers, their groups, *lvs_sync_daemon* and *lvs_flush*. Where

@@ -168,6 +168,7 @@ static void take_servers(struct keepalived_reading *r, const struct setting *blo
 	const struct lvs_server common = {
 		.forwarding = forwarding_in(r, block, (struct forwarding){ .method = FORWARD_MASQUERADE }),
 		.stays_in_table = keepalived_switch(r, setting_find(block, "inhibit_on_failure"), false),
+		.suspends = setting_find(block, "ha_suspend"),
 	};
 	VEC(struct lvs_server) servers = { 0 };
 

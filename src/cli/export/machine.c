@@ -92,8 +92,10 @@ static const char *next_process(DIR *proc, const char *name)
 	for (const struct dirent *entry; (entry = readdir(proc));) {
 		char command[32];
 
-		if (file_read(command, sizeof(command), "/proc/%s/comm", entry->d_name) > 0 &&
-		    strncmp(command, name, strlen(name)) == 0 && shares_network(entry->d_name))
+		if (file_read(command, sizeof(command), "/proc/%s/comm", entry->d_name) <= 0)
+			continue;
+		command[strcspn(command, "\n")] = 0;
+		if (strcmp(command, name) == 0 && shares_network(entry->d_name))
 			return entry->d_name;
 	}
 	return NULL;
@@ -142,7 +144,7 @@ static const char *file_argument(const char *words, const char *end)
 /* NULL: the process has ended, or it is another user's, who must not choose what root reads. owned: free() */
 static char *keepalived_file(const char *pid, const char *usual)
 {
-	CLEANUP(free_p) char *folder = xfmt("/proc/%s", pid), *cwd = xfmt("/proc/%s/cwd", pid), *base = NULL;
+	CLEANUP(free_p) char *folder = xfmt("/proc/%s", pid), *cwd = xfmt("/proc/%s/cwd", pid), *base = NULL, *path = NULL;
 	char words[4096];
 	const ssize_t n = file_read(words, sizeof(words), "%s/cmdline", folder);
 	struct stat owner;
@@ -153,10 +155,12 @@ static char *keepalived_file(const char *pid, const char *usual)
 	file = file_argument(words, words + n);
 	if (!file)
 		return xstrdup(usual);
-	if (*file == '/')
-		return xstrdup(file);
 	base = realpath(cwd, NULL);
-	return xfmt("%s/%s", base ? base : cwd, file);
+	path = *file == '/' ? xstrdup(file) : xfmt("%s/%s", base ? base : cwd, file);
+	/* It is missing if keepalived has left its directory, or runs in a container. */
+	if (access(path, F_OK) < 0 && access(usual, F_OK) == 0)
+		return xstrdup(usual);
+	return TAKE(path);
 }
 
 void machine_keepalived_files(const char *usual, struct file_names *ret)

@@ -17,7 +17,7 @@ struct own_addresses {
 /* Appends those of all devices that are up, other than lo, in the kernel's order. */
 void machine_addresses(struct own_addresses *ret);
 
-/* Does a process whose name begins like this run in our network namespace? */
+/* Does a process of this name run in our network namespace? */
 bool machine_runs(const char *name);
 
 struct file_names {

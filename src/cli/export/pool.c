@@ -231,8 +231,25 @@ static bool take_check(struct pool *pool, const struct vs_key *vs, struct transl
 	return !c.any_weaker;
 }
 
-/* For a member that is out of service. exact_check NULL: the exported one demands less than the old one. */
-static void restore_weight(struct member *m, const struct check *exact_check, struct trials *trials, struct translation *t)
+/* Then the table does not show whether it works. */
+static bool is_suspended(const struct pool *pool, const struct member *m)
+{
+	return pool->is_standby && m->configured && m->configured->suspends;
+}
+
+/* Does a trial show that something other than its check keeps it out? Silence proves nothing: servers limit their ICMP errors. */
+static bool is_kept_out(const struct pool *pool, const struct member *m, struct trials *trials, struct translation *t)
+{
+	const struct rs_key *key = &m->entry.row.key;
+
+	if (is_suspended(pool, m) || check_silence_passes(&pool->check))
+		return false;
+	return trial_note_out_of_service(trials_get(trials, &pool->check, key), key, m->configured->weight, t);
+}
+
+/* For a member that is out of service. exact_check: the exported one demands as much as the old one. */
+static void restore_weight(const struct pool *pool, struct member *m, bool exact_check, struct trials *trials,
+			   struct translation *t)
 {
 	const struct lvs_server *server = m->configured;
 	const struct rs_key *key = &m->entry.row.key;
@@ -243,7 +260,7 @@ static void restore_weight(struct member *m, const struct check *exact_check, st
 		translation_note(t, EFFECT_NONE,
 				 "server %s has weight 0, so it drains. If it only fails a check, give it its weight", name);
 	} else if (exact_check && (!m->in_table || server->stays_in_table)) {
-		if (!server->weight || trial_note_out_of_service(trials_get(trials, exact_check, key), key, server->weight, t))
+		if (!server->weight || is_kept_out(pool, m, trials, t))
 			return;
 		m->entry.weight = server->weight;
 		m->entry.row.attrs.weight = server->weight < UINT16_MAX ? (uint16_t)server->weight : UINT16_MAX;
@@ -264,7 +281,7 @@ static void try_in_service(const struct pool *pool, struct trials *trials, struc
 		const struct member *m = &pool->members.v[i];
 		struct check_trial *trial;
 
-		if (!m->in_service)
+		if (!m->in_service || is_suspended(pool, m))
 			continue;
 		trial = trials_get(trials, &pool->check, &m->entry.row.key);
 		trial->in_service = true;
@@ -279,7 +296,7 @@ static void take_weights(struct pool *pool, bool exact_check, struct trials *tri
 		char name[RS_TEXT];
 
 		if (!m->in_service)
-			restore_weight(m, exact_check ? &pool->check : NULL, trials, t);
+			restore_weight(pool, m, exact_check, trials, t);
 		else if (!m->configured && pool->check.kind != CHECK_NONE)
 			translation_note(t, EFFECT_NONE,
 					 "server %s is not in the configuration, and gets the check of the others",
@@ -293,7 +310,7 @@ void pool_join(const struct old_director *director, const struct survey_vs *vs, 
 	const struct vs_key *key = &vs->entry.key;
 	const struct lvs_server *sorry = NULL;
 
-	*ret = (struct pool){ .check = CHECK_STANDARD };
+	*ret = (struct pool){ .check = CHECK_STANDARD, .is_standby = !old_director_has(director, &key->ip) };
 	for (size_t i = 0; i < vs->servers.n; i++)
 		add_from_table(ret, &vs->servers.v[i], key);
 	for (size_t d = 0; d < definitions->list.n; d++) {

@@ -21,6 +21,7 @@ struct pool {
 	VEC(struct member) members; /* sorted; without the backup */
 	struct forwarding way;      /* that of most members */
 	struct check check;         /* of all members; kind CHECK_NONE: none */
+	bool is_standby;            /* the director does not have the service address now */
 	bool has_backup;
 	struct rs_key backup;
 	bool always_serves; /* its only member is also its sorry server */

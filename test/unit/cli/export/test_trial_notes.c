@@ -63,6 +63,31 @@ static void a_server_that_an_operator_took_out_stays_out(void **state)
 	}
 }
 
+#define SUSPENDED(address)                                                                              \
+	"virtual_server " address " 80 {\nprotocol TCP\nha_suspend\nalpha\nreal_server 10.0.0.1 80 {\n" \
+	"weight 3\nTCP_CHECK {\n}\n}\n}\n"
+
+static void a_standby_that_checks_nothing_keeps_the_weights(void **state)
+{
+	CLEANUP(exported_fini) struct exported standby =
+		export_with("192.0.2.7:80/tcp wrr\n", SUSPENDED("192.0.2.7"), TRIAL_PASSED, "");
+	CLEANUP(exported_fini) struct exported active = export_with(VS, SUSPENDED("192.0.2.1"), TRIAL_PASSED, "");
+
+	assert_false(standby.loses);
+	assert_has(&standby.summary, " 10.0.0.1:80 3\n");
+	assert_true(active.loses);
+}
+
+static void silence_does_not_contradict_the_table(void **state)
+{
+	const char *conf =
+		"virtual_server 192.0.2.1 514 {\nprotocol UDP\nreal_server 10.0.0.1 514 {\nweight 3\nUDP_CHECK {\n}\n}\n}\n";
+	CLEANUP(exported_fini) struct exported e = export_with("192.0.2.1:514/udp wrr\n", conf, TRIAL_PASSED, "no error");
+
+	assert_false(e.loses);
+	assert_has(&e.summary, " 10.0.0.1:514 3\n");
+}
+
 static void only_a_real_redirect_has_a_note(void **state)
 {
 	CLEANUP(exported_fini) struct exported plain = export_with(IN, VIRTUAL(""), TRIAL_PASSED, "status 200");
@@ -113,6 +138,8 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_server_in_service_that_fails_is_a_loss),
 		cmocka_unit_test(a_server_that_an_operator_took_out_stays_out),
+		cmocka_unit_test(a_standby_that_checks_nothing_keeps_the_weights),
+		cmocka_unit_test(silence_does_not_contradict_the_table),
 		cmocka_unit_test(only_a_real_redirect_has_a_note),
 		cmocka_unit_test(a_check_that_cannot_run_is_a_loss),
 		cmocka_unit_test(sorry_servers_are_not_tried),
