@@ -21,6 +21,7 @@
 #define API_PAUSE_SHARE 3
 #define API_PAUSE_MAX_MS 20000
 #define DOUBT_PAUSE_MS 1000
+#define DOUBT_STEP_MS 5000 /* the most that one answer adds to a doubt, however long sluice or the server has stalled */
 #define CLAIMS_MS 5000 /* then the Node's labels must do. Leaves three quarters of the 20 s that kube-proxy needs on a bad day */
 #define ALARM_MS 60000 /* without any proxy */
 
@@ -123,6 +124,8 @@ static void use_labels_alone(struct supervisor *s)
 /* Only new answers can show that a doubt lasts, and two would not do: each may come from a server that has just started. */
 static void note_answer(struct supervisor *s, bool succeeded, struct mono now)
 {
+	const int64_t most_ms = (s->facts.unsure_ms > 0 ? s->facts.unsure_ms : 0) + DOUBT_STEP_MS;
+
 	s->has_claims = succeeded;
 	s->ask_again = mono_after(now, jitter_add(pause_ms(s, API_PAUSE_SHARE, API_PAUSE_MAX_MS)));
 	if (!succeeded || !s->claims.unsure) {
@@ -133,6 +136,8 @@ static void note_answer(struct supervisor *s, bool succeeded, struct mono now)
 	if (!mono_set(s->unsure_since))
 		s->unsure_since = now;
 	s->facts.unsure_ms = s->asked.ms - s->unsure_since.ms;
+	if (s->facts.unsure_ms > most_ms)
+		s->facts.unsure_ms = most_ms;
 	if (s->facts.unsure_ms < OWNERSHIP_UNSURE_MS)
 		s->ask_again = mono_min(s->ask_again, mono_after(now, DOUBT_PAUSE_MS));
 }

@@ -331,6 +331,18 @@ def starts_while_the_api_server_does(w):
     assert "ownership state=serving" not in w.sluice.log()
 
 
+def a_stall_gives_no_node_away(w):
+    """Two refusals prove nothing, however far apart they are."""
+    w.api.say("next daemonsets list 403 4")
+    process = w.start_sluice()
+    until(lambda: "daemonsets" in w.api.ask("asked"), "sluice does not ask", pause_s=0.1)
+    time.sleep(1.5)
+    process.send_signal(signal.SIGSTOP)
+    time.sleep(30)
+    process.send_signal(signal.SIGCONT)
+    keeps_watching(w, "ProxyExpected")
+
+
 def a_static_pod_is_not_overlooked(w):
     """The server begins to allow requests while the first ones are under way."""
     w.delete_daemonset()
@@ -518,7 +530,7 @@ CASES = rig.by_name(
     boots_while_daemonsets_get_no_answer, boots_while_the_api_server_throttles_and_flaps, answers_while_all_name_servers_are_dead,
     drops_capabilities, goes_on_after_an_upgrade, sees_a_proxy_inside_another_program, removes_tables_beside_a_newer_set,
     a_restart_of_the_api_server_gives_no_node_away, starts_while_the_api_server_does, a_static_pod_is_not_overlooked,
-    a_deleted_node_is_not_given_away, serves_with_only_the_permissions_of_kube_proxy)
+    a_stall_gives_no_node_away, a_deleted_node_is_not_given_away, serves_with_only_the_permissions_of_kube_proxy)
 
 
 run("modprobe -a ip_vs nf_conntrack nf_tables")
