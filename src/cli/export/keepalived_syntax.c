@@ -329,7 +329,7 @@ static int read_block(struct file *f, struct block *block, bool open) /* NOLINT(
 		if (r < 0)
 			return r;
 	}
-	return open ? fail(f, block->setting, "lacks its closing brace") : 0;
+	return open ? fail(f, block->setting, "has no closing brace") : 0;
 }
 
 /* Moves into the block that follows, if there is one. */

@@ -20,7 +20,7 @@ struct lvs_server {
 	struct forwarding forwarding;
 	bool limited;        /* it has a threshold of connections */
 	bool stays_in_table; /* with weight 0, while it fails */
-	bool suspends;       /* it is not checked while the director lacks the service address */
+	bool suspends;       /* it is not checked while the director does not have the service address */
 	enum lvs_checking checking;
 	struct check check; /* port 0: that of key */
 };

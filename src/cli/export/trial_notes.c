@@ -62,7 +62,7 @@ void trial_note_in_service(const struct check_trial *trial, const struct rs_key 
 	} else if (trial->result == TRIAL_PASSED && is_redirected(trial) && !trial->check.statuses) {
 		/* Only the checks of ldirectord have no statuses. */
 		tally(t, NOTE_ADVICE, server,
-		      "its check passes with a redirect, which ldirectord followed. To check the page behind it, write the final "
+		      "its check passes with a redirect, which ldirectord followed. To check its target, write the final "
 		      "path in sluice/health-check");
 		notes_add(&t->remarks, NOTE_ADVICE, "%s redirects this check: %s.", name, trial->answer);
 	}

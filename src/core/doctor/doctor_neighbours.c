@@ -231,7 +231,7 @@ static void judge_untracked(const struct host_info *host_info, struct findings *
 	CLEANUP(free_p) bool *marks = xzalloc(foreign->chains.n + 1);
 
 	if (host_info->keeps_source || !host_info_forwards_replies(host_info))
-		return; /* nobody needs masquerading */
+		return; /* no client is masqueraded */
 	for (size_t i = 0; i < foreign->chains.n; i++)
 		marks[i] = is_before_ipvs(&foreign->chains.v[i]);
 	foreign_follow(foreign, marks, takes_services, host_info);

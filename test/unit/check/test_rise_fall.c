@@ -29,7 +29,8 @@ static void annotations_for_checks(void **state)
 		{ "udp", { .kind = CHECK_UDP, .host = "", .path = "" } },
 		{ "udp://:7/ping%0a", { .kind = CHECK_UDP, .port = 7, .host = "", .path = "ping%0a" } },
 	};
-	static const char *const bad[] = { "", "suspended", ":80", "//a/b", "http//a", "icmp", "tc", "tcpx", "tcp://host:80", "tcp:///%0", "http://:0/",
+	static const char *const bad[] = { "", "suspended", ":80", "//a/b", "http//a", "icmp", "tc", "tcpx",
+					   "tcp://host:80", "tcp:///%0", "http://:0/",
 					   "http://:65536/", "http://:/", "http://:80x/", "http://:123456/", "http://a b/", "http://:80/a b", "http://:80/a\nb",
 					   "http://u@host/", "http://:80/#top", "tcp ", "tcp://host/a", "tcp:///a b",
 					   "dns://a..b", "dns://.a", "dns://192.0.2.1/a.org", "dns://a?type=", "dns://a?type=B",

@@ -73,7 +73,7 @@ static void includes_are_followed(void **state)
 static void what_is_uncertain_is_refused(void **state)
 {
 	static const char *const cases[][2] = {
-		{ "\nvirtual_server 192.0.2.1 80 {\nvrrp_instance a {\n}\n", "main:2: virtual_server lacks its closing brace" },
+		{ "\nvirtual_server 192.0.2.1 80 {\nvrrp_instance a {\n}\n", "main:2: virtual_server has no closing brace" },
 		{ "$VS= \\\nvirtual_server 192.0.2.1 80 { \\\n}\n$VS\n", "main:4: $VS is a macro" },
 		{ "$VS=virtual_server 192.0.2.1 80 {\n$VS\n}\n", "main:2: $VS is a macro" },
 		{ "$A=$B\n$B=$A\n$A\n", "is a macro" },
