@@ -165,6 +165,20 @@ json_t *status_progress(struct drain_progress progress)
 			 "text", text_str(&text), "obstacle", drain_progress_obstacle(progress));
 }
 
+void status_add_verdict(struct text *text, const char *server, const json_t *progress)
+{
+	const char *reason = "", *words = "";
+	int drained = 0;
+
+	(void)json_unpack((json_t *)progress, "{s:b, s:s, s:s}", "drained", &drained, "reason", &reason, "text", &words);
+	if (drained)
+		text_add(text, "%s may be stopped as far as this node knows: %s", server, words);
+	else if (strcmp(reason, WORD_OF(DRAIN_HOLDS, HOLD_IN_SERVICE)) == 0)
+		text_add(text, "%s is not drained: it still serves another port or Service", server);
+	else
+		text_add(text, "%s is not drained: %s", server, words);
+}
+
 static json_t *server_json(const struct view_server *server)
 {
 	char at[BACKEND_TEXT];

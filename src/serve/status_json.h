@@ -61,6 +61,8 @@ void status_add_vs(struct text *text, const struct vs_key *key, const struct vs_
 void status_add_rs(struct text *text, const struct rs_key *key, const struct rs_attrs *attrs);
 struct json_t *status_states(const struct view_drain *drain); /* {"established": 3}, without states that have no connection */
 struct json_t *status_progress(struct drain_progress progress); /* {drained, openConnections, reason, text, obstacle} */
+/* "10.1.0.5 is not drained: 2 connections are open", without the obstacle. progress: of status_progress() */
+void status_add_verdict(struct text *text, const char *server, const struct json_t *progress);
 struct json_t *status_summary(const struct view *view); /* {ok, text, refusingServices}: summary_text() */
 struct json_t *status_problem(const struct view_problem *problem);
 void status_add_json(struct text *text, size_t flags, struct json_t *json); /* takes json; flags: of json_dumps() */

@@ -227,15 +227,9 @@ static void put_table(struct table *table, const char *title, const char *const 
 static void add_server(const char *name, const json_t *progress, struct text *ret)
 {
 	const char *obstacle = member_text(progress, "obstacle");
-	const bool serves = strcmp(member_text(progress, "reason"), WORD_OF(DRAIN_HOLDS, HOLD_IN_SERVICE)) == 0;
 
-	if (json_is_true(json_object_get(progress, "drained")))
-		text_add(ret, "%s may be stopped as far as this node knows: %s\n", name, member_text(progress, "text"));
-	else if (serves)
-		text_add(ret, "%s is not drained: it still serves another port or Service\n", name);
-	else
-		text_add(ret, "%s is not drained: %s%s%s\n", name, member_text(progress, "text"),
-			 *obstacle ? ": " : "", obstacle);
+	status_add_verdict(ret, name, progress);
+	text_add(ret, "%s%s\n", *obstacle ? ": " : "", obstacle);
 }
 
 /* A server has a row for each virtual server, and may serve others too. */
