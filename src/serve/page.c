@@ -122,7 +122,7 @@ static enum MHD_Result show_page(struct page *page, struct MHD_Connection *conne
 static void write_now(void *ctx, struct text *ret)
 {
 	const struct page *page = ctx;
-	struct view *view = page->callbacks.view(page->callbacks.ctx, &(struct view_query){ .brief = true });
+	struct view *view = page->callbacks.view(page->callbacks.ctx, &(struct view_query){ .brief = true, .servers = true });
 	struct metrics metrics = { 0 };
 
 	page->callbacks.metrics(page->callbacks.ctx, &metrics);

@@ -35,11 +35,8 @@ static struct view *on_view(void *ctx, const struct view_query *ask)
 		scene_ways(view, ask->trace->service);
 	if (ask->holders)
 		scene_ask(view);
-	for (size_t i = 0; ask->servers && i < view->n_drains; i++) {
-		const struct view_server server = { { .ip = view->drains[i].rs.ip }, view->drains[i].progress };
-
-		view->drains[i].server = arena_dup(view->arena, &server, sizeof(server));
-	}
+	if (ask->servers)
+		scene_servers(view);
 	if (ask->backend)
 		view->backend = drained_backend(ask->backend->at.port);
 	return view;

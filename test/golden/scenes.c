@@ -424,6 +424,28 @@ void scene_ways(struct view *view, const char *service)
 	view->n_traces = misspelt ? 1 : ARRAY_SIZE(traces);
 }
 
+static bool is_served(const struct view *view, const struct ip *ip)
+{
+	for (const struct view_vs *server = view->vss; server < view->vss + view->n_vss; server++)
+		for (size_t i = 0; i < server->n_rs; i++)
+			if (server->rs[i].attrs.weight && ip_equal(&server->rs[i].key.ip, ip))
+				return true;
+	return false;
+}
+
+void scene_servers(struct view *view)
+{
+	for (struct view_drain *d = view->drains; d < view->drains + view->n_drains; d++) {
+		struct view_server server = { .at.ip = d->rs.ip };
+
+		for (size_t i = 0; i < view->n_drains; i++)
+			if (ip_equal(&view->drains[i].rs.ip, &d->rs.ip))
+				drain_progress_add(&server.progress, view->drains[i].progress);
+		server.progress = drain_progress_of_backend(server.progress, is_served(view, &d->rs.ip), false);
+		d->server = arena_dup(view->arena, &server, sizeof(server));
+	}
+}
+
 void scene_ask(struct view *view)
 {
 	static struct flow held[2];

@@ -12,5 +12,7 @@ void scene_measure(const char *name, struct metrics *ret);
 void scene_keep(struct view *view, const char *service);
 /* Adds ways of packets, whatever was asked for. */
 void scene_ways(struct view *view, const char *service); /* default/wbe is a misspelt one */
+/* Gives each drain its server: its address in all Services. */
+void scene_servers(struct view *view);
 /* Adds the clients that hold drains, as if the kernel had been asked for them. */
 void scene_ask(struct view *view);

@@ -44,6 +44,7 @@ static struct view *on_view(void *ctx, const struct view_query *ask)
 	view->drains = arena_alloc(arena, sizeof(*view->drains));
 	view->drains[0] = (struct view_drain){ .vs = vs_of("10.96.0.10:80/tcp"), .rs = rs_of("10.1.0.5:8080"), .service = "default/web", .verdict = "keep",
 					       .asked = ask->holders > 0, .active = ++w->views };
+	view->drains[0].server = arena_alloc(arena, sizeof(struct view_server));
 	view->records = arena_alloc(arena, sizeof(*view->records));
 	view->records[0] = (struct view_record){ .age_ms = 1000, .text = ask->history ? ask->history : "not asked" };
 	view->n_records = 1;
