@@ -7,8 +7,9 @@
 
 #include <jansson.h>
 #include <string.h>
+#include <sys/param.h>
 
-#define DRAINS_MAX 100
+#define DRAINS_MAX 100 /* shared among the servers, each of which gets at least one */
 #define OUTCOMES_SHOWN 12
 #define PROBLEMS_MAX 50
 #define WAITS_SHOWN 20
@@ -43,38 +44,134 @@ static json_t *standing_json(const struct view_rs *rs, int64_t now_ms)
 static json_t *drain_json(const struct view_drain *d, int64_t now_ms)
 {
 	const struct view_rs row = standing_of_drain(d);
-	char vs[VS_TEXT], rs[RS_TEXT];
+	char vs[VS_TEXT], rs[RS_TEXT], server[BACKEND_TEXT];
 	json_t *past = json_array();
 
 	for (size_t i = 0; i < d->n_past; i++)
 		(void)json_array_append_new(past, json_integer(d->past[i]));
-	return json_pack("{s:s, s:s, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}",
+	return json_pack("{s:s, s:s, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:s}",
 			 "vs", vs_format(&d->vs, vs), "rs", rs_format(&d->rs, rs), "service",
 			 status_word(d->service), "since", moment(now_ms - d->age_ms), "limit",
 			 d->limit_left_ms < 0 ? json_null() : moment(now_ms + d->limit_left_ms), "start",
-			 number((uint64_t)d->active_start + d->inactive_start), "active", number(d->active), "inactive", number(d->inactive), "verdict",
-			 status_word(d->verdict), "past", past, "standing", standing_json(&row, now_ms),
-			 "progress", status_progress(d->progress));
+			 number((uint64_t)d->active_start + d->inactive_start), "active", number(d->active),
+			 "inactive", number(d->inactive), "verdict", status_word(d->verdict), "past", past,
+			 "standing", standing_json(&row, now_ms), "progress", status_progress(d->progress),
+			 "server", backend_format(&d->server->at, server));
 }
 
-static int oldest_first(const void *a, const void *b)
-{
-	int64_t x = (*(const struct view_drain *const *)a)->age_ms, y = (*(const struct view_drain *const *)b)->age_ms;
+/* A server with its drains in all Services. */
+struct draining_server {
+	const struct view_server *server;
+	const struct view_drain **drains; /* those that hold it come first */
+	size_t n;
+	int64_t age_ms; /* of the oldest */
+	uint64_t peak;  /* the sum of the most connections that each had open */
+	bool by_operator, silent, fails_check; /* any of them */
+};
 
-	return (x < y) - (x > y);
+static int by_server(const void *a, const void *b)
+{
+	const struct view_drain *x = *(const struct view_drain *const *)a, *y = *(const struct view_drain *const *)b;
+	int order = rs_cmp(&x->server->at, &y->server->at);
+
+	if (!order)
+		order = (int)y->progress.hold - (int)x->progress.hold;
+	if (!order)
+		order = vs_cmp(&x->vs, &y->vs);
+	return order ? order : rs_cmp(&x->rs, &y->rs);
 }
 
-static json_t *drains_json(const struct view *view, int64_t now_ms)
+/* An operator who has drained a server looks for it, however many pods drain. Then the oldest come first. */
+static int by_urgency(const void *a, const void *b)
 {
-	CLEANUP(free_p) const struct view_drain **order = xreallocarray(NULL, view->n_drains + 1, sizeof(*order));
-	json_t *list = json_array();
+	const struct draining_server *x = a, *y = b;
+
+	if (x->by_operator != y->by_operator)
+		return x->by_operator ? -1 : 1;
+	if (x->age_ms != y->age_ms)
+		return x->age_ms > y->age_ms ? -1 : 1;
+	return rs_cmp(&x->server->at, &y->server->at);
+}
+
+static void add_to_server(struct draining_server *s, const struct view_drain *d)
+{
+	uint32_t peak = d->progress.open;
+
+	for (size_t i = 0; i < d->n_past; i++)
+		peak = MAX(peak, d->past[i]);
+	s->n++;
+	s->age_ms = MAX(s->age_ms, d->age_ms);
+	s->peak += peak;
+	s->by_operator |= d->by_operator;
+	s->silent |= d->silent_ms >= 0;
+	s->fails_check |= standing_of_drain(d).standing.fails_check;
+}
+
+/* order and ret have room for all drains; ret points into order. Returns the number of servers. */
+static size_t group_by_server(const struct view *view, const struct view_drain **order, struct draining_server *ret)
+{
+	size_t n = 0;
 
 	for (size_t i = 0; i < view->n_drains; i++)
 		order[i] = &view->drains[i];
-	sort_rows(order, view->n_drains, sizeof(*order), oldest_first);
-	for (size_t i = 0; i < view->n_drains && i < DRAINS_MAX; i++)
-		(void)json_array_append_new(list, drain_json(order[i], now_ms));
-	return list;
+	sort_rows(order, view->n_drains, sizeof(*order), by_server);
+	for (size_t i = 0; i < view->n_drains; i++) {
+		if (!n || rs_cmp(&ret[n - 1].server->at, &order[i]->server->at) != 0)
+			ret[n++] = (struct draining_server){ .server = order[i]->server, .drains = &order[i] };
+		add_to_server(&ret[n - 1], order[i]);
+	}
+	sort_rows(ret, n, sizeof(*ret), by_urgency);
+	return n;
+}
+
+/* What an operator has to know before the verdict; NULL: nothing. */
+static const char *fault_of(const struct draining_server *s)
+{
+	const enum drain_hold hold = s->server->progress.hold;
+
+	if (hold == HOLD_IN_SERVICE) /* only a part of it fails */
+		return NULL;
+	if (hold == HOLD_NONE && s->by_operator) /* it was stopped on purpose */
+		return NULL;
+	if (s->silent)
+		return "answers no client";
+	return s->fails_check ? "fails its health check" : NULL;
+}
+
+static json_t *draining_server_json(const struct draining_server *s)
+{
+	CLEANUP(text_fini) struct text verdict = { 0 };
+	json_t *progress = status_progress(s->server->progress);
+	char at[BACKEND_TEXT];
+
+	status_add_verdict(&verdict, backend_format(&s->server->at, at), progress);
+	return json_pack("{s:s, s:s, s:s?, s:o, s:o, s:o}", "backend", at, "verdict", text_str(&verdict), "fault", fault_of(s),
+			 "progress", progress, "peak", number(s->peak), "drains", number(s->n));
+}
+
+/* Adds the servers and their drains. A verdict and the counts also cover what the lists leave out. */
+static void add_drains(const struct view *view, int64_t now_ms, json_t *ret)
+{
+	CLEANUP(free_p) const struct view_drain **order = xreallocarray(NULL, view->n_drains + 1, sizeof(*order));
+	CLEANUP(free_p) struct draining_server *all = xreallocarray(NULL, view->n_drains + 1, sizeof(*all));
+	const size_t n = group_by_server(view, order, all), shown = MIN(n, DRAINS_MAX);
+	json_t *servers = json_array(), *drains = json_array();
+	size_t n_drained = 0;
+
+	for (size_t i = 0; i < n; i++)
+		n_drained += all[i].server->progress.hold == HOLD_NONE;
+	for (size_t i = 0; i < shown; i++) {
+		const size_t share = view->n_drains <= DRAINS_MAX ? all[i].n : MIN(all[i].n, DRAINS_MAX / shown);
+
+		(void)json_array_append_new(servers, draining_server_json(&all[i]));
+		for (size_t k = 0; k < share; k++)
+			(void)json_array_append_new(drains, drain_json(all[i].drains[k], now_ms));
+	}
+	(void)json_object_set_new(ret, "drainsLeftOut", number(view->n_drains - json_array_size(drains)));
+	(void)json_object_set_new(ret, "drains", drains);
+	(void)json_object_set_new(ret, "servers", servers);
+	(void)json_object_set_new(ret, "serversDrained", number(n_drained));
+	(void)json_object_set_new(ret, "serversNotDrained", number(n - n_drained));
 }
 
 static json_t *ended_json(const struct view *view, int64_t now_ms)
@@ -152,20 +249,22 @@ void page_now_json(const char *node, const struct view *view, const struct metri
 {
 	struct text source = { 0 };
 	size_t others = 0;
+	json_t *now;
 
 	for (size_t i = 0; i < view->n_problems - view->n_repeats; i++)
 		others += !problem_is(view->problems[i].kind, TRAIT_REFUSES);
 	summary_source_text(view, &source);
-	status_add_json(ret, JSON_COMPACT, json_pack(
-		"{s:o, s:s, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}",
+	now = json_pack(
+		"{s:o, s:s, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}",
 		"node", status_word(node),
 		"version", SLUICE_VERSION, "synced", (int)view->synced, "partial", (int)view->partial, "totals", totals_json(view, metrics),
-		"drains", drains_json(view, metrics->wall_ms), "drainsLeftOut", beyond(view->n_drains, DRAINS_MAX),
 		"waits", waits_json(view, metrics->wall_ms), "ended", ended_json(view, metrics->wall_ms), "problems", problems_json(view, metrics->wall_ms),
 		"problemsLeftOut", beyond(view->n_problems - view->n_repeats, PROBLEMS_MAX),
 		"refusing", number(view->n_refusing), "otherProblems", number(others), "source", status_word(text_str(&source)),
 		"sourceAdvice", status_word(view->source.trouble_ms < 0 ? NULL : view->source.advice),
-		"warning", status_word(view->warning), "advice", status_word(view->advice)));
+		"warning", status_word(view->warning), "advice", status_word(view->advice));
+	add_drains(view, metrics->wall_ms, now);
+	status_add_json(ret, JSON_COMPACT, now);
 	text_fini(&source);
 }
 

@@ -60,6 +60,20 @@ static void add_rs(struct view_vs *server, const char *key, int weight, uint32_t
 						       .inactive = inactive, .draining = weight == 0 };
 }
 
+/* An operator's drain, a minute old. */
+static struct view_drain *add_drain(struct view *view, const char *service, const char *key, const char *backend,
+				    struct drain_progress progress)
+{
+	struct view_drain *d = &view->drains[view->n_drains++];
+
+	*d = (struct view_drain){
+		.vs = vs(key), .rs = rs(backend), .service = service, .age_ms = 60000, .active = progress.open,
+		.limit_left_ms = -1, .period_ms = 1000, .silent_ms = -1, .verdict = progress.hold ? "keep" : "drained",
+		.by_operator = true, .progress = progress,
+	};
+	return d;
+}
+
 /* Gives the rows of draining backends the states of their drains. */
 static void follow_drains(struct view *view)
 {
@@ -281,7 +295,7 @@ static void crowd_drains(struct view *view, int64_t seconds)
 			.vs = nth_vs(i * 100), .rs = nth_rs(i * 100, 3), .service = names[i], .age_ms = 1000 * (seconds + 900 / (i + 1)),
 			.active_start = 210u >> i, .inactive_start = 4, .active = left, .inactive = i == 1 ? 6 : 0,
 			.limit_left_ms = i % 2 ? 1000 * (1800 - seconds) : -1, .period_ms = 1000, .verdict = left ? "keep" : "settle",
-			.past = points, .n_past = ARRAY_SIZE(past) - 2 * (size_t)i,
+			.silent_ms = -1, .past = points, .n_past = ARRAY_SIZE(past) - 2 * (size_t)i,
 		};
 	}
 }
@@ -350,14 +364,66 @@ static struct view *huge(void)
 /* Names that a web page must show as plain text. */
 static struct view *markup(void)
 {
+	static const struct view_check failing = { "http", "failing", "<img src=y> `ls`", 1000, false };
 	struct view *view = empty();
 	struct view_vs *server = add_vs(view, "10.96.0.1:443/tcp", "default/<img src=x onerror=alert(1)>", "</script><script>alert(1)</script>", "serving");
 
 	add_rs(server, "10.1.0.1:6443", 1, 1, 1);
+	add_drain(view, server->service, "10.96.0.1:443/tcp", "10.1.0.2:6443", (struct drain_progress){ 0 })->check = &failing;
 	(void)add_vs(view, "10.96.0.2:443/tcp", "default/web", "", "serving");
 	view->records = arena_alloc(view->arena, sizeof(*view->records));
 	view->records[view->n_records++] = (struct view_record){ .age_ms = 1000, .text = "EndpointSlice <img src=x onerror=alert(1)> was deleted" };
 	view->problems[view->n_problems++] = (struct view_problem){ .object = "\"><svg onload=alert(1)>", .kind = PROBLEM_OLD_SCHEDULER, .text = "javascript:alert(1)" };
+	return view;
+}
+
+/* Servers whose verdict no single drain tells. */
+static struct view *servers(void)
+{
+	static const struct view_check failing = { "tcp", "failing", "connection refused", 12000, false };
+	static const uint32_t past[] = { 12, 12, 9, 7, 4, 3 };
+	const struct drain_progress none = { 0 }, unchecked = { .hold = HOLD_UNCHECKED };
+	const struct drain_progress three = { .hold = HOLD_OPEN, .open = 3 }, sticky = { .hold = HOLD_AFFINITY, .sessions = 12 };
+	const char *const web = "203.0.113.10:80/tcp", *const api = "203.0.113.11:443/tcp";
+	struct view *view = empty();
+	struct view_drain *d;
+
+	view->drains = arena_alloc(view->arena, 2 * ROOM * sizeof(*view->drains));
+	add_rs(add_vs(view, web, "default/web", "http", "serving"), "10.1.0.4:8080", 1, 214, 530);
+	add_rs(add_vs(view, api, "default/api", "https", "serving"), "10.1.0.7:8443", 1, 38, 41);
+	(void)add_drain(view, "default/web", web, "10.1.0.5:8080", none);
+	add_drain(view, "default/web", web, "10.1.0.6:8080", none)->check = &failing; /* it was stopped */
+	(void)add_drain(view, "default/web", web, "10.1.0.7:8080", none);
+	d = add_drain(view, "default/api", api, "10.1.0.5:8443", three);
+	d->past = past;
+	d->n_past = ARRAY_SIZE(past);
+	d = add_drain(view, "default/web", web, "10.1.0.8:8080", unchecked);
+	d->by_operator = false;
+	d->check = &failing;
+	d = add_drain(view, "default/web", web, "10.1.0.9:8080", three);
+	d->by_operator = false;
+	d->silent_ms = 9000;
+	d->limit_left_ms = 21000;
+	(void)add_drain(view, "default/shop", "[2001:db8:96::10]:80/tcp", "[2001:db8:1::11]:8080", sticky);
+	(void)add_drain(view, "default/dns", "[2001:db8:96::10]:53/udp", "[2001:db8:1::11]:53", three);
+	return view;
+}
+
+#define FLEET 120
+
+/* More servers than the page lists. The last one has as many Services, and a connection only in the last of them. */
+static struct view *fleet(void)
+{
+	struct view *view = empty();
+
+	view->drains = arena_alloc(view->arena, 2 * FLEET * sizeof(*view->drains));
+	for (int i = 1; i <= FLEET; i++) {
+		CLEANUP(free_p) char *key = xfmt("10.96.0.%d:80/tcp", i), *backend = xfmt("10.1.0.%d:8080", i);
+		const struct drain_progress one = { .hold = HOLD_OPEN, .open = 1 }, none = { 0 };
+
+		add_drain(view, "default/web", key, backend, none)->by_operator = false;
+		add_drain(view, i < FLEET ? "a/idle" : "z/last", key, "10.2.0.1:8080", i < FLEET ? none : one)->age_ms = 0;
+	}
 	return view;
 }
 
@@ -377,7 +443,7 @@ struct view *scene_new(const char *name)
 		struct view *(*make)(void);
 	} scenes[] = { { "empty", empty }, { "starting", starting }, { "busy", busy }, { "checked", checked }, { "elsewhere", elsewhere },
 		       { "hostile", hostile }, { "crowd", crowd }, { "markup", markup }, { "huge", huge }, { "large", large },
-		       { "ejected", ejected } };
+		       { "ejected", ejected }, { "servers", servers }, { "fleet", fleet } };
 
 	for (size_t i = 0; i < ARRAY_SIZE(scenes); i++)
 		if (strcmp(scenes[i].name, name) == 0)
