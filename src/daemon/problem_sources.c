@@ -101,7 +101,7 @@ static void check_tables(struct problem_sources *s)
 
 static bool needs_services(const struct host_info *host)
 {
-	if (host->catch_alls.list.n || host->shows_flags[0] || host->shows_flags[1])
+	if (host->catch_alls.list.n)
 		return true;
 	return doctor_needs_services(&host->foreign) || doctor_needs_addresses(host);
 }
@@ -123,8 +123,6 @@ static void check_node(struct problem_sources *s, bool all_rules)
 	host.proxy_writes = proxy_rules_exist(&s->proxy_rules.rules) && !mono_reached(s->proxy_writes_until, check.now);
 	host.masquerade_all = s->masquerade_all;
 	catch_alls_copy(reconcile_catch_alls(s->reconcile), &host.catch_alls);
-	host.shows_flags[0] = reconcile_shows_flags(s->reconcile, AF_INET);
-	host.shows_flags[1] = reconcile_shows_flags(s->reconcile, AF_INET6);
 	if (needs_services(&host))
 		reconcile_host_info(s->reconcile, 0, &host);
 	else if (!host_info_number(&host, TEXT_FORWARDING6))

@@ -18,6 +18,7 @@
 #include "base/timer.h"
 #include "daemon/cleanup.h"
 #include "daemon/connection_sync.h"
+#include "daemon/firewall_fit.h"
 #include "daemon/health.h"
 #include "daemon/history_saver.h"
 #include "daemon/kube_events.h"
@@ -78,6 +79,7 @@ struct run {
 	bool source_started;
 	struct kube_events kube_events;
 	struct problem_sources problem_sources;
+	struct firewall_fit firewall;
 	struct rollouts *rollouts;
 	struct listeners *listeners;
 	struct calico_wait calico;
@@ -117,7 +119,7 @@ static void turn(struct run *run)
 	if (mono_set(reconcile_done_at(run->reconcile)))
 		systemd_ready(&run->systemd);
 	(void)uv_timer_stop(&run->turn_at);
-	if (mono_set(due) && due.ms <= now.ms) {
+	if ((mono_set(due) && due.ms <= now.ms) || firewall_fit_see_services(&run->firewall)) {
 		run->turns++;
 		turn_at_once(run);
 		return;
@@ -209,6 +211,8 @@ static void on_period(uv_timer_t *timer)
 	connection_sync_keep(&run->sync, run->kernel, run->journal, reconcile_problems(run->reconcile));
 	problem_sources_poll(&run->problem_sources, mono_now());
 	problem_sources_check_node(&run->problem_sources);
+	if (firewall_fit_see_rules(&run->firewall))
+		turn_at_once(run);
 	kube_events_update(&run->kube_events, mono_now());
 	history_saver_update(&run->records);
 }
@@ -346,6 +350,7 @@ static void open_reconcile(struct run *run)
 		options.nodes_ctx = run->source;
 	}
 	run->reconcile = start_reconcile(run->config, &options, run->kernel, run->journal, &run->health, &run->calico);
+	run->firewall = (struct firewall_fit){ .kernel = run->kernel, .reconcile = run->reconcile };
 }
 
 /* Opens everything that the daemon needs. Changes sysctls, and nothing else in the kernel. If a start is impossible, the reason is the

@@ -3,9 +3,9 @@
 
 #include "base/log.h"
 #include "core/doctor/doctor.h"
-#include "core/doctor/pickups.h"
 #include "core/doctor/network_policy.h"
 #include "core/problem/problems.h"
+#include "daemon/firewall_fit.h"
 #include "daemon/health.h"
 #include "kernel/inspect/host_info.h"
 #include "kernel/linux/linux.h"
@@ -30,17 +30,6 @@ static bool proxy_translates(struct calico_wait *ret_calico)
 		ret_calico->state = CALICO_NEEDS_DEVICE;
 	host_info_fini(&host);
 	return translates;
-}
-
-/* See kernel/filter/one_way.c. */
-static void fit_to_firewall(struct kernel_traffic *traffic)
-{
-	struct host_info host;
-
-	host_info_read_running(true, NULL, &host);
-	traffic->shows_flags[0] = firewall_drops_all_pickups(&host.foreign, AF_INET);
-	traffic->shows_flags[1] = firewall_drops_all_pickups(&host.foreign, AF_INET6);
-	host_info_fini(&host);
 }
 
 /* A missing right to open raw sockets is no reason not to serve. */
@@ -85,7 +74,7 @@ struct reconcile *start_reconcile(const struct config *config, struct reconcile_
 	}
 	traffic->yields = !traffic->untracked && proxy_translates(ret_calico);
 	if (config->manifests)
-		fit_to_firewall(traffic);
+		firewall_fit_choose(traffic->shows_flags);
 	if (!traffic->untracked)
 		open_wire(config, kernel, options);
 	reconcile = reconcile_new(options, kernel, journal);

@@ -282,6 +282,17 @@ static void replan_addresses(struct reconcile *r)
 		replan_address(r, &r->facts.taken.v[i].ip);
 }
 
+const bool *reconcile_shown_flags(const struct reconcile *r)
+{
+	return r->options.facts.traffic.shows_flags;
+}
+
+void reconcile_show_flags(struct reconcile *r, const bool shows_flags[2])
+{
+	memcpy(r->options.facts.traffic.shows_flags, shows_flags, sizeof(r->options.facts.traffic.shows_flags));
+	r->facts.stale = true;
+}
+
 /* Updates what we know of the nodes, because Services are compiled with it. False: we know nothing yet, and reading failed. */
 bool reconcile_facts(struct reconcile *r)
 {

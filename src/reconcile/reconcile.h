@@ -111,7 +111,8 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_query *
 struct problems *reconcile_problems(struct reconcile *r); /* for other producers, and listeners. Borrowed */
 /* Adds to the survey the virtual servers that take new connections and their backends. family 0: of both. */
 void reconcile_host_info(const struct reconcile *r, uint8_t family, struct host_info *ret);
-bool reconcile_shows_flags(const struct reconcile *r, uint8_t family); /* as in struct kernel_traffic */
+const bool *reconcile_shown_flags(const struct reconcile *r); /* kernel_traffic.shows_flags */
+void reconcile_show_flags(struct reconcile *r, const bool shows_flags[2]);
 void reconcile_node_ports(const struct reconcile *r, struct host_info *ret); /* adds to ret->node_ports */
 void reconcile_set_plugin(struct reconcile *r, enum policy_plugin plugin); /* it enforces NetworkPolicy on this node */
 const struct catch_alls *reconcile_catch_alls(const struct reconcile *r); /* borrowed until the next turn */

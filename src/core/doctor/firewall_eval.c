@@ -65,6 +65,7 @@ struct walk {
 	struct ip client;        /* family 0: any */
 	bool strict;             /* only rules that certainly match accept the packet */
 	enum address_type type;  /* of vs; 0: unknown */
+	enum ct_state ack_state; /* not 0: the packet is not the first one, but a plain ACK with this state */
 	size_t steps;
 	const struct foreign_rule *dropped_by;
 };
@@ -73,9 +74,16 @@ enum fate { DROPPED, RETURNS, ACCEPTED };
 
 enum match { NEVER, PERHAPS, CERTAINLY };
 
+static bool takes_packet(const struct walk *w, const struct foreign_rule *rule)
+{
+	if (!w->ack_state)
+		return foreign_takes_requests(rule);
+	return !rule->no_requests && !rule->no_ack && (!rule->states || rule->states & w->ack_state);
+}
+
 static enum match match_of(const struct walk *w, const struct foreign_rule *rule)
 {
-	if (!foreign_takes_requests(rule) || (w->vs && !goal_has(&rule->goal, w->vs)))
+	if (!takes_packet(w, rule) || (w->vs && !goal_has(&rule->goal, w->vs)))
 		return NEVER;
 	if (rule->verdict == FOREIGN_NOTRACK || rule->verdict == FOREIGN_OFFLOAD || rule->verdict == FOREIGN_MARK ||
 	    foreign_accepts_for_now(w->foreign, rule))
@@ -84,6 +92,8 @@ static enum match match_of(const struct walk *w, const struct foreign_rule *rule
 		return NEVER;
 	if (rule->not_types & w->type)
 		return NEVER;
+	if (w->ack_state)
+		return (!rule->vague || rule->only_no_syn) && !rule->from.ip.family ? CERTAINLY : PERHAPS;
 	if ((!rule->vague || (w->type && rule->only_type)) &&
 	    (!rule->states || rule->states & CT_NEW) && (!rule->from.ip.family || w->client.family))
 		return CERTAINLY;
@@ -215,12 +225,14 @@ struct closed firewall_find_closed(const struct host_info *host_info, size_t bas
 struct reach {
 	struct walk *w;
 	enum { UNSEEN, ENDS, MAY_RETURN } *chains;
-	bool *drops; /* for each rule */
+	bool *rules;
 };
 
 /* An exception that names the destination is taken at its word, although it may be only for some devices or clients. */
-static bool is_exception(const struct foreign_rule *rule)
+static bool is_exception(const struct walk *w, const struct foreign_rule *rule)
 {
+	if (w->ack_state)
+		return false;
 	return rule->goal.to.bits && (rule->verdict == FOREIGN_ACCEPT || rule->verdict == FOREIGN_RETURN);
 }
 
@@ -242,27 +254,45 @@ static bool reach_chain(struct reach *r, size_t chain, unsigned depth)
 		if (match == NEVER)
 			continue;
 		comes_back = rule->verdict == FOREIGN_JUMP && reach_chain(r, rule->to, depth + 1);
-		r->drops[i] = rule->verdict == FOREIGN_DROP;
+		r->rules[i] = true;
 		returns = returns || rule->verdict == FOREIGN_RETURN || (comes_back && rule->is_goto);
-		goes_on = (match == PERHAPS && !is_exception(rule)) || (comes_back && !rule->is_goto);
+		goes_on = (match == PERHAPS && !is_exception(r->w, rule)) || (comes_back && !rule->is_goto);
 	}
 	if (returns || goes_on)
 		r->chains[chain] = MAY_RETURN;
 	return returns || goes_on;
 }
 
-/* For each rule, and then for the policy: can it drop the packet? owned: free(). */
-static bool *find_drops(struct walk *w, size_t base, enum address_type type)
+/* For each rule, and then for a policy that drops: can it apply to the packet? owned: free(). */
+static bool *find_reached(struct walk *w, size_t base)
 {
 	const struct foreign *foreign = w->foreign;
-	struct reach r = { .w = w, .drops = xzalloc(foreign->rules.n + 1) };
+	struct reach r = { .w = w, .rules = xzalloc(foreign->rules.n + 1) };
 
 	r.chains = xzalloc(foreign->chains.n * sizeof(*r.chains));
-	w->type = type;
 	w->steps += foreign->rules.n / 100; /* for clearing and comparing the result */
-	r.drops[foreign->rules.n] = reach_chain(&r, base, 0) && foreign->chains.v[base].drops;
+	r.rules[foreign->rules.n] = reach_chain(&r, base, 0) && foreign->chains.v[base].drops;
 	free(r.chains);
-	return r.drops;
+	return r.rules;
+}
+
+bool *firewall_follow_ack(const struct foreign *foreign, const size_t *starts, size_t base, const struct vs_key *vs,
+			  enum ct_state state)
+{
+	return find_reached(&(struct walk){ .foreign = foreign, .starts = starts, .vs = vs, .ack_state = state }, base);
+}
+
+/* Like find_reached(), but only the rules that drop. */
+static bool *find_drops(struct walk *w, size_t base, enum address_type type)
+{
+	bool *drops;
+
+	w->type = type;
+	drops = find_reached(w, base);
+	for (size_t i = 0; i < w->foreign->rules.n; i++)
+		if (drops[i] && w->foreign->rules.v[i].verdict != FOREIGN_DROP)
+			drops[i] = false;
+	return drops;
 }
 
 /* Compares the fate of a packet to w->vs with the one that it would have at a local address. */

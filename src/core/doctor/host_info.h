@@ -152,6 +152,8 @@ struct foreign_rule {
 	bool only_way;       /* it is vague only because of exit and not_to */
 	bool no_syn;         /* matches a plain ACK of TCP, and no SYN */
 	bool only_no_syn;    /* it is vague only because of that */
+	bool no_ack;         /* never matches a plain ACK */
+	bool limits;         /* depends on the rate of the packets that get to it */
 	bool needs_mark;     /* never matches without a packet mark or a connection mark */
 	bool counts;         /* asks for a number of connections */
 	bool is_goto;        /* FOREIGN_JUMP: packets do not come back to this chain */
@@ -231,7 +233,6 @@ struct host_info {
 	VEC(struct vs_key) backends; /* of some of them, on other hosts or in pods; none: unknown */
 	VEC(struct vs_key) direct;   /* those with direct routing or a tunnel; port 0: one with a firewall mark */
 	bool has_nat;                /* there are others, or may be */
-	bool shows_flags[2];         /* as in the running sluice's kernel_traffic */
 	struct ips steered;          /* their addresses at which sluice takes only single ports, though they are not local */
 	struct ips not_local;        /* those that no other program makes local either; only if a firewall asks for that */
 	VEC(uint16_t) node_ports;    /* of those at the node's own addresses; one may come more than once */

@@ -4,69 +4,24 @@
 #include "base/text.h"
 #include "core/doctor/firewall_eval.h"
 
-#include <sys/socket.h>
-
 #define DEPTH_MAX 16
 #define STEPS_MAX 1000000u /* rules for all Services together */
-#define SSH_PORT 22
 
 struct walk {
 	const struct foreign *foreign;
 	const size_t *starts;
-	uint8_t family;
-	const struct vs_key *vs; /* NULL: any Service, and a rule that may accept the packet does */
+	const struct vs_key *vs;
 	size_t steps;
 	const struct foreign_rule *dropped_by;
 };
 enum fate { DROPPED, RETURNS, ACCEPTED };
 
-static bool is_multicast(const struct ip *ip)
-{
-	return ip->family == AF_INET ? ip->bytes[0] >> 4 == 0xe : ip->bytes[0] == 0xff;
-}
-
-/* Such rules are for the other director, or for administrators. */
-static bool is_for_no_service(const struct foreign_rule *rule)
-{
-	const struct foreign_goal *goal = &rule->goal;
-
-	if (rule->from.bits && rule->from.bits == 8 * ip_size(&rule->from.ip))
-		return true;
-	if (goal->to.bits && is_multicast(&goal->to.ip))
-		return true;
-	return goal->port_from == SSH_PORT && goal->port_to == SSH_PORT;
-}
-
-static bool may_match(const struct walk *w, const struct foreign_rule *rule)
-{
-	const struct foreign_goal *goal = &rule->goal;
-
-	if (!foreign_takes_requests(rule))
-		return false;
-	if (w->vs)
-		return foreign_may_match(w->foreign, rule, w->vs);
-	return (!goal->proto || goal->proto == PROTO_TCP) && (!goal->family || goal->family == w->family) &&
-	       !is_for_no_service(rule);
-}
-
-/* Of a rule that may match, apart from what makes it vague. */
-static bool matches_all(const struct walk *w, const struct foreign_rule *rule)
-{
-	const struct foreign_goal *goal = &rule->goal;
-
-	if (rule->from.bits)
-		return false;
-	if (w->vs)
-		return true;
-	return !goal->to.bits && !goal->port_from && (!goal->port_to || goal->port_to == UINT16_MAX);
-}
-
 /* An exception that names the Service is taken at its word. */
-static bool lets_pass(const struct walk *w, const struct foreign_rule *rule)
+static bool lets_pass(const struct foreign_rule *rule)
 {
-	if (!w->vs || rule->goal.to.bits || rule->goal.port_from)
+	if (rule->goal.to.bits || rule->goal.port_from)
 		return true;
-	return matches_all(w, rule) && !rule->vague;
+	return !rule->from.bits && !rule->vague;
 }
 
 /* certain: all such packets get to this chain. */
@@ -80,44 +35,37 @@ static enum fate walk_chain(struct walk *w, size_t chain, bool certain, unsigned
 
 		if (++w->steps > STEPS_MAX || depth > DEPTH_MAX)
 			return ACCEPTED;
-		if (!may_match(w, rule))
+		if (!foreign_takes_requests(rule) || !foreign_may_match(foreign, rule, w->vs))
 			continue;
-		if (rule->verdict == FOREIGN_DROP && rule->only_no_syn && rule->states & CT_NEW && certain &&
-		    matches_all(w, rule)) {
+		if (rule->verdict == FOREIGN_DROP && rule->only_no_syn && rule->states & CT_NEW && certain && !rule->from.bits) {
 			w->dropped_by = rule;
 			return DROPPED;
 		}
-		if (rule->verdict == FOREIGN_ACCEPT && lets_pass(w, rule))
+		if (rule->verdict == FOREIGN_ACCEPT && lets_pass(rule))
 			return ACCEPTED;
 		if (rule->verdict == FOREIGN_JUMP)
-			fate = walk_chain(w, rule->to, certain && matches_all(w, rule) && !rule->vague, depth + 1);
+			fate = walk_chain(w, rule->to, certain && !rule->from.bits && !rule->vague, depth + 1);
 		if (fate != RETURNS)
 			return fate;
-		if ((rule->verdict == FOREIGN_RETURN || rule->is_goto) && lets_pass(w, rule))
+		if ((rule->verdict == FOREIGN_RETURN || rule->is_goto) && lets_pass(rule))
 			certain = false;
 	}
 	return RETURNS;
 }
 
-static bool is_dropped(struct walk *w)
+static bool comes_before_ipvs(const struct foreign_chain *chain, const struct vs_key *vs)
 {
-	for (size_t i = 0; i < w->foreign->chains.n; i++) {
-		const struct foreign_chain *chain = &w->foreign->chains.v[i];
-		const bool at_input = chain->hook == HOOK_INPUT && chain->priority <= IPVS_INPUT_PRIORITY;
-
-		if ((chain->hook != HOOK_PREROUTING && !at_input) || !foreign_is_of_family(chain, w->family))
-			continue;
-		if (walk_chain(w, i, true, 0) == DROPPED)
-			return true;
-	}
-	return false;
+	if (!foreign_is_of_family(chain, vs->ip.family))
+		return false;
+	return chain->hook == HOOK_PREROUTING || (chain->hook == HOOK_INPUT && chain->priority <= IPVS_INPUT_PRIORITY);
 }
 
-bool firewall_drops_all_pickups(const struct foreign *foreign, uint8_t family)
+static bool is_dropped(struct walk *w)
 {
-	CLEANUP(free_p) size_t *starts = foreign_find_starts(foreign);
-
-	return is_dropped(&(struct walk){ .foreign = foreign, .starts = starts, .family = family });
+	for (size_t i = 0; i < w->foreign->chains.n; i++)
+		if (comes_before_ipvs(&w->foreign->chains.v[i], w->vs) && walk_chain(w, i, true, 0) == DROPPED)
+			return true;
+	return false;
 }
 
 bool firewall_may_drop_pickups(const struct foreign *foreign)
@@ -137,16 +85,17 @@ static bool is_untracked(const struct foreign *foreign, const struct vs_key *vs)
 }
 
 /* Even with the true flags, conntrack forgets a SYN without a reply after two minutes, and picks up the next packet. */
-static bool warn_of_rule(const struct host_info *host_info, struct findings *ret)
+void doctor_judge_pickups(const struct host_info *host_info, struct findings *ret)
 {
 	const struct foreign *foreign = &host_info->foreign;
 	CLEANUP(free_p) size_t *starts = foreign_find_starts(foreign);
 	struct walk w = { .foreign = foreign, .starts = starts };
 	char text[VS_TEXT];
 
+	if (!firewall_may_drop_pickups(foreign))
+		return;
 	for (size_t i = 0; i < host_info->direct.n && w.steps < STEPS_MAX; i++) {
 		w.vs = &host_info->direct.v[i];
-		w.family = w.vs->ip.family;
 		if (w.vs->proto != PROTO_TCP || !is_dropped(&w))
 			continue;
 		w.steps += foreign->rules.n;
@@ -156,31 +105,82 @@ static bool warn_of_rule(const struct host_info *host_info, struct findings *ret
 			     xfmt("drops new packets that are no SYN, so connections to %s, whose replies bypass this node, "
 				  "break at once or after two minutes",
 				  vs_format(w.vs, text)),
-			     xstrdup("accept packets to the service addresses before this rule, and restart sluice"));
-		return true;
+			     xstrdup("accept packets to the service addresses before this rule"));
+		return;
 	}
-	return false;
 }
 
-static bool is_stale(const struct host_info *host_info, uint8_t family)
+/* The states in which a firewall may drop packets of a connection whose SYN it has accepted. */
+struct harm {
+	bool if_new, if_invalid;
+};
+
+static bool thins_out_acks(const struct foreign_rule *rule)
 {
-	if (!host_info->shows_flags[family == AF_INET6] || firewall_drops_all_pickups(&host_info->foreign, family))
+	return rule->limits || (rule->no_syn && (rule->verdict == FOREIGN_DROP || rule->verdict == FOREIGN_JUMP));
+}
+
+static bool drops_all_clients(const struct foreign_rule *rule)
+{
+	return rule->verdict == FOREIGN_DROP && !rule->from.bits && !rule->vague;
+}
+
+static bool is_against_invalid(const struct foreign_rule *rule)
+{
+	if (rule->verdict != FOREIGN_DROP && rule->verdict != FOREIGN_JUMP)
 		return false;
-	for (size_t i = 0; i < host_info->direct.n; i++)
-		if (host_info->direct.v[i].ip.family == family)
+	return rule->states & CT_INVALID && !(rule->states & CT_NEW);
+}
+
+static void add_harm(const struct walk *w, size_t base, struct harm *ret)
+{
+	const struct foreign *foreign = w->foreign;
+	CLEANUP(free_p) bool *if_new = firewall_follow_ack(foreign, w->starts, base, w->vs, CT_NEW);
+	CLEANUP(free_p) bool *if_invalid = firewall_follow_ack(foreign, w->starts, base, w->vs, CT_INVALID);
+	bool opens_for_new = false, closes_the_rest = if_invalid[foreign->rules.n];
+
+	for (size_t i = 0; i < foreign->rules.n; i++) {
+		const struct foreign_rule *rule = &foreign->rules.v[i];
+
+		if (if_invalid[i]) {
+			ret->if_invalid |= is_against_invalid(rule);
+			closes_the_rest |= drops_all_clients(rule);
+		} else if (if_new[i]) {
+			ret->if_new |= thins_out_acks(rule);
+			opens_for_new |= rule->verdict == FOREIGN_ACCEPT || rule->verdict == FOREIGN_RETURN;
+		}
+	}
+	if (opens_for_new && closes_the_rest)
+		ret->if_invalid = true;
+}
+
+bool firewall_may_thin_out_pickups(const struct foreign *foreign)
+{
+	for (size_t i = 0; i < foreign->rules.n; i++)
+		if (thins_out_acks(&foreign->rules.v[i]))
 			return true;
 	return false;
 }
 
-void doctor_judge_pickups(const struct host_info *host_info, struct findings *ret)
+enum flags_choice firewall_choose_flags(const struct host_info *host_info, uint8_t family)
 {
-	if (firewall_may_drop_pickups(&host_info->foreign) && warn_of_rule(host_info, ret))
-		return;
-	if (!host_info->foreign.chains.n) /* none, or too many to be read now */
-		return;
-	if (is_stale(host_info, AF_INET) || is_stale(host_info, AF_INET6))
-		findings_add(ret, DOCTOR_WARNING, xstrdup("firewall"),
-			     xstrdup("no longer drops all new packets that are no SYN, as it did when sluice started, "
-				     "so direct routing and tunnels may not pass it"),
-			     xstrdup("restart sluice"));
+	const struct foreign *foreign = &host_info->foreign;
+	CLEANUP(free_p) size_t *starts = foreign_find_starts(foreign);
+	struct walk w = { .foreign = foreign, .starts = starts };
+	struct harm harm = { .if_new = false };
+
+	for (size_t i = 0; i < host_info->direct.n && w.steps < STEPS_MAX; i++) {
+		w.vs = &host_info->direct.v[i];
+		if (w.vs->proto != PROTO_TCP || w.vs->ip.family != family)
+			continue;
+		w.steps += foreign->rules.n + foreign->chains.n;
+		if (is_untracked(foreign, w.vs))
+			continue;
+		for (size_t base = 0; base < foreign->chains.n; base++)
+			if (comes_before_ipvs(&foreign->chains.v[base], w.vs))
+				add_harm(&w, base, &harm);
+	}
+	if (harm.if_new == harm.if_invalid)
+		return FLAGS_EITHER;
+	return harm.if_new ? FLAGS_SHOWN : FLAGS_HIDDEN;
 }

@@ -14,8 +14,8 @@
  * after conntrack. It is its own inverse, so each packet ends as it came, even one that had such a
  * bit. Packets that the node only forwards, as a standby does, are left alone.
  *
- * Some firewalls drop each new packet that is no SYN, and accept invalid ones. Direct routing never
- * passed those with keepalived, but it passes with the true flags (kernel_traffic.shows_flags).
+ * Some firewalls drop or limit new packets, and accept invalid ones. For those, conntrack sees the
+ * true flags (kernel_traffic.shows_flags, core/doctor/pickups.h).
  *
  * CHAIN_KEEP_SOURCE (rules.c) keeps other programs' nat rules from the packets that IPVS sends on:
  * the server replies to their source.

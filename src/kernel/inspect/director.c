@@ -50,6 +50,19 @@ static void read_table(struct host_info_director *ret)
 	nl_close(&nl);
 }
 
+void director_read_methods(struct host_info *host_info)
+{
+	CLEANUP(survey_fini) struct survey survey = { 0 };
+	struct err err;
+
+	if (survey_read(&survey, &err) < 0)
+		return;
+	for (size_t i = 0; i < survey.list.n; i++)
+		for (size_t k = 0; k < survey.list.v[i].servers.n; k++)
+			host_info_add_method(host_info, &survey.list.v[i].entry.key,
+					     forwarding_is_direct(&survey.list.v[i].servers.v[k].row.attrs.forwarding));
+}
+
 static struct cidr network_of(const struct ifaddrs *a)
 {
 	const bool v6 = a->ifa_addr->sa_family == AF_INET6;

@@ -464,6 +464,12 @@ static int see_queue(struct reading *r, const struct nlattr *data)
 	return 0;
 }
 
+static void see_meter(struct foreign_rule *rule, const struct nlattr *name)
+{
+	rule->counts |= nl_is(name, "connlimit");
+	rule->limits |= nl_is(name, "limit");
+}
+
 /* "add @set { ip saddr ct count over 9 }" */
 static int see_dynset(struct reading *r, const struct nlattr *data)
 {
@@ -473,7 +479,7 @@ static int see_dynset(struct reading *r, const struct nlattr *data)
 
 	if (nl_attrs_in(data, rules, ARRAY_SIZE(rules), at) == 0 && at[NFTA_DYNSET_EXPR] &&
 	    nl_attrs_in(at[NFTA_DYNSET_EXPR], inner_rules, ARRAY_SIZE(inner_rules), inner) == 0)
-		r->ret->rule.counts |= nl_is(inner[NFTA_EXPR_NAME], "connlimit");
+		see_meter(&r->ret->rule, inner[NFTA_EXPR_NAME]);
 	r->ret->rule.vague = true;
 	load(r, HAS_OTHER);
 	return 0;
@@ -511,7 +517,7 @@ static int see_expression(void *ctx, const struct nlattr *elem)
 			foreign_set_verdict(r->ret, verdicts[i].verdict);
 			return 0;
 		}
-	r->ret->rule.counts |= nl_is(at[NFTA_EXPR_NAME], "connlimit");
+	see_meter(&r->ret->rule, at[NFTA_EXPR_NAME]);
 	r->ret->rule.vague = true;
 	load(r, HAS_OTHER);
 	return 0;

@@ -93,6 +93,8 @@ void foreign_limit_flags(struct foreign_rule *rule, uint8_t mask, uint8_t flags,
 	const bool takes_syn = ((TH_SYN & mask) == flags) != inverted;
 	const bool takes_ack = ((TH_ACK & mask) == flags) != inverted;
 
+	if (!takes_ack)
+		rule->no_ack = true;
 	if (takes_ack && !takes_syn)
 		rule->no_syn = true;
 	else

@@ -127,6 +127,7 @@ void foreign_match_read(const struct xt_part *match, struct rule_reading *ret)
 	ret->rule.by_route = ret->rule.by_route || is_named(match, "addrtype");
 	ret->rule.needs_mark |= needs_mark(match);
 	ret->rule.counts |= is_named(match, "connlimit");
+	ret->rule.limits |= is_named(match, "limit") || is_named(match, "hashlimit") || is_named(match, "recent");
 	if (is_named(match, "conntrack") && match->size >= sizeof(struct xt_conntrack_mtinfo2))
 		read_states(match, ret);
 	else if (is_named(match, "multiport"))

@@ -32,6 +32,7 @@ struct kernel_linux {
 	struct flows flows;
 	struct monitor events;
 	uint64_t forgotten; /* unanswered connections that were let go */
+	uint64_t one_way_writes;
 	bool read_only, removes;
 	bool yielded;  /* the filter was last written with traffic.yields */
 	bool prepared; /* prepare() has been called */
@@ -175,10 +176,11 @@ static void take_flows(struct kernel_linux *l, const struct filter_rows *want)
 	(void)flows_forget(&l->flows, ops, n);
 }
 
-static void add_one_way(const struct kernel_linux *l, const struct element *element, struct vs_keys *ret)
+static void add_one_way(struct kernel_linux *l, const struct element *element, struct vs_keys *ret)
 {
 	if (element->kind != ELEMENT_ONE_WAY || element->key.proto != PROTO_TCP)
 		return;
+	l->one_way_writes++;
 	if (!l->traffic.shows_flags[element->key.ip.family == AF_INET6])
 		*vec_push(&ret->list) = element->key;
 }
@@ -565,6 +567,11 @@ bool kernel_linux_failed_inserts(struct kernel *k, uint32_t *ret)
 	code = conntrack_failed_inserts(&flows->nl, ret, &err);
 	flows->absent = code == -EINVAL; /* nfnetlink does not have this subsystem */
 	return code == 0;
+}
+
+uint64_t kernel_linux_one_way_writes(struct kernel *k)
+{
+	return self(k)->one_way_writes;
 }
 
 uint64_t kernel_linux_retries(struct kernel *k)

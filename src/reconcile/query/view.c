@@ -282,11 +282,6 @@ void reconcile_host_info(const struct reconcile *r, uint8_t family, struct host_
 	}
 }
 
-bool reconcile_shows_flags(const struct reconcile *r, uint8_t family)
-{
-	return r->facts.traffic.shows_flags[family == AF_INET6];
-}
-
 const struct catch_alls *reconcile_catch_alls(const struct reconcile *r)
 {
 	return &r->reads.catch_alls;

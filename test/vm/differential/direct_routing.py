@@ -3,6 +3,7 @@
 connection close, or a wait takes 15 minutes. keepalived.py compares the rest.
 
     direct_routing.py [-l | -q | -m] [CASE…]    as root on a kernel with IPVS; SLUICE names the program"""
+import functools
 import itertools
 import signal
 import socket
@@ -19,6 +20,7 @@ from director_talks import Case
 
 CASES = [Case(talks.source, method, "tcp", family) for method, family in itertools.product(DIRECT, rig.FAMILIES)]
 FIN_WAIT_S = 120
+SYNC_PERIOD_S = 30
 EARLY_S = 2  # they close one after the other
 LATE_S = 20  # the kernel's timers are up to an eighth late
 
@@ -154,38 +156,94 @@ def a_reload_of_the_firewall_leaves_no_connection_hanging(net):
 
 def a_half_close_works_after_a_change_from_nat(net):
     """conntrack checks the sequence numbers of the older connection, whose FIN it does not see."""
-    def serve(forwarding):
-        rig.write_manifest(net.manifests, rig.service("web", address("DR", 4), [address("d1", 4)], PORT, PORT,
-                                                      annotations={"sluice/forwarding": forwarding}))
-
-    net.keep_only_vrrp(net.export("--vrrp-only").stdout)
-    rig.run("ipvsadm -C")
-    serve("masquerade")
-    net.sluice.start(f"--manifests {net.manifests} --bind-mode=vrrp --masquerade-all")
-    net.sluice.await_ready()
+    end_keepalived(net)
+    start_with(net, "masquerade")
     conn = talks.connect(net, CASES[0])
     talks.ask(conn)
-    serve("route")
+    start_with(net, "route")
     rig.until(lambda: "Route" in rig.run("ipvsadm -Ln"), "the Service does not change", pause_s=1)
     close_in_order(conn)
 
 
-def a_firewall_that_wants_syns_passes_short_connections(net):
-    """It never worked with keepalived. Such rules usually come first."""
-    for load in (lambda: iptables("-A INPUT -p tcp ! --syn -m state --state NEW -j DROP", tools=["iptables-legacy"]),
-                 lambda: iptables("-A INPUT -p tcp ! --syn -m state --state NEW -j DROP", tools=["iptables-nft"]),
-                 lambda: nft("chain input { type filter hook input priority 0; tcp flags != syn ct state new drop; }")):
-        net.sluice.stop()
-        rig.run("nft flush ruleset")
-        rig.run("iptables-legacy -F")
+NO_SYN = "-A INPUT -p tcp ! --syn -m state --state NEW -j DROP"
+NEW = "-A INPUT -p tcp --dport 80 -m state --state NEW "
+AGAINST_NEW_PACKETS = [  # they pass invalid packets, and never worked with keepalived
+    [NO_SYN],
+    ["-A INPUT -s 172.16.0.0/12 -j ACCEPT", "-A INPUT -i eth9 -j ACCEPT", NO_SYN],
+    ["-A INPUT -p tcp --dport 25 -m state --state NEW -j ACCEPT", "-N bad", "-A bad -j DROP", NO_SYN.replace("DROP", "bad"),
+     "-A INPUT -p tcp --dport 80 -j ACCEPT", "-A INPUT -p tcp -m state --state NEW,INVALID -j DROP"],
+    [NEW + "-m recent --set", NEW + "-m recent --update --seconds 600 --hitcount 10 -j DROP"],
+    [NEW + "-m hashlimit --hashlimit-above 1/hour --hashlimit-burst 10 --hashlimit-name web -j DROP"],
+    [NEW + "-m limit --limit 1/hour --limit-burst 10 -j ACCEPT", NEW + "-j DROP"],
+]
+AGAINST_NEW_PACKETS_IN_NFT = [
+    "tcp flags != syn ct state new drop",
+    "ct state new tcp dport 80 limit rate over 1/hour burst 10 packets drop",
+    "ct state new tcp dport 80 meter web { ip saddr limit rate over 1/hour burst 10 packets } drop",
+]
+
+
+def chat(conn):
+    for _ in range(20):
+        talks.ask(conn)
+
+
+def start_with(net, forwarding):
+    rig.write_manifest(net.manifests, rig.service("web", address("DR", 4), [address("d1", 4)], PORT, PORT,
+                                                  annotations={"sluice/forwarding": forwarding}))
+    if not net.runs_sluice():
+        net.sluice.start(f"--manifests {net.manifests} --bind-mode=vrrp --masquerade-all")
+        net.sluice.await_ready()
+
+
+def end_keepalived(net):
+    net.keep_only_vrrp(net.export("--vrrp-only").stdout)
+    rig.run("ipvsadm -C")
+
+
+def load_each_firewall():
+    def load_nft(rule):
+        nft("chain input { type filter hook input priority 0; %s; }" % rule)
+
+    loads = [functools.partial(iptables, *lines, tools=[tool])
+             for lines, tool in itertools.product(AGAINST_NEW_PACKETS, ("iptables-legacy", "iptables-nft"))]
+    for load in loads + [functools.partial(load_nft, rule) for rule in AGAINST_NEW_PACKETS_IN_NFT]:
+        for line in "nft flush ruleset", "iptables-legacy -F", "iptables-legacy -X":
+            rig.run(line)
         load()
-        net.start_sluice(net.export())
+        print(load.args, flush=True)
+        yield
+
+
+def a_firewall_against_new_packets_passes_short_connections(net):
+    """With an empty table, as after a reboot, and across a restart of sluice."""
+    end_keepalived(net)
+    for _ in load_each_firewall():
+        start_with(net, "route")
+        time.sleep(0.5)
+        with talks.connect(net, CASES[0]) as conn:
+            chat(conn)
+            net.sluice.stop()
+            start_with(net, "route")
+            chat(conn)
+            reset(conn)
+        net.sluice.stop()
+        rig.run("ipvsadm -C")
+
+
+def sluice_follows_the_firewall(net):
+    end_keepalived(net)
+    start_with(net, "masquerade")
+    iptables(NO_SYN, tools=["iptables-nft"])
+    start_with(net, "route")
+    rig.until(lambda: "Route" in rig.run("ipvsadm -Ln"), "the Service does not change", pause_s=1)
+    assert talks.result(net, CASES[0])
+    assert "no SYN" in net.sluice.says("status")
+    for change in (lambda: (rig.run("iptables-nft -F"), stateful_firewall()),
+                   lambda: (rig.run("nft delete table inet operator"), iptables(NO_SYN, tools=["iptables-nft"]))):
+        change()
+        time.sleep(SYNC_PERIOD_S + 1)
         assert talks.result(net, CASES[0])
-        assert "no SYN" in net.sluice.says("status")
-    rig.run("nft delete table inet operator")
-    stateful_firewall()
-    time.sleep(5)
-    assert "no longer drops" in net.sluice.says("status")
 
 
 def a_saved_ruleset_loads(net):
@@ -199,7 +257,7 @@ ALL = rig.by_name(a_wait_ends_two_minutes_after_the_last_close, also_without_con
                   a_reset_ends_a_wait, a_late_reset_passes_an_open_port, a_reused_port_is_not_delayed,
                   no_call_fails_while_sluice_starts, a_firewall_sees_the_true_flags,
                   a_reload_of_the_firewall_leaves_no_connection_hanging, a_half_close_works_after_a_change_from_nat,
-                  a_firewall_that_wants_syns_passes_short_connections, a_saved_ruleset_loads)
+                  a_firewall_against_new_packets_passes_short_connections, sluice_follows_the_firewall, a_saved_ruleset_loads)
 
 if __name__ == "__main__":
     sys.exit(rig.main(__doc__, ALL, lambda name: rig.play(name, with_keepalived, ALL[name]), quick=list(ALL)[:1]))

@@ -177,22 +177,22 @@ static void a_firewall_mark_matters_beside_tracking_rules(void **state)
 	}
 }
 
-/* sluice leaves the flags alone only if no earlier rule can let a Service's packets pass. It warns unless one names them. */
+/* sluice shows the flags if any client can get to the rule. It warns unless an earlier rule names the Service. */
 static void a_rule_against_pickups_and_those_before_it(void **state)
 {
 	static const struct {
 		const char *name;
 		struct rule before;
-		bool certain, warns;
+		bool shows, warns;
 	} cases[] = {
 		{ "none", { .verdict = FOREIGN_MARK }, true, true },
 		{ "the other director", { ACCEPT, .from = "192.0.2.3/32" }, true, true },
 		{ "VRRP", { ACCEPT, .to = "224.0.0.18/32" }, true, true },
-		{ "a network", { ACCEPT, .from = "10.0.0.0/8" }, false, true },
-		{ "a device", { ACCEPT, .vague = true }, false, true },
-		{ "another address", { ACCEPT, .to = "192.0.2.2/32" }, false, true },
+		{ "a network", { ACCEPT, .from = "10.0.0.0/8" }, true, true },
+		{ "a device", { ACCEPT, .vague = true }, true, true },
+		{ "another address", { ACCEPT, .to = "192.0.2.2/32" }, true, true },
 		{ "the Service", { ACCEPT, .to = "192.0.2.10/32" }, false, false },
-		{ "no tracking", { .verdict = FOREIGN_NOTRACK }, true, false },
+		{ "no tracking", { .verdict = FOREIGN_NOTRACK }, false, false },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -206,12 +206,65 @@ static void a_rule_against_pickups_and_those_before_it(void **state)
 			.verdict = FOREIGN_DROP, .states = CT_NEW, .vague = true, .no_syn = true, .only_no_syn = true
 		};
 		doctor_judge_pickups(&s, &found);
-		if (firewall_drops_all_pickups(&s.foreign, AF_INET) != cases[i].certain || found.rows.n != cases[i].warns)
+		if ((firewall_choose_flags(&s, AF_INET) == FLAGS_SHOWN) != cases[i].shows || found.rows.n != cases[i].warns)
 			fail_msg("%s", cases[i].name);
-		assert_false(firewall_drops_all_pickups(&s.foreign, AF_INET6));
+		assert_int_equal(firewall_choose_flags(&s, AF_INET6), FLAGS_EITHER);
 		s.foreign.chains.v[0].priority = 100; /* after IPVS */
-		assert_false(firewall_drops_all_pickups(&s.foreign, AF_INET));
+		assert_int_equal(firewall_choose_flags(&s, AF_INET), FLAGS_EITHER);
 		findings_fini(&found);
+		host_info_fini(&s);
+	}
+}
+
+#define PORT(n) .goal = { .port_from = (n), .port_to = (n) }
+#define LIMIT .vague = true, .limits = true
+#define NO_SYN .vague = true, .no_syn = true, .only_no_syn = true
+#define PASS .verdict = FOREIGN_ACCEPT
+#define DROP .verdict = FOREIGN_DROP
+#define NEW .states = CT_NEW
+
+static void the_flags_follow_the_state_that_passes(void **state)
+{
+	static const struct {
+		const char *name;
+		struct foreign_rule rules[3];
+		size_t n;
+		bool policy_drops;
+		enum flags_choice choice;
+	} cases[] = {
+		{ "a rate limit", { { DROP, NEW, LIMIT } }, 1, false, FLAGS_SHOWN },
+		{ "a limit that accepts", { { PASS, NEW, LIMIT }, { DROP, NEW } }, 2, false, FLAGS_SHOWN },
+		{ "a limit for SYNs", { { DROP, NEW, LIMIT, .no_ack = true } }, 1, false, FLAGS_EITHER },
+		{ "a limit for another port", { { DROP, NEW, LIMIT, PORT(22) } }, 1, false, FLAGS_EITHER },
+		{ "a limit for all states", { { DROP, LIMIT } }, 1, false, FLAGS_EITHER },
+		{ "a list of bad clients", { { DROP, NEW, .vague = true } }, 1, false, FLAGS_EITHER },
+		{ "a limit before an open port", { { DROP, NEW, LIMIT }, { PASS, PORT(80) } }, 2, true, FLAGS_SHOWN },
+		{ "a limit as the only opening", { { PASS, NEW, LIMIT } }, 1, true, FLAGS_EITHER },
+		{ "a limit, and no invalid packets",
+		  { { DROP, .states = CT_INVALID }, { DROP, NEW, LIMIT } },
+		  2,
+		  false,
+		  FLAGS_EITHER },
+		{ "another port for new packets",
+		  { { PASS, NEW, PORT(25) }, { DROP, NEW, NO_SYN }, { PASS, PORT(80) } },
+		  3,
+		  true,
+		  FLAGS_SHOWN },
+		{ "the port for new packets", { { PASS, NEW, PORT(80) }, { DROP, NEW, NO_SYN } }, 2, true, FLAGS_HIDDEN },
+		{ "a last rule that drops", { { PASS, NEW, PORT(80) }, { DROP } }, 2, false, FLAGS_HIDDEN },
+		{ "no invalid packets", { { DROP, .states = CT_INVALID } }, 1, false, FLAGS_HIDDEN },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct host_info s = director();
+
+		s.foreign.chains.v[0].hook = HOOK_INPUT;
+		s.foreign.chains.v[0].drops = cases[i].policy_drops;
+		host_info_add_method(&s, &s.director.table.v[0].vs, true);
+		for (size_t k = 0; k < cases[i].n; k++)
+			*vec_push(&s.foreign.rules) = cases[i].rules[k];
+		if (firewall_choose_flags(&s, AF_INET) != cases[i].choice)
+			fail_msg("%s", cases[i].name);
 		host_info_fini(&s);
 	}
 }
@@ -224,6 +277,7 @@ int main(void)
 		cmocka_unit_test(many_connections_need_room),
 		cmocka_unit_test(a_firewall_mark_matters_beside_tracking_rules),
 		cmocka_unit_test(a_rule_against_pickups_and_those_before_it),
+		cmocka_unit_test(the_flags_follow_the_state_that_passes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
