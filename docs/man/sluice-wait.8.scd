@@ -14,6 +14,9 @@ sluice-wait - wait until a backend is quiet or drained, for scripts and units
 *drained* waits until, besides, all its connections have closed. The command does not start a drain: the cluster does,
 or *sluice-drain*(8). With several addresses, it waits for all of them.
 
+A backend that is only ejected, or passive on a standby director, is neither quiet nor drained: it has weight 0, but may return at
+any time. Drain it, or remove the endpoint.
+
 If the daemon has *--drain-sessions=keep*, both also wait until no client has session affinity to the backend.
 
 If sluice cannot prove that the connections have closed, the command says why, and waits until the kernel forgets them.

@@ -1,6 +1,6 @@
 cli = static_library('cli',
   'backends.c', 'client.c', 'command.c', 'deferred.c', 'doctor_text.c', 'names.c', 'plan_text.c', 'saved_history.c', 'screen.c',
-  'draft.c', 'status_head.c', 'table.c', 'traffic_text.c', 'waiting.c', 'waiting_cluster.c', 'wrap.c',
+  'draft.c', 'status_head.c', 'table.c', 'traffic_text.c', 'waiting.c', 'waiting_cluster.c', 'waiting_node.c', 'wrap.c',
   'remaining.c', 'daemon_options.c',
   'export/catch_all_steps.c', 'export/director.c', 'export/keepalived.c', 'export/keepalived_check.c',
   'export/keepalived_settings.c', 'export/keepalived_syntax.c', 'export/ldirectord.c', 'export/ldirectord_check.c',

@@ -1,25 +1,65 @@
-/* Waits until backends are drained, for `drain --wait` and `wait drained`. Shows a progress bar on
- * a terminal, lines otherwise. */
+/* The loop of all commands that wait: it asks the daemon at intervals, until each backend has reached its goal. The daemon
+ * decides that; a struct wait_kind only says what to ask, and prints the answers. */
 #pragma once
 #include "cli/backends.h"
 #include "cli/command.h"
-#include "core/model/policy.h"
 #include "core/drain/backend_state.h"
+#include "core/model/policy.h"
 
-#define WAIT_STALLED_MS 10000 /* without progress for this long, a wait points to the manual */
+struct json_t;
 
 /* text: the value of --timeout, or NULL. If it is wrong, prints why and returns false. */
 bool timeout_take(const char *command, const char *text, int64_t *ret_ms);
 
 struct waiting {
+	const struct wait_kind *kind;
 	const char *run_dir;
 	const struct backend_list *backends;
 	int64_t timeout_ms; /* LIMIT_NONE: none; 0: check once */
-	bool by_operator;   /* an operator drain: stop waiting if `sluice undrain` ends it */
+	bool after_order;   /* the command has just given the daemon an order: it runs, and the order may be taken back */
 	enum condition until;
 };
-/* Waits until this node has no open connection to any of the backends. Continues while sluice restarts, but
- * fails if the first request does. Returns an enum exit_code. */
-int waiting_run(const struct waiting *waiting);
-/* The same for all nodes of the cluster. */
-int waiting_cluster_run(const struct waiting *waiting);
+/* Continues while sluice restarts, but fails if it has never answered. Returns an enum exit_code. */
+int waiting_run(const struct waiting *options);
+
+extern const struct wait_kind wait_on_node;    /* until this node is done with the backends */
+extern const struct wait_kind wait_on_cluster; /* the same for all nodes */
+
+/* ---- for the kinds ---- */
+
+enum awaited_state {
+	AWAITED_PENDING, /* ask again */
+	AWAITED_REACHED, /* ask again only while others are pending */
+	AWAITED_IN_VAIN, /* the daemon has given up: the wait ends as at its timeout */
+	AWAITED_FAILED,  /* take() has said why: the wait ends with EXIT_FAILED */
+};
+
+/* One backend of a wait. */
+struct awaited {
+	const struct waiting *options;
+	const struct backend *backend;
+	char name[BACKEND_TEXT];
+	struct mono began;
+	struct json_t *answer; /* the last one; NULL: none yet */
+	void *notes;           /* the kind's own; zero at first */
+	/* Only for the loop. */
+	enum awaited_state state;
+	char *news; /* that was printed last; NULL: none */
+	struct mono printed_at;
+};
+
+struct wait_kind {
+	size_t together;   /* this many backends have to reach the goal in the same round; the next ones follow */
+	size_t notes_size;
+	char *(*path)(const struct awaited *a, int64_t within_ms); /* within_ms: the daemon may take this long. owned: free() */
+	enum awaited_state (*take)(struct awaited *a);             /* reads a new answer */
+	bool (*show)(struct awaited *a);                           /* a pending one's progress; false: there is none yet */
+	int (*print_reached)(const struct awaited *a);             /* returns an enum exit_code */
+	void (*print_not_reached)(const struct awaited *a, const char *why); /* why: "timed out" */
+};
+
+/* Shows a line of progress. A terminal replaces the last one. Elsewhere it is printed if news has changed, but not too often. */
+void waiting_show(struct awaited *a, const char *news, const char *line);
+void waiting_note(struct awaited *a, const char *news, const char *sentence); /* the same, but at once, and it stays */
+void waiting_clear(void);                                /* removes a terminal's line: call it before any other output */
+void waiting_hint(struct mono stalled_since, const char *sentence); /* prints it once, if the wait has stalled for long */

@@ -4,7 +4,7 @@ reconcile = static_library('reconcile',
   'observer/closing.c', 'observer/cuts.c', 'observer/observer.c', 'observer/rounds.c', 'observer/scan.c', 'observer/walk.c',
   'address_use.c', 'bound_balancers.c', 'gaps.c', 'node_list.c', 'pass.c', 'timing.c', 'failures.c', 'problem_log.c', 'service_problems.c',
   'health/checks.c', 'health/detectors.c', 'health/ejections.c', 'health/first_check.c', 'health/leavers.c',
-  'query/backend_state.c', 'query/metrics.c', 'query/trace.c', 'query/traffic.c', 'query/remaining.c',
+  'query/backend.c', 'query/backend_state.c', 'query/metrics.c', 'query/trace.c', 'query/traffic.c', 'query/remaining.c',
   'query/view.c',
   'query/dry_run.c', 'query/holders.c', 'query/own_addresses.c',
   include_directories: src)

@@ -4,7 +4,6 @@
 #include "base/log.h"
 #include "base/near_ip.h"
 #include "base/text.h"
-#include "core/status/refusal.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -84,8 +83,7 @@ void operator_note_loss(struct reconcile *r)
 	}
 }
 
-/* Has a real server at this address, or wants one. */
-static bool concerns(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend)
+bool operator_concerns(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend)
 {
 	const char *service = vs->service;
 	const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, &service);
@@ -108,7 +106,7 @@ static size_t touch(struct reconcile *r, const struct backend *backend, const ch
 	size_t n = 0;
 
 	MAP_EACH(&r->observed.vss, vs) {
-		if (!concerns(r, vs, backend))
+		if (!operator_concerns(r, vs, backend))
 			continue;
 		observed_dirty(&r->observed, vs);
 		service_problems_recheck_vs(r, &vs->key);
@@ -132,7 +130,7 @@ static bool known(const struct reconcile *r, const struct backend *backend)
 	struct seen_vs *vs;
 
 	MAP_EACH(&r->observed.vss, vs)
-		if (concerns(r, vs, backend))
+		if (operator_concerns(r, vs, backend))
 			return true;
 	return false;
 }
@@ -304,83 +302,4 @@ void operator_view(const struct reconcile *r, struct view *view)
 			!mono_set(by_operator->until) ? -1 : by_operator->until.ms > now.ms ? by_operator->until.ms - now.ms : 0,
 		};
 	}
-}
-
-static bool is_served(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend, bool *ret_ejected)
-{
-	const char *service = vs->service;
-	const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, &service);
-	const struct weights weights = weights_of(&r->overrides, service, w);
-
-	*ret_ejected = false;
-	for (size_t i = 0; w && i < w->n_rs; i++) {
-		if (!backend_is(backend, service, &w->rs[i].key))
-			continue;
-		if (weight_wanted(&weights, &w->rs[i]).value)
-			return true;
-		*ret_ejected = *ret_ejected || weight_wanted(&weights, &w->rs[i]).why == WEIGHT_EJECTED;
-	}
-	return false;
-}
-
-static bool none_is_healthy(const struct reconcile *r, const struct seen_vs *vs)
-{
-	const char *service = vs->service;
-	const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, &service);
-	const struct weights weights = weights_of(&r->overrides, service, w);
-	enum problem_kind why;
-
-	return w && (weights.all_fail || weights.all_ejected || refusal_is(&weights, &why));
-}
-
-static void add_vs(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend,
-		   enum drain_interest interest, struct view_backend *ret)
-{
-	bool ejected, served = is_served(r, vs, backend, &ejected), drains, keeps_clients = false;
-	struct drain_progress progress = { 0 };
-
-	for (size_t i = 0; i < vs->n_rs; i++) {
-		const struct seen_rs *rs = &vs->rs[i];
-
-		if (!backend_is(backend, vs->service, &rs->key))
-			continue;
-		served = served || rs->attrs.weight != 0 || seen_rs_in_grace(vs, rs);
-		keeps_clients = keeps_clients || seen_rs_keeps_clients(vs, rs);
-		drain_progress_add(&progress, seen_rs_progress(vs, rs, interest));
-	}
-	drains = progress.hold != HOLD_NONE;
-	drain_progress_add(&ret->progress, progress);
-	ret->in_service += served;
-	ret->keeps_clients += keeps_clients;
-	ret->draining += drains && !served;
-	ret->ejected += drains && !served && ejected;
-	ret->none_healthy += ret->by_operator && concerns(r, vs, backend) && none_is_healthy(r, vs);
-	if ((served || drains) && vs->stale)
-		ret->ready = false; /* what we know of it may be wrong */
-}
-
-static bool was_known(const struct reconcile *r, const struct backend *backend)
-{
-	for (size_t i = 0; i < r->ended.n && i < PAST_DRAINS; i++)
-		if (backend_is(backend, r->ended.list[i].service, &r->ended.list[i].rs))
-			return true;
-	for (size_t i = 0; i < r->overrides.drains.list.n; i++)
-		if (backend_is(backend, r->overrides.drains.list.v[i].backend.service, &r->overrides.drains.list.v[i].backend.at))
-			return true; /* the backend itself, or one of its ports */
-	return false;
-}
-
-void operator_view_backend(const struct reconcile *r, const struct backend *backend, enum drain_interest interest,
-			   struct view_backend *ret)
-{
-	struct seen_vs *vs;
-
-	*ret = (struct view_backend){
-		.ready = reconcile_ready(r),
-		.known = was_known(r, backend) || known(r, backend),
-		.by_operator = operator_drains_find(&r->overrides.drains, backend->service, &backend->at),
-	};
-	MAP_EACH(&r->observed.vss, vs)
-		add_vs(r, vs, backend, interest, ret);
-	ret->progress = drain_progress_of_backend(ret->progress, ret->in_service, !ret->ready);
 }

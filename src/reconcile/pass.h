@@ -292,10 +292,16 @@ void apply_journal_lifetimes(struct reconcile *r); /* after a plan: notes new de
 void operator_load(struct reconcile *r); /* from the journal */
 void operator_note_loss(struct reconcile *r); /* at the start: is the journal of an earlier run missing? */
 void operator_view(const struct reconcile *r, struct view *view);
-void operator_view_backend(const struct reconcile *r, const struct backend *backend, enum drain_interest interest,
-			   struct view_backend *ret);
+/* Does the virtual server have a real server of this backend, or want one? */
+bool operator_concerns(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend);
+
+/* query/backend.c */
+void backend_view(const struct reconcile *r, const struct backend *backend, enum drain_interest interest,
+		  struct view_backend *ret);
 
 /* query/backend_state.c */
+struct backend_state backend_state_in(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend,
+				      enum drain_interest interest);
 void servers_view(const struct reconcile *r, struct view *view); /* sets the server of each of its drains */
 
 /* query/remaining.c */

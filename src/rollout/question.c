@@ -118,7 +118,7 @@ bool question_is_in_vain(const struct question *question)
 	if (!question->lasts || question_is_settled(question))
 		return false;
 	if (question->fate == FATE_LAST_HERE)
-		return others_are_done(question) && question->here.now.served;
+		return others_are_done(question) && question->here.now.use != BACKEND_OUT;
 	return question->fate != FATE_UNREADY;
 }
 
@@ -180,12 +180,14 @@ static void describe_here(const struct question *question, struct text *ret)
 
 	if (question->fate == FATE_PUBLISHED)
 		text_add(ret, "; it stays ready while it terminates, because its Service has publishNotReadyAddresses");
-	else if (now->served && question->fate == FATE_LAST_HERE)
+	else if (now->use != BACKEND_OUT && question->fate == FATE_LAST_HERE)
 		text_add(ret, "; it stays in use on this node, where it is the last endpoint of a Service with the "
 			      "traffic policy Local");
-	else if (now->ejected)
+	else if (now->use == BACKEND_EJECTED)
 		text_add(ret, "; this node has ejected it, but it is still an endpoint and may return");
-	else if (now->served && !now->unsure)
+	else if (now->use == BACKEND_PASSIVE)
+		text_add(ret, "; this node is the standby, and will use it after a fail-over");
+	else if (now->use == BACKEND_SERVES && !now->unsure)
 		text_add(ret, "; this node still sends it new connections, perhaps because no other endpoint is ready");
 	else if (now->progress.hold != HOLD_NONE && !now->unsure && needs_drain)
 		describe_progress(now->progress, ret);

@@ -375,10 +375,13 @@ static void add_backend(const void *of, size_t i, struct text *ret)
 
 	add_members(ret, json_pack("{s:s, s:b, s:b, s:b, s:I, s:I}", "version", SLUICE_VERSION, "ready", (int)b->ready, "known", (int)b->known,
 		"byHand", (int)b->by_operator, "inService", (json_int_t)b->in_service, "draining", (json_int_t)b->draining));
-	text_add(ret, ",\"progress\":");
-	status_add_json(ret, JSON_COMPACT, status_progress(b->progress));
+	text_add(ret, ",");
+	add_members(ret, json_pack("{s:b, s:b, s:o}", "quiet", (int)b->quiet, "drained", (int)b->drained,
+				   "progress", status_progress(b->progress)));
 	if (b->ejected)
 		text_add(ret, ",\"ejected\":%zu", b->ejected);
+	if (b->passive)
+		text_add(ret, ",\"passive\":%zu", b->passive);
 	if (b->keeps_clients)
 		text_add(ret, ",\"keepsClients\":%zu", b->keeps_clients);
 	if (b->none_healthy)

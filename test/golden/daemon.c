@@ -22,7 +22,8 @@ static struct view_backend drained_backend(uint16_t port)
 	static unsigned asked;
 	const bool in_service = port == STUCK_PORT || (port == LATE_PORT && asked++ < 3);
 
-	return (struct view_backend){ .ready = true, .known = true, .by_operator = true, .in_service = in_service };
+	return (struct view_backend){ .ready = true, .known = true, .by_operator = true, .in_service = in_service,
+				      .quiet = !in_service, .drained = !in_service };
 }
 
 static struct view *on_view(void *ctx, const struct view_query *ask)

@@ -507,7 +507,8 @@ void scene_servers(struct view *view)
 		for (size_t i = 0; i < view->n_drains; i++)
 			if (ip_equal(&view->drains[i].rs.ip, &d->rs.ip))
 				drain_progress_add(&server.progress, view->drains[i].progress);
-		server.progress = drain_progress_of_backend(server.progress, is_served(view, &d->rs.ip), false);
+		if (is_served(view, &d->rs.ip))
+			server.progress.hold = HOLD_IN_SERVICE;
 		d->server = arena_dup(view->arena, &server, sizeof(server));
 	}
 }

@@ -47,7 +47,7 @@ bool ex_backend(struct play *p, char **a, size_t n)
 		return play_fail(p, "'%s' is not a backend", n ? a[0] : "");
 	view = reconcile_view(p->w.r, &(struct view_query){ .backend = &backend });
 	b = &view->backend;
-	is = !b->ready ? "not-ready" : !b->known ? "unknown" : b->in_service ? "served" : b->draining ? "draining" : "drained";
+	is = !b->ready ? "not-ready" : !b->known ? "unknown" : b->in_service ? "served" : b->drained ? "drained" : "draining";
 	view_free(view);
 	return word_is(a[1], is) ? true : play_fail(p, "the backend is %s", is);
 }

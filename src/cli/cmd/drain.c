@@ -146,7 +146,7 @@ static int run(void *target, const char *const *args, size_t n)
 		code = put_sentence("--force may have left a Service without a working backend: see `sluice status`.");
 	if (code != EXIT_DONE || !o->wait)
 		return code;
-	return waiting_run(&(struct waiting){ o->run_dir, &backends, timeout_ms, true, CONDITION_DRAINED });
+	return waiting_run(&(struct waiting){ &wait_on_node, o->run_dir, &backends, timeout_ms, true, CONDITION_DRAINED });
 }
 
 static const struct option_row rows[] = {

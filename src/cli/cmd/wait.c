@@ -22,7 +22,8 @@ static int run(void *target, const char *const *args, size_t n)
 		return EXIT_USAGE;
 	if (o->cluster && o->service)
 		return say_usage("wait", "--cluster waits for all Services: leave out --service");
-	return o->cluster ? waiting_cluster_run(&waiting) : waiting_run(&waiting);
+	waiting.kind = o->cluster ? &wait_on_cluster : &wait_on_node;
+	return waiting_run(&waiting);
 }
 
 static const struct option_row rows[] = {

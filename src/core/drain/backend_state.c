@@ -20,11 +20,31 @@ bool condition_parse(const char *word, enum condition *ret)
 	return false;
 }
 
-bool backend_state_reached(const struct backend_state *use, enum condition until, uint64_t version)
+void backend_state_add(struct backend_state *sum, const struct backend_state *part)
 {
-	const bool late = use->version && use->version < version;
+	if (part->use > sum->use)
+		sum->use = part->use;
+	sum->unsure |= part->unsure;
+	sum->keeps_clients |= part->keeps_clients;
+	drain_progress_add(&sum->progress, part->progress);
+}
 
-	if (use->unsure || late || use->served || use->keeps_clients)
+struct drain_progress backend_state_progress(const struct backend_state *state)
+{
+	struct drain_progress progress = state->progress;
+
+	if (state->use != BACKEND_OUT)
+		progress.hold = HOLD_IN_SERVICE;
+	else if (state->unsure && progress.hold == HOLD_NONE)
+		progress.hold = HOLD_CHECKING;
+	return progress;
+}
+
+bool backend_state_reached(const struct backend_state *state, enum condition until, uint64_t version)
+{
+	if (state->unsure || (state->version && state->version < version))
 		return false;
-	return until == CONDITION_QUIET || use->progress.hold == HOLD_NONE;
+	if (state->use != BACKEND_OUT || state->keeps_clients)
+		return false;
+	return until == CONDITION_QUIET || state->progress.hold == HOLD_NONE;
 }

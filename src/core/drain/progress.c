@@ -10,13 +10,6 @@ void drain_progress_add(struct drain_progress *sum, struct drain_progress part)
 	sum->sessions += part.sessions;
 }
 
-struct drain_progress drain_progress_of_backend(struct drain_progress sum, bool served, bool unsure)
-{
-	if (served || unsure)
-		drain_progress_add(&sum, (struct drain_progress){ .hold = served ? HOLD_IN_SERVICE : HOLD_CHECKING });
-	return sum;
-}
-
 static void add_open(uint32_t open, struct text *ret)
 {
 	text_add(ret, "%u %s open", open, open == 1 ? "connection is" : "connections are");

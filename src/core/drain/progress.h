@@ -27,8 +27,6 @@ struct drain_progress { /* {0}: it may be stopped */
 };
 
 void drain_progress_add(struct drain_progress *sum, struct drain_progress part);
-/* sum: of its real servers. served: it gets new connections, or is about to. unsure: the kernel has to be read again. */
-struct drain_progress drain_progress_of_backend(struct drain_progress sum, bool served, bool unsure);
 void drain_progress_text(struct drain_progress progress, struct text *ret); /* "2 connections are open" */
 /* Why the end cannot be proved, and how long the wait may take; NULL: there is no such obstacle. */
 const char *drain_progress_obstacle(struct drain_progress progress);

@@ -140,9 +140,11 @@ struct view_backend {
 	bool ready;            /* sources and kernel were read and the first pass is done, so the other members are reliable */
 	bool known;            /* it is or was a real server, or an operator drained it */
 	bool by_operator;      /* an operator drained all of it */
+	bool quiet, drained;   /* backend_state_reached(). The counts below only explain that verdict */
 	size_t in_service;     /* virtual servers that send it new connections, or are about to */
 	size_t draining;       /* virtual servers that do not, but in which it may still have connections */
-	size_t ejected;        /* those of the draining ones that have ejected it: no drain is under way, and it may return */
+	size_t ejected;        /* virtual servers with BACKEND_EJECTED: no drain is under way, and it may return */
+	size_t passive;        /* the same with BACKEND_PASSIVE */
 	size_t keeps_clients;  /* virtual servers in which clients with affinity may connect to it, whatever its weight */
 	size_t none_healthy;   /* virtual servers in which an operator drained it, and no healthy backend is in service */
 	struct drain_progress progress;

@@ -1,9 +1,13 @@
 /* What the kernel does with some backends, found in one look at all virtual servers. */
 #include "reconcile/pass.h"
 
+#include <string.h>
+
 struct backend_states {
 	struct backend_state *v;
 	size_t n;
+	const char *service; /* only in this Service; NULL: in all */
+	enum drain_interest interest; /* in those that are not awaited */
 	bool hints[256]; /* by the last byte of an address: is one of them asked for? */
 };
 
@@ -36,32 +40,66 @@ static struct backend_state *next_use(const struct backend_states *uses, const s
 	return NULL;
 }
 
+static bool is_asked(const struct backend_states *uses, const char *service)
+{
+	return !uses->service || (service && strcmp(uses->service, service) == 0);
+}
+
+static struct backend_state state_of_wanted(const struct seen_vs *vs, struct weight weight)
+{
+	struct backend_state state = { .unsure = vs->stale };
+
+	if (weight.value)
+		state.use = BACKEND_SERVES;
+	else if (weight.why == WEIGHT_EJECTED)
+		state.use = BACKEND_EJECTED;
+	else if (weight.why == WEIGHT_PASSIVE)
+		state.use = BACKEND_PASSIVE;
+	return state;
+}
+
+static struct backend_state state_of_seen(const struct seen_vs *vs, const struct seen_rs *rs, enum drain_interest interest)
+{
+	return (struct backend_state){
+		.unsure = vs->stale,
+		.use = rs->attrs.weight || seen_rs_in_grace(vs, rs) ? BACKEND_SERVES : BACKEND_OUT,
+		.keeps_clients = seen_rs_keeps_clients(vs, rs),
+		.progress = seen_rs_progress(vs, rs, interest),
+	};
+}
+
 static void look_at(const struct reconcile *r, const struct seen_vs *vs, const struct backend_states *uses)
 {
 	const char *service = vs->service;
 	const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, &service);
 	const struct weights weights = weights_of(&r->overrides, service, w);
-	struct backend_state *use;
+	const size_t n_wanted = w && is_asked(uses, service) ? w->n_rs : 0;
+	const size_t n_seen = is_asked(uses, vs->service) ? vs->n_rs : 0;
+	struct backend_state *use, part;
 
-	for (size_t i = 0; w && i < w->n_rs; i++)
+	for (size_t i = 0; i < n_wanted; i++)
 		for (use = next_use(uses, &w->rs[i].key, NULL); use; use = next_use(uses, &w->rs[i].key, use)) {
-			const struct weight weight = weight_wanted(&weights, &w->rs[i]);
-
-			use->served = use->served || weight.value || weight.why == WEIGHT_EJECTED ||
-				      weight.why == WEIGHT_PASSIVE; /* these may return at any time */
-			use->ejected = use->ejected || weight.why == WEIGHT_EJECTED;
-			use->unsure = use->unsure || vs->stale;
+			part = state_of_wanted(vs, weight_wanted(&weights, &w->rs[i]));
+			backend_state_add(use, &part);
 		}
-	for (size_t i = 0; i < vs->n_rs; i++)
+	for (size_t i = 0; i < n_seen; i++)
 		for (use = next_use(uses, &vs->rs[i].key, NULL); use; use = next_use(uses, &vs->rs[i].key, use)) {
-			const struct seen_rs *rs = &vs->rs[i];
-			const enum drain_interest interest = use->awaited ? INTEREST_WAIT : INTEREST_NONE;
-
-			use->served = use->served || rs->attrs.weight || seen_rs_in_grace(vs, rs);
-			use->keeps_clients = use->keeps_clients || seen_rs_keeps_clients(vs, rs);
-			drain_progress_add(&use->progress, seen_rs_progress(vs, rs, interest));
-			use->unsure = use->unsure || vs->stale;
+			part = state_of_seen(vs, &vs->rs[i], use->awaited ? INTEREST_WAIT : uses->interest);
+			backend_state_add(use, &part);
 		}
+}
+
+struct backend_state backend_state_in(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend,
+				      enum drain_interest interest)
+{
+	struct backend_state state = { .at = backend->at };
+	struct backend_states one = { .v = &state, .n = 1, .interest = interest };
+
+	if (*backend->service)
+		one.service = backend->service;
+	one.hints[hint_of(&state.at.ip)] = true;
+	look_at(r, vs, &one);
+	return state;
 }
 
 void reconcile_backend_states(const struct reconcile *r, struct backend_state *ret, size_t n)
@@ -110,9 +148,7 @@ void servers_view(const struct reconcile *r, struct view *view)
 	reconcile_backend_states(r, states, n);
 	servers = arena_alloc(view->arena, n * sizeof(*servers));
 	for (size_t i = 0; i < n; i++)
-		servers[i] = (struct view_server){
-			states[i].at, drain_progress_of_backend(states[i].progress, states[i].served, states[i].unsure),
-		};
+		servers[i] = (struct view_server){ states[i].at, backend_state_progress(&states[i]) };
 	for (size_t i = 0; i < view->n_drains; i++) {
 		const struct backend_state key = server_of(r, &view->drains[i]);
 

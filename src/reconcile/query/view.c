@@ -329,7 +329,7 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_query *
 		read_holders(r, view, ask);
 	add_outcomes(r, view, ask, now);
 	if (only) {
-		operator_view_backend(r, only, ask->until_quiet ? INTEREST_VIEW : INTEREST_WAIT, &view->backend);
+		backend_view(r, only, ask->until_quiet ? INTEREST_VIEW : INTEREST_WAIT, &view->backend);
 		if (view->backend.in_service)
 			remaining_view(r, only, view);
 		return view;

@@ -306,9 +306,9 @@ static void waiting_calls_it_ejected(void **state)
 		report(&w, "10.1.9.9", 0, ANSWER_REFUSED);
 		run(&w, 3000);
 		reconcile_backend_states(w.r, &use, 1);
-		operator_view_backend(w.r, &(struct backend){ .at = rs }, INTEREST_WAIT, &shown);
-		assert_true(use.served);
-		assert_int_equal(use.ejected, is_ejected);
+		backend_view(w.r, &(struct backend){ .at = rs }, INTEREST_WAIT, &shown);
+		assert_int_equal(use.use, is_ejected ? BACKEND_EJECTED : BACKEND_SERVES);
+		assert_false(shown.quiet);
 		assert_int_equal(shown.ejected, is_ejected);
 	}
 	finish(&w);

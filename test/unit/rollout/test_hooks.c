@@ -91,7 +91,7 @@ static void the_last_local_pod_still_waits_for_other_nodes(void **state)
 
 	begin(&c, 1);
 	c.fate = FATE_LAST_HERE;
-	c.mine.now.served = c.others.now.served = true;
+	c.mine.now.use = c.others.now.use = BACKEND_SERVES;
 	fd = hook(&c, "/quiet?timeout=1h&at-least=5s");
 	run_for(&c, 5300);
 	assert_int_equal(rollout_counts(c.rollout)->now, 1);
@@ -181,7 +181,7 @@ static void a_time_out_is_a_problem_for_a_while(void **state)
 	struct cluster c;
 
 	begin(&c, 1);
-	c.others.now.served = true;
+	c.others.now.use = BACKEND_SERVES;
 	expect(&c, hook(&c, "/quiet?timeout=100ms"), " 202 ");
 	expect_warning(&c, PROBLEM_HOOK_TIMED_OUT, "timed out after ");
 	assert_string_equal(c.problems.open->object, "default/web");

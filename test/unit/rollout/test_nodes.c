@@ -90,7 +90,7 @@ static void many_long_waits_share_few_requests(void **state)
 
 	begin(&c, 1);
 	before = open_descriptors();
-	c.others.now.served = true;
+	c.others.now.use = BACKEND_SERVES;
 	ask.ctx = &c;
 	for (ask.at.port = 1; ask.at.port <= 120; ask.at.port++) {
 		assert_non_null(rollout_wait(c.rollout, &ask));

@@ -7,8 +7,8 @@ static void a_wait_ends_with_the_last_node(void **state)
 	struct cluster c;
 
 	begin(&c, 3);
-	set(&c.mine, (struct backend_state){ .served = true });
-	set(&c.others, (struct backend_state){ .served = true });
+	set(&c.mine, (struct backend_state){ .use = BACKEND_SERVES });
+	set(&c.others, (struct backend_state){ .use = BACKEND_SERVES });
 	wait_for(&c, CONDITION_QUIET, 60000);
 	run_for(&c, 200);
 	assert_int_equal(c.ended, -1);
@@ -43,7 +43,7 @@ static void after_its_time_it_says_who_is_missing(void **state)
 	struct cluster c;
 
 	begin(&c, 7);
-	set(&c.others, (struct backend_state){ .served = true });
+	set(&c.others, (struct backend_state){ .use = BACKEND_SERVES });
 	wait_for(&c, CONDITION_QUIET, 300);
 	run_until_ended(&c);
 	assert_int_equal(c.ended, WAIT_TIMED_OUT);
@@ -86,7 +86,7 @@ static void many_hooks_share_one_question(void **state)
 	int fds[16];
 
 	begin(&c, 2);
-	set(&c.others, (struct backend_state){ .served = true });
+	set(&c.others, (struct backend_state){ .use = BACKEND_SERVES });
 	for (size_t i = 0; i < ARRAY_SIZE(fds); i++)
 		fds[i] = client(&c, "GET //quiet?timeout=1m HTTP/1.0\r\n\r\n");
 	RUN_UNTIL(&c, rollout_counts(c.rollout)->now == ARRAY_SIZE(fds) && c.requests >= 2);
@@ -112,7 +112,7 @@ static void one_pod_cannot_take_all_places(void **state)
 	int fds[17];
 
 	begin(&c, 1);
-	set(&c.others, (struct backend_state){ .served = true });
+	set(&c.others, (struct backend_state){ .use = BACKEND_SERVES });
 	for (size_t i = 0; i < ARRAY_SIZE(fds); i++)
 		fds[i] = client(&c, "GET /quiet?timeout=1m HTTP/1.0\r\n\r\n");
 	read_all(&c.loop, fds[16], &got);
@@ -130,8 +130,8 @@ static void a_cancelled_hook_ends_all_questions(void **state)
 	int fd;
 
 	begin(&c, 2);
-	set(&c.mine, (struct backend_state){ .served = true });
-	set(&c.others, (struct backend_state){ .served = true });
+	set(&c.mine, (struct backend_state){ .use = BACKEND_SERVES });
+	set(&c.others, (struct backend_state){ .use = BACKEND_SERVES });
 	fd = client(&c, "GET /quiet?timeout=1m HTTP/1.1\r\nHost: x\r\n\r\n");
 	run_for(&c, 300);
 	assert_int_equal(rollout_counts(c.rollout)->now, 1);
@@ -152,11 +152,11 @@ static void old_answers_are_asked_for_again(void **state)
 	struct cluster c;
 
 	begin(&c, 2);
-	set(&c.mine, (struct backend_state){ .served = true });
+	set(&c.mine, (struct backend_state){ .use = BACKEND_SERVES });
 	wait_for(&c, CONDITION_QUIET, 60000);
 	run_for(&c, 8500);
 	assert_int_equal(c.requests, 2);
-	set(&c.others, (struct backend_state){ .served = true });
+	set(&c.others, (struct backend_state){ .use = BACKEND_SERVES });
 	set(&c.mine, (struct backend_state){ 0 });
 	run_for(&c, 300);
 	assert_int_equal(c.ended, -1);
@@ -210,13 +210,13 @@ static void nodes_wait_for_a_free_descriptor(void **state)
 	struct cluster c;
 
 	begin(&c, 20);
-	set(&c.others, (struct backend_state){ .served = true });
+	set(&c.others, (struct backend_state){ .use = BACKEND_SERVES });
 	wait_for(&c, CONDITION_QUIET, 60000);
 	for (int i = 0; i < 100 && c.requests < 4; i++)
 		run_for(&c, 100);
 	run_for(&c, 300);
 	assert_int_equal(c.requests, 4);
-	set(&c.others, (struct backend_state){ .served = false });
+	set(&c.others, (struct backend_state){ .use = BACKEND_OUT });
 	run_until_ended(&c);
 	assert_int_equal(c.ended, WAIT_REACHED);
 	end(&c);
@@ -231,7 +231,7 @@ static void a_lost_node_is_missing_only_where_it_was_not_done(void **state)
 	struct cluster c;
 
 	begin(&c, 1);
-	set(&c.mine, (struct backend_state){ .served = true });
+	set(&c.mine, (struct backend_state){ .use = BACKEND_SERVES });
 	c.others.busy_port = 2;
 	ask.at.port = 1;
 	done = rollout_wait(c.rollout, &ask);
@@ -261,7 +261,7 @@ static void the_other_nodes_are_asked_when_they_are_known(void **state)
 
 	begin(&c, 2);
 	c.starting = true;
-	set(&c.others, (struct backend_state){ .served = true });
+	set(&c.others, (struct backend_state){ .use = BACKEND_SERVES });
 	wait_for(&c, CONDITION_QUIET, 60000);
 	run_for(&c, 200);
 	assert_int_equal(c.ended, -1);
@@ -328,7 +328,7 @@ static void one_pod_cannot_ask_about_all_its_ports(void **state)
 	struct cluster c;
 
 	begin(&c, 1);
-	set(&c.others, (struct backend_state){ .served = true });
+	set(&c.others, (struct backend_state){ .use = BACKEND_SERVES });
 	for (size_t i = 0; i < 17; i++) {
 		CLEANUP(free_p) char *request = xfmt("GET /quiet?timeout=20ms&port=%zu HTTP/1.0\r\n\r\n", i + 1);
 		int fd = client(&c, request);
@@ -365,7 +365,7 @@ static void open_requests_end_with_the_daemon(void **state)
 	int fds[2];
 
 	begin(&c, 1);
-	set(&c.others, (struct backend_state){ .served = true });
+	set(&c.others, (struct backend_state){ .use = BACKEND_SERVES });
 	fds[0] = client(&c, "GET /quiet HTTP/1.0\r\n\r\n");
 	fds[1] = client(&c, "GET /node/quiet?at=" POD "&at=10.1.0.6:80 HTTP/1.0\r\n\r\n");
 	run_for(&c, 100);

@@ -138,11 +138,11 @@ static void one_backend_is_told_of(void **state)
 	view.backend.progress = (struct drain_progress){ .hold = HOLD_IN_SERVICE, .open = 3 };
 	expect_page(backend_text, &view,
 		    "{\"version\":\"" SLUICE_VERSION "\",\"ready\":true,\"known\":true,\"byHand\":false,\"inService\":2,"
-		    "\"draining\":1," IN_SERVICE ",\"drains\":[],\"outcomes\":[]}");
+		    "\"draining\":1,\"quiet\":false,\"drained\":false," IN_SERVICE ",\"drains\":[],\"outcomes\":[]}");
 	view.backend.ejected = 1;
 	expect_page(backend_text, &view,
 		    "{\"version\":\"" SLUICE_VERSION "\",\"ready\":true,\"known\":true,\"byHand\":false,\"inService\":2,"
-		    "\"draining\":1," IN_SERVICE ",\"ejected\":1,\"drains\":[],\"outcomes\":[]}");
+		    "\"draining\":1,\"quiet\":false,\"drained\":false," IN_SERVICE ",\"ejected\":1,\"drains\":[],\"outcomes\":[]}");
 }
 
 static void who_holds_a_drain_is_shown_where_it_was_asked(void **state)

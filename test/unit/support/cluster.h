@@ -49,7 +49,8 @@ static inline void look(void *ctx, struct backend_state *uses, size_t n)
 
 		uses[i] = node->now;
 		uses[i].at = at;
-		uses[i].served = uses[i].served || (at.port && at.port == node->busy_port);
+		if (at.port && at.port == node->busy_port)
+			uses[i].use = BACKEND_SERVES;
 	}
 }
 

@@ -1,0 +1,300 @@
+/* Prints what the daemon says about a backend on this node: a bar on a terminal, lines otherwise. */
+#include "cli/waiting.h"
+
+#include "base/hash.h"
+#include "cli/screen.h"
+#include "core/drain/drain.h"
+
+#include <jansson.h>
+#include <string.h>
+#include <sys/param.h>
+
+#define BAR 20
+
+/* All drains of one backend together, in the last answer. */
+struct drains {
+	double open;     /* connections */
+	double sessions; /* clients with affinity */
+	double age_s;    /* of the oldest drain */
+	double limit_s;  /* until the first limit; < 0: none */
+	bool uncounted;  /* a drain has just begun: its counts are from before weight 0 */
+	bool only_tcp;
+};
+
+struct notes {
+	struct drains now;
+	double most;            /* of holders(), since the wait began */
+	struct mono changed_at; /* of the open connections */
+	double cut;             /* connections cut by drains that ended during the wait */
+	bool cut_as_failed;     /* one of those drains ended because the backend no longer served */
+	bool reached;           /* in the last answer of a daemon that was ready */
+	uint64_t obstacle;      /* the hash of the one that was printed last */
+	bool none_healthy;      /* one of its Services has no healthy backend in service, and the warning was printed */
+};
+
+/* Why a backend is not out of service. The first one that an answer has counts. */
+static const struct use {
+	const char *key, *state, *advice;
+} uses[] = {
+	{ "inService", "still in service", "it is still in service" },
+	{ "ejected", "ejected, but still an endpoint",
+	  "it is ejected, and returns when it works: drain it, or remove the endpoint" },
+	{ "passive", "passive, but still an endpoint",
+	  "this node is the standby, and will use it after a fail-over: drain it, or remove the endpoint" },
+};
+
+static const struct use *use_of(const json_t *answer)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(uses); i++)
+		if (member_number(answer, uses[i].key) > 0)
+			return &uses[i];
+	return NULL;
+}
+
+static bool is_ready(const json_t *answer)
+{
+	return json_is_true(json_object_get(answer, "ready"));
+}
+
+static bool is_reached(const json_t *answer, enum condition until)
+{
+	const json_t *verdict = json_object_get(answer, condition_word(until));
+
+	if (verdict)
+		return json_is_true(verdict);
+	/* Up to 0.6.0, the daemon sends only counts. */
+	if (use_of(answer))
+		return false;
+	return until == CONDITION_QUIET || member_number(answer, "draining") <= 0;
+}
+
+static bool is_uncounted(const json_t *drain)
+{
+	return strcmp(member_text(drain, "verdict"), drain_verdict_word(DRAIN_SETTLE)) == 0 &&
+	       member_number(drain, "ageSeconds") < 1;
+}
+
+static double holders(const struct drains *drains)
+{
+	return drains->open + drains->sessions;
+}
+
+static struct drains drains_of(const json_t *answer)
+{
+	struct drains sum = { .limit_s = -1, .only_tcp = true };
+	const json_t *item;
+	size_t i;
+
+	sum.sessions = member_number(json_object_get(answer, "progress"), "clientsWithAffinity");
+	json_array_foreach(json_object_get(answer, "drains"), i, item) {
+		const json_t *left = json_object_get(item, "limitSecondsLeft");
+
+		sum.open += open_connections(item);
+		sum.age_s = MAX(sum.age_s, member_number(item, "ageSeconds"));
+		if (is_uncounted(item))
+			sum.uncounted = true;
+		if (open_connections(item) > 0 && !strstr(member_text(item, "virtualServer"), "/tcp"))
+			sum.only_tcp = false;
+		if (json_is_number(left) && (sum.limit_s < 0 || json_number_value(left) < sum.limit_s))
+			sum.limit_s = json_number_value(left);
+	}
+	return sum;
+}
+
+static void note_drains(const struct awaited *a)
+{
+	const struct drains now = drains_of(a->answer);
+	struct notes *notes = a->notes;
+
+	if (now.open != notes->now.open || use_of(a->answer) || now.sessions > 0)
+		notes->changed_at = mono_now();
+	if (!now.uncounted)
+		notes->most = MAX(notes->most, holders(&now));
+	notes->now = now;
+}
+
+static void note_cuts(const struct awaited *a)
+{
+	const double waited_s = (double)(mono_now().ms - a->began.ms) / 1000;
+	struct notes *notes = a->notes;
+	const json_t *item;
+	double cut = 0;
+	size_t i;
+
+	json_array_foreach(json_object_get(a->answer, "outcomes"), i, item) {
+		if (member_number(item, "endedSecondsAgo") > waited_s)
+			continue;
+		cut += member_number(item, "connectionsCut");
+		if (strcmp(member_text(item, "outcome"), drain_outcome_word(OUTCOME_NOT_SERVING)) == 0)
+			notes->cut_as_failed = true;
+	}
+	notes->cut = MAX(notes->cut, cut);
+}
+
+/* An older daemon sends no words. */
+static void add_state(const struct awaited *a, struct text *ret)
+{
+	const struct notes *notes = a->notes;
+	const json_t *progress = json_object_get(a->answer, "progress");
+	const uint32_t open = (uint32_t)notes->now.open;
+	const struct use *use = use_of(a->answer);
+
+	if (use)
+		text_add(ret, "%s", use->state);
+	else if (progress)
+		text_add(ret, "%s", member_text(progress, "text"));
+	else
+		drain_progress_text((struct drain_progress){ .hold = open ? HOLD_OPEN : HOLD_CHECKING, .open = open }, ret);
+}
+
+/* " (12s, cut in 48s)" */
+static void add_times(const struct drains *drains, struct text *ret)
+{
+	char span[SPAN_TEXT];
+
+	text_add(ret, " (%s", span_format((int64_t)drains->age_s * 1000, span));
+	if (drains->limit_s >= 0)
+		text_add(ret, ", cut in %s", span_format((int64_t)drains->limit_s * 1000, span));
+	text_add(ret, ")");
+}
+
+/* The bar gives way to the words in a narrow terminal. */
+static bool has_room_for_bar(const struct awaited *a, size_t words)
+{
+	const size_t columns = terminal_columns();
+
+	return isatty(STDOUT_FILENO) && strlen(a->name) + strlen(" [] ") + BAR + words < (columns > 1 ? columns : 80);
+}
+
+/* It is never full. */
+static void add_bar(const struct notes *notes, struct text *ret)
+{
+	const int done = notes->most > 0 ? (int)((BAR - 1) * (notes->most - holders(&notes->now)) / notes->most) : 0;
+
+	text_add(ret, " [%.*s%.*s]", done, "####################", BAR - done, "....................");
+}
+
+static bool show(struct awaited *a)
+{
+	CLEANUP(text_fini) struct text state = { 0 }, times = { 0 }, line = { 0 };
+	const struct notes *notes = a->notes;
+
+	if (!is_ready(a->answer) || notes->now.uncounted)
+		return false;
+	add_state(a, &state);
+	if (!use_of(a->answer))
+		add_times(&notes->now, &times);
+	text_add(&line, "%s", a->name);
+	if (has_room_for_bar(a, state.n + times.n))
+		add_bar(notes, &line);
+	else
+		text_add(&line, ":");
+	text_add(&line, " %s%s", text_str(&state), text_str(&times));
+	waiting_show(a, text_str(&state), text_str(&line));
+	return true;
+}
+
+static void explain_delay(struct awaited *a)
+{
+	const json_t *progress = json_object_get(a->answer, "progress");
+	const char *text = member_text(progress, "text"), *obstacle = member_text(progress, "obstacle");
+	const uint64_t hash = hash_bytes(HASH_START, obstacle, strlen(obstacle));
+	struct notes *notes = a->notes;
+
+	if (*obstacle && hash != notes->obstacle) {
+		CLEANUP(free_p) char *line = xfmt("%s: %s: %s.", a->name, text, obstacle);
+
+		notes->obstacle = hash;
+		waiting_note(a, text, line);
+	}
+	if (notes->now.open > 0 && notes->now.only_tcp)
+		waiting_hint(notes->changed_at,
+			     "Keep-alive clients may never close their connections. Stop the server gracefully, "
+			     "or give its connections a maximum age: see \"Restart a server\" in docs/drain.md.");
+}
+
+static void warn_of_health(const struct awaited *a)
+{
+	const bool none_healthy = member_number(a->answer, "noHealthyBackend") > 0;
+	struct notes *notes = a->notes;
+
+	if (none_healthy && !notes->none_healthy) {
+		waiting_clear();
+		say("warning: a Service of %s has no healthy backend in service: see `sluice status`", a->name);
+	}
+	notes->none_healthy = none_healthy;
+}
+
+static enum awaited_state take(struct awaited *a)
+{
+	struct notes *notes = a->notes;
+
+	if (!is_ready(a->answer))
+		return AWAITED_PENDING;
+	warn_of_health(a);
+	/* The daemon may forget one backend while the wait for another goes on. */
+	if (!notes->reached && !json_is_true(json_object_get(a->answer, "known"))) {
+		waiting_clear();
+		say("unknown backend %s: no virtual server has it or had it recently", a->name);
+		return AWAITED_FAILED;
+	}
+	if (a->options->after_order && !json_is_true(json_object_get(a->answer, "byHand"))) {
+		waiting_clear();
+		say("%s is no longer drained: `sluice undrain` ended its drain", a->name);
+		return AWAITED_FAILED;
+	}
+	note_drains(a);
+	note_cuts(a);
+	notes->reached = is_reached(a->answer, a->options->until);
+	if (notes->reached)
+		return AWAITED_REACHED;
+	explain_delay(a);
+	return AWAITED_PENDING;
+}
+
+static int print_reached(const struct awaited *a)
+{
+	CLEANUP(text_fini) struct text line = { 0 };
+	const struct notes *notes = a->notes;
+	char span[SPAN_TEXT];
+
+	if (a->options->until == CONDITION_QUIET) {
+		text_add(&line, "%s is quiet: this node gives it no new connections\n", a->name);
+		return put(text_str(&line));
+	}
+	text_add(&line, "%s is drained: no connection is left on this node (waited %s", a->name,
+		 span_format(mono_now().ms - a->began.ms, span));
+	if (notes->cut > 0)
+		text_add(&line, "; %s cut %.0f connection%s",
+			 notes->cut_as_failed ? "it no longer served, so sluice" : "its limit", notes->cut,
+			 notes->cut == 1 ? "" : "s");
+	text_add(&line, ")");
+	return put_sentence(text_str(&line));
+}
+
+static void print_not_reached(const struct awaited *a, const char *why)
+{
+	CLEANUP(text_fini) struct text state = { 0 };
+	const struct drains *now = &((const struct notes *)a->notes)->now;
+	const struct use *use = use_of(a->answer);
+
+	add_state(a, &state);
+	if (!is_ready(a->answer))
+		say("%s: %s; its state is unknown, because sluice is still reading the Services or the kernel", a->name, why);
+	else if (use)
+		say("%s: %s; %s", a->name, why, use->advice);
+	else if (now->open > 0 && now->sessions < 1)
+		say("%s: %s with %.0f connection%s left open; the drain continues", a->name, why, now->open,
+		    now->open == 1 ? "" : "s");
+	else
+		say("%s: %s while %s; the drain continues", a->name, why, text_str(&state));
+}
+
+static char *path(const struct awaited *a, int64_t within_ms)
+{
+	return backend_state_path(a->backend, a->options->until);
+}
+
+const struct wait_kind wait_on_node = {
+	BACKEND_LIST_MAX, sizeof(struct notes), path, take, show, print_reached, print_not_reached,
+};

@@ -1,0 +1,64 @@
+/* The answer about one backend, which `sluice drain` and `sluice wait` follow. */
+#include "reconcile/pass.h"
+
+#include "core/status/refusal.h"
+
+static bool none_is_healthy(const struct reconcile *r, const struct seen_vs *vs)
+{
+	const char *service = vs->service;
+	const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, &service);
+	const struct weights weights = weights_of(&r->overrides, service, w);
+	enum problem_kind why;
+
+	return w && (weights.all_fail || weights.all_ejected || refusal_is(&weights, &why));
+}
+
+/* state: of the backend in one virtual server. */
+static void count_vs(const struct backend_state *state, struct view_backend *ret)
+{
+	ret->in_service += state->use == BACKEND_SERVES;
+	ret->ejected += state->use == BACKEND_EJECTED;
+	ret->passive += state->use == BACKEND_PASSIVE;
+	ret->draining += state->use != BACKEND_SERVES && state->progress.hold != HOLD_NONE;
+	ret->keeps_clients += state->keeps_clients;
+}
+
+static bool was_known(const struct reconcile *r, const struct backend *backend)
+{
+	for (size_t i = 0; i < r->ended.n && i < PAST_DRAINS; i++)
+		if (backend_is(backend, r->ended.list[i].service, &r->ended.list[i].rs))
+			return true;
+	for (size_t i = 0; i < r->overrides.drains.list.n; i++) {
+		const struct backend *drained = &r->overrides.drains.list.v[i].backend;
+
+		if (backend_is(backend, drained->service, &drained->at))
+			return true; /* the backend itself, or one of its ports */
+	}
+	return false;
+}
+
+void backend_view(const struct reconcile *r, const struct backend *backend, enum drain_interest interest,
+		  struct view_backend *ret)
+{
+	struct backend_state sum = { .at = backend->at, .unsure = !reconcile_ready(r) };
+	struct seen_vs *vs;
+
+	*ret = (struct view_backend){
+		.known = was_known(r, backend),
+		.by_operator = operator_drains_find(&r->overrides.drains, backend->service, &backend->at),
+	};
+	MAP_EACH(&r->observed.vss, vs) {
+		const struct backend_state state = backend_state_in(r, vs, backend, interest);
+
+		backend_state_add(&sum, &state);
+		count_vs(&state, ret);
+		if (!operator_concerns(r, vs, backend))
+			continue;
+		ret->known = true;
+		ret->none_healthy += ret->by_operator && none_is_healthy(r, vs);
+	}
+	ret->ready = !sum.unsure;
+	ret->quiet = backend_state_reached(&sum, CONDITION_QUIET, 0);
+	ret->drained = backend_state_reached(&sum, CONDITION_DRAINED, 0);
+	ret->progress = backend_state_progress(&sum);
+}
