@@ -242,9 +242,9 @@ static void held_drains(struct own *o)
 		printf("%-38s%9.3f ms\n", what, took[SHOWN / 2]);                             \
 	} while (0)
 
-static void show(struct own *o, const struct view_query *ask, void (*write)(const struct view *view, struct text *ret))
+static void show(struct own *o, const struct status_query *query, void (*write)(const struct view *view, struct text *ret))
 {
-	struct view *view = reconcile_view(o->reconcile, ask);
+	struct view *view = reconcile_status(o->reconcile, query);
 	struct text text = { 0 };
 
 	if (write)
@@ -264,10 +264,10 @@ static void measure(struct own *o)
 /* What people and Prometheus ask for. The event loop does nothing else meanwhile. */
 static void shown(struct own *o)
 {
-	SHOW("to see all of it", show(o, NULL, NULL));
-	SHOW("... and to write it as JSON", show(o, NULL, status_text));
-	SHOW("to see one Service, as JSON", show(o, &(struct view_query){ .service = "default/s1" }, status_text));
-	SHOW("to see the problems, as JSON", show(o, &(struct view_query){ .brief = true }, status_text));
+	SHOW("to see all of it", show(o, &(struct status_query){ 0 }, NULL));
+	SHOW("... and to write it as JSON", show(o, &(struct status_query){ 0 }, status_text));
+	SHOW("to see one Service, as JSON", show(o, &(struct status_query){ .service = "default/s1" }, status_text));
+	SHOW("to see the problems, as JSON", show(o, &(struct status_query){ .scope = STATUS_PROBLEMS }, status_text));
 	SHOW("to count all for the metrics", measure(o));
 }
 

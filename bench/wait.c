@@ -161,9 +161,9 @@ static void on_metrics(void *ctx, struct metrics *ret)
 	reconcile_traffic(w->reconcile, ret);
 }
 
-static struct view *on_view(void *ctx, const struct view_query *ask)
+static struct view *on_status(void *ctx, const struct status_query *query)
 {
-	return reconcile_view(((const struct wait *)ctx)->reconcile, ask);
+	return reconcile_status(((const struct wait *)ctx)->reconcile, query);
 }
 
 static struct mono clock_now(void *ctx)
@@ -178,7 +178,7 @@ static void open_all(struct wait *w)
 			   .traffic = kernel_traffic_standard },
 		.sync_period_ms = SYNC_MS, .seed = 1, .second_try = true, .clock = clock_now,
 	};
-	const struct web_callbacks face = { .ctx = w, .node = "node-0", .health = on_health, .metrics = on_metrics, .view = on_view };
+	const struct web_callbacks face = { .ctx = w, .node = "node-0", .health = on_health, .metrics = on_metrics, .status = on_status };
 	const struct rs_key health = { .ip = { AF_INET, { 127, 0, 0, 1 } }, .port = HEALTH_PORT }, metrics = { .ip = health.ip, .port = METRICS_PORT };
 	struct web_options web = { .health = &health, .metrics = &metrics, .hard_fail = true };
 	struct journal *journal;

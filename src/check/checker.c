@@ -475,16 +475,16 @@ struct checked_result checker_result(const struct checker *checker, const char *
 	return (struct checked_result){ state_of(t), mono_set(t->not_run), t->answer };
 }
 
-static const struct view_check *view_of(const struct checker *checker, struct view *view, const char *service, const struct rs_key *rs)
+static const struct view_check *view_of(const struct checker *checker, struct arena *arena, const char *service, const struct rs_key *rs)
 {
 	const struct target *t = find(checker, service, rs);
 	struct view_check *check;
 
 	if (!t)
 		return NULL;
-	check = arena_alloc(view->arena, sizeof(*check));
+	check = arena_alloc(arena, sizeof(*check));
 	*check = (struct view_check){
-		.kind = check_word(t->check.kind), .state = checked_state_word(state_of(t)), .answer = arena_strdup(view->arena, t->answer),
+		.kind = check_word(t->check.kind), .state = checked_state_word(state_of(t)), .answer = arena_strdup(arena, t->answer),
 		.since_ms = mono_now().ms - t->verdict.since.ms, .contradicted = t->verdict.against > 0,
 	};
 	return check;
@@ -506,15 +506,15 @@ static void warn_of_failed_check(struct view *view)
 		}
 }
 
-static void warn_in_trace(const struct checker *checker, struct view *view, struct trace *trace)
+static void warn_in_trace(const struct checker *checker, struct arena *arena, struct trace *trace)
 {
 	for (const struct rs_key *rs = trace->remote; rs && rs < trace->remote + trace->n_remote; rs++) {
 		const struct target *t = find(checker, trace->service, rs);
 
 		if (t && !t->verdict.failing && t->verdict.against) {
-			const struct view_rs row = { .key = *rs, .check = view_of(checker, view, trace->service, rs) };
+			const struct view_rs row = { .key = *rs, .check = view_of(checker, arena, trace->service, rs) };
 
-			trace_warn_of_check(trace, &row, view->arena);
+			trace_warn_of_check(trace, &row, arena);
 			return;
 		}
 	}
@@ -524,19 +524,25 @@ void checker_view(const struct checker *checker, struct view *view)
 {
 	for (size_t i = 0; i < view->n_vss; i++)
 		for (size_t j = 0; j < view->vss[i].n_rs; j++)
-			view->vss[i].rs[j].check = view_of(checker, view, view->vss[i].service, &view->vss[i].rs[j].key);
+			view->vss[i].rs[j].check = view_of(checker, view->arena, view->vss[i].service, &view->vss[i].rs[j].key);
 	warn_of_failed_check(view);
-	for (size_t i = 0; i < view->n_drains; i++)
-		view->drains[i].check = view_of(checker, view, view->drains[i].service, &view->drains[i].rs);
-	for (size_t i = 0; i < view->n_traces; i++) {
-		struct trace *trace = &view->traces[i];
-		const char *service = trace->backend_of ? trace->backend_of : trace->service;
+	checker_view_drains(checker, view->drains, view->n_drains, view->arena);
+}
 
-		for (size_t j = 0; j < trace->n_failing; j++)
-			trace->failing[j].check = view_of(checker, view, service, &trace->failing[j].key);
-		trace_add_checks(trace, view->arena);
-		warn_in_trace(checker, view, trace);
-	}
+void checker_view_drains(const struct checker *checker, struct view_drain *drains, size_t n, struct arena *arena)
+{
+	for (size_t i = 0; i < n; i++)
+		drains[i].check = view_of(checker, arena, drains[i].service, &drains[i].rs);
+}
+
+void checker_view_trace(const struct checker *checker, struct trace *trace, struct arena *arena)
+{
+	const char *service = trace->backend_of ? trace->backend_of : trace->service;
+
+	for (size_t i = 0; i < trace->n_failing; i++)
+		trace->failing[i].check = view_of(checker, arena, service, &trace->failing[i].key);
+	trace_add_checks(trace, arena);
+	warn_in_trace(checker, arena, trace);
 }
 
 /* By Service; the one that could not be checked for the longest time comes first. */

@@ -5,7 +5,10 @@
 
 struct uv_loop_s;
 struct problem_check;
+struct arena;
+struct trace;
 struct view;
+struct view_drain;
 
 #define CHECKS_OPEN_MAX 1000 /* checks at the same time, if there are enough descriptors; others wait (check/queue.h) */
 
@@ -29,8 +32,10 @@ void checker_wake(struct checker *checker); /* call it after any number of these
 /* A masqueraded client got "port unreachable" from it. A check then gets none, because the backend limits its errors. */
 void checker_refused(struct checker *checker, const char *service, const struct rs_key *rs);
 
-/* Adds the checks to the real servers, drains and ways in view. */
+/* Each adds the checks: to the real servers and drains of a view, to some drains, or to a trace. */
 void checker_view(const struct checker *checker, struct view *view);
+void checker_view_drains(const struct checker *checker, struct view_drain *drains, size_t n, struct arena *arena);
+void checker_view_trace(const struct checker *checker, struct trace *trace, struct arena *arena);
 
 void checker_problems(struct checker *checker, const struct problem_check *check); /* raises checks that are late or cannot run */
 

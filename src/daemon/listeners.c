@@ -95,32 +95,88 @@ static void on_metrics(void *ctx, struct metrics *ret)
 	o->source->v->state(o->source, &ret->source);
 }
 
-static void add_source(const struct source *source, struct view *view)
+static void add_source(const struct source *source, struct arena *arena, struct view_source *ret)
 {
-	source->v->state(source, &view->source);
-	view->source.trouble = arena_strdup(view->arena, view->source.trouble); /* it may be over before the view is sent */
-	view->source.name = arena_strdup(view->arena, view->source.name); /* a missing directory may turn out to be a file */
+	source->v->state(source, ret);
+	ret->trouble = arena_strdup(arena, ret->trouble); /* it may be over before the view is sent */
+	ret->name = arena_strdup(arena, ret->name);       /* a missing directory may turn out to be a file */
 }
 
-static struct view *on_view(void *ctx, const struct view_query *ask)
+static struct view *on_status(void *ctx, const struct status_query *query)
 {
-	struct listeners *l = ctx;
+	const struct listeners_options *o = &((const struct listeners *)ctx)->options;
 	struct ipvs_totals totals = { 0 };
 	struct view *view;
 
-	problem_sources_refresh(l->options.problem_sources, ask);
-	view = reconcile_view(l->options.reconcile, ask);
-	checker_view(l->options.checker, view);
-	rollouts_view(l->options.rollouts, view);
-	add_source(l->options.source, view);
-	view->source.reading |= l->options.config->manifests && reconcile_problems_lag(l->options.reconcile);
-	connection_sync_view(&l->options.config->cluster.sync, l->options.kernel, view);
-	if (ask->trace)
-		problem_sources_trace(l->options.problem_sources, &ask->trace->client, view);
+	reconcile_passive_checks(o->reconcile);
+	if (query->scope != STATUS_TABLE)
+		problem_sources_refresh(o->problem_sources, query->thorough ? REFRESH_ALL_RULES : REFRESH_NODE);
+	if (query->scope == STATUS_WHOLE || query->scope == STATUS_SERVERS)
+		reconcile_watch_drains(o->reconcile, query->service);
+	view = reconcile_status(o->reconcile, query);
+	checker_view(o->checker, view);
+	rollouts_view(o->rollouts, view);
+	add_source(o->source, view->arena, &view->source);
+	view->source.reading |= o->config->manifests && reconcile_problems_lag(o->reconcile);
+	connection_sync_view(&o->config->cluster.sync, o->kernel, view);
 	totals_read("/proc", &totals);
-	view->second_tries = kernel_linux_second_tries(l->options.kernel);
+	view->second_tries = kernel_linux_second_tries(o->kernel);
 	view->totals_frozen = totals.frozen;
 	return view;
+}
+
+static struct view *on_drains(void *ctx, const struct drains_query *query)
+{
+	const struct listeners_options *o = &((const struct listeners *)ctx)->options;
+	struct view *view;
+
+	reconcile_passive_checks(o->reconcile);
+	reconcile_watch_drains(o->reconcile, query->service);
+	view = reconcile_drains(o->reconcile, query);
+	checker_view(o->checker, view);
+	rollouts_view(o->rollouts, view);
+	return view;
+}
+
+static struct view_backend on_backend(void *ctx, const struct backend_query *query, struct arena *arena)
+{
+	const struct listeners_options *o = &((const struct listeners *)ctx)->options;
+	struct view_backend view;
+
+	reconcile_await_backend(o->reconcile, &query->backend, query->until);
+	view = reconcile_backend(o->reconcile, query, arena);
+	checker_view_drains(o->checker, view.drains, view.n_drains, arena);
+	return view;
+}
+
+static const struct view_drain *on_holders(void *ctx, const struct holders_query *query, struct arena *arena)
+{
+	return reconcile_holders(((const struct listeners *)ctx)->options.reconcile, query, arena);
+}
+
+static struct view_traces on_traces(void *ctx, const struct trace_target *target, struct arena *arena)
+{
+	const struct listeners_options *o = &((const struct listeners *)ctx)->options;
+	struct view_traces view;
+
+	reconcile_passive_checks(o->reconcile);
+	problem_sources_refresh(o->problem_sources, REFRESH_PARTS); /* problem_sources_trace() looks at the node */
+	view = reconcile_traces(o->reconcile, target, arena);
+	for (size_t i = 0; i < view.n_traces; i++)
+		checker_view_trace(o->checker, &view.traces[i], arena);
+	add_source(o->source, arena, &view.source);
+	problem_sources_trace(o->problem_sources, &target->client, &view, arena);
+	return view;
+}
+
+static struct view_history on_history(void *ctx, const char *service, struct arena *arena)
+{
+	return reconcile_records(((const struct listeners *)ctx)->options.reconcile, service, arena);
+}
+
+static struct policy_gaps on_policy_gaps(void *ctx, struct arena *arena)
+{
+	return reconcile_policy_gaps(((const struct listeners *)ctx)->options.reconcile, arena);
 }
 
 static int on_order(void *ctx, const struct drain_order *order, size_t *ret_n, struct err *err)
@@ -204,8 +260,13 @@ int listeners_open(struct uv_loop_s *loop, const struct listeners_options *optio
 	CLEANUP(free_p) char *socket = xfmt("%s/%s", config->run_dir, CONTROL_SOCKET);
 	struct listeners *l = xzalloc(sizeof(*l));
 	const struct web_callbacks callbacks = {
-		.ctx = l, .node = options->node, .health = on_health, .metrics = on_metrics, .view = on_view, .config = on_config,
-		.more = on_more,
+		.ctx = l, .node = options->node, .health = on_health, .metrics = on_metrics, .config = on_config,
+		.status = on_status, .holders = on_holders, .history = on_history, .more = on_more,
+	};
+	const struct control_callbacks control = {
+		.ctx = l, .status = on_status, .drains = on_drains, .backend = on_backend, .traces = on_traces,
+		.history = on_history, .policy_gaps = on_policy_gaps, .order = on_order, .more = on_operator,
+		.reload = on_reload, .probe = on_probe,
 	};
 	struct web_options web = {
 		.health = config->healthz_at.port ? &config->healthz_at : NULL,
@@ -223,9 +284,7 @@ int listeners_open(struct uv_loop_s *loop, const struct listeners_options *optio
 		r = service_health_new(loop, l->probes, &l->health, err);
 	options->problem_sources->service_health = l->health;
 	if (r == 0)
-		r = control_start(loop, socket,
-				  &(struct control_callbacks){ l, on_view, on_order, on_operator, on_reload, on_probe },
-				  &l->control, err);
+		r = control_start(loop, socket, &control, &l->control, err);
 	if (r == 0)
 		r = web_open(loop, &web, &callbacks, &l->web, err);
 	options->problem_sources->web = l->web;

@@ -155,17 +155,12 @@ void problem_sources_check_node(struct problem_sources *s)
 		check_node(s, s->all_rules);
 }
 
-void problem_sources_refresh(struct problem_sources *s, const struct view_query *query)
+void problem_sources_refresh(struct problem_sources *s, enum refresh depth)
 {
-	if (query->backend || query->history || query->policy_gaps)
-		return;
-	reconcile_passive_checks(s->reconcile);
-	if (query->no_problems)
-		return;
 	check_parts(s);
-	if (query->trace)
-		return; /* problem_sources_trace() looks at the node */
-	if (query->thorough && mono_reached(s->next_thorough, mono_now())) {
+	if (depth == REFRESH_PARTS)
+		return;
+	if (depth == REFRESH_ALL_RULES && mono_reached(s->next_thorough, mono_now())) {
 		foreign_cache_fini(&s->rules); /* elements of sets may have expired */
 		check_node(s, true);
 	} else if (mono_reached(mono_after(s->node_looked, NODE_AGAIN_MS), mono_now())) {
@@ -173,7 +168,8 @@ void problem_sources_refresh(struct problem_sources *s, const struct view_query 
 	}
 }
 
-void problem_sources_trace(const struct problem_sources *s, const struct ip *client, struct view *view)
+void problem_sources_trace(const struct problem_sources *s, const struct ip *client, struct view_traces *view,
+			   struct arena *arena)
 {
 	struct ips steered = { 0 };
 	struct host_info host;
@@ -188,8 +184,7 @@ void problem_sources_trace(const struct problem_sources *s, const struct ip *cli
 	ways_find_not_local(&steered, &host);
 	free(steered.list.v);
 	for (size_t i = 0; i < view->n_traces; i++)
-		trace_end_at_node(&view->traces[i], &host, view->arena);
+		trace_end_at_node(&view->traces[i], &host, arena);
 	host_info_fini(&host);
-	view_set_problems(view, reconcile_problems(s->reconcile), NULL, mono_now());
-	trace_keep_problems(view);
+	traces_set_problems(view, reconcile_problems(s->reconcile), mono_now(), arena);
 }

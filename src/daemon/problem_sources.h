@@ -1,7 +1,7 @@
 /* Raises the problems that the reconciler does not know: those of the source, of health checks, and of the node. */
 #pragma once
 #include "core/problem/busy_node.h"
-#include "core/status/view.h"
+#include "core/status/trace.h"
 #include "kernel/inspect/nft.h"
 #include "kernel/inspect/proxy_rules.h"
 
@@ -33,7 +33,13 @@ void problem_sources_fini(struct problem_sources *s);
 
 void problem_sources_poll(struct problem_sources *s, struct mono now); /* all but the node. Cheap: call it after each turn */
 void problem_sources_check_node(struct problem_sources *s);
-/* A person may just have changed something, so look now. Call it before the view is made, and problem_sources_trace() after. */
-void problem_sources_refresh(struct problem_sources *s, const struct view_query *query);
-/* Ends the view's traces at what stops this client on the node, and keeps only the problems that may concern them. */
-void problem_sources_trace(const struct problem_sources *s, const struct ip *client, struct view *view);
+/* A person may just have changed something, so look now. Call it before a view of the problems is made. */
+enum refresh {
+	REFRESH_PARTS,     /* not the node */
+	REFRESH_NODE,      /* also the node, unless that was just done */
+	REFRESH_ALL_RULES, /* with all its packet filters, however large they are */
+};
+void problem_sources_refresh(struct problem_sources *s, enum refresh depth);
+/* Ends the traces at what stops this client on the node, and adds the problems that may concern them. */
+void problem_sources_trace(const struct problem_sources *s, const struct ip *client, struct view_traces *view,
+			   struct arena *arena);

@@ -31,7 +31,10 @@ struct rollouts {
 
 static void look(void *ctx, struct backend_state *uses, size_t n)
 {
-	reconcile_backend_states(((struct rollouts *)ctx)->reconcile, uses, n);
+	struct reconcile *reconcile = ((struct rollouts *)ctx)->reconcile;
+
+	reconcile_await_backends(reconcile, uses, n);
+	reconcile_backend_states(reconcile, uses, n);
 }
 
 static bool on_pod(void *ctx, const struct ip *ip, struct ips *ret)

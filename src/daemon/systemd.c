@@ -118,7 +118,7 @@ static void on_status(uv_timer_t *timer)
 	bool good;
 
 	problem_sources_poll(systemd->sources, mono_now());
-	view = reconcile_view(s->reconcile, &(struct view_query){ .brief = true, .no_drains = true });
+	view = reconcile_status(s->reconcile, &(struct status_query){ .scope = STATUS_PROBLEMS });
 	s->source->v->state(s->source, &view->source);
 	good = summary_text(view, &summary);
 	view_free(view);

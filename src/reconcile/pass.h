@@ -220,10 +220,8 @@ void passive_checks_note(struct reconcile *r, struct seen_vs *vs, const struct k
 bool passive_checks_problem(const struct reconcile *r, const struct seen_vs *vs, struct arena *arena, struct view_problem *ret);
 
 /* query/own_addresses.c */
-struct policy_gaps policy_gaps_find(const struct reconcile *r, struct arena *arena); /* looks at all backends */
 
 /* query/trace.c */
-void traces_view(const struct reconcile *r, const struct trace_target *target, struct view *view); /* sets ways */
 
 /* udp_use.c */
 void udp_use_after_compile(const struct reconcile *r, const struct seen_vs *vs);
@@ -250,7 +248,6 @@ bool read_audit(struct reconcile *r);        /* one step of the audit if due; tr
 struct mono read_due(const struct reconcile *r);
 
 /* query/holders.c */
-void read_holders(const struct reconcile *r, struct view *view, const struct view_query *ask); /* adds the clients that hold drains, as many as time allows */
 
 /* start.c. True: a step was done; false: waiting for a retry. */
 bool start_step(struct reconcile *r);
@@ -295,17 +292,27 @@ void operator_view(const struct reconcile *r, struct view *view);
 /* Does the virtual server have a real server of this backend, or want one? */
 bool operator_concerns(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend);
 
-/* query/backend.c */
-void backend_view(const struct reconcile *r, const struct backend *backend, enum drain_interest interest,
-		  struct view_backend *ret);
+/* query/view.c */
+bool service_is_asked(const char *asked, const char *service); /* asked: NULL for all. service: NULL if it is unknown */
+
+/* query/drains.c. service, backend: only of this one; NULL: of all */
+struct drain_filter {
+	const char *service;
+	const struct backend *backend;
+};
+struct view_drain drain_row(const struct reconcile *r, const struct seen_vs *vs, const struct seen_rs *rs, struct arena *arena);
+struct view_drain *drain_rows(const struct reconcile *r, struct drain_filter filter, struct arena *arena, size_t *ret_n);
+struct view_outcome *outcome_rows(const struct reconcile *r, struct drain_filter filter, struct arena *arena, size_t *ret_n);
+
+/* query/holders.c: adds up to most clients to each drain, for as many drains as time allows. */
+void holders_add(const struct reconcile *r, struct view_drain *drains, size_t n, size_t most, struct arena *arena);
 
 /* query/backend_state.c */
-struct backend_state backend_state_in(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend,
-				      enum drain_interest interest);
+struct backend_state backend_state_in(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend);
 void servers_view(const struct reconcile *r, struct view *view); /* sets the server of each of its drains */
 
 /* query/remaining.c */
-void remaining_view(const struct reconcile *r, const struct backend *backend, struct view *view);
+void remaining_view(const struct reconcile *r, const struct backend *backend, struct arena *arena, struct view_backend *ret);
 
 /* healthz.c */
 void health_received(struct reconcile *r, const struct change *object);

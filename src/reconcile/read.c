@@ -433,7 +433,7 @@ static void after_check(struct reconcile *r, struct seen_vs *vs)
 	struct seen_rs *rs;
 
 	SEEN_EACH_DRAIN(vs, rs) {
-		drain_samples_note(&r->ended.samples, &vs->key, &rs->key, seen_rs_progress(vs, rs, INTEREST_NONE).open,
+		drain_samples_note(&r->ended.samples, &vs->key, &rs->key, seen_rs_progress(vs, rs).open,
 				   rs->drain->counted_at);
 		if (rs->drain->grew && !rs->drain->reported && !r->options.synced) {
 			rs->drain->reported = true;

@@ -4,7 +4,10 @@
 #include "base/cidr.h"
 #include "base/mono.h"
 #include "core/doctor/network_policy.h"
+#include "core/doctor/network_policy.h"
 #include "core/drain/backend_state.h"
+#include "core/status/history.h"
+#include "core/status/trace.h"
 #include "core/wanted/listing.h"
 #include "reconcile/node_facts.h"
 
@@ -18,7 +21,6 @@ struct problems;
 struct history;
 struct host_info;
 struct view;
-struct view_query;
 struct wire;
 
 struct reconcile_options {
@@ -106,8 +108,23 @@ struct listing reconcile_listing(const struct reconcile *r, const struct rs_key 
 
 /* Call it before a view of the problems: reads whether backends accept connections, if the table is small and that was not just done. */
 void reconcile_passive_checks(struct reconcile *r);
-/* The state for status, drains and the page. ask: what to ask the kernel for; may be NULL. Free it with view_free(). */
-struct view *reconcile_view(const struct reconcile *r, const struct view_query *ask);
+
+/* Call one of these before a query whose client wants to know whether connections have closed: that starts the proof. A wait
+ * has to repeat it with each query. service: NULL for all. states: sorted by rs_cmp(); only the awaited ones count. */
+void reconcile_watch_drains(struct reconcile *r, const char *service);
+void reconcile_await_backend(struct reconcile *r, const struct backend *backend, enum condition until);
+void reconcile_await_backends(struct reconcile *r, const struct backend_state *states, size_t n);
+
+/* One function for each question. None changes or starts anything. Free a view with view_free(); the others are in arena. */
+struct view *reconcile_status(const struct reconcile *r, const struct status_query *query);
+struct view *reconcile_drains(const struct reconcile *r, const struct drains_query *query);
+struct view_backend reconcile_backend(const struct reconcile *r, const struct backend_query *query, struct arena *arena);
+/* NULL: it does not drain, or conntrack cannot be read. */
+const struct view_drain *reconcile_holders(const struct reconcile *r, const struct holders_query *query, struct arena *arena);
+struct view_traces reconcile_traces(const struct reconcile *r, const struct trace_target *target, struct arena *arena);
+struct view_history reconcile_records(const struct reconcile *r, const char *service, struct arena *arena); /* history_view() */
+struct policy_gaps reconcile_policy_gaps(const struct reconcile *r, struct arena *arena); /* looks at all backends */
+
 struct problems *reconcile_problems(struct reconcile *r); /* for other producers, and listeners. Borrowed */
 /* Adds to the survey the virtual servers that take new connections and their backends. family 0: of both. */
 void reconcile_host_info(const struct reconcile *r, uint8_t family, struct host_info *ret);

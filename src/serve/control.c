@@ -5,9 +5,6 @@
 #include "base/text.h"
 #include "core/drain/backend_state.h"
 #include "core/model/policy.h"
-#include "core/status/history.h"
-#include "core/status/view.h"
-#include "core/status/trace.h"
 #include "http/server.h"
 #include "serve/status_json.h"
 
@@ -29,31 +26,6 @@ struct control {
 	struct stat socket; /* its file */
 	struct http_server *http;
 	VEC(struct http_server *) earlier; /* of sockets that were removed; they may still have clients */
-};
-
-static const struct route {
-	const char *path;
-	void (*text)(const struct view *view, struct text *ret);
-	const struct json_section *sections; /* instead of text, for answers that may be large */
-	bool order;   /* it changes something */
-	bool backend; /* it has a backend as argument */
-	bool trace;     /* it has a target of clients as argument */
-	bool history; /* it has a Service as argument */
-	bool undrain;
-	bool reload;
-	bool probe, ready;
-} routes[] = {
-	{ .path = STATUS_PATH, .sections = status_sections },
-	{ .path = DRAINS_PATH, .sections = drains_sections },
-	{ .path = BACKEND_PATH, .sections = backend_sections, .backend = true },
-	{ .path = WHY_PATH, .text = traces_text, .trace = true },
-	{ .path = HISTORY_PATH, .text = history_text, .history = true },
-	{ .path = POLICY_GAPS_PATH, .text = policy_gaps_text },
-	{ .path = DRAIN_PATH, .order = true, .backend = true },
-	{ .path = UNDRAIN_PATH, .order = true, .backend = true, .undrain = true },
-	{ .path = RELOAD_PATH, .order = true, .reload = true },
-	{ .path = LIVE_PATH, .probe = true },
-	{ .path = READY_PATH, .probe = true, .ready = true },
 };
 
 /* Takes body. */
@@ -101,43 +73,20 @@ static int parse_backends(struct MHD_Connection *connection, size_t most, struct
 	return 0;
 }
 
-/* "?to=TARGET&from=IP" */
-static int wanted_way(struct MHD_Connection *connection, struct trace_target *ret, struct err *err)
+/* "?holders=N" */
+static size_t parse_holders(struct MHD_Connection *connection)
 {
-	const char *to = argument(connection, TO_KEY), *from = argument(connection, FROM_KEY);
+	const char *text = argument(connection, HOLDERS_KEY);
+	const unsigned long n = text ? strtoul(text, NULL, 10) : 0;
 
-	if (!to || trace_target_parse(to, ret) < 0)
-		return err_set(err, -EINVAL, TO_KEY " is neither ADDR[:PORT] nor NAMESPACE/NAME");
-	if (from && ip_parse(from, &ret->client) < 0)
-		return err_set(err, -EINVAL, FROM_KEY " is not an IP address");
-	return 0;
+	return n < HOLDERS_MAX ? n : HOLDERS_MAX;
 }
 
-/* "?holders=N&service=NAMESPACE/NAME" */
-static struct view_query wanted_ask(struct MHD_Connection *connection, const struct backend *backend)
-{
-	const char *text = argument(connection, HOLDERS_KEY), *until = argument(connection, UNTIL_KEY);
-	unsigned long n = text ? strtoul(text, NULL, 10) : 0;
-
-	return (struct view_query){
-		.holders = n < HOLDERS_MAX ? n : HOLDERS_MAX, .service = argument(connection, SERVICE_KEY), .backend = backend,
-		.brief = argument(connection, BRIEF_KEY),
-		.until_quiet = until && strcmp(until, condition_word(CONDITION_QUIET)) == 0,
-	};
-}
-
-static void leave_out_problems(struct MHD_Connection *connection, struct view *view)
-{
-	const char *text = argument(connection, PROBLEMS_KEY);
-	const unsigned long most = text ? strtoul(text, NULL, 10) : ULONG_MAX;
-
-	view->n_problems_left_out = view->n_problems > most ? view->n_problems - most : 0;
-}
-
-/* A view that is being sent. */
+/* An answer that is being sent. */
 struct shown {
-	struct view *view;
 	const struct json_section *sections;
+	const void *of;
+	struct arena *arena;
 	struct json_place place;
 };
 
@@ -145,13 +94,84 @@ static bool next_part(void *ctx, struct text *ret)
 {
 	struct shown *shown = ctx;
 
-	return json_part(shown->sections, shown->view, &shown->place, ret);
+	return json_part(shown->sections, shown->of, &shown->place, ret);
 }
 
 static void free_shown(void *ctx)
 {
-	view_free(((struct shown *)ctx)->view);
-	free(ctx);
+	arena_free(((struct shown *)ctx)->arena);
+}
+
+/* For answers that may be large. Takes arena, which holds of. */
+static enum MHD_Result answer_in_parts(struct MHD_Connection *connection, const struct json_section *sections, const void *of,
+				       struct arena *arena)
+{
+	struct shown *shown = arena_alloc(arena, sizeof(*shown));
+
+	*shown = (struct shown){ .sections = sections, .of = of, .arena = arena };
+	return http_answer_parts(connection, "application/json", &(struct http_parts){ shown, next_part, free_shown });
+}
+
+static enum MHD_Result show_status(const struct control_callbacks *daemon, struct MHD_Connection *connection)
+{
+	const char *problems = argument(connection, PROBLEMS_KEY);
+	const unsigned long most = problems ? strtoul(problems, NULL, 10) : ULONG_MAX;
+	const struct status_query query = {
+		.scope = argument(connection, BRIEF_KEY) ? STATUS_PROBLEMS : STATUS_WHOLE,
+		.service = argument(connection, SERVICE_KEY),
+		.thorough = true,
+	};
+	struct view *view = daemon->status(daemon->ctx, &query);
+
+	if (view->n_problems > most)
+		view->n_problems_left_out = view->n_problems - most;
+	return answer_in_parts(connection, status_sections, view, view->arena);
+}
+
+static enum MHD_Result show_drains(const struct control_callbacks *daemon, struct MHD_Connection *connection)
+{
+	const struct drains_query query = { .service = argument(connection, SERVICE_KEY), .holders = parse_holders(connection) };
+	struct view *view = daemon->drains(daemon->ctx, &query);
+
+	return answer_in_parts(connection, drains_sections, view, view->arena);
+}
+
+static enum MHD_Result show_backend(const struct control_callbacks *daemon, struct MHD_Connection *connection)
+{
+	const char *until = argument(connection, UNTIL_KEY);
+	struct backend_query query = { .holders = parse_holders(connection) };
+	struct backend_list backends = { 0 };
+	struct view_backend view;
+	struct arena *arena;
+	struct err err;
+
+	if (parse_backends(connection, 1, &backends, &err) < 0)
+		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, err.text);
+	query.backend = backends.v[0];
+	if (!until || !condition_parse(until, &query.until))
+		query.until = CONDITION_DRAINED;
+	arena = arena_new();
+	view = daemon->backend(daemon->ctx, &query, arena);
+	return answer_in_parts(connection, backend_sections, arena_dup(arena, &view, sizeof(view)), arena);
+}
+
+static enum MHD_Result show_traces(const struct control_callbacks *daemon, struct MHD_Connection *connection)
+{
+	const char *to = argument(connection, TO_KEY), *from = argument(connection, FROM_KEY);
+	struct trace_target target;
+	struct view_traces view;
+	struct text body = { 0 };
+	struct arena *arena;
+
+	if (!to || trace_target_parse(to, &target) < 0)
+		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, TO_KEY " is neither ADDR[:PORT] nor NAMESPACE/NAME");
+	if (from && ip_parse(from, &target.client) < 0)
+		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, FROM_KEY " is not an IP address");
+	arena = arena_new();
+	view = daemon->traces(daemon->ctx, &target, arena);
+	traces_text(&view, &body);
+	arena_free(arena);
+	return answer(connection, &body);
 }
 
 /* "NAMESPACE/" */
@@ -162,81 +182,100 @@ static bool is_namespace(const char *text)
 	return *text && history_selects_many(text) && service_valid(service);
 }
 
-static enum MHD_Result show(struct control *control, struct MHD_Connection *connection, const struct route *route, const struct backend *backend)
+static enum MHD_Result show_history(const struct control_callbacks *daemon, struct MHD_Connection *connection)
 {
-	struct view_query ask = wanted_ask(connection, backend);
-	struct trace_target trace;
+	const char *service = argument(connection, SERVICE_KEY);
+	struct view_history view;
 	struct text body = { 0 };
-	struct view *view;
-	struct err err;
+	struct arena *arena;
 
-	if (route->trace && wanted_way(connection, &trace, &err) < 0)
-		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, err.text);
-	if (route->history && ask.service && !service_valid(ask.service) && !is_namespace(ask.service))
+	if (service && !service_valid(service) && !is_namespace(service))
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, SERVICE_KEY " is not NAMESPACE/NAME");
-	ask.failing = ask.servers = route->sections == drains_sections;
-	ask.no_drains = ask.brief && route->sections == status_sections;
-	ask.no_problems = route->sections != status_sections && !route->trace;
-	ask.thorough = true;
-	ask.policy_gaps = route->text == policy_gaps_text;
-	ask.brief = ask.brief || route->sections == drains_sections;
-	ask.trace = route->trace ? &trace : NULL;
-	if (route->history)
-		ask.history = ask.service ? ask.service : "";
-	view = control->callbacks.view(control->callbacks.ctx, &ask);
-	leave_out_problems(connection, view);
-	if (route->sections) {
-		struct shown *shown = xzalloc(sizeof(*shown));
+	arena = arena_new();
+	view = daemon->history(daemon->ctx, service ? service : "", arena);
+	history_text(&view, &body);
+	arena_free(arena);
+	return answer(connection, &body);
+}
 
-		*shown = (struct shown){ view, route->sections, { 0 } };
-		return http_answer_parts(connection, "application/json", &(struct http_parts){ shown, next_part, free_shown });
-	}
-	route->text(view, &body);
-	view_free(view);
+static enum MHD_Result show_policy_gaps(const struct control_callbacks *daemon, struct MHD_Connection *connection)
+{
+	struct arena *arena = arena_new();
+	const struct policy_gaps gaps = daemon->policy_gaps(daemon->ctx, arena);
+	struct text body = { 0 };
+
+	policy_gaps_text(&gaps, &body);
+	arena_free(arena);
 	return answer(connection, &body);
 }
 
 static unsigned code_of(int error)
 {
-	return error == -EINVAL ? MHD_HTTP_BAD_REQUEST : error == -ENOENT ? MHD_HTTP_NOT_FOUND : error == -EBUSY ? MHD_HTTP_CONFLICT :
-	       error == -EAGAIN ? MHD_HTTP_SERVICE_UNAVAILABLE : MHD_HTTP_INTERNAL_SERVER_ERROR;
+	switch (error) {
+	case -EINVAL:
+		return MHD_HTTP_BAD_REQUEST;
+	case -ENOENT:
+		return MHD_HTTP_NOT_FOUND;
+	case -EBUSY:
+		return MHD_HTTP_CONFLICT;
+	case -EAGAIN:
+		return MHD_HTTP_SERVICE_UNAVAILABLE;
+	default:
+		return MHD_HTTP_INTERNAL_SERVER_ERROR;
+	}
 }
 
-static enum MHD_Result order_drain(struct control *control, struct MHD_Connection *connection, const struct route *route,
-				   const struct backend_list *backends)
+static enum MHD_Result give_order(const struct control_callbacks *daemon, struct MHD_Connection *connection,
+				  const struct drain_order *order)
 {
-	const char *limit = argument(connection, LIMIT_KEY);
-	struct drain_order order = {
-		.backends = *backends, .limited = limit, .force = argument(connection, FORCE_KEY), .undrain = route->undrain,
-	};
+	size_t counts[BACKEND_LIST_MAX] = { 0 };
 	struct text body = { 0 };
 	struct err err;
-	size_t counts[BACKEND_LIST_MAX] = { 0 };
-	int rc;
+	const int rc = daemon->order(daemon->ctx, order, counts, &err);
 
-	if (limit && limit_parse(limit, &order.limit_ms) < 0)
-		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, LIMIT_KEY " is neither a duration nor \"none\"");
-	rc = control->callbacks.order(control->callbacks.ctx, &order, counts, &err);
 	if (rc < 0)
 		return refuse(connection, code_of(rc), NULL, err.text);
-	done_text(counts, backends->n, &body);
+	done_text(counts, order->backends.n, &body);
 	return answer(connection, &body);
 }
 
-static enum MHD_Result order_reload(const struct control *control, struct MHD_Connection *connection)
+static enum MHD_Result order_drain(const struct control_callbacks *daemon, struct MHD_Connection *connection)
+{
+	const char *limit = argument(connection, LIMIT_KEY);
+	struct drain_order order = { .limited = limit, .force = argument(connection, FORCE_KEY) };
+	struct err err;
+
+	if (parse_backends(connection, BACKEND_LIST_MAX, &order.backends, &err) < 0)
+		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, err.text);
+	if (limit && limit_parse(limit, &order.limit_ms) < 0)
+		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, LIMIT_KEY " is neither a duration nor \"none\"");
+	return give_order(daemon, connection, &order);
+}
+
+static enum MHD_Result order_undrain(const struct control_callbacks *daemon, struct MHD_Connection *connection)
+{
+	struct drain_order order = { .undrain = true };
+	struct err err;
+
+	if (parse_backends(connection, 1, &order.backends, &err) < 0)
+		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, err.text);
+	return give_order(daemon, connection, &order);
+}
+
+static enum MHD_Result order_reload(const struct control_callbacks *daemon, struct MHD_Connection *connection)
 {
 	struct text body = { 0 };
 
-	control->callbacks.reload(control->callbacks.ctx);
+	daemon->reload(daemon->ctx);
 	done_text(&(size_t){ 1 }, 1, &body);
 	return answer(connection, &body);
 }
 
-static enum MHD_Result answer_probe(const struct control *control, struct MHD_Connection *connection, bool ready)
+static enum MHD_Result answer_probe(const struct control_callbacks *daemon, struct MHD_Connection *connection, bool ready)
 {
 	struct text body = { 0 };
 	struct err err;
-	int rc = control->callbacks.probe(control->callbacks.ctx, ready, &err);
+	const int rc = daemon->probe(daemon->ctx, ready, &err);
 
 	if (rc < 0)
 		return refuse(connection, code_of(rc), NULL, err.text);
@@ -244,22 +283,33 @@ static enum MHD_Result answer_probe(const struct control *control, struct MHD_Co
 	return answer(connection, &body);
 }
 
-static enum MHD_Result answer_route(struct control *control, struct MHD_Connection *connection, const struct route *route)
+static enum MHD_Result probe_live(const struct control_callbacks *daemon, struct MHD_Connection *connection)
 {
-	const size_t most = route->order && !route->undrain ? BACKEND_LIST_MAX : 1;
-	struct backend_list backends = { 0 };
-	struct err err;
-
-	if (route->probe)
-		return answer_probe(control, connection, route->ready);
-	if (route->reload)
-		return order_reload(control, connection);
-	if (route->backend && parse_backends(connection, most, &backends, &err) < 0)
-		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, err.text);
-	if (route->order)
-		return order_drain(control, connection, route, &backends);
-	return show(control, connection, route, route->backend ? backends.v : NULL);
+	return answer_probe(daemon, connection, false);
 }
+
+static enum MHD_Result probe_ready(const struct control_callbacks *daemon, struct MHD_Connection *connection)
+{
+	return answer_probe(daemon, connection, true);
+}
+
+static const struct route {
+	enum { ROUTE_GET, ROUTE_POST } method;
+	const char *path;
+	enum MHD_Result (*handle)(const struct control_callbacks *daemon, struct MHD_Connection *connection);
+} routes[] = {
+	{ ROUTE_GET, STATUS_PATH, show_status },
+	{ ROUTE_GET, DRAINS_PATH, show_drains },
+	{ ROUTE_GET, BACKEND_PATH, show_backend },
+	{ ROUTE_GET, WHY_PATH, show_traces },
+	{ ROUTE_GET, HISTORY_PATH, show_history },
+	{ ROUTE_GET, POLICY_GAPS_PATH, show_policy_gaps },
+	{ ROUTE_GET, LIVE_PATH, probe_live },
+	{ ROUTE_GET, READY_PATH, probe_ready },
+	{ ROUTE_POST, DRAIN_PATH, order_drain },
+	{ ROUTE_POST, UNDRAIN_PATH, order_undrain },
+	{ ROUTE_POST, RELOAD_PATH, order_reload },
+};
 
 static const struct route *find_route(const char *url)
 {
@@ -271,19 +321,21 @@ static const struct route *find_route(const char *url)
 
 static enum MHD_Result on_request(void *ctx, struct MHD_Connection *connection, const char *method, const char *path)
 {
-	const struct control *control = ctx;
+	const struct control_callbacks *daemon = &((const struct control *)ctx)->callbacks;
 	const struct route *route = find_route(path);
-	bool reads = strcmp(method, "GET") == 0 || strcmp(method, "HEAD") == 0, orders = route && route->order;
 	enum MHD_Result result;
 
-	if (orders ? strcmp(method, "POST") != 0 : !reads)
-		return refuse(connection, MHD_HTTP_METHOD_NOT_ALLOWED, orders ? "POST" : "GET, HEAD",
-			      orders ? "method not allowed; use POST" : "method not allowed; use GET, HEAD");
-	if (!route && control->callbacks.more && control->callbacks.more(control->callbacks.ctx, connection, path, &result))
+	if (route && route->method == ROUTE_POST) {
+		if (strcmp(method, "POST") != 0)
+			return refuse(connection, MHD_HTTP_METHOD_NOT_ALLOWED, "POST", "method not allowed; use POST");
+	} else if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0) {
+		return refuse(connection, MHD_HTTP_METHOD_NOT_ALLOWED, "GET, HEAD", "method not allowed; use GET, HEAD");
+	}
+	if (route)
+		return route->handle(daemon, connection);
+	if (daemon->more && daemon->more(daemon->ctx, connection, path, &result))
 		return result;
-	if (!route)
-		return refuse(connection, MHD_HTTP_NOT_FOUND, NULL, "no such path");
-	return answer_route(ctx, connection, route);
+	return refuse(connection, MHD_HTTP_NOT_FOUND, NULL, "no such path");
 }
 
 static int remove_stale(const char *path, struct err *err)
@@ -347,7 +399,8 @@ static int start_server(struct control *control, struct err *err)
 	return 0;
 }
 
-int control_start(struct uv_loop_s *loop, const char *path, const struct control_callbacks *callbacks, struct control **ret, struct err *err)
+int control_start(struct uv_loop_s *loop, const char *path, const struct control_callbacks *callbacks, struct control **ret,
+		  struct err *err)
 {
 	struct control *control = xzalloc(sizeof(*control));
 	int r;

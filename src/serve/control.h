@@ -2,21 +2,26 @@
  * takes operator drains. Only root can connect. */
 #pragma once
 #include "base/err.h"
+#include "core/doctor/network_policy.h"
+#include "core/status/history.h"
+#include "core/status/trace.h"
 
 #include <microhttpd.h>
 
 struct uv_loop_s;
-struct view;
-struct view_query;
-struct drain_order;
 
 #define CONTROL_SOCKET "sluice.sock" /* in the run directory */
 
 /* Called from the loop. */
 struct control_callbacks {
 	void *ctx;
-	/* Owned by the caller: view_free(). */
-	struct view *(*view)(void *ctx, const struct view_query *ask);
+	/* One for each question. The caller frees a view with view_free(); the other answers are in arena. */
+	struct view *(*status)(void *ctx, const struct status_query *query);
+	struct view *(*drains)(void *ctx, const struct drains_query *query);
+	struct view_backend (*backend)(void *ctx, const struct backend_query *query, struct arena *arena);
+	struct view_traces (*traces)(void *ctx, const struct trace_target *target, struct arena *arena);
+	struct view_history (*history)(void *ctx, const char *service, struct arena *arena); /* as for history_view() */
+	struct policy_gaps (*policy_gaps)(void *ctx, struct arena *arena);
 	/* Begins or ends an operator drain. ret_n: how many virtual servers each of its backends has. -ENOENT,
 	 * -EBUSY, -EAGAIN or another error. */
 	int (*order)(void *ctx, const struct drain_order *order, size_t *ret_n, struct err *err);
@@ -29,8 +34,8 @@ struct control_callbacks {
 struct control;
 /* Listens at path, mode 0600. The caller holds the lock of the run directory, so an existing socket
  * is a leftover and is removed; anything else at path is -EEXIST. callbacks and path are copied. */
-MUST_CHECK int control_start(struct uv_loop_s *loop, const char *path, const struct control_callbacks *callbacks, struct control **ret,
-			     struct err *err);
+MUST_CHECK int control_start(struct uv_loop_s *loop, const char *path, const struct control_callbacks *callbacks,
+			     struct control **ret, struct err *err);
 /* Listens again if the socket was removed or replaced; clients of the old one are still answered. 1: it did. The caller holds
  * the lock, as above. */
 MUST_CHECK int control_restore(struct control *control, struct err *err);

@@ -122,7 +122,7 @@ static enum MHD_Result show_page(struct page *page, struct MHD_Connection *conne
 static void write_now(void *ctx, struct text *ret)
 {
 	const struct page *page = ctx;
-	struct view *view = page->callbacks.view(page->callbacks.ctx, &(struct view_query){ .brief = true, .servers = true });
+	struct view *view = page->callbacks.status(page->callbacks.ctx, &(struct status_query){ .scope = STATUS_SERVERS });
 	struct metrics metrics = { 0 };
 
 	page->callbacks.metrics(page->callbacks.ctx, &metrics);
@@ -162,7 +162,7 @@ static const struct view *whole_view(struct page *page)
 	if (page->view)
 		return page->view;
 	began_us = mono_cpu_us();
-	page->view = page->callbacks.view(page->callbacks.ctx, &(struct view_query){ .no_drains = true, .no_problems = true });
+	page->view = page->callbacks.status(page->callbacks.ctx, &(struct status_query){ .scope = STATUS_TABLE });
 	page->viewed_unix_ms = wall_ms();
 	keep_ms = VIEW_COSTS * (mono_cpu_us() - began_us) / 1000;
 	timer_once(&page->view_end, on_view_end, keep_ms > VIEW_MS ? keep_ms : VIEW_MS);
@@ -200,23 +200,20 @@ static enum MHD_Result show_holders(struct page *page, struct MHD_Connection *co
 	const char *vs_text = argument(connection, "vs"), *rs_text = argument(connection, "rs");
 	struct mono now = mono_now();
 	struct text body = { 0 };
-	struct view_query ask = { .holders = HOLDERS_SHOWN, .brief = true, .no_problems = true };
-	struct view *view;
-	struct vs_key vs;
-	struct rs_key rs;
+	struct holders_query query = { .most = HOLDERS_SHOWN };
+	const struct view_drain *drain;
+	struct arena *arena;
 
-	if (!vs_text || !rs_text || vs_parse(vs_text, &vs) < 0 || rs_parse(rs_text, &rs) < 0)
+	if (!vs_text || !rs_text || vs_parse(vs_text, &query.vs) < 0 || rs_parse(rs_text, &query.rs) < 0)
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, "vs and rs must name a virtual and a real server");
 	if (mono_set(page->asked_at) && now.ms - page->asked_at.ms < HOLDERS_PERIOD_MS)
 		return refuse(connection, MHD_HTTP_TOO_MANY_REQUESTS, "conntrack was searched a moment ago: try again in a second");
 	page->asked_at = now;
-	ask.vs = &vs;
-	ask.rs = &rs;
-	view = page->callbacks.view(page->callbacks.ctx, &ask);
-	for (size_t i = 0; i < view->n_drains && !body.n; i++)
-		if (view->drains[i].asked && vs_cmp(&view->drains[i].vs, &vs) == 0 && rs_same(&view->drains[i].rs, &rs))
-			page_holders_json(&view->drains[i], &body);
-	view_free(view);
+	arena = arena_new();
+	drain = page->callbacks.holders(page->callbacks.ctx, &query, arena);
+	if (drain)
+		page_holders_json(drain, &body);
+	arena_free(arena);
 	if (!body.n)
 		return refuse(connection, MHD_HTTP_NOT_FOUND, "it is no longer draining, or conntrack cannot be read");
 	return http_answer(connection, MHD_HTTP_OK, "application/json", &body, here_only);
@@ -227,13 +224,15 @@ static enum MHD_Result show_history(struct page *page, struct MHD_Connection *co
 {
 	const char *service = argument(connection, SERVICE_KEY);
 	struct text body = { 0 };
-	struct view *view;
+	struct view_history view;
+	struct arena *arena;
 
 	if (!service || !service_valid(service))
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, SERVICE_KEY " is not NAMESPACE/NAME");
-	view = page->callbacks.view(page->callbacks.ctx, &(struct view_query){ .history = service });
-	history_text(view, &body);
-	view_free(view);
+	arena = arena_new();
+	view = page->callbacks.history(page->callbacks.ctx, service, arena);
+	history_text(&view, &body);
+	arena_free(arena);
 	return http_answer(connection, MHD_HTTP_OK, "application/json", &body, here_only);
 }
 

@@ -2,19 +2,21 @@
  * so only clients on this node may read it. */
 #pragma once
 #include "base/text.h"
+#include "core/status/history.h"
+#include "core/status/view.h"
 
 #include <microhttpd.h>
 
 struct metrics;
 struct uv_loop_s;
-struct view;
-struct view_query;
 
 struct page_callbacks {
 	void *ctx;
 	const char *node; /* its name; must outlive the page */
 	void (*metrics)(void *ctx, struct metrics *ret);
-	struct view *(*view)(void *ctx, const struct view_query *ask); /* owned by the caller: view_free() */
+	struct view *(*status)(void *ctx, const struct status_query *query); /* owned by the caller: view_free() */
+	const struct view_drain *(*holders)(void *ctx, const struct holders_query *query, struct arena *arena); /* or NULL */
+	struct view_history (*history)(void *ctx, const char *service, struct arena *arena);
 };
 
 struct page;

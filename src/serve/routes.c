@@ -171,7 +171,8 @@ static int open_metrics(struct web *web, bool hard_fail, struct err *err)
 						.descriptors = descriptors_of(DESCRIPTORS_METRICS), .hard_fail = hard_fail,
 						.ctx = web, .answer = answer_metrics };
 
-	web->page = page_new(web->update.loop, &(struct page_callbacks){ c->ctx, c->node, c->metrics, c->view }, run_metrics, web);
+	web->page = page_new(web->update.loop, &(struct page_callbacks){ c->ctx, c->node, c->metrics, c->status, c->holders, c->history },
+			     run_metrics, web);
 	return http_port_open(web->update.loop, &port, &web->metrics, err);
 }
 

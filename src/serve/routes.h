@@ -3,6 +3,8 @@
 #pragma once
 #include "base/err.h"
 #include "core/model/types.h"
+#include "core/status/history.h"
+#include "core/status/view.h"
 #include "serve/healthz.h"
 #include "serve/metrics.h"
 
@@ -17,7 +19,9 @@ struct web_callbacks {
 	void (*health)(void *ctx, struct health_status *ret); /* all except now_ms */
 	void (*metrics)(void *ctx, struct metrics *ret); /* all except health and process; the caller frees ret->services.v */
 	const char *node;                                /* its name; must outlive the web */
-	struct view *(*view)(void *ctx, const struct view_query *ask); /* owned by the caller: view_free() */
+	struct view *(*status)(void *ctx, const struct status_query *query); /* owned by the caller: view_free() */
+	const struct view_drain *(*holders)(void *ctx, const struct holders_query *query, struct arena *arena); /* or NULL */
+	struct view_history (*history)(void *ctx, const char *service, struct arena *arena);
 	char *(*config)(void *ctx);                      /* JSON; owned by the caller: free() */
 	/* Answers other paths of the health port; false: it does not know this one. May be NULL. */
 	bool (*more)(void *ctx, struct MHD_Connection *connection, const char *path, enum MHD_Result *ret);

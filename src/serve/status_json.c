@@ -1,6 +1,7 @@
 /* Writes a view as JSON. */
 #include "serve/status_json.h"
 
+#include "core/status/history.h"
 #include "core/status/standing.h"
 #include "core/status/summary.h"
 #include "core/status/trace.h"
@@ -371,7 +372,7 @@ static json_t *remaining_json(const struct view_remaining *r)
 
 static void add_backend(const void *of, size_t i, struct text *ret)
 {
-	const struct view_backend *b = &((const struct view *)of)->backend;
+	const struct view_backend *b = of;
 
 	add_members(ret, json_pack("{s:s, s:b, s:b, s:b, s:I, s:I}", "version", SLUICE_VERSION, "ready", (int)b->ready, "known", (int)b->known,
 		"byHand", (int)b->by_operator, "inService", (json_int_t)b->in_service, "draining", (json_int_t)b->draining));
@@ -428,17 +429,19 @@ static json_t *status_wait(const struct view_wait *wait)
 			 "ageSeconds", status_seconds(wait->age_ms), "text", status_word(wait->text));
 }
 
-/* The number of elements of a list in the view, and one of them as JSON. */
-#define ROWS(list, json)                                                                        \
-	static size_t n_##list(const void *of) { return ((const struct view *)of)->n_##list; }  \
-	static void add_##list(const void *of, size_t i, struct text *ret)                      \
-	{                                                                                       \
-		status_add_json(ret, JSON_COMPACT, json(&((const struct view *)of)->list[i]));  \
+/* The number of elements of a list in a view, and one of them as JSON. */
+#define ROWS(name, type, list, json)                                                    \
+	static size_t n_##name(const void *of) { return ((const type *)of)->n_##list; } \
+	static void add_##name(const void *of, size_t i, struct text *ret)              \
+	{                                                                               \
+		status_add_json(ret, JSON_COMPACT, json(&((const type *)of)->list[i])); \
 	}
-ROWS(drains, view_drain)
-ROWS(outcomes, view_outcome)
-ROWS(operator_drains, view_operator_drain)
-ROWS(waits, status_wait)
+ROWS(drains, struct view, drains, view_drain)
+ROWS(outcomes, struct view, outcomes, view_outcome)
+ROWS(operator_drains, struct view, operator_drains, view_operator_drain)
+ROWS(waits, struct view, waits, status_wait)
+ROWS(own_drains, struct view_backend, drains, view_drain)
+ROWS(own_outcomes, struct view_backend, outcomes, view_outcome)
 
 static size_t n_problems(const void *of) { return ((const struct view *)of)->n_problems - ((const struct view *)of)->n_problems_left_out; }
 
@@ -472,7 +475,8 @@ const struct json_section drains_sections[] = {
 	{ "outcomes", n_outcomes, add_outcomes }, { NULL, NULL, add_outcome_counts }, { NULL, NULL, NULL },
 };
 const struct json_section backend_sections[] = {
-	{ NULL, NULL, add_backend }, { "drains", n_drains, add_drains }, { "outcomes", n_outcomes, add_outcomes }, { NULL, NULL, NULL },
+	{ NULL, NULL, add_backend }, { "drains", n_own_drains, add_own_drains }, { "outcomes", n_own_outcomes, add_own_outcomes },
+	{ NULL, NULL, NULL },
 };
 
 void status_text(const struct view *view, struct text *ret)
@@ -483,11 +487,6 @@ void status_text(const struct view *view, struct text *ret)
 void drains_text(const struct view *view, struct text *ret)
 {
 	json_whole(drains_sections, view, ret);
-}
-
-void backend_text(const struct view *view, struct text *ret)
-{
-	json_whole(backend_sections, view, ret);
 }
 
 static json_t *trace_json(const struct trace *trace)
@@ -506,7 +505,7 @@ static json_t *trace_json(const struct trace *trace)
 			 trace->keeps_source ? json_true() : NULL);
 }
 
-void traces_text(const struct view *view, struct text *ret)
+void traces_text(const struct view_traces *view, struct text *ret)
 {
 	const struct view_problem source = { PROBLEM_SOURCE, "source", view->source.trouble, .advice = view->source.advice };
 	json_t *traces = json_array(), *problems = json_array();
@@ -529,7 +528,7 @@ static json_t *time_json(int64_t unix_ms)
 	return json_string(text);
 }
 
-void history_text(const struct view *view, struct text *ret)
+void history_text(const struct view_history *view, struct text *ret)
 {
 	const int64_t now_ms = wall_ms();
 	json_t *records = json_array();
@@ -546,15 +545,15 @@ void history_text(const struct view *view, struct text *ret)
 	status_add_json(ret, JSON_COMPACT, json_pack("{s:s, s:o}", "version", SLUICE_VERSION, "records", records));
 }
 
-void policy_gaps_text(const struct view *view, struct text *ret)
+void policy_gaps_text(const struct policy_gaps *gaps, struct text *ret)
 {
-	json_t *gaps = json_object();
+	json_t *json = json_object();
 
 	for (int gap = 0; gap < POLICY_GAP_COUNT; gap++)
-		if (view->policy_gaps.services[gap])
-			(void)json_object_set_new(gaps, policy_gap_word((enum policy_gap)gap),
-						  status_word(view->policy_gaps.services[gap]));
-	status_add_json(ret, JSON_COMPACT, gaps);
+		if (gaps->services[gap])
+			(void)json_object_set_new(json, policy_gap_word((enum policy_gap)gap),
+						  status_word(gaps->services[gap]));
+	status_add_json(ret, JSON_COMPACT, json);
 }
 
 void cluster_text(const char *end, const char *text, size_t other_nodes, struct text *ret)

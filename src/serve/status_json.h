@@ -2,10 +2,13 @@
  * sluice-status(8) and sluice-drains(8); do not remove or rename any. */
 #pragma once
 #include "base/text.h"
+#include "core/doctor/network_policy.h"
 #include "core/status/view.h"
 #include "serve/json_parts.h"
 
 struct json_t;
+struct view_history;
+struct view_traces;
 
 #define STATUS_PATH "/v1/status" /* ?brief=1 */
 #define DRAINS_PATH "/v1/drains" /* ?holders=N: with up to N clients of each drain; &service=NAME: only of this Service */
@@ -35,16 +38,16 @@ struct json_t;
 #define SERVICE_KEY "service"
 #define HOLDERS_MAX 1000u
 
-/* Of a view, for json_part(). */
-extern const struct json_section status_sections[], drains_sections[], backend_sections[];
+/* For json_part(). */
+extern const struct json_section status_sections[], drains_sections[]; /* of a struct view */
+extern const struct json_section backend_sections[];                   /* of a struct view_backend */
 
 /* Each writes one JSON object on one line. */
 void status_text(const struct view *view, struct text *ret);
 void drains_text(const struct view *view, struct text *ret);
-void backend_text(const struct view *view, struct text *ret);  /* for a view of one backend */
-void traces_text(const struct view *view, struct text *ret);     /* {"ways": […]} */
-void policy_gaps_text(const struct view *view, struct text *ret);
-void history_text(const struct view *view, struct text *ret);  /* {"records": […]} */
+void traces_text(const struct view_traces *view, struct text *ret);   /* {"ways": […]} */
+void history_text(const struct view_history *view, struct text *ret); /* {"records": […]} */
+void policy_gaps_text(const struct policy_gaps *gaps, struct text *ret);
 /* For CLUSTER_PATH: {"end": "reached", "text": "…", "otherNodes": 2} */
 void cluster_text(const char *end, const char *text, size_t other_nodes, struct text *ret);
 void refusal_text(const char *sentence, struct text *ret);     /* {"error": "…"} */

@@ -23,7 +23,7 @@ struct version {
 	enum stage pod;
 	bool sibling; /* the endpoint on n2 is ready. A third one, on n3, always is */
 };
-struct history {
+struct versions {
 	struct version versions[VERSIONS_MAX + 1]; /* from 1 on */
 	size_t n;
 	bool hints; /* each node prefers its own endpoints */
@@ -45,7 +45,7 @@ struct run {
 };
 static size_t n_histories, n_runs, n_moments, failures[RULES];
 
-static void tell_version(const struct run *run, const struct history *history, size_t version)
+static void tell_version(const struct run *run, const struct versions *history, size_t version)
 {
 	static const char *const conditions[] = { [UNREADY] = "", [READY] = "rs", [TERMINATING] = "st" };
 	static const char *const names[3][2] = { { "n1" }, { "n2" }, { "n3" } };
@@ -80,7 +80,7 @@ static void look_as_asker(const struct run *run, const struct rs_key *pod)
 	run->outcome->asked[NO_VERSION] |= 1;
 }
 
-static void look(struct run *run, const struct history *history)
+static void look(struct run *run, const struct versions *history)
 {
 	const struct vs_key service = { .ip = ip_of("10.96.0.1"), .proto = PROTO_TCP, .port = 80 };
 	struct backend_state state = { .at.ip = ip_of(POD) }, by_model;
@@ -104,7 +104,7 @@ static void look(struct run *run, const struct history *history)
 }
 
 /* Returns whether it has nothing left to do. */
-static bool take_turns(struct run *run, const struct history *history, size_t n)
+static bool take_turns(struct run *run, const struct versions *history, size_t n)
 {
 	for (size_t i = 0; i < n; i++) {
 		const struct mono due = reconcile_turn(run->r);
@@ -117,7 +117,7 @@ static bool take_turns(struct run *run, const struct history *history, size_t n)
 }
 
 /* gaps: the turns after each version. Returns, as bits, the versions after which more turns would do nothing. */
-static unsigned run_node(const char *node, const struct history *history, const size_t *gaps, struct outcome *outcome)
+static unsigned run_node(const char *node, const struct versions *history, const size_t *gaps, struct outcome *outcome)
 {
 	struct run run = { .fake = fake_kernel_new(), .asks = strcmp(node, "n1") == 0, .outcome = outcome };
 	const struct reconcile_options options = {
@@ -147,7 +147,7 @@ static unsigned run_node(const char *node, const struct history *history, const 
 }
 
 /* Counts through the gaps, the last one fastest. */
-static void all_runs(const char *node, const struct history *history, struct outcome *outcome)
+static void all_runs(const char *node, const struct versions *history, struct outcome *outcome)
 {
 	size_t gaps[VERSIONS_MAX + 1] = { 0 }, version;
 
@@ -160,7 +160,7 @@ static void all_runs(const char *node, const struct history *history, struct out
 	} while (version > 1);
 }
 
-static void print_history(const struct history *history)
+static void print_history(const struct versions *history)
 {
 	static const char *const words[] = { "absent", "not ready", "ready", "terminating", "gone" };
 
@@ -170,7 +170,7 @@ static void print_history(const struct history *history)
 	(void)printf("%s\n", history->hints ? ", with hints" : "");
 }
 
-static void explore(const struct history *history)
+static void explore(const struct versions *history)
 {
 	struct outcome outcome = { 0 };
 
@@ -186,9 +186,9 @@ static void explore(const struct history *history)
 
 /* The n-th of all rows of this many versions. False: it is no history. Readiness may come and go, but a pod
  * that has left stays away. */
-static bool history_of(size_t code, size_t n, struct history *ret)
+static bool history_of(size_t code, size_t n, struct versions *ret)
 {
-	*ret = (struct history){ .n = n, .hints = code % 2 };
+	*ret = (struct versions){ .n = n, .hints = code % 2 };
 	code /= 2;
 	for (size_t i = 1; i <= n; i++, code /= 10) {
 		const struct version was = ret->versions[i - 1], is = { (enum stage)(code % 5), code % 10 < 5 };
@@ -208,7 +208,7 @@ static void ignore_line(void *ctx, enum log_level level, const char *line)
 int main(int argc, char **argv)
 {
 	const size_t changes = argc > 1 ? strtoul(argv[1], NULL, 10) : 3;
-	struct history history;
+	struct versions history;
 	bool good;
 
 	log_sink(ignore_line, NULL);

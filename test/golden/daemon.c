@@ -17,30 +17,70 @@ static struct web *web;
 #define LATE_PORT 9001  /* this backend stays in service for the first three requests */
 #define STUCK_PORT 9002 /* this one for ever */
 
-static struct view_backend drained_backend(uint16_t port)
+static struct view_backend on_backend(void *ctx, const struct backend_query *query, struct arena *arena)
 {
 	static unsigned asked;
+	const uint16_t port = query->backend.at.port;
 	const bool in_service = port == STUCK_PORT || (port == LATE_PORT && asked++ < 3);
 
 	return (struct view_backend){ .ready = true, .known = true, .by_operator = true, .in_service = in_service,
 				      .quiet = !in_service, .drained = !in_service };
 }
 
-static struct view *on_view(void *ctx, const struct view_query *ask)
+static struct view *scene_of(const char *name, const char *service)
 {
-	struct view *view = scene_new(ctx);
+	struct view *view = scene_new(name);
 
-	if (ask->service)
-		scene_keep(view, ask->service);
-	if (ask->trace)
-		scene_ways(view, ask->trace->service);
-	if (ask->holders)
-		scene_ask(view);
-	if (ask->servers)
-		scene_servers(view);
-	if (ask->backend)
-		view->backend = drained_backend(ask->backend->at.port);
+	if (service)
+		scene_keep(view, service);
 	return view;
+}
+
+static struct view *on_status(void *ctx, const struct status_query *query)
+{
+	struct view *view = scene_of(ctx, query->service);
+
+	if (query->scope == STATUS_SERVERS)
+		scene_servers(view);
+	return view;
+}
+
+static struct view *on_drains(void *ctx, const struct drains_query *query)
+{
+	struct view *view = scene_of(ctx, query->service);
+
+	if (query->holders)
+		scene_ask(view);
+	scene_servers(view);
+	return view;
+}
+
+static struct view *whole; /* the scene, for answers that point into it */
+
+static const struct view_drain *on_holders(void *ctx, const struct holders_query *query, struct arena *arena)
+{
+	for (size_t i = 0; i < whole->n_drains; i++)
+		if (vs_cmp(&whole->drains[i].vs, &query->vs) == 0 && rs_same(&whole->drains[i].rs, &query->rs))
+			return &whole->drains[i];
+	return NULL;
+}
+
+static struct view_traces on_traces(void *ctx, const struct trace_target *target, struct arena *arena)
+{
+	struct view_traces view = { .source = whole->source, .problems = whole->problems, .n_problems = whole->n_problems };
+
+	scene_ways(&view, target->service);
+	return view;
+}
+
+static struct view_history on_history(void *ctx, const char *service, struct arena *arena)
+{
+	return scene_history(ctx);
+}
+
+static struct policy_gaps on_policy_gaps(void *ctx, struct arena *arena)
+{
+	return (struct policy_gaps){ 0 };
 }
 
 /* Accepts one drain and refuses another, to show how the command prints each answer. */
@@ -73,8 +113,8 @@ static char *on_config(void *ctx)
 
 static int open_web(uv_loop_t *loop, char *scene, const char *port, struct err *err)
 {
-	const struct web_callbacks face = { .ctx = scene, .node = "worker-3.example.net", .health = on_health, .metrics = on_metrics, .view = on_view,
-				       .config = on_config };
+	const struct web_callbacks face = { .ctx = scene, .node = "worker-3.example.net", .health = on_health, .metrics = on_metrics,
+		.status = on_status, .holders = on_holders, .history = on_history, .config = on_config };
 	struct rs_key at;
 
 	if (ip_parse("127.0.0.1", &at.ip) < 0)
@@ -100,6 +140,10 @@ int main(int argc, char **argv)
 	uv_loop_t *loop = uv_default_loop();
 	struct view *probe = argc >= 3 ? scene_new(argv[2]) : NULL;
 	CLEANUP(free_p) char *path = probe ? xfmt("%s/" CONTROL_SOCKET, argv[1]) : NULL;
+	struct control_callbacks callbacks = {
+		.status = on_status, .drains = on_drains, .backend = on_backend, .traces = on_traces, .history = on_history,
+		.policy_gaps = on_policy_gaps, .order = on_order, .probe = on_probe,
+	};
 	struct err err = { "" };
 	uv_signal_t stop;
 
@@ -107,16 +151,17 @@ int main(int argc, char **argv)
 		(void)fprintf(stderr, "usage: golden_daemon RUN_DIR SCENE [PORT]\n");
 		return 2;
 	}
-	view_free(probe);
+	whole = probe;
+	scene_ask(whole);
 	(void)uv_signal_init(loop, &stop);
 	(void)uv_signal_start(&stop, on_stop, SIGTERM);
-	if (control_start(loop, path,
-			  &(struct control_callbacks){ .ctx = argv[2], .view = on_view, .order = on_order, .probe = on_probe },
-			  &control, &err) < 0 ||
+	callbacks.ctx = argv[2];
+	if (control_start(loop, path, &callbacks, &control, &err) < 0 ||
 	    (argc > 3 && open_web(loop, argv[2], argv[3], &err) < 0)) {
 		(void)fprintf(stderr, "golden_daemon: %s\n", err.text);
 		return 1;
 	}
 	(void)uv_run(loop, UV_RUN_DEFAULT);
+	view_free(whole);
 	return uv_loop_close(loop) == 0 ? 0 : 1;
 }

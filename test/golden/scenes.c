@@ -140,7 +140,6 @@ static struct view *busy(void)
 		"drained", .by_operator = true };
 	view->operator_drains[view->n_operator_drains++] = (struct view_operator_drain){ { .ip = vs("192.0.2.14:80/tcp").ip }, "", 90000, false, -1 };
 	view->operator_drains[view->n_operator_drains++] = (struct view_operator_drain){ rs("10.1.0.77:8443"), "default/old", 30000, true, 12000 };
-	view->backend = (struct view_backend){ .ready = true, .known = true, .by_operator = true };
 	view->waits = arena_alloc(view->arena, sizeof(*view->waits));
 	view->waits[view->n_waits++] = (struct view_wait){ { .ip = rs("192.0.2.12:1").ip }, "quiet", "192.0.2.12 is quiet on 2 of 3 nodes; not yet on n3", 1, 2500 };
 	view->outcomes[view->n_outcomes++] = (struct view_outcome){
@@ -149,22 +148,6 @@ static struct view *busy(void)
 		vs("10.96.0.78:443/tcp"), rs("10.1.0.9:8443"), "", "limit", 7200000, 60000, 4, 3, false };
 	view->problems[view->n_problems++] =
 		(struct view_problem){ .object = "default/copy", .kind = PROBLEM_CONFLICT, .text = "203.0.113.10:80/tcp belongs to default/web, which is older" };
-	view->records = arena_alloc(view->arena, 5 * sizeof(*view->records));
-	view->records[view->n_records++] = (struct view_record){
-		.age_ms = 61000, .text = "203.0.113.10:80/tcp: backend 192.0.2.13:8080 gets no new connections",
-	};
-	view->records[view->n_records++] = (struct view_record){
-		.age_ms = 61500, .origin_s = 1767323045, .text = "EndpointSlice web-1 (version 4711): 2 of 3 endpoints are ready",
-	};
-	view->records[view->n_records++] = (struct view_record){
-		.age_ms = 3600000, .text = "sluice 0.0.1 started",
-	};
-	view->records[view->n_records++] = (struct view_record){
-		.age_ms = 3604000, .text = "sluice stopped",
-	};
-	view->records[view->n_records++] = (struct view_record){
-		.age_ms = 7200000, .text = "an operator ran `sluice drain 192.0.2.14`",
-	};
 	view->unclaimed = arena_alloc(view->arena, 2 * sizeof(*view->unclaimed));
 	view->unclaimed[view->n_unclaimed++] = vs("127.0.0.1:30080/tcp");
 	view->unclaimed[view->n_unclaimed++] = vs("[2001:db8:96::77]:53/udp");
@@ -371,8 +354,6 @@ static struct view *markup(void)
 	add_rs(server, "10.1.0.1:6443", 1, 1, 1);
 	add_drain(view, server->service, "10.96.0.1:443/tcp", "10.1.0.2:6443", (struct drain_progress){ 0 })->check = &failing;
 	(void)add_vs(view, "10.96.0.2:443/tcp", "default/web", "", "serving");
-	view->records = arena_alloc(view->arena, sizeof(*view->records));
-	view->records[view->n_records++] = (struct view_record){ .age_ms = 1000, .text = "EndpointSlice <img src=x onerror=alert(1)> was deleted" };
 	view->problems[view->n_problems++] = (struct view_problem){ .object = "\"><svg onload=alert(1)>", .kind = PROBLEM_OLD_SCHEDULER, .text = "javascript:alert(1)" };
 	return view;
 }
@@ -470,7 +451,25 @@ void scene_keep(struct view *view, const char *service)
 	view->n_refusing = view->n_problems && problem_is(view->problems[0].kind, TRAIT_REFUSES);
 }
 
-void scene_ways(struct view *view, const char *service)
+struct view_history scene_history(const char *name)
+{
+	static struct view_record busy_records[] = {
+		{ .age_ms = 61000, .text = "203.0.113.10:80/tcp: backend 192.0.2.13:8080 gets no new connections" },
+		{ .age_ms = 61500, .origin_s = 1767323045, .text = "EndpointSlice web-1 (version 4711): 2 of 3 endpoints are ready" },
+		{ .age_ms = 3600000, .text = "sluice 0.0.1 started" },
+		{ .age_ms = 3604000, .text = "sluice stopped" },
+		{ .age_ms = 7200000, .text = "an operator ran `sluice drain 192.0.2.14`" },
+	};
+	static struct view_record markup_record = { .age_ms = 1000, .text = "EndpointSlice <img src=x onerror=alert(1)> was deleted" };
+
+	if (strcmp(name, "busy") == 0)
+		return (struct view_history){ busy_records, ARRAY_SIZE(busy_records) };
+	if (strcmp(name, "markup") == 0)
+		return (struct view_history){ &markup_record, 1 };
+	return (struct view_history){ 0 };
+}
+
+void scene_ways(struct view_traces *view, const char *service)
 {
 	static struct trace traces[] = {
 		{ .to = "203.0.113.10:80/tcp", .service = "default/web", .port_name = "http", .n_steps = 6, .end = TRACE_SERVED, .why = "new connections go to a backend",

@@ -21,7 +21,7 @@ static bool drain_is(struct play *p, const struct view *view, char **a, size_t n
 /* drain none | RS VERDICT | RS none | count N */
 bool ex_drain(struct play *p, char **a, size_t n)
 {
-	struct view *view = reconcile_view(p->w.r, NULL);
+	struct view *view = reconcile_status(p->w.r, &(struct status_query){ 0 });
 	int64_t count;
 	bool ok;
 
@@ -39,16 +39,17 @@ bool ex_drain(struct play *p, char **a, size_t n)
 bool ex_backend(struct play *p, char **a, size_t n)
 {
 	struct backend backend = { .service = "" };
-	const struct view_backend *b;
-	struct view *view;
+	struct view_backend b;
+	struct arena *arena;
 	const char *is;
 
 	if (n < 2 || backend_parse(a[0], &backend.at) < 0)
 		return play_fail(p, "'%s' is not a backend", n ? a[0] : "");
-	view = reconcile_view(p->w.r, &(struct view_query){ .backend = &backend });
-	b = &view->backend;
-	is = !b->ready ? "not-ready" : !b->known ? "unknown" : b->in_service ? "served" : b->drained ? "drained" : "draining";
-	view_free(view);
+	reconcile_await_backend(p->w.r, &backend, CONDITION_DRAINED);
+	arena = arena_new();
+	b = reconcile_backend(p->w.r, &(struct backend_query){ .backend = backend }, arena);
+	is = !b.ready ? "not-ready" : !b.known ? "unknown" : b.in_service ? "served" : b.drained ? "drained" : "draining";
+	arena_free(arena);
 	return word_is(a[1], is) ? true : play_fail(p, "the backend is %s", is);
 }
 
@@ -60,6 +61,7 @@ bool ex_hook(struct play *p, char **a, size_t n)
 
 	if (n < 2 || backend_parse(a[0], &state.at) < 0)
 		return play_fail(p, "'%s' is not a backend", n ? a[0] : "");
+	reconcile_await_backends(p->w.r, &state, 1);
 	reconcile_backend_states(p->w.r, &state, 1);
 	for (int until = 0; until < CONDITIONS && backend_state_reached(&state, (enum condition)until, 0); until++)
 		is = condition_word((enum condition)until);
@@ -103,7 +105,7 @@ bool ex_checked(struct play *p, char **a, size_t n)
 /* outcome RS WORD [cut N] | outcome none */
 bool ex_outcome(struct play *p, char **a, size_t n)
 {
-	struct view *view = reconcile_view(p->w.r, NULL);
+	struct view *view = reconcile_status(p->w.r, &(struct status_query){ 0 });
 	const struct view_outcome *found = NULL;
 	char rs[RS_TEXT];
 	int64_t cut;
@@ -127,7 +129,7 @@ bool ex_outcome(struct play *p, char **a, size_t n)
 /* state VS WORD */
 bool ex_state(struct play *p, char **a, size_t n)
 {
-	struct view *view = reconcile_view(p->w.r, NULL);
+	struct view *view = reconcile_status(p->w.r, &(struct status_query){ 0 });
 	const char *is = "none";
 	char vs[VS_TEXT];
 	bool ok;
@@ -143,7 +145,7 @@ bool ex_state(struct play *p, char **a, size_t n)
 /* reason VS WORD|none: why it does not serve */
 bool ex_reason(struct play *p, char **a, size_t n)
 {
-	struct view *view = reconcile_view(p->w.r, NULL);
+	struct view *view = reconcile_status(p->w.r, &(struct status_query){ 0 });
 	const char *is = "none";
 	char vs[VS_TEXT];
 	bool ok;
@@ -159,7 +161,7 @@ bool ex_reason(struct play *p, char **a, size_t n)
 /* ejected RS CAUSE|none: what its row in `sluice status` says */
 bool ex_ejected(struct play *p, char **a, size_t n)
 {
-	struct view *view = reconcile_view(p->w.r, NULL);
+	struct view *view = reconcile_status(p->w.r, &(struct status_query){ 0 });
 	const char *is = "not listed";
 	char text[RS_TEXT];
 
@@ -174,7 +176,7 @@ bool ex_ejected(struct play *p, char **a, size_t n)
 /* note RS WORD|none: the reason for its weight in `sluice status` */
 bool ex_note(struct play *p, char **a, size_t n)
 {
-	struct view *view = reconcile_view(p->w.r, NULL);
+	struct view *view = reconcile_status(p->w.r, &(struct status_query){ 0 });
 	const char *is = "not listed";
 	char text[RS_TEXT];
 
@@ -190,7 +192,7 @@ bool ex_note(struct play *p, char **a, size_t n)
 bool ex_row(struct play *p, char **a, size_t n)
 {
 	CLEANUP(text_fini) struct text want = { 0 }, is = { 0 };
-	struct view *view = reconcile_view(p->w.r, NULL);
+	struct view *view = reconcile_status(p->w.r, &(struct status_query){ 0 });
 	struct standing_words words;
 	char text[RS_TEXT];
 
@@ -214,23 +216,25 @@ bool ex_step(struct play *p, char **a, size_t n)
 {
 	CLEANUP(text_fini) struct text words = { 0 }, lines = { 0 };
 	struct trace_target target;
-	struct view *view;
+	struct view_traces view;
+	struct arena *arena;
 
 	if (n < 2 || trace_target_parse(a[0], &target) < 0)
 		return play_fail(p, "not a step");
 	for (size_t i = 1; i < n; i++)
 		text_add(&words, "%s%s", words.n ? " " : "", a[i]);
-	view = reconcile_view(p->w.r, &(struct view_query){ .trace = &target });
-	for (size_t i = 0; i < view->traces[0].n_steps; i++)
-		text_add(&lines, "%s %s\n", view->traces[0].steps[i].at, view->traces[0].steps[i].text);
-	view_free(view);
+	arena = arena_new();
+	view = reconcile_traces(p->w.r, &target, arena);
+	for (size_t i = 0; i < view.traces[0].n_steps; i++)
+		text_add(&lines, "%s %s\n", view.traces[0].steps[i].at, view.traces[0].steps[i].text);
+	arena_free(arena);
 	return strstr(text_str(&lines), text_str(&words)) ? true : play_fail(p, "the steps are\n%s", text_str(&lines));
 }
 
 /* first-line WORDS: how `sluice status` begins; "no problem is known" is good */
 bool ex_first_line(struct play *p, char **a, size_t n)
 {
-	struct view *view = reconcile_view(p->w.r, NULL);
+	struct view *view = reconcile_status(p->w.r, &(struct status_query){ 0 });
 	struct text line = { 0 }, words = { 0 };
 	bool ok;
 
@@ -250,7 +254,7 @@ bool ex_first_line(struct play *p, char **a, size_t n)
 /* advice WORDS: what the second line says to do about it */
 bool ex_advice(struct play *p, char **a, size_t n)
 {
-	struct view *view = reconcile_view(p->w.r, NULL);
+	struct view *view = reconcile_status(p->w.r, &(struct status_query){ 0 });
 	const char *advice = view->n_problems && view->problems[0].advice ? view->problems[0].advice : "";
 	struct text words = { 0 };
 	bool ok;
@@ -271,17 +275,19 @@ bool ex_way(struct play *p, char **a, size_t n)
 	struct trace_target target;
 	bool from = n > 3 && word_is(a[1], "from"), ok;
 	const char *end, *text;
-	struct view *view;
+	struct view_traces view;
+	struct arena *arena;
 
 	if (n < 2 || trace_target_parse(a[0], &target) < 0 || (from && ip_parse(a[2], &target.client) < 0))
 		return play_fail(p, "not a way");
 	end = a[from ? 3 : 1];
 	text = n > (from ? 4u : 2u) ? a[from ? 4 : 2] : "";
-	view = reconcile_view(p->w.r, &(struct view_query){ .trace = &target });
-	ok = view->n_traces && word_is(end, trace_end_word(view->traces[0].end)) && strstr(view->traces[0].why, text);
+	arena = arena_new();
+	view = reconcile_traces(p->w.r, &target, arena);
+	ok = view.n_traces && word_is(end, trace_end_word(view.traces[0].end)) && strstr(view.traces[0].why, text);
 	if (!ok)
-		(void)play_fail(p, "%s: %s", trace_end_word(view->traces[0].end), view->traces[0].why);
-	view_free(view);
+		(void)play_fail(p, "%s: %s", trace_end_word(view.traces[0].end), view.traces[0].why);
+	arena_free(arena);
 	return ok;
 }
 
@@ -289,26 +295,27 @@ bool ex_way(struct play *p, char **a, size_t n)
 bool ex_history(struct play *p, char **a, size_t n)
 {
 	CLEANUP(free_p) char *service = xfmt("default/%s", n ? a[0] : "");
-	struct view *view = reconcile_view(p->w.r, &(struct view_query){ .history = service });
-	const char *newest = view->n_records ? view->records[0].text : "";
+	struct arena *arena = arena_new();
+	const struct view_history view = reconcile_records(p->w.r, service, arena);
+	const char *newest = view.n_records ? view.records[0].text : "";
 	struct text words = { 0 };
 	int64_t count = 0;
 	bool ok;
 
 	for (size_t i = 2; i < n; i++)
 		text_add(&words, "%s%s", words.n ? " " : "", a[i]);
-	ok = n > 1 && word_number(p, a[1], &count) && view->n_records == (size_t)count && strstr(newest, text_str(&words));
+	ok = n > 1 && word_number(p, a[1], &count) && view.n_records == (size_t)count && strstr(newest, text_str(&words));
 	if (!ok)
-		(void)play_fail(p, "%zu records, the newest is %s", view->n_records, newest);
+		(void)play_fail(p, "%zu records, the newest is %s", view.n_records, newest);
 	text_fini(&words);
-	view_free(view);
+	arena_free(arena);
 	return ok;
 }
 
 /* problem none | OBJECT */
 bool ex_problem(struct play *p, char **a, size_t n)
 {
-	struct view *view = reconcile_view(p->w.r, NULL);
+	struct view *view = reconcile_status(p->w.r, &(struct status_query){ 0 });
 	bool ok = n && word_is(a[0], "none") && view->n_problems == 0;
 
 	for (size_t i = 0; i < view->n_problems && n; i++)
@@ -323,7 +330,7 @@ bool ex_problem(struct play *p, char **a, size_t n)
 /* unclaimed none | VS…: all virtual servers that no program claims, in order */
 bool ex_unclaimed(struct play *p, char **a, size_t n)
 {
-	struct view *view = reconcile_view(p->w.r, NULL);
+	struct view *view = reconcile_status(p->w.r, &(struct status_query){ 0 });
 	bool ok = view->n_unclaimed == (n && word_is(a[0], "none") ? 0 : n);
 	char vs[VS_TEXT];
 

@@ -301,15 +301,14 @@ static uint32_t count_open(const struct seen_vs *vs, const struct seen_rs *rs)
 	return rs->drain->progress.open < all ? rs->drain->progress.open : all;
 }
 
-struct drain_progress seen_rs_progress(const struct seen_vs *vs, const struct seen_rs *rs, enum drain_interest interest)
+struct drain_progress seen_rs_progress(const struct seen_vs *vs, const struct seen_rs *rs)
 {
-	struct drain *drain = rs->drain;
+	const struct drain *drain = rs->drain;
 	const uint32_t open = count_open(vs, rs);
 	enum drain_hold hold = HOLD_CHECKING;
 
 	if (!drain->on)
 		return (struct drain_progress){ .hold = HOLD_IN_SERVICE, .open = open };
-	drain_take_interest(drain, interest);
 	if (seen_rs_keeps_clients(vs, rs))
 		return (struct drain_progress){ .hold = HOLD_AFFINITY, .open = open, .sessions = drain->sessions };
 	if (drain->verdict == DRAIN_DRAINED || (drain->only_closed && vs->policy.until != UNTIL_EMPTY))

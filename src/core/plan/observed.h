@@ -190,8 +190,8 @@ static inline struct seen_rs *seen_next_drain(struct seen_rs *const **at)
 }
 struct mono seen_rs_dead_at(const struct seen_rs *rs); /* MONO_NEVER: its backend is not known to be dead */
 void seen_rs_supersede(struct observed *o, const struct seen_vs *vs, struct seen_rs *rs); /* I8. Forgets its pod */
-/* May it be stopped, as far as its connections go? A drain remembers the interest, for which the observer then seeks proof. */
-struct drain_progress seen_rs_progress(const struct seen_vs *vs, const struct seen_rs *rs, enum drain_interest interest);
+/* May it be stopped, as far as its connections go? The observer seeks proof only after drain_take_interest(). */
+struct drain_progress seen_rs_progress(const struct seen_vs *vs, const struct seen_rs *rs);
 bool seen_rs_in_grace(const struct seen_vs *vs, const struct seen_rs *rs); /* of DRAIN_GRACE_MS: it may still get queries */
 enum drain_outcome seen_rs_limit(const struct seen_vs *vs, const struct seen_rs *rs); /* the outcome if its deadline ends the drain */
 bool seen_vs_by_key(const struct seen_vs *vs); /* the filter guards just its port, or it is a firewall mark */

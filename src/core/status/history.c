@@ -233,11 +233,12 @@ static struct view_record view_of(const struct record *record, struct mono now, 
 	};
 }
 
-static void view_latest(const struct history *history, const char *prefix, struct mono now, struct view *view)
+static void view_latest(const struct history *history, const char *prefix, struct mono now, struct arena *arena,
+			struct view_history *view)
 {
 	const struct record *record = history->first;
 
-	view->records = arena_alloc(view->arena, RECORDS_LATEST * sizeof(*view->records));
+	view->records = arena_alloc(arena, RECORDS_LATEST * sizeof(*view->records));
 	for (size_t left = history->n; left && view->n_records < RECORDS_LATEST; left--) {
 		const char *service;
 
@@ -245,12 +246,13 @@ static void view_latest(const struct history *history, const char *prefix, struc
 		service = record->of->service;
 		if (*service && strncmp(service, prefix, strlen(prefix)) != 0)
 			continue;
-		view->records[view->n_records] = view_of(record, now, view->arena);
-		view->records[view->n_records++].service = *service ? arena_strdup(view->arena, service) : NULL;
+		view->records[view->n_records] = view_of(record, now, arena);
+		view->records[view->n_records++].service = *service ? arena_strdup(arena, service) : NULL;
 	}
 }
 
-static void view_service(const struct history *history, const char *service, bool exists, struct mono now, struct view *view)
+static void view_service(const struct history *history, const char *service, bool exists, struct mono now, struct arena *arena,
+			 struct view_history *view)
 {
 	const struct recorded *of = history_find(history, service), *own = history_find(history, RECORDS_OF_SLUICE);
 	const struct record *next = of ? of->first : NULL, *start = (next || exists) && own ? own->first : NULL;
@@ -260,13 +262,13 @@ static void view_service(const struct history *history, const char *service, boo
 		start = start->next_of;
 	for (const struct record *later = start; later; later = later->next_of)
 		left++;
-	view->records = arena_alloc(view->arena, left * sizeof(*view->records));
+	view->records = arena_alloc(arena, left * sizeof(*view->records));
 	view->n_records = left;
 	while (next || start) {
 		const bool is_start = !next || (start && start->number < next->number);
 		const struct record *record = is_start ? start : next;
 
-		view->records[--left] = view_of(record, now, view->arena);
+		view->records[--left] = view_of(record, now, arena);
 		*(is_start ? &start : &next) = record->next_of;
 	}
 }
@@ -276,10 +278,14 @@ bool history_selects_many(const char *service)
 	return !*service || service[strlen(service) - 1] == '/';
 }
 
-void history_view(const struct history *history, const char *service, bool exists, struct mono now, struct view *view)
+struct view_history history_view(const struct history *history, const char *service, bool exists, struct mono now,
+				 struct arena *arena)
 {
+	struct view_history view = { 0 };
+
 	if (history_selects_many(service))
-		view_latest(history, service, now, view);
+		view_latest(history, service, now, arena, &view);
 	else
-		view_service(history, service, exists, now, view);
+		view_service(history, service, exists, now, arena, &view);
+	return view;
 }

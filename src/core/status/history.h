@@ -5,8 +5,8 @@
 #include "base/mono.h"
 #include "core/plan/op.h"
 
+struct arena;
 struct change;
-struct view;
 
 #define RECORDS_OF_SERVICE 32 /* the oldest are forgotten first … */
 #define RECORDS_MAX 10000     /* … also if all Services together have more */
@@ -61,6 +61,18 @@ char *record_text(const struct record *record); /* owned: free() */
 bool history_saw_deletion(const struct history *history, const char *service);
 /* Does this select several Services: "" all, and "NAMESPACE/" those of a namespace? */
 bool history_selects_many(const char *service);
-/* Sets view->records: those of the Service and those that concern all. exists: it is a Service even if it has no records of its
- * own. For several Services, only the latest records. */
-void history_view(const struct history *history, const char *service, bool exists, struct mono now, struct view *view);
+struct view_record {
+	int64_t age_ms;
+	int64_t origin_s;       /* Unix time of the change in the cluster that caused it; 0: unknown */
+	const char *text;
+	int64_t unix_ms;        /* of a record from before the start; 0: use age_ms */
+	const char *service;    /* only in a view of several Services; NULL: it concerns all */
+};
+struct view_history {
+	struct view_record *records; /* the newest first */
+	size_t n_records;
+};
+/* The records of the Service and those that concern all. exists: it is a Service even if it has no records of its own. For
+ * several Services, only the latest records. */
+struct view_history history_view(const struct history *history, const char *service, bool exists, struct mono now,
+				 struct arena *arena);

@@ -64,7 +64,7 @@ struct view_rs standing_row(const struct weights *weights, const struct seen_vs 
 		row.inactive = seen->inactive;
 		row.draining = seen->drain->on;
 		row.keeps_clients = seen_rs_keeps_clients(vs, seen);
-		row.progress = seen_rs_progress(vs, seen, INTEREST_NONE);
+		row.progress = seen_rs_progress(vs, seen);
 	}
 	if (row.draining)
 		set(&row.standing,

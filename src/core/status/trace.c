@@ -440,16 +440,20 @@ static bool concerns(const struct trace *trace, const struct view_problem *p)
 	       (strchr(trace->to, '/') && strncmp(p->text, trace->to, strlen(trace->to)) == 0);
 }
 
-void trace_keep_problems(struct view *view)
+void traces_set_problems(struct view_traces *view, const struct problems *problems, struct mono now, struct arena *arena)
 {
+	struct view all = { .arena = arena };
 	size_t n = 0;
 
-	for (size_t i = 0; i < view->n_problems; i++)
+	view_set_problems(&all, problems, NULL, now);
+	for (size_t i = 0; i < all.n_problems; i++)
 		for (size_t t = 0; t < view->n_traces; t++)
-			if (concerns(&view->traces[t], &view->problems[i])) {
-				view->problems[n++] = view->problems[i];
+			if (concerns(&view->traces[t], &all.problems[i])) {
+				all.problems[n++] = all.problems[i];
 				break;
 			}
-	view->n_problems = n;
-	view_fold_problems(view);
+	all.n_problems = n;
+	view_fold_problems(&all);
+	view->problems = all.problems;
+	view->n_problems = all.n_problems;
 }

@@ -1,5 +1,6 @@
 /* The way of a client's first packet to a Service: what it passes on this node, where it ends, and what to do. Pure. */
 #pragma once
+#include "core/doctor/network_policy.h"
 #include "core/plan/observed.h"
 #include "core/status/refusal.h"
 #include "core/status/view.h"
@@ -70,4 +71,13 @@ void trace_add_backend(struct trace *trace, const char *service, const struct vi
 struct host_info;
 /* Ends it at a firewall or a setting of the node that stops host->client. Overwrites host->services and host->backends. */
 void trace_end_at_node(struct trace *trace, struct host_info *host, struct arena *arena);
-void trace_keep_problems(struct view *view); /* only those that may concern one of its traces */
+
+/* The answer to `sluice why`. */
+struct view_traces {
+	struct trace *traces;
+	size_t n_traces;
+	struct view_source source;
+	struct view_problem *problems; /* those that may concern one of the traces */
+	size_t n_problems;
+};
+void traces_set_problems(struct view_traces *view, const struct problems *problems, struct mono now, struct arena *arena);

@@ -4,7 +4,7 @@
 #include "core/model/check_spec.h"
 #include "base/arena.h"
 #include "base/mono.h"
-#include "core/doctor/network_policy.h"
+#include "core/drain/backend_state.h"
 #include "core/drain/drain.h"
 #include "core/drain/flow.h"
 #include "core/drain/operator_drain.h"
@@ -107,7 +107,7 @@ struct view_drain {
 	size_t n_past;
 	const struct view_check *check; /* NULL: it is not checked */
 	struct drain_progress progress;
-	/* Its server in all Services: its address, or the port that an operator has drained. NULL without view_query.servers */
+	/* Its server in all Services: its address, or the port that an operator has drained. Only for drains and STATUS_SERVERS */
 	const struct view_server *server;
 };
 struct view_outcome {
@@ -150,6 +150,15 @@ struct view_backend {
 	struct drain_progress progress;
 	struct view_remaining *remaining;
 	size_t n_remaining;
+	struct view_drain *drains;
+	size_t n_drains;
+	struct view_outcome *outcomes; /* of recent drains, newest first */
+	size_t n_outcomes;
+};
+struct backend_query {
+	struct backend backend;
+	enum condition until; /* what the client waits for */
+	size_t holders;       /* as in struct drains_query */
 };
 /* A pod that waits to end, until the whole cluster is done with it. */
 struct view_wait {
@@ -170,21 +179,12 @@ struct view_problem {
 	uint64_t cause;     /* as in struct problem */
 	bool repeats;       /* an earlier one has the same cause, so only scripts get this one */
 };
-struct view_record {
-	int64_t age_ms;
-	int64_t origin_s;       /* Unix time of the change in the cluster that caused it; 0: unknown */
-	const char *text;
-	int64_t unix_ms;        /* of a record from before the start; 0: use age_ms */
-	const char *service;    /* only in a view of several Services; NULL: it concerns all */
-};
 struct view_address {
 	struct ip ip;
 	bool bound, guarded;
 	int64_t linger_left_ms; /* < 0: not lingering */
 };
 struct requests;
-struct trace;
-struct trace_target;
 /* Where the Services come from, and whether their changes still arrive. */
 #define SOURCE_KINDS 3
 struct view_source {
@@ -207,6 +207,7 @@ struct view_sync {
 	uint32_t id;
 	bool sends, receives;
 };
+/* The answer to a struct status_query or a struct drains_query. */
 struct view {
 	struct arena *arena; /* holds all of it */
 	struct view_source source;
@@ -229,7 +230,6 @@ struct view {
 	size_t n_outcomes;
 	struct view_operator_drain *operator_drains; /* oldest first */
 	size_t n_operator_drains;
-	struct view_backend backend;   /* view_query.backend */
 	struct view_wait *waits;
 	size_t n_waits;
 	struct view_problem *problems;
@@ -247,28 +247,28 @@ struct view {
 	size_t n_unclaimed;            /* how many there are in all */
 	struct view_address *addresses;
 	size_t n_addresses;
-	struct view_record *records;   /* view_query.history: the newest first */
-	size_t n_records;
-	struct trace *traces;              /* view_query.way */
-	size_t n_traces;
-	struct policy_gaps policy_gaps; /* view_query.policy_gaps */
 };
-/* What a view should contain. */
-struct view_query {
+enum status_scope {
+	STATUS_WHOLE,    /* problems, drains, virtual servers and addresses */
+	STATUS_PROBLEMS, /* enough for the first line */
+	STATUS_SERVERS,  /* problems, and drains with their servers */
+	STATUS_TABLE,    /* only virtual servers */
+};
+struct status_query {
+	enum status_scope scope;
+	const char *service; /* only of this Service; NULL: of all */
+	bool thorough;       /* an operator asks: the daemon first checks the node again, however large its packet filters are */
+};
+/* Drains with their servers, their outcomes, operator drains, and the virtual servers that may have a failing backend. */
+struct drains_query {
+	const char *service; /* only of this Service; NULL: of all */
 	size_t holders;      /* connections to list for each drain; 0: do not ask conntrack */
-	const char *service; /* only virtual servers, drains, outcomes and problems of this Service; NULL: of all */
-	const struct backend *backend; /* only drains and outcomes of this backend, and .backend; NULL: everything */
-	const struct vs_key *vs; /* list connections only for the drain of this virtual server and … */
-	const struct rs_key *rs; /* … this real server; NULL: for all */
-	const struct trace_target *trace; /* only .traces */
-	const char *history; /* only .records, of this Service, or as history_selects_many() says */
-	bool policy_gaps;    /* only .policy_gaps */
-	bool brief;          /* leave out virtual servers and addresses */
-	bool failing;        /* with brief: keep the virtual servers that may have a failing backend */
-	bool servers;        /* fill view_drain.server */
-	bool until_quiet;    /* with backend: the client does not wait for its connections */
-	bool no_drains, no_problems;
-	bool thorough;       /* an operator has asked: first look at the node again, however large its packet filters are */
+};
+/* The clients of one drain. */
+struct holders_query {
+	struct vs_key vs;
+	struct rs_key rs;
+	size_t most;
 };
 void view_free(struct view *view); /* NULL is fine */
 

@@ -37,18 +37,13 @@ static bool was_known(const struct reconcile *r, const struct backend *backend)
 	return false;
 }
 
-void backend_view(const struct reconcile *r, const struct backend *backend, enum drain_interest interest,
-		  struct view_backend *ret)
+static void add_verdict(const struct reconcile *r, const struct backend *backend, struct view_backend *ret)
 {
 	struct backend_state sum = { .at = backend->at, .unsure = !reconcile_ready(r) };
 	struct seen_vs *vs;
 
-	*ret = (struct view_backend){
-		.known = was_known(r, backend),
-		.by_operator = operator_drains_find(&r->overrides.drains, backend->service, &backend->at),
-	};
 	MAP_EACH(&r->observed.vss, vs) {
-		const struct backend_state state = backend_state_in(r, vs, backend, interest);
+		const struct backend_state state = backend_state_in(r, vs, backend);
 
 		backend_state_add(&sum, &state);
 		count_vs(&state, ret);
@@ -61,4 +56,21 @@ void backend_view(const struct reconcile *r, const struct backend *backend, enum
 	ret->quiet = backend_state_reached(&sum, CONDITION_QUIET, 0);
 	ret->drained = backend_state_reached(&sum, CONDITION_DRAINED, 0);
 	ret->progress = backend_state_progress(&sum);
+}
+
+struct view_backend reconcile_backend(const struct reconcile *r, const struct backend_query *query, struct arena *arena)
+{
+	const struct drain_filter filter = { .backend = &query->backend };
+	struct view_backend view = {
+		.known = was_known(r, &query->backend),
+		.by_operator = operator_drains_find(&r->overrides.drains, query->backend.service, &query->backend.at),
+	};
+
+	add_verdict(r, &query->backend, &view);
+	if (view.in_service)
+		remaining_view(r, &query->backend, arena, &view);
+	view.drains = drain_rows(r, filter, arena, &view.n_drains);
+	holders_add(r, view.drains, view.n_drains, query->holders, arena);
+	view.outcomes = outcome_rows(r, filter, arena, &view.n_outcomes);
+	return view;
 }

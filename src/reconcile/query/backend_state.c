@@ -1,13 +1,10 @@
 /* What the kernel does with some backends, found in one look at all virtual servers. */
 #include "reconcile/pass.h"
 
-#include <string.h>
-
 struct backend_states {
 	struct backend_state *v;
 	size_t n;
 	const char *service; /* only in this Service; NULL: in all */
-	enum drain_interest interest; /* in those that are not awaited */
 	bool hints[256]; /* by the last byte of an address: is one of them asked for? */
 };
 
@@ -40,11 +37,6 @@ static struct backend_state *next_use(const struct backend_states *uses, const s
 	return NULL;
 }
 
-static bool is_asked(const struct backend_states *uses, const char *service)
-{
-	return !uses->service || (service && strcmp(uses->service, service) == 0);
-}
-
 static struct backend_state state_of_wanted(const struct seen_vs *vs, struct weight weight)
 {
 	struct backend_state state = { .unsure = vs->stale };
@@ -58,13 +50,13 @@ static struct backend_state state_of_wanted(const struct seen_vs *vs, struct wei
 	return state;
 }
 
-static struct backend_state state_of_seen(const struct seen_vs *vs, const struct seen_rs *rs, enum drain_interest interest)
+static struct backend_state state_of_seen(const struct seen_vs *vs, const struct seen_rs *rs)
 {
 	return (struct backend_state){
 		.unsure = vs->stale,
 		.use = rs->attrs.weight || seen_rs_in_grace(vs, rs) ? BACKEND_SERVES : BACKEND_OUT,
 		.keeps_clients = seen_rs_keeps_clients(vs, rs),
-		.progress = seen_rs_progress(vs, rs, interest),
+		.progress = seen_rs_progress(vs, rs),
 	};
 }
 
@@ -73,8 +65,8 @@ static void look_at(const struct reconcile *r, const struct seen_vs *vs, const s
 	const char *service = vs->service;
 	const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, &service);
 	const struct weights weights = weights_of(&r->overrides, service, w);
-	const size_t n_wanted = w && is_asked(uses, service) ? w->n_rs : 0;
-	const size_t n_seen = is_asked(uses, vs->service) ? vs->n_rs : 0;
+	const size_t n_wanted = w && service_is_asked(uses->service, service) ? w->n_rs : 0;
+	const size_t n_seen = service_is_asked(uses->service, vs->service) ? vs->n_rs : 0;
 	struct backend_state *use, part;
 
 	for (size_t i = 0; i < n_wanted; i++)
@@ -84,16 +76,15 @@ static void look_at(const struct reconcile *r, const struct seen_vs *vs, const s
 		}
 	for (size_t i = 0; i < n_seen; i++)
 		for (use = next_use(uses, &vs->rs[i].key, NULL); use; use = next_use(uses, &vs->rs[i].key, use)) {
-			part = state_of_seen(vs, &vs->rs[i], use->awaited ? INTEREST_WAIT : uses->interest);
+			part = state_of_seen(vs, &vs->rs[i]);
 			backend_state_add(use, &part);
 		}
 }
 
-struct backend_state backend_state_in(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend,
-				      enum drain_interest interest)
+struct backend_state backend_state_in(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend)
 {
 	struct backend_state state = { .at = backend->at };
-	struct backend_states one = { .v = &state, .n = 1, .interest = interest };
+	struct backend_states one = { .v = &state, .n = 1 };
 
 	if (*backend->service)
 		one.service = backend->service;

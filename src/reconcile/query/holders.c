@@ -14,31 +14,40 @@ static int longest_first(const void *a, const void *b)
 	return (y->left_s > x->left_s) - (y->left_s < x->left_s);
 }
 
-void read_holders(const struct reconcile *r, struct view *view, const struct view_query *question)
+static void add_to_drain(const struct reconcile *r, struct view_drain *drain, size_t most, struct arena *arena)
 {
-	int64_t began_us = mono_cost_us();
-	size_t asked = 0;
+	CLEANUP(kernel_flows_fini) struct kernel_flows flows = { 0 };
 
-	for (size_t i = 0; i < view->n_drains && asked < DRAINS_ASKED; i++) {
-		CLEANUP(kernel_flows_fini) struct kernel_flows flows = { 0 };
-		struct view_drain *drain = &view->drains[i];
+	if (r->kernel->v->list_flows(r->kernel, &drain->vs, &drain->rs, FLOWS_LOOKED_AT, &flows, NULL) < 0)
+		return;
+	drain->asked = true;
+	memcpy(drain->by_state, flows.n, sizeof(drain->by_state));
+	if (!flows.rows.n)
+		return;
+	qsort(flows.rows.v, flows.rows.n, sizeof(*flows.rows.v), longest_first);
+	drain->n_holders = flows.rows.n < most ? flows.rows.n : most;
+	drain->holders = arena_dup(arena, flows.rows.v, drain->n_holders * sizeof(*drain->holders));
+}
 
-		if (question->service && strcmp(drain->service, question->service) != 0)
-			continue;
-		if (question->vs && question->rs && (vs_cmp(question->vs, &drain->vs) != 0 || !rs_same(question->rs, &drain->rs)))
-			continue;
-		if (mono_cost_us() - began_us >= ASKING_MS * 1000)
-			break;
-		asked++;
-		if (r->kernel->v->list_flows(r->kernel, &drain->vs, &drain->rs, FLOWS_LOOKED_AT, &flows, NULL) < 0)
-			continue;
-		drain->asked = true;
-		memcpy(drain->by_state, flows.n, sizeof(drain->by_state));
-		if (!flows.rows.n)
-			continue;
-		qsort(flows.rows.v, flows.rows.n, sizeof(*flows.rows.v), longest_first);
-		drain->n_holders = flows.rows.n < question->holders ? flows.rows.n : question->holders;
-		drain->holders = arena_alloc(view->arena, drain->n_holders * sizeof(*drain->holders));
-		memcpy(drain->holders, flows.rows.v, drain->n_holders * sizeof(*drain->holders));
-	}
+void holders_add(const struct reconcile *r, struct view_drain *drains, size_t n, size_t most, struct arena *arena)
+{
+	const int64_t began_us = mono_cost_us();
+
+	if (!most)
+		return;
+	for (size_t i = 0; i < n && i < DRAINS_ASKED && mono_cost_us() - began_us < ASKING_MS * 1000; i++)
+		add_to_drain(r, &drains[i], most, arena);
+}
+
+const struct view_drain *reconcile_holders(const struct reconcile *r, const struct holders_query *query, struct arena *arena)
+{
+	const struct seen_vs *vs = observed_vs(&r->observed, &query->vs);
+	const struct seen_rs *rs = vs ? seen_rs_find(vs, &query->rs) : NULL;
+	struct view_drain drain;
+
+	if (!rs || !rs->drain->on)
+		return NULL;
+	drain = drain_row(r, vs, rs, arena);
+	add_to_drain(r, &drain, query->most, arena);
+	return drain.asked ? arena_dup(arena, &drain, sizeof(drain)) : NULL;
 }

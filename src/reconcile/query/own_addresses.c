@@ -64,7 +64,7 @@ static int name_order(const void *a, const void *b)
 	return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-struct policy_gaps policy_gaps_find(const struct reconcile *r, struct arena *arena)
+struct policy_gaps reconcile_policy_gaps(const struct reconcile *r, struct arena *arena)
 {
 	struct policy_gaps gaps;
 

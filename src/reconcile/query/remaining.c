@@ -8,7 +8,8 @@
 struct search {
 	const struct reconcile *r;
 	const struct backend *backend;
-	struct view *view;
+	struct arena *arena;
+	struct view_backend *view;
 };
 
 /* Backups count only if nothing else remains. Returns false if none remains. */
@@ -32,7 +33,7 @@ static bool list_backends(const struct search *s, const struct weights *weights,
 		}
 	}
 	if (serves && n > 1) {
-		ret->backends = arena_dup(s->view->arena, keys, n * sizeof(*keys));
+		ret->backends = arena_dup(s->arena, keys, n * sizeof(*keys));
 		ret->n = n;
 	}
 	return n > 1;
@@ -41,7 +42,7 @@ static bool list_backends(const struct search *s, const struct weights *weights,
 static void add_vs(void *ctx, const struct wanted_vs *vs, const char *name)
 {
 	const struct search *s = ctx;
-	struct view_backend *view = &s->view->backend;
+	struct view_backend *view = s->view;
 	const struct service *service = model_service(s->r->model, name);
 	const struct weights weights = weights_of(&s->r->overrides, name, vs);
 	struct view_remaining found = { .vs = vs->key };
@@ -56,13 +57,13 @@ static void add_vs(void *ctx, const struct wanted_vs *vs, const char *name)
 	}
 	if (!found.n || (!checked && vs->key.proto != PROTO_TCP))
 		return;
-	found.service = arena_strdup(s->view->arena, name);
-	found.check = checked ? check_copy(&service->check, s->view->arena) : CHECK_STANDARD;
+	found.service = arena_strdup(s->arena, name);
+	found.check = checked ? check_copy(&service->check, s->arena) : CHECK_STANDARD;
 	view->remaining[view->n_remaining++] = found;
 }
 
-void remaining_view(const struct reconcile *r, const struct backend *backend, struct view *view)
+void remaining_view(const struct reconcile *r, const struct backend *backend, struct arena *arena, struct view_backend *ret)
 {
-	view->backend.remaining = arena_alloc(view->arena, GROUPS_MAX * sizeof(*view->backend.remaining));
-	wanted_each(r->wanted, add_vs, &(struct search){ r, backend, view });
+	ret->remaining = arena_alloc(arena, GROUPS_MAX * sizeof(*ret->remaining));
+	wanted_each(r->wanted, add_vs, &(struct search){ r, backend, arena, ret });
 }

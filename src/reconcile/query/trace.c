@@ -274,9 +274,10 @@ static int trace_cmp(const void *a, const void *b)
 	return strcmp(((const struct trace *)a)->to, ((const struct trace *)b)->to);
 }
 
-void traces_view(const struct reconcile *r, const struct trace_target *target, struct view *view)
+struct view_traces reconcile_traces(const struct reconcile *r, const struct trace_target *target, struct arena *arena)
 {
-	struct traces traces = { .r = r, .target = target, .arena = view->arena };
+	struct traces traces = { .r = r, .target = target, .arena = arena };
+	struct view_traces view = { .source.trouble_ms = -1 };
 	struct seen_vs *vs;
 
 	MAP_EACH(&r->observed.vss, vs) {
@@ -296,7 +297,8 @@ void traces_view(const struct reconcile *r, const struct trace_target *target, s
 	if (!traces.n)
 		add_none(&traces);
 	qsort(traces.list.v, traces.list.n, sizeof(*traces.list.v), trace_cmp);
-	view->traces = arena_dup(view->arena, traces.list.v, traces.list.n * sizeof(*traces.list.v));
-	view->n_traces = traces.list.n;
+	view.traces = arena_dup(arena, traces.list.v, traces.list.n * sizeof(*traces.list.v));
+	view.n_traces = traces.list.n;
 	free(traces.list.v);
+	return view;
 }

@@ -1,4 +1,4 @@
-/* Makes a view of the reconciler's state, for `status`, `drains`, JSON and the page. */
+/* Makes the views of the reconciler's state for `status`, `drains` and the page. */
 #include "reconcile/pass.h"
 
 #include "core/status/refusal.h"
@@ -6,7 +6,6 @@
 #include "core/doctor/host_info.h"
 
 #include <string.h>
-#include <sys/param.h>
 
 static const char *keep(struct view *view, const char *s)
 {
@@ -23,9 +22,9 @@ static int view_vs_cmp(const void *a, const void *b)
 	return vs_cmp(&((const struct view_vs *)a)->key, &((const struct view_vs *)b)->key);
 }
 
-static bool is_asked(const struct view_query *ask, const char *service)
+bool service_is_asked(const char *asked, const char *service)
 {
-	return !ask || !ask->service || (service && strcmp(ask->service, service) == 0);
+	return !asked || (service && strcmp(asked, service) == 0);
 }
 
 static int view_rs_cmp(const void *a, const void *b)
@@ -94,35 +93,42 @@ static const char *state_word(const struct reconcile *r, const struct seen_vs *v
 
 	if (state == VS_SERVING && w && w->role >= ROLE_STANDBY)
 		return "standby";
-	if (state == VS_SERVING && (vs_problems_find(problems, PROBLEM_NONE_ANSWERS) || vs_problems_find(problems, PROBLEM_ALL_FAIL)))
+	if (state == VS_SERVING &&
+	    (vs_problems_find(problems, PROBLEM_NONE_ANSWERS) || vs_problems_find(problems, PROBLEM_ALL_FAIL)))
 		return "failing";
 	return vs_state_word(state);
 }
 
-static bool is_listed(const struct reconcile *r, const struct view_query *ask, const struct seen_vs *vs)
+enum listed {
+	LISTED_ALL,
+	LISTED_FAILING, /* those that may have a failing backend */
+};
+
+static bool is_listed(const struct reconcile *r, const char *asked, enum listed which, const struct seen_vs *vs)
 {
-	if (ask && ask->brief && !vs->unanswered && !verdicts_of(&r->overrides.verdicts, vs->service))
+	if (which == LISTED_FAILING && !vs->unanswered && !verdicts_of(&r->overrides.verdicts, vs->service))
 		return false;
-	return is_asked(ask, vs->service);
+	return service_is_asked(asked, vs->service);
 }
 
-static void add_vss(const struct reconcile *r, struct view *view, const struct view_query *ask)
+static void add_vss(const struct reconcile *r, struct view *view, const char *asked, enum listed which)
 {
 	struct seen_vs *vs;
 	size_t n = 0;
 
 	MAP_EACH(&r->observed.vss, vs)
-		n += is_listed(r, ask, vs);
+		n += is_listed(r, asked, which, vs);
 	view->vss = arena_alloc(view->arena, n * sizeof(*view->vss));
-	view->counted_now = n <= COUNTED_NOW && !r->dry && !(ask && ask->brief);
+	view->counted_now = n <= COUNTED_NOW && !r->dry && which == LISTED_ALL;
 	MAP_EACH(&r->observed.vss, vs) {
 		const char *service = vs->service;
-		const struct wanted_vs *w = is_listed(r, ask, vs) ? wanted_find(r->wanted, &vs->key, &service) : NULL;
+		const bool listed = is_listed(r, asked, which, vs);
+		const struct wanted_vs *w = listed ? wanted_find(r->wanted, &vs->key, &service) : NULL;
 		const bool causes = w && (vs->ours || !vs->present) && has_causes(r, vs, w, service);
 		struct vs_problems problems;
 		struct view_vs *out;
 
-		if (!is_listed(r, ask, vs) || !report_vs_shown(vs, w))
+		if (!listed || !report_vs_shown(vs, w))
 			continue;
 		out = &view->vss[view->n_vss++];
 		*out = (struct view_vs){
@@ -147,86 +153,19 @@ static void add_vss(const struct reconcile *r, struct view *view, const struct v
 	sort_rows(view->vss, view->n_vss, sizeof(*view->vss), view_vs_cmp);
 }
 
-static void add_past(const struct reconcile *r, struct view *view, struct view_drain *drain)
-{
-	const struct drain_samples *history = drain_samples_find(&r->ended.samples, &drain->vs, &drain->rs);
-
-	if (!history)
-		return;
-	drain->past = arena_dup(view->arena, history->points, history->n * sizeof(*history->points));
-	drain->n_past = history->n;
-}
-
-static void add_drains(const struct reconcile *r, struct view *view, const struct view_query *ask, struct mono now)
-{
-	const struct backend *only = ask ? ask->backend : NULL;
-	const enum drain_interest interest = ask ? INTEREST_VIEW : INTEREST_NONE;
-	const struct seen_vs *vs;
-	size_t n = 0;
-
-	for (vs = r->observed.draining; vs; vs = vs->next_draining)
-		n += is_asked(ask, vs->service) ? vs->n_draining : 0;
-	view->drains = arena_alloc(view->arena, n * sizeof(*view->drains));
-	for (vs = r->observed.draining; vs; vs = vs->next_draining)
-		for (size_t i = 0; i < vs->n_rs && is_asked(ask, vs->service); i++) {
-			const struct seen_rs *rs = &vs->rs[i];
-			const struct drain *d = rs->drain;
-			struct mono limit = d->deadline, silent_since;
-
-			if (!d->on || (only && !backend_is(only, vs->service, &rs->key)))
-				continue;
-			silent_since = liveness_silent_since(rs->liveness);
-			if (mono_set(silent_since))
-				limit = mono_min(limit, mono_after(silent_since, observer_dead_limit(&r->observer, vs, rs)));
-			view->drains[view->n_drains++] = (struct view_drain){
-				.vs = vs->key, .rs = rs->key, .service = keep(view, vs->service),
-				.age_ms = now.ms - d->since.ms,
-				.active_start = d->counted ? d->active_start : rs->active,
-				.inactive_start = d->counted ? d->inactive_start : rs->inactive,
-				.active = rs->active, .inactive = rs->inactive,
-				.limit_left_ms = mono_set(limit) ? MAX(limit.ms - now.ms, 0) : -1,
-				.period_ms = pass_drain_period(r),
-				.silent_ms = mono_set(silent_since) ? now.ms - silent_since.ms : -1,
-				.doubt = observer_doubt(&r->observer, vs, rs),
-				.verdict = drain_verdict_word(d->verdict),
-				.progress = seen_rs_progress(vs, rs, d->by_checks ? INTEREST_NONE : interest),
-				.by_operator = operator_drains_find(&r->overrides.drains, vs->service, &rs->key),
-			};
-			add_past(r, view, &view->drains[view->n_drains - 1]);
-		}
-}
-
 /* Clients hang there. It is no problem of the Service, which has already let the backend go. */
-static void warn_of_silent_drains(const struct reconcile *r, struct view *view, const struct view_query *ask)
+static void warn_of_silent_drains(const struct reconcile *r, struct view *view, const char *service)
 {
 	const struct seen_rs *rs;
 	char at[RS_TEXT];
 
 	for (struct seen_vs *vs = r->observed.draining; vs; vs = vs->next_draining)
 		SEEN_EACH_DRAIN(vs, rs)
-			if (mono_set(liveness_silent_since(rs->liveness)) && is_asked(ask, vs->service)) {
+			if (mono_set(liveness_silent_since(rs->liveness)) && service_is_asked(service, vs->service)) {
 				view_warn(view, "%s drains, but answers no client: `sluice drains` shows when they get a reset",
 					  rs_format(&rs->key, at));
 				return;
 			}
-}
-
-static void add_outcomes(const struct reconcile *r, struct view *view, const struct view_query *ask, struct mono now)
-{
-	const struct backend *only = ask ? ask->backend : NULL;
-	size_t n = r->ended.n < PAST_DRAINS ? r->ended.n : PAST_DRAINS;
-
-	view->outcomes = arena_alloc(view->arena, n * sizeof(*view->outcomes));
-	for (size_t i = 0; i < n; i++) {
-		const struct past_drain *p = &r->ended.list[(r->ended.n - 1 - i) % PAST_DRAINS];
-
-		if (!is_asked(ask, p->service) || (only && !backend_is(only, p->service, &p->rs)))
-			continue;
-		view->outcomes[view->n_outcomes++] = (struct view_outcome){
-			p->vs, p->rs, keep(view, p->service), drain_outcome_word(p->outcome), now.ms - p->ended.ms, p->took_ms, p->cut,
-			p->notified, p->by_checks,
-		};
-	}
 }
 
 static int view_addr_cmp(const void *a, const void *b)
@@ -249,7 +188,9 @@ static void add_addresses(const struct reconcile *r, struct view *view, bool all
 	if (!all) { /* those of the virtual servers, which are sorted */
 		view->addresses = arena_alloc(view->arena, view->n_vss * sizeof(*view->addresses));
 		for (size_t i = 0; i < view->n_vss; i++) {
-			a = i && ip_equal(&view->vss[i].key.ip, &view->vss[i - 1].key.ip) ? NULL : observed_addr(&r->observed, &view->vss[i].key.ip);
+			if (i && ip_equal(&view->vss[i].key.ip, &view->vss[i - 1].key.ip))
+				continue;
+			a = observed_addr(&r->observed, &view->vss[i].key.ip);
 			if (a)
 				add_address(view, a, now);
 		}
@@ -278,7 +219,9 @@ void reconcile_host_info(const struct reconcile *r, uint8_t family, struct host_
 			ips_set(&ret->steered, &vs->key.ip, true);
 		for (size_t i = 0; i < vs->n_rs && (ret->backends.n == before || ret->backends.n < BACKENDS_SURVEYED); i++)
 			if (pass_is_remote(r, &vs->rs[i]))
-				*vec_push(&ret->backends) = (struct vs_key){ .ip = vs->rs[i].key.ip, .port = vs->rs[i].key.port, .proto = vs->key.proto };
+				*vec_push(&ret->backends) = (struct vs_key){
+					.ip = vs->rs[i].key.ip, .port = vs->rs[i].key.port, .proto = vs->key.proto,
+				};
 	}
 }
 
@@ -289,9 +232,8 @@ const struct catch_alls *reconcile_catch_alls(const struct reconcile *r)
 
 #define LARGE_VSS 1000
 
-struct view *reconcile_view(const struct reconcile *r, const struct view_query *ask)
+static struct view *view_new(const struct reconcile *r)
 {
-	const struct backend *only = ask ? ask->backend : NULL;
 	struct arena *arena = arena_new();
 	struct view *view = arena_alloc(arena, sizeof(*view));
 	struct mono now = pass_now(r);
@@ -309,45 +251,69 @@ struct view *reconcile_view(const struct reconcile *r, const struct view_query *
 	view->drift_repairs = r->counters.drift_repairs;
 	view->ejections = r->detectors.outliers.ejections;
 	view->audit_age_ms = mono_set(r->reads.audit_done) ? now.ms - r->reads.audit_done.ms : -1;
-	if (ask && ask->history) {
-		history_view(&r->history, ask->history, model_service(r->model, ask->history) != NULL, now, view);
-		return view;
-	}
-	if (ask && ask->policy_gaps) {
-		view->policy_gaps = policy_gaps_find(r, arena);
-		return view;
-	}
-	if (ask && ask->trace) {
-		traces_view(r, ask->trace, view);
-		return view;
-	}
-	if (!ask || !ask->no_drains)
-		add_drains(r, view, ask, now);
-	if (ask && ask->servers)
-		servers_view(r, view);
-	if (ask && ask->holders)
-		read_holders(r, view, ask);
-	add_outcomes(r, view, ask, now);
-	if (only) {
-		backend_view(r, only, ask->until_quiet ? INTEREST_VIEW : INTEREST_WAIT, &view->backend);
-		if (view->backend.in_service)
-			remaining_view(r, only, view);
-		return view;
-	}
+	return view;
+}
+
+static void add_drains(const struct reconcile *r, struct view *view, const char *service)
+{
+	const struct drain_filter filter = { .service = service };
+
+	view->drains = drain_rows(r, filter, view->arena, &view->n_drains);
+	view->outcomes = outcome_rows(r, filter, view->arena, &view->n_outcomes);
 	memcpy(view->outcome_counts, r->ended.outcomes, sizeof(view->outcome_counts));
-	if (!ask || !ask->brief || ask->failing)
-		add_vss(r, view, ask);
 	operator_view(r, view);
-	if (!ask || !ask->no_problems)
-		view_set_problems(view, &r->problems, ask ? ask->service : NULL, now);
+}
+
+static void add_problems(const struct reconcile *r, struct view *view, const char *service)
+{
+	view_set_problems(view, &r->problems, service, pass_now(r));
 	view_fold_problems(view);
-	warn_of_silent_drains(r, view, ask);
+	warn_of_silent_drains(r, view, service);
 	if (!view->warning && !view->n_problems && !wanted_n_keys(r->wanted) && reconcile_ready(r) && !pass_in_doubt(r))
 		view->warning = "no Service with an address is defined, so nothing is served";
-	view->unclaimed = arena_alloc(arena, UNCLAIMED_SHOWN * sizeof(*view->unclaimed));
-	if (!(ask && ask->service))
+	view->unclaimed = arena_alloc(view->arena, UNCLAIMED_SHOWN * sizeof(*view->unclaimed));
+	if (!service)
 		view->n_unclaimed = start_unclaimed(r, view->unclaimed, UNCLAIMED_SHOWN);
-	if (!ask || !ask->brief)
-		add_addresses(r, view, !(ask && ask->service), now);
+}
+
+struct view *reconcile_status(const struct reconcile *r, const struct status_query *query)
+{
+	struct view *view = view_new(r);
+
+	switch (query->scope) {
+	case STATUS_WHOLE:
+		add_drains(r, view, query->service);
+		add_vss(r, view, query->service, LISTED_ALL);
+		add_addresses(r, view, !query->service, pass_now(r));
+		add_problems(r, view, query->service);
+		break;
+	case STATUS_PROBLEMS:
+		add_problems(r, view, query->service);
+		break;
+	case STATUS_SERVERS:
+		add_drains(r, view, query->service);
+		servers_view(r, view);
+		add_problems(r, view, query->service);
+		break;
+	case STATUS_TABLE:
+		add_vss(r, view, query->service, LISTED_ALL);
+		break;
+	}
 	return view;
+}
+
+struct view *reconcile_drains(const struct reconcile *r, const struct drains_query *query)
+{
+	struct view *view = view_new(r);
+
+	add_drains(r, view, query->service);
+	servers_view(r, view);
+	holders_add(r, view->drains, view->n_drains, query->holders, view->arena);
+	add_vss(r, view, query->service, LISTED_FAILING);
+	return view;
+}
+
+struct view_history reconcile_records(const struct reconcile *r, const char *service, struct arena *arena)
+{
+	return history_view(&r->history, service, model_service(r->model, service) != NULL, pass_now(r), arena);
 }

@@ -157,20 +157,20 @@ static void assert_way_says(const struct bench *b, const struct rs_key *rs, cons
 	struct weight_overrides overrides = { 0 };
 	struct trace_query ask = { .vs = &vs, .wanted = &wanted, .service = "default/web", .overrides = &overrides };
 	struct trace trace;
-	struct view view = { .arena = arena_new(), .traces = &trace, .n_traces = 1 };
+	struct arena *arena = arena_new();
 	char at[RS_TEXT];
 	CLEANUP(free_p) char *text = xfmt(": %s; stays in service", says);
 
 	assert_int_equal(vs_parse("10.96.0.10:80/tcp", &vs.key), 0);
 	assert_true(verdicts_set_check(&overrides.verdicts, "default/web", rs, VERDICT_FAILS, MONO_NEVER));
-	trace_find(&ask, view.arena, &trace);
-	checker_view(b->checker, &view);
+	trace_find(&ask, arena, &trace);
+	checker_view_trace(b->checker, &trace, arena);
 	assert_int_equal(trace.end, TRACE_UNANSWERED);
 	assert_string_equal(trace.steps[trace.n_steps - 1].at, "health checks");
 	assert_non_null(strstr(trace.steps[trace.n_steps - 1].text, rs_format(rs, at)));
 	assert_non_null(strstr(trace.steps[trace.n_steps - 1].text, text));
 	weight_overrides_fini(&overrides);
-	arena_free(view.arena);
+	arena_free(arena);
 }
 
 /* `sluice why` */
@@ -197,7 +197,7 @@ static void one_failed_check_is_a_warning(void **state)
 	struct view_rs row = { .key = server.at };
 	struct view_vs vs = { .service = "default/web", .rs = &row, .n_rs = 1 };
 	struct trace trace = { .service = "default/web", .remote = &row.key, .n_remote = 1 };
-	struct view view = { .arena = arena_new(), .vss = &vs, .n_vss = 1, .traces = &trace, .n_traces = 1 };
+	struct view view = { .arena = arena_new(), .vss = &vs, .n_vss = 1 };
 	struct bench b;
 
 	(void)state;
@@ -206,11 +206,13 @@ static void one_failed_check_is_a_warning(void **state)
 	begin(&b);
 	list_one(&b, &check, &server.at, false);
 	checker_view(b.checker, &view);
+	checker_view_trace(b.checker, &trace, view.arena);
 	assert_null(view.warning);
 	run_until(&b, &server, *seen(&b, &server.at)->answer);
 	checker_view(b.checker, &view);
 	assert_non_null(view.warning);
 	assert_non_null(strstr(view.warning, "failed its last health check"));
+	checker_view_trace(b.checker, &trace, view.arena);
 	assert_int_equal(trace.n_steps, 1);
 	assert_string_equal(trace.steps[0].at, "warning");
 	arena_free(view.arena);

@@ -300,16 +300,18 @@ static void waiting_calls_it_ejected(void **state)
 	begin(&w);
 	for (int is_ejected = 0; is_ejected < 2; is_ejected++) {
 		struct backend_state use = { .at = rs };
+		struct arena *arena = arena_new();
 		struct view_backend shown;
 
 		w.backends[0] = is_ejected ? ANSWER_REFUSED : ANSWER_ACCEPTED;
 		report(&w, "10.1.9.9", 0, ANSWER_REFUSED);
 		run(&w, 3000);
 		reconcile_backend_states(w.r, &use, 1);
-		backend_view(w.r, &(struct backend){ .at = rs }, INTEREST_WAIT, &shown);
+		shown = reconcile_backend(w.r, &(struct backend_query){ .backend.at = rs }, arena);
 		assert_int_equal(use.use, is_ejected ? BACKEND_EJECTED : BACKEND_SERVES);
 		assert_false(shown.quiet);
 		assert_int_equal(shown.ejected, is_ejected);
+		arena_free(arena);
 	}
 	finish(&w);
 }

@@ -43,7 +43,7 @@ static void a_brief_view_says_that_it_is_large(void **state)
 	tell_services(r);
 	reconcile_synced(r, false);
 	turns(fake, r, 50);
-	view = reconcile_view(r, &(struct view_query){ .brief = true });
+	view = reconcile_status(r, &(struct status_query){ .scope = STATUS_PROBLEMS });
 	assert_true(view->large);
 	view_free(view);
 	reconcile_free(r);

@@ -28,7 +28,7 @@ struct world {
 	int answer; /* the result of the next order */
 };
 
-static struct view *make_view(void *ctx, const struct view_query *ask)
+static struct view *make_view(void *ctx, const struct status_query *query)
 {
 	struct world *world = ctx;
 	struct arena *arena = arena_new();
@@ -43,6 +43,29 @@ static struct view *make_view(void *ctx, const struct view_query *ask)
 	return view;
 }
 
+static struct view *make_drains(void *ctx, const struct drains_query *query)
+{
+	return make_view(ctx, NULL);
+}
+
+static struct view_backend make_backend(void *ctx, const struct backend_query *query, struct arena *arena)
+{
+	((struct world *)ctx)->views++;
+	return (struct view_backend){ 0 };
+}
+
+static struct view_traces make_traces(void *ctx, const struct trace_target *target, struct arena *arena)
+{
+	((struct world *)ctx)->views++;
+	return (struct view_traces){ 0 };
+}
+
+static struct view_history make_history(void *ctx, const char *service, struct arena *arena)
+{
+	((struct world *)ctx)->views++;
+	return (struct view_history){ 0 };
+}
+
 static int take_order(void *ctx, const struct drain_order *order, size_t *ret_n, struct err *err)
 {
 	struct world *world = ctx;
@@ -55,7 +78,12 @@ static int take_order(void *ctx, const struct drain_order *order, size_t *ret_n,
 
 static int start(struct world *world, struct err *err)
 {
-	return control_start(&world->loop, world->path, &(struct control_callbacks){ .ctx = world, .view = make_view, .order = take_order }, &world->control, err);
+	const struct control_callbacks callbacks = {
+		.ctx = world, .status = make_view, .drains = make_drains, .backend = make_backend, .traces = make_traces,
+		.history = make_history, .order = take_order,
+	};
+
+	return control_start(&world->loop, world->path, &callbacks, &world->control, err);
 }
 
 static int setup(void **state)

@@ -31,24 +31,35 @@ static void on_metrics(void *ctx, struct metrics *ret)
 	ret->counters = &counters;
 }
 
-static struct view *on_view(void *ctx, const struct view_query *ask)
+static struct view *on_status(void *ctx, const struct status_query *query)
 {
 	struct world *w = ctx;
 	struct arena *arena = arena_new();
 	struct view *view = arena_alloc(arena, sizeof(*view));
 
-	*view = (struct view){ .arena = arena, .synced = true, .n_vss = ask->brief ? 0 : 300, .n_drains = 1 };
+	*view = (struct view){ .arena = arena, .synced = true, .n_vss = query->scope == STATUS_TABLE ? 300 : 0, .n_drains = 1 };
 	view->vss = arena_alloc(arena, view->n_vss * sizeof(*view->vss));
 	for (size_t i = 0; i < view->n_vss; i++)
 		view->vss[i] = (struct view_vs){ .key = vs_of("10.96.0.10:80/tcp"), .service = "default/web", .port_name = "http", .state = "serving" };
 	view->drains = arena_alloc(arena, sizeof(*view->drains));
 	view->drains[0] = (struct view_drain){ .vs = vs_of("10.96.0.10:80/tcp"), .rs = rs_of("10.1.0.5:8080"), .service = "default/web", .verdict = "keep",
-					       .asked = ask->holders > 0, .active = ++w->views };
+					       .active = ++w->views };
 	view->drains[0].server = arena_alloc(arena, sizeof(struct view_server));
-	view->records = arena_alloc(arena, sizeof(*view->records));
-	view->records[0] = (struct view_record){ .age_ms = 1000, .text = ask->history ? ask->history : "not asked" };
-	view->n_records = 1;
 	return view;
+}
+
+static const struct view_drain *on_holders(void *ctx, const struct holders_query *query, struct arena *arena)
+{
+	const struct view_drain drain = { .vs = query->vs, .rs = query->rs, .asked = true };
+
+	return arena_dup(arena, &drain, sizeof(drain));
+}
+
+static struct view_history on_history(void *ctx, const char *service, struct arena *arena)
+{
+	const struct view_record record = { .age_ms = 1000, .text = service };
+
+	return (struct view_history){ arena_dup(arena, &record, sizeof(record)), 1 };
 }
 
 static char *on_config(void *ctx)
@@ -76,7 +87,8 @@ static bool on_more(void *ctx, struct MHD_Connection *connection, const char *pa
 
 static int open_web(struct world *w, bool hard_fail, struct err *err)
 {
-	const struct web_callbacks face = { .ctx = w, .node = "n1", .view = on_view, .health = on_health, .metrics = on_metrics,
+	const struct web_callbacks face = { .ctx = w, .node = "n1", .health = on_health, .metrics = on_metrics,
+					    .status = on_status, .holders = on_holders, .history = on_history,
 					    .config = on_config, .more = on_more };
 	const struct web_options options = { .health = &w->health, .metrics = &w->metrics, .thread = w->thread, .hard_fail = hard_fail };
 

@@ -131,16 +131,24 @@ static void drains_have_their_promised_form(void **state)
 	       "\"superseded\":0,\"service-gone\":0,\"lost\":0,\"dead\":0,\"not-serving\":0}}");
 }
 
+static void expect_backend(const struct view_backend *view, const char *wanted)
+{
+	CLEANUP(text_fini) struct text text = { 0 };
+
+	json_whole(backend_sections, view, &text);
+	assert_string_equal(text_str(&text), wanted);
+}
+
 static void one_backend_is_told_of(void **state)
 {
-	struct view view = { .backend = { .ready = true, .known = true, .by_operator = false, .in_service = 2, .draining = 1 } };
+	struct view_backend view = { .ready = true, .known = true, .by_operator = false, .in_service = 2, .draining = 1 };
 
-	view.backend.progress = (struct drain_progress){ .hold = HOLD_IN_SERVICE, .open = 3 };
-	expect_page(backend_text, &view,
+	view.progress = (struct drain_progress){ .hold = HOLD_IN_SERVICE, .open = 3 };
+	expect_backend(&view,
 		    "{\"version\":\"" SLUICE_VERSION "\",\"ready\":true,\"known\":true,\"byHand\":false,\"inService\":2,"
 		    "\"draining\":1,\"quiet\":false,\"drained\":false," IN_SERVICE ",\"drains\":[],\"outcomes\":[]}");
-	view.backend.ejected = 1;
-	expect_page(backend_text, &view,
+	view.ejected = 1;
+	expect_backend(&view,
 		    "{\"version\":\"" SLUICE_VERSION "\",\"ready\":true,\"known\":true,\"byHand\":false,\"inService\":2,"
 		    "\"draining\":1,\"quiet\":false,\"drained\":false," IN_SERVICE ",\"ejected\":1,\"drains\":[],\"outcomes\":[]}");
 }

@@ -5,6 +5,7 @@ import os
 import socket
 import subprocess
 import sys
+from typing import Callable
 
 import rig
 
@@ -82,6 +83,30 @@ def waits_outlast_a_restart(w: World) -> None:
     assert [wait.wait() for wait in waits] == [REACHED, REACHED]
 
 
+def prove_closed(w: World, ask: Callable[[], object]) -> None:
+    """IPVS counts a closed connection for two minutes. ask() has to start the proof that ends the drain before."""
+    w.start()
+    for _ in range(2):
+        with w.client.entered():
+            socket.create_connection(SERVICE, 10).close()
+    w.listener.accept()[0].close()
+    assert w.sluice.request(f"POST /v1/drain?address={BACKEND}")
+    ask()
+    assert w.sluice.request("GET /v1/drains")["drains"][0]["now"]["inactive"] == 1
+
+
+def a_wait_starts_the_proof(w: World) -> None:
+    prove_closed(w, lambda: w.expect(REACHED, f"wait drained {BACKEND} {LONG}"))
+
+
+def a_cluster_wait_starts_the_proof(w: World) -> None:
+    prove_closed(w, lambda: w.expect(REACHED, f"wait drained {BACKEND} {LONG} --cluster"))
+
+
+def drains_starts_the_proof(w: World) -> None:
+    prove_closed(w, lambda: rig.until(lambda: "may be stopped" in w.sluice.says("drains"), "no proof", pause_s=0.5))
+
+
 def drain_with(w: World, daemon: str | None, command: str | None) -> None:
     w.start(program=daemon)
     clients = [rig.connect(w.client, SERVICE) for _ in range(2)]
@@ -101,7 +126,8 @@ def the_command_is_older(w: World) -> None:
     drain_with(w, None, os.environ["RELEASED"])
 
 
-CASES = rig.by_name(an_ejected_backend_is_not_quiet, a_failing_backend_can_be_drained, waits_outlast_a_restart)
+CASES = rig.by_name(an_ejected_backend_is_not_quiet, a_failing_backend_can_be_drained, waits_outlast_a_restart,
+                    a_wait_starts_the_proof, a_cluster_wait_starts_the_proof, drains_starts_the_proof)
 if "RELEASED" in os.environ:
     CASES |= rig.by_name(the_daemon_is_older, the_command_is_older)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name])))

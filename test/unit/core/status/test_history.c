@@ -86,10 +86,11 @@ static void memory_is_bounded(void **state)
 
 static void the_latest_of_a_namespace_are_found_behind_others(void **state)
 {
-	struct view view = { .arena = arena_new() };
+	struct arena *arena = arena_new();
+	struct view_history view;
 	char name[32];
 
-	history_view(&history, "", false, (struct mono){ 0 }, &view);
+	view = history_view(&history, "", false, (struct mono){ 0 }, arena);
 	assert_int_equal(view.n_records, 0);
 	history_note(&history, "shop/web", "old", (struct mono){ 0 });
 	history_note(&history, RECORDS_OF_SLUICE, "of the node", (struct mono){ 1 });
@@ -97,15 +98,14 @@ static void the_latest_of_a_namespace_are_found_behind_others(void **state)
 		(void)snprintf(name, sizeof(name), "shops/s%d", i);
 		history_note(&history, name, "new", (struct mono){ 2 });
 	}
-	history_view(&history, "shop/", false, (struct mono){ 3 }, &view);
+	view = history_view(&history, "shop/", false, (struct mono){ 3 }, arena);
 	assert_int_equal(view.n_records, 2);
 	assert_null(view.records[0].service);
 	assert_string_equal(view.records[1].service, "shop/web");
-	view.n_records = 0;
-	history_view(&history, "", false, (struct mono){ 3 }, &view);
+	view = history_view(&history, "", false, (struct mono){ 3 }, arena);
 	assert_int_equal(view.n_records, RECORDS_LATEST);
 	assert_string_equal(view.records[0].service, name);
-	arena_free(view.arena);
+	arena_free(arena);
 	history_fini(&history);
 }
 
