@@ -202,14 +202,15 @@ static int show_connections(const struct traffic_options *o, const struct names 
 {
 	VEC(struct ipvs_connection) rows = { 0 };
 	struct ipvs_connection row;
-	FILE *file = fopen(CONNECTIONS_FILE, "re");
+	struct ipvs_table table;
+	const int code = ipvs_table_open(&table, CONNECTIONS_FILE);
 
-	if (!file)
-		return err_set(err, -errno, CONNECTIONS_FILE ": %m");
-	while (ipvs_connection_next(file, &row))
+	if (code < 0)
+		return err_set(err, code, CONNECTIONS_FILE ": %s", strerror(-code));
+	while (ipvs_connection_next(table.file, &row))
 		if (strcmp(name_of(names, &row.vs), service) == 0)
 			*vec_push(&rows) = row;
-	(void)fclose(file);
+	ipvs_table_close(&table);
 	connections_sort(rows.v, rows.n);
 	if (strcmp(o->output, "json") == 0)
 		write_json("connections", connections_json(rows.v, rows.n), ret);

@@ -1,6 +1,7 @@
 /* Reads lines of /proc/net/ip_vs and /proc/net/ip_vs_conn. */
 #include "kernel/ipvs/proc.h"
 
+#include <errno.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -33,6 +34,23 @@ static bool parse(const char *line, struct ipvs_connection *ret)
 	ret->rs.port = (uint16_t)rs_port;
 	ret->vs.proto = strcmp(proto, "TCP") == 0 ? PROTO_TCP : strcmp(proto, "UDP") == 0 ? PROTO_UDP : PROTO_SCTP;
 	return client_port && parse_address(client, &ret->client) && parse_address(vs, &ret->vs.ip) && parse_address(rs, &ret->rs.ip);
+}
+
+/* Up to Linux 6.12, each read() walks the hash table from its start, and returns at most a page. stdio would ask for 1,024
+ * bytes, the block size of /proc, and glibc takes another size only with a buffer. */
+int ipvs_table_open(struct ipvs_table *ret, const char *path)
+{
+	ret->file = fopen(path, "re");
+	if (!ret->file)
+		return -errno;
+	(void)setvbuf(ret->file, ret->page, _IOFBF, sizeof(ret->page));
+	return 0;
+}
+
+void ipvs_table_close(struct ipvs_table *table)
+{
+	if (table->file)
+		(void)fclose(TAKE(table->file));
 }
 
 bool ipvs_connection_next(FILE *file, struct ipvs_connection *ret)

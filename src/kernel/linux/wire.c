@@ -27,7 +27,7 @@ struct wire_linux {
 	struct ipvs *ipvs;
 	enum wire_table table;
 	struct walk conntrack;
-	FILE *ipvs_walk, *ipvs_read;
+	struct ipvs_table ipvs_walk, ipvs_read;
 };
 
 static struct wire_linux *self(struct wire *w)
@@ -60,18 +60,16 @@ static struct flow flow_of_row(const struct ipvs_connection *row)
 	return flow;
 }
 
-static int read_rows(FILE **table, connection_fn *each, void *ctx)
+static int read_rows(struct ipvs_table *table, connection_fn *each, void *ctx)
 {
+	const int code = table->file ? 0 : ipvs_table_open(table, "/proc/thread-self/net/ip_vs_conn");
 	struct ipvs_connection row;
 
-	if (!*table) {
-		*table = fopen("/proc/thread-self/net/ip_vs_conn", "re");
-		if (!*table)
-			return -errno;
-	}
+	if (code < 0)
+		return code;
 	for (int i = 0; i < IPVS_SLICE; i++) {
-		if (!ipvs_connection_next(*table, &row))
-			return ferror(*table) ? -EIO : 0;
+		if (!ipvs_connection_next(table->file, &row))
+			return ferror(table->file) ? -EIO : 0;
 		if (row.vs.proto == PROTO_TCP)
 			each(ctx, &(struct connection){ row.vs, row.rs, flow_of_row(&row) });
 	}
@@ -84,8 +82,7 @@ static int read_ipvs(struct wire *w, connection_fn *each, void *ctx)
 
 	if (each)
 		return read_rows(&l->ipvs_read, each, ctx);
-	if (l->ipvs_read)
-		(void)fclose(TAKE(l->ipvs_read));
+	ipvs_table_close(&l->ipvs_read);
 	return 0;
 }
 
@@ -95,8 +92,7 @@ static int walk(struct wire *w, enum wire_table table, connection_fn *each, void
 
 	if (table != l->table) {
 		walk_end(&l->conntrack);
-		if (l->ipvs_walk)
-			(void)fclose(TAKE(l->ipvs_walk));
+		ipvs_table_close(&l->ipvs_walk);
 	}
 	l->table = table;
 	if (table == WIRE_CONNTRACK)
