@@ -4,8 +4,14 @@
 #include "base/mono.h"
 #include "core/drain/progress.h"
 
-struct read_budget {     /* {0}: nothing was read yet */
-	int64_t cost_us; /* of the running read, or the last one */
+struct read_cost {
+	uint64_t rows;
+	int64_t us;
+};
+
+struct read_budget {             /* {0}: nothing was read yet */
+	struct read_cost read;   /* of the running read, or the last one */
+	struct read_cost sample; /* of its beginning */
 	struct mono ended_at;
 	struct {
 		struct mono paid_at;   /* this share of a CPU covers the earlier reads by then */
@@ -16,7 +22,9 @@ struct read_budget {     /* {0}: nothing was read yet */
 
 /* entries: the size of the table, as far as it is known. */
 bool read_budget_allows(const struct read_budget *budget, enum drain_interest interest, uint64_t entries, struct mono now);
-/* Can the running read still finish? rows: read so far. */
-bool read_budget_suffices(const struct read_budget *budget, enum drain_interest interest, uint64_t entries, uint64_t rows);
+void read_budget_begin(struct read_budget *budget);
+void read_budget_note(struct read_budget *budget, struct read_cost slice);
+/* Can the running read still finish? */
+bool read_budget_suffices(const struct read_budget *budget, enum drain_interest interest, uint64_t entries);
 void read_budget_give_up(struct read_budget *budget, enum drain_interest interest, uint64_t entries, struct mono now);
 void read_budget_charge(struct read_budget *budget, struct mono now); /* for a read that has ended in any way */

@@ -206,8 +206,7 @@ static void begin_read(struct observer *o)
 {
 	struct watch *w;
 
-	o->closing.budget.cost_us = 0;
-	o->closing.rows = 0;
+	read_budget_begin(&o->closing.budget);
 	EACH_WATCH(o, w)
 	{
 		w->closing.in_read = w->closing.phase > CLOSING_WALK;
@@ -243,10 +242,9 @@ static void continue_read(struct observer *o)
 	const int rows = o->wire->v->read_ipvs(o->wire, take_row, o);
 	struct read_budget *budget = &o->closing.budget;
 
-	budget->cost_us += mono_cpu_us() - began_us;
+	read_budget_note(budget, (struct read_cost){ (uint64_t)MAX(rows, 0), mono_cpu_us() - began_us });
 	o->closing.yields_until = mono_after(o->now, YIELD_MS);
-	o->closing.rows += (uint64_t)MAX(rows, 0);
-	if (rows > 0 && read_budget_suffices(budget, o->closing.reads_for, count_entries(o), o->closing.rows))
+	if (rows > 0 && read_budget_suffices(budget, o->closing.reads_for, count_entries(o)))
 		return;
 	if (rows > 0)
 		read_budget_give_up(budget, o->closing.reads_for, count_entries(o), o->now);
@@ -265,7 +263,7 @@ static bool needs_read(const struct observer *o, const struct watch *w)
 		return true;
 	if (c->census.active[CENSUS_OPEN_IN_IPVS] && c->active_at_read && c->active_at_read == w->seen_rs->active)
 		return false;
-	return o->now.ms >= budget->ended_at.ms + budget->cost_us * REREAD_PAUSE / 1000;
+	return o->now.ms >= budget->ended_at.ms + budget->read.us * REREAD_PAUSE / 1000;
 }
 
 /* ---- turns ---- */

@@ -39,7 +39,7 @@ struct observer {
 		struct mono fetches_paid_at;
 		enum drain_interest reads_for; /* INTEREST_NONE: no read of IPVS runs */
 		struct read_budget budget;
-		uint64_t rows, entries; /* read so far, and expected */
+		uint64_t entries; /* of the IPVS table */
 		struct mono recount_at, yields_until;
 	} closing;
 };
