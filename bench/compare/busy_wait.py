@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """busy-wait [ENTRIES [BITS]]: how long `sluice drain --wait` takes after the last close, on a node whose IPVS table has
-ENTRIES (24000) in 2**BITS (20) buckets. It runs in a virtual machine that counts instructions, and needs root.
+ENTRIES (24000) in 2**BITS (18) buckets. It runs in a virtual machine that counts instructions, and needs root.
 
 Two servers have had 15 connections a second each for over two minutes; the other entries are UDP flows.
 SUITE selects the kernel (bookworm), and SLUICE another program."""
@@ -62,7 +62,7 @@ def wait(sluice: rig.Daemon, port: int) -> None:
     time.sleep(1)
 
 
-def measure(folder: str, entries: int = 24_000, bits: int = 20) -> None:
+def measure(folder: str, entries: int = 24_000, bits: int = 18) -> None:
     rig.run(f"modprobe ip_vs conn_tab_bits={bits}")
     rig.run("modprobe nf_conntrack")
     rig.sysctl("netfilter/nf_conntrack_max", 2 * entries + 100_000)

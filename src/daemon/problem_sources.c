@@ -90,7 +90,7 @@ static void check_tables(struct problem_sources *s)
 	const struct problem_check check = check_of(s, "kernel tables");
 	uint32_t counter;
 
-	long_chains_check(&check, reconcile_connections(s->reconcile), table_size_buckets());
+	long_chains_check(&check, reconcile_connections(s->reconcile), table_size_buckets(), table_size_bits());
 	estimator_check(&check, reconcile_servers(s->reconcile), totals_cpus_in_interrupt());
 	if (s->kernel && kernel_linux_failed_inserts(s->kernel, &counter))
 		failed_inserts_check(&check, &s->inserts, counter);

@@ -21,7 +21,7 @@ unit_tests = {
   'kernel/filter': ['rules'],
   'kernel/conntrack': ['flows', 'idle_time', 'reports'],
   'kernel/segment': ['segment'],
-  'kernel/ipvs': ['message', 'proc', 'sync'],
+  'kernel/ipvs': ['message', 'proc', 'sync', 'table_size'],
   'kernel/inspect': ['host_info', 'iptables_legacy', 'nft', 'nft_matches'],
   'store': ['history_file', 'journal'],
   'check': ['checker', 'datagram', 'overload', 'probe_tcp', 'queue', 'rise_fall', 'tcp_text', 'wheel'],

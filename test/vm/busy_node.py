@@ -5,6 +5,7 @@ Only for a virtual machine: it unloads ip_vs, and writes to /etc/modprobe.d. $SL
 import contextlib
 import json
 import os
+import re
 import signal
 import socket
 import subprocess
@@ -41,7 +42,11 @@ def set_own_size(bits):
 
 
 def need_fitting_table():
-    buckets = 1 << int((MODULE / "parameters/conn_tab_bits").read_text())
+    need_fitting_bits((MODULE / "parameters/conn_tab_bits").read_text())
+
+
+def need_fitting_bits(bits):
+    buckets = 1 << int(bits)
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     assert 8192 < memory / buckets <= 16384, f"{buckets} buckets for {memory} bytes"
 
@@ -137,7 +142,8 @@ def an_own_size_wins_and_long_chains_are_reported():
         assert "buckets" not in headline()
         connect_to(SERVICE, 2100)
         until(lambda: "connections in 256 buckets" in headline(), headline, 20, 2)
-        assert "conn_tab_bits=20" in headline() and metric('sluice_problems{reason="SmallConnectionTable"}') == 1
+        need_fitting_bits(re.search(r"conn_tab_bits=(\d+)", headline())[1])
+        assert metric('sluice_problems{reason="SmallConnectionTable"}') == 1
         assert "--ipvs-udp-timeout" in headline()
         assert "(size=256)" in Path("/proc/net/ip_vs").read_text(), "the table has grown beyond conn_tab_bits"
 

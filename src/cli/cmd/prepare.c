@@ -14,8 +14,8 @@ static int run(void *target, const char *const *args, size_t n)
 
 	if (bits < 0) {
 		say("%s: IPVS may get a small table. "
-		    "As root, put \"options ip_vs conn_tab_bits=20\" into /etc/modprobe.d/ip_vs.conf",
-		    err.text);
+		    "As root, put \"options ip_vs conn_tab_bits=%u\" into /etc/modprobe.d/ip_vs.conf",
+		    err.text, table_size_bits());
 		return EXIT_DONE; /* a failed init container would leave the node without a proxy */
 	}
 	if (buckets)

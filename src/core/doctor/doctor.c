@@ -250,7 +250,7 @@ static void judge_ipvs_table(const struct host_info *host_info, struct findings 
 
 	if (!rows)
 		return;
-	advice = long_chains_advice(n, rows);
+	advice = long_chains_advice(n, rows, host_info->table_bits);
 	if (!advice && host_info->table_buckets == DEFAULT_BUCKETS && 1u << host_info->table_bits > DEFAULT_BUCKETS) {
 		findings_add(ret, DOCTOR_NOTE, xstrdup("IPVS connection table"),
 			     xfmt("has only %d buckets, because ip_vs was loaded before sluice could choose: on a busy node, each "

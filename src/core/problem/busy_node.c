@@ -5,26 +5,25 @@
 
 #include <inttypes.h>
 
-#define LONG_CHAIN 8u /* connections in an average bucket */
-#define LARGE_TABLE_BITS 20u
+#define LONG_CHAIN 8u     /* connections in an average bucket */
 #define MARK_MS 50000     /* less than two default sync periods */
 #define MANY_FAILURES 100 /* and at least one a second. A few come from races between CPUs, and their clients just send again */
 #define COUNTERS_PER_MS 25000u /* that the estimator adds up: bench/estimator */
 #define LONG_STALL_MS 5u
 
-char *long_chains_advice(uint64_t connections, uint64_t buckets)
+char *long_chains_advice(uint64_t connections, uint64_t buckets, unsigned bits)
 {
-	if (!buckets || connections / buckets < LONG_CHAIN || buckets >> LARGE_TABLE_BITS)
+	if (!buckets || connections / buckets < LONG_CHAIN || buckets >> bits)
 		return NULL;
 	return xfmt("put \"options ip_vs conn_tab_bits=%u\" into /etc/modprobe.d/ip_vs.conf, "
 		    "or ip_vs.conn_tab_bits=%u on the kernel's command line, and reboot; "
 		    "if most connections are UDP flows, a shorter --ipvs-udp-timeout helps too",
-		    LARGE_TABLE_BITS, LARGE_TABLE_BITS);
+		    bits, bits);
 }
 
-void long_chains_check(const struct problem_check *check, uint64_t connections, uint64_t buckets)
+void long_chains_check(const struct problem_check *check, uint64_t connections, uint64_t buckets, unsigned bits)
 {
-	CLEANUP(free_p) char *advice = long_chains_advice(connections, buckets);
+	CLEANUP(free_p) char *advice = long_chains_advice(connections, buckets, bits);
 	struct problem *problem;
 
 	if (!advice)

@@ -2,9 +2,10 @@
 #pragma once
 #include "core/problem/problems.h"
 
-/* The remedy if IPVS's hash chains are long; NULL: they are short, or a larger table cannot be had. owned: free() */
-char *long_chains_advice(uint64_t connections, uint64_t buckets);
-void long_chains_check(const struct problem_check *check, uint64_t connections, uint64_t buckets);
+/* The remedy if IPVS's hash chains are long. bits: the size that sluice would choose.
+ * NULL: they are short, or the table is that large already. owned: free() */
+char *long_chains_advice(uint64_t connections, uint64_t buckets, unsigned bits);
+void long_chains_check(const struct problem_check *check, uint64_t connections, uint64_t buckets, unsigned bits);
 
 /* servers: virtual and real ones. cpus: totals_cpus_in_interrupt() */
 void estimator_check(const struct problem_check *check, uint64_t servers, unsigned cpus);

@@ -9,25 +9,31 @@
 #include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/utsname.h>
 
-/* A large table has its price. On Linux 6.1 with 10,000 flows (bench/table-size):
- *
- *   bits                                                       12     18     20
- *   memory with the module, MiB                               0.2    2.2    8.2
- *   the kernel's walk after a deletion, million instructions  0.1    3.5   13.8
- *   reading /proc/net/ip_vs_conn, million instructions         61    199    609 */
-#define BITS_MIN 12u             /* the kernel's default */
-#define BITS_MAX 20u             /* older kernels take no more */
+#define BITS_MIN 12u /* the kernel's default */
+#define BITS_MAX 20u /* older kernels take no more */
+/* Up to Linux 6.12, a read of the table walks the empty buckets again for each page. This is the smallest size with which a
+ * busy node's packets take less than a tenth longer than with BITS_MAX (bench/table-packets). */
+#define BITS_MAX_SLOW_READ 18u
 #define MEMORY_PER_BUCKET 16384u /* a bucket is a pointer, so the table takes at most a thousandth of the memory */
+
+unsigned table_size_bits_for(uint64_t memory_bytes, const char *release)
+{
+	const unsigned most = strverscmp(release, "6.13") < 0 ? BITS_MAX_SLOW_READ : BITS_MAX;
+	unsigned bits = BITS_MIN;
+
+	while (bits < most && (uint64_t)MEMORY_PER_BUCKET << bits < memory_bytes)
+		bits++;
+	return bits;
+}
 
 unsigned table_size_bits(void)
 {
-	const uint64_t memory_bytes = (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE);
-	unsigned bits = BITS_MIN;
+	struct utsname host = { 0 };
 
-	while (bits < BITS_MAX && (uint64_t)MEMORY_PER_BUCKET << bits < memory_bytes)
-		bits++;
-	return bits;
+	(void)uname(&host);
+	return table_size_bits_for((uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE), host.release);
 }
 
 int table_size_propose(struct err *err)

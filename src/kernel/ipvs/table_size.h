@@ -7,7 +7,8 @@
  * The last value counts. This name comes even before "00-…", so an operator's own setting wins. */
 #define TABLE_SIZE_FILE TABLE_SIZE_DIR "/0-sluice.conf"
 
-unsigned table_size_bits(void); /* conn_tab_bits for this machine's memory */
+unsigned table_size_bits(void); /* conn_tab_bits for this machine's memory and kernel */
+unsigned table_size_bits_for(uint64_t memory_bytes, const char *release);
 /* Tells the node's modprobe the size for this machine, until the next boot. Loads nothing.
  * Returns conn_tab_bits, or a negative errno. */
 MUST_CHECK int table_size_propose(struct err *err);

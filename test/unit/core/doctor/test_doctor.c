@@ -195,8 +195,9 @@ static void the_rest_of_a_node(void **state)
 
 	fill(&s);
 	s.ipvs_connections = 200000;
+	s.table_bits = 18;
 	text = only(&s, "IPVS connection table", DOCTOR_WARNING);
-	assert_non_null(strstr(text, "conn_tab_bits=20"));
+	assert_non_null(strstr(text, "conn_tab_bits=18"));
 	free(text);
 	fill(&s);
 	s.managers[MANAGER_NM] = MANAGED_YES;

@@ -4,7 +4,7 @@
 
 static bool are_long(uint64_t connections, uint64_t buckets)
 {
-	CLEANUP(free_p) char *advice = long_chains_advice(connections, buckets);
+	CLEANUP(free_p) char *advice = long_chains_advice(connections, buckets, 18);
 
 	return advice;
 }
@@ -14,6 +14,8 @@ static void long_chains_count_if_there_is_a_remedy(void **state)
 	assert_false(are_long(32767, 4096));
 	assert_true(are_long(32768, 4096));
 	assert_false(are_long(32768, 0));
+	assert_true(are_long(1 << 24, 1 << 17));
+	assert_false(are_long(1 << 24, 1 << 18));
 	assert_false(are_long(1 << 24, 1 << 20));
 }
 
