@@ -7,7 +7,7 @@
 struct entry {
 	struct rs_key client;
 	uint8_t state; /* enum census_state */
-	bool active;
+	bool active, half_closed;
 	uint32_t overdue_at;  /* once there are this many reads, its row is no longer waited for */
 	struct mono ended_at; /* its last packet when IPVS alone first showed it closed; MONO_NEVER */
 };
@@ -96,6 +96,13 @@ static enum census_state judge_without_row(const struct census *census, const st
 	return entry->state == CENSUS_OPEN_IN_IPVS ? CENSUS_OPEN_IN_IPVS : CENSUS_UNCONFIRMED;
 }
 
+/* A connection with TCP Fast Open can look like this after both ends have closed. Until the client's first ACK, conntrack
+ * takes only one segment of the server for valid, and so misses its FIN (tcp_in_window()). */
+static bool is_half_closed(const struct flow *tracked)
+{
+	return tracked->state == FLOW_CLOSE_WAIT && tracked->client_ended && !tracked->unheard && tracked->idle_s >= QUIET_S;
+}
+
 void census_note(struct census *census, const struct flow *client, const struct flow *tracked, const struct flow *row,
 		 struct mono now)
 {
@@ -113,6 +120,9 @@ void census_note(struct census *census, const struct flow *client, const struct 
 		entry->active = tracked->state == FLOW_ESTABLISHED;
 	else if (row || state != entry->state)
 		entry->active = row && flow_is_active(row);
+	census->half_closed -= entry->half_closed;
+	entry->half_closed = tracked && is_half_closed(tracked);
+	census->half_closed += entry->half_closed;
 	entry->state = (uint8_t)state;
 	census->n[state]++;
 	census->active[state] += entry->active;

@@ -17,7 +17,7 @@ enum census_state {
 	CENSUS_OPEN,         /* conntrack says so */
 	CENSUS_OPEN_IN_IPVS, /* only IPVS says so */
 	CENSUS_UNCONFIRMED,  /* it seems closed, but needs its row of IPVS */
-	CENSUS_UNPROVABLE,   /* a FIN has ended its handshake, which misleads IPVS too */
+	CENSUS_UNPROVABLE,   /* a FIN came during its handshake, so IPVS does not record whether the other end sent one */
 	CENSUS_CLOSED,
 	CENSUS_GONE, /* neither table has it any more */
 	CENSUS_STATES
@@ -27,6 +27,7 @@ struct census { /* {0} is empty */
 	struct map entries;
 	uint32_t n[CENSUS_STATES];
 	uint32_t active[CENSUS_STATES]; /* those that are established, or active by their row */
+	uint32_t half_closed;           /* open ones that are silent, and of which conntrack has only the client's FIN */
 	uint32_t reads;                 /* complete reads of IPVS; the caller counts them */
 };
 void census_fini(struct census *census); /* leaves {0} */

@@ -7,6 +7,7 @@ void drain_progress_add(struct drain_progress *sum, struct drain_progress part)
 {
 	sum->hold = part.hold > sum->hold ? part.hold : sum->hold;
 	sum->open += part.open;
+	sum->half_closed += part.half_closed;
 	sum->sessions += part.sessions;
 }
 
@@ -52,7 +53,8 @@ const char *drain_progress_obstacle(struct drain_progress progress)
 	case HOLD_LARGE_TABLE:
 		return "the IPVS table is too large to read now" UNTIL_FORGOTTEN;
 	case HOLD_UNPROVABLE:
-		return "a client or a health check closed during its handshake, and may still be reading" UNTIL_FORGOTTEN;
+		return "one end closed during the handshake, as with TCP Fast Open or a health check, "
+		       "and the other may still be sending" UNTIL_FORGOTTEN;
 	case HOLD_UNTRACKED:
 		return "connection tracking is off or cannot be read" UNTIL_FORGOTTEN;
 	case HOLD_DIRECT:
@@ -63,9 +65,12 @@ const char *drain_progress_obstacle(struct drain_progress progress)
 		if (progress.sessions)
 			return "it lasts while a client keeps connecting, unless you set a limit (`sluice drain --limit`)";
 		break;
+	case HOLD_OPEN:
+		if (progress.half_closed && progress.half_closed >= progress.open)
+			return "only the client has closed, or TCP Fast Open has hidden the server's close" UNTIL_FORGOTTEN;
+		break;
 	case HOLD_NONE:
 	case HOLD_CHECKING:
-	case HOLD_OPEN:
 	case HOLD_IN_SERVICE:
 		break;
 	}

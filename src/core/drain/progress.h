@@ -22,8 +22,9 @@ enum drain_interest { INTEREST_NONE, INTEREST_VIEW, INTEREST_WAIT, INTERESTS };
 
 struct drain_progress { /* {0}: it may be stopped */
 	enum drain_hold hold;
-	uint32_t open;     /* connections that are known to be open or half-closed; UDP flows */
-	uint32_t sessions; /* clients that stay by their affinity, once for each virtual server */
+	uint32_t open;        /* connections that are known to be open or half-closed; UDP flows */
+	uint32_t half_closed; /* of those, the silent ones that only the client seems to have closed */
+	uint32_t sessions;    /* clients that stay by their affinity, once for each virtual server */
 };
 
 void drain_progress_add(struct drain_progress *sum, struct drain_progress part);

@@ -323,7 +323,7 @@ struct drain_progress seen_rs_progress(const struct seen_vs *vs, const struct se
 		hold = drain->progress.hold;
 	else if (drain->interest == INTEREST_NONE || (drain->interest == INTEREST_VIEW && drain->progress.hold == HOLD_UNCHECKED))
 		hold = HOLD_UNCHECKED;
-	return (struct drain_progress){ .hold = hold, .open = open };
+	return (struct drain_progress){ .hold = hold, .open = open, .half_closed = drain->progress.half_closed };
 }
 
 bool seen_rs_in_grace(const struct seen_vs *vs, const struct seen_rs *rs)

@@ -277,6 +277,7 @@ static enum drain_interest publish(struct observer *o, struct watch *w)
 
 	drain->has_census = true;
 	drain->progress.open = census_open(&c->census);
+	drain->progress.half_closed = c->census.half_closed;
 	drain->progress.hold = c->census.n[CENSUS_UNPROVABLE] ? HOLD_UNPROVABLE : HOLD_CHECKING;
 	if (is_proved(c) && !c->reported) {
 		report_closed(o, w, c->census.n[CENSUS_CLOSED], c->census.active[CENSUS_CLOSED]);

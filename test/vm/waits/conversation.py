@@ -62,6 +62,8 @@ class Conversation:
     family: int = 4
     wait: str = "drain"
     flush_s: float = 0  # conntrack loses its entry after this time; 0: never
+    fast_open: bool = False  # the SYN carries a byte, so the server may answer and close before the handshake is complete
+    cause: str = ""  # the wait has to print this
 
     def is_provable(self):
         return not self.flush_s and all(trouble.kind != "opening" for trouble in self.troubles)
@@ -103,7 +105,10 @@ NAMED = {
     "fin-overtakes-the-upload": Conversation("server-half-closes", [lost_tail("client", "server")], End(4000), End()),
     "fin-ends-the-handshake": Conversation(
         "client-half-closes", [Trouble("lost", "client", "opening", "client", 0.5), repeated_fin("client")],
-        End(0), End(8000, 7)),
+        End(0), End(8000, 7), cause="during the handshake"),
+    "fast-open": Conversation(
+        "server-closes", [Trouble("lost", "client", "opening", "client", 0.5)],
+        End(0), End(), fast_open=True, cause="TCP Fast Open"),
     "half-closed-and-flushed": Conversation("client-half-closes", [], End(), End(8000, 9), flush_s=1),
     "overtaken-and-flushed": Conversation("client-half-closes", [lost_tail("server", "client")], End(), End(4000), flush_s=1),
 }

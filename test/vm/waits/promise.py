@@ -23,6 +23,7 @@ AT_ONCE = 20
 LATE_S = 5  # from the last segment to the end of the wait
 RESET_S = 10  # a late segment may draw a reset that only IPVS believes; the wait then lasts until its entry expires
 FIRST_PORT = 30000
+TCP_FASTOPEN_NO_COOKIE = 34
 NETS = {"pod": both("10.244.0.", "2001:db8:a::"), "server": both("10.244.1.", "2001:db8:a:1::"),
         "outside": both("192.0.2.", "2001:db8:1::")}
 NODE = {family: prefix + "1" for family, prefix in NETS["outside"].items()}
@@ -36,6 +37,8 @@ class World:
             role = "server" if name == "server" else "client"
             cable.lay(self.spaces["node"], name, self.spaces[name], role, prefixes.values(), functools.partial(self.delays, role))
         self.spaces["node"].ip(f"route add default via {prefix}2" for prefix in NETS["outside"].values())
+        with self.spaces["server"].entered():
+            rig.sysctl("ipv4/tcp_fastopen", 3)  # for listeners that ask for it
         self.api = rig.Api()
         self.api.put_node("node", NODE.values())
         self.sluice = rig.Daemon(folder, f"{self.api.options} --hostname-override node "
@@ -104,14 +107,28 @@ class Play:
         self.publish(ready=False)
         return self.world.sluice.command(f"wait drained {backend} --timeout 5m" + " --cluster" * (self.talk.wait == "cluster"))
 
+    def connect(self, client, listener):
+        """Returns a function that returns the server's socket."""
+        door = self.doors[self.talk.door], self.port
+        if not self.talk.fast_open:
+            client.connect(door)
+            return lambda: listener.accept()[0]
+        listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_FASTOPEN, 1)
+        for s in client, listener:
+            s.setsockopt(socket.IPPROTO_TCP, TCP_FASTOPEN_NO_COOKIE, 1)
+        client.sendto(b"x", socket.MSG_FASTOPEN, door)
+        peer = listener.accept()[0]
+        peer.recv(1)
+        return lambda: peer
+
     def run(self, vanishes):
         talk, (client_steps, server_steps) = self.talk, conversation.STYLES[self.talk.style]
         with self.socket("server") as listener, self.socket(talk.origin) as client, ThreadPoolExecutor(2) as ends:
             listener.bind(("", self.port))
             listener.listen()
-            client.connect((self.doors[talk.door], self.port))
+            accept = self.connect(client, listener)
             ends.submit(talk.client.play, client, client_steps, talk.server)
-            ends.submit(lambda: talk.server.play(listener.accept()[0], server_steps, talk.client))
+            ends.submit(lambda: talk.server.play(accept(), server_steps, talk.client))
             if talk.flush_s:
                 time.sleep(talk.flush_s)
                 subprocess.run(f"conntrack -D -p tcp --dport {self.port}".split(), capture_output=True, check=True)
@@ -132,6 +149,8 @@ def complaints(world, talk):
     if any(play.missing()):
         cause = "even with a server that stays" if any(world.play(talk, vanishes=False).missing()) else "the wait ended early"
         return ["%s: the client misses %d bytes, the server %d: %s" % (cause, *play.missing(), said)]
+    if talk.cause not in play.waited.stdout + play.waited.stderr:
+        return ["the wait does not name its cause: " + said]
     if play.late_s > LATE_S + RESET_S * bool(talk.troubles) and talk.is_provable():
         return [f"the wait ended {play.late_s:.0f} s after the last segment: {said}"]
     return []

@@ -98,6 +98,20 @@ static void pauses_between_retransmissions_are_no_silence(void **state)
 	}
 }
 
+static void a_close_that_fast_open_hides_is_counted_but_not_proved(void **state)
+{
+	CLEANUP(census_fini) struct census census = { 0 };
+
+	note(&census, FLOW(FLOW_CLOSE_WAIT, .client_ended = true), NULL, 0);
+	assert_int_equal(census.half_closed, 0); /* most servers close a moment later */
+	for (int i = 0; i < 2; i++)
+		note(&census, FLOW(FLOW_CLOSE_WAIT, .client_ended = true, .idle_s = 5), FLOW(FLOW_TIME_WAIT), 5);
+	assert_int_equal(census.half_closed, 1);
+	assert_false(census_all_closed(&census, 1));
+	note(&census, NULL, NULL, 120);
+	assert_int_equal(census.half_closed, 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -106,6 +120,7 @@ int main(void)
 		cmocka_unit_test(an_open_row_has_to_be_missed_twice),
 		cmocka_unit_test(a_repeated_row_counts_once),
 		cmocka_unit_test(pauses_between_retransmissions_are_no_silence),
+		cmocka_unit_test(a_close_that_fast_open_hides_is_counted_but_not_proved),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
