@@ -16,7 +16,24 @@ continue. If not, it goes on draining like any other backend.
 _ADDR_ without a port ends all operator drains of that address. If the whole address was drained, you cannot undrain a single port.
 *sluice-drains*(8) lists the operator drains. If one of several addresses has none, the others are still undrained.
 
+With *--wait*, the backend stays drained until it works, and the command succeeds only when it is back in service. It has to work in
+each Service that lists it as ready:
+
+- If the Service has a health check, the backend has to be passing, and one check has to begin and pass after the start of the
+  command. That can take one *sluice/health-check-interval*.
+- Otherwise each TCP port has to answer a SYN from this node, at the backend's own address.
+- UDP and SCTP without a check cannot be tested. The command warns, and goes on.
+
+Several addresses return together, or not at all. A backup succeeds without getting connections. If a backend fails again just
+after it has passed, the timeout can find it undrained and out of service; the command says so.
+
 # OPTIONS
+
+*--wait*
+	Keep it out until it works, and show progress.
+
+*--timeout* _TIME_
+	With *--wait*: stop waiting after this time. The backend stays drained. By default there is no limit.
 
 *--service* _NAMESPACE/NAME_
 	Only the drain for this Service.
@@ -31,7 +48,8 @@ _ADDR_ without a port ends all operator drains of that address. If the whole add
 
 *0*  done++
 *1*  an address has no operator drain, or sluice does not run++
-*2*  wrong usage
+*2*  wrong usage++
+*3*  the wait timed out, or was interrupted
 
 # SEE ALSO
 

@@ -12,8 +12,7 @@
 #include "check/queue.h"
 #include "check/rise_fall.h"
 #include "check/wheel.h"
-#include "core/status/view.h"
-#include "core/status/trace.h"
+#include "core/problem/problems.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -50,6 +49,7 @@ struct target {
 	struct rise_fall verdict;
 	struct mono began;      /* the last check; MONO_NEVER: none yet */
 	int64_t lost_ms;        /* of the checker's clock, at that time */
+	struct mono passed;     /* as in struct checked_result */
 	struct mono not_run;    /* since when its checks cannot run; MONO_NEVER: they can */
 	struct mono refused_at; /* a client from this node's address got "port unreachable"; MONO_NEVER */
 	uint64_t phase;         /* of the interval */
@@ -118,6 +118,7 @@ static void take_answer(struct target *t, enum probe_end end, const char *answer
 
 	queue_close(&checker->queue, &t->queued);
 	(void)snprintf(t->answer, sizeof(t->answer), "%s%s", end == PROBE_NOT_RUN ? NOT_RUN : "", answer);
+	t->passed = end == PROBE_PASSED ? t->began : MONO_NEVER;
 	if (end == PROBE_NOT_RUN) {
 		t->not_run = mono_set(t->not_run) ? t->not_run : now;
 		checker->any_not_run = true;
@@ -423,7 +424,7 @@ void checker_put(struct checker *checker, const char *service, const struct chec
 	t->checker = checker;
 	t->key = checked_key(service, rs);
 	t->key.service = xstrdup(service);
-	t->began = t->not_run = t->refused_at = MONO_NEVER;
+	t->began = t->passed = t->not_run = t->refused_at = MONO_NEVER;
 	t->verdict = (struct rise_fall){ .failing = failing, .since = checker->now };
 	set_check(t, check);
 	t->phase = t->key.hash ^ hash_bytes(HASH_START, &t->key.rs, sizeof(t->key.rs));
@@ -467,82 +468,17 @@ void checker_drop(struct checker *checker, const char *service, const struct rs_
 	close_target(t);
 }
 
-struct checked_result checker_result(const struct checker *checker, const char *service, const struct rs_key *rs)
+bool checker_result(const struct checker *checker, const char *service, const struct rs_key *rs, struct checked_result *ret)
 {
 	const struct target *t = find(checker, service, rs);
-
-	assert(t);
-	return (struct checked_result){ state_of(t), mono_set(t->not_run), t->answer };
-}
-
-static const struct view_check *view_of(const struct checker *checker, struct arena *arena, const char *service, const struct rs_key *rs)
-{
-	const struct target *t = find(checker, service, rs);
-	struct view_check *check;
 
 	if (!t)
-		return NULL;
-	check = arena_alloc(arena, sizeof(*check));
-	*check = (struct view_check){
-		.kind = check_word(t->check.kind), .state = checked_state_word(state_of(t)), .answer = arena_strdup(arena, t->answer),
-		.since_ms = mono_now().ms - t->verdict.since.ms, .contradicted = t->verdict.against > 0,
+		return false;
+	*ret = (struct checked_result){
+		.kind = t->check.kind, .state = state_of(t), .since = t->verdict.since, .contradicted = t->verdict.against > 0,
+		.not_run = mono_set(t->not_run), .passed = t->passed, .answer = t->answer,
 	};
-	return check;
-}
-
-/* One failed check is no verdict yet, but the first line must not hide it. */
-static void warn_of_failed_check(struct view *view)
-{
-	char at[RS_TEXT];
-
-	for (size_t i = 0; i < view->n_vss; i++)
-		for (size_t j = 0; j < view->vss[i].n_rs; j++) {
-			const struct view_rs *rs = &view->vss[i].rs[j];
-
-			if (rs->standing.kind == STANDING_SERVES && rs->check && rs->check->contradicted) {
-				view_warn(view, "%s failed its last health check", rs_format(&rs->key, at));
-				return;
-			}
-		}
-}
-
-static void warn_in_trace(const struct checker *checker, struct arena *arena, struct trace *trace)
-{
-	for (const struct rs_key *rs = trace->remote; rs && rs < trace->remote + trace->n_remote; rs++) {
-		const struct target *t = find(checker, trace->service, rs);
-
-		if (t && !t->verdict.failing && t->verdict.against) {
-			const struct view_rs row = { .key = *rs, .check = view_of(checker, arena, trace->service, rs) };
-
-			trace_warn_of_check(trace, &row, arena);
-			return;
-		}
-	}
-}
-
-void checker_view(const struct checker *checker, struct view *view)
-{
-	for (size_t i = 0; i < view->n_vss; i++)
-		for (size_t j = 0; j < view->vss[i].n_rs; j++)
-			view->vss[i].rs[j].check = view_of(checker, view->arena, view->vss[i].service, &view->vss[i].rs[j].key);
-	warn_of_failed_check(view);
-	checker_view_drains(checker, view->drains, view->n_drains, view->arena);
-}
-
-void checker_view_drains(const struct checker *checker, struct view_drain *drains, size_t n, struct arena *arena)
-{
-	for (size_t i = 0; i < n; i++)
-		drains[i].check = view_of(checker, arena, drains[i].service, &drains[i].rs);
-}
-
-void checker_view_trace(const struct checker *checker, struct trace *trace, struct arena *arena)
-{
-	const char *service = trace->backend_of ? trace->backend_of : trace->service;
-
-	for (size_t i = 0; i < trace->n_failing; i++)
-		trace->failing[i].check = view_of(checker, arena, service, &trace->failing[i].key);
-	trace_add_checks(trace, arena);
-	warn_in_trace(checker, arena, trace);
+	return true;
 }
 
 /* By Service; the one that could not be checked for the longest time comes first. */

@@ -1,8 +1,10 @@
 /* Checks the backends of Services, each in its own rhythm, and tells which ones fail. Nothing blocks: everything runs on the loop. */
 #pragma once
+#include "base/mono.h"
 #include "core/model/check_spec.h"
 #include "core/model/types.h"
 
+struct comeback;
 struct uv_loop_s;
 struct problem_check;
 struct arena;
@@ -32,10 +34,11 @@ void checker_wake(struct checker *checker); /* call it after any number of these
 /* A masqueraded client got "port unreachable" from it. A check then gets none, because the backend limits its errors. */
 void checker_refused(struct checker *checker, const char *service, const struct rs_key *rs);
 
-/* Each adds the checks: to the real servers and drains of a view, to some drains, or to a trace. */
+/* Each adds the checks: to the real servers and drains of a view, to some drains, to a trace, or to a comeback. */
 void checker_view(const struct checker *checker, struct view *view);
 void checker_view_drains(const struct checker *checker, struct view_drain *drains, size_t n, struct arena *arena);
 void checker_view_trace(const struct checker *checker, struct trace *trace, struct arena *arena);
+void checker_comeback(const struct checker *checker, struct comeback *comeback, struct arena *arena);
 
 void checker_problems(struct checker *checker, const struct problem_check *check); /* raises checks that are late or cannot run */
 
@@ -44,9 +47,13 @@ const char *checked_state_word(enum checked_state state);
 void checker_count(const struct checker *checker, uint64_t ret[CHECKED_STATES]); /* backends by state */
 
 struct checked_result {
+	enum check_kind kind;
 	enum checked_state state;
+	struct mono since;  /* it has had that state */
+	bool contradicted;  /* by the last check, which is not enough to change it */
 	bool not_run;       /* the last check could not be made */
+	struct mono passed; /* when the last check began, if it passed; otherwise MONO_NEVER */
 	const char *answer; /* of the last check; borrowed until the loop runs, or the backend is dropped */
 };
-/* Of a backend that is checked. */
-struct checked_result checker_result(const struct checker *checker, const char *service, const struct rs_key *rs);
+/* False: it is not checked. service may be NULL. */
+bool checker_result(const struct checker *checker, const char *service, const struct rs_key *rs, struct checked_result *ret);

@@ -1,3 +1,3 @@
 check = static_library('check',
-  'checker.c', 'datagram.c', 'probe_curl.c', 'probe_plain.c', 'queue.c', 'rise_fall.c', 'wheel.c',
+  'checker.c', 'checker_view.c', 'datagram.c', 'probe_curl.c', 'probe_plain.c', 'queue.c', 'rise_fall.c', 'wheel.c',
   include_directories: src, dependencies: [libuv, libcurl])

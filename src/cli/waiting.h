@@ -24,6 +24,7 @@ int waiting_run(const struct waiting *options);
 
 extern const struct wait_kind wait_on_node;    /* until this node is done with the backends */
 extern const struct wait_kind wait_on_cluster; /* the same for all nodes */
+extern const struct wait_kind wait_until_it_works, wait_until_it_serves; /* before and after an undrain */
 
 /* ---- for the kinds ---- */
 

@@ -154,6 +154,15 @@ static const struct view_drain *on_holders(void *ctx, const struct holders_query
 	return reconcile_holders(((const struct listeners *)ctx)->options.reconcile, query, arena);
 }
 
+static struct comeback on_comeback(void *ctx, const struct backend *backend, struct arena *arena)
+{
+	const struct listeners_options *o = &((const struct listeners *)ctx)->options;
+	struct comeback comeback = reconcile_comeback(o->reconcile, backend, arena);
+
+	checker_comeback(o->checker, &comeback, arena);
+	return comeback;
+}
+
 static struct view_traces on_traces(void *ctx, const struct trace_target *target, struct arena *arena)
 {
 	const struct listeners_options *o = &((const struct listeners *)ctx)->options;
@@ -264,7 +273,8 @@ int listeners_open(struct uv_loop_s *loop, const struct listeners_options *optio
 		.status = on_status, .holders = on_holders, .history = on_history, .more = on_more,
 	};
 	const struct control_callbacks control = {
-		.ctx = l, .status = on_status, .drains = on_drains, .backend = on_backend, .traces = on_traces,
+		.ctx = l, .status = on_status, .drains = on_drains, .backend = on_backend, .comeback = on_comeback,
+		.traces = on_traces,
 		.history = on_history, .policy_gaps = on_policy_gaps, .order = on_order, .more = on_operator,
 		.reload = on_reload, .probe = on_probe,
 	};

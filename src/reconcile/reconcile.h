@@ -6,6 +6,7 @@
 #include "core/doctor/network_policy.h"
 #include "core/doctor/network_policy.h"
 #include "core/drain/backend_state.h"
+#include "core/status/comeback.h"
 #include "core/status/history.h"
 #include "core/status/trace.h"
 #include "core/wanted/listing.h"
@@ -119,6 +120,7 @@ void reconcile_await_backends(struct reconcile *r, const struct backend_state *s
 struct view *reconcile_status(const struct reconcile *r, const struct status_query *query);
 struct view *reconcile_drains(const struct reconcile *r, const struct drains_query *query);
 struct view_backend reconcile_backend(const struct reconcile *r, const struct backend_query *query, struct arena *arena);
+struct comeback reconcile_comeback(const struct reconcile *r, const struct backend *backend, struct arena *arena);
 /* NULL: it does not drain, or conntrack cannot be read. */
 const struct view_drain *reconcile_holders(const struct reconcile *r, const struct holders_query *query, struct arena *arena);
 struct view_traces reconcile_traces(const struct reconcile *r, const struct trace_target *target, struct arena *arena);

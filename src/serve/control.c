@@ -6,6 +6,7 @@
 #include "core/drain/backend_state.h"
 #include "core/model/policy.h"
 #include "http/server.h"
+#include "serve/comeback_json.h"
 #include "serve/status_json.h"
 
 #include <errno.h>
@@ -155,6 +156,23 @@ static enum MHD_Result show_backend(const struct control_callbacks *daemon, stru
 	return answer_in_parts(connection, backend_sections, arena_dup(arena, &view, sizeof(view)), arena);
 }
 
+static enum MHD_Result show_comeback(const struct control_callbacks *daemon, struct MHD_Connection *connection)
+{
+	struct backend_list backends = { 0 };
+	struct text body = { 0 };
+	struct comeback comeback;
+	struct arena *arena;
+	struct err err;
+
+	if (parse_backends(connection, 1, &backends, &err) < 0)
+		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, err.text);
+	arena = arena_new();
+	comeback = daemon->comeback(daemon->ctx, backends.v, arena);
+	comeback_text(&comeback, &body);
+	arena_free(arena);
+	return answer(connection, &body);
+}
+
 static enum MHD_Result show_traces(const struct control_callbacks *daemon, struct MHD_Connection *connection)
 {
 	const char *to = argument(connection, TO_KEY), *from = argument(connection, FROM_KEY);
@@ -301,6 +319,7 @@ static const struct route {
 	{ ROUTE_GET, STATUS_PATH, show_status },
 	{ ROUTE_GET, DRAINS_PATH, show_drains },
 	{ ROUTE_GET, BACKEND_PATH, show_backend },
+	{ ROUTE_GET, COMEBACK_PATH, show_comeback },
 	{ ROUTE_GET, WHY_PATH, show_traces },
 	{ ROUTE_GET, HISTORY_PATH, show_history },
 	{ ROUTE_GET, POLICY_GAPS_PATH, show_policy_gaps },

@@ -15,6 +15,7 @@ struct view_traces;
 #define BACKEND_PATH "/v1/backend" /* ?address=ADDR[:PORT]&service=NAME&holders=N&until=quiet: is it drained? */
 #define DRAIN_PATH "/v1/drain"     /* POST ?address=…,…&service=…&limit=…&force=1 */
 #define UNDRAIN_PATH "/v1/undrain" /* POST ?address=…&service=… */
+#define COMEBACK_PATH "/v1/comeback" /* ?address=…&service=…: does it work, and is it in service? */
 #define RELOAD_PATH "/v1/reload"   /* POST: as SIGHUP */
 #define LIVE_PATH "/v1/live"       /* refused if sluice does not keep up with changes */
 #define READY_PATH "/v1/ready"     /* the same, and until the kernel has had all Services once */

@@ -215,12 +215,38 @@ static void watch_it_drain(const struct world *w)
 }
 
 #define CLOSE_MS 3000
+#define START_MS 3000
 
 static void *close_later(void *conn)
 {
 	pause_ms(CLOSE_MS);
 	conn_close(conn);
 	return NULL;
+}
+
+static void *listen_later(void *server)
+{
+	pause_ms(START_MS);
+	server_listen(server);
+	return NULL;
+}
+
+static void watch_it_return(const struct world *w, struct server *third)
+{
+	const struct target web = target_vip(AF_INET, 10, 80);
+	const int64_t starts_us = now_us() + START_MS * INT64_C(1000);
+	struct conn first;
+	pthread_t starter;
+
+	server_close(third);
+	need(pthread_create(&starter, NULL, listen_later, third) == 0, "no thread can be started");
+	show(w, "undrain 192.0.2.13 2001:db8:1::13 --wait --timeout 1m");
+	need(now_us() > starts_us, "backend 3 returned before it had started");
+	(void)pthread_join(starter, NULL);
+	first = conn_to(w, CLIENT, &web, '3');
+	conn_reset(&first);
+	(void)putchar('\n');
+	say("Backend 3 stayed out until it worked, and serves clients again.");
 }
 
 static void watch_it_wait(const struct world *w)
@@ -242,7 +268,6 @@ static void watch_it_wait(const struct world *w)
 	say("The wait ended %.1f s after the close, although the kernel counts that connection for two more minutes.",
 	    (double)late_us / 1e6);
 	show(w, "drains");
-	show(w, "undrain 192.0.2.13 2001:db8:1::13");
 }
 
 static int first_weight(const struct world *w)
@@ -309,6 +334,8 @@ int main(void)
 
 	watch_it_crash(w, servers[0]);
 	watch_it_wait(w);
+	step("The operator restarts backend 3, which needs 3 s to start.");
+	watch_it_return(w, servers[2]);
 	watch_it_drain(w);
 
 	if (getenv("STAY") && *getenv("STAY"))
@@ -316,7 +343,7 @@ int main(void)
 	step("sluice is stopped. The kernel's state stays, and traffic goes on:");
 	daemon_end(daemon, SIGTERM);
 	count_new(w, &(struct target){ world_vip(AF_INET, 10), 80, VIA_TCP }, "IPv4", false);
-	(void)puts("\nOne backend crashed and two drained, and no connection failed or was cut.");
+	(void)puts("\nOne backend crashed, one was restarted and one removed, and no connection failed or was cut.");
 	(void)world_run(w, NODE, "rm -rf %s", dir);
 	return 0;
 }

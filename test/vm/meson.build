@@ -57,6 +57,7 @@ foreach name, script : {
   'vm_pair': 'pair/pair.py',
   'vm_plugins': 'plugins/matrix.py',
   'vm_policy': 'plugins/policy.py',
+  'vm_comeback': 'waits/comeback.py',
   'vm_promise': 'waits/promise.py',
   'vm_promises_kept': 'promises_kept.py',
   'vm_server_restarts': 'waits/restarts.py',

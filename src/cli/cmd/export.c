@@ -5,7 +5,7 @@
 #include "cli/export/ldirectord.h"
 #include "cli/export/lvs_file.h"
 #include "cli/export/print.h"
-#include "cli/export/trials_run.h"
+#include "cli/trials_run.h"
 #include "core/doctor/doctor.h"
 #include "kernel/inspect/director.h"
 #include "kernel/inspect/host_info.h"

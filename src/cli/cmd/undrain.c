@@ -2,39 +2,111 @@
 #include "cli/backends.h"
 #include "cli/client.h"
 #include "cli/cmd/commands.h"
+#include "cli/waiting.h"
 #include "serve/status_json.h"
 
+#include <errno.h>
 #include <jansson.h>
+#include <sys/param.h>
+
+#define RETURN_MS 5000 /* for the kernel, however little is left of --timeout */
 
 struct undrain_options {
-	const char *run_dir, *service;
+	const char *run_dir, *service, *timeout;
+	bool wait;
 };
 
-static int undrain(const char *run_dir, const struct backend *backend)
+/* Says why if the daemon refuses. */
+static bool end_drain(const char *run_dir, const struct backend *backend)
 {
-	CLEANUP(free_p) char *path = backends_path(UNDRAIN_PATH, backend, 1), *line = NULL;
+	CLEANUP(free_p) char *path = backends_path(UNDRAIN_PATH, backend, 1);
 	struct err err = { "" };
-	char at[BACKEND_TEXT];
 	json_t *answer;
 
-	if (client_post(run_dir, path, &answer, &err) < 0)
-		return say_failed(&err);
+	if (client_post(run_dir, path, &answer, &err) < 0) {
+		(void)say_failed(&err);
+		return false;
+	}
 	json_decref(answer);
+	return true;
+}
+
+static int undrain_now(const char *run_dir, const struct backend *backend)
+{
+	CLEANUP(free_p) char *line = NULL;
+	char at[BACKEND_TEXT];
+
+	if (!end_drain(run_dir, backend))
+		return EXIT_FAILED;
 	line = xfmt("%s is no longer drained: it gets new connections if it works", backend_format(&backend->at, at));
 	return put_sentence(line);
 }
 
-/* One that was not drained does not keep the others out of service. */
+/* Says why not. */
+static bool can_wait_for(const char *run_dir, const struct backend *backend)
+{
+	CLEANUP(free_p) char *path = backends_path(COMEBACK_PATH, backend, 1);
+	struct err err = { "" };
+	char at[BACKEND_TEXT];
+	json_t *answer;
+	bool undrainable;
+	const int r = client_get(run_dir, path, NULL, &answer, &err);
+
+	if (r == -EREMOTEIO)
+		(void)err_set(&err, r, "the running daemon is too old for --wait: restart it, which cuts no connection");
+	if (r < 0) {
+		(void)say_failed(&err);
+		return false;
+	}
+	undrainable = json_is_true(json_object_get(answer, "undrainable"));
+	json_decref(answer);
+	if (!undrainable)
+		say("%s was not drained with `sluice drain`, or is part of a wider drain: see `sluice drains`",
+		    backend_format(&backend->at, at));
+	return undrainable;
+}
+
+/* The addresses of a dual-stack server return together, or not at all. */
+static int undrain_when_working(const char *run_dir, const struct backend_list *backends, int64_t timeout_ms)
+{
+	struct waiting waiting = { &wait_until_it_works, run_dir, backends, timeout_ms, .after_order = true };
+	const struct mono began = mono_now();
+	int code;
+
+	for (size_t i = 0; i < backends->n; i++)
+		if (!can_wait_for(run_dir, &backends->v[i]))
+			return EXIT_FAILED;
+	code = waiting_run(&waiting);
+	if (code == EXIT_NOT_REACHED && backends->n > 1)
+		say("none of these addresses was undrained");
+	for (size_t i = 0; i < backends->n && code == EXIT_DONE; i++)
+		if (!end_drain(run_dir, &backends->v[i]))
+			code = EXIT_FAILED;
+	if (code != EXIT_DONE)
+		return code;
+	waiting.kind = &wait_until_it_serves;
+	if (timeout_ms != LIMIT_NONE)
+		waiting.timeout_ms = MAX(timeout_ms - (mono_now().ms - began.ms), RETURN_MS);
+	return waiting_run(&waiting);
+}
+
 static int run(void *target, const char *const *args, size_t n)
 {
 	const struct undrain_options *o = target;
 	struct backend_list backends;
+	int64_t timeout_ms;
 	int code = EXIT_DONE;
 
 	if (!backends_take("undrain", o->run_dir, args, n, o->service, &backends))
 		return EXIT_USAGE;
-	for (size_t i = 0; i < backends.n; i++)
-		if (undrain(o->run_dir, &backends.v[i]) != EXIT_DONE)
+	if (!timeout_take("undrain", o->timeout, &timeout_ms))
+		return EXIT_USAGE;
+	if (o->timeout && !o->wait)
+		return say_usage("undrain", "option --timeout needs --wait");
+	if (o->wait)
+		return undrain_when_working(o->run_dir, &backends, timeout_ms);
+	for (size_t i = 0; i < backends.n; i++) /* one that was not drained does not keep the others out of service */
+		if (undrain_now(o->run_dir, &backends.v[i]) != EXIT_DONE)
 			code = EXIT_FAILED;
 	return code;
 }
@@ -42,6 +114,10 @@ static int run(void *target, const char *const *args, size_t n)
 static const struct option_row rows[] = {
 	{ "service", 0, OPTION_TEXT, 0, offsetof(struct undrain_options, service), "NAMESPACE/NAME", NULL, NULL,
 	  "only the drain for this Service" },
+	{ "wait", 0, OPTION_BOOL, 0, offsetof(struct undrain_options, wait), NULL, NULL, NULL,
+	  "keep it out until it passes a health check or a probe, and return when it is in service" },
+	{ "timeout", 0, OPTION_TEXT, 0, offsetof(struct undrain_options, timeout), "TIME", NULL, NULL,
+	  "with --wait: stop waiting after this time, with exit code 3; it stays drained" },
 	{ "run-dir", 0, OPTION_TEXT, 0, offsetof(struct undrain_options, run_dir), "DIR", "/run/sluice", NULL,
 	  "run directory of the daemon to talk to" },
 	{ 0 },

@@ -65,6 +65,21 @@ size_t operator_drains_remove(struct operator_drains *drains, const struct backe
 	return n;
 }
 
+bool operator_drains_can_end(const struct operator_drains *drains, const struct backend *backend)
+{
+	bool any = false;
+
+	for (size_t i = 0; i < drains->list.n; i++) {
+		const struct backend *drained = &drains->list.v[i].backend;
+
+		if (includes(backend, drained))
+			any = true;
+		else if (includes(drained, backend))
+			return false;
+	}
+	return any;
+}
+
 /* The place of the drain of exactly this backend; list.n: there is none. */
 static size_t place_of(const struct operator_drains *drains, const struct backend *backend)
 {

@@ -48,6 +48,8 @@ bool operator_drains_fit(const struct operator_drains *drains, const struct back
 /* Removes all drains that backend includes, and calls gone for each (may be NULL). Returns how many. */
 size_t operator_drains_remove(struct operator_drains *drains, const struct backend *backend,
 			      void (*gone)(void *ctx, const struct operator_drain *drain), void *ctx);
+/* Does backend include a drain, and is it no part of a wider one? */
+bool operator_drains_can_end(const struct operator_drains *drains, const struct backend *backend);
 /* The newest drain that includes this real server; NULL: none. */
 const struct operator_drain *operator_drains_find(const struct operator_drains *drains, const char *service, const struct rs_key *rs);
 

@@ -1,5 +1,5 @@
 /* Runs the daemon's checker on a loop of its own, and collects one result for each trial. It does not judge them. */
-#include "cli/export/trials_run.h"
+#include "cli/trials_run.h"
 
 #include "base/descriptors.h"
 #include "base/log.h"
@@ -34,8 +34,10 @@ static void ignore_line(void *ctx, enum log_level level, const char *line)
 static void collect(struct run *run, size_t i, int64_t waited_ms)
 {
 	struct check_trial *trial = run->trials->list.v[i];
-	const struct checked_result last = checker_result(run->checker, trial->name, &trial->server);
+	struct checked_result last;
 
+	if (!checker_result(run->checker, trial->name, &trial->server, &last))
+		abort(); /* ask_all() has put it */
 	if (last.not_run) {
 		trial->result = TRIAL_NOT_RUN;
 	} else if (last.state == CHECKED_PASSING) {

@@ -1,4 +1,4 @@
-/* The checks that the export tries, to compare their results with the table. Pure; trials_run.h sends them. */
+/* Checks that a command tries itself, once each. Pure; trials_run.h sends them. */
 #pragma once
 #include "base/map.h"
 #include "core/model/check_spec.h"
@@ -14,9 +14,9 @@ enum trial_result {
 /* One request to one server, however many virtual servers have both. */
 struct check_trial {
 	char *name;         /* unique */
-	struct check check; /* its texts are borrowed from the configuration */
+	struct check check; /* its texts are borrowed */
 	struct rs_key server;
-	bool in_service; /* of any virtual server; then only a second failure counts */
+	bool in_service; /* so only a second failure counts */
 	enum trial_result result;
 	char *answer; /* "status 503"; NULL while it is open. owned */
 };

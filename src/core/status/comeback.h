@@ -1,0 +1,41 @@
+/* The answer to `sluice undrain --wait`: how to tell that a drained backend works, and whether it is back in service. */
+#pragma once
+#include "core/model/types.h"
+
+/* The words are part of the JSON output. */
+#define COMEBACK_STATES(X)                                                                              \
+	X(COMEBACK_DRAINED, "drained") /* by an operator */                                             \
+	X(COMEBACK_FAILING, "failing") /* it has not passed its health checks */                        \
+	X(COMEBACK_EJECTED, "ejected")                                                                  \
+	X(COMEBACK_RETURNING, "returning") /* the kernel does not have its weight yet */                \
+	X(COMEBACK_SPARE, "spare")         /* nothing keeps it out, but it is not used now: a backup */ \
+	X(COMEBACK_SERVING, "serving")
+enum comeback_state { COMEBACK_STATES(AS_ID) };
+
+#define COMEBACK_TESTS(X)                                    \
+	X(TEST_CHECK, "check") /* the daemon makes it */     \
+	X(TEST_PROBE, "probe") /* the command sends a SYN */ \
+	X(TEST_NONE, "none")
+enum comeback_test { COMEBACK_TESTS(AS_ID) };
+
+const char *comeback_state_word(enum comeback_state state);
+const char *comeback_test_word(enum comeback_test test);
+
+/* A real server that a Service wants. */
+struct comeback_rs {
+	const char *service;
+	struct vs_key vs;
+	struct rs_key rs;
+	enum comeback_state state;
+	enum comeback_test test;
+	/* Only with TEST_CHECK. */
+	int64_t passed_ms;  /* since the last check began, if that passed and the backend is not failing; otherwise -1 */
+	const char *answer; /* of the last check, if it did not pass; otherwise NULL */
+};
+
+struct comeback {
+	bool ready;       /* otherwise the rest may be wrong */
+	bool undrainable; /* `sluice undrain` would succeed */
+	struct comeback_rs *servers;
+	size_t n_servers;
+};

@@ -1,0 +1,73 @@
+/* Lists the real servers of a backend, and what keeps each of them out of service. The checker adds its results. */
+#include "reconcile/pass.h"
+
+struct search {
+	const struct reconcile *r;
+	const struct backend *backend;
+	struct arena *arena;
+	VEC(struct comeback_rs) servers;
+};
+
+static bool is_in_service(const struct reconcile *r, const struct vs_key *key, const struct rs_key *rs)
+{
+	const struct seen_vs *vs = observed_vs(&r->observed, key);
+
+	if (!vs || !vs->present || !vs->served || vs->stale)
+		return false;
+	for (size_t i = 0; i < vs->n_rs; i++)
+		if (rs_same(&vs->rs[i].key, rs) && vs->rs[i].attrs.weight)
+			return true;
+	return false;
+}
+
+static enum comeback_state state_of(const struct reconcile *r, const struct weights *weights, const struct wanted_rs *rs)
+{
+	const struct weight weight = weight_wanted(weights, rs);
+
+	if (weight.why == WEIGHT_DRAINED)
+		return COMEBACK_DRAINED;
+	if (weight.why == WEIGHT_FAILING || weight.why == WEIGHT_UNCHECKED)
+		return COMEBACK_FAILING;
+	if (weight.why == WEIGHT_EJECTED)
+		return COMEBACK_EJECTED;
+	if (!weight.value)
+		return COMEBACK_SPARE;
+	return is_in_service(r, &weights->vs->key, &rs->key) ? COMEBACK_SERVING : COMEBACK_RETURNING;
+}
+
+static void add_vs(void *ctx, const struct wanted_vs *vs, const char *service)
+{
+	struct search *s = ctx;
+
+	for (size_t i = 0; i < vs->n_rs; i++) {
+		struct weights weights;
+
+		if (!backend_is(s->backend, service, &vs->rs[i].key))
+			continue;
+		weights = weights_of(&s->r->overrides, service, vs);
+		*vec_push(&s->servers) = (struct comeback_rs){
+			.service = arena_strdup(s->arena, service),
+			.vs = vs->key,
+			.rs = vs->rs[i].key,
+			.state = state_of(s->r, &weights, &vs->rs[i]),
+			.test = vs->key.proto == PROTO_TCP ? TEST_PROBE : TEST_NONE,
+			.passed_ms = -1,
+		};
+	}
+}
+
+struct comeback reconcile_comeback(const struct reconcile *r, const struct backend *backend, struct arena *arena)
+{
+	struct search s = { .r = r, .backend = backend, .arena = arena };
+	struct comeback comeback = {
+		.ready = reconcile_ready(r),
+		.undrainable = operator_drains_can_end(&r->overrides.drains, backend),
+	};
+
+	wanted_each(r->wanted, add_vs, &s);
+	comeback.n_servers = s.servers.n;
+	if (s.servers.n)
+		comeback.servers = arena_dup(arena, s.servers.v, s.servers.n * sizeof(*s.servers.v));
+	free(s.servers.v);
+	return comeback;
+}
