@@ -242,8 +242,11 @@ static bool is_kept_out(const struct pool *pool, const struct member *m, struct 
 {
 	const struct rs_key *key = &m->entry.row.key;
 
-	if (is_suspended(pool, m) || check_silence_passes(&pool->check))
+	if (is_suspended(pool, m) || check_silence_passes(&pool->check)) {
+		if (m->in_table)
+			trial_note_untried(key, t);
 		return false;
+	}
 	return trial_note_out_of_service(trials_get(trials, &pool->check, key), key, m->configured->weight, t);
 }
 

@@ -86,3 +86,14 @@ bool trial_note_out_of_service(const struct check_trial *trial, const struct rs_
 		  rs_format(server, name), trial->answer, weight);
 	return true;
 }
+
+void trial_note_untried(const struct rs_key *server, struct translation *t)
+{
+	char name[RS_TEXT];
+
+	tally(t, NOTE_ADVICE, server,
+	      "it has weight 0, and the export cannot tell why, so it returns when it passes its check. If an operator took it "
+	      "out, remove it from the manifest");
+	notes_add(&t->remarks, NOTE_ADVICE, "%s has weight 0 in the table, and returns when it passes this check.",
+		  rs_format(server, name));
+}

@@ -7,3 +7,4 @@ void trial_note_in_service(const struct check_trial *trial, const struct rs_key 
 /* weight: the configured one. Returns whether the server passes, so that sluice would bring it back. */
 bool trial_note_out_of_service(const struct check_trial *trial, const struct rs_key *server, uint32_t weight,
 			       struct translation *t);
+void trial_note_untried(const struct rs_key *server, struct translation *t); /* it has weight 0, and no trial can tell why */
