@@ -198,7 +198,8 @@ Checks that a move from kube-proxy depends on also have a stable _id_: *ProxyRun
 *CalicoRules*, *CalicoFollowsProxy*, *PolicyGap*, *PolicyGapsAhead*, *LocalhostNodePorts*, *ForwardNeedsProxy*,
 *NatRuleIgnored*, *RuleBeforeLocal*, *SmallTable*, *StrictArp*, *SysctlSetByRun*, *SysctlReadOnly* and *OtherNodes*.
 So do those for a move from keepalived: *ClientsMasqueraded*, *ClientsMayBeMasqueraded*, *MarkInUse*, *RuleForUntracked*,
-*ConnectionLimit*, *ManyConnections*, *VirtualServerLeftOut*, *FirewallReload*, *ForwardingBegins*,
+*ConnectionLimit*, *ManyConnections*, *VirtualServerLeftOut*, *FirewallReload*, *LimitOnNewPackets*,
+*ForwardingBegins*,
 *FtpInDrain*, *OwnConnections* and *OtherSysctls*.
 
 # SEE ALSO

@@ -1,8 +1,9 @@
-/* Reads the firewalls and the IPVS table, and tells the reconciler which flags pass. */
+/* Reads the firewalls, and tells the reconciler which flags pass. */
 #include "daemon/firewall_fit.h"
 
 #include "base/log.h"
 #include "core/doctor/pickups.h"
+#include "core/wanted/wanted.h"
 #include "kernel/inspect/director.h"
 #include "kernel/inspect/host_info.h"
 #include "kernel/linux/linux.h"
@@ -11,7 +12,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#define LOOK_SHARE 200 /* repeated looks at a huge firewall get only this part of the time */
+#define LOOK_SHARE 20 /* repeated looks at a huge firewall get only this part of the time */
 
 /* FLAGS_EITHER changes nothing: a firewall is empty for a moment while it reloads. */
 static void choose(const struct host_info *host, uint8_t family, bool *shows_flags)
@@ -23,18 +24,26 @@ static void choose(const struct host_info *host, uint8_t family, bool *shows_fla
 		log_info("the firewall limits new %s packets and passes invalid ones, so direct routing uses that state", name);
 		*shows_flags = true;
 	} else if (choice == FLAGS_HIDDEN && *shows_flags) {
-		log_info("the firewall now drops invalid %s packets, so direct routing uses the state new", name);
+		log_info("the firewall may now drop invalid %s packets, so direct routing uses the state new", name);
 		*shows_flags = false;
 	}
 }
 
-void firewall_fit_choose(bool shows_flags[2])
+static void add_method(void *host, const struct wanted_vs *vs, const char *service)
+{
+	host_info_add_method(host, &vs->key, vs->exposure == EXPOSURE_DIRECT);
+}
+
+void firewall_fit_choose(const struct wanted *wanted, bool shows_flags[2])
 {
 	struct host_info host;
 
 	host_info_read_running(true, NULL, &host);
 	if (shows_flags[0] || shows_flags[1] || firewall_may_thin_out_pickups(&host.foreign)) {
-		director_read_methods(&host);
+		if (wanted)
+			wanted_each(wanted, add_method, &host);
+		else
+			director_read_methods(&host);
 		choose(&host, AF_INET, &shows_flags[0]);
 		choose(&host, AF_INET6, &shows_flags[1]);
 	}
@@ -47,7 +56,7 @@ static bool look(struct firewall_fit *fit)
 	const bool *before = reconcile_shown_flags(fit->reconcile);
 	bool shows_flags[2] = { before[0], before[1] };
 
-	firewall_fit_choose(shows_flags);
+	firewall_fit_choose(reconcile_wanted(fit->reconcile), shows_flags);
 	fit->next_look = mono_after(mono_now(), (mono_cpu_us() - began_us) / 1000 * LOOK_SHARE);
 	if (memcmp(shows_flags, before, sizeof(shows_flags)) == 0)
 		return false;

@@ -1,9 +1,10 @@
-/* Chooses whether conntrack sees the true flags of direct routing, by what other programs' firewalls pass (core/doctor/pickups.h). */
+/* Chooses whether conntrack sees the true flags of direct routing, by what the firewalls pass (core/doctor/pickups.h). */
 #pragma once
 #include "base/mono.h"
 
 struct kernel;
 struct reconcile;
+struct wanted;
 
 struct firewall_fit {          /* borrows its parts */
 	struct kernel *kernel; /* of Linux */
@@ -12,8 +13,8 @@ struct firewall_fit {          /* borrows its parts */
 	struct mono next_look;
 };
 
-/* Updates kernel_traffic.shows_flags for the virtual servers that are in the kernel now. */
-void firewall_fit_choose(bool shows_flags[2]);
+/* Updates kernel_traffic.shows_flags. wanted NULL: the Services are not read yet, so the IPVS table counts. */
+void firewall_fit_choose(const struct wanted *wanted, bool shows_flags[2]);
 
 /* Both return whether the reconciler has new work. */
 bool firewall_fit_see_services(struct firewall_fit *fit); /* cheap: call it when the reconciler has done its work */

@@ -74,7 +74,7 @@ struct reconcile *start_reconcile(const struct config *config, struct reconcile_
 	}
 	traffic->yields = !traffic->untracked && proxy_translates(ret_calico);
 	if (config->manifests)
-		firewall_fit_choose(traffic->shows_flags);
+		firewall_fit_choose(NULL, traffic->shows_flags);
 	if (!traffic->untracked)
 		open_wire(config, kernel, options);
 	reconcile = reconcile_new(options, kernel, journal);

@@ -4,9 +4,11 @@
 
 #include "base/text.h"
 #include "core/doctor/firewall_eval.h"
+#include "core/doctor/pickups.h"
 #include "core/wanted/filter_element.h"
 
 #include <string.h>
+#include <sys/socket.h>
 
 #define MASQUERADE_BIT 0x4000u        /* by default */
 #define UNTRACKED_STATES (64u | 256u) /* in nf_tables, and in the match "conntrack" of iptables */
@@ -132,6 +134,17 @@ static void note_reloads(const struct host_info *host_info, struct findings *ret
 		     "let the firewall flush only its own table, not the whole ruleset", ret);
 }
 
+static void note_limit_on_new(const struct host_info *host_info, struct findings *ret)
+{
+	if (!firewall_may_thin_out_pickups(&host_info->foreign))
+		return;
+	if (firewall_choose_flags(host_info, AF_INET) == FLAGS_SHOWN || firewall_choose_flags(host_info, AF_INET6) == FLAGS_SHOWN)
+		note("LimitOnNewPackets", "limit on new packets",
+		     "sluice will pass it by the state invalid, so with direct routing a client that reuses its port "
+		     "after a reset waits a second",
+		     "let the limit match only SYNs, as with --syn", ret);
+}
+
 static void judge_forwarding(const struct host_info *host_info, struct findings *ret)
 {
 	if (host_info_number(host_info, TEXT_FORWARDING) || !host_info->director.many_networks)
@@ -159,6 +172,7 @@ static void judge_tracked_packets(const struct host_info *host_info, struct find
 	judge_room(host_info, ret);
 	judge_left_out(host_info, ret);
 	note_reloads(host_info, ret);
+	note_limit_on_new(host_info, ret);
 }
 
 void doctor_judge_move(const struct host_info *host_info, struct findings *ret)

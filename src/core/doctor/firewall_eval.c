@@ -74,16 +74,27 @@ enum fate { DROPPED, RETURNS, ACCEPTED };
 
 enum match { NEVER, PERHAPS, CERTAINLY };
 
-static bool takes_packet(const struct walk *w, const struct foreign_rule *rule)
+/* A rule against invalid packets counts for all devices. */
+static enum match match_of_ack(const struct walk *w, const struct foreign_rule *rule)
 {
-	if (!w->ack_state)
-		return foreign_takes_requests(rule);
-	return !rule->no_requests && !rule->no_ack && (!rule->states || rule->states & w->ack_state);
+	if (rule->no_requests || rule->no_ack || (rule->states && !(rule->states & w->ack_state)))
+		return NEVER;
+	if (!goal_has(&rule->goal, w->vs) || (rule->not_to.ip.family && cidr_has(&rule->not_to, &w->vs->ip)))
+		return NEVER;
+	if (rule->verdict == FOREIGN_NOTRACK || rule->verdict == FOREIGN_OFFLOAD || rule->verdict == FOREIGN_MARK)
+		return PERHAPS;
+	if (rule->from.ip.family)
+		return PERHAPS;
+	if (rule->states && !(rule->states & CT_NEW) && (rule->verdict == FOREIGN_DROP || rule->verdict == FOREIGN_JUMP))
+		return CERTAINLY;
+	return !rule->vague || rule->only_no_syn ? CERTAINLY : PERHAPS;
 }
 
 static enum match match_of(const struct walk *w, const struct foreign_rule *rule)
 {
-	if (!takes_packet(w, rule) || (w->vs && !goal_has(&rule->goal, w->vs)))
+	if (w->ack_state)
+		return match_of_ack(w, rule);
+	if (!foreign_takes_requests(rule) || (w->vs && !goal_has(&rule->goal, w->vs)))
 		return NEVER;
 	if (rule->verdict == FOREIGN_NOTRACK || rule->verdict == FOREIGN_OFFLOAD || rule->verdict == FOREIGN_MARK ||
 	    foreign_accepts_for_now(w->foreign, rule))
@@ -92,8 +103,6 @@ static enum match match_of(const struct walk *w, const struct foreign_rule *rule
 		return NEVER;
 	if (rule->not_types & w->type)
 		return NEVER;
-	if (w->ack_state)
-		return (!rule->vague || rule->only_no_syn) && !rule->from.ip.family ? CERTAINLY : PERHAPS;
 	if ((!rule->vague || (w->type && rule->only_type)) &&
 	    (!rule->states || rule->states & CT_NEW) && (!rule->from.ip.family || w->client.family))
 		return CERTAINLY;
@@ -263,7 +272,7 @@ static bool reach_chain(struct reach *r, size_t chain, unsigned depth)
 	return returns || goes_on;
 }
 
-/* For each rule, and then for a policy that drops: can it apply to the packet? owned: free(). */
+/* For each rule, and then for the policy: can it apply to the packet? owned: free(). */
 static bool *find_reached(struct walk *w, size_t base)
 {
 	const struct foreign *foreign = w->foreign;
@@ -271,7 +280,7 @@ static bool *find_reached(struct walk *w, size_t base)
 
 	r.chains = xzalloc(foreign->chains.n * sizeof(*r.chains));
 	w->steps += foreign->rules.n / 100; /* for clearing and comparing the result */
-	r.rules[foreign->rules.n] = reach_chain(&r, base, 0) && foreign->chains.v[base].drops;
+	r.rules[foreign->rules.n] = reach_chain(&r, base, 0);
 	free(r.chains);
 	return r.rules;
 }
@@ -292,6 +301,8 @@ static bool *find_drops(struct walk *w, size_t base, enum address_type type)
 	for (size_t i = 0; i < w->foreign->rules.n; i++)
 		if (drops[i] && w->foreign->rules.v[i].verdict != FOREIGN_DROP)
 			drops[i] = false;
+	if (!w->foreign->chains.v[base].drops)
+		drops[w->foreign->rules.n] = false;
 	return drops;
 }
 

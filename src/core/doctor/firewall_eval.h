@@ -23,7 +23,7 @@ bool foreign_may_match(const struct foreign *foreign, const struct foreign_rule 
 bool foreign_takes_requests(const struct foreign_rule *rule);
 /* For each chain, the index of its first rule; 0 if it has none. Owned: free(). */
 size_t *foreign_find_starts(const struct foreign *foreign);
-/* For each rule, and then for a policy that drops: can it apply to a plain ACK with this state? Owned: free(). */
+/* For each rule, and then for the policy: can it apply to a plain ACK with this state? Owned: free(). */
 bool *firewall_follow_ack(const struct foreign *foreign, const size_t *starts, size_t base, const struct vs_key *vs,
 			  enum ct_state state);
 

@@ -115,7 +115,7 @@ enum foreign_verdict {
 	FOREIGN_SNAT,    /* or masquerade */
 	FOREIGN_NOTRACK,
 	FOREIGN_OFFLOAD, /* adds the connection to a flowtable */
-	FOREIGN_MARK,    /* sets the packet's mark, and goes on */
+	FOREIGN_MARK,    /* sets the packet's mark, or counts it for a later rule, and goes on */
 };
 enum ct_state { CT_INVALID = 1, CT_ESTABLISHED = 2, CT_RELATED = 4, CT_NEW = 8 };
 /* How the node's routes see a destination. A steered address is not local. */
@@ -154,6 +154,7 @@ struct foreign_rule {
 	bool only_no_syn;    /* it is vague only because of that */
 	bool no_ack;         /* never matches a plain ACK */
 	bool limits;         /* depends on the rate of the packets that get to it */
+	bool vague_states;   /* it asks for states that the member states cannot express */
 	bool needs_mark;     /* never matches without a packet mark or a connection mark */
 	bool counts;         /* asks for a number of connections */
 	bool is_goto;        /* FOREIGN_JUMP: packets do not come back to this chain */

@@ -16,10 +16,15 @@ struct walk {
 };
 enum fate { DROPPED, RETURNS, ACCEPTED };
 
+static bool names_service(const struct foreign_rule *rule)
+{
+	return rule->goal.to.bits || rule->goal.port_from;
+}
+
 /* An exception that names the Service is taken at its word. */
 static bool lets_pass(const struct foreign_rule *rule)
 {
-	if (rule->goal.to.bits || rule->goal.port_from)
+	if (names_service(rule))
 		return true;
 	return !rule->from.bits && !rule->vague;
 }
@@ -120,38 +125,77 @@ static bool thins_out_acks(const struct foreign_rule *rule)
 	return rule->limits || (rule->no_syn && (rule->verdict == FOREIGN_DROP || rule->verdict == FOREIGN_JUMP));
 }
 
-static bool drops_all_clients(const struct foreign_rule *rule)
+/* The rules of one base chain that matter to invalid packets. */
+struct ways {
+	bool closes;         /* one may drop them, whoever the client is */
+	bool opens_service;  /* one names the Service, and accepts them from any client */
+	bool service_if_new; /* one names the Service, and accepts only new packets */
+	bool others_if_new;  /* the same for a wider rule, or the policy */
+};
+
+static void see_for_invalid(const struct foreign_rule *rule, struct ways *ways)
 {
-	return rule->verdict == FOREIGN_DROP && !rule->from.bits && !rule->vague;
+	if (rule->vague_states) { /* assume the worst */
+		ways->closes = ways->service_if_new = true;
+		return;
+	}
+	if (rule->from.bits)
+		return;
+	if (rule->verdict == FOREIGN_DROP)
+		ways->closes = true;
+	if (rule->verdict == FOREIGN_ACCEPT && names_service(rule))
+		ways->opens_service = true;
 }
 
-static bool is_against_invalid(const struct foreign_rule *rule)
+static void see_for_new(const struct foreign_rule *rule, struct ways *ways)
 {
-	if (rule->verdict != FOREIGN_DROP && rule->verdict != FOREIGN_JUMP)
+	if (rule->verdict != FOREIGN_ACCEPT && !(rule->verdict == FOREIGN_RETURN && rule->states))
+		return;
+	if (names_service(rule))
+		ways->service_if_new = true;
+	else
+		ways->others_if_new = true;
+}
+
+/* If the Service has a rule of its own, the wider ones are for administrators or other devices. */
+static bool needs_new_packets(const struct ways *ways)
+{
+	if (!ways->closes)
 		return false;
-	return rule->states & CT_INVALID && !(rule->states & CT_NEW);
+	return ways->service_if_new || (ways->others_if_new && !ways->opens_service);
 }
 
 static void add_harm(const struct walk *w, size_t base, struct harm *ret)
 {
 	const struct foreign *foreign = w->foreign;
+	const size_t policy = foreign->rules.n;
 	CLEANUP(free_p) bool *if_new = firewall_follow_ack(foreign, w->starts, base, w->vs, CT_NEW);
 	CLEANUP(free_p) bool *if_invalid = firewall_follow_ack(foreign, w->starts, base, w->vs, CT_INVALID);
-	bool opens_for_new = false, closes_the_rest = if_invalid[foreign->rules.n];
+	struct ways ways = { .closes = false };
 
+	if (foreign->chains.v[base].drops)
+		ways.closes = if_invalid[policy];
+	else
+		ways.others_if_new = if_new[policy] && !if_invalid[policy];
 	for (size_t i = 0; i < foreign->rules.n; i++) {
 		const struct foreign_rule *rule = &foreign->rules.v[i];
 
 		if (if_invalid[i]) {
-			ret->if_invalid |= is_against_invalid(rule);
-			closes_the_rest |= drops_all_clients(rule);
+			see_for_invalid(rule, &ways);
 		} else if (if_new[i]) {
+			see_for_new(rule, &ways);
 			ret->if_new |= thins_out_acks(rule);
-			opens_for_new |= rule->verdict == FOREIGN_ACCEPT || rule->verdict == FOREIGN_RETURN;
 		}
 	}
-	if (opens_for_new && closes_the_rest)
-		ret->if_invalid = true;
+	ret->if_invalid |= needs_new_packets(&ways);
+}
+
+/* IPVS sends the packet on with its state. */
+static bool is_on_the_way(const struct foreign_chain *chain, const struct vs_key *vs)
+{
+	if (chain->hook == HOOK_OUTPUT || chain->hook == HOOK_POSTROUTING)
+		return foreign_is_of_family(chain, vs->ip.family);
+	return comes_before_ipvs(chain, vs);
 }
 
 bool firewall_may_thin_out_pickups(const struct foreign *foreign)
@@ -177,10 +221,10 @@ enum flags_choice firewall_choose_flags(const struct host_info *host_info, uint8
 		if (is_untracked(foreign, w.vs))
 			continue;
 		for (size_t base = 0; base < foreign->chains.n; base++)
-			if (comes_before_ipvs(&foreign->chains.v[base], w.vs))
+			if (is_on_the_way(&foreign->chains.v[base], w.vs))
 				add_harm(&w, base, &harm);
 	}
-	if (harm.if_new == harm.if_invalid)
-		return FLAGS_EITHER;
-	return harm.if_new ? FLAGS_SHOWN : FLAGS_HIDDEN;
+	if (harm.if_invalid) /* a limit may be generous, but a drop is final */
+		return FLAGS_HIDDEN;
+	return harm.if_new ? FLAGS_SHOWN : FLAGS_EITHER;
 }

@@ -5,7 +5,7 @@
 #include "core/doctor/doctor.h"
 
 enum flags_choice {
-	FLAGS_EITHER, /* both pass, or neither does */
+	FLAGS_EITHER, /* no rule tells them apart */
 	FLAGS_HIDDEN,
 	FLAGS_SHOWN,
 };

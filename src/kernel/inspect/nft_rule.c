@@ -401,6 +401,7 @@ static int see_lookup(struct reading *r, const struct nlattr *data)
 		return nl_str(at[NFTA_LOOKUP_SET], r->ret->set, sizeof(r->ret->set));
 	}
 	r->ret->rule.vague = true;
+	r->ret->rule.vague_states |= key == HAS_STATE;
 	if (verdict && (key == HAS_DEVICE || key == HAS_DEVICE_NAME) && !*r->ret->set) {
 		r->ret->keys = KEYS_DEVICES;
 		r->ret->map = true;
@@ -480,6 +481,20 @@ static int see_dynset(struct reading *r, const struct nlattr *data)
 	if (nl_attrs_in(data, rules, ARRAY_SIZE(rules), at) == 0 && at[NFTA_DYNSET_EXPR] &&
 	    nl_attrs_in(at[NFTA_DYNSET_EXPR], inner_rules, ARRAY_SIZE(inner_rules), inner) == 0)
 		see_meter(&r->ret->rule, inner[NFTA_EXPR_NAME]);
+	r->ret->remembers = r->ret->rule.limits;
+	r->ret->rule.vague = true;
+	load(r, HAS_OTHER);
+	return 0;
+}
+
+/* 'limit name "web"' */
+static int see_object(struct reading *r, const struct nlattr *data)
+{
+	static const struct nl_rule rules[] = { [NFTA_OBJREF_IMM_TYPE] = { 4, true, false } };
+	const struct nlattr *at[ARRAY_SIZE(rules)];
+
+	if (nl_attrs_in(data, rules, ARRAY_SIZE(rules), at) == 0 && ntohl(nl_u32(at[NFTA_OBJREF_IMM_TYPE])) == NFT_OBJECT_LIMIT)
+		r->ret->rule.limits = true;
 	r->ret->rule.vague = true;
 	load(r, HAS_OTHER);
 	return 0;
@@ -494,7 +509,7 @@ static int see_expression(void *ctx, const struct nlattr *elem)
 		{ "immediate", see_immediate }, { "ct", see_ct },       { "bitwise", see_bitwise }, { "cmp", see_cmp },     { "lookup", see_lookup },
 		{ "match", see_match },         { "target", see_target }, { "payload", see_payload }, { "meta", see_meta }, { "nat", see_nat },
 		{ "range", see_range },         { "queue", see_queue }, { "synproxy", see_queue }, { "counter", NULL },    { "log", NULL },
-		{ "fib", see_fib },             { "dynset", see_dynset },
+		{ "fib", see_fib },             { "dynset", see_dynset }, { "objref", see_object },
 	};
 	static const struct {
 		const char *name;

@@ -43,7 +43,7 @@ void foreign_limit_proto(struct foreign_rule *rule, uint8_t proto)
 void foreign_limit_states(struct foreign_rule *rule, unsigned states)
 {
 	if (!states || rule->states)
-		rule->vague = true;
+		rule->vague = rule->vague_states = true;
 	else
 		rule->states = states;
 }
@@ -154,7 +154,7 @@ static void add_ranges(struct foreign *foreign, const struct rule_reading *readi
 
 void foreign_add(struct foreign *foreign, const struct rule_reading *reading)
 {
-	if (reading->mark) {
+	if (reading->mark || (reading->remembers && !reading->has_verdict)) {
 		struct rule_reading marking = *reading;
 
 		marking.rule.verdict = FOREIGN_MARK;

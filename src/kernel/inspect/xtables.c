@@ -87,8 +87,8 @@ static void read_states(const struct xt_part *match, struct rule_reading *ret)
 
 	copy_info(match, &info, sizeof(info));
 	states = match->revision < 2 ? info.state_mask & 0xff : info.state_mask;
-	if (info.match_flags & XT_CONNTRACK_STATE && !(info.invert_flags & XT_CONNTRACK_STATE))
-		foreign_limit_states(&ret->rule, states);
+	if (info.match_flags & XT_CONNTRACK_STATE)
+		foreign_limit_states(&ret->rule, info.invert_flags & XT_CONNTRACK_STATE ? 0 : states);
 	if ((info.match_flags & ~XT_CONNTRACK_STATE_ALIAS) != XT_CONNTRACK_STATE || info.invert_flags & XT_CONNTRACK_STATE) /* the alias: "-m state" */
 		ret->rule.vague = true;
 }
@@ -128,6 +128,7 @@ void foreign_match_read(const struct xt_part *match, struct rule_reading *ret)
 	ret->rule.needs_mark |= needs_mark(match);
 	ret->rule.counts |= is_named(match, "connlimit");
 	ret->rule.limits |= is_named(match, "limit") || is_named(match, "hashlimit") || is_named(match, "recent");
+	ret->remembers |= is_named(match, "recent");
 	if (is_named(match, "conntrack") && match->size >= sizeof(struct xt_conntrack_mtinfo2))
 		read_states(match, ret);
 	else if (is_named(match, "multiport"))

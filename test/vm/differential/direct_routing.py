@@ -175,11 +175,17 @@ AGAINST_NEW_PACKETS = [  # they pass invalid packets, and never worked with keep
     [NEW + "-m recent --set", NEW + "-m recent --update --seconds 600 --hitcount 10 -j DROP"],
     [NEW + "-m hashlimit --hashlimit-above 1/hour --hashlimit-burst 10 --hashlimit-name web -j DROP"],
     [NEW + "-m limit --limit 1/hour --limit-burst 10 -j ACCEPT", NEW + "-j DROP"],
+    [NEW + "-m recent --set", "-A INPUT -p tcp --dport 80 -m recent --update --seconds 600 --hitcount 15 -j DROP"],
+    ["-N rate", "-A rate -m limit --limit 1/hour --limit-burst 10 -j RETURN", "-A rate -j DROP", NEW + "-j rate",
+     "-A INPUT -i eth0 -p tcp --dport 80 -j ACCEPT", "-A INPUT -p tcp -j DROP"],
 ]
 AGAINST_NEW_PACKETS_IN_NFT = [
     "tcp flags != syn ct state new drop",
     "ct state new tcp dport 80 limit rate over 1/hour burst 10 packets drop",
     "ct state new tcp dport 80 meter web { ip saddr limit rate over 1/hour burst 10 packets } drop",
+    'ct state new tcp dport 80 limit name "slow" drop',
+    "tcp flags != syn ct state new drop; ip daddr { %s, 192.0.2.99 } tcp dport 80 accept; ct state invalid drop"
+    % address("DR", 4),
 ]
 
 
@@ -188,9 +194,9 @@ def chat(conn):
         talks.ask(conn)
 
 
-def start_with(net, forwarding):
+def start_with(net, forwarding, more=None):
     rig.write_manifest(net.manifests, rig.service("web", address("DR", 4), [address("d1", 4)], PORT, PORT,
-                                                  annotations={"sluice/forwarding": forwarding}))
+                                                  annotations={"sluice/forwarding": forwarding, **(more or {})}))
     if not net.runs_sluice():
         net.sluice.start(f"--manifests {net.manifests} --bind-mode=vrrp --masquerade-all")
         net.sluice.await_ready()
@@ -203,7 +209,7 @@ def end_keepalived(net):
 
 def load_each_firewall():
     def load_nft(rule):
-        nft("chain input { type filter hook input priority 0; %s; }" % rule)
+        nft("limit slow { rate over 1/hour burst 10 packets; }\nchain input { type filter hook input priority 0; %s; }" % rule)
 
     loads = [functools.partial(iptables, *lines, tools=[tool])
              for lines, tool in itertools.product(AGAINST_NEW_PACKETS, ("iptables-legacy", "iptables-nft"))]
@@ -231,6 +237,14 @@ def a_firewall_against_new_packets_passes_short_connections(net):
         rig.run("ipvsadm -C")
 
 
+def a_service_without_servers_counts_too(net):
+    end_keepalived(net)
+    iptables(NO_SYN, tools=["iptables-nft"])
+    start_with(net, "route", {"sluice/health-check": "tcp", "sluice/health-check-first": "true"})
+    rig.until(lambda: "Route" in rig.run("ipvsadm -Ln"), "the server passes no check", pause_s=1)
+    assert talks.result(net, CASES[0])
+
+
 def sluice_follows_the_firewall(net):
     end_keepalived(net)
     start_with(net, "masquerade")
@@ -239,7 +253,8 @@ def sluice_follows_the_firewall(net):
     rig.until(lambda: "Route" in rig.run("ipvsadm -Ln"), "the Service does not change", pause_s=1)
     assert talks.result(net, CASES[0])
     assert "no SYN" in net.sluice.says("status")
-    for change in (lambda: (rig.run("iptables-nft -F"), stateful_firewall()),
+    for change in (lambda: (iptables("-F", NEW + "-m limit --limit 9000/s -j ACCEPT", tools=["iptables-nft"]),
+                            stateful_firewall()),
                    lambda: (rig.run("nft delete table inet operator"), iptables(NO_SYN, tools=["iptables-nft"]))):
         change()
         time.sleep(SYNC_PERIOD_S + 1)
@@ -257,7 +272,8 @@ ALL = rig.by_name(a_wait_ends_two_minutes_after_the_last_close, also_without_con
                   a_reset_ends_a_wait, a_late_reset_passes_an_open_port, a_reused_port_is_not_delayed,
                   no_call_fails_while_sluice_starts, a_firewall_sees_the_true_flags,
                   a_reload_of_the_firewall_leaves_no_connection_hanging, a_half_close_works_after_a_change_from_nat,
-                  a_firewall_against_new_packets_passes_short_connections, sluice_follows_the_firewall, a_saved_ruleset_loads)
+                  a_firewall_against_new_packets_passes_short_connections, a_service_without_servers_counts_too,
+                  sluice_follows_the_firewall, a_saved_ruleset_loads)
 
 if __name__ == "__main__":
     sys.exit(rig.main(__doc__, ALL, lambda name: rig.play(name, with_keepalived, ALL[name]), quick=list(ALL)[:1]))

@@ -38,6 +38,8 @@ CHANGES = {
     "Rule for untracked packets": Change(lambda case, lost: True, "accepts untracked packets"),
     "Connection limit": Change(lambda case, lost: case.talk is talks.many_at_once, "counts connections"),
     "Reload of the firewall": Change(lambda case, lost: case.talk is talks.reload_while_stopped, "are flushed", is_general=True),
+    "Limit on new packets": Change(lambda case, lost: case.talk is talks.same_port_again and "works" not in lost,
+                                   "by the state invalid"),
     "Forwarding": Change(lambda case, lost: case.talk is talks.past_the_director, "forward packets between its networks"),
     "Other sysctls": Change(lambda case, lost: case.talk is talks.settings, "early demux", is_general=True),
     "The director as a client": Change(lambda case, lost: case.client == "director" and "works" not in lost,
@@ -131,6 +133,25 @@ def nftables(net):
 @setup(Case(talks.reload_while_stopped, "DR"), methods=["DR"], changes=["Reload of the firewall"])
 def reload(net):
     stateful_firewall()
+
+
+GENEROUS_LIMIT = "tcp dport 80 ct state new limit rate over 10000/second burst 1000 packets drop"
+
+
+@setup(*calls(), *each(talks.same_port_again), methods=["DR"], changes=["Limit on new packets"])
+def limit_on_new(net):
+    nft("chain input { type filter hook input priority 0; %s; }" % GENEROUS_LIMIT)
+
+
+@setup(*calls(), methods=["DR"])
+def limit_on_new_and_a_closed_device(net):
+    nft(f"""chain input {{
+        type filter hook input priority 0
+        {GENEROUS_LIMIT}
+        tcp dport {{ 80, 443 }} ct state new accept
+        ct state established accept
+        iifname eth0 meta l4proto tcp drop
+    }}""")
 
 
 def classic_firewall(tools):
