@@ -30,7 +30,8 @@ It affects this node only. Run the command on each node that sends traffic to th
 
 Without *--force*, the command refuses an unknown backend, and the last backend in service of a virtual server, unless a
 backup can take over. Backends of protocols that do not drain (UDP and SCTP, see *--drain-protocols* and *sluice/drain-udp* in
-*sluice-run*(8)) are deleted at once here too, and their clients' next datagrams go to another backend.
+*sluice-run*(8)) are deleted at once here too: UDP flows move to another backend, and SCTP associations are cut. The command
+says how many.
 
 Another backend may have just stopped, so the command first probes those that would remain, if there are at most 12: with the
 Service's health check (for *https*, only its SYN; without its text), or else for TCP with a SYN. It refuses if this backend passes

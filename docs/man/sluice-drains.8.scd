@@ -78,8 +78,8 @@ even if both ends still have it.
 A client that disappeared without closing its connection can hold a drain for that long. A pod that disappeared that way is
 found *dead*.
 
-UDP and SCTP servers are deleted at once, unless *--drain-protocols* of *sluice-run*(8) includes them. Their clients' next datagrams
-go to another backend.
+UDP and SCTP servers are deleted at once, unless *--drain-protocols* of *sluice-run*(8) includes them. UDP flows move
+to another backend, and SCTP associations are cut. The row of an operator drain says how many.
 
 # OPTIONS
 
@@ -126,7 +126,8 @@ With *--holders*, drains that were checked also have states: {"established": 3, 
 forgottenInSeconds}; the last is null if it is unknown. States are syn, established, fin-wait, close-wait, last-ack, time-wait, close
 and other.++
 *byHand*: the operator drains: list of {backend, service, ageSeconds, limited, limitSecondsLeft}. service is "" for all Services.
-limited is false if the limit of the Service or the node applies. limitSecondsLeft is null then, and if there is no limit.++
+limited is false if the limit of the Service or the node applies. limitSecondsLeft is null then, and if there is no limit.
+udpFlowsMoved and sctpAssociationsCut are present if the drain ended any at once, until sluice restarts.++
 *failing*: the backends that *sluice-status*(8) calls so: list of {virtualServer, realServer, service, standing}.++
 *outcomeCounts*: number of drains that ended since the start, by outcome.++
 *outcomes*: list of {virtualServer, realServer, service, outcome, endedSecondsAgo, tookSeconds, connectionsCut,

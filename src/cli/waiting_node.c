@@ -2,6 +2,7 @@
 #include "cli/waiting.h"
 
 #include "base/hash.h"
+#include "cli/protocol_text.h"
 #include "cli/screen.h"
 #include "core/drain/drain.h"
 
@@ -23,9 +24,11 @@ struct drains {
 
 struct notes {
 	struct drains now;
+	struct protocol_fates fates;
 	double most;            /* of holders(), since the wait began */
 	struct mono changed_at; /* of the open connections */
 	double cut;             /* connections cut by drains that ended during the wait */
+	double moved;           /* the same for UDP flows */
 	bool cut_as_failed;     /* one of those drains ended because the backend no longer served */
 	bool reached;           /* in the last answer of a daemon that was ready */
 	uint64_t obstacle;      /* the hash of the one that was printed last */
@@ -118,17 +121,21 @@ static void note_cuts(const struct awaited *a)
 	const double waited_s = (double)(mono_now().ms - a->began.ms) / 1000;
 	struct notes *notes = a->notes;
 	const json_t *item;
-	double cut = 0;
+	double cut = 0, moved = 0;
 	size_t i;
 
 	json_array_foreach(json_object_get(a->answer, "outcomes"), i, item) {
 		if (member_number(item, "endedSecondsAgo") > waited_s)
 			continue;
-		cut += member_number(item, "connectionsCut");
+		if (strstr(member_text(item, "virtualServer"), "/udp"))
+			moved += member_number(item, "connectionsCut");
+		else
+			cut += member_number(item, "connectionsCut");
 		if (strcmp(member_text(item, "outcome"), drain_outcome_word(OUTCOME_NOT_SERVING)) == 0)
 			notes->cut_as_failed = true;
 	}
 	notes->cut = MAX(notes->cut, cut);
+	notes->moved = MAX(notes->moved, moved);
 }
 
 /* An older daemon sends no words. */
@@ -245,11 +252,24 @@ static enum awaited_state take(struct awaited *a)
 	}
 	note_drains(a);
 	note_cuts(a);
+	protocols_note(&notes->fates, a->answer);
 	notes->reached = is_reached(a->answer, a->options->until);
 	if (notes->reached)
 		return AWAITED_REACHED;
 	explain_delay(a);
 	return AWAITED_PENDING;
+}
+
+static void add_cuts(const struct notes *notes, struct text *ret)
+{
+	if (notes->cut + notes->moved > 0)
+		text_add(ret, "; %s", notes->cut_as_failed ? "it no longer served, so sluice" : "its limit");
+	if (notes->cut > 0)
+		text_add(ret, " cut %.0f connection%s", notes->cut, notes->cut == 1 ? "" : "s");
+	if (notes->cut > 0 && notes->moved > 0)
+		text_add(ret, " and");
+	if (notes->moved > 0)
+		text_add(ret, " moved %.0f UDP flow%s", notes->moved, notes->moved == 1 ? "" : "s");
 }
 
 static int print_reached(const struct awaited *a)
@@ -262,12 +282,10 @@ static int print_reached(const struct awaited *a)
 		text_add(&line, "%s is quiet: this node gives it no new connections\n", a->name);
 		return put(text_str(&line));
 	}
-	text_add(&line, "%s is drained: no connection is left on this node (waited %s", a->name,
-		 span_format(mono_now().ms - a->began.ms, span));
-	if (notes->cut > 0)
-		text_add(&line, "; %s cut %.0f connection%s",
-			 notes->cut_as_failed ? "it no longer served, so sluice" : "its limit", notes->cut,
-			 notes->cut == 1 ? "" : "s");
+	text_add(&line, "%s is drained: ", a->name);
+	protocols_add_end(&notes->fates, &line);
+	text_add(&line, " (waited %s", span_format(mono_now().ms - a->began.ms, span));
+	add_cuts(notes, &line);
 	text_add(&line, ")");
 	return put_sentence(text_str(&line));
 }

@@ -192,7 +192,7 @@ static struct operator_drain drain_of(const struct drain_order *order, size_t i,
 {
 	const struct mono until = order->limited && order->limit_ms != LIMIT_NONE ? mono_after(now, order->limit_ms) : MONO_NEVER;
 
-	return (struct operator_drain){ order->backends.v[i], now, order->limited, until, now };
+	return (struct operator_drain){ order->backends.v[i], now, order->limited, until, now, { 0 } };
 }
 
 /* On an error nothing has changed: earlier drains of the same backends stay. */
@@ -224,6 +224,7 @@ static size_t begin(struct reconcile *r, struct operator_drain by_operator)
 {
 	char at[BACKEND_TEXT], of[SERVICE_TEXT + 16], limit[SPAN_TEXT] = "none";
 
+	by_operator.lost = lost_flows_count(r, &by_operator.backend);
 	(void)operator_drains_put(&r->overrides.drains, &by_operator);
 	if (mono_set(by_operator.until))
 		(void)span_format(by_operator.until.ms - by_operator.since.ms, limit);
@@ -300,6 +301,7 @@ void operator_view(const struct reconcile *r, struct view *view)
 		view->operator_drains[view->n_operator_drains++] = (struct view_operator_drain){
 			by_operator->backend.at, arena_strdup(view->arena, by_operator->backend.service), now.ms - by_operator->since.ms, by_operator->limited,
 			!mono_set(by_operator->until) ? -1 : by_operator->until.ms > now.ms ? by_operator->until.ms - now.ms : 0,
+			by_operator->lost,
 		};
 	}
 }

@@ -311,6 +311,9 @@ void holders_add(const struct reconcile *r, struct view_drain *drains, size_t n,
 struct backend_state backend_state_in(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend);
 void servers_view(const struct reconcile *r, struct view *view); /* sets the server of each of its drains */
 
+/* query/lost_flows.c: what a drain of the backend would end at once. Asks the kernel. */
+struct lost_flows lost_flows_count(const struct reconcile *r, const struct backend *backend);
+
 /* query/remaining.c */
 void remaining_view(const struct reconcile *r, const struct backend *backend, struct arena *arena, struct view_backend *ret);
 

@@ -43,6 +43,7 @@ foreach name, script : {
   'vm_balancers': 'differential/balancers.py',
   'vm_beside_daemon': 'beside_daemon.py',
   'vm_busy_node': 'busy_node.py',
+  'vm_datagrams': 'waits/datagrams.py',
   'vm_demo': 'demo.sh',
   'vm_differential': 'differential/compare.py',
   'vm_direct_routing': 'differential/direct_routing.py',

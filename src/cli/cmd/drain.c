@@ -1,6 +1,7 @@
 /* `sluice drain`: an operator takes a backend out of service. */
 #include "cli/client.h"
 #include "cli/cmd/commands.h"
+#include "cli/protocol_text.h"
 #include "cli/remaining.h"
 #include "cli/waiting.h"
 #include "core/model/policy.h"
@@ -17,23 +18,43 @@ struct drain_options {
 	bool wait, force;
 };
 
-/* The daemon answers once it has stored the drain. The kernel gets weight 0 with its next pass. */
-static bool leaves_service(const char *run_dir, const struct backend *backend, struct mono end)
+/* What the daemon says about a backend after the order. */
+struct result {
+	bool out; /* the kernel gives it no new connections */
+	bool keeps_clients;
+	struct protocol_fates fates;
+};
+
+/* Returns false if the daemon does not answer. */
+static bool read_result(const char *run_dir, const struct backend *backend, struct result *ret)
 {
 	CLEANUP(free_p) char *path = backend_state_path(backend, CONDITION_QUIET);
 	struct err err;
 	json_t *answer;
 
-	while (client_get(run_dir, path, NULL, &answer, &err) >= 0) {
-		const bool out = json_is_true(json_object_get(answer, "ready")) &&
-				 !json_integer_value(json_object_get(answer, "inService"));
+	if (client_get(run_dir, path, NULL, &answer, &err) < 0)
+		return false;
+	ret->out = json_is_true(json_object_get(answer, "ready")) && !json_integer_value(json_object_get(answer, "inService"));
+	ret->keeps_clients = json_integer_value(json_object_get(answer, "keepsClients")) > 0;
+	protocols_note(&ret->fates, answer);
+	json_decref(answer);
+	return true;
+}
 
-		json_decref(answer);
-		if (out || mono_reached(end, mono_now()))
-			return out;
+/* --wait shows that itself, but flows count as moved only once their real server is gone. */
+static bool is_unconfirmed(const struct drain_options *o, const struct result *result)
+{
+	return !result->out && (!o->wait || protocols_delete(&result->fates));
+}
+
+/* The daemon answers the order once it has stored the drain. The kernel gets weight 0 with its next pass. */
+static struct result await_result(const struct drain_options *o, const struct backend *backend, struct mono end)
+{
+	struct result result = { 0 };
+
+	while (read_result(o->run_dir, backend, &result) && is_unconfirmed(o, &result) && !mono_reached(end, mono_now()))
 		(void)usleep(LOOK_US);
-	}
-	return false;
+	return result;
 }
 
 /* Returns false if the drain would leave a virtual server without a working backend. Other errors are left to the drain. */
@@ -63,36 +84,26 @@ static int print_unconfirmed(const struct backend *backend)
 	return put_sentence(line);
 }
 
-static bool keeps_clients(const char *run_dir, const struct backend *backend)
+/* result NULL: no Service has the backend. */
+static int print_result(const struct backend *backend, const struct result *result)
 {
-	CLEANUP(free_p) char *path = backend_state_path(backend, CONDITION_QUIET);
-	struct err err;
-	json_t *answer;
-	bool keeps;
-
-	if (client_get(run_dir, path, NULL, &answer, &err) < 0)
-		return false;
-	keeps = json_integer_value(json_object_get(answer, "keepsClients")) > 0;
-	json_decref(answer);
-	return keeps;
-}
-
-static int print_result(const char *run_dir, const struct backend *backend, bool known)
-{
-	CLEANUP(free_p) char *of = *backend->service ? xfmt(" --service %s", backend->service) : xstrdup("");
-	CLEANUP(free_p) char *line = NULL;
-	const char *what = "connections", *rest = "Open ones continue: `sluice drains` shows them.";
+	CLEANUP(text_fini) struct text line = { 0 };
+	const char *what = result && result->keeps_clients ? "clients" : "connections";
 	char at[BACKEND_TEXT];
 
-	if (!known) {
-		rest = "No Service has it now.";
-	} else if (keeps_clients(run_dir, backend)) {
-		what = "clients";
-		rest = "Clients with affinity stay, also with new connections, until it expires or a limit moves them: "
-		       "`sluice drains` counts them.";
-	}
-	line = xfmt("%s gets no new %s until `sluice undrain %s%s`. %s", backend_format(&backend->at, at), what, at, of, rest);
-	return put_sentence(line);
+	(void)backend_format(&backend->at, at);
+	text_add(&line, "%s gets no new %s until `sluice undrain %s%s%s`.", at, what, at, *backend->service ? " --service " : "",
+		 backend->service);
+	if (!result)
+		text_add(&line, " No Service has it now.");
+	else if (result->keeps_clients)
+		text_add(&line, " Clients with affinity stay, also with new connections, until it expires or a limit moves them: "
+				"`sluice drains` counts them.");
+	else
+		protocols_add_continuing(&result->fates, &line);
+	if (result)
+		protocols_add_deleted(&result->fates, &line);
+	return put_sentence(text_str(&line));
 }
 
 static int print_results(const struct drain_options *o, const struct backend_list *backends, const json_t *answer)
@@ -103,11 +114,15 @@ static int print_results(const struct drain_options *o, const struct backend_lis
 
 	for (size_t i = 0; i < backends->n && code == EXIT_DONE; i++) {
 		const bool known = json_integer_value(each ? json_array_get(each, i) : json_object_get(answer, "done")) > 0;
+		const struct backend *backend = &backends->v[i];
+		struct result result;
 
-		if (known && !o->wait && !leaves_service(o->run_dir, &backends->v[i], end)) /* --wait shows that itself */
-			code = print_unconfirmed(&backends->v[i]);
-		else
-			code = print_result(o->run_dir, &backends->v[i], known);
+		if (!known) {
+			code = print_result(backend, NULL);
+			continue;
+		}
+		result = await_result(o, backend, end);
+		code = is_unconfirmed(o, &result) ? print_unconfirmed(backend) : print_result(backend, &result);
 	}
 	return code;
 }
@@ -173,6 +188,8 @@ const struct command command_drain = {
 	.text = "Takes a backend out of service on this node until `sluice undrain`, whatever its EndpointSlice says. Its weight becomes 0:\n"
 		"new connections go to other backends, open ones continue. The drain survives restarts of sluice, but not of the node,\n"
 		"and applies to Services that are created later. It affects this node only.\n"
+		"UDP flows move at once, unless the Service has sluice/drain-udp. SCTP associations are cut, unless the daemon's\n"
+		"--drain-protocols includes sctp.\n"
 		"If the daemon has --drain-sessions=keep, clients with session affinity stay, and hold the wait.\n"
 		"Give a dual-stack server's addresses together: if one is refused, none is drained.",
 	.options.rows = rows,

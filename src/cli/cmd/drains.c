@@ -133,6 +133,7 @@ static void add_operator_drain(struct table *table, const json_t *by_operator)
 {
 	const char *service = member_text(by_operator, "service");
 	const json_t *left = json_object_get(by_operator, "limitSecondsLeft");
+	const double moved = member_number(by_operator, "udpFlowsMoved"), cut = member_number(by_operator, "sctpAssociationsCut");
 	CLEANUP(text_fini) struct text since = { 0 };
 	char span[SPAN_TEXT];
 
@@ -141,6 +142,10 @@ static void add_operator_drain(struct table *table, const json_t *by_operator)
 		text_add(&since, "; --limit ends in %s", seconds_format(left, span));
 	else if (json_is_number(left))
 		text_add(&since, "; --limit is reached");
+	if (moved > 0)
+		text_add(&since, "; moved %.0f UDP flow%s", moved, moved == 1 ? "" : "s");
+	if (cut > 0)
+		text_add(&since, "; cut %.0f SCTP association%s", cut, cut == 1 ? "" : "s");
 	table_row(table, (const char *[]){ member_text(by_operator, "backend"), *service ? service : "all", since.s });
 }
 

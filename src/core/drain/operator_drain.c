@@ -105,6 +105,8 @@ bool operator_drains_put(struct operator_drains *drains, const struct operator_d
 	struct operator_drain added = *drain;
 
 	added.first_at = i < drains->list.n ? drains->list.v[i].first_at : drain->since;
+	if (i < drains->list.n && !added.lost.udp && !added.lost.sctp)
+		added.lost = drains->list.v[i].lost;
 	if (i < drains->list.n)
 		memmove(&drains->list.v[i], &drains->list.v[i + 1], (--drains->list.n - i) * sizeof(*drain));
 	if (drains->list.n >= OPERATOR_DRAINS_MAX)

@@ -31,12 +31,19 @@ struct backend_list {
 /* The first that includes this real server; NULL: none. */
 const struct backend *backend_list_find(const struct backend_list *backends, const char *service, const struct rs_key *rs);
 
+/* What a backend loses at once, because the protocol does not drain and its real server is deleted. */
+struct lost_flows {
+	uint32_t udp;  /* flows, which move */
+	uint32_t sctp; /* associations, which are cut */
+};
+
 struct operator_drain {
 	struct backend backend;
 	struct mono since;
 	bool limited;      /* until replaces the limit of the Service or the node */
 	struct mono until; /* remaining connections are cut then; MONO_NEVER: no limit */
 	struct mono first_at; /* as since, but a repeated command keeps it. Set by operator_drains_put() */
+	struct lost_flows lost; /* a repeated command that finds none keeps it too. Not in the journal */
 };
 struct operator_drains {
 	VEC(struct operator_drain) list; /* the newest last; free(list.v) */

@@ -126,6 +126,7 @@ struct view_operator_drain {
 	int64_t age_ms;
 	bool limited;          /* the operator set a limit, so limit_left_ms is valid; otherwise the Service's or the node's limit applies */
 	int64_t limit_left_ms; /* < 0: no limit */
+	struct lost_flows lost;
 };
 /* A virtual server that a backend serves, and the others that would serve it without that one. */
 struct view_remaining {
@@ -134,6 +135,9 @@ struct view_remaining {
 	struct check check;            /* CHECK_NONE: none applies */
 	const struct rs_key *backends; /* the backend itself is the first */
 	size_t n;
+};
+struct view_protocols {
+	bool tcp, udp, sctp;
 };
 /* One backend. `sluice drain --wait` follows it. */
 struct view_backend {
@@ -148,6 +152,9 @@ struct view_backend {
 	size_t keeps_clients;  /* virtual servers in which clients with affinity may connect to it, whatever its weight */
 	size_t none_healthy;   /* virtual servers in which an operator drained it, and no healthy backend is in service */
 	struct drain_progress progress;
+	struct view_protocols draining_protocols; /* of its virtual servers that drain */
+	struct view_protocols deleting_protocols; /* of those that delete a backend at once */
+	struct lost_flows lost;                   /* by the operator drain of exactly this backend */
 	struct view_remaining *remaining;
 	size_t n_remaining;
 	struct view_drain *drains;

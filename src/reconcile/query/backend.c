@@ -23,6 +23,17 @@ static void count_vs(const struct backend_state *state, struct view_backend *ret
 	ret->keeps_clients += state->keeps_clients;
 }
 
+static void add_protocol(const struct reconcile *r, const struct seen_vs *vs, struct view_backend *ret)
+{
+	const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, NULL);
+	const bool drains = w ? w->drain.drains : vs->policy.drains;
+	struct view_protocols *protocols = drains ? &ret->draining_protocols : &ret->deleting_protocols;
+
+	protocols->tcp |= vs->key.proto == PROTO_TCP;
+	protocols->udp |= vs->key.proto == PROTO_UDP;
+	protocols->sctp |= vs->key.proto == PROTO_SCTP;
+}
+
 static bool was_known(const struct reconcile *r, const struct backend *backend)
 {
 	for (size_t i = 0; i < r->ended.n && i < PAST_DRAINS; i++)
@@ -50,6 +61,7 @@ static void add_verdict(const struct reconcile *r, const struct backend *backend
 		if (!operator_concerns(r, vs, backend))
 			continue;
 		ret->known = true;
+		add_protocol(r, vs, ret);
 		ret->none_healthy += ret->by_operator && none_is_healthy(r, vs);
 	}
 	ret->ready = !sum.unsure;
@@ -61,11 +73,12 @@ static void add_verdict(const struct reconcile *r, const struct backend *backend
 struct view_backend reconcile_backend(const struct reconcile *r, const struct backend_query *query, struct arena *arena)
 {
 	const struct drain_filter filter = { .backend = &query->backend };
-	struct view_backend view = {
-		.known = was_known(r, &query->backend),
-		.by_operator = operator_drains_find(&r->overrides.drains, query->backend.service, &query->backend.at),
-	};
+	const struct operator_drain *by_operator =
+		operator_drains_find(&r->overrides.drains, query->backend.service, &query->backend.at);
+	struct view_backend view = { .known = was_known(r, &query->backend), .by_operator = by_operator };
 
+	if (by_operator && backend_is(&query->backend, by_operator->backend.service, &by_operator->backend.at))
+		view.lost = by_operator->lost;
 	add_verdict(r, &query->backend, &view);
 	if (view.in_service)
 		remaining_view(r, &query->backend, arena, &view);
