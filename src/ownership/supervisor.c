@@ -136,10 +136,8 @@ static void note_answer(struct supervisor *s, bool succeeded, struct mono now)
 	if (!mono_set(s->unsure_since))
 		s->unsure_since = now;
 	s->facts.unsure_ms = s->asked.ms - s->unsure_since.ms;
-	if (s->facts.unsure_ms > most_ms) { /* the stall does not count for later answers either */
-		s->unsure_since = mono_after(s->unsure_since, s->facts.unsure_ms - most_ms);
+	if (s->facts.unsure_ms > most_ms)
 		s->facts.unsure_ms = most_ms;
-	}
 	if (s->facts.unsure_ms < OWNERSHIP_UNSURE_MS)
 		s->ask_again = mono_min(s->ask_again, mono_after(now, DOUBT_PAUSE_MS));
 }

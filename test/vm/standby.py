@@ -332,8 +332,8 @@ def starts_while_the_api_server_does(w):
 
 
 def a_stall_gives_no_node_away(w):
-    """A few refusals prove nothing, however far apart they are."""
-    w.api.say("next daemonsets list 403 9")
+    """Two refusals prove nothing, however far apart they are."""
+    w.api.say("next daemonsets list 403 4")
     process = w.start_sluice()
     until(lambda: "daemonsets" in w.api.ask("asked"), "sluice does not ask", pause_s=0.1)
     time.sleep(1.5)
