@@ -88,6 +88,17 @@ static void silence_does_not_contradict_the_table(void **state)
 	assert_has(&e.summary, " 10.0.0.1:514 3\n");
 }
 
+static void an_unexplained_weight_0_has_a_note(void **state)
+{
+	const char *conf = "virtual_server 192.0.2.1 514 {\nprotocol UDP\nreal_server 10.0.0.1 514 {\nweight 3\n"
+			   "inhibit_on_failure\nUDP_CHECK {\n}\n}\n}\n";
+	CLEANUP(exported_fini) struct exported e =
+		export_with("192.0.2.1:514/udp wrr\n 10.0.0.1:514 nat 0\n", conf, TRIAL_PASSED, "no error");
+
+	assert_false(e.loses);
+	assert_has(&e.notes, "the export cannot tell why");
+}
+
 static void only_a_real_redirect_has_a_note(void **state)
 {
 	CLEANUP(exported_fini) struct exported plain = export_with(IN, VIRTUAL(""), TRIAL_PASSED, "status 200");
@@ -140,6 +151,7 @@ int main(void)
 		cmocka_unit_test(a_server_that_an_operator_took_out_stays_out),
 		cmocka_unit_test(a_standby_that_checks_nothing_keeps_the_weights),
 		cmocka_unit_test(silence_does_not_contradict_the_table),
+		cmocka_unit_test(an_unexplained_weight_0_has_a_note),
 		cmocka_unit_test(only_a_real_redirect_has_a_note),
 		cmocka_unit_test(a_check_that_cannot_run_is_a_loss),
 		cmocka_unit_test(sorry_servers_are_not_tried),
