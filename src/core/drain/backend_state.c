@@ -35,7 +35,7 @@ struct drain_progress backend_state_progress(const struct backend_state *state)
 
 	if (state->use != BACKEND_OUT)
 		progress.hold = HOLD_IN_SERVICE;
-	else if (state->unsure && progress.hold == HOLD_NONE)
+	else if (progress.hold == HOLD_NONE && !backend_state_reached(state, CONDITION_DRAINED, 0))
 		progress.hold = HOLD_CHECKING;
 	return progress;
 }
