@@ -21,11 +21,12 @@ each Service that lists it as ready:
 
 - If the Service has a health check, the backend has to be passing, and one check has to begin and pass after the start of the
   command. That can take one *sluice/health-check-interval*.
-- Otherwise each TCP port has to answer a SYN from this node, at the backend's own address.
-- UDP and SCTP without a check cannot be tested. The command warns, and goes on.
+- Otherwise, or if an annotation of the check is wrong, each TCP port has to answer a SYN from this node, at the backend's own address.
+- UDP and SCTP without a check cannot be tested, and a plain *udp* check also passes a machine that is down. In both cases the
+  command warns, and goes on.
 
-Several addresses return together, or not at all. A backup succeeds without getting connections. If a backend fails again just
-after it has passed, the timeout can find it undrained and out of service; the command says so.
+Several addresses return together, or not at all. A backup succeeds without getting connections. A backend may fail again just after its
+drain has ended. The command then waits for it to recover; at the timeout, it says that the backend is no longer drained.
 
 # OPTIONS
 

@@ -475,7 +475,7 @@ bool checker_result(const struct checker *checker, const char *service, const st
 	if (!t)
 		return false;
 	*ret = (struct checked_result){
-		.kind = t->check.kind, .state = state_of(t), .since = t->verdict.since, .contradicted = t->verdict.against > 0,
+		.check = &t->check, .state = state_of(t), .since = t->verdict.since, .contradicted = t->verdict.against > 0,
 		.not_run = mono_set(t->not_run), .passed = t->passed, .answer = t->answer,
 	};
 	return true;

@@ -47,7 +47,7 @@ const char *checked_state_word(enum checked_state state);
 void checker_count(const struct checker *checker, uint64_t ret[CHECKED_STATES]); /* backends by state */
 
 struct checked_result {
-	enum check_kind kind;
+	const struct check *check; /* borrowed, like answer */
 	enum checked_state state;
 	struct mono since;  /* it has had that state */
 	bool contradicted;  /* by the last check, which is not enough to change it */

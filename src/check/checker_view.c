@@ -15,7 +15,7 @@ static const struct view_check *view_of(const struct checker *checker, struct ar
 		return NULL;
 	check = arena_alloc(arena, sizeof(*check));
 	*check = (struct view_check){
-		.kind = check_word(last.kind),
+		.kind = check_word(last.check->kind),
 		.state = checked_state_word(last.state),
 		.answer = arena_strdup(arena, last.answer),
 		.since_ms = mono_now().ms - last.since.ms,
@@ -85,9 +85,9 @@ void checker_comeback(const struct checker *checker, struct comeback *comeback, 
 		struct comeback_rs *server = &comeback->servers[i];
 		struct checked_result last;
 
-		if (!checker_result(checker, server->service, &server->rs, &last) || last.kind == CHECK_SUSPENDED)
+		if (!checker_result(checker, server->service, &server->rs, &last) || last.check->kind == CHECK_SUSPENDED)
 			continue;
-		server->test = TEST_CHECK;
+		server->test = check_silence_passes(last.check) ? TEST_WEAK_CHECK : TEST_CHECK;
 		if (mono_set(last.passed) && last.state == CHECKED_PASSING)
 			server->passed_ms = mono_now().ms - last.passed.ms;
 		if (!mono_set(last.passed) && *last.answer)

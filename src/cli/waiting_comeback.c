@@ -10,13 +10,15 @@
 #include <stdio.h>
 #include <string.h>
 
-#define SYN_MS 1500 /* a lost SYN is sent again after a second */
+#define SYN_MS 1000 /* the next round sends another */
 #define OBSTACLE_TEXT 512
+#define NOT_LISTED "no Service lists it as ready, with a weight above 0"
+#define WITHOUT_TEST "If it works for clients although it fails this test, run `sluice undrain` without --wait."
 
 struct notes {
 	struct mono asked_at;         /* before the last request */
 	char obstacle[OBSTACLE_TEXT]; /* "": none */
-	bool probe_fails;             /* that is the obstacle */
+	bool test_fails;              /* that is the obstacle */
 };
 
 static bool is_in(const json_t *server, enum comeback_state state)
@@ -78,17 +80,24 @@ static bool has_fresh_pass(const struct awaited *a, const json_t *server)
 	return json_is_integer(ago) && json_integer_value(ago) < notes->asked_at.ms - a->began.ms;
 }
 
+static bool is_checked(const json_t *server)
+{
+	return is_drained_with(server, TEST_CHECK) || is_drained_with(server, TEST_WEAK_CHECK);
+}
+
 static enum awaited_state judge_checks(const struct awaited *a)
 {
+	struct notes *notes = a->notes;
 	const json_t *server;
 	size_t i;
 
 	json_array_foreach(json_object_get(a->answer, "servers"), i, server) {
 		const char *service = member_text(server, "service"), *answer = member_text(server, "answer");
 
-		if (!is_drained_with(server, TEST_CHECK) || has_fresh_pass(a, server))
+		if (!is_checked(server) || has_fresh_pass(a, server))
 			continue;
-		if (*answer)
+		notes->test_fails = *answer;
+		if (notes->test_fails)
 			return wait_because(a, "the health check of %s fails: %s", service, answer);
 		return wait_because(a, "the next health check of %s has to pass", service);
 	}
@@ -121,7 +130,7 @@ static enum awaited_state send_probes(const struct awaited *a)
 		const struct check_trial *trial = trials.list.v[i];
 
 		if (trial->result != TRIAL_PASSED) {
-			notes->probe_fails = true;
+			notes->test_fails = true;
 			return wait_because(a, "port %u fails a probe: %s", trial->server.port, trial->answer);
 		}
 	}
@@ -132,7 +141,7 @@ static enum awaited_state take_works(struct awaited *a)
 {
 	struct notes *notes = a->notes;
 
-	notes->probe_fails = false;
+	notes->test_fails = false;
 	if (!is_ready(a))
 		return wait_because(a, "sluice is still reading the Services or the kernel");
 	if (!json_is_true(json_object_get(a->answer, "undrainable"))) {
@@ -141,7 +150,7 @@ static enum awaited_state take_works(struct awaited *a)
 		return AWAITED_FAILED;
 	}
 	if (!find_state(a, COMEBACK_DRAINED))
-		return wait_because(a, "no Service lists it as ready");
+		return wait_because(a, NOT_LISTED);
 	if (judge_checks(a) == AWAITED_PENDING)
 		return AWAITED_PENDING;
 	return send_probes(a);
@@ -149,7 +158,7 @@ static enum awaited_state take_works(struct awaited *a)
 
 static int print_works(const struct awaited *a)
 {
-	const json_t *untested = find_test(a, TEST_NONE);
+	const json_t *untested = find_test(a, TEST_NONE), *weak = find_test(a, TEST_WEAK_CHECK);
 	const char *proof = NULL;
 	CLEANUP(free_p) char *line = NULL;
 	char span[SPAN_TEXT];
@@ -157,6 +166,10 @@ static int print_works(const struct awaited *a)
 	if (untested)
 		say("warning: cannot test %s for %s (%s), so it returns there untested: give that Service a health check",
 		    a->name, member_text(untested, "virtualServer"), member_text(untested, "service"));
+	if (weak)
+		say("warning: cannot tell whether %s is up, because the udp check of %s also passes without a reply: "
+		    "give it a payload and sluice/health-check-text",
+		    a->name, member_text(weak, "service"));
 	if (find_test(a, TEST_CHECK))
 		proof = "has passed its health check";
 	else if (find_test(a, TEST_PROBE))
@@ -172,8 +185,6 @@ static void print_stays_drained(const struct awaited *a, const char *why)
 	const struct notes *notes = a->notes;
 
 	say("%s: %s, and stays drained: %s", a->name, why, *notes->obstacle ? notes->obstacle : "sluice does not answer");
-	if (notes->probe_fails)
-		say("if it works for clients, but not for this node at that address, run `sluice undrain` without --wait");
 }
 
 static enum awaited_state take_serves(struct awaited *a)
@@ -191,7 +202,7 @@ static enum awaited_state take_serves(struct awaited *a)
 	if (!is_ready(a))
 		return wait_because(a, "sluice is still reading the Services or the kernel");
 	if (!json_array_size(json_object_get(a->answer, "servers")))
-		return wait_because(a, "no Service lists it as ready");
+		return wait_because(a, NOT_LISTED);
 	for (size_t i = 0; i < ARRAY_SIZE(obstacles); i++) {
 		const json_t *server = find_state(a, obstacles[i].state);
 
@@ -229,6 +240,8 @@ static bool show(struct awaited *a)
 
 	if (!waited_s) /* most waits are over by then */
 		return false;
+	if (notes->test_fails)
+		waiting_hint(a->began, WITHOUT_TEST);
 	line = xfmt("%s: %s (%s)", a->name, notes->obstacle, span_format(waited_s * 1000, span));
 	waiting_show(a, notes->obstacle, line);
 	return true;

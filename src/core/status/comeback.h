@@ -12,9 +12,10 @@
 	X(COMEBACK_SERVING, "serving")
 enum comeback_state { COMEBACK_STATES(AS_ID) };
 
-#define COMEBACK_TESTS(X)                                    \
-	X(TEST_CHECK, "check") /* the daemon makes it */     \
-	X(TEST_PROBE, "probe") /* the command sends a SYN */ \
+#define COMEBACK_TESTS(X)                                                      \
+	X(TEST_CHECK, "check")           /* the daemon makes it */             \
+	X(TEST_WEAK_CHECK, "weak-check") /* the same, but silence passes it */ \
+	X(TEST_PROBE, "probe")           /* the command sends a SYN */         \
 	X(TEST_NONE, "none")
 enum comeback_test { COMEBACK_TESTS(AS_ID) };
 
@@ -28,7 +29,7 @@ struct comeback_rs {
 	struct rs_key rs;
 	enum comeback_state state;
 	enum comeback_test test;
-	/* Only with TEST_CHECK. */
+	/* Only with a check. */
 	int64_t passed_ms;  /* since the last check began, if that passed and the backend is not failing; otherwise -1 */
 	const char *answer; /* of the last check, if it did not pass; otherwise NULL */
 };

@@ -203,6 +203,11 @@ def the_command_says_what_it_cannot_do(world):
     world.expect("drain " + FIRST, 0)
     world.expect(f"undrain {FIRST}:80 --wait", 1, "wider drain")
     world.expect(f"undrain {FIRST} --wait", 0, "cannot test .*udp.*health check", "is back in service")
+    world.start({"sluice/health-check": "udp"}, ["UDP"])
+    with world.servers[FIRST].socket(kind=socket.SOCK_DGRAM) as silent:
+        silent.bind(("", 80))
+        world.expect("drain --force " + FIRST, 0)
+        world.expect(f"undrain {FIRST} --wait --timeout 1m", 0, "also passes without a reply")
     world.start(protocols=["TCP", "UDP"])
     world.expect(f"drain --force {FIRST} {SERVERS[1]}", 0)
     world.expect(f"undrain {FIRST} {SERVERS[1]} --wait --timeout 2s", 3, "refused", "none of these")
