@@ -2,7 +2,7 @@
 #include "daemon/firewall_fit.h"
 
 #include "base/log.h"
-#include "core/doctor/pickups.h"
+#include "core/doctor/flags_choice.h"
 #include "core/wanted/wanted.h"
 #include "kernel/inspect/director.h"
 #include "kernel/inspect/host_info.h"
@@ -23,7 +23,7 @@ static void choose(const struct host_info *host, uint8_t family, bool *shows_fla
 	if (choice == FLAGS_SHOWN && !*shows_flags) {
 		log_info("the firewall limits new %s packets and passes invalid ones, so direct routing uses that state", name);
 		*shows_flags = true;
-	} else if (choice == FLAGS_HIDDEN && *shows_flags) {
+	} else if ((choice == FLAGS_HIDDEN || choice == FLAGS_NEITHER) && *shows_flags) {
 		log_info("the firewall may now drop invalid %s packets, so direct routing uses the state new", name);
 		*shows_flags = false;
 	}
@@ -39,7 +39,7 @@ void firewall_fit_choose(const struct wanted *wanted, bool shows_flags[2])
 	struct host_info host;
 
 	host_info_read_running(true, NULL, &host);
-	if (shows_flags[0] || shows_flags[1] || firewall_may_thin_out_pickups(&host.foreign)) {
+	if (shows_flags[0] || shows_flags[1] || firewall_may_limit_acks(&host.foreign)) {
 		if (wanted)
 			wanted_each(wanted, add_method, &host);
 		else

@@ -1,4 +1,4 @@
-/* Chooses whether conntrack sees the true flags of direct routing, by what the firewalls pass (core/doctor/pickups.h). */
+/* Chooses whether conntrack sees the true flags of direct routing, by what the firewalls pass (doctor/flags_choice.h). */
 #pragma once
 #include "base/mono.h"
 

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "core/doctor/firewall_eval.h"
+#include "core/doctor/flags_choice.h"
 #include "core/doctor/pickups.h"
 
 #include <string.h>
@@ -375,6 +376,7 @@ void doctor_judge_foreign(const struct host_info *host_info, struct findings *re
 	if (!n)
 		findings_add(ret, DOCTOR_OK, xstrdup("packet filters"), xstrdup("no firewall blocks all Services"), NULL);
 	doctor_judge_pickups(host_info, ret);
+	doctor_note_flags(host_info, ret);
 	note_steering_ahead(host_info, ret);
 	if (host_info_forwards_replies(host_info))
 		judge_policy(foreign, forwarded, ret);

@@ -4,11 +4,10 @@
 
 #include "base/text.h"
 #include "core/doctor/firewall_eval.h"
-#include "core/doctor/pickups.h"
+#include "core/doctor/flags_choice.h"
 #include "core/wanted/filter_element.h"
 
 #include <string.h>
-#include <sys/socket.h>
 
 #define MASQUERADE_BIT 0x4000u        /* by default */
 #define UNTRACKED_STATES (64u | 256u) /* in nf_tables, and in the match "conntrack" of iptables */
@@ -136,12 +135,10 @@ static void note_reloads(const struct host_info *host_info, struct findings *ret
 
 static void note_limit_on_new(const struct host_info *host_info, struct findings *ret)
 {
-	if (!firewall_may_thin_out_pickups(&host_info->foreign))
-		return;
-	if (firewall_choose_flags(host_info, AF_INET) == FLAGS_SHOWN || firewall_choose_flags(host_info, AF_INET6) == FLAGS_SHOWN)
+	if (firewall_needs(host_info, FLAGS_SHOWN))
 		note("LimitOnNewPackets", "limit on new packets",
-		     "sluice will pass it by the state invalid, so with direct routing a client that reuses its port "
-		     "after a reset waits a second",
+		     "sluice will give the packets of direct routing the state invalid, to avoid it. A client that reuses its "
+		     "port after a reset then waits a second",
 		     "let the limit match only SYNs, as with --syn", ret);
 }
 

@@ -58,6 +58,26 @@ bool foreign_takes_requests(const struct foreign_rule *rule)
 	return !rule->no_requests && (!rule->states || rule->states >= CT_NEW); /* "untracked" has a higher bit */
 }
 
+bool foreign_names_service(const struct foreign_rule *rule)
+{
+	return rule->goal.to.bits || rule->goal.port_from;
+}
+
+bool foreign_comes_before_ipvs(const struct foreign_chain *chain, const struct vs_key *vs)
+{
+	if (!foreign_is_of_family(chain, vs->ip.family))
+		return false;
+	return chain->hook == HOOK_PREROUTING || (chain->hook == HOOK_INPUT && chain->priority <= IPVS_INPUT_PRIORITY);
+}
+
+bool firewall_may_untrack(const struct foreign *foreign, const struct vs_key *vs)
+{
+	for (size_t i = 0; i < foreign->rules.n; i++)
+		if (foreign->rules.v[i].verdict == FOREIGN_NOTRACK && foreign_may_match(foreign, &foreign->rules.v[i], vs))
+			return true;
+	return false;
+}
+
 struct walk {
 	const struct foreign *foreign;
 	const size_t *starts;    /* for each chain, the index of its first rule */
@@ -234,7 +254,7 @@ struct closed firewall_find_closed(const struct host_info *host_info, size_t bas
 struct reach {
 	struct walk *w;
 	enum { UNSEEN, ENDS, MAY_RETURN } *chains;
-	bool *rules;
+	uint32_t *ranks, n_reached;
 };
 
 /* An exception that names the destination is taken at its word, although it may be only for some devices or clients. */
@@ -262,8 +282,8 @@ static bool reach_chain(struct reach *r, size_t chain, unsigned depth)
 		r->w->steps++;
 		if (match == NEVER)
 			continue;
+		r->ranks[i] = ++r->n_reached;
 		comes_back = rule->verdict == FOREIGN_JUMP && reach_chain(r, rule->to, depth + 1);
-		r->rules[i] = true;
 		returns = returns || rule->verdict == FOREIGN_RETURN || (comes_back && rule->is_goto);
 		goes_on = (match == PERHAPS && !is_exception(r->w, rule)) || (comes_back && !rule->is_goto);
 	}
@@ -272,37 +292,38 @@ static bool reach_chain(struct reach *r, size_t chain, unsigned depth)
 	return returns || goes_on;
 }
 
-/* For each rule, and then for the policy: can it apply to the packet? owned: free(). */
-static bool *find_reached(struct walk *w, size_t base)
+/* As for firewall_follow_ack(). */
+static uint32_t *find_reached(struct walk *w, size_t base)
 {
 	const struct foreign *foreign = w->foreign;
-	struct reach r = { .w = w, .rules = xzalloc(foreign->rules.n + 1) };
+	struct reach r = { .w = w, .ranks = xzalloc((foreign->rules.n + 1) * sizeof(*r.ranks)) };
 
 	r.chains = xzalloc(foreign->chains.n * sizeof(*r.chains));
 	w->steps += foreign->rules.n / 100; /* for clearing and comparing the result */
-	r.rules[foreign->rules.n] = reach_chain(&r, base, 0);
+	if (reach_chain(&r, base, 0))
+		r.ranks[foreign->rules.n] = r.n_reached + 1;
 	free(r.chains);
-	return r.rules;
+	return r.ranks;
 }
 
-bool *firewall_follow_ack(const struct foreign *foreign, const size_t *starts, size_t base, const struct vs_key *vs,
-			  enum ct_state state)
+uint32_t *firewall_follow_ack(const struct foreign *foreign, const size_t *starts, size_t base, const struct vs_key *vs,
+			      enum ct_state state)
 {
 	return find_reached(&(struct walk){ .foreign = foreign, .starts = starts, .vs = vs, .ack_state = state }, base);
 }
 
-/* Like find_reached(), but only the rules that drop. */
+/* For each rule, and then for the policy: can it drop the packet? owned: free(). */
 static bool *find_drops(struct walk *w, size_t base, enum address_type type)
 {
-	bool *drops;
+	const struct foreign *foreign = w->foreign;
+	bool *drops = xzalloc(foreign->rules.n + 1);
+	CLEANUP(free_p) uint32_t *ranks = NULL;
 
 	w->type = type;
-	drops = find_reached(w, base);
-	for (size_t i = 0; i < w->foreign->rules.n; i++)
-		if (drops[i] && w->foreign->rules.v[i].verdict != FOREIGN_DROP)
-			drops[i] = false;
-	if (!w->foreign->chains.v[base].drops)
-		drops[w->foreign->rules.n] = false;
+	ranks = find_reached(w, base);
+	for (size_t i = 0; i < foreign->rules.n; i++)
+		drops[i] = ranks[i] && foreign->rules.v[i].verdict == FOREIGN_DROP;
+	drops[foreign->rules.n] = ranks[foreign->rules.n] && foreign->chains.v[base].drops;
 	return drops;
 }
 

@@ -15,7 +15,7 @@
  * bit. Packets that the node only forwards, as a standby does, are left alone.
  *
  * Some firewalls drop or limit new packets, and accept invalid ones. For those, conntrack sees the
- * true flags (kernel_traffic.shows_flags, core/doctor/pickups.h).
+ * true flags (kernel_traffic.shows_flags, core/doctor/flags_choice.h).
  *
  * CHAIN_KEEP_SOURCE (rules.c) keeps other programs' nat rules from the packets that IPVS sends on:
  * the server replies to their source.

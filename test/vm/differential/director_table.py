@@ -39,7 +39,7 @@ CHANGES = {
     "Connection limit": Change(lambda case, lost: case.talk is talks.many_at_once, "counts connections"),
     "Reload of the firewall": Change(lambda case, lost: case.talk is talks.reload_while_stopped, "are flushed", is_general=True),
     "Limit on new packets": Change(lambda case, lost: case.talk is talks.same_port_again and "works" not in lost,
-                                   "by the state invalid"),
+                                   "reuses its port"),
     "Forwarding": Change(lambda case, lost: case.talk is talks.past_the_director, "forward packets between its networks"),
     "Other sysctls": Change(lambda case, lost: case.talk is talks.settings, "early demux", is_general=True),
     "The director as a client": Change(lambda case, lost: case.client == "director" and "works" not in lost,

@@ -2,6 +2,7 @@
 #include "core/doctor/doctor.h"
 
 #include "base/text.h"
+#include "core/doctor/flags_choice.h"
 #include "core/doctor/pickups.h"
 #include "test/unit/support/unit.h"
 
@@ -221,55 +222,49 @@ static void a_rule_against_pickups_and_those_before_it(void **state)
 #define NO_SYN .vague = true, .no_syn = true, .only_no_syn = true
 #define PASS .verdict = FOREIGN_ACCEPT
 #define DROP .verdict = FOREIGN_DROP
+#define JUMP_ON .verdict = FOREIGN_JUMP, .to = 1
 #define NEW .states = CT_NEW
+#define INVALID .states = CT_INVALID
+#define VAGUE .vague = true
 
 static void the_flags_follow_the_state_that_passes(void **state)
 {
+	/* clang-format off */
 	static const struct {
 		const char *name;
-		struct foreign_rule rules[3];
-		size_t n;
-		bool policy_drops;
 		enum flags_choice choice;
+		bool policy_drops;
+		size_t n;
+		struct foreign_rule rules[4];
 	} cases[] = {
-		{ "a rate limit", { { DROP, NEW, LIMIT } }, 1, false, FLAGS_SHOWN },
-		{ "a limit that accepts", { { PASS, NEW, LIMIT }, { DROP, NEW } }, 2, false, FLAGS_SHOWN },
-		{ "a limit for SYNs", { { DROP, NEW, LIMIT, .no_ack = true } }, 1, false, FLAGS_EITHER },
-		{ "a limit for another port", { { DROP, NEW, LIMIT, PORT(22) } }, 1, false, FLAGS_EITHER },
-		{ "a limit for all states", { { DROP, LIMIT } }, 1, false, FLAGS_EITHER },
-		{ "a list of bad clients", { { DROP, NEW, .vague = true } }, 1, false, FLAGS_EITHER },
-		{ "a limit before an open port", { { DROP, NEW, LIMIT }, { PASS, PORT(80) } }, 2, true, FLAGS_SHOWN },
-		{ "a limit as the only opening", { { PASS, NEW, LIMIT } }, 1, true, FLAGS_HIDDEN },
-		{ "a limit, and no invalid packets",
-		  { { DROP, .states = CT_INVALID }, { DROP, NEW, LIMIT } },
-		  2,
-		  false,
-		  FLAGS_HIDDEN },
-		{ "a limit, and a closed device", { { PASS, NEW, LIMIT }, { DROP, .vague = true } }, 2, false, FLAGS_HIDDEN },
-		{ "a limit, and an inverted state",
-		  { { DROP, NEW, LIMIT }, { DROP, .vague = true, .vague_states = true } },
-		  2,
-		  false,
-		  FLAGS_HIDDEN },
-		{ "invalid packets of one device",
-		  { { DROP, NEW, LIMIT }, { DROP, .states = CT_INVALID, .vague = true } },
-		  2,
-		  false,
-		  FLAGS_HIDDEN },
-		{ "a port that is open on one device",
-		  { { PASS, NEW, .vague = true }, { DROP, NEW, NO_SYN }, { PASS, PORT(80), .vague = true } },
-		  3,
-		  true,
-		  FLAGS_SHOWN },
-		{ "another port for new packets",
-		  { { PASS, NEW, PORT(25) }, { DROP, NEW, NO_SYN }, { PASS, PORT(80) } },
-		  3,
-		  true,
-		  FLAGS_SHOWN },
-		{ "the port for new packets", { { PASS, NEW, PORT(80) }, { DROP, NEW, NO_SYN } }, 2, true, FLAGS_HIDDEN },
-		{ "a last rule that drops", { { PASS, NEW, PORT(80) }, { DROP } }, 2, false, FLAGS_HIDDEN },
-		{ "no invalid packets", { { DROP, .states = CT_INVALID } }, 1, false, FLAGS_HIDDEN },
+		{ "a rate limit", FLAGS_SHOWN, false, 1, { { DROP, NEW, LIMIT } } },
+		{ "a limit that accepts", FLAGS_SHOWN, false, 2, { { PASS, NEW, LIMIT }, { DROP, NEW } } },
+		{ "the same after a list of bad clients", FLAGS_SHOWN, false, 3,
+		  { { DROP, VAGUE }, { PASS, NEW, LIMIT }, { DROP, NEW } } },
+		{ "a limit for SYNs", FLAGS_EITHER, false, 1, { { DROP, NEW, LIMIT, .no_ack = true } } },
+		{ "a limit for another port", FLAGS_EITHER, false, 1, { { DROP, NEW, LIMIT, PORT(22) } } },
+		{ "a limit for all states", FLAGS_EITHER, false, 1, { { DROP, LIMIT } } },
+		{ "a list of bad clients", FLAGS_EITHER, false, 1, { { DROP, NEW, VAGUE } } },
+		{ "a limit before an open port", FLAGS_SHOWN, true, 2, { { DROP, NEW, LIMIT }, { PASS, PORT(80) } } },
+		{ "a limit as the only opening", FLAGS_NEITHER, true, 1, { { PASS, NEW, LIMIT } } },
+		{ "a limit, and no invalid packets", FLAGS_NEITHER, false, 2, { { DROP, INVALID }, { DROP, NEW, LIMIT } } },
+		{ "a limit, and a closed device", FLAGS_NEITHER, false, 2, { { PASS, NEW, LIMIT }, { DROP, VAGUE } } },
+		{ "a limit, and an inverted state", FLAGS_NEITHER, false, 2,
+		  { { DROP, NEW, LIMIT }, { DROP, VAGUE, .vague_states = true } } },
+		{ "invalid packets of one device", FLAGS_NEITHER, false, 2, { { DROP, NEW, LIMIT }, { DROP, INVALID, VAGUE } } },
+		{ "invalid packets of all but one device", FLAGS_NEITHER, false, 3,
+		  { { DROP, NEW, LIMIT }, { PASS, PORT(80), VAGUE }, { DROP, INVALID } } },
+		{ "a chain for some clients, and for new packets", FLAGS_NEITHER, true, 4,
+		  { { DROP, NEW, LIMIT }, { JUMP_ON, VAGUE }, { JUMP_ON, NEW }, { PASS, PORT(80), .chain = 1 } } },
+		{ "a port that is open on one device", FLAGS_SHOWN, true, 3,
+		  { { PASS, NEW, VAGUE }, { DROP, NEW, NO_SYN }, { PASS, PORT(80), VAGUE } } },
+		{ "another port for new packets", FLAGS_SHOWN, true, 3,
+		  { { PASS, NEW, PORT(25) }, { DROP, NEW, NO_SYN }, { PASS, PORT(80) } } },
+		{ "the port for new packets", FLAGS_HIDDEN, true, 2, { { PASS, NEW, PORT(80) }, { DROP, NEW, NO_SYN } } },
+		{ "a last rule that drops", FLAGS_HIDDEN, false, 2, { { PASS, NEW, PORT(80) }, { DROP } } },
+		{ "no invalid packets", FLAGS_HIDDEN, false, 1, { { DROP, INVALID } } },
 	};
+	/* clang-format on */
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct host_info s = director();
