@@ -33,7 +33,8 @@ exec busybox poweroff -f
 def ratios(sockets: list[int], first: int, flows: int) -> list[float]:
     """For each batch, its time as a multiple of the control's."""
     words = [BUILD / "bench/queries", *sockets, layout.DNS_ADDRESS, first, flows, 0]
-    batches = [list(map(int, line.split())) for line in subprocess.check_output(map(str, words), pass_fds=sockets).splitlines()]
+    said = subprocess.check_output([str(word) for word in words], pass_fds=sockets)
+    batches = [list(map(int, line.split())) for line in said.splitlines()]
     if any(lost or control_lost for _, lost, _, control_lost in batches):
         sys.exit("queries were lost")
     return [took / control for took, _, control, _ in batches]
