@@ -214,7 +214,7 @@ static void explain_delay(struct awaited *a)
 		notes->obstacle = hash;
 		waiting_note(a, text, line);
 	}
-	if (notes->now.open > 0 && notes->now.only_tcp)
+	if (!*obstacle && notes->now.open > 0 && notes->now.only_tcp)
 		waiting_hint(notes->changed_at,
 			     "Keep-alive clients may never close their connections. Stop the server gracefully, "
 			     "or give its connections a maximum age: see \"Restart a server\" in docs/drain.md.");
