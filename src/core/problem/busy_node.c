@@ -6,6 +6,7 @@
 #include <inttypes.h>
 
 #define LONG_CHAIN 8u     /* connections in an average bucket */
+#define LARGEST_BITS 20u
 #define MARK_MS 50000     /* less than two default sync periods */
 #define MANY_FAILURES 100 /* and at least one a second. A few come from races between CPUs, and their clients just send again */
 #define COUNTERS_PER_MS 25000u /* that the estimator adds up: bench/estimator */
@@ -13,8 +14,10 @@
 
 char *long_chains_advice(uint64_t connections, uint64_t buckets, unsigned bits)
 {
-	if (!buckets || connections / buckets < LONG_CHAIN || buckets >> bits)
+	if (!buckets || connections / buckets < LONG_CHAIN || buckets >> LARGEST_BITS)
 		return NULL;
+	if (connections >> bits >= LONG_CHAIN)
+		bits = LARGEST_BITS;
 	return xfmt("put \"options ip_vs conn_tab_bits=%u\" into /etc/modprobe.d/ip_vs.conf, "
 		    "or ip_vs.conn_tab_bits=%u on the kernel's command line, and reboot; "
 		    "if most connections are UDP flows, a shorter --ipvs-udp-timeout helps too",

@@ -2,8 +2,8 @@
 #pragma once
 #include "core/problem/problems.h"
 
-/* The remedy if IPVS's hash chains are long. bits: the size that sluice would choose.
- * NULL: they are short, or the table is that large already. owned: free() */
+/* The remedy if IPVS's hash chains are long. bits: the size that sluice would choose, which is advised if it suffices.
+ * NULL: they are short, or a larger table cannot be had. owned: free() */
 char *long_chains_advice(uint64_t connections, uint64_t buckets, unsigned bits);
 void long_chains_check(const struct problem_check *check, uint64_t connections, uint64_t buckets, unsigned bits);
 

@@ -2,6 +2,8 @@
 #include "core/problem/busy_node.h"
 #include "test/unit/support/unit.h"
 
+#include <string.h>
+
 static bool are_long(uint64_t connections, uint64_t buckets)
 {
 	CLEANUP(free_p) char *advice = long_chains_advice(connections, buckets, 18);
@@ -15,8 +17,15 @@ static void long_chains_count_if_there_is_a_remedy(void **state)
 	assert_true(are_long(32768, 4096));
 	assert_false(are_long(32768, 0));
 	assert_true(are_long(1 << 24, 1 << 17));
-	assert_false(are_long(1 << 24, 1 << 18));
 	assert_false(are_long(1 << 24, 1 << 20));
+}
+
+static void the_advised_table_is_large_enough(void **state)
+{
+	CLEANUP(free_p) char *usual = long_chains_advice(1 << 20, 4096, 18), *huge = long_chains_advice(1 << 21, 1 << 18, 18);
+
+	assert_non_null(strstr(usual, "conn_tab_bits=18"));
+	assert_non_null(strstr(huge, "conn_tab_bits=20"));
 }
 
 static bool stalls(uint64_t servers, unsigned cpus)
@@ -74,6 +83,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(long_chains_count_if_there_is_a_remedy),
+		cmocka_unit_test(the_advised_table_is_large_enough),
 		cmocka_unit_test(the_estimator_costs_servers_times_cpus),
 		cmocka_unit_test(only_recent_failures_count),
 		cmocka_unit_test(a_trickle_is_no_problem_with_any_sync_period),
