@@ -4,6 +4,7 @@
 #include "core/doctor/firewall_eval.h"
 #include "core/doctor/pickups.h"
 
+#include <sys/param.h>
 #include <sys/socket.h>
 
 #define STEPS_MAX 1000000u /* rules for all Services together */
@@ -117,11 +118,29 @@ static bool accepts_service(const struct foreign_rule *rule)
 	return rule->verdict == FOREIGN_ACCEPT && foreign_names_service(rule);
 }
 
+/* This also finds a drop in a chain that only some devices lead to. */
+static bool drops_invalid_first(const struct comparison *c)
+{
+	uint32_t drop = UINT32_MAX, accept = UINT32_MAX;
+
+	for (size_t i = 0; i < c->foreign->rules.n; i++) {
+		const struct foreign_rule *rule = &c->foreign->rules.v[i];
+
+		if (!c->if_invalid[i] || rule->from.bits)
+			continue;
+		if (accepts_service(rule))
+			accept = MIN(accept, c->if_invalid[i]);
+		if (drops_or_jumps(rule) && rule->states && !(rule->states & CT_NEW))
+			drop = MIN(drop, c->if_invalid[i]);
+	}
+	return drop < accept;
+}
+
 static bool harms_invalid(const struct comparison *c, const struct vs_key *vs)
 {
 	const struct openings openings = find_openings(c);
 
-	if (invalid_meets(c, has_vague_states))
+	if (invalid_meets(c, has_vague_states) || drops_invalid_first(c))
 		return true;
 	if (!openings.first || !closes_after(c, openings.first))
 		return false;

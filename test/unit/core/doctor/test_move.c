@@ -256,6 +256,8 @@ static void the_flags_follow_the_state_that_passes(void **state)
 		  { { DROP, NEW, LIMIT }, { PASS, PORT(80), VAGUE }, { DROP, INVALID } } },
 		{ "a chain for some clients, and for new packets", FLAGS_NEITHER, true, 4,
 		  { { DROP, NEW, LIMIT }, { JUMP_ON, VAGUE }, { JUMP_ON, NEW }, { PASS, PORT(80), .chain = 1 } } },
+		{ "invalid packets in the chain of one device", FLAGS_NEITHER, true, 4,
+		  { { DROP, NEW, LIMIT }, { JUMP_ON, VAGUE }, { PASS, PORT(80) }, { DROP, INVALID, .chain = 1 } } },
 		{ "a port that is open on one device", FLAGS_SHOWN, true, 3,
 		  { { PASS, NEW, VAGUE }, { DROP, NEW, NO_SYN }, { PASS, PORT(80), VAGUE } } },
 		{ "another port for new packets", FLAGS_SHOWN, true, 3,
