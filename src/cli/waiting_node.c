@@ -298,7 +298,9 @@ static void print_not_reached(const struct awaited *a, const char *why)
 
 	add_state(a, &state);
 	if (!is_ready(a->answer))
-		say("%s: %s; its state is unknown, because sluice is still reading the Services or the kernel", a->name, why);
+		say("%s: %s; its state is unknown, because sluice is still reading the Services or the kernel: "
+		    "see `sluice status`",
+		    a->name, why);
 	else if (use)
 		say("%s: %s; %s", a->name, why, use->advice);
 	else if (now->open > 0 && now->sessions < 1)

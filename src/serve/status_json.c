@@ -173,7 +173,7 @@ void status_add_verdict(struct text *text, const char *server, const json_t *pro
 	if (drained)
 		text_add(text, "%s may be stopped as far as this node knows: %s", server, words);
 	else if (strcmp(reason, WORD_OF(DRAIN_HOLDS, HOLD_IN_SERVICE)) == 0)
-		text_add(text, "%s is not drained: it still serves another port or Service", server);
+		text_add(text, "%s is not drained: another port or Service may still use it", server);
 	else
 		text_add(text, "%s is not drained: %s", server, words);
 }

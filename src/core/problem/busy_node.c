@@ -5,7 +5,7 @@
 
 #include <inttypes.h>
 
-#define LONG_CHAIN 8u     /* connections in an average bucket */
+#define LONG_CHAIN 8u /* connections in an average bucket */
 #define LARGEST_BITS 20u
 #define MARK_MS 50000     /* less than two default sync periods */
 #define MANY_FAILURES 100 /* and at least one a second. A few come from races between CPUs, and their clients just send again */
