@@ -46,13 +46,16 @@ static bool harms_new(const struct comparison *c)
 	return false;
 }
 
-static bool chain_may_accept(const struct comparison *c, size_t chain)
+/* ranks: if_new or if_invalid. A further jump may lead anywhere. */
+static bool may_lead_to(const struct comparison *c, const uint32_t *ranks, const struct foreign_rule *rule,
+			enum foreign_verdict verdict)
 {
 	const struct foreign *foreign = c->foreign;
 
-	for (size_t i = c->starts[chain]; i < foreign->rules.n && foreign->rules.v[i].chain == chain; i++)
-		if (c->if_new[i] &&
-		    (foreign->rules.v[i].verdict == FOREIGN_ACCEPT || foreign->rules.v[i].verdict == FOREIGN_JUMP))
+	if (rule->verdict != FOREIGN_JUMP)
+		return rule->verdict == verdict;
+	for (size_t i = c->starts[rule->to]; i < foreign->rules.n && foreign->rules.v[i].chain == rule->to; i++)
+		if (ranks[i] && (foreign->rules.v[i].verdict == verdict || foreign->rules.v[i].verdict == FOREIGN_JUMP))
 			return true;
 	return false;
 }
@@ -60,9 +63,7 @@ static bool chain_may_accept(const struct comparison *c, size_t chain)
 /* A jump counts itself, because some invalid packets may get to its chain in another way. */
 static bool opens(const struct comparison *c, const struct foreign_rule *rule)
 {
-	if (rule->verdict == FOREIGN_JUMP)
-		return chain_may_accept(c, rule->to);
-	return rule->verdict == FOREIGN_ACCEPT || (rule->verdict == FOREIGN_RETURN && rule->states);
+	return may_lead_to(c, c->if_new, rule, FOREIGN_ACCEPT) || (rule->verdict == FOREIGN_RETURN && rule->states);
 }
 
 static struct openings find_openings(const struct comparison *c)
@@ -118,29 +119,33 @@ static bool accepts_service(const struct foreign_rule *rule)
 	return rule->verdict == FOREIGN_ACCEPT && foreign_names_service(rule);
 }
 
-/* This also finds a drop in a chain that only some devices lead to. */
-static bool drops_invalid_first(const struct comparison *c)
+/* Is there a way around a drop of invalid packets? Then it is in a chain that only some devices lead to, and the two states
+ * seem to meet the same rules. */
+static bool drops_some_invalid(const struct comparison *c)
 {
-	uint32_t drop = UINT32_MAX, accept = UINT32_MAX;
+	uint32_t first_drop = UINT32_MAX, last_accept = 0;
 
+	if (!c->foreign->chains.v[c->base].drops)
+		last_accept = c->if_invalid[c->foreign->rules.n];
 	for (size_t i = 0; i < c->foreign->rules.n; i++) {
 		const struct foreign_rule *rule = &c->foreign->rules.v[i];
 
-		if (!c->if_invalid[i] || rule->from.bits)
+		if (!c->if_invalid[i])
 			continue;
-		if (accepts_service(rule))
-			accept = MIN(accept, c->if_invalid[i]);
-		if (drops_or_jumps(rule) && rule->states && !(rule->states & CT_NEW))
-			drop = MIN(drop, c->if_invalid[i]);
+		if (rule->verdict == FOREIGN_ACCEPT)
+			last_accept = MAX(last_accept, c->if_invalid[i]);
+		if (rule->states && !(rule->states & CT_NEW) && !rule->from.bits &&
+		    may_lead_to(c, c->if_invalid, rule, FOREIGN_DROP))
+			first_drop = MIN(first_drop, c->if_invalid[i]);
 	}
-	return drop < accept;
+	return first_drop < last_accept;
 }
 
 static bool harms_invalid(const struct comparison *c, const struct vs_key *vs)
 {
 	const struct openings openings = find_openings(c);
 
-	if (invalid_meets(c, has_vague_states) || drops_invalid_first(c))
+	if (invalid_meets(c, has_vague_states) || drops_some_invalid(c))
 		return true;
 	if (!openings.first || !closes_after(c, openings.first))
 		return false;

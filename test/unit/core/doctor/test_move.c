@@ -235,7 +235,7 @@ static void the_flags_follow_the_state_that_passes(void **state)
 		enum flags_choice choice;
 		bool policy_drops;
 		size_t n;
-		struct foreign_rule rules[4];
+		struct foreign_rule rules[5];
 	} cases[] = {
 		{ "a rate limit", FLAGS_SHOWN, false, 1, { { DROP, NEW, LIMIT } } },
 		{ "a limit that accepts", FLAGS_SHOWN, false, 2, { { PASS, NEW, LIMIT }, { DROP, NEW } } },
@@ -258,6 +258,11 @@ static void the_flags_follow_the_state_that_passes(void **state)
 		  { { DROP, NEW, LIMIT }, { JUMP_ON, VAGUE }, { JUMP_ON, NEW }, { PASS, PORT(80), .chain = 1 } } },
 		{ "invalid packets in the chain of one device", FLAGS_NEITHER, true, 4,
 		  { { DROP, NEW, LIMIT }, { JUMP_ON, VAGUE }, { PASS, PORT(80) }, { DROP, INVALID, .chain = 1 } } },
+		{ "the same after a rule for another device", FLAGS_NEITHER, true, 5,
+		  { { DROP, NEW, LIMIT }, { PASS, PORT(80), VAGUE }, { JUMP_ON, VAGUE }, { PASS, PORT(80) },
+		    { DROP, INVALID, .chain = 1 } } },
+		{ "a chain that only logs invalid packets", FLAGS_SHOWN, false, 2,
+		  { { JUMP_ON, INVALID }, { DROP, NEW, LIMIT } } },
 		{ "a port that is open on one device", FLAGS_SHOWN, true, 3,
 		  { { PASS, NEW, VAGUE }, { DROP, NEW, NO_SYN }, { PASS, PORT(80), VAGUE } } },
 		{ "another port for new packets", FLAGS_SHOWN, true, 3,
