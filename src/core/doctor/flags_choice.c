@@ -132,7 +132,7 @@ static bool drops_some_invalid(const struct comparison *c)
 
 		if (!c->if_invalid[i])
 			continue;
-		if (rule->verdict == FOREIGN_ACCEPT)
+		if (may_lead_to(c, c->if_invalid, rule, FOREIGN_ACCEPT))
 			last_accept = MAX(last_accept, c->if_invalid[i]);
 		if (rule->states && !(rule->states & CT_NEW) && !rule->from.bits &&
 		    may_lead_to(c, c->if_invalid, rule, FOREIGN_DROP))

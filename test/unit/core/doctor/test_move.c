@@ -235,7 +235,7 @@ static void the_flags_follow_the_state_that_passes(void **state)
 		enum flags_choice choice;
 		bool policy_drops;
 		size_t n;
-		struct foreign_rule rules[5];
+		struct foreign_rule rules[6];
 	} cases[] = {
 		{ "a rate limit", FLAGS_SHOWN, false, 1, { { DROP, NEW, LIMIT } } },
 		{ "a limit that accepts", FLAGS_SHOWN, false, 2, { { PASS, NEW, LIMIT }, { DROP, NEW } } },
@@ -261,6 +261,9 @@ static void the_flags_follow_the_state_that_passes(void **state)
 		{ "the same after a rule for another device", FLAGS_NEITHER, true, 5,
 		  { { DROP, NEW, LIMIT }, { PASS, PORT(80), VAGUE }, { JUMP_ON, VAGUE }, { PASS, PORT(80) },
 		    { DROP, INVALID, .chain = 1 } } },
+		{ "the same with one chain that accepts", FLAGS_NEITHER, true, 6,
+		  { { DROP, NEW, LIMIT }, { JUMP_ON, VAGUE }, { .verdict = FOREIGN_JUMP, .to = 2, VAGUE }, { JUMP_ON },
+		    { PASS, PORT(80), .chain = 1 }, { DROP, INVALID, .chain = 2 } } },
 		{ "a chain that only logs invalid packets", FLAGS_SHOWN, false, 2,
 		  { { JUMP_ON, INVALID }, { DROP, NEW, LIMIT } } },
 		{ "a port that is open on one device", FLAGS_SHOWN, true, 3,
@@ -277,6 +280,7 @@ static void the_flags_follow_the_state_that_passes(void **state)
 		struct host_info s = director();
 
 		s.foreign.chains.v[0].hook = HOOK_INPUT;
+		add_chain(&s, "checks", HOOK_NONE);
 		s.foreign.chains.v[0].drops = cases[i].policy_drops;
 		host_info_add_method(&s, &s.director.table.v[0].vs, true);
 		for (size_t k = 0; k < cases[i].n; k++)
