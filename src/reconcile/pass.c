@@ -88,3 +88,8 @@ bool pass_is_remote(const struct reconcile *r, const struct seen_rs *rs)
 {
 	return rs->attrs.weight && !forwarding_is_direct(&rs->attrs.forwarding) && !ips_have(r->facts.now.own, &rs->key.ip);
 }
+
+bool service_is_asked(const char *asked, const char *service)
+{
+	return !asked || (service && strcmp(asked, service) == 0);
+}

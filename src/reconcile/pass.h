@@ -292,7 +292,7 @@ void operator_view(const struct reconcile *r, struct view *view);
 /* Does the virtual server have a real server of this backend, or want one? */
 bool operator_concerns(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend);
 
-/* query/view.c */
+/* pass.c */
 bool service_is_asked(const char *asked, const char *service); /* asked: NULL for all. service: NULL if it is unknown */
 
 /* query/drains.c. service, backend: only of this one; NULL: of all */
@@ -311,7 +311,7 @@ void holders_add(const struct reconcile *r, struct view_drain *drains, size_t n,
 struct backend_state backend_state_in(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend);
 void servers_view(const struct reconcile *r, struct view *view); /* sets the server of each of its drains */
 
-/* query/lost_flows.c: what a drain of the backend would end at once. Asks the kernel. */
+/* lost_flows.c: what a drain of the backend would end at once. Asks the kernel. */
 struct lost_flows lost_flows_count(const struct reconcile *r, const struct backend *backend);
 
 /* query/remaining.c */

@@ -22,11 +22,6 @@ static int view_vs_cmp(const void *a, const void *b)
 	return vs_cmp(&((const struct view_vs *)a)->key, &((const struct view_vs *)b)->key);
 }
 
-bool service_is_asked(const char *asked, const char *service)
-{
-	return !asked || (service && strcmp(asked, service) == 0);
-}
-
 static int view_rs_cmp(const void *a, const void *b)
 {
 	return rs_cmp(a, &((const struct view_rs *)b)->key);
