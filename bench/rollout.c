@@ -32,7 +32,9 @@ static void look(void *ctx, struct backend_state *uses, size_t n)
 	const struct nodes_played *p = ctx;
 
 	for (size_t i = 0; i < n; i++)
-		uses[i] = (struct backend_state){ .at = uses[i].at, .use = mono_reached(p->done, mono_now()) ? BACKEND_OUT : BACKEND_SERVES };
+		uses[i] = (struct backend_state){
+			.at = uses[i].at, .use = mono_reached(p->done, mono_now()) ? BACKEND_OUT : BACKEND_SERVES,
+		};
 }
 
 static bool no_pod(void *ctx, const struct ip *ip, struct ips *ret)

@@ -4,4 +4,5 @@
 
 /* Fills host_info->director, after host_info_read(). It stays empty if sluice or kube-proxy serves, or if IPVS cannot be read. */
 void director_read(struct host_info *host_info);
-void director_read_methods(struct host_info *host_info); /* direct and has_nat, whoever serves the table */
+/* Sets direct and has_nat from the kernel's IPVS table, even if sluice already serves it. */
+void director_read_methods(struct host_info *host_info);
