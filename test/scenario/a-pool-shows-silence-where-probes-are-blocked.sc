@@ -1,4 +1,4 @@
-# No probe reaches a remote pod, and no Node is known. But the policy has admitted the open connection.
+# No probe reaches a remote pod, and no Node is known. But the policy has admitted the open connection, and a new one fails too.
 no-fault it lasts long, and its deletion is like any other at a limit
 option second-try on
 option keep-idle on
@@ -10,7 +10,9 @@ connect pool 10.96.0.10:80/tcp to 10.1.0.5:8080
 mute 10.1.0.5:8080
 probes lost 10.1.0.5
 report 10.96.0.10:80/tcp 10.1.0.5:8080 data
-run 10s
+run 2s
+report 10.96.0.10:80/tcp 10.1.0.5:8080 sent
+run 8s
 expect ops none
 run 6s
 expect ops rs-zero 10.1.0.5:8080
@@ -25,6 +27,7 @@ run 1s
 expect problem none
 mute 10.1.0.5:8080
 report 10.96.0.10:80/tcp 10.1.0.5:8080 data from 10.1.9.1
+report 10.96.0.10:80/tcp 10.1.0.5:8080 from 10.1.9.1
 run 40s
 expect conn pool open
 run 4s

@@ -1,6 +1,7 @@
 /* The statements for events: one function and one row of the table each. */
 #include "scenario/statement.h"
 
+#include <inttypes.h>
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -114,6 +115,25 @@ static bool st_connect(struct play *p, char **a, size_t n)
 	if (EVENTUALLY(p, connects(p, a[0], client, &vs, to + 1 < n ? &want : NULL)) || p->faulted)
 		return true;
 	return play_fail(p, "%s was not accepted as expected: %s", a[0], fake_conn_word(p->w.fake, a[0]));
+}
+
+/* pool N VS [lost] */
+static bool st_pool(struct play *p, char **a, size_t n)
+{
+	struct vs_key vs;
+	int64_t count;
+
+	if (!play_need(p, n, 2) || !word_number(p, a[0], &count) || !word_vs(p, a[1], &vs))
+		return false;
+	for (int64_t i = 0; i < count; i++) {
+		CLEANUP(free_p) char *name = xfmt("pool%" PRId64, i);
+
+		if (!connects(p, name, "pool", &vs, NULL))
+			return play_fail(p, "%s was not accepted", name);
+		if (n > 2 && word_is(a[2], "lost"))
+			(void)fake_trouble(p->w.fake, name, FAKE_LOST);
+	}
+	return true;
 }
 
 static bool st_straggler(struct play *p, char **a, size_t n)
@@ -363,7 +383,7 @@ static const struct {
 	{ "foreign", st_foreign },     { "quietly", st_quietly },       { "ours", st_ours },           { "theirs", st_theirs },
 	{ "fail", st_fail },           	{ "silent", st_silent },       { "die", st_die },               { "heal", st_heal },           { "interrupt", st_interrupt },
 	{ "skip-row", st_skip_row },   { "repeat-row", st_repeat_row }, { "restart", st_restart },     { "at", st_at },
-	{ "old-mark", st_old_mark },
+	{ "old-mark", st_old_mark },   { "pool", st_pool },
 	{ "journal", st_journal },     { "node", st_node },             { "operator", st_operator },   { "check", st_check },            { "expect", play_expect },
 };
 

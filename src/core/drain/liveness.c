@@ -21,6 +21,7 @@ struct liveness liveness_begin(struct silence *silence, struct mono now)
 		.silence = silence,
 		.suspect_at = MONO_NEVER,
 		.due = now,
+		.tested_at = MONO_NEVER,
 		.counted_since = MONO_NEVER,
 		.next_count = MONO_NEVER,
 		.prompted_at = MONO_NEVER,
@@ -77,6 +78,13 @@ struct mono liveness_silent_since(const struct liveness *l)
 	if (l->state < LIVENESS_SILENT || !mono_set(l->silence->since))
 		return MONO_NEVER;
 	return (struct mono){ MAX(l->silence->since.ms, l->counted_since.ms) };
+}
+
+bool liveness_was_silent_at(const struct liveness *l, struct mono at)
+{
+	const struct mono since = liveness_silent_since(l);
+
+	return mono_set(since) && at.ms >= since.ms;
 }
 
 struct mono liveness_dead_at(const struct liveness *l)
@@ -144,7 +152,22 @@ static struct mono limit_end(const struct liveness *l, const struct liveness_set
 
 	if (!mono_set(since) || !mono_set(s->limit_from))
 		return MONO_NEVER;
+	if (s->tests_each && !liveness_was_silent_at(l, l->tested_at))
+		return MONO_NEVER;
 	return (struct mono){ MAX(since.ms, s->limit_from.ms) + s->limit_ms };
+}
+
+static void confirm(struct liveness *l, const struct liveness_settings *s, struct mono now)
+{
+	l->due = now;
+	if (!mono_reached(limit_end(l, s), now)) {
+		set_state(l, LIVENESS_SILENT);
+	} else if (s->tests_each && l->untracked) {
+		liveness_give_up(l, s, DOUBT_UNTRACKED, now);
+	} else {
+		set_state(l, LIVENESS_DEAD);
+		l->silence->dead_at = now;
+	}
 }
 
 void liveness_walked(struct liveness *l, const struct liveness_settings *s, struct mono now)
@@ -159,8 +182,8 @@ void liveness_walked(struct liveness *l, const struct liveness_settings *s, stru
 		l->marked_at = now;
 		break;
 	case LIVENESS_CONFIRMING:
-		set_state(l, mono_reached(limit_end(l, s), now) ? LIVENESS_DEAD : LIVENESS_SILENT);
-		break;
+		confirm(l, s, now);
+		return;
 	case LIVENESS_UNKNOWN:
 	case LIVENESS_ALIVE:
 	case LIVENESS_TESTING:

@@ -10,7 +10,7 @@
 	X(SIGN_ICMP, "unreachable")        /* in answer to a SYN; for UDP: port unreachable */          \
 	X(SIGN_UNANSWERED, "unanswered")   /* a repeated SYN, or a SIGN_SENT without a SIGN_HEARD */    \
 	X(SIGN_SENT, "sent")               /* a SYN, data or a datagram, whose answer may yet come */   \
-	X(SIGN_HEARD, "heard")             /* the backend's next packet, to any client */
+	X(SIGN_HEARD, "heard")             /* a packet of the backend, to any client */
 enum sign { SIGNS(AS_ID) SIGN_COUNT };
 
 /* The packet filter reports a sample of connections, not each one. */

@@ -5,7 +5,15 @@
 
 void outliers_fini(struct outliers *o)
 {
-	struct map *owners[] = { &o->tcp, &o->udp, &o->nodes, &o->samples[0], &o->samples[1], &o->one_way_nodes };
+	struct map *owners[] = {
+		&o->tcp,
+		&o->udp,
+		&o->nodes,
+		&o->one_way_nodes,
+		&o->samples[SAMPLES_NEW],
+		&o->samples[SAMPLES_OPEN],
+		&o->samples[SAMPLES_UDP],
+	};
 	void *entry;
 
 	for (size_t i = 0; i < ARRAY_SIZE(owners); i++) {

@@ -12,6 +12,8 @@
 #define PROBE_GAP_MS 200     /* between the first probes: one lost packet proves nothing */
 #define PROBE_PERIOD_MS 1000 /* between later ones */
 
+enum { SAMPLES_NEW, SAMPLES_OPEN, SAMPLES_UDP, SAMPLE_KINDS }; /* the first two: TCP connections */
+
 struct outliers { /* {0} is empty */
 	/* The user sets now before each call, and the others before a run. */
 	struct mono now;
@@ -21,16 +23,16 @@ struct outliers { /* {0} is empty */
 	struct targets (*backends_of)(void *ctx, const struct vs_key *vs); /* as targets_of() */
 	void *ctx;
 
-	struct map samples[2];           /* of samples.h, for TCP and UDP: one for each backend at most, the oldest first */
-	struct map one_way_nodes;        /* of udp_health.h */
-	struct map tcp, udp;             /* by address. Each entry begins with a struct outlier */
-	struct map nodes, failing_nodes; /* by number: all other nodes, and some of those */
-	uint64_t here;                   /* this node, as in struct slice_endpoint */
-	struct mono due, unknown_due;    /* the next run, and the next probe of an unknown node */
-	uint64_t ejections;              /* since the start */
-	size_t n_verdicts;               /* that are not {0} */
-	bool has_verdict[SLICE_BUCKETS]; /* some endpoint in that bucket */
-	bool changed[SLICE_BUCKETS];     /* a verdict there is new. The user clears it */
+	struct map samples[SAMPLE_KINDS]; /* of samples.h: one of a kind for each backend at most, the oldest first */
+	struct map one_way_nodes;         /* of udp_health.h */
+	struct map tcp, udp;              /* by address. Each entry begins with a struct outlier */
+	struct map nodes, failing_nodes;  /* by number: all other nodes, and some of those */
+	uint64_t here;                    /* this node, as in struct slice_endpoint */
+	struct mono due, unknown_due;     /* the next run, and the next probe of an unknown node */
+	uint64_t ejections;               /* since the start */
+	size_t n_verdicts;                /* that are not {0} */
+	bool has_verdict[SLICE_BUCKETS];  /* some endpoint in that bucket */
+	bool changed[SLICE_BUCKETS];      /* a verdict there is new. The user clears it */
 };
 void outliers_fini(struct outliers *o);
 /* Have ms passed since then? If not, asks for a run when they have. True for MONO_NEVER. */

@@ -1,4 +1,4 @@
-/* A map keeps the order of its entries, so each protocol's map is also the queue of its timers. */
+/* A map keeps the order of its entries, so each map is also the queue of its timers. */
 #include "core/health/samples.h"
 
 /* Longer than a delayed ACK, and than a client waits to repeat its SYN, which is reported by itself. */
@@ -11,7 +11,9 @@ struct sample {
 
 static struct map *queue_of(struct outliers *o, const struct report *report)
 {
-	return &o->samples[report->vs.proto == PROTO_UDP];
+	if (report->vs.proto == PROTO_UDP)
+		return &o->samples[SAMPLES_UDP];
+	return &o->samples[report->established ? SAMPLES_OPEN : SAMPLES_NEW];
 }
 
 static bool is_for(const void *sample, const void *rs)
@@ -41,12 +43,23 @@ void samples_add(struct outliers *o, const struct report *sent)
 	map_add(queue_of(o, sent), &sample->sent.rs, sizeof(sample->sent.rs), sample);
 }
 
-void samples_settle(struct outliers *o, const struct report *other)
+static void settle(struct outliers *o, const struct report *other)
 {
 	struct sample *sample = find(o, other);
 
 	if (sample)
 		drop(o, sample);
+}
+
+/* New and open connections fail for different reasons, but a packet of the backend answers both. */
+void samples_settle(struct outliers *o, const struct report *other)
+{
+	struct report twin = *other;
+
+	settle(o, other);
+	twin.established = !other->established;
+	if (other->sign != SIGN_UNANSWERED && other->sign != SIGN_ICMP)
+		settle(o, &twin);
 }
 
 bool samples_take_unanswered(struct outliers *o, struct report *ret)

@@ -6,6 +6,6 @@
 #include "core/health/outliers.h"
 
 void samples_add(struct outliers *o, const struct report *sent);
-void samples_settle(struct outliers *o, const struct report *other); /* any other report of its backend says more */
+void samples_settle(struct outliers *o, const struct report *other); /* another report of its backend says more */
 /* Takes a sample that has waited long enough. False: there is none. */
 bool samples_take_unanswered(struct outliers *o, struct report *ret);

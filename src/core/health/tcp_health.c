@@ -2,50 +2,23 @@
 #include "core/health/tcp_health.h"
 
 #include "core/health/failed_clients.h"
+#include "core/health/outage.h"
 
 #include <sys/param.h>
 
 #define SILENT_PROBES 4 /* counted instead of time, which also passes while sluice is stalled */
 #define SIBLINGS 16
-#define SIBLINGS_AGAIN 4       /* after a round that has proved nothing */
-#define RETRY_MS 3000          /* until waiting clients have repeated their SYN */
-#define TRIAL_MS 10000         /* at most, while open connections show the silence */
-#define EJECTION_MS 15000      /* probes will probably show its return sooner … */
-#define EJECTION_BLIND_MS 3000 /* … unless a policy blocks them */
-#define EJECTION_BRIEF_MS 1500 /* the first one then, if clients got errors: they repeat their SYN within a second */
+#define SIBLINGS_AGAIN 4 /* after a round that has proved nothing */
+#define RETRY_MS 3000    /* until waiting clients have repeated their SYN */
+#define TRIAL_MS 10000   /* at most, while open connections show the silence */
 
 enum tcp_state { HEALTHY, SUSPECT, UNPROVEN, EJECTED, HALF_OPEN, COMPARED, SKIPPED };
 enum tcp_event { SUCCESS, FAILURE, CONFIRMED, TIMEOUT, SIBLING_FAILS, FAILS_ALIKE };
-
-/* Why no policy explains the failures. The weakest comes first. */
-enum proof {
-	PROOF_NONE,
-	PROOF_MASQUERADED, /* one may, but it would block all clients of a virtual server that masquerades */
-	PROOF_CLIENT,      /* it admits that client, here or at a sibling */
-	PROOF_SIBLING,     /* probes get through to a sibling, but only the node's own address has been reset here */
-	PROOF_FULL,        /* probes get through, or open connections have long been ignored */
-};
 
 struct probes {
 	struct mono sent_at;
 	enum answer answer; /* the last one */
 	unsigned missed;    /* since then */
-};
-
-/* What clients have met since the backend became suspect. */
-struct outage {
-	struct mono first, last;
-	struct mono shown_at; /* when open connections last showed its silence */
-	struct vs_key vs;     /* of the last failure */
-	enum sign sign;       /* likewise */
-	enum proof proof;
-	unsigned ejections;
-	bool firm;
-	bool sticky_may_move;
-	bool reported;      /* one of them was no sample */
-	bool established;   /* one of them was on an open connection */
-	bool unmasqueraded; /* one of them has another address than the probes */
-	bool masquerades;   /* one of their virtual servers does */
 };
 
 struct siblings {
@@ -61,12 +34,15 @@ struct tcp_backend {
 	bool admits_probes; /* it has accepted one */
 	struct probes probes;
 	struct outage outage;
+	unsigned ejections;   /* in this outage */
+	struct mono shown_at; /* when open connections last showed its silence */
 	struct failed_clients clients;
 	struct siblings siblings;
 };
 static const struct tcp_backend blank = {
 	.served_at = { -1 },
-	.outage = { .first = { -1 }, .last = { -1 }, .shown_at = { -1 } },
+	.outage = OUTAGE_NONE,
+	.shown_at = { -1 },
 };
 
 static enum tcp_state next_state(const struct tcp_backend *b, enum tcp_event event)
@@ -104,7 +80,7 @@ static enum tcp_state next_state(const struct tcp_backend *b, enum tcp_event eve
 		if (event == FAILURE)
 			return EJECTED;
 		if (event == TIMEOUT)
-			return b->outage.ejections ? HALF_OPEN : HEALTHY;
+			return b->ejections ? HALF_OPEN : HEALTHY;
 	}
 	return b->state;
 }
@@ -124,11 +100,14 @@ static void handle(struct outliers *o, struct tcp_backend *b, enum tcp_event eve
 		b->probes = (struct probes){ .sent_at = MONO_NEVER };
 	if (event == FAILURE)
 		b->siblings = (struct siblings){ .wanted = b->state == UNPROVEN ? SIBLINGS_AGAIN : SIBLINGS };
-	if (next == HEALTHY || next == SUSPECT)
+	if (next == HEALTHY || next == SUSPECT) {
 		b->outage = blank.outage;
+		b->ejections = 0;
+		b->shown_at = MONO_NEVER;
+	}
 	if (next == SKIPPED)
 		b->outage.proof = PROOF_FULL;
-	if (next == EJECTED && ++b->outage.ejections == 1)
+	if (next == EJECTED && ++b->ejections == 1)
 		o->ejections++;
 	b->base.expired = b->state == HALF_OPEN && event == TIMEOUT;
 	b->state = next;
@@ -145,22 +124,21 @@ static bool is_long_silent(const struct outliers *o, const struct tcp_backend *b
 	return silence_is_shown(silence(o, b), o->now) && o->now.ms - silence(o, b)->since.ms >= FIRM_MS;
 }
 
+static const struct permits *permits(const struct tcp_backend *b)
+{
+	return proof_permits(b->outage.proof);
+}
+
 static bool needs_trial(struct outliers *o, const struct tcp_backend *b)
 {
-	const struct mono failed_at = { MAX(b->base.entered_at.ms, b->outage.shown_at.ms) };
-	const bool blind = b->outage.proof == PROOF_CLIENT || b->outage.proof == PROOF_SIBLING;
-	int64_t ms = blind ? EJECTION_BLIND_MS : EJECTION_MS;
+	const struct mono failed_at = { MAX(b->base.entered_at.ms, b->shown_at.ms) };
 
 	if (silence(o, b)->heard_at.ms > b->base.entered_at.ms && !silence_is_shown(silence(o, b), o->now))
 		return true;
 	/* After a reboot, its firewall may drop only the old connections. */
-	if (outliers_elapsed(o, b->base.entered_at, EJECTION_MAX_MS))
+	if (outliers_elapsed(o, b->base.entered_at, permits(b)->trial_max_ms))
 		return true;
-	if (blind && b->outage.ejections == 1 && b->outage.sign != SIGN_UNANSWERED)
-		ms = EJECTION_BRIEF_MS;
-	for (unsigned i = 1; i < b->outage.ejections && ms < EJECTION_MAX_MS; i++)
-		ms *= 2;
-	return outliers_elapsed(o, failed_at, ms);
+	return outliers_elapsed(o, failed_at, outage_trial_ms(&b->outage, b->ejections));
 }
 
 static bool times_out(struct outliers *o, const struct tcp_backend *b)
@@ -169,8 +147,9 @@ static bool times_out(struct outliers *o, const struct tcp_backend *b)
 	case HEALTHY:
 		return outliers_elapsed(o, b->base.entered_at, REPORT_BACKEND_MS);
 	case UNPROVEN:
-	case HALF_OPEN: /* the packet filter would no longer report a success */
-		return outliers_elapsed(o, b->outage.last, REPORT_BACKEND_MS);
+		return outliers_elapsed(o, b->outage.last, REPORT_BACKEND_MS); /* then not each success is reported */
+	case HALF_OPEN:
+		return outliers_elapsed(o, b->outage.last, REPORT_BACKEND_MS) && !silence_is_shown(silence(o, b), o->now);
 	case SUSPECT:
 	case SKIPPED:
 		return outliers_elapsed(o, b->base.entered_at, RETRY_MS);
@@ -184,14 +163,16 @@ static bool times_out(struct outliers *o, const struct tcp_backend *b)
 
 static struct ejected verdict_of(const struct tcp_backend *b)
 {
-	struct ejected verdict = { .cause = EJECTED_SILENT, .firm = b->outage.firm, .on_trial = b->state == HALF_OPEN };
+	struct ejected verdict = { .cause = EJECTED_SILENT, .on_trial = b->state == HALF_OPEN };
 
 	if (b->state == HEALTHY || b->state == COMPARED)
 		return (struct ejected){ 0 };
 	if (b->state == SUSPECT || b->state == UNPROVEN)
 		return (struct ejected){ .unproven = !b->admits_probes }; /* otherwise a probe is about to tell */
-	verdict.unproven = b->outage.proof == PROOF_MASQUERADED;
-	verdict.blind = !b->outage.sticky_may_move;
+	verdict.unproven = permits(b)->divert == DIVERT_MASQUERADED;
+	verdict.firm = b->outage.backups_serve;
+	verdict.blind = !b->outage.affinity_moves;
+	verdict.needs_tests = permits(b)->cut == CUT_TESTED;
 	if (b->probes.answer == ANSWER_REFUSED || b->outage.sign == SIGN_RESET)
 		verdict.cause = EJECTED_REFUSES;
 	else if (b->probes.answer || b->outage.sign == SIGN_ICMP)
@@ -199,31 +180,16 @@ static struct ejected verdict_of(const struct tcp_backend *b)
 	return verdict;
 }
 
-/* The first client had waited a second before it was reported. */
-static bool has_lasted(const struct outage *outage)
+/* Only a stronger proof ends such a trial. */
+static bool is_on_lasting_trial(const struct tcp_backend *b)
 {
-	return outage->last.ms - outage->first.ms >= FIRM_MS - 1000;
-}
-
-static void note_failure(struct outage *outage, const struct report *report, bool masquerades, struct mono now)
-{
-	outage->first = mono_min(outage->first, now);
-	outage->last = now;
-	outage->vs = report->vs;
-	outage->sign = report->sign;
-	outage->reported = outage->reported || !report->sampled;
-	outage->established = outage->established || report->established;
-	outage->unmasqueraded = outage->unmasqueraded || !report->masqueraded;
-	outage->masquerades = outage->masquerades || masquerades;
-	if (report->sign == SIGN_RESET || has_lasted(outage))
-		outage->firm = true;
+	return b->state == HALF_OPEN && !permits(b)->ejects_again;
 }
 
 /* The first refusal of the first trial may be a blocked client's, before any other has had a chance. */
 static bool is_forgiven(const struct tcp_backend *b, enum sign sign)
 {
-	return b->state == HALF_OPEN && b->outage.ejections == 1 && sign != SIGN_UNANSWERED &&
-	       b->outage.last.ms < b->base.entered_at.ms;
+	return b->state == HALF_OPEN && b->ejections == 1 && sign != SIGN_UNANSWERED && b->outage.last.ms < b->base.entered_at.ms;
 }
 
 bool tcp_health_failure(struct outliers *o, const struct report *report, bool masquerades)
@@ -240,10 +206,14 @@ bool tcp_health_failure(struct outliers *o, const struct report *report, bool ma
 	client = failed_clients_add(&b->clients, report);
 	if (client->state == CLIENT_BLOCKED && !b->admits_probes)
 		return true;
-	if (is_probed(b) ? !is_forgiven(b, report->sign) : failed_client_take_turn(client, o->now))
+	if (is_on_lasting_trial(b) && report->established) {
+		if (failed_client_take_turn(client, o->now)) /* its siblings or its node may tell more by now */
+			b->siblings = (struct siblings){ .wanted = SIBLINGS_AGAIN };
+	} else if (is_probed(b) ? !is_forgiven(b, report->sign) : failed_client_take_turn(client, o->now)) {
 		handle(o, b, FAILURE);
+	}
 	if (b->state != HEALTHY)
-		note_failure(&b->outage, report, masquerades, o->now);
+		outage_note(&b->outage, report, masquerades, o->now);
 	return true;
 }
 
@@ -255,7 +225,7 @@ void tcp_health_success(struct outliers *o, const struct report *report)
 		failed_clients_served(&any->clients, report, any == b);
 	if (!b)
 		return;
-	if (b->outage.ejections) /* a policy may have begun to block the probes */
+	if (b->ejections) /* a policy may have begun to block the probes */
 		b->admits_probes = false;
 	b->served_at = o->now;
 	failed_clients_block(&b->clients);
@@ -268,7 +238,7 @@ void tcp_health_heard(struct outliers *o, const struct report *report)
 {
 	const struct tcp_backend *b = outlier_find(&o->tcp, &report->rs);
 
-	if (b && mono_set(b->outage.last) && !b->outage.reported && !b->probes.answer)
+	if (b && mono_set(b->outage.last) && !(b->outage.failed & FAILED_UNSAMPLED) && !b->probes.answer)
 		tcp_health_success(o, report);
 }
 
@@ -287,7 +257,7 @@ void tcp_health_probed(struct outliers *o, const struct rs_key *to, enum answer 
 	if (answer != ANSWER_ACCEPTED)
 		return;
 	b->admits_probes = true;
-	if (b->outage.ejections) /* its clients were right */
+	if (b->ejections) /* its clients were right */
 		b->clients.n = 0;
 	failed_clients_block(&b->clients);
 	handle(o, b, SUCCESS);
@@ -328,50 +298,48 @@ static bool probes_fail(struct outliers *o, const struct probes *probes, unsigne
 	return probes->missed > n || (probes->missed == n && outliers_elapsed(o, probes->sent_at, PROBE_GAP_MS));
 }
 
-/* No NetworkPolicy stands between a node and its own pods, so only a remote one says something about the probes. */
-static bool sibling_accepts(const struct outliers *o, const struct tcp_backend *b, bool remote)
+static enum reach find_reach(const struct outliers *o, const struct tcp_backend *b)
 {
+	enum reach reach = REACH_UNKNOWN;
+
 	for (size_t i = 0; i < b->siblings.n; i++) {
 		const struct tcp_backend *sibling = outlier_find(&o->tcp, &b->siblings.at[i]);
 
-		if (sibling && sibling->probes.answer == ANSWER_ACCEPTED && !(remote && sibling->base.id.node == o->here))
-			return true;
+		if (!sibling || sibling->probes.answer != ANSWER_ACCEPTED)
+			continue;
+		if (sibling->base.id.node != o->here)
+			return REACH_REMOTE_SIBLING;
+		reach = REACH_LOCAL_SIBLING;
 	}
-	return false;
+	return reach;
 }
 
-static bool rules_out_policy(const struct outliers *o, const struct tcp_backend *b)
+static struct circumstances circumstances_of(const struct outliers *o, const struct tcp_backend *b)
 {
-	return b->admits_probes || b->base.id.node == o->here || b->probes.answer == ANSWER_NO_ROUTE || is_long_silent(o, b);
+	return (struct circumstances){
+		.reach = find_reach(o, b),
+		.admits_probes = b->admits_probes || b->base.id.node == o->here || b->probes.answer == ANSWER_NO_ROUTE,
+		.served_elsewhere = failed_clients_served_elsewhere(&b->clients),
+		.long_silent = is_long_silent(o, b),
+	};
 }
 
 /* A client without a reset waits a second in any case. That gives other clients time to succeed. */
-static bool may_conclude(struct outliers *o, const struct tcp_backend *b)
+static bool may_conclude(struct outliers *o, const struct tcp_backend *b, const struct circumstances *known)
 {
 	if (!probes_fail(o, &b->probes, SILENT_PROBES))
 		return false;
-	return rules_out_policy(o, b) || b->outage.sign == SIGN_RESET ||
+	return known->admits_probes || known->long_silent || b->outage.sign == SIGN_RESET ||
 	       outliers_elapsed(o, b->outage.first, (int64_t)SILENT_PROBES * PROBE_GAP_MS);
-}
-
-/* What the failure of its probes proves, or would prove. */
-static enum proof find_proof(const struct outliers *o, const struct tcp_backend *b)
-{
-	const struct outage *outage = &b->outage;
-
-	if (rules_out_policy(o, b))
-		return PROOF_FULL;
-	if (sibling_accepts(o, b, true))
-		return outage->unmasqueraded || outage->masquerades || outage->sign != SIGN_RESET ? PROOF_FULL : PROOF_SIBLING;
-	if (outage->established || failed_clients_served_elsewhere(&b->clients))
-		return PROOF_CLIENT;
-	return outage->masquerades ? PROOF_MASQUERADED : PROOF_NONE;
 }
 
 /* The clients that have failed were as good as probes. Only a remote sibling could tell more. */
 static bool probes_are_in_vain(const struct outliers *o, const struct tcp_backend *b)
 {
-	return b->state == SUSPECT && !b->outage.unmasqueraded && find_proof(o, b) == PROOF_NONE;
+	const struct circumstances known = circumstances_of(o, b);
+
+	return b->state == SUSPECT && !(b->outage.failed & FAILED_UNMASQUERADED) &&
+	       outage_find_proof(&b->outage, &known) == PROOF_NONE;
 }
 
 static void probe_siblings_and_node(struct outliers *o, struct tcp_backend *b)
@@ -415,43 +383,48 @@ static int64_t probe_gap_ms(const struct outliers *o, const struct tcp_backend *
 	return b->probes.answer || b->probes.missed >= SILENT_PROBES ? PROBE_PERIOD_MS : PROBE_GAP_MS;
 }
 
-/* They never come back, and a policy may block them where they go. */
-static bool may_move_sticky_clients(const struct outliers *o, const struct tcp_backend *b)
+/* No new client has to show what open connections show. And those that a silence limit resets must not meet it again. */
+static void follow_silence(struct outliers *o, struct tcp_backend *b)
 {
-	if (b->state != EJECTED || b->outage.proof == PROOF_CLIENT)
-		return false;
-	return sibling_accepts(o, b, false) || has_lasted(&b->outage) || is_long_silent(o, b);
+	const bool awaits_cut = silence(o, b)->dead_at.ms > b->shown_at.ms;
+
+	if (!b->ejections || !silence_is_shown(silence(o, b), o->now))
+		return;
+	if (!permits(b)->ejects_again && !awaits_cut)
+		return;
+	b->shown_at = o->now;
+	if (awaits_cut || outliers_elapsed(o, b->base.entered_at, TRIAL_MS))
+		handle(o, b, CONFIRMED);
+}
+
+static void judge(struct outliers *o, struct tcp_backend *b)
+{
+	const struct circumstances known = circumstances_of(o, b);
+	const enum proof proof = may_conclude(o, b, &known) ? outage_find_proof(&b->outage, &known) : PROOF_NONE;
+
+	if (proof > b->outage.proof) {
+		b->outage.proof = proof;
+		handle(o, b, CONFIRMED);
+	}
+	outage_take_steps(&b->outage, &known);
+	if (b->state == EJECTED && o->now.ms - b->base.entered_at.ms < RETRY_MS && known.reach == REACH_REMOTE_SIBLING)
+		skip_failing_siblings(o, b);
 }
 
 static void step(struct outliers *o, struct tcp_backend *b)
 {
 	const int64_t gap_ms = probe_gap_ms(o, b);
-	enum proof proof;
 
-	if (b->outage.ejections && silence_is_shown(silence(o, b), o->now)) {
-		b->outage.shown_at = o->now;
-		if (outliers_elapsed(o, b->base.entered_at, TRIAL_MS))
-			handle(o, b, CONFIRMED);
-	}
+	follow_silence(o, b);
 	if (times_out(o, b))
 		handle(o, b, TIMEOUT);
 	if (is_probed(b) && outliers_elapsed(o, b->probes.sent_at, gap_ms))
 		probe(o, b);
-	if (b->state != SUSPECT && b->state != EJECTED)
+	if (b->state != SUSPECT && b->state != EJECTED && !is_on_lasting_trial(b))
 		return;
 	if (b->siblings.wanted && probes_fail(o, &b->probes, 1))
 		probe_siblings_and_node(o, b);
-	proof = may_conclude(o, b) ? find_proof(o, b) : PROOF_NONE;
-	if (proof > b->outage.proof) {
-		b->outage.proof = proof;
-		handle(o, b, CONFIRMED);
-	}
-	if (is_long_silent(o, b))
-		b->outage.firm = true;
-	if (may_move_sticky_clients(o, b))
-		b->outage.sticky_may_move = true;
-	if (b->state == EJECTED && o->now.ms - b->base.entered_at.ms < RETRY_MS && sibling_accepts(o, b, true))
-		skip_failing_siblings(o, b);
+	judge(o, b);
 }
 
 void tcp_health_run(struct outliers *o)

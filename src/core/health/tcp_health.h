@@ -4,7 +4,7 @@
  *   any        SUCCESS of a client or a probe            HEALTHY
  *   HEALTHY    FAILURE of a client                       SUSPECT     probe it, then its siblings and its node
  *   HEALTHY    SIBLING_FAILS                             COMPARED    probe it
- *   SUSPECT    CONFIRMED: probes fail, see find_proof()  EJECTED     weight 0
+ *   SUSPECT    CONFIRMED: probes fail, with a proof      EJECTED     weight 0
  *   SUSPECT    TIMEOUT                                   UNPROVEN    stop probing
  *   UNPROVEN   FAILURE                                   SUSPECT
  *   UNPROVEN   TIMEOUT: no client has come               HEALTHY
@@ -18,7 +18,8 @@
  *   SKIPPED    FAILURE                                   EJECTED
  *   SKIPPED    TIMEOUT                                   HEALTHY, or back to HALF_OPEN
  *
- * While open connections show the backend's silence (silence.h), an ejection lasts for EJECTION_MAX_MS.
+ * The table in outage.h says what each proof permits, and for how long it ejects. While open connections show the backend's
+ * silence (silence.h), an ejection lasts as long as it may.
  * Where no backend in service works, core/weight treats the ejected ones as half-open.
  *
  * With two replicas, one of them local, no sibling shows whether probes get through to the other. If that one is silent,
@@ -26,8 +27,6 @@
  * the cluster IP counts once that pod has reached the local replica. Others need an ignored connection, or a silent node. */
 #pragma once
 #include "core/health/node_health.h"
-
-#define EJECTION_MAX_MS 60000 /* until a backend is half-open */
 
 /* masquerades: the virtual server, all its clients. False: the report is ignored, because the table is full. */
 bool tcp_health_failure(struct outliers *o, const struct report *report, bool masquerades);

@@ -30,6 +30,7 @@ struct ejected { /* {0}: it is not */
 	bool on_trial;   /* it has its weight again, until a client shows whether it works */
 	bool unproven;   /* clients fail, but a policy may block them. A cause counts only where all clients are masqueraded */
 	bool blind;      /* probes do not show the failure, or no better backend: sticky clients stay even if it is firm */
+	bool needs_tests; /* only open connections fail, so a silence limit cuts none that was not tested */
 	struct mono since;
 };
 bool ejected_equal(const struct ejected *a, const struct ejected *b); /* ignores since */

@@ -243,6 +243,8 @@ static void plan_wanted_rs(struct planner *p, struct seen_vs *vs, struct seen_rs
 		rs->uid = uid;
 	}
 	seen_rs_suspect(p->observed, vs, rs, suspect_at(p, vs, rs));
+	if (rs->liveness)
+		rs->liveness->needs_tests = weight.ejected && weight.ejected->needs_tests;
 	if (weight.why == WEIGHT_EJECTED) {
 		plan_ejection(p, vs, rs, weight.ejected);
 		return;

@@ -28,6 +28,12 @@ const struct filter_rule filter_second_try[] = {
 	/* Most requests end here, at one look-up. IPVS has made the backend their destination, and a key
 	 * from the packet is cheaper than one from conntrack. */
 	{ CHAIN_SAMPLES, "it answers", { BOTH, IN(SET_HEARD), RETURN }, 0 },
+	/* Where new connections fail, their SYNs would get all samples. But an open one that is ignored too
+	 * shows that no policy is the reason. */
+	{ CHAIN_SAMPLES,
+	  "",
+	  { BOTH, TCP, ASSURED, SERVED_BY(SET_FAILED), NOT_SERVED_BY(SET_HEARD), REPORT_ANSWER(SIGN_SENT) },
+	  0 },
 	{ CHAIN_SAMPLES, "", { BOTH, TCP, SENT_TO(SET_SECOND_TRY), SAMPLE_IS_DUE, SAMPLE(SAMPLE_MS) }, 0 },
 	{ CHAIN_SAMPLES, "", { BOTH, UDP, SENT_TO(SET_SECOND_TRY), SAMPLE_IS_DUE, GOTO(CHAIN_DATAGRAM) }, 0 },
 

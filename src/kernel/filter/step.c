@@ -111,7 +111,8 @@ static void step_hear(struct nlmsghdr *nlh, const struct step *step, bool v6)
 	step_backend_in(nlh, SET_HEARD4 + v6, true);
 	load_tracked_key(nlh, SET_HEARD4 + v6, true);
 	expr_remember_for(nlh, SET_HEARD4 + v6, step->number);
-	step_backend_in(nlh, SET_SAMPLED4 + v6, false);
+	if (step->offset == IF_SAMPLED)
+		step_backend_in(nlh, SET_SAMPLED4 + v6, false);
 	expr_log(nlh, REPORT_GROUP, WORD_OF(SIGNS, SIGN_HEARD));
 }
 

@@ -65,13 +65,23 @@ static void learn_node(const struct detectors *d, const char *service, const str
 		d->find_node(d->find_node_ctx, name);
 }
 
-/* The observer's prompts pass the packet filter as packets of the backend. */
-static bool may_be_prompt(const struct detectors *d, const struct report *report)
+/* The observer's prompts pass the packet filter as packets of the backend, and so do its notices after a deletion. */
+static bool may_be_ours(const struct detectors *d, const struct report *report)
 {
 	const struct seen_vs *vs = observed_vs(d->observed, &report->vs);
 	const struct seen_rs *rs = vs ? seen_rs_find(vs, &report->rs) : NULL;
 
-	return rs && rs->liveness && !mono_reached(mono_after(rs->liveness->prompted_at, PROMPT_MS), detectors_now(d));
+	if (!rs)
+		return true;
+	return rs->liveness && !mono_reached(mono_after(rs->liveness->prompted_at, PROMPT_MS), detectors_now(d));
+}
+
+/* IPVS counts such a packet too, but up to two seconds later. */
+static bool shows_life(const struct detectors *d, const struct report *report)
+{
+	if (report->sign == SIGN_HEARD)
+		return !may_be_ours(d, report);
+	return report->sign == SIGN_SERVED || report->sign == SIGN_RESET;
 }
 
 void ejections_report(struct detectors *d, const struct report *report, const struct prober *prober)
@@ -87,13 +97,13 @@ void ejections_report(struct detectors *d, const struct report *report, const st
 	d->outliers.now = detectors_now(d);
 	if (report->sign != SIGN_SENT)
 		samples_settle(&d->outliers, report);
-	if (!udp && (report->sign == SIGN_SERVED || report->sign == SIGN_RESET))
+	if (!udp && shows_life(d, report))
 		silences_heard(&d->observed->silences, &report->rs, d->outliers.now);
 	if (udp && (report->sign == SIGN_HEARD || report->sign == SIGN_SERVED))
 		udp_health_reply(&d->outliers, &report->rs);
 	else if (report->sign == SIGN_SERVED)
 		tcp_health_success(&d->outliers, report);
-	else if (report->sign == SIGN_HEARD && !may_be_prompt(d, report))
+	else if (report->sign == SIGN_HEARD && !may_be_ours(d, report))
 		tcp_health_heard(&d->outliers, report);
 	else if (!w || !w->second_try || report->sign == SIGN_HEARD || (udp && report->sign == SIGN_ICMP))
 		return;

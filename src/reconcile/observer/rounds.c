@@ -5,6 +5,8 @@
  * hop does not answer ARP. In rare cases a prompt ends the connection of a client whose TCP predates RFC 5961. */
 #include "reconcile/observer/watch.h"
 
+#include <sys/param.h>
+
 #define ROUND_IDLE 8 /* connections from each sample */
 #define ROUND_WAITING 2
 #define FIRST_PROMPTS 2 /* most backends answer the first round */
@@ -38,14 +40,45 @@ static void choose(struct observer *o, struct watch *w, struct sample *sample, s
 	}
 }
 
-static void begin_round(struct observer *o, struct watch *w, struct liveness *l)
+/* Takes at most n connections from the list, which a walk makes once in each silence. */
+static void choose_untested(struct observer *o, struct watch *w, struct liveness *l, size_t n)
+{
+	const size_t listed = w->untested.n, first = listed - MIN(listed, n);
+
+	if (!liveness_was_silent_at(l, w->untested_at)) {
+		if (mono_set(liveness_silent_since(l)) && !(w->gets & JOB_EACH))
+			watch_want(o, &w->vs, &w->rs, JOB_EACH);
+		return;
+	}
+	w->untested.n = first;
+	for (size_t i = first; i < listed; i++) {
+		struct connection c = { w->vs, rs_first(&w->rs), w->untested.v[i] };
+
+		if (!o->wire->v->fetch(o->wire, &c))
+			continue;
+		if (flow_is_testable(&c.flow)) {
+			rounds_mark(o, &c);
+			*vec_push(&w->round) = (struct wire_probe){ .connection = c };
+		} else if (flow_awaits_server(&c.flow)) {
+			*vec_push(&w->untested) = c.flow;
+		}
+	}
+}
+
+/* fetches: at most so many. */
+static void begin_round(struct observer *o, struct watch *w, struct liveness *l, size_t fetches)
 {
 	const bool first = l->state == LIVENESS_TESTING && !l->rounds;
 	size_t prompts = 0;
 
 	w->round_began = o->now;
-	choose(o, w, &w->idle, ROUND_IDLE);
-	choose(o, w, &w->waiting, ROUND_WAITING);
+	if (l->state == LIVENESS_SILENT && w->settings.tests_each)
+		choose_untested(o, w, l, fetches);
+	w->round_of_untested = w->round.n > 0;
+	if (!w->round_of_untested) {
+		choose(o, w, &w->idle, ROUND_IDLE);
+		choose(o, w, &w->waiting, ROUND_WAITING);
+	}
 	if (!w->round.n && w->idle.flows.n + w->waiting.flows.n)
 		watch_want(o, &w->vs, &w->rs, JOB_SAMPLE);
 	if (l->state == LIVENESS_SILENT ? !watch_may_prompt(o, w->seen_rs) : !w->settings.tests_idle)
@@ -73,8 +106,13 @@ static void end_round(struct observer *o, struct watch *w, struct liveness *l)
 		if (!probe->sent && c.flow.server_quiet && c.flow.tracked_s <= RESET_S)
 			o->wire->v->reopen(o->wire, &probe->connection);
 		answered = answered || !c.flow.server_quiet;
-		ignored = ignored || (l && liveness_is_ignored(l, &c.flow, probe->sent));
+		if (l && liveness_is_ignored(l, &c.flow, probe->sent))
+			ignored = true;
+		else if (w->round_of_untested)
+			*vec_push(&w->untested) = c.flow;
 	}
+	if (l && !w->untested.n)
+		l->tested_at = w->untested_at;
 	if (l && answered)
 		liveness_answered(l, &w->settings, o->now);
 	else if (l)
@@ -89,10 +127,10 @@ struct mono rounds_advance(struct observer *o, struct watch *w, struct liveness 
 	const bool tests = l && (l->state == LIVENESS_TESTING || l->state == LIVENESS_SILENT), runs = mono_set(w->round_began);
 	const struct mono due = runs ? mono_after(w->round_began, ANSWER_WAIT_MS) : tests ? l->due : MONO_NEVER;
 
-	if (!mono_reached(due, o->now) || *fetches_left < ROUND_IDLE + ROUND_WAITING)
+	if (!mono_reached(due, o->now) || *fetches_left < MAX(w->round.n, ROUND_IDLE + ROUND_WAITING))
 		return due;
 	if (!runs)
-		begin_round(o, w, l);
+		begin_round(o, w, l, *fetches_left);
 	*fetches_left -= w->round.n;
 	if (runs)
 		end_round(o, w, tests ? l : NULL);

@@ -14,6 +14,7 @@
 #define SEEDS 200
 #define EVENTS 20
 #define TICK_MS 100
+#define LONGEST_MS 60000 /* of an ejection */
 #define BACKENDS 6
 #define NODES 4 /* the first is this one */
 
@@ -203,7 +204,7 @@ static void tick(struct world *w)
 
 		if (w->backends[i] != ANSWER_ACCEPTED)
 			w->works_since[i] = w->any_failed_at = now;
-		if (e->cause && now.ms - w->works_since[i].ms > EJECTION_MAX_MS + PROBE_PERIOD_MS)
+		if (e->cause && now.ms - w->works_since[i].ms > LONGEST_MS + PROBE_PERIOD_MS)
 			fail_msg("seed %u: backend %zu works, and is still ejected", w->seed, i);
 		if (e->cause && !w->any_failed_at.ms)
 			fail_msg("seed %u: backend %zu is ejected, although nothing has failed", w->seed, i);
@@ -256,7 +257,7 @@ static void working_backends_stay(void **state)
 			ticks(&w, 1 + below(&w, 3000));
 		}
 		heal(&w);
-		ticks(&w, EJECTION_MAX_MS + 2L * PROBE_PERIOD_MS);
+		ticks(&w, LONGEST_MS + 2L * PROBE_PERIOD_MS);
 		run(&w, FIRM_MS);
 		for (size_t i = 0; i < BACKENDS; i++)
 			assert_false(ejected(&w, i)->cause);

@@ -1,4 +1,4 @@
-# A client with affinity never comes back, so probes have to show both the failure and a better place.
+# A client with affinity never comes back, so it waits 10 seconds unless probes show the failure and a better place.
 option second-try on
 service shop/http 10.96.0.11:80/tcp affinity 600s
 endpoint shop/http 10.1.1.5:8080 here
@@ -19,12 +19,14 @@ run 3m
 # A remote pod refuses one client, which another pod has served.
 report 10.96.0.11:80/tcp 10.1.1.6:8080 reset
 report 10.96.0.11:80/tcp 10.1.1.7:8080 served
-run 11s
-expect ops none
+run 7s
 report 10.96.0.11:80/tcp 10.1.1.6:8080 reset
+report 10.96.0.11:80/tcp 10.1.1.6:8080 reset
+run 4s
+expect ops none
 report 10.96.0.11:80/tcp 10.1.1.6:8080 reset
 run 1s
-expect ops none
+expect ops rs-zero 10.1.1.6:8080
 probes accepted all
 run 3m
 # Probes reach a sibling, so no policy is likely, even if the only client is the node.
