@@ -29,7 +29,7 @@ HABITS = ("idle", "chatting", "uploading", "trickling", "half-closed", "asleep",
 PLACES = {"pod": "free", "node": "node", "outside": "far", "router": "home", "dropping": "listed", "rejecting": "stranger"}
 FIREWALLS = {"dropping": "drop", "rejecting": "reject with tcp reset"}
 
-World = collections.namedtuple("World", "options seconds backends")
+World = collections.namedtuple("World", "options seconds backends spread_s", defaults=[0])  # between two overloads
 Backend = collections.namedtuple("Backend", "fault family clients")  # clients: (place, habit)
 
 
@@ -44,10 +44,13 @@ DROPPING = in_both(("stalled", IDLE, ("pod", "trickling")), ("stalled", ("pod", 
                    ("stalled", ("outside", "trickling")),
                    ("overloaded", IDLE), ("none", IDLE, ("pod", "too-big")), ("none", ("pod", "too-big")), ("paused", IDLE))
 FORGOTTEN = in_both(("none", ("router", "idle")), ("none", ("rejecting", "idle")), ("dead", IDLE, ("router", "idle")))
-# In these, exactly the dead backends have to be cut.
+# These repeat their SYN-ACK after 15 and 31 seconds, and send nothing between. For some, the limit ends just after the second.
+OVERLOADED = in_both(*[("overloaded", IDLE, ("pod", "too-big"))] * 10)
+# In these, exactly the dead backends have to be cut. Without keepalives, an overloaded one may be silent for long enough too.
 NAMED = {
     "busy": World("", 60, BUSY + DROPPING),
     "busy-without-keepalives": World("--notify-clients off", 60, BUSY),
+    "overloaded-without-keepalives": World("--notify-clients off", 45, OVERLOADED, 0.5),
     "forgotten": World("", 25, FORGOTTEN),
     "forgotten-liberal": World("--conntrack-tcp-be-liberal", 25, FORGOTTEN),
     "lagged": World("", 150, in_both(("none", ("pod", "lagged")))),
@@ -142,6 +145,7 @@ class Play:
                 self.kept += [dial(node, "pod", backend.family, address) for _ in range(10)]
                 for client in self.kept[-10:]:
                     client.send(b"hello")
+                time.sleep(world.spread_s)
         node.filter(["far"], "")
         self.capture = node.spaces["far"].socket(socket.AF_PACKET, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK)
         self.capture.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 64 << 20)
@@ -247,7 +251,8 @@ def passes(name):
                 if there and not here and not survives_by_chance(backend, client)]
         if lost and not cuts.get(i):
             wrong.append("%s loses %s" % (backend, lost))
-        if name in NAMED and (i in cuts) != (backend.fault == "dead"):
+        may_be_cut = backend.fault == "overloaded" and "--notify-clients off" in world.options
+        if name in NAMED and not may_be_cut and (i in cuts) != (backend.fault == "dead"):
             wrong.append("%s is %s" % (backend, "cut" if i in cuts else "not cut"))
         if name in NAMED and not all(bare[i]):
             wrong.append("%s loses a connection with bare IPVS" % (backend,))

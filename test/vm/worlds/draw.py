@@ -87,6 +87,22 @@ class Draw(random.Random):
         more = Clients(rate=3, patience=self.choice((0.25, 1, 5)), pool=self.choice((0, 1, 4)))
         return service._replace(clients=(*service.clients, more))
 
+    def with_keep_alive(self, service):
+        if not service.affinity or self.chance(0.5):
+            return service
+        return service._replace(clients=(service.clients[0]._replace(pool=1), *service.clients[1:]))
+
+    def with_forgotten_connection(self, world):
+        """At pods with so few clients that none soon speaks for them. A policy is for all of these pods, or for none."""
+        pods, family, begin = self.new_pods(self.choice((2, 3))), self.choice((4, 6)), self.randint(2 * FIRST_S, LAST_S)
+        pool, rate = Clients(rate=0.3, patience=self.choice((1, 5, 20)), pool=1), self.choice((0.05, 0.1, 0.3))
+        services = (Service("quiet", pods, (Clients(rate=rate), pool), family=family),
+                    Service("cart", pods, (Clients(rate=rate, members=2),), family=family, affinity=True))
+        faults = [Fault("forgotten", begin, begin + 25, pods)]
+        if self.chance(0.8):
+            faults.append(Fault("no-node", pods=pods, how=self.choice(VERDICTS)))
+        return World(world.nodes, world.services + services, (*world.faults, *faults))
+
     def world(self):
         services = []
         for n in range(self.randint(1, 3)):
@@ -94,5 +110,8 @@ class Draw(random.Random):
         faults = list(self.policies(services))
         for _ in range(self.randint(1, 3)):
             faults += self.trouble(self.choice(services))
-        return World(self.nodes, tuple(map(self.with_habits, services)),
-                     tuple(sorted(faults, key=lambda fault: fault.begin)))
+        services = [self.with_habits(service) for service in services]
+        world = World(self.nodes, tuple(map(self.with_keep_alive, services)), tuple(faults))
+        if self.chance(0.4):
+            world = self.with_forgotten_connection(world)
+        return world._replace(faults=tuple(sorted(world.faults, key=lambda fault: fault.begin)))

@@ -9,6 +9,8 @@ ONE_WAY_PAUSE_S = 4  # between two probes of its node, for each UDP backend that
 PRECAUTION_S = 7  # a client notices the silence, and makes its next two tries
 BLIND_S = 10  # the first two ejections of a pod that refuses both the probes and a client, and their trials
 NOTICED_S = 10  # from the loss of a node to the last connection that fails
+MOVED_S = 16  # from an outage until clients with affinity avoid it: they notice it, and it lasts for ten seconds
+IGNORED_S = 4  # an ejection for an ignored connection, in looks
 RESET_S, ICMP_S = 0.1, 2.2  # by which the second try may delay a failure
 
 
@@ -18,6 +20,17 @@ def between(attempts, begin, end):
 
 def failed(attempts, begin=0, end=ALWAYS):
     return sum(attempt.pod is None for attempt in between(attempts, begin, end))
+
+
+def ranges(times):
+    """Of whole seconds: the first and the last of each."""
+    found = []
+    for second in sorted({int(t) for t in times}):
+        if found and found[-1][1] == second - 1:
+            found[-1][1] = second
+        else:
+            found.append([second, second])
+    return found
 
 
 def streams(world, on, off):
@@ -44,7 +57,7 @@ def arp_decides(world, begin, end):
     return any(f.how == "arp" and f.begin <= begin and end <= f.end < f.begin + SHORT_S for f in world.faults)
 
 
-def no_more_failures(world, on, off):
+def no_more_failures(world, on, off, peer="without the second try"):
     """In all, and between each two changes: a gain in an outage does not excuse a loss afterwards. Members and pools are judged
     only in all, because one that has rightly moved meets other faults from then on."""
     for name, service, clients, with_it, without in streams(world, on, off):
@@ -53,7 +66,7 @@ def no_more_failures(world, on, off):
         for begin, end in sorted({(0, world.end()), *periods}):
             ours, theirs = failed(with_it, begin, end), failed(without, begin, end)
             if ours > theirs + noise(service, theirs):
-                yield "%s: %d fail from %g to %g s, and %d without the second try" % (name, ours, begin, end, theirs)
+                yield "%s: %d fail from %g to %g s, and %d %s" % (name, ours, begin, end, theirs, peer)
 
 
 def slowest_failure(clients, attempts):
@@ -69,19 +82,37 @@ def failures_are_prompt(world, on, off):
             yield "%s: a failure takes %.2f s, and %.2f s without the second try" % (name, ours, theirs)
 
 
+def is_proved(world, service, clients, fault):
+    """Can sluice tell this outage from a policy, although its clients with affinity try no other backend?"""
+    blocked = {address for f in world.faults if f.kind == "no-node" for address in f.pods}
+    if all(node_of(address) == 0 for address in service.pods if fault.hits(address)) or clients.place == "node-port":
+        return True
+    if clients.pool and fault.kind != "crash":
+        return True
+    if fault.kind == "pause" and not any(f.kind == "closed-port" for f in world.faults):
+        return True
+    return any(node_of(address) and address not in blocked and not fault.hits(address) for address in service.pods)
+
+
 def it_helps(world, on, off):
-    """Patient TCP clients that are free to go anywhere, in an outage that leaves a backend and is the Service's only trouble."""
+    """Patient TCP clients, in an outage that leaves a backend and is the Service's only trouble. Those with affinity wait
+    until the outage has lasted, and may then still find an old connection in their pool."""
     for name, service, clients, with_it, without in streams(world, on, off):
         if failed(with_it) > clients.most:
             yield "%s: %d fail" % (name, failed(with_it))
-        if service.protocol != "TCP" or service.affinity or service.capacity or clients.patience < 5 or clients.pool:
+        if service.protocol != "TCP" or service.capacity or clients.patience < 5 or is_kept_out(world, service, clients):
             continue
-        if is_kept_out(world, service, clients):
+        if service.affinity:
+            with_it, without = ([a for a in attempts if not a.reused] for attempts in (with_it, without))
+        elif clients.pool:
             continue
         faults = [fault for fault in world.faults_of(service) if fault.kind != "withdrawn"]
         for fault in faults:
+            if service.affinity and not (clients.members and is_proved(world, service, clients, fault)):
+                continue
             alone = not any(f is not fault and f.begin < fault.end + clients.patience and fault.begin < f.end for f in faults)
-            ours, theirs = failed(with_it, fault.begin, fault.end), failed(without, fault.begin, fault.end)
+            begin = fault.begin + MOVED_S * service.affinity
+            ours, theirs = failed(with_it, begin, fault.end), failed(without, begin, fault.end)
             if fault.is_outage() and alone and not all(map(fault.hits, service.pods)) and ours > 1 + theirs / 4:
                 yield "%s: %d fail in the %s at %g s, and %d without the second try" % (
                     name, ours, fault.kind, fault.begin, theirs)
@@ -162,14 +193,22 @@ def looks_crashed(world, name, address):
 
 
 def only_the_faulty_are_ejected(world, on, off):
-    """Each Service has a client that no policy keeps out. So a pod without a fault serves somebody."""
+    """Each Service has a client that no policy keeps out. So a pod without a fault serves somebody. One that seems to ignore a
+    connection may lose its weight for a moment, and is then on trial until its next client."""
+    doubted = {(when, service, address) for when, service, address, _ in on.ejected
+               if any(f.kind == "forgotten" and address in f.pods and f.begin <= when for f in world.faults)}
     wrong = collections.defaultdict(list)
     for when, service, address, cause in on.ejected:
+        if (when, service, address) in doubted and (when, service, address, cause) not in on.diverted:
+            continue
         faulty = any(fault.hits(address) and fault.begin <= when <= fault.end + RETURN_S for fault in world.faults)
         if not faulty and not is_precaution(world, service, address, when):
             wrong[service, address, cause].append(when)
     for (service, address, cause), times in wrong.items():
         if len(times) <= BLIND_S and looks_crashed(world, service, address):
+            continue
+        brief = all(last - first < IGNORED_S for first, last in ranges(times))
+        if brief and all((when, service, address) in doubted for when in times):
             continue
         yield "%s: %s works, and is ejected (%s) at %d looks from %.0f to %.0f s" % (
             service, address, cause, len(times), times[0], times[-1])
@@ -198,19 +237,16 @@ RULES = (the_world_works, no_more_failures, failures_are_prompt, it_helps, a_los
          probes_are_unseen, probes_are_rare, only_the_faulty_are_ejected, backends_return)
 
 
-def complaints(world, on, off):
-    return ["%s: %s" % (rule.__name__.replace("_", " "), text) for rule in RULES for text in rule(world, on, off)]
+def complaints(world, on, off, released=None):
+    """released: the record of the previous release, with the second try."""
+    found = ["%s: %s" % (rule.__name__.replace("_", " "), text) for rule in RULES for text in rule(world, on, off)]
+    if released:
+        found += ["no worse than before: " + text for text in no_more_failures(world, on, released, "with the previous release")]
+    return found
 
 
 def spans(times):
-    """Whole seconds, as ranges."""
-    ranges = []
-    for second in sorted({int(t) for t in times}):
-        if ranges and ranges[-1][1] == second - 1:
-            ranges[-1][1] = second
-        else:
-            ranges.append([second, second])
-    return " ".join("%d" % a if a == b else "%d-%d" % (a, b) for a, b in ranges)
+    return " ".join("%d" % a if a == b else "%d-%d" % (a, b) for a, b in ranges(times))
 
 
 def figures(world, on, off):

@@ -138,4 +138,18 @@ NAMED = {
         Service("internal", (pod(0, 1), pod(1, 1)), (Clients(rate=2, most=0),)),
         Service("guarded", (pod(0, 2), pod(1, 2)), (Clients(rate=0.5, most=0), Clients("node-port", 2))),
     ), (Fault("no-node", pods=(pod(1, 2),), how="drop"), Fault("silence", 2, 14, (pod(1), pod(1, 1))))),
+
+    # The same, with affinity. The first two share their pods. The clients of the others keep their connection.
+    "affinity-with-two-replicas": World(1, (
+        Service("shop", (pod(0), pod(1)), (Clients(rate=2, members=2, most=20),), affinity=True),
+        Service("api", (pod(0), pod(1)), (Clients(rate=2),)),
+        Service("cart", (pod(0, 1), pod(1, 1)), (Clients(rate=2, members=2, pool=1),), affinity=True),
+        Service("door", (pod(0, 2), pod(1, 2)), (Clients("node-port", 1, members=1, pool=1),), affinity=True),
+    ), (Fault("crash", 1, 4, (pod(0, 2),)), Fault("withdrawn", 1, 4, (pod(0, 2),)),  # its only client moves to the other pod
+        Fault("crash", 6, 46, (pod(1),)), Fault("silence", 6, 46, (pod(1, 1), pod(1, 2))))),
+
+    "a-firewall-forgets-a-connection": World(3, (
+        Service("web", THREE, (Clients(rate=0.05, most=0), Clients(rate=0.3, patience=40, pool=1))),
+        Service("shop", THREE, (Clients(rate=0.05, members=2, most=0),), affinity=True),
+    ), (Fault("no-node", pods=THREE, how="drop"), Fault("forgotten", 16, 60, THREE))),
 }

@@ -78,6 +78,8 @@ def rules(fault, node):
             to = "%s daddr %s th dport { %d, %d } " % (ip, in_family(address, family), PORT, CHECK_PORT)
             if fault.kind == "silence":
                 yield to + "drop"
+            elif fault.kind == "forgotten":
+                yield to + "tcp sport %d drop" % fault.how
             elif fault.kind == "unreachable":
                 yield to + "reject with icmpx host-unreachable"
             elif fault.kind == "loss" and fault.how == "syn":
@@ -152,7 +154,7 @@ class Network:
         if any(changes("withdrawn", "pods")):
             self.publish(named(now, "withdrawn", "pods"))
 
-    def start(self, mode):
+    def start(self, mode, program):
         def serves():
             assert self.sluice.is_running(), "sluice has ended"
             return self.sluice.log().count(" serve ") >= len(self.world.services)
@@ -160,7 +162,7 @@ class Network:
         os.mkdir(self.directory + "/manifests")
         self.publish(())
         self.sluice.start(f"""--manifests {self.directory}/manifests --hostname-override n0 --second-try {mode}
-                              --cluster-cidr 10.244.0.0/16,2001:db8:244::/48 --conntrack-max-per-core 0""")
+                              --cluster-cidr 10.244.0.0/16,2001:db8:244::/48 --conntrack-max-per-core 0""", program)
         until(serves, "sluice does not serve", 300, 0.5)
 
     def connects(self):

@@ -63,6 +63,7 @@ class Record:
         self.attempts = {}  # lists, by the Service's name and the index of its Clients
         self.intrusions = []  # (time, pod): its program has seen something that no client sent
         self.ejected = []  # (time, Service's name, pod, cause), looked up each second
+        self.diverted = []  # the same, of those that have weight 0
         self.probes = 0  # and health checks, during the calm end
         self.log, self.zero = "", 0  # of sluice; the time in it at which the clients began
 
@@ -145,7 +146,7 @@ class Caller:
         self.to, self.sessions = (network.cluster_ip(play.world, service), 80), {}
         if self.clients.place == "node-port":
             self.to = in_family(network.node_address(0), service.family), network.node_port(play.world, service)
-        self.idle, self.busy = [], {}  # connections of its pool; those in use, with their attempts
+        self.idle, self.busy = {}, {}  # connections of its pool, with their members; those in use, with their attempts
         self.random = random.Random("%s %d" % (service, index))
         self.peaks = [fault for fault in play.world.faults_of(service) if fault.kind == "peak"]
         self.lull = (0, 0) if service.capacity else lull(play.world, service)
@@ -162,14 +163,22 @@ class Caller:
     def begin(self, when):
         attempt = Attempt(when, len(self.attempts) % self.clients.members if self.clients.members else None)
         self.attempts.append(attempt)
-        (self.send if self.service.protocol == "UDP" else self.reuse if self.idle else self.connect)(attempt)
+        if self.service.protocol == "UDP":
+            self.send(attempt)
+        elif self.pool_of(attempt.member):
+            self.reuse(attempt)
+        else:
+            self.connect(attempt)
         self.plan(when)
+
+    def pool_of(self, member):
+        return [s for s, owner in self.idle.items() if owner == member]
 
     def open(self, attempt, kind):
         s = self.play.network.socket(self.clients.place, self.service.family, kind)
         if self.clients.place == "stranger":
             s.bind((in_family(network.STRANGER, self.service.family), next(self.play.ports)))
-        elif self.service.affinity and attempt.member is not None:
+        elif self.service.affinity and attempt.member is not None and self.clients.place == "pod":
             s.bind((in_family(network.MEMBERS[attempt.member], self.service.family), next(self.play.ports)))
         if kind == SOCK_STREAM or attempt.member is None:
             self.use(s, attempt)
@@ -185,8 +194,7 @@ class Caller:
 
     def close(self, s):
         self.busy.pop(s, None)
-        if s in self.idle:
-            self.idle.remove(s)
+        self.idle.pop(s, None)
         self.loop.close(s)
 
     def served(self, attempt, address):
@@ -209,10 +217,10 @@ class Caller:
                 self.served(attempt, s.recv(99).decode() or None)
             except OSError as e:
                 self.failed(attempt, e.errno, tries)
-            if not attempt.pod or len(self.idle) >= self.clients.pool:
+            if not attempt.pod or len(self.pool_of(attempt.member)) >= self.clients.pool:
                 return self.close(s)
             del self.busy[s]
-            self.idle.append(s)
+            self.idle[s] = attempt.member
             self.loop.watch(s, self.close)
 
         try:
@@ -225,7 +233,8 @@ class Caller:
             self.close(s)
 
     def reuse(self, attempt):
-        s, attempt.reused = self.idle.pop(0), True
+        s, attempt.reused = self.pool_of(attempt.member)[0], True
+        del self.idle[s]
         self.use(s, attempt)
         self.ask(s, attempt, 1)
 
@@ -258,6 +267,7 @@ class Play:
         self.world, self.network, self.loop, self.record = world, net, Loop(), Record()
         self.datagrams, self.own_connects, self.faults = {}, 0, []
         self.logged, self.last_look = 0, []
+        self.callers, self.forgotten = [], {}  # the client's port, by fault
         self.ports = itertools.count(10000)  # bind() would repeat one by chance, which looks like a repeated SYN
         self.servers = [Server(self, address) for address in world.pods()]
 
@@ -276,7 +286,15 @@ class Play:
                 server.crash()
             elif not server.sockets:
                 server.start()
-        self.network.change(before, self.faults)
+        for fault in self.faults:
+            if fault.kind == "forgotten" and fault not in self.forgotten:
+                self.forgotten[fault] = self.pooled_port(fault.pods)
+        self.network.change(before, [fault._replace(how=self.forgotten.get(fault, fault.how)) for fault in self.faults])
+
+    def pooled_port(self, pods):
+        """0: no pool has a connection just now."""
+        pooled = (s for c in self.callers if c.service.pods == pods and c.clients.pool for s in (*c.idle, *c.busy))
+        return next((s.getsockname()[1] for s in pooled), 0)
 
     def ejected(self):
         """Not from node ports, where a pod that keeps the node out serves nobody. Nor a pod that has its weight for a
@@ -288,34 +306,36 @@ class Play:
                 if service.scheduler == "wlc" and real["weight"]:
                     continue
                 address, = (a for a in service.backends() if in_family(a, service.family) == real["address"])
-                yield service.name, address, real["ejected"]["cause"]
+                yield service.name, address, real["ejected"]["cause"], real["weight"]
 
     def look(self, second):
         """An answer costs as much as ten connections, and seldom changes without a line in the log."""
         logged = os.path.getsize(self.network.directory + "/log")
         if logged != self.logged or second % 10 == 0:
             self.logged, self.last_look = logged, list(self.ejected())
-        self.record.ejected += [(self.loop.now(), *what) for what in self.last_look]
+        now = self.loop.now()
+        self.record.ejected += [(now, *what) for *what, _ in self.last_look]
+        self.record.diverted += [(now, *what) for *what, weight in self.last_look if not weight]
 
     def count_probes(self, sign):
         self.record.probes += sign * (self.network.connects() - self.own_connects)
 
-    def run(self, mode):
+    def run(self, mode, program=None):
         world, loop = self.world, self.loop
         for node, family in itertools.product(range(1, world.nodes + 1), network.FAMILIES):
             listener = self.listen(network.node_address(node), node, family, "TCP", HEALTH_PORT)
             loop.watch(listener, lambda s: s.accept()[0].close())
         self.change(0)
-        self.network.start(mode)
+        self.network.start(mode, program)
         loop.zero = time.monotonic() + 1
         self.record.zero = time.time() + 1
         for when in {when for fault in world.faults for when in (fault.begin, fault.end)} - {0, ALWAYS}:
             loop.at(when, self.change, when)
-        for second in range(int(world.end())) if mode == "on" else ():
+        for second in range(int(world.end())) if mode == "on" and not program else ():
             loop.at(second + 0.7, self.look, second)
         loop.at(world.calm(), self.count_probes, -1)
         loop.at(world.end(), self.count_probes, 1)
-        callers = [Caller(self, service, index) for service in world.services for index in range(len(service.clients))]
-        loop.run(world.end() + max(caller.clients.patience for caller in callers))
+        self.callers = [Caller(self, service, index) for service in world.services for index in range(len(service.clients))]
+        loop.run(world.end() + max(caller.clients.patience for caller in self.callers))
         assert self.network.sluice.is_running(), "sluice has ended"
         return self.record

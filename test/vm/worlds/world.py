@@ -30,7 +30,7 @@ class Clients(NamedTuple):
     rate: float = 5        # connections or datagrams a second, of all together
     patience: float = 5    # seconds. A datagram is sent once.
     members: int = 0       # so many take turns, and expect to keep their backend: by affinity (TCP), or by their socket (UDP)
-    pool: int = 0          # so many idle connections are kept for later requests
+    pool: int = 0          # so many idle connections are kept for later requests, by each member
     one_way: bool = False  # datagrams that get no answer
     tries: int = 1         # after an error, the client connects again at once
     spare: bool = False    # after its last error, another server takes the request
@@ -61,6 +61,7 @@ class Fault(NamedTuple):
     pause         the nodes are off the network                              "arp": and node 0 has to ask for their addresses
     loss          the pods lose packets                                      per cent; "syn": one SYN in 20
     peak          Services of the pods get more requests                     the factor
+    forgotten     a firewall drops one idle connection to any of the pods
     withdrawn     the pods' endpoints are not ready
     no-stranger   a policy keeps the client "stranger" from the pods         drop, reset or icmp
     no-node       it keeps node 0 out: probes, and masqueraded clients       the same
@@ -74,7 +75,7 @@ class Fault(NamedTuple):
 
     def hits(self, address):
         """Do ordinary clients of this pod notice it?"""
-        return self.kind not in POLICIES and (address in self.pods or node_of(address) in self.nodes)
+        return self.kind not in (*POLICIES, "forgotten") and (address in self.pods or node_of(address) in self.nodes)
 
     def is_outage(self):
         """It gives each reason to leave a backend."""

@@ -1,7 +1,8 @@
 #!/usr/bin/python3 -B
 """Plays each world twice, with the second try on and off, and compares what clients and servers saw. judge.py has the rules.
 
-Needs root, IPVS, and the clock of `tools/vm-run --skip-idle`. SLUICE names the program."""
+Needs root, IPVS, and the clock of `tools/vm-run --skip-idle`. SLUICE names the program. If RELEASED names the previous
+release, each world is played with that too, and no more attempts may fail now."""
 import argparse
 import os
 import pickle
@@ -20,13 +21,13 @@ from play import Play
 from world import describe
 
 
-def play(world, mode):
+def play(world, mode, program):
     """The record, or a text that says why there is none."""
     with tempfile.TemporaryDirectory(dir="/run") as directory:
         net = None
         try:
             net = network.Network(world, directory)
-            record = Play(world, net).run(mode)
+            record = Play(world, net).run(mode, program)
             record.log = net.sluice.log()
             return record
         except Exception:
@@ -36,26 +37,33 @@ def play(world, mode):
                 net.sluice.kill()
 
 
-def begin(world, mode):
+def begin(world, mode, program):
     """In a process of its own, with which the namespaces end. Returns the pipe for the result."""
     result, sender = os.pipe()
     if os.fork() == 0:
         with open(sender, "wb") as f:
-            pickle.dump(play(world, mode), f)
+            pickle.dump(play(world, mode, program), f)
         os._exit(0)
     os.close(sender)
     return open(result, "rb")
 
 
 def passes(name, world, verbosity):
-    on, off = records = [pickle.load(pipe) for pipe in [begin(world, "on"), begin(world, "off")]]
-    os.wait(), os.wait()
+    runs = [("on", None), ("off", None)]
+    if "RELEASED" in os.environ:
+        runs.append(("on", os.environ["RELEASED"]))
+    on, off, *released = records = [pickle.load(pipe) for pipe in [begin(world, *run) for run in runs]]
+    for _ in runs:
+        os.wait()
     broken = [record for record in records if isinstance(record, str)]
-    lines = wrong = broken or judge.complaints(world, on, off)
+    lines = wrong = broken or judge.complaints(world, on, off, *released)
     head = "%s %s" % ("FAIL" if wrong else "ok  ", name)
     if not broken:
+        failures = [sum(map(judge.failed, record.attempts.values())) for record in records]
         head += ": of %d attempts, %d fail with the second try and %d without" % (
-            sum(map(len, on.attempts.values())), *(sum(map(judge.failed, record.attempts.values())) for record in records))
+            sum(map(len, on.attempts.values())), *failures[:2])
+        if released:
+            head += "; %d with the previous release" % failures[2]
     if wrong or verbosity:
         lines = [*lines, "-- the world: %d other nodes" % world.nodes, *map(describe, world.services + world.faults)]
         lines += [] if broken else ["-- the figures", *judge.figures(world, on, off)]
