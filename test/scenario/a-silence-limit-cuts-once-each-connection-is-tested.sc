@@ -5,7 +5,7 @@ option keep-idle on
 service web/http 10.96.0.10:80/tcp silence-limit 10s
 endpoint web/http 10.1.0.5:8080 on n2
 pass
-pool 300 10.96.0.10:80/tcp
+pool pool 300 10.96.0.10:80/tcp
 endpoint web/http 10.1.0.6:8080 here
 run 5s
 mute 10.1.0.5:8080

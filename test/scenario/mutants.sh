@@ -80,7 +80,7 @@ mutant "does not hear a probe" ejections.c 's/if (answer == ANSWER_ACCEPTED)/if 
 mutant "takes an open connection for a blocked one" outage.c 's/if (outage->failed & FAILED_OPEN || /if (/'
 mutant "never trusts open connections" tcp_health.c 's/.long_silent = is_long_silent(o, b)/.long_silent = 0/'
 mutant "trusts the node as a client" outage.c 's/return only_node_is_reset ?/return 0 ?/'
-mutant "moves sticky clients by blind probes" outage.c 's/now >= permits->affinity/now >= MIN(permits->affinity, AT_LONE_REFUSAL)/'
+mutant "moves sticky clients too soon" outage.c 's/now >= permits->affinity/now >= MIN(permits->affinity, AT_LONE_REFUSAL)/'
 mutant "moves sticky clients to an unknown place" outage.c 's/? AT_REFUSAL :/? AT_LONE_REFUSAL :/'
 mutant "never moves sticky clients there" outage.c 's/now >= permits->affinity/& \&\& outage->proof != PROOF_CLIENT/'
 mutant "holds no trial in a long silence" tcp_health.c 's/entered_at, permits(b)->trial_max_ms))/entered_at, 999999))/'

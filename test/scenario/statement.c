@@ -117,20 +117,20 @@ static bool st_connect(struct play *p, char **a, size_t n)
 	return play_fail(p, "%s was not accepted as expected: %s", a[0], fake_conn_word(p->w.fake, a[0]));
 }
 
-/* pool N VS [lost] */
+/* pool NAME N VS [lost] */
 static bool st_pool(struct play *p, char **a, size_t n)
 {
 	struct vs_key vs;
 	int64_t count;
 
-	if (!play_need(p, n, 2) || !word_number(p, a[0], &count) || !word_vs(p, a[1], &vs))
+	if (!play_need(p, n, 3) || !word_number(p, a[1], &count) || !word_vs(p, a[2], &vs))
 		return false;
 	for (int64_t i = 0; i < count; i++) {
-		CLEANUP(free_p) char *name = xfmt("pool%" PRId64, i);
+		CLEANUP(free_p) char *name = xfmt("%s%" PRId64, a[0], i);
 
-		if (!connects(p, name, "pool", &vs, NULL))
+		if (!connects(p, name, a[0], &vs, NULL))
 			return play_fail(p, "%s was not accepted", name);
-		if (n > 2 && word_is(a[2], "lost"))
+		if (n > 3 && word_is(a[3], "lost"))
 			(void)fake_trouble(p->w.fake, name, FAKE_LOST);
 	}
 	return true;
