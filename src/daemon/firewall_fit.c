@@ -20,8 +20,9 @@ static void choose(const struct host_info *host, uint8_t family, bool *shows_fla
 	const enum flags_choice choice = firewall_choose_flags(host, family);
 	const char *name = family == AF_INET ? "IPv4" : "IPv6";
 
-	if (choice == FLAGS_SHOWN && !*shows_flags) {
-		log_info("the firewall limits new %s packets and passes invalid ones, so direct routing uses that state", name);
+	if ((choice == FLAGS_SHOWN || choice == FLAGS_SHOWN_IN_DOUBT) && !*shows_flags) {
+		log_info("the firewall limits new %s packets and %s invalid ones, so direct routing uses that state", name,
+			 choice == FLAGS_SHOWN ? "passes" : "may pass");
 		*shows_flags = true;
 	} else if ((choice == FLAGS_HIDDEN || choice == FLAGS_NEITHER) && *shows_flags) {
 		log_info("the firewall may now drop invalid %s packets, so direct routing uses the state new", name);
@@ -31,7 +32,7 @@ static void choose(const struct host_info *host, uint8_t family, bool *shows_fla
 
 static void add_method(void *host, const struct wanted_vs *vs, const char *service)
 {
-	host_info_add_method(host, &vs->key, vs->exposure == EXPOSURE_DIRECT);
+	host_info_add_method(host, &vs->key, vs->exposure == EXPOSURE_DIRECT ? vs->forwarding.method : FORWARD_MASQUERADE);
 }
 
 void firewall_fit_choose(const struct wanted *wanted, bool shows_flags[2])
@@ -44,6 +45,7 @@ void firewall_fit_choose(const struct wanted *wanted, bool shows_flags[2])
 			wanted_each(wanted, add_method, &host);
 		else
 			director_read_methods(&host);
+		director_read_devices(&host);
 		choose(&host, AF_INET, &shows_flags[0]);
 		choose(&host, AF_INET6, &shows_flags[1]);
 	}

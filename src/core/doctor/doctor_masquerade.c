@@ -44,15 +44,13 @@ static enum match either(enum match a, enum match b)
 	return a > b ? a : b;
 }
 
-static enum match match_exit(const struct foreign_exit *exit, const char *device)
+static enum match match_exit(const struct foreign_device *exit, const char *device)
 {
-	const size_t n = strlen(exit->name) + !exit->prefix;
-
 	if (!*exit->name)
 		return CERTAINLY;
 	if (!*device)
 		return PERHAPS;
-	return (strncmp(exit->name, device, n) == 0) != exit->inverted ? CERTAINLY : NEVER;
+	return foreign_device_has(exit, device) ? CERTAINLY : NEVER;
 }
 
 /* Are its sources only the server's neighbours, to whom it would reply directly, or the director's own containers? */

@@ -133,9 +133,15 @@ static void note_reloads(const struct host_info *host_info, struct findings *ret
 		     "let the firewall flush only its own table, not the whole ruleset", ret);
 }
 
-static void note_limit_on_new(const struct host_info *host_info, struct findings *ret)
+static void judge_limit_on_new(const struct host_info *host_info, struct findings *ret)
 {
-	if (firewall_needs(host_info, FLAGS_SHOWN))
+	if (firewall_needs(host_info, FLAGS_SHOWN_IN_DOUBT))
+		warn("LimitOnNewPackets", xstrdup("limit on new packets"),
+		     xstrdup("sluice will give the packets of direct routing the state invalid, to avoid it. Another rule "
+			     "may drop those, and then connections hang. A client that reuses its port after a reset "
+			     "waits a second"),
+		     xstrdup("let the limit match only SYNs, as with --syn"), ret);
+	else if (firewall_needs(host_info, FLAGS_SHOWN))
 		note("LimitOnNewPackets", "limit on new packets",
 		     "sluice will give the packets of direct routing the state invalid, to avoid it. A client that reuses its "
 		     "port after a reset then waits a second",
@@ -169,7 +175,7 @@ static void judge_tracked_packets(const struct host_info *host_info, struct find
 	judge_room(host_info, ret);
 	judge_left_out(host_info, ret);
 	note_reloads(host_info, ret);
-	note_limit_on_new(host_info, ret);
+	judge_limit_on_new(host_info, ret);
 }
 
 void doctor_judge_move(const struct host_info *host_info, struct findings *ret)

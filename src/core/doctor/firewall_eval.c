@@ -63,6 +63,16 @@ bool foreign_names_service(const struct foreign_rule *rule)
 	return rule->goal.to.bits || rule->goal.port_from;
 }
 
+bool foreign_lists_sources(const struct foreign_rule *rule)
+{
+	return rule->from.bits || rule->from_set;
+}
+
+bool foreign_decides(const struct foreign_rule *rule)
+{
+	return rule->verdict != FOREIGN_NOTRACK && rule->verdict != FOREIGN_OFFLOAD && rule->verdict != FOREIGN_MARK;
+}
+
 bool foreign_comes_before_ipvs(const struct foreign_chain *chain, const struct vs_key *vs)
 {
 	if (!foreign_is_of_family(chain, vs->ip.family))
@@ -85,7 +95,7 @@ struct walk {
 	struct ip client;        /* family 0: any */
 	bool strict;             /* only rules that certainly match accept the packet */
 	enum address_type type;  /* of vs; 0: unknown */
-	enum ct_state ack_state; /* not 0: the packet is not the first one, but a plain ACK with this state */
+	const struct client_ack *ack;   /* not NULL: the packet is not the first one, but this */
 	size_t steps;
 	const struct foreign_rule *dropped_by;
 };
@@ -94,30 +104,39 @@ enum fate { DROPPED, RETURNS, ACCEPTED };
 
 enum match { NEVER, PERHAPS, CERTAINLY };
 
-/* A rule against invalid packets counts for all devices. */
-static enum match match_of_ack(const struct walk *w, const struct foreign_rule *rule)
+bool foreign_may_match_ack(const struct foreign_rule *rule, const struct client_ack *ack)
 {
-	if (rule->no_requests || rule->no_ack || (rule->states && !(rule->states & w->ack_state)))
-		return NEVER;
-	if (!goal_has(&rule->goal, w->vs) || (rule->not_to.ip.family && cidr_has(&rule->not_to, &w->vs->ip)))
-		return NEVER;
-	if (rule->verdict == FOREIGN_NOTRACK || rule->verdict == FOREIGN_OFFLOAD || rule->verdict == FOREIGN_MARK)
-		return PERHAPS;
-	if (rule->from.ip.family)
-		return PERHAPS;
-	if (rule->states && !(rule->states & CT_NEW) && (rule->verdict == FOREIGN_DROP || rule->verdict == FOREIGN_JUMP))
-		return CERTAINLY;
-	return !rule->vague || rule->only_no_syn ? CERTAINLY : PERHAPS;
+	if (rule->no_requests || rule->no_ack || (rule->states && !(rule->states & ack->state)) || rule->not_types & TYPE_LOCAL)
+		return false;
+	if (*ack->device && !foreign_device_has(&rule->entry, ack->device))
+		return false;
+	return goal_has(&rule->goal, ack->vs) && !(rule->not_to.ip.family && cidr_has(&rule->not_to, &ack->vs->ip));
+}
+
+static bool is_for_all_but_lo(const struct foreign_device *device)
+{
+	return !*device->name || (device->inverted && strcmp(device->name, "lo") == 0);
+}
+
+/* The device that leads to the servers is unknown. A rule against invalid packets counts for each. */
+bool foreign_must_match_ack(const struct foreign_rule *rule, const struct client_ack *ack)
+{
+	const bool against_invalid = rule->states && !(rule->states & CT_NEW) && rule->verdict != FOREIGN_ACCEPT;
+
+	if (!foreign_may_match_ack(rule, ack) || !foreign_decides(rule) || rule->from.ip.family)
+		return false;
+	if ((!*ack->device && !is_for_all_but_lo(&rule->entry)) || (rule->not_from && !ack->outsider))
+		return false;
+	return (!rule->vague || rule->only_known) && (is_for_all_but_lo(&rule->exit) || against_invalid);
 }
 
 static enum match match_of(const struct walk *w, const struct foreign_rule *rule)
 {
-	if (w->ack_state)
-		return match_of_ack(w, rule);
+	if (w->ack)
+		return foreign_must_match_ack(rule, w->ack) ? CERTAINLY : foreign_may_match_ack(rule, w->ack) ? PERHAPS : NEVER;
 	if (!foreign_takes_requests(rule) || (w->vs && !goal_has(&rule->goal, w->vs)))
 		return NEVER;
-	if (rule->verdict == FOREIGN_NOTRACK || rule->verdict == FOREIGN_OFFLOAD || rule->verdict == FOREIGN_MARK ||
-	    foreign_accepts_for_now(w->foreign, rule))
+	if (!foreign_decides(rule) || foreign_accepts_for_now(w->foreign, rule))
 		return NEVER;
 	if (rule->from.ip.family && w->client.family && !cidr_has(&rule->from, &w->client))
 		return NEVER;
@@ -260,7 +279,7 @@ struct reach {
 /* An exception that names the destination is taken at its word, although it may be only for some devices or clients. */
 static bool is_exception(const struct walk *w, const struct foreign_rule *rule)
 {
-	if (w->ack_state)
+	if (w->ack)
 		return false;
 	return rule->goal.to.bits && (rule->verdict == FOREIGN_ACCEPT || rule->verdict == FOREIGN_RETURN);
 }
@@ -306,10 +325,9 @@ static uint32_t *find_reached(struct walk *w, size_t base)
 	return r.ranks;
 }
 
-uint32_t *firewall_follow_ack(const struct foreign *foreign, const size_t *starts, size_t base, const struct vs_key *vs,
-			      enum ct_state state)
+uint32_t *firewall_follow_ack(const struct client_ack *ack, size_t base)
 {
-	return find_reached(&(struct walk){ .foreign = foreign, .starts = starts, .vs = vs, .ack_state = state }, base);
+	return find_reached(&(struct walk){ .foreign = ack->foreign, .starts = ack->starts, .vs = ack->vs, .ack = ack }, base);
 }
 
 /* For each rule, and then for the policy: can it drop the packet? owned: free(). */

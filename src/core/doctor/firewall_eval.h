@@ -22,14 +22,26 @@ bool foreign_may_match(const struct foreign *foreign, const struct foreign_rule 
 /* Can it match the first packet of a connection from a pod or another host? */
 bool foreign_takes_requests(const struct foreign_rule *rule);
 bool foreign_names_service(const struct foreign_rule *rule); /* it asks for the destination's address or port */
+bool foreign_lists_sources(const struct foreign_rule *rule); /* it is only for some clients */
+bool foreign_decides(const struct foreign_rule *rule);       /* false: packets always go on to the next rule */
 bool foreign_comes_before_ipvs(const struct foreign_chain *chain, const struct vs_key *vs);
 bool firewall_may_untrack(const struct foreign *foreign, const struct vs_key *vs);
 /* For each chain, the index of its first rule; 0 if it has none. Owned: free(). */
 size_t *foreign_find_starts(const struct foreign *foreign);
-/* For each rule, and then for the policy: its place among those that can apply to a plain ACK with this state, from 1;
- * 0: it cannot. Owned: free(). */
-uint32_t *firewall_follow_ack(const struct foreign *foreign, const size_t *starts, size_t base, const struct vs_key *vs,
-			      enum ct_state state);
+
+/* A plain ACK of a client. */
+struct client_ack {
+	const struct foreign *foreign;
+	const size_t *starts; /* foreign_find_starts() */
+	const struct vs_key *vs;
+	const char *device; /* where it arrives; "": unknown */
+	enum ct_state state;
+	bool outsider; /* its source is in no network that a rule exempts; false: unknown */
+};
+bool foreign_may_match_ack(const struct foreign_rule *rule, const struct client_ack *ack);
+bool foreign_must_match_ack(const struct foreign_rule *rule, const struct client_ack *ack); /* false unless foreign_decides() */
+/* For each rule, and then for the policy: its place among those that can apply, from 1; 0: it cannot. Owned: free(). */
+uint32_t *firewall_follow_ack(const struct client_ack *ack, size_t base);
 
 /* Services to which a base chain certainly lets no pod and no other host connect; at the hook output,
  * backends. Pointers are borrowed from the survey. */

@@ -1,182 +1,139 @@
-/* Follows an ACK through the rules of other programs twice, as new and as invalid, and compares the rules that it meets. */
+/* Compares the fate of new and invalid packets in other programs' rules, for each Service and each device of its clients.
+ * Beside a limit on new packets, only a certain drop of invalid ones hides the flags. */
 #include "core/doctor/flags_choice.h"
 
-#include "core/doctor/firewall_eval.h"
-#include "core/doctor/pickups.h"
+#include "core/doctor/ack_walk.h"
 
-#include <sys/param.h>
 #include <sys/socket.h>
 
-#define STEPS_MAX 1000000u /* rules for all Services together */
-
-/* One base chain and one Service. */
-struct comparison {
-	const struct foreign *foreign;
-	const size_t *starts;
-	size_t base;
-	const uint32_t *if_new, *if_invalid; /* firewall_follow_ack() */
-};
-
-/* Its ways through the chain for new packets only. */
-struct openings {
-	uint32_t first;     /* its rank; 0: there is none */
-	bool names_service; /* one of them does */
-};
-
-/* The states in which a firewall may drop packets of a connection whose SYN it has accepted. */
+/* What may happen to the packets of a connection whose SYN the firewall has accepted. */
 struct harm {
-	bool if_new, if_invalid;
+	bool limits_new;
+	bool may_drop_invalid;
+	bool drops_invalid; /* and passes new ones */
 };
 
-static bool drops_or_jumps(const struct foreign_rule *rule)
-{
-	return rule->verdict == FOREIGN_DROP || rule->verdict == FOREIGN_JUMP;
-}
+struct search {
+	const struct host_info *host_info;
+	struct client_ack ack;
+	size_t steps;
+};
 
-static bool limits_acks(const struct foreign_rule *rule)
+/* if_new, if_invalid: firewall_follow_ack() */
+static bool limits_new(const struct foreign *foreign, const uint32_t *if_new, const uint32_t *if_invalid)
 {
-	return rule->limits || (rule->no_syn && drops_or_jumps(rule));
-}
-
-static bool harms_new(const struct comparison *c)
-{
-	for (size_t i = 0; i < c->foreign->rules.n; i++)
-		if (c->if_new[i] && !c->if_invalid[i] && limits_acks(&c->foreign->rules.v[i]))
+	for (size_t i = 0; i < foreign->rules.n; i++)
+		if (if_new[i] && !if_invalid[i] && foreign_limits_acks(&foreign->rules.v[i]))
 			return true;
 	return false;
 }
 
-/* ranks: if_new or if_invalid. A further jump may lead anywhere. */
-static bool may_lead_to(const struct comparison *c, const uint32_t *ranks, const struct foreign_rule *rule,
-			enum foreign_verdict verdict)
+/* A drop tells nothing if new packets get to it in the same way. Rules for some sources are lists of bad clients. */
+static bool may_drop_invalid(const struct foreign *foreign, size_t base, const uint32_t *if_new, const uint32_t *if_invalid)
 {
-	const struct foreign *foreign = c->foreign;
+	uint32_t parting = UINT32_MAX; /* the first rule that may take only new packets away */
+	bool meets_a_drop = foreign->chains.v[base].drops && if_invalid[foreign->rules.n];
+	bool goes_on = false;
 
-	if (rule->verdict != FOREIGN_JUMP)
-		return rule->verdict == verdict;
-	for (size_t i = c->starts[rule->to]; i < foreign->rules.n && foreign->rules.v[i].chain == rule->to; i++)
-		if (ranks[i] && (foreign->rules.v[i].verdict == verdict || foreign->rules.v[i].verdict == FOREIGN_JUMP))
-			return true;
-	return false;
-}
-
-/* A jump counts itself, because some invalid packets may get to its chain in another way. */
-static bool opens(const struct comparison *c, const struct foreign_rule *rule)
-{
-	return may_lead_to(c, c->if_new, rule, FOREIGN_ACCEPT) || (rule->verdict == FOREIGN_RETURN && rule->states);
-}
-
-static struct openings find_openings(const struct comparison *c)
-{
-	const size_t policy = c->foreign->rules.n;
-	struct openings found = { .first = 0 };
-
-	if (!c->foreign->chains.v[c->base].drops && !c->if_invalid[policy])
-		found.first = c->if_new[policy];
-	for (size_t i = 0; i < c->foreign->rules.n; i++) {
-		if (!c->if_new[i] || c->if_invalid[i] || !opens(c, &c->foreign->rules.v[i]))
-			continue;
-		if (!found.first || c->if_new[i] < found.first)
-			found.first = c->if_new[i];
-		found.names_service |= foreign_names_service(&c->foreign->rules.v[i]);
-	}
-	return found;
-}
-
-/* Can an invalid packet be dropped after a new one has passed? Rules for some sources only are lists of bad clients. */
-static bool closes_after(const struct comparison *c, uint32_t rank)
-{
-	bool meets_a_drop = false, goes_on = false;
-
-	if (c->foreign->chains.v[c->base].drops && c->if_invalid[c->foreign->rules.n])
+	for (size_t i = 0; i < foreign->rules.n; i++)
+		if (if_new[i] && !if_invalid[i] && foreign->rules.v[i].verdict != FOREIGN_DROP &&
+		    foreign_decides(&foreign->rules.v[i]) && if_new[i] < parting)
+			parting = if_new[i];
+	if (meets_a_drop && (parting != UINT32_MAX || !if_new[foreign->rules.n]))
 		return true;
-	for (size_t i = 0; i < c->foreign->rules.n; i++) {
-		const struct foreign_rule *rule = &c->foreign->rules.v[i];
+	for (size_t i = 0; i < foreign->rules.n; i++) {
+		const struct foreign_rule *rule = &foreign->rules.v[i];
 
-		if (!c->if_invalid[i] || rule->from.bits || !drops_or_jumps(rule))
+		if (!if_invalid[i] || foreign_lists_sources(rule) ||
+		    (rule->verdict != FOREIGN_DROP && rule->verdict != FOREIGN_JUMP))
 			continue;
 		meets_a_drop |= rule->verdict == FOREIGN_DROP;
-		goes_on |= !c->if_new[i] || c->if_new[i] > rank;
+		goes_on |= !if_new[i] || if_new[i] > parting || rule->vague_states;
 	}
 	return meets_a_drop && goes_on;
 }
 
-static bool invalid_meets(const struct comparison *c, bool (*is_such)(const struct foreign_rule *rule))
-{
-	for (size_t i = 0; i < c->foreign->rules.n; i++)
-		if (c->if_invalid[i] && is_such(&c->foreign->rules.v[i]))
-			return true;
-	return false;
-}
-
-static bool has_vague_states(const struct foreign_rule *rule)
-{
-	return rule->vague_states;
-}
-
-static bool accepts_service(const struct foreign_rule *rule)
-{
-	return rule->verdict == FOREIGN_ACCEPT && foreign_names_service(rule);
-}
-
-/* Is there a way around a drop of invalid packets? Then it is in a chain that only some devices lead to, and the two states
- * seem to meet the same rules. */
-static bool drops_some_invalid(const struct comparison *c)
-{
-	uint32_t first_drop = UINT32_MAX, last_accept = 0;
-
-	if (!c->foreign->chains.v[c->base].drops)
-		last_accept = c->if_invalid[c->foreign->rules.n];
-	for (size_t i = 0; i < c->foreign->rules.n; i++) {
-		const struct foreign_rule *rule = &c->foreign->rules.v[i];
-
-		if (!c->if_invalid[i])
-			continue;
-		if (may_lead_to(c, c->if_invalid, rule, FOREIGN_ACCEPT))
-			last_accept = MAX(last_accept, c->if_invalid[i]);
-		if (rule->states && !(rule->states & CT_NEW) && !rule->from.bits &&
-		    may_lead_to(c, c->if_invalid, rule, FOREIGN_DROP))
-			first_drop = MIN(first_drop, c->if_invalid[i]);
-	}
-	return first_drop < last_accept;
-}
-
-static bool harms_invalid(const struct comparison *c, const struct vs_key *vs)
-{
-	const struct openings openings = find_openings(c);
-
-	if (invalid_meets(c, has_vague_states) || drops_some_invalid(c))
-		return true;
-	if (!openings.first || !closes_after(c, openings.first))
-		return false;
-	if (openings.names_service)
-		return true;
-	/* If the Service's own rule takes invalid packets, and new ones do not get to it, the openings are for administrators. */
-	return !invalid_meets(c, accepts_service) || !firewall_drops_pickups(c->foreign, c->starts, vs);
-}
-
-static void add_harm(const struct foreign *foreign, const size_t *starts, size_t base, const struct vs_key *vs, struct harm *ret)
-{
-	CLEANUP(free_p) uint32_t *if_new = firewall_follow_ack(foreign, starts, base, vs, CT_NEW);
-	CLEANUP(free_p) uint32_t *if_invalid = firewall_follow_ack(foreign, starts, base, vs, CT_INVALID);
-	const struct comparison c = { foreign, starts, base, if_new, if_invalid };
-
-	ret->if_new |= harms_new(&c);
-	ret->if_invalid |= harms_invalid(&c, vs);
-}
-
-/* IPVS sends the packet on with its state. */
-static bool is_on_the_way(const struct foreign_chain *chain, const struct vs_key *vs)
+/* Direct routing sends the packet on with its state. A tunnel's outer packet has its own. */
+static bool is_on_the_way(const struct search *s, const struct foreign_chain *chain)
 {
 	if (chain->hook == HOOK_OUTPUT || chain->hook == HOOK_POSTROUTING)
-		return foreign_is_of_family(chain, vs->ip.family);
-	return foreign_comes_before_ipvs(chain, vs);
+		return s->host_info->has_routing && foreign_is_of_family(chain, s->ack.vs->ip.family);
+	return foreign_comes_before_ipvs(chain, s->ack.vs);
+}
+
+static uint32_t *follow(struct search *s, size_t base, enum ct_state state)
+{
+	s->ack.state = state;
+	s->steps += s->ack.foreign->rules.n / 10;
+	return firewall_follow_ack(&s->ack, base);
+}
+
+/* Returns whether the Service is open to clients at this device, in any state. */
+static bool judge_device(struct search *s, const char *device, struct harm *ret)
+{
+	const struct foreign *foreign = s->ack.foreign;
+	struct passage all = { true, true };
+
+	*ret = (struct harm){ .limits_new = false };
+	s->ack.device = device;
+	s->steps += foreign->chains.n;
+	for (size_t base = 0; base < foreign->chains.n; base++) {
+		CLEANUP(free_p) uint32_t *if_new = NULL, *if_invalid = NULL;
+		struct passage passage;
+
+		if (!is_on_the_way(s, &foreign->chains.v[base]))
+			continue;
+		if_new = follow(s, base, CT_NEW);
+		if_invalid = follow(s, base, CT_INVALID);
+		ret->limits_new |= limits_new(foreign, if_new, if_invalid);
+		ret->may_drop_invalid |= may_drop_invalid(foreign, base, if_new, if_invalid);
+		passage = ack_walk(&s->ack, base, &s->steps);
+		all.if_new &= passage.if_new;
+		all.if_invalid &= passage.if_invalid;
+	}
+	ret->drops_invalid = all.if_new && !all.if_invalid;
+	ret->may_drop_invalid |= !all.if_invalid && (all.if_new || ret->limits_new);
+	return all.if_new || all.if_invalid;
+}
+
+/* likely: those with the default route or the service address's network, or else the others. Returns whether one is open. */
+static bool judge_devices(struct search *s, bool likely, struct harm *ret)
+{
+	bool any_open = false, needs_invalid = false;
+
+	for (size_t i = 0; i < s->host_info->devices.n && s->steps < ACK_STEPS_MAX; i++) {
+		const struct own_device *device = &s->host_info->devices.v[i];
+		struct harm harm;
+
+		if (cidr_has(&device->network, &s->ack.vs->ip) != likely || !judge_device(s, device->name, &harm))
+			continue;
+		any_open = true;
+		needs_invalid |= harm.limits_new && !harm.drops_invalid;
+		ret->limits_new |= harm.limits_new;
+		ret->may_drop_invalid |= harm.may_drop_invalid;
+		ret->drops_invalid |= harm.drops_invalid;
+	}
+	ret->drops_invalid &= !needs_invalid;
+	return any_open;
+}
+
+/* A limit counts on any device, because the clients may use another one than it seems. */
+static void add_harm(struct search *s, struct harm *ret)
+{
+	struct harm anywhere, harm = { .limits_new = false };
+
+	(void)judge_device(s, "", &anywhere);
+	if (!judge_devices(s, true, &harm) && !judge_devices(s, false, &harm))
+		harm = anywhere;
+	ret->limits_new |= harm.limits_new || anywhere.limits_new;
+	ret->may_drop_invalid |= harm.may_drop_invalid;
+	ret->drops_invalid |= harm.drops_invalid;
 }
 
 bool firewall_may_limit_acks(const struct foreign *foreign)
 {
 	for (size_t i = 0; i < foreign->rules.n; i++)
-		if (limits_acks(&foreign->rules.v[i]))
+		if (foreign_limits_acks(&foreign->rules.v[i]))
 			return true;
 	return false;
 }
@@ -185,24 +142,22 @@ enum flags_choice firewall_choose_flags(const struct host_info *host_info, uint8
 {
 	const struct foreign *foreign = &host_info->foreign;
 	CLEANUP(free_p) size_t *starts = foreign_find_starts(foreign);
-	struct harm harm = { .if_new = false };
-	size_t steps = 0;
+	struct search s = { .host_info = host_info, .ack = { .foreign = foreign, .starts = starts } };
+	struct harm harm = { .limits_new = false };
 
-	for (size_t i = 0; i < host_info->direct.n && steps < STEPS_MAX; i++) {
-		const struct vs_key *vs = &host_info->direct.v[i];
-
-		if (vs->proto != PROTO_TCP || vs->ip.family != family)
+	for (size_t i = 0; i < host_info->direct.n && s.steps < ACK_STEPS_MAX; i++) {
+		s.ack.vs = &host_info->direct.v[i];
+		if (s.ack.vs->proto != PROTO_TCP || s.ack.vs->ip.family != family)
 			continue;
-		steps += foreign->rules.n + foreign->chains.n;
-		if (firewall_may_untrack(foreign, vs))
-			continue;
-		for (size_t base = 0; base < foreign->chains.n; base++)
-			if (is_on_the_way(&foreign->chains.v[base], vs))
-				add_harm(foreign, starts, base, vs, &harm);
+		s.steps += foreign->rules.n;
+		if (!firewall_may_untrack(foreign, s.ack.vs))
+			add_harm(&s, &harm);
 	}
-	if (harm.if_invalid)
-		return harm.if_new ? FLAGS_NEITHER : FLAGS_HIDDEN;
-	return harm.if_new ? FLAGS_SHOWN : FLAGS_EITHER;
+	if (!harm.limits_new)
+		return harm.may_drop_invalid ? FLAGS_HIDDEN : FLAGS_EITHER;
+	if (harm.drops_invalid)
+		return FLAGS_NEITHER;
+	return harm.may_drop_invalid ? FLAGS_SHOWN_IN_DOUBT : FLAGS_SHOWN;
 }
 
 bool firewall_needs(const struct host_info *host_info, enum flags_choice choice)
@@ -218,5 +173,9 @@ void doctor_note_flags(const struct host_info *host_info, struct findings *ret)
 		findings_add(ret, DOCTOR_NOTE, xstrdup("rule against new packets"),
 			     xstrdup("the firewall limits or drops new packets that are no SYN, and with direct routing each "
 				     "packet is new"),
+			     xstrdup("let the limit match only SYNs, or accept the service addresses before that rule"));
+	else if (!host_info->director.table.n && firewall_needs(host_info, FLAGS_SHOWN_IN_DOUBT))
+		findings_add(ret, DOCTOR_NOTE, xstrdup("rule against new packets"),
+			     xstrdup("direct routing uses the state invalid to avoid it, and hangs if the firewall drops that"),
 			     xstrdup("let the limit match only SYNs, or accept the service addresses before that rule"));
 }

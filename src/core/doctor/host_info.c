@@ -31,14 +31,22 @@ bool is_guest_bridge(const char *device)
 	return false;
 }
 
-void host_info_add_method(struct host_info *host_info, const struct vs_key *vs, bool direct)
+void host_info_add_method(struct host_info *host_info, const struct vs_key *vs, enum forwarding_method method)
 {
 	const size_t n = host_info->direct.n;
 
-	if (!direct)
+	host_info->has_routing |= method == FORWARD_ROUTE;
+	if (method == FORWARD_MASQUERADE)
 		host_info->has_nat = true;
 	else if (!n || vs_cmp(&host_info->direct.v[n - 1], vs) != 0)
 		*vec_push(&host_info->direct) = *vs;
+}
+
+bool foreign_device_has(const struct foreign_device *device, const char *name)
+{
+	if (!*device->name)
+		return true;
+	return (strncmp(device->name, name, strlen(device->name) + !device->prefix) == 0) != device->inverted;
 }
 
 bool host_info_forwards_replies(const struct host_info *host_info)
@@ -108,6 +116,7 @@ void host_info_fini(struct host_info *host_info)
 	free(host_info->sysctls.v);
 	free(host_info->services.v);
 	free(host_info->direct.v);
+	free(host_info->devices.v);
 	free(host_info->steered.list.v);
 	free(host_info->not_local.list.v);
 	free(host_info->backends.v);

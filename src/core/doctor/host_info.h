@@ -127,8 +127,8 @@ struct foreign_goal {
 	uint16_t port_from, port_to;  /* port_to 0: any */
 	uint8_t family;               /* 0: any */
 };
-/* The device through which a packet has to leave. {0}: any. */
-struct foreign_exit {
+/* The device through which a packet has to arrive, or to leave. {0}: any. */
+struct foreign_device {
 	char name[16];
 	bool prefix;   /* its name only has to begin like that */
 	bool inverted; /* all others */
@@ -147,7 +147,10 @@ struct foreign_rule {
 	bool by_route;       /* asks whether an address is local, as the rules for host ports do */
 	uint8_t not_types;   /* never matches destinations of these types (bits of enum address_type) */
 	bool only_type;      /* it is vague only because it asks for that type */
-	struct foreign_exit exit;
+	struct foreign_device entry, exit;
+	bool from_set;       /* it looks the source up in a set */
+	bool not_from;       /* it is for all sources but some */
+	bool only_known;     /* it is vague only because of entry, exit, not_from, not_to, not_types and no_syn */
 	struct cidr not_to;  /* never matches these destinations; .ip.family 0: none */
 	bool only_way;       /* it is vague only because of exit and not_to */
 	bool no_syn;         /* matches a plain ACK of TCP, and no SYN */
@@ -208,6 +211,11 @@ struct own_network {
 	struct cidr range;
 	bool of_guests; /* the machine's own containers or virtual machines */
 };
+/* A device through which clients may arrive, once for each of its networks. */
+struct own_device {
+	char name[16];
+	struct cidr network; /* of length 0: it has the default route */
+};
 /* A director that another program serves, before sluice takes over. All is empty on other machines. */
 struct host_info_director {
 	VEC(struct balanced) table;
@@ -233,7 +241,9 @@ struct host_info {
 	VEC(struct vs_key) services; /* virtual servers, without firewall marks; none: unknown */
 	VEC(struct vs_key) backends; /* of some of them, on other hosts or in pods; none: unknown */
 	VEC(struct vs_key) direct;   /* those with direct routing or a tunnel; port 0: one with a firewall mark */
+	bool has_routing;            /* not all of those have a tunnel */
 	bool has_nat;                /* there are others, or may be */
+	VEC(struct own_device) devices; /* only with direct; none: unknown */
 	struct ips steered;          /* their addresses at which sluice takes only single ports, though they are not local */
 	struct ips not_local;        /* those that no other program makes local either; only if a firewall asks for that */
 	VEC(uint16_t) node_ports;    /* of those at the node's own addresses; one may come more than once */
@@ -262,9 +272,12 @@ uint64_t take_number(const char **text); /* reads the number at *text and moves 
 uint64_t host_info_number(const struct host_info *host_info, enum host_info_text id);
 
 bool is_guest_bridge(const char *device); /* by its name: Docker, Podman, libvirt, LXC, LXD or Incus has made it */
-void host_info_add_method(struct host_info *host_info, const struct vs_key *vs, bool direct); /* of one of its servers */
+/* method: of one of its servers. */
+void host_info_add_method(struct host_info *host_info, const struct vs_key *vs, enum forwarding_method method);
 bool host_info_forwards_replies(const struct host_info *host_info); /* false: all backends answer directly */
 bool host_info_is_own(const struct host_info *host_info, const struct ip *ip); /* is it in ways.own? */
+
+bool foreign_device_has(const struct foreign_device *device, const char *name);
 
 /* Names as nft or iptables-legacy show them. owned: free(). */
 char *foreign_chain_name(const struct foreign_chain *chain);

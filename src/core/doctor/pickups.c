@@ -61,11 +61,6 @@ static bool is_dropped(struct walk *w)
 	return false;
 }
 
-bool firewall_drops_pickups(const struct foreign *foreign, const size_t *starts, const struct vs_key *vs)
-{
-	return is_dropped(&(struct walk){ .foreign = foreign, .starts = starts, .vs = vs });
-}
-
 bool firewall_may_drop_pickups(const struct foreign *foreign)
 {
 	for (size_t i = 0; i < foreign->rules.n; i++)

@@ -3,7 +3,5 @@
 #pragma once
 #include "core/doctor/doctor.h"
 
-/* Is that likely for most clients of vs? starts: foreign_find_starts() */
-bool firewall_drops_pickups(const struct foreign *foreign, const size_t *starts, const struct vs_key *vs);
-bool firewall_may_drop_pickups(const struct foreign *foreign);                      /* false: it does for no Service */
+bool firewall_may_drop_pickups(const struct foreign *foreign);                      /* false: for no Service */
 void doctor_judge_pickups(const struct host_info *host_info, struct findings *ret); /* warns of it, for host_info->direct */

@@ -9,6 +9,8 @@
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <netinet/in.h>
+#include <string.h>
+#include <sys/param.h>
 
 static int device_row(void *device, const struct nlmsghdr *nlh)
 {
@@ -60,7 +62,7 @@ void director_read_methods(struct host_info *host_info)
 	for (size_t i = 0; i < survey.list.n; i++)
 		for (size_t k = 0; k < survey.list.v[i].servers.n; k++)
 			host_info_add_method(host_info, &survey.list.v[i].entry.key,
-					     forwarding_is_direct(&survey.list.v[i].servers.v[k].row.attrs.forwarding));
+					     survey.list.v[i].servers.v[k].row.attrs.forwarding.method);
 }
 
 static struct cidr network_of(const struct ifaddrs *a)
@@ -100,6 +102,62 @@ static void read_networks(struct host_info_director *ret)
 	freeifaddrs(all);
 }
 
+static void add_device(const struct own_device *device, struct host_info *ret)
+{
+	for (size_t i = 0; i < ret->devices.n; i++) {
+		const struct own_device *known = &ret->devices.v[i];
+
+		if (strcmp(known->name, device->name) == 0 && known->network.bits <= device->network.bits &&
+		    cidr_has(&known->network, &device->network.ip))
+			return;
+	}
+	*vec_push(&ret->devices) = *device;
+}
+
+/* Asks for the route to some address of the Internet. */
+static void read_uplinks(struct host_info *ret)
+{
+	static const struct ip far[] = { { .family = AF_INET, .bytes = { 1 } }, { .family = AF_INET6, .bytes = { 0x20 } } };
+	struct nl_sock nl = { .fd = -1 };
+	struct err err;
+
+	if (nl_open(&nl, NETLINK_ROUTE, &err) < 0)
+		return;
+	for (size_t i = 0; i < ARRAY_SIZE(far); i++) {
+		struct own_device device = { .network.ip.family = far[i].family };
+
+		if (route_lookup(&nl, &far[i], device_row, device.name) && *device.name)
+			add_device(&device, ret);
+	}
+	nl_close(&nl);
+}
+
+/* Nothing arrives through lo or a dummy device, which often hold service addresses. */
+static bool can_receive(const struct ifaddrs *a)
+{
+	return !(a->ifa_flags & IFF_LOOPBACK) && (a->ifa_flags & (IFF_NOARP | IFF_POINTOPOINT)) != IFF_NOARP;
+}
+
+void director_read_devices(struct host_info *host_info)
+{
+	struct ifaddrs *all;
+
+	if (!host_info->direct.n || getifaddrs(&all) < 0)
+		return;
+	read_uplinks(host_info);
+	for (const struct ifaddrs *a = all; a; a = a->ifa_next) {
+		const int family = a->ifa_addr && a->ifa_netmask ? a->ifa_addr->sa_family : AF_UNSPEC;
+		struct own_device device = { .name = "" };
+
+		if ((family != AF_INET && family != AF_INET6) || !can_receive(a))
+			continue;
+		memcpy(device.name, a->ifa_name, MIN(strcspn(a->ifa_name, ":"), sizeof(device.name) - 1)); /* without a label */
+		device.network = network_of(a);
+		add_device(&device, host_info);
+	}
+	freeifaddrs(all);
+}
+
 void director_read(struct host_info *host_info)
 {
 	if (!host_info->texts[TEXT_IPVS_CONNTRACK] || host_info->foreign.own_nat[HOOK_OUTPUT])
@@ -107,6 +165,11 @@ void director_read(struct host_info *host_info)
 	if (doctor_sees_proxy_rules(&host_info->foreign, AF_INET) || doctor_sees_proxy_rules(&host_info->foreign, AF_INET6))
 		return;
 	read_table(&host_info->director);
-	if (host_info->director.table.n)
-		read_networks(&host_info->director);
+	if (!host_info->director.table.n)
+		return;
+	read_networks(&host_info->director);
+	if (!host_info->direct.n) { /* host_info_read_running() leaves the table out */
+		director_read_methods(host_info);
+		director_read_devices(host_info);
+	}
 }

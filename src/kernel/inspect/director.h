@@ -6,3 +6,5 @@
 void director_read(struct host_info *host_info);
 /* Sets direct and has_nat from the kernel's IPVS table, even if sluice already serves it. */
 void director_read_methods(struct host_info *host_info);
+/* Sets devices, if direct has any Service. */
+void director_read_devices(struct host_info *host_info);

@@ -7,6 +7,7 @@
 #include "kernel/filter/read.h"
 #include "kernel/inspect/bridge.h"
 #include "kernel/address/calico.h"
+#include "kernel/inspect/director.h"
 #include "kernel/inspect/features.h"
 #include "kernel/inspect/nft.h"
 #include "kernel/inspect/iptables_legacy.h"
@@ -141,6 +142,14 @@ static bool add_service(const char *proto, const char *at, struct host_info *ret
 	return vs.port;
 }
 
+/* The file does not tell the kinds of tunnels apart. */
+static enum forwarding_method parse_method(const char *word)
+{
+	if (strcmp(word, "Masq") == 0)
+		return FORWARD_MASQUERADE;
+	return strcmp(word, "Tunnel") == 0 ? FORWARD_IPIP : FORWARD_ROUTE;
+}
+
 /* Reads /proc/net/ip_vs: "IP Virtual Server version 1.2.1 (size=4096)", "TCP  0A600005:0050 rr" and
  * "  -> 0A600005:1F90 Masq 1 3 20". The list of connections itself would be slow: for each page of it the
  * kernel walks its table from the start. Returns whether it has seen a catch-all. */
@@ -164,7 +173,7 @@ static bool read_ipvs(const char *root, struct host_info *ret)
 		if (size) {
 			ret->ipvs_rows = strtoull(size + strlen("(size="), NULL, 10);
 		} else if (sscanf(line, " -> %63s %7s %*d %" SCNu64 " %" SCNu64, address, method, &active, &inactive) == 4) {
-			host_info_add_method(ret, &vs, strcmp(method, "Masq") != 0);
+			host_info_add_method(ret, &vs, parse_method(method));
 			ret->ipvs_connections += active + inactive;
 			*vec_push(&ret->ways.backends) = parse_hex(address).ip;
 		} else if (sscanf(line, "%7[A-Z] %63s", proto, address) == 2 && strlen(proto) > 2) { /* not the titles */
@@ -193,7 +202,7 @@ static void read_large_ipvs(const struct vs_keys *expected, struct host_info *re
 		return;
 	if (ipvs_list_vs(&ipvs, expected, &vss, &err) == 0) {
 		ret->ipvs_connections = ret->services.n = ret->ways.backends.n = ret->direct.n = 0;
-		ret->has_nat = false;
+		ret->has_nat = ret->has_routing = false;
 	}
 	for (size_t i = 0; i < vss.rows.n; i++) {
 		const struct vs_key *vs = &vss.rows.v[i].key;
@@ -205,7 +214,7 @@ static void read_large_ipvs(const struct vs_keys *expected, struct host_info *re
 			*vec_push(&ret->services) = *vs;
 		for (size_t k = 0; k < rss.rows.n; k++) {
 			ret->ipvs_connections += (uint64_t)rss.rows.v[k].active + rss.rows.v[k].inactive;
-			host_info_add_method(ret, vs, forwarding_is_direct(&rss.rows.v[k].attrs.forwarding));
+			host_info_add_method(ret, vs, rss.rows.v[k].attrs.forwarding.method);
 			*vec_push(&ret->ways.backends) = rss.rows.v[k].key.ip;
 		}
 	}
@@ -380,6 +389,7 @@ void host_info_read(const struct host_info_options *options, struct host_info *r
 	read_legacy(SIZE_MAX, ret);
 	read_proxy_services(ret);
 	read_steered(ret);
+	director_read_devices(ret);
 	ways_find_not_local(&ret->steered, ret);
 	ret->lacks_ftp_helper = lacks_ftp_helper(ret);
 	ways_read(options->device, ret);

@@ -32,17 +32,19 @@ static void set_address(uint8_t family, bool source, const void *address, const 
 	memcpy(bits, mask, n);
 	if (!(inverted & (source ? IPT_INV_SRCIP : IPT_INV_DSTIP)))
 		foreign_limit_address(&ret->rule, source, &ip, bits);
-	else if (!source)
+	else if (source)
+		ret->rule.not_from = true;
+	else
 		foreign_exclude_destination(&ret->rule, &ip, bits);
 }
 
 /* Takes the condition out of name and mask. "-o eth+" has no NUL under its mask. */
-static void take_exit(char name[IFNAMSIZ], unsigned char mask[IFNAMSIZ], bool inverted, struct entry *ret)
+static void take_device(bool leaves, char name[IFNAMSIZ], unsigned char mask[IFNAMSIZ], bool inverted, struct entry *ret)
 {
 	const size_t n = strnlen((const char *)mask, IFNAMSIZ);
 
 	if (n || inverted)
-		foreign_limit_exit(&ret->rule, name, n, inverted);
+		foreign_limit_device(&ret->rule, leaves, name, n, inverted);
 	memset(name, 0, IFNAMSIZ);
 	memset(mask, 0, IFNAMSIZ);
 }
@@ -76,8 +78,9 @@ static struct entry entry4(const char *p)
 			       is_lo(e.ip.outiface, e.ip.outiface_mask, e.ip.invflags & IPT_INV_VIA_OUT);
 	ret.rule.is_goto = e.ip.flags & IPT_F_GOTO;
 	e.ip.src = e.ip.smsk = e.ip.dst = e.ip.dmsk = any.dst;
-	take_exit(e.ip.outiface, e.ip.outiface_mask, e.ip.invflags & IPT_INV_VIA_OUT, &ret);
-	e.ip.invflags &= (uint8_t)~(IPT_INV_VIA_OUT | IPT_INV_DSTIP);
+	take_device(false, e.ip.iniface, e.ip.iniface_mask, e.ip.invflags & IPT_INV_VIA_IN, &ret);
+	take_device(true, e.ip.outiface, e.ip.outiface_mask, e.ip.invflags & IPT_INV_VIA_OUT, &ret);
+	e.ip.invflags &= (uint8_t)~(IPT_INV_VIA_IN | IPT_INV_VIA_OUT | IPT_INV_SRCIP | IPT_INV_DSTIP);
 	e.ip.proto = 0;
 	e.ip.flags &= (uint8_t)~IPT_F_GOTO;
 	ret.rule.vague |= memcmp(&e.ip, &any, sizeof(any)) != 0;
@@ -99,8 +102,9 @@ static struct entry entry6(const char *p)
 			       is_lo(e.ipv6.outiface, e.ipv6.outiface_mask, e.ipv6.invflags & IPT_INV_VIA_OUT);
 	ret.rule.is_goto = e.ipv6.flags & IP6T_F_GOTO;
 	e.ipv6.src = e.ipv6.smsk = e.ipv6.dst = e.ipv6.dmsk = any.dst;
-	take_exit(e.ipv6.outiface, e.ipv6.outiface_mask, e.ipv6.invflags & IP6T_INV_VIA_OUT, &ret);
-	e.ipv6.invflags &= (uint8_t)~(IP6T_INV_VIA_OUT | IP6T_INV_DSTIP);
+	take_device(false, e.ipv6.iniface, e.ipv6.iniface_mask, e.ipv6.invflags & IP6T_INV_VIA_IN, &ret);
+	take_device(true, e.ipv6.outiface, e.ipv6.outiface_mask, e.ipv6.invflags & IP6T_INV_VIA_OUT, &ret);
+	e.ipv6.invflags &= (uint8_t)~(IP6T_INV_VIA_IN | IP6T_INV_VIA_OUT | IP6T_INV_SRCIP | IP6T_INV_DSTIP);
 	e.ipv6.proto = 0;
 	e.ipv6.flags &= (uint8_t)~(IP6T_F_GOTO | IP6T_F_PROTO);
 	ret.rule.vague |= memcmp(&e.ipv6, &any, offsetof(struct ip6t_ip6, invflags) + sizeof(any.invflags)) != 0; /* then comes padding */

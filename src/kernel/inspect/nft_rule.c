@@ -289,7 +289,9 @@ static bool see_goal(const struct reading *r, uint32_t op, const struct nlattr *
 		foreign_limit_ports(rule, op == NFT_CMP_LTE ? 0 : port, op == NFT_CMP_GTE ? UINT16_MAX : port);
 	else if (r->content == HAS_ADDRESS && op == NFT_CMP_EQ)
 		foreign_limit_address(rule, r->source, &value, mask);
-	else if (r->content == HAS_ADDRESS && op == NFT_CMP_NEQ && !r->source)
+	else if (r->content == HAS_ADDRESS && op == NFT_CMP_NEQ && r->source)
+		rule->not_from = true;
+	else if (r->content == HAS_ADDRESS && op == NFT_CMP_NEQ)
 		foreign_exclude_destination(rule, &value, mask);
 	else if (r->content == HAS_FLAGS && op <= NFT_CMP_NEQ)
 		foreign_limit_flags(rule, mask[0], value.bytes[0], op == NFT_CMP_NEQ);
@@ -302,7 +304,7 @@ static bool see_goal(const struct reading *r, uint32_t op, const struct nlattr *
 	return true;
 }
 
-static void see_exit(const struct reading *r, bool inverted, const struct nlattr *data)
+static void see_device(const struct reading *r, bool inverted, const struct nlattr *data)
 {
 	char name[IFNAMSIZ] = "";
 	size_t n = sizeof(name);
@@ -312,7 +314,7 @@ static void see_exit(const struct reading *r, bool inverted, const struct nlattr
 		n = read_bytes(data, name, sizeof(name));
 	else if (filter_get_value(data, &index, sizeof(index)) == 0)
 		(void)if_indextoname(index, name);
-	foreign_limit_exit(&r->ret->rule, name, n, inverted);
+	foreign_limit_device(&r->ret->rule, r->leaves, name, n, inverted);
 }
 
 static int see_cmp(struct reading *r, const struct nlattr *data)
@@ -332,8 +334,8 @@ static int see_cmp(struct reading *r, const struct nlattr *data)
 	else if (r->content == HAS_TYPE && (op == NFT_CMP_EQ || op == NFT_CMP_NEQ) &&
 		 filter_get_value(at[NFTA_CMP_DATA], &type, sizeof(type)) == 0)
 		foreign_limit_types(r->ret, foreign_type_bit(type), op == NFT_CMP_NEQ);
-	else if ((r->content == HAS_DEVICE || r->content == HAS_DEVICE_NAME) && r->leaves && op <= NFT_CMP_NEQ)
-		see_exit(r, op == NFT_CMP_NEQ, at[NFTA_CMP_DATA]);
+	else if ((r->content == HAS_DEVICE || r->content == HAS_DEVICE_NAME) && op <= NFT_CMP_NEQ)
+		see_device(r, op == NFT_CMP_NEQ, at[NFTA_CMP_DATA]);
 	else if (!see_goal(r, op, at[NFTA_CMP_DATA]))
 		rule->vague = true;
 	if (r->content == HAS_NUMBER && op <= NFT_CMP_NEQ && filter_get_value(at[NFTA_CMP_DATA], &mark, sizeof(mark)) == 0)
@@ -380,7 +382,7 @@ static int see_lookup(struct reading *r, const struct nlattr *data)
 	r->content = HAS_OTHER;
 	r->loads = 0;
 	/* Only one set is read, and any other tells more. */
-	if (*r->ret->set && (r->ret->keys == KEYS_TYPES || r->ret->keys == KEYS_EXITS)) {
+	if (*r->ret->set && (r->ret->keys == KEYS_TYPES || r->ret->keys == KEYS_EXITS || r->ret->keys == KEYS_ENTRIES)) {
 		*r->ret->set = 0;
 		r->ret->rule.vague = true;
 	}
@@ -400,8 +402,19 @@ static int see_lookup(struct reading *r, const struct nlattr *data)
 		r->ret->keys = KEYS_EXITS;
 		return nl_str(at[NFTA_LOOKUP_SET], r->ret->set, sizeof(r->ret->set));
 	}
+	if (key == HAS_DEVICE_NAME && !r->leaves && (verdict || !at[NFTA_LOOKUP_DREG]) && !nl_u32(at[NFTA_LOOKUP_FLAGS]) &&
+	    !*r->ret->set) {
+		r->ret->keys = KEYS_ENTRIES;
+		r->ret->map = verdict;
+		return nl_str(at[NFTA_LOOKUP_SET], r->ret->set, sizeof(r->ret->set));
+	}
+	if (key == HAS_ADDRESS && r->source && nl_u32(at[NFTA_LOOKUP_FLAGS])) { /* inverted */
+		r->ret->rule.not_from = true;
+		return 0;
+	}
 	r->ret->rule.vague = true;
 	r->ret->rule.vague_states |= key == HAS_STATE;
+	r->ret->rule.from_set |= key == HAS_ADDRESS && r->source;
 	if (verdict && (key == HAS_DEVICE || key == HAS_DEVICE_NAME) && !*r->ret->set) {
 		r->ret->keys = KEYS_DEVICES;
 		r->ret->map = true;

@@ -14,7 +14,7 @@
  * range up to the highest key has no end. */
 struct member {
 	uint32_t key;
-	char name[16]; /* the key of KEYS_EXITS */
+	char name[16]; /* the key of KEYS_EXITS and KEYS_ENTRIES */
 	bool end;
 	struct rule_reading rule; /* with the element's verdict */
 };
@@ -31,7 +31,7 @@ static bool read_key(enum set_keys keys, const struct nlattr *data, struct membe
 
 	if (!data) /* the catch-all element */
 		return false;
-	if (keys == KEYS_EXITS)
+	if (keys == KEYS_EXITS || keys == KEYS_ENTRIES)
 		return filter_get_value(data, ret->name, sizeof(ret->name)) == 0;
 	if (keys == KEYS_STATES || keys == KEYS_TYPES)
 		return filter_get_value(data, &ret->key, sizeof(ret->key)) == 0;
@@ -109,7 +109,9 @@ static void join_types(struct reading *r)
 /* Makes the key of each member a condition of its rule. */
 static void apply_keys(struct reading *r)
 {
-	if (r->rule->keys == KEYS_DEVICES) { /* any of the verdicts may apply */
+	if (r->rule->keys == KEYS_DEVICES || (r->rule->keys == KEYS_ENTRIES && r->rule->map && r->has_ranges)) {
+		for (size_t i = 0; i < r->members.n; i++) /* any of the verdicts may apply */
+			r->members.v[i].rule.rule.vague = true;
 		r->vague = true;
 		return;
 	}
@@ -130,8 +132,8 @@ static void apply_keys(struct reading *r)
 			foreign_limit_states(&m->rule.rule, m->key);
 		else if (r->rule->keys == KEYS_TYPES)
 			foreign_limit_types(&m->rule, foreign_type_bit(m->key), false);
-		else if (r->rule->keys == KEYS_EXITS)
-			foreign_limit_exit(&m->rule.rule, m->name, sizeof(m->name), false);
+		else if (r->rule->keys == KEYS_EXITS || r->rule->keys == KEYS_ENTRIES)
+			foreign_limit_device(&m->rule.rule, r->rule->keys == KEYS_EXITS, m->name, sizeof(m->name), false);
 		else if (r->rule->keys == KEYS_PROTOS)
 			foreign_limit_proto(&m->rule.rule, (uint8_t)m->key);
 		else

@@ -76,16 +76,17 @@ void foreign_exclude_destination(struct foreign_rule *rule, const struct ip *add
 		rule->vague = true;
 }
 
-void foreign_limit_exit(struct foreign_rule *rule, const char *name, size_t n, bool inverted)
+void foreign_limit_device(struct foreign_rule *rule, bool leaves, const char *name, size_t n, bool inverted)
 {
+	struct foreign_device *device = leaves ? &rule->exit : &rule->entry;
 	const size_t length = strnlen(name, n);
 
-	if (*rule->exit.name || !length || length >= sizeof(rule->exit.name)) {
+	if (*device->name || !length || length >= sizeof(device->name)) {
 		rule->vague = true;
 		return;
 	}
-	rule->exit = (struct foreign_exit){ .prefix = length == n, .inverted = inverted };
-	memcpy(rule->exit.name, name, length);
+	*device = (struct foreign_device){ .prefix = length == n, .inverted = inverted };
+	memcpy(device->name, name, length);
 }
 
 void foreign_limit_flags(struct foreign_rule *rule, uint8_t mask, uint8_t flags, bool inverted)
@@ -124,18 +125,18 @@ void foreign_limit_types(struct rule_reading *ret, uint32_t types, bool inverted
 		ret->rule.not_types |= TYPE_NOT_LOCAL;
 }
 
-/* Most checks know no type of an address, no way to it and no flags, so for them these are vague conditions. */
+/* Most checks know no type of an address, no devices and no flags, so for them these are vague conditions. */
 static void push(struct foreign *foreign, struct foreign_rule rule, bool typed)
 {
 	const bool has_way = *rule.exit.name || rule.not_to.ip.family;
 
 	if (!rule.vague) {
-		const int n = typed + has_way + rule.no_syn;
+		const int n = typed + has_way + rule.no_syn + (*rule.entry.name || rule.not_from);
 
 		rule.only_type = n == 1 && typed;
 		rule.only_way = n == 1 && has_way;
 		rule.only_no_syn = n == 1 && rule.no_syn;
-		rule.vague = n > 0;
+		rule.vague = rule.only_known = n > 0;
 	}
 	*vec_push(&foreign->rules) = rule;
 }

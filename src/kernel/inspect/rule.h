@@ -11,7 +11,8 @@ enum set_keys {
 	KEYS_PROTOS,
 	KEYS_TYPES,
 	KEYS_EXITS,   /* names of the devices where a packet leaves */
-	KEYS_DEVICES, /* only of a verdict map */
+	KEYS_ENTRIES, /* and where it arrives */
+	KEYS_DEVICES, /* any others, only of a verdict map */
 };
 struct rule_reading {
 	struct foreign_rule rule;
@@ -38,7 +39,7 @@ void foreign_limit_states(struct foreign_rule *rule, unsigned states);
 void foreign_limit_address(struct foreign_rule *rule, bool source, const struct ip *address, const uint8_t mask[16]);
 void foreign_exclude_destination(struct foreign_rule *rule, const struct ip *address, const uint8_t mask[16]);
 /* name: n bytes. Without a NUL among them, it is a prefix. */
-void foreign_limit_exit(struct foreign_rule *rule, const char *name, size_t n, bool inverted);
+void foreign_limit_device(struct foreign_rule *rule, bool leaves, const char *name, size_t n, bool inverted);
 /* TCP's flags in mask are these, or with inverted are not. */
 void foreign_limit_flags(struct foreign_rule *rule, uint8_t mask, uint8_t flags, bool inverted);
 /* types: a bit for each RTN_ value, as in xt_addrtype. */

@@ -199,6 +199,15 @@ static void add_addresses(const struct reconcile *r, struct view *view, bool all
 
 #define BACKENDS_SURVEYED 20000 /* beyond them, one of each virtual server */
 
+static enum forwarding_method method_of(const struct seen_vs *vs)
+{
+	if (vs->exposure != EXPOSURE_DIRECT)
+		return FORWARD_MASQUERADE;
+	if (vs->n_rs && forwarding_is_direct(&vs->rs[0].attrs.forwarding))
+		return vs->rs[0].attrs.forwarding.method;
+	return FORWARD_ROUTE;
+}
+
 void reconcile_host_info(const struct reconcile *r, uint8_t family, struct host_info *ret)
 {
 	const struct seen_vs *vs;
@@ -209,7 +218,7 @@ void reconcile_host_info(const struct reconcile *r, uint8_t family, struct host_
 		if (!vs->present || !vs->served || (family && family != vs->key.ip.family))
 			continue;
 		*vec_push(&ret->services) = vs->key;
-		host_info_add_method(ret, &vs->key, vs->exposure == EXPOSURE_DIRECT);
+		host_info_add_method(ret, &vs->key, method_of(vs));
 		if (seen_vs_steered(vs))
 			ips_set(&ret->steered, &vs->key.ip, true);
 		for (size_t i = 0; i < vs->n_rs && (ret->backends.n == before || ret->backends.n < BACKENDS_SURVEYED); i++)

@@ -167,17 +167,22 @@ def a_half_close_works_after_a_change_from_nat(net):
 
 NO_SYN = "-A INPUT -p tcp ! --syn -m state --state NEW -j DROP"
 NEW = "-A INPUT -p tcp --dport 80 -m state --state NEW "
+TIGHT_LIMIT = NEW + "-m hashlimit --hashlimit-above 1/hour --hashlimit-burst 10 --hashlimit-name web -j DROP"
 AGAINST_NEW_PACKETS = [  # they pass invalid packets, and never worked with keepalived
     [NO_SYN],
     ["-A INPUT -s 172.16.0.0/12 -j ACCEPT", "-A INPUT -i eth9 -j ACCEPT", NO_SYN],
     ["-A INPUT -p tcp --dport 25 -m state --state NEW -j ACCEPT", "-N bad", "-A bad -j DROP", NO_SYN.replace("DROP", "bad"),
      "-A INPUT -p tcp --dport 80 -j ACCEPT", "-A INPUT -p tcp -m state --state NEW,INVALID -j DROP"],
     [NEW + "-m recent --set", NEW + "-m recent --update --seconds 600 --hitcount 10 -j DROP"],
-    [NEW + "-m hashlimit --hashlimit-above 1/hour --hashlimit-burst 10 --hashlimit-name web -j DROP"],
+    [TIGHT_LIMIT],
     [NEW + "-m limit --limit 1/hour --limit-burst 10 -j ACCEPT", NEW + "-j DROP"],
     [NEW + "-m recent --set", "-A INPUT -p tcp --dport 80 -m recent --update --seconds 600 --hitcount 15 -j DROP"],
     ["-N rate", "-A rate -m limit --limit 1/hour --limit-burst 10 -j RETURN", "-A rate -j DROP", NEW + "-j rate",
      "-A INPUT -i eth0 -p tcp --dport 80 -j ACCEPT", "-A INPUT -p tcp -j DROP"],
+    ["-N lan", "-A lan -m state --state INVALID -j DROP", "-A INPUT -i eth9 -j lan", TIGHT_LIMIT],
+    ["-N wan", "-A wan -m state --state INVALID -j DROP", "-A wan -p tcp -j REJECT", TIGHT_LIMIT,
+     "-A INPUT -i eth0 -p tcp --dport 80 -j ACCEPT", "-A INPUT -i eth0 -j wan"],
+    [TIGHT_LIMIT, "-A OUTPUT -m state --state NEW,ESTABLISHED -j ACCEPT", "-A OUTPUT -m owner --uid-owner 33 -j REJECT"],
 ]
 AGAINST_NEW_PACKETS_IN_NFT = [
     "tcp flags != syn ct state new drop",
@@ -186,6 +191,7 @@ AGAINST_NEW_PACKETS_IN_NFT = [
     'ct state new tcp dport 80 limit name "slow" drop',
     "tcp flags != syn ct state new drop; ip daddr { %s, 192.0.2.99 } tcp dport 80 accept; ct state invalid drop"
     % address("DR", 4),
+    "iifname { eth8, eth9 } ct state invalid drop; ct state new tcp dport 80 limit rate over 1/hour burst 10 packets drop",
 ]
 
 

@@ -201,11 +201,14 @@ static void a_rule_against_pickups_and_those_before_it(void **state)
 		struct findings found = { 0 };
 
 		s.foreign.chains.v[0].hook = HOOK_INPUT;
-		host_info_add_method(&s, &s.director.table.v[0].vs, true);
+		host_info_add_method(&s, &s.director.table.v[0].vs, FORWARD_ROUTE);
 		add_rule(&s, &cases[i].before);
-		*vec_push(&s.foreign.rules) = (struct foreign_rule){
-			.verdict = FOREIGN_DROP, .states = CT_NEW, .vague = true, .no_syn = true, .only_no_syn = true
-		};
+		*vec_push(&s.foreign.rules) = (struct foreign_rule){ .verdict = FOREIGN_DROP,
+								     .states = CT_NEW,
+								     .vague = true,
+								     .no_syn = true,
+								     .only_no_syn = true,
+								     .only_known = true };
 		doctor_judge_pickups(&s, &found);
 		if ((firewall_choose_flags(&s, AF_INET) == FLAGS_SHOWN) != cases[i].shows || found.rows.n != cases[i].warns)
 			fail_msg("%s", cases[i].name);
@@ -219,24 +222,69 @@ static void a_rule_against_pickups_and_those_before_it(void **state)
 
 #define PORT(n) .goal = { .port_from = (n), .port_to = (n) }
 #define LIMIT .vague = true, .limits = true
-#define NO_SYN .vague = true, .no_syn = true, .only_no_syn = true
+#define NO_SYN .vague = true, .no_syn = true, .only_no_syn = true, .only_known = true
 #define PASS .verdict = FOREIGN_ACCEPT
 #define DROP .verdict = FOREIGN_DROP
 #define JUMP_ON .verdict = FOREIGN_JUMP, .to = 1
 #define NEW .states = CT_NEW
 #define INVALID .states = CT_INVALID
 #define VAGUE .vague = true
+#define ON(device) .entry.name = device, .vague = true, .only_known = true
+#define LIMIT_ON(device) LIMIT, .entry.name = device
+#define NOT_FROM .not_from = true, .vague = true, .only_known = true
+#define FROM .from = { .ip = { .family = AF_INET, .bytes = { 10 } }, .bits = 8 }
+#define IN_OUTPUT .chain = 3
+
+/* Chain 0 is at the hook input, and chain 3 at output. */
+struct firewall {
+	const char *name;
+	enum flags_choice choice;
+	bool policy_drops;
+	size_t n;
+	struct foreign_rule rules[7];
+};
+
+/* The default route and the service address are at eth0. */
+static struct host_info behind(const struct firewall *firewall, enum forwarding_method method)
+{
+	struct host_info s = director();
+
+	s.foreign.chains.v[0].hook = HOOK_INPUT;
+	s.foreign.chains.v[0].drops = firewall->policy_drops;
+	add_chain(&s, "checks", HOOK_NONE);
+	add_chain(&s, "OUTPUT", HOOK_OUTPUT);
+	*vec_push(&s.devices) = (struct own_device){ "eth0", range("0.0.0.0/0") };
+	*vec_push(&s.devices) = (struct own_device){ "eth1", range("10.1.0.0/24") };
+	s.director.table.v[0].direct = true;
+	host_info_add_method(&s, &s.director.table.v[0].vs, method);
+	for (size_t i = 0; i < firewall->n; i++)
+		*vec_push(&s.foreign.rules) = firewall->rules[i];
+	return s;
+}
+
+/* Before a move, doctor warns of each doubt. Frees s. */
+static void expect_choice(struct host_info *s, const char *name, enum flags_choice expected)
+{
+	const enum flags_choice choice = firewall_choose_flags(s, AF_INET);
+
+	if (choice != expected)
+		fail_msg("%s: %d, not %d", name, choice, expected);
+	assert_string_equal(warning_of(s), choice == FLAGS_SHOWN_IN_DOUBT ? "LimitOnNewPackets" : "");
+}
+
+static void expect_choices(const struct firewall *cases, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		struct host_info s = behind(&cases[i], FORWARD_ROUTE);
+
+		expect_choice(&s, cases[i].name, cases[i].choice);
+	}
+}
 
 static void the_flags_follow_the_state_that_passes(void **state)
 {
 	/* clang-format off */
-	static const struct {
-		const char *name;
-		enum flags_choice choice;
-		bool policy_drops;
-		size_t n;
-		struct foreign_rule rules[6];
-	} cases[] = {
+	static const struct firewall cases[] = {
 		{ "a rate limit", FLAGS_SHOWN, false, 1, { { DROP, NEW, LIMIT } } },
 		{ "a limit that accepts", FLAGS_SHOWN, false, 2, { { PASS, NEW, LIMIT }, { DROP, NEW } } },
 		{ "the same after a list of bad clients", FLAGS_SHOWN, false, 3,
@@ -248,46 +296,129 @@ static void the_flags_follow_the_state_that_passes(void **state)
 		{ "a limit before an open port", FLAGS_SHOWN, true, 2, { { DROP, NEW, LIMIT }, { PASS, PORT(80) } } },
 		{ "a limit as the only opening", FLAGS_NEITHER, true, 1, { { PASS, NEW, LIMIT } } },
 		{ "a limit, and no invalid packets", FLAGS_NEITHER, false, 2, { { DROP, INVALID }, { DROP, NEW, LIMIT } } },
-		{ "a limit, and a closed device", FLAGS_NEITHER, false, 2, { { PASS, NEW, LIMIT }, { DROP, VAGUE } } },
+		{ "a limit, and a closed device", FLAGS_NEITHER, false, 2, { { PASS, NEW, LIMIT }, { DROP, ON("eth0") } } },
 		{ "a limit, and an inverted state", FLAGS_NEITHER, false, 2,
 		  { { DROP, NEW, LIMIT }, { DROP, VAGUE, .vague_states = true } } },
-		{ "invalid packets of one device", FLAGS_NEITHER, false, 2, { { DROP, NEW, LIMIT }, { DROP, INVALID, VAGUE } } },
+		{ "invalid packets of one device", FLAGS_NEITHER, false, 2,
+		  { { DROP, NEW, LIMIT }, { DROP, INVALID, ON("eth0") } } },
 		{ "invalid packets of all but one device", FLAGS_NEITHER, false, 3,
-		  { { DROP, NEW, LIMIT }, { PASS, PORT(80), VAGUE }, { DROP, INVALID } } },
+		  { { DROP, NEW, LIMIT }, { PASS, PORT(80), ON("eth1") }, { DROP, INVALID } } },
+		{ "invalid packets of all but one network", FLAGS_NEITHER, false, 2,
+		  { { DROP, INVALID, NOT_FROM }, { DROP, NEW, LIMIT } } },
 		{ "a chain for some clients, and for new packets", FLAGS_NEITHER, true, 4,
 		  { { DROP, NEW, LIMIT }, { JUMP_ON, VAGUE }, { JUMP_ON, NEW }, { PASS, PORT(80), .chain = 1 } } },
 		{ "invalid packets in the chain of one device", FLAGS_NEITHER, true, 4,
-		  { { DROP, NEW, LIMIT }, { JUMP_ON, VAGUE }, { PASS, PORT(80) }, { DROP, INVALID, .chain = 1 } } },
+		  { { DROP, NEW, LIMIT }, { JUMP_ON, ON("eth0") }, { PASS, PORT(80) }, { DROP, INVALID, .chain = 1 } } },
 		{ "the same after a rule for another device", FLAGS_NEITHER, true, 5,
-		  { { DROP, NEW, LIMIT }, { PASS, PORT(80), VAGUE }, { JUMP_ON, VAGUE }, { PASS, PORT(80) },
+		  { { DROP, NEW, LIMIT }, { PASS, PORT(80), ON("eth1") }, { JUMP_ON, ON("eth0") }, { PASS, PORT(80) },
 		    { DROP, INVALID, .chain = 1 } } },
 		{ "the same with one chain that accepts", FLAGS_NEITHER, true, 6,
-		  { { DROP, NEW, LIMIT }, { JUMP_ON, VAGUE }, { .verdict = FOREIGN_JUMP, .to = 2, VAGUE }, { JUMP_ON },
+		  { { DROP, NEW, LIMIT }, { JUMP_ON, VAGUE }, { .verdict = FOREIGN_JUMP, .to = 2, ON("eth0") }, { JUMP_ON },
 		    { PASS, PORT(80), .chain = 1 }, { DROP, INVALID, .chain = 2 } } },
 		{ "a chain that only logs invalid packets", FLAGS_SHOWN, false, 2,
 		  { { JUMP_ON, INVALID }, { DROP, NEW, LIMIT } } },
 		{ "a port that is open on one device", FLAGS_SHOWN, true, 3,
-		  { { PASS, NEW, VAGUE }, { DROP, NEW, NO_SYN }, { PASS, PORT(80), VAGUE } } },
+		  { { PASS, NEW, ON("eth1") }, { DROP, NEW, NO_SYN }, { PASS, PORT(80), ON("eth0") } } },
 		{ "another port for new packets", FLAGS_SHOWN, true, 3,
 		  { { PASS, NEW, PORT(25) }, { DROP, NEW, NO_SYN }, { PASS, PORT(80) } } },
 		{ "the port for new packets", FLAGS_HIDDEN, true, 2, { { PASS, NEW, PORT(80) }, { DROP, NEW, NO_SYN } } },
 		{ "a last rule that drops", FLAGS_HIDDEN, false, 2, { { PASS, NEW, PORT(80) }, { DROP } } },
 		{ "no invalid packets", FLAGS_HIDDEN, false, 1, { { DROP, INVALID } } },
+		{ "a circle", FLAGS_SHOWN, false, 4,
+		  { { DROP, NEW, LIMIT }, { JUMP_ON }, { JUMP_ON, .chain = 1 }, { JUMP_ON, .chain = 1 } } },
+	};
+	/* clang-format on */
+
+	expect_choices(cases, ARRAY_SIZE(cases));
+}
+
+static void an_apparent_drop_of_invalid_packets_stalls_no_upgrade(void **state)
+{
+	/* clang-format off */
+	static const struct firewall cases[] = {
+		{ "no pick-ups, and the chain of another device", FLAGS_SHOWN, true, 5,
+		  { { JUMP_ON, ON("eth1") }, { DROP, NEW, NO_SYN }, { PASS, PORT(80) },
+		    { DROP, INVALID, .chain = 1 }, { PASS, PORT(22), .chain = 1 } } },
+		{ "a limit, and the chain of another device", FLAGS_SHOWN, true, 4,
+		  { { JUMP_ON, ON("eth1") }, { DROP, NEW, LIMIT }, { PASS, PORT(80) }, { DROP, INVALID, .chain = 1 } } },
+		{ "a drop after the port's rule for the device", FLAGS_SHOWN, false, 5,
+		  { { DROP, NEW, LIMIT }, { PASS, PORT(80), ON("eth0") }, { JUMP_ON, ON("eth0") },
+		    { DROP, INVALID, .chain = 1 }, { DROP, .chain = 1 } } },
+		{ "a drop after the port's rule for a network", FLAGS_SHOWN_IN_DOUBT, true, 6,
+		  { { DROP, NEW, NO_SYN }, { JUMP_ON, ON("eth0") }, { PASS, ON("eth1") },
+		    { PASS, PORT(80), FROM, .chain = 1 }, { DROP, INVALID, .chain = 1 }, { DROP, .chain = 1 } } },
+		{ "a drop for the sockets of one user", FLAGS_SHOWN_IN_DOUBT, true, 4,
+		  { { DROP, NEW, LIMIT }, { PASS, PORT(80) }, { PASS, NEW, IN_OUTPUT }, { DROP, VAGUE, IN_OUTPUT } } },
+		{ "new packets of administrators, and the port for a network", FLAGS_SHOWN_IN_DOUBT, true, 3,
+		  { { PASS, NEW, FROM }, { DROP, NEW, NO_SYN }, { PASS, PORT(80), FROM } } },
+		{ "a drop with an unknown condition", FLAGS_SHOWN_IN_DOUBT, false, 2,
+		  { { DROP, INVALID, VAGUE }, { DROP, NEW, LIMIT } } },
+		{ "an exception for invalid packets", FLAGS_SHOWN_IN_DOUBT, false, 3,
+		  { { PASS, INVALID, VAGUE }, { DROP, INVALID }, { DROP, NEW, LIMIT } } },
+		{ "the port for a set of addresses", FLAGS_SHOWN_IN_DOUBT, false, 3,
+		  { { DROP, NEW, LIMIT }, { PASS, PORT(80), VAGUE }, { DROP, INVALID } } },
+		{ "a limit after a drop of all other networks", FLAGS_SHOWN, false, 2,
+		  { { DROP, NOT_FROM }, { DROP, NEW, LIMIT } } },
+		{ "a limit for another device", FLAGS_SHOWN, false, 1, { { DROP, NEW, LIMIT_ON("eth1") } } },
+	};
+	/* clang-format on */
+
+	expect_choices(cases, ARRAY_SIZE(cases));
+}
+
+static void an_opening_for_administrators_hides_no_drop(void **state)
+{
+	/* clang-format off */
+	static const struct firewall cases[] = {
+		{ "before a drop for most clients", FLAGS_NEITHER, true, 4,
+		  { { PASS, FROM }, { DROP, INVALID, NOT_FROM }, { DROP, NEW, LIMIT }, { PASS, PORT(80) } } },
+		{ "before the limit", FLAGS_NEITHER, false, 3,
+		  { { PASS, PORT(80), VAGUE }, { DROP, INVALID }, { DROP, NEW, LIMIT } } },
+		{ "for a set of sources", FLAGS_NEITHER, false, 3,
+		  { { DROP, NEW, LIMIT }, { PASS, PORT(80), VAGUE, .from_set = true }, { DROP, INVALID } } },
+		{ "after a limit that accepts", FLAGS_NEITHER, true, 2, { { PASS, NEW, LIMIT }, { PASS, PORT(80), FROM } } },
+		{ "after the port's rule for a network", FLAGS_NEITHER, true, 3,
+		  { { DROP, NEW, LIMIT }, { PASS, NEW, PORT(80), FROM }, { PASS, FROM } } },
+		{ "before a drop of all other networks", FLAGS_NEITHER, true, 4,
+		  { { PASS, FROM }, { DROP, NOT_FROM }, { DROP, NEW, LIMIT }, { PASS, NEW, PORT(80) } } },
+	};
+	/* clang-format on */
+
+	expect_choices(cases, ARRAY_SIZE(cases));
+}
+
+static void a_tunnel_hides_the_state_from_the_hook_output(void **state)
+{
+	static const struct firewall firewall = {
+		.n = 3, .rules = { { DROP, NEW, LIMIT }, { PASS, NEW, IN_OUTPUT }, { DROP, IN_OUTPUT } }
+	};
+	struct host_info routed = behind(&firewall, FORWARD_ROUTE), tunnelled = behind(&firewall, FORWARD_IPIP);
+
+	expect_choice(&routed, "route", FLAGS_NEITHER);
+	expect_choice(&tunnelled, "tunnel", FLAGS_SHOWN);
+}
+
+static void clients_may_use_another_device_than_the_uplink(void **state)
+{
+	/* clang-format off */
+	static const struct {
+		const char *network; /* of eth1 */
+		struct firewall firewall;
+	} cases[] = {
+		{ "192.0.2.0/24", { "a limit for both", FLAGS_SHOWN_IN_DOUBT, false, 2,
+				    { { DROP, INVALID, ON("eth0") }, { DROP, NEW, LIMIT } } } },
+		{ "192.0.2.0/24", { "a limit for the uplink", FLAGS_NEITHER, false, 2,
+				    { { DROP, INVALID, ON("eth0") }, { DROP, NEW, LIMIT_ON("eth0") } } } },
+		{ "10.1.0.0/24", { "a closed uplink", FLAGS_NEITHER, true, 2,
+				   { { DROP, NEW, LIMIT }, { PASS, NEW, PORT(80), ON("eth1") } } } },
 	};
 	/* clang-format on */
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct host_info s = director();
+		struct host_info s = behind(&cases[i].firewall, FORWARD_ROUTE);
 
-		s.foreign.chains.v[0].hook = HOOK_INPUT;
-		add_chain(&s, "checks", HOOK_NONE);
-		s.foreign.chains.v[0].drops = cases[i].policy_drops;
-		host_info_add_method(&s, &s.director.table.v[0].vs, true);
-		for (size_t k = 0; k < cases[i].n; k++)
-			*vec_push(&s.foreign.rules) = cases[i].rules[k];
-		if (firewall_choose_flags(&s, AF_INET) != cases[i].choice)
-			fail_msg("%s", cases[i].name);
-		host_info_fini(&s);
+		s.devices.v[1].network = range(cases[i].network);
+		expect_choice(&s, cases[i].firewall.name, cases[i].firewall.choice);
 	}
 }
 
@@ -300,6 +431,10 @@ int main(void)
 		cmocka_unit_test(a_firewall_mark_matters_beside_tracking_rules),
 		cmocka_unit_test(a_rule_against_pickups_and_those_before_it),
 		cmocka_unit_test(the_flags_follow_the_state_that_passes),
+		cmocka_unit_test(an_apparent_drop_of_invalid_packets_stalls_no_upgrade),
+		cmocka_unit_test(an_opening_for_administrators_hides_no_drop),
+		cmocka_unit_test(a_tunnel_hides_the_state_from_the_hook_output),
+		cmocka_unit_test(clients_may_use_another_device_than_the_uplink),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
