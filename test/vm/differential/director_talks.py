@@ -1,6 +1,7 @@
 """What clients do at a director. A talk returns what a user could rely on, as a set of texts, and raises OSError if it fails."""
 import collections
 import contextlib
+import itertools
 import socket
 import subprocess
 import time
@@ -10,6 +11,10 @@ from director_network import AFFINE, DATA_PORT, FTP_PORT, OUTSIDE, OWN_PORT, POR
 
 TIMEOUT_S = 4
 LONG_PAUSE_S = 400  # conntrack keeps an entry that has seen no reply for 300 s, and IPVS a connection for 900 s
+
+# No port is used twice by chance. A stateful firewall drops a client's FIN and RST as invalid, under keepalived too, so the
+# server keeps the connection and rejects a later SYN from that port. The kernel's own choices begin at 32768.
+FRESH_PORTS = itertools.cycle(range(20000, 32768))
 
 Case = collections.namedtuple("Case", "talk method protocol family client", defaults=["tcp", 4, "outside"])
 
@@ -23,7 +28,7 @@ def connect(net, case, port=PORT, source=("", 0), to=None):
                                        socket.SOCK_DGRAM if case.protocol == "udp" else socket.SOCK_STREAM)
     s.settimeout(TIMEOUT_S)
     try:
-        s.bind(source)
+        s.bind((source[0], source[1] or next(FRESH_PORTS)))
         s.connect((to or address(case.method, case.family), port))
     except OSError:
         s.close()
