@@ -225,7 +225,7 @@ static bool take_check(struct pool *pool, const struct vs_key *vs, struct transl
 		return false;
 	pool->check = c.first->configured->check;
 	pool->check.port = c.own_ports ? 0 : check_port(c.first);
-	/* A TCP check without a port counts as a mistake in a Service without a TCP port. */
+	/* A TCP check without a port counts as a mistake in a Service without a TCP port, unless the servers' ports differ. */
 	if (vs->proto != PROTO_TCP && !check_is_datagram(&pool->check) && !c.other_port)
 		pool->check.port = check_port(c.first);
 	return !c.any_weaker;

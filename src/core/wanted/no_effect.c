@@ -42,6 +42,30 @@ static char *ignored_target(const struct gap_ask *ask, const struct offer *offer
 				     offers->port->port, offers->slice->name);
 }
 
+static bool has_tcp(const struct service *service)
+{
+	for (size_t i = 0; i < service->n_ports; i++)
+		if (service->ports[i].proto == PROTO_TCP)
+			return true;
+	return false;
+}
+
+/* Backends with different ports can only be checked at their own, so there it is no mistake to name none. */
+static char *check_without_port(const struct service *service, const struct offer *offers, size_t n)
+{
+	const struct check *check = &service->check;
+	const bool connects = check->kind == CHECK_TCP || check->kind == CHECK_HTTP || check->kind == CHECK_HTTPS;
+
+	if (!connects || check->port || has_tcp(service))
+		return NULL;
+	for (size_t i = 1; i < n; i++)
+		if (offers[i].port->port != offers->port->port)
+			return NULL;
+	return xfmt("sluice/health-check connects by TCP, but the Service has no TCP port: name the backends' TCP port, "
+		    "as in %s://:8080",
+		    check_word(check->kind));
+}
+
 struct listed {
 	struct rs_key key;
 	const char *slice;
@@ -87,11 +111,13 @@ bool gap_of_no_effect(const struct gap_ask *ask, const char *sched, bool from_fi
 	const struct offer *end = ask->offers->list.v + ask->offers->list.n;
 	size_t n = 0;
 
-	while (from_files && offers && offers + n < end && serves(ask, &offers[n]))
+	while (offers && offers + n < end && serves(ask, &offers[n]))
 		n++;
-	if (!text && n)
+	if (!text)
+		text = check_without_port(ask->entry->service, offers, n);
+	if (!text && n && from_files)
 		text = ignored_target(ask, offers, n);
-	if (!text && n)
+	if (!text && n && from_files)
 		text = listed_twice(ask, offers, n);
 	if (text)
 		*ret = (struct gap){ .kind = PROBLEM_NO_EFFECT, .text = arena_strdup(arena, text) };

@@ -48,14 +48,6 @@ static void search_keys(struct search *s, const struct field *mapping, bool bare
 	}
 }
 
-static bool has_tcp(const struct service *service)
-{
-	for (size_t i = 0; i < service->n_ports; i++)
-		if (service->ports[i].proto == PROTO_TCP)
-			return true;
-	return false;
-}
-
 static void search_check(struct search *s, const struct field *annotations, const struct service *service)
 {
 	const struct field f = field_key(annotations, CHECK);
@@ -72,10 +64,7 @@ static void search_check(struct search *s, const struct field *annotations, cons
 			return;
 		}
 	}
-	if ((http || check->kind == CHECK_TCP) && !check->port && !has_tcp(service))
-		SAY(s, &f, "connects by TCP, but the Service has no TCP port: name the backends' TCP port, as in %s://:8080",
-		    check_word(check->kind));
-	else if (http && host && *check->host && !strpbrk(host + 3, "./:"))
+	if (http && host && *check->host && !strpbrk(host + 3, "./:"))
 		SAY(s, &f, "asks for the page / of the host %s: for the page /%s, write %s:///%s", check->host, check->host,
 		    check_word(check->kind), check->host);
 }

@@ -212,6 +212,39 @@ static void one_failure_is_not_believed(void)
 	world_must(w, BACKEND1, "nft list table ip t | grep -q 'counter packets 1 '");
 }
 
+#define TWO_PORTS(protocol, check)                                                                                   \
+	"virtual_server 203.0.113.10 53 {\nprotocol " protocol "\nreal_server 192.0.2.11 80 {\n" check "\n}\n" \
+	"real_server 192.0.2.12 81 {\n" check "\n}\n}\n"
+
+/* No one port suits both servers. Both are down, so that each kind of check agrees with the table. */
+static void tcp_checks_at_different_ports_pass_a_strict_plan(void)
+{
+	static const struct {
+		const char *option, *conf, *check;
+	} cases[] = {
+		{ "-u", TWO_PORTS("UDP", "TCP_CHECK {\n}"), "tcp" },
+		{ "-u", TWO_PORTS("UDP", "SMTP_CHECK {\n}"), "tcp" },
+		{ "-u", TWO_PORTS("UDP", "HTTP_GET {\nurl {\npath /up\n}\n}"), "http:///up" },
+		{ "-u", TWO_PORTS("UDP", "SSL_GET {\nurl {\npath /up\n}\n}"), "https:///up" },
+		{ "--sctp-service", TWO_PORTS("SCTP", "TCP_CHECK {\n}"), "tcp" },
+		{ "-u",
+		  "virtual=203.0.113.10:53\n\tprotocol=udp\n\treal=192.0.2.11:80 masq\n\treal=192.0.2.12:81 masq\n"
+		  "\tchecktype=negotiate\n\tservice=http\n\trequest=\"up\"\n",
+		  "http:///up" },
+	};
+	struct world *w = world_new();
+	CLEANUP(free_p) char *path = xfmt("%s/keepalived.conf", w->dir);
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		world_must(w, NODE, "ipvsadm -C && ipvsadm -A %s 203.0.113.10:53 -s wrr", cases[i].option);
+		write_text(path, cases[i].conf);
+		need(export_from_conf(w) == 0, "the export is not complete for\n%s", cases[i].conf);
+		world_must(w, NODE, "grep -E 'sluice/health-check: \"?%s\"?$' %s/lvs.yaml", cases[i].check, w->manifests);
+		world_must(w, NODE, "setpriv --bounding-set=-net_admin %s plan --strict --manifests %s", sluice_path(),
+			   w->manifests);
+	}
+}
+
 /* They are more than the daemon checks at once. */
 static void silent_servers_take_two_timeouts(void)
 {
@@ -271,6 +304,8 @@ int main(int argc, char **argv)
 		{ "servers-that-sluice-judges-differently-are-named", servers_that_sluice_judges_differently_are_named, 0,
 		  false },
 		{ "one-failure-is-not-believed", one_failure_is_not_believed, 0, false },
+		{ "tcp-checks-at-different-ports-pass-a-strict-plan", tcp_checks_at_different_ports_pass_a_strict_plan, 0,
+		  false },
 		{ "silent-servers-take-two-timeouts", silent_servers_take_two_timeouts, 0, false },
 		{ "checks-of-an-unknown-file-are-lost", checks_of_an_unknown_file_are_lost, 0, false },
 		{ "the-file-of-the-running-keepalived-is-read", the_file_of_the_running_keepalived_is_read, 0, false },

@@ -6,7 +6,6 @@
 #define OBJECT(metadata, spec, rest) \
 	"{apiVersion: v1, kind: Service, metadata: {name: web, " metadata "}, spec: {clusterIP: 10.96.0.10, " spec "}" rest "}"
 #define TCP "ports: [{port: 80}]"
-#define UDP "ports: [{port: 53, protocol: UDP}]"
 #define NOTED(annotations) OBJECT("annotations: {" annotations "}", TCP, "")
 #define SPEC(spec) OBJECT("", spec, "")
 #define INGRESS ", status: {loadBalancer: {ingress: [{ip: 203.0.113.9}]}}"
@@ -33,8 +32,6 @@ static const struct {
 	{ NOTED("sluice/health-check-interval: 6s, sluice/health-check: tcp"), NULL, false },
 	{ NOTED("sluice/health-check: 'http://healthz'"), "for the page /healthz, write http:///healthz", true },
 	{ NOTED("sluice/health-check: 'http://intranet/'"), NULL, false },
-	{ OBJECT("annotations: {sluice/health-check: tcp}", UDP, ""), "connects by TCP, but the Service has no TCP port", true },
-	{ OBJECT("annotations: {sluice/health-check: 'tcp://:53'}", UDP, ""), NULL, false },
 	{ SPEC(TCP ", sessionAffinityConfig: {clientIP: {timeoutSeconds: 5}}"), "without sessionAffinity: ClientIP", false },
 	{ SPEC(TCP ", sessionAffinityConfig: {clientIP: {timeoutSeconds: 5}}, sessionAffinity: ClientIP"), NULL, false },
 	{ SPEC("ports: [{port: 80, nodePort: 30080}]"), "spec.ports[0].nodePort has no effect without type: NodePort", false },
