@@ -16,7 +16,8 @@ enum wire_segment {
 };
 
 /* The acknowledgement number of those segments, and so the sequence number of a reset that answers one. Such a reset may come
- * from a router that has forgotten a live connection, so the packet filter drops it. */
+ * from a router that has forgotten a live connection, so the packet filter drops it. By the same number, it tells these
+ * segments from the server's. */
 #define WIRE_ACK 0x736c7569u
 
 /* A prompted connection. */
@@ -25,7 +26,7 @@ struct wire_probe {
 	bool sent; /* its keepalive has come as far as the client's own ACK */
 	/* For the implementation; 0 at first. */
 	bool repeated, ack_left, keepalive_left;
-	uint32_t seq;
+	uint32_t seq, ack;
 };
 #define WIRE_PROBES_MAX 125
 
@@ -60,6 +61,8 @@ struct wire_vtbl {
 	void (*listen)(struct wire *w, struct wire_probe *const *probes, size_t n);
 	/* Repeats each ACK that has come as a keepalive in the client's name, and sets sent. True: all are sent. */
 	bool (*keep_alive)(struct wire *w, struct wire_probe *const *probes, size_t n);
+	/* Resets its client in the server's name, which ends both entries too. Its keepalive must have been sent. */
+	bool (*reset)(struct wire *w, const struct wire_probe *probe);
 
 	void (*free)(struct wire *w);
 };

@@ -172,6 +172,17 @@ static bool keep_alive(struct wire *w, struct wire_probe *const *probes, size_t 
 	return sent == n;
 }
 
+static bool reset(struct wire *w, const struct wire_probe *probe)
+{
+	struct fake_kernel *f = self(w);
+	struct fake_conn *c = find(f, &probe->connection);
+
+	f->segments++;
+	watch_blame(f, FAKE_CUT, c->name, &c->rs, 1, &f->op);
+	c->notified = fake_reset(f, c->name) == 0;
+	return c->notified;
+}
+
 static void wire_free(struct wire *w)
 {
 }
@@ -180,7 +191,7 @@ struct wire *fake_wire(struct fake_kernel *f)
 {
 	static const struct wire_vtbl vtbl = {
 		walk, read_ipvs, fetch, counts_packets, is_blackholed, track, mark, reopen,
-		send_segment, listen_to, keep_alive, wire_free,
+		send_segment, listen_to, keep_alive, reset, wire_free,
 	};
 
 	f->wire.v = &vtbl;

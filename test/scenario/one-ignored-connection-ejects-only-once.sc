@@ -4,7 +4,7 @@ option second-try on
 option keep-idle on
 service web/http 10.96.0.10:80/tcp
 endpoint web/http 10.1.0.5:8080 on n2
-service shop/http 10.96.0.11:80/tcp affinity 600s silence-limit 10s
+service shop/http 10.96.0.11:80/tcp affinity 600s
 endpoint shop/http 10.1.0.5:8080 on n2
 pass
 connect stale 10.96.0.10:80/tcp

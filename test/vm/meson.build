@@ -63,6 +63,7 @@ foreach name, script : {
   'vm_promises_kept': 'promises_kept.py',
   'vm_server_restarts': 'waits/restarts.py',
   'vm_sessions': 'sessions.py',
+  'vm_silence_limit': 'silence_limit.py',
   'vm_soak': 'soak.py',
   'vm_standby': 'standby.py',
   'vm_switch': 'differential/switch.py',

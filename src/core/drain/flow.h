@@ -50,12 +50,6 @@ static inline bool flow_is_testable(const struct flow *flow)
 	return flow->state == FLOW_ESTABLISHED && !flow->picked_up;
 }
 
-/* Is it open, and has the server neither ended it nor ignored the client's FIN? */
-static inline bool flow_awaits_server(const struct flow *flow)
-{
-	return flow->state == FLOW_ESTABLISHED || (flow->state == FLOW_CLOSE_WAIT && flow->client_ended);
-}
-
 /* As IPVS counts. */
 static inline bool flow_is_active(const struct flow *flow)
 {

@@ -21,7 +21,6 @@ struct liveness liveness_begin(struct silence *silence, struct mono now)
 		.silence = silence,
 		.suspect_at = MONO_NEVER,
 		.due = now,
-		.tested_at = MONO_NEVER,
 		.counted_since = MONO_NEVER,
 		.next_count = MONO_NEVER,
 		.prompted_at = MONO_NEVER,
@@ -80,13 +79,6 @@ struct mono liveness_silent_since(const struct liveness *l)
 	return (struct mono){ MAX(l->silence->since.ms, l->counted_since.ms) };
 }
 
-bool liveness_was_silent_at(const struct liveness *l, struct mono at)
-{
-	const struct mono since = liveness_silent_since(l);
-
-	return mono_set(since) && at.ms >= since.ms;
-}
-
 struct mono liveness_dead_at(const struct liveness *l)
 {
 	return l->state == LIVENESS_DEAD && mono_reached(liveness_silent_since(l), l->due) ? l->due : MONO_NEVER;
@@ -114,13 +106,14 @@ void liveness_count(struct liveness *l, const struct rs_row *row, struct mono no
 	const uint32_t sent = first ? 0 : row->packets[0] - l->packets[0], back = first ? 0 : row->packets[1] - l->packets[1];
 	const uint32_t prompts = MIN(back, l->prompts), replies = back - prompts;
 	const uint32_t reply_bytes = row->bytes[1] - l->bytes[1] - prompts * (ip_header + 20);
+	/* Of a client that a policy blocks. Where tests are needed, a SYN that fails soon ends that need. */
+	const bool may_be_syns = row->attrs.weight && !l->needs_tests;
 
 	if (first)
 		l->counted_since = now;
 	if (sent || back)
 		l->used_at = now;
-	/* With a weight, these may be the SYNs of a client that a policy blocks. */
-	if (sent && !row->attrs.weight && row->bytes[0] - l->bytes[0] > (uint64_t)sent * (ip_header + ACK_SIZE))
+	if (sent && !may_be_syns && row->bytes[0] - l->bytes[0] > (uint64_t)sent * (ip_header + ACK_SIZE))
 		l->data = DATA_IGNORED;
 	if (replies && (l->untracked || !may_be_icmp(reply_bytes / replies, ip_header)))
 		count_reply(l, now);
@@ -152,22 +145,7 @@ static struct mono limit_end(const struct liveness *l, const struct liveness_set
 
 	if (!mono_set(since) || !mono_set(s->limit_from))
 		return MONO_NEVER;
-	if (s->tests_each && !liveness_was_silent_at(l, l->tested_at))
-		return MONO_NEVER;
 	return (struct mono){ MAX(since.ms, s->limit_from.ms) + s->limit_ms };
-}
-
-static void confirm(struct liveness *l, const struct liveness_settings *s, struct mono now)
-{
-	l->due = now;
-	if (!mono_reached(limit_end(l, s), now)) {
-		set_state(l, LIVENESS_SILENT);
-	} else if (s->tests_each && l->untracked) {
-		liveness_give_up(l, s, DOUBT_UNTRACKED, now);
-	} else {
-		set_state(l, LIVENESS_DEAD);
-		l->silence->dead_at = now;
-	}
 }
 
 void liveness_walked(struct liveness *l, const struct liveness_settings *s, struct mono now)
@@ -182,8 +160,8 @@ void liveness_walked(struct liveness *l, const struct liveness_settings *s, stru
 		l->marked_at = now;
 		break;
 	case LIVENESS_CONFIRMING:
-		confirm(l, s, now);
-		return;
+		set_state(l, mono_reached(limit_end(l, s), now) && !s->cuts_one_by_one ? LIVENESS_DEAD : LIVENESS_SILENT);
+		break;
 	case LIVENESS_UNKNOWN:
 	case LIVENESS_ALIVE:
 	case LIVENESS_TESTING:
@@ -205,7 +183,7 @@ static void go_on_in_silence(struct liveness *l, const struct liveness_settings 
 	const struct mono end = limit_end(l, s);
 
 	l->due = mono_min(mono_after(began, MIN(s->limit_ms / ROUNDS_IN_LIMIT, SILENCE_ROUND_GAP_MS)), end);
-	if (ignored && mono_reached(end, began))
+	if (ignored && mono_reached(end, began) && !s->cuts_one_by_one)
 		set_state(l, LIVENESS_CONFIRMING);
 	else if (began.ms - l->marked_at.ms >= s->limit_ms + TCP_GAVE_UP_S * INT64_C(1000))
 		liveness_give_up(l, s, l->untracked ? DOUBT_UNTRACKED : DOUBT_NO_KEEPALIVE, now);
@@ -229,6 +207,11 @@ void liveness_round(struct liveness *l, const struct liveness_settings *s, bool 
 		liveness_give_up(l, s, DOUBT_UNTESTED, now);
 	else if (++l->rounds == EMPTY_ROUNDS)
 		liveness_give_up(l, s, l->untracked ? DOUBT_UNTRACKED : DOUBT_NO_KEEPALIVE, now);
+}
+
+bool liveness_resets(const struct liveness *l, const struct liveness_settings *s, struct mono began, struct mono now)
+{
+	return s->cuts_one_by_one && now.ms - began.ms <= FRESH_MS && mono_reached(limit_end(l, s), began);
 }
 
 static void end_test(struct liveness *l, enum liveness_state state, int64_t limit_ms, struct mono now)

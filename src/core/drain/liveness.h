@@ -17,8 +17,8 @@
  *   these two       the backend is heard elsewhere            SILENT, and the limit starts over
  *   any             it answers on a marked connection         ALIVE
  *
- * A round tests a sample of the connections. If only open connections speak against a backend (core/health/outage.h), a firewall
- * may have forgotten just those. The limit then ends only once each connection has ignored a round in this silence.
+ * If only open connections speak against a backend (core/health/outage.h), a firewall may have forgotten just those. It then stays
+ * SILENT after the limit, and each round resets the connections whose keepalives it ignores.
  *
  * With a limit of 30 s, a drain has its first round after 1 s, is SILENT after 2 s, has a round every 3 s, and is DEAD after
  * 33 s. A backend that answers is tested again after one, two, then four times the limit. Without the counters of IPVS, a
@@ -65,7 +65,6 @@ struct liveness {
 	struct mono suspect_at; /* without a drain, tests may begin then; MONO_NEVER: it is no suspect */
 	struct mono due;        /* of the next test or round; in DEAD, since when */
 	struct mono marked_at;  /* when it became SILENT */
-	struct mono tested_at;  /* each connection that was open then has ignored a round; MONO_NEVER */
 	bool needs_tests;       /* as in struct ejected */
 	uint8_t rounds, rests;  /* rounds in TESTING; tests that have ended */
 	bool idle_done;         /* Keepalives start no further test: they would stop idle connections from expiring. */
@@ -83,7 +82,8 @@ struct liveness_settings {
 	int64_t limit_ms;
 	bool tests_idle; /* keepalives may start a test; otherwise only a client's data does */
 	bool test_once;
-	bool tests_each;        /* no connection may be cut without a test of its own */
+	bool tests_all;         /* its rounds go through all connections, not through a sample */
+	bool cuts_one_by_one;   /* no connection may be cut without a test of its own */
 	struct mono limit_from; /* earlier silence does not count for the limit; MONO_NEVER: none does */
 };
 
@@ -99,8 +99,6 @@ void liveness_count(struct liveness *l, const struct rs_row *row, struct mono no
 
 struct mono liveness_silent_since(const struct liveness *l); /* its limit counts from then; MONO_NEVER */
 struct mono liveness_dead_at(const struct liveness *l);      /* MONO_NEVER: it is not known to be dead */
-/* Is that time part of the present silence? Then no connection has been opened since. */
-bool liveness_was_silent_at(const struct liveness *l, struct mono at);
 
 /* The events of the table. liveness_start() returns whether a test was due. */
 bool liveness_start(struct liveness *l, const struct liveness_settings *s, struct mono now);
@@ -110,5 +108,7 @@ void liveness_round(struct liveness *l, const struct liveness_settings *s, bool 
 void liveness_answered(struct liveness *l, const struct liveness_settings *s, struct mono now);
 void liveness_give_up(struct liveness *l, const struct liveness_settings *s, enum doubt doubt, struct mono now);
 
+/* After liveness_round(): are the connections to be reset whose keepalives the backend has ignored in that round? */
+bool liveness_resets(const struct liveness *l, const struct liveness_settings *s, struct mono began, struct mono now);
 /* For a marked connection without a packet of the backend: was one sent to the backend? */
 bool liveness_is_ignored(const struct liveness *l, const struct flow *flow, bool keepalive_sent);

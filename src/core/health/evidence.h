@@ -27,7 +27,7 @@ struct report {
 #define REPORT_BACKEND_MS 120000   /* for so long after a failure, the packet filter reports clients that the backend serves */
 #define REPORT_CLIENT_MS 30000     /* and for so long, backends that serve the client */
 /* A backend that has been neither sampled nor heard for this long gets a SIGN_SENT with its next request, whatever other backends
- * do. Patient TCP clients report themselves sooner, by a repeated SYN. */
+ * do. SYNs and data count apart. Patient TCP clients report themselves sooner, by a repeated SYN. */
 #define SAMPLE_MS 2000
 #define SAMPLE_UDP_MS 500 /* a lost datagram is not repeated. Only a few backends at a time are sampled this often */
 #define SAMPLE_TICK_MS 50 /* there may be thousands of samples a second, so those of this time are judged together */

@@ -33,15 +33,30 @@ void outage_note(struct outage *outage, const struct report *failure, bool masqu
 		outage->failed |= FAILED_MASQUERADING;
 }
 
+/* Two pauses are no long silence. Probes that get through would have ended the first. */
+void outage_hear(struct outage *outage, struct mono now)
+{
+	if (outage->proof != PROOF_FULL && !(outage->failed & FAILED_RESET) && now.ms - outage->last.ms >= FIRM_MS)
+		outage->first = now;
+}
+
+static bool only_node_is_reset(const struct outage *outage)
+{
+	return outage->sign == SIGN_RESET && !(outage->failed & (FAILED_UNMASQUERADED | FAILED_MASQUERADING));
+}
+
+/* A crash refuses all clients alike. */
+bool outage_suggests_policy(const struct outage *outage, enum answer to_probes)
+{
+	return only_node_is_reset(outage) || (to_probes == ANSWER_REFUSED && !(outage->failed & FAILED_RESET));
+}
+
 enum proof outage_find_proof(const struct outage *outage, const struct circumstances *known)
 {
-	const bool only_node_is_reset =
-		outage->sign == SIGN_RESET && !(outage->failed & (FAILED_UNMASQUERADED | FAILED_MASQUERADING));
-
 	if (known->admits_probes || (known->long_silent && outage->failed & FAILED_NEW))
 		return PROOF_FULL;
 	if (known->reach == REACH_REMOTE_SIBLING)
-		return only_node_is_reset ? PROOF_SIBLING : PROOF_FULL;
+		return only_node_is_reset(outage) ? PROOF_SIBLING : PROOF_FULL;
 	if (!(outage->failed & FAILED_NEW))
 		return PROOF_IGNORED;
 	if (outage->failed & FAILED_OPEN || known->served_elsewhere)

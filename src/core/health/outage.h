@@ -23,8 +23,7 @@ enum moment {
 	NEVER,
 };
 
-/* What is cut after the silence limit of a Service. With CUT_TESTED, each connection of the real server has to ignore a test
- * first. A cut would move clients with affinity, so it needs that permit too. */
+/* What is cut after the silence limit of a Service: each connection whose own keepalive is ignored, or the whole real server. */
 enum cut { CUT_NONE, CUT_TESTED, CUT_ALL };
 
 /* The time until a trial doubles with each ejection. It is short where probes would not show that the backend is back, and
@@ -91,6 +90,9 @@ struct circumstances {
 };
 
 void outage_note(struct outage *outage, const struct report *failure, bool masquerades, struct mono now);
+void outage_hear(struct outage *outage, struct mono now); /* a packet of the backend, which does not show that it accepts */
+/* Of a backend that has accepted probes before: may a new policy refuse them? */
+bool outage_suggests_policy(const struct outage *outage, enum answer to_probes);
 enum proof outage_find_proof(const struct outage *outage, const struct circumstances *known); /* if its probes fail */
 void outage_take_steps(struct outage *outage, const struct circumstances *known);             /* that its proof permits by now */
 /* The time from the last sign of failure to the next trial. ejections: at least 1. */

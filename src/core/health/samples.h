@@ -1,7 +1,7 @@
 /* The one reason to suspect a silent backend: a packet went to it, and nothing came back. Pure.
  *
  * The packet filter reports a sample of what clients send (SIGN_SENT), whether they connect, use a pooled connection or send a
- * datagram. It then reports the backend's next packet (SIGN_HEARD). A sample that is left without one becomes SIGN_UNANSWERED. */
+ * datagram. It also reports the backend's next packet (SIGN_HEARD). A sample that is left without one becomes SIGN_UNANSWERED. */
 #pragma once
 #include "core/health/outliers.h"
 

@@ -3,7 +3,7 @@
 
 #define SHOWN_MS (SILENCE_ROUND_GAP_MS + 2000) /* a round takes a second */
 
-static const struct silence unknown = { .since = { -1 }, .ignored_at = { -1 }, .heard_at = { -1 }, .dead_at = { -1 } };
+static const struct silence unknown = { .since = { -1 }, .ignored_at = { -1 }, .heard_at = { -1 } };
 
 static bool is_at(const void *silence, const void *at)
 {
@@ -50,7 +50,7 @@ void silence_heard(struct silence *silence, struct mono now)
 {
 	if (mono_set(silence->since))
 		silence->heard_at = now;
-	silence->since = silence->ignored_at = silence->dead_at = MONO_NEVER;
+	silence->since = silence->ignored_at = MONO_NEVER;
 }
 
 void silences_heard(struct silences *all, const struct rs_key *rs, struct mono now)

@@ -17,7 +17,6 @@ struct silence {
 	struct mono since;      /* MONO_NEVER: it is not known to be silent */
 	struct mono ignored_at; /* when it last ignored a packet of an open connection */
 	struct mono heard_at;   /* when a packet last ended its silence */
-	struct mono dead_at;    /* when this silence last passed the limit of a real server */
 };
 
 struct silences {            /* {0} is empty */

@@ -236,10 +236,14 @@ void tcp_health_success(struct outliers *o, const struct report *report)
 /* Samples say only that nothing came back. A repeated SYN also counts against a backend that still serves old connections. */
 void tcp_health_heard(struct outliers *o, const struct report *report)
 {
-	const struct tcp_backend *b = outlier_find(&o->tcp, &report->rs);
+	struct tcp_backend *b = outlier_find(&o->tcp, &report->rs);
 
-	if (b && mono_set(b->outage.last) && !(b->outage.failed & FAILED_UNSAMPLED) && !b->probes.answer)
+	if (!b || !mono_set(b->outage.last))
+		return;
+	if (!(b->outage.failed & FAILED_UNSAMPLED) && !b->probes.answer)
 		tcp_health_success(o, report);
+	else
+		outage_hear(&b->outage, o->now);
 }
 
 void tcp_health_probed(struct outliers *o, const struct rs_key *to, enum answer answer)
@@ -316,9 +320,11 @@ static enum reach find_reach(const struct outliers *o, const struct tcp_backend 
 
 static struct circumstances circumstances_of(const struct outliers *o, const struct tcp_backend *b)
 {
+	const bool still_admits = b->admits_probes && !outage_suggests_policy(&b->outage, b->probes.answer);
+
 	return (struct circumstances){
 		.reach = find_reach(o, b),
-		.admits_probes = b->admits_probes || b->base.id.node == o->here || b->probes.answer == ANSWER_NO_ROUTE,
+		.admits_probes = still_admits || b->base.id.node == o->here || b->probes.answer == ANSWER_NO_ROUTE,
 		.served_elsewhere = failed_clients_served_elsewhere(&b->clients),
 		.long_silent = is_long_silent(o, b),
 	};
@@ -383,17 +389,13 @@ static int64_t probe_gap_ms(const struct outliers *o, const struct tcp_backend *
 	return b->probes.answer || b->probes.missed >= SILENT_PROBES ? PROBE_PERIOD_MS : PROBE_GAP_MS;
 }
 
-/* No new client has to show what open connections show. And those that a silence limit resets must not meet it again. */
+/* No new client has to show what open connections show. */
 static void follow_silence(struct outliers *o, struct tcp_backend *b)
 {
-	const bool awaits_cut = silence(o, b)->dead_at.ms > b->shown_at.ms;
-
-	if (!b->ejections || !silence_is_shown(silence(o, b), o->now))
-		return;
-	if (!permits(b)->ejects_again && !awaits_cut)
+	if (!b->ejections || !permits(b)->ejects_again || !silence_is_shown(silence(o, b), o->now))
 		return;
 	b->shown_at = o->now;
-	if (awaits_cut || outliers_elapsed(o, b->base.entered_at, TRIAL_MS))
+	if (outliers_elapsed(o, b->base.entered_at, TRIAL_MS))
 		handle(o, b, CONFIRMED);
 }
 

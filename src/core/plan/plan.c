@@ -113,12 +113,15 @@ static void plan_drain(struct planner *p, struct seen_vs *vs, struct seen_rs *rs
 }
 
 /* When the observer may begin to test a wanted backend, whatever its weight; MONO_NEVER. That takes keepalives, which idle clients
- * are spared while it may be a pause. If no backend works, the fault may be this node's own. */
+ * are spared while it may be a pause. If no backend works, the fault may be this node's own. But where tests are needed, no
+ * backup has had its turn. */
 static struct mono suspect_at(const struct planner *p, const struct seen_vs *vs, const struct seen_rs *rs)
 {
 	const struct ejected *ejected = weight_verdict(&p->weights, &rs->key);
 
-	if (vs->key.proto != PROTO_TCP || !ejected->cause || ejected->cause == EJECTED_REFUSES || p->weights.none_works)
+	if (vs->key.proto != PROTO_TCP || !ejected->cause || ejected->cause == EJECTED_REFUSES)
+		return MONO_NEVER;
+	if (p->weights.none_works && !(ejected->needs_tests && weights_have_standby(&p->weights)))
 		return MONO_NEVER;
 	return ejected->firm || vs->policy.silence_limit_ms != LIMIT_NONE ? p->now : mono_after(p->now, FIRM_MS);
 }
@@ -244,7 +247,7 @@ static void plan_wanted_rs(struct planner *p, struct seen_vs *vs, struct seen_rs
 	}
 	seen_rs_suspect(p->observed, vs, rs, suspect_at(p, vs, rs));
 	if (rs->liveness)
-		rs->liveness->needs_tests = weight.ejected && weight.ejected->needs_tests;
+		rs->liveness->needs_tests = weight_verdict(&p->weights, &rs->key)->needs_tests;
 	if (weight.why == WEIGHT_EJECTED) {
 		plan_ejection(p, vs, rs, weight.ejected);
 		return;

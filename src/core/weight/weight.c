@@ -245,6 +245,14 @@ static bool stands_by(const struct weights *weights, const struct wanted_rs *rs,
 	       !(weights_refuse(weights, true) && verdict->check == VERDICT_FAILS);
 }
 
+bool weights_have_standby(const struct weights *weights)
+{
+	for (size_t i = 0; weights->vs->any_backup && i < weights->vs->n_rs; i++)
+		if (stands_by(weights, &weights->vs->rs[i], weight_wanted(weights, &weights->vs->rs[i])))
+			return true;
+	return false;
+}
+
 struct effect_count {
 	const struct weight_overrides *overrides;
 	const struct backend_list *backends;

@@ -72,6 +72,8 @@ bool weight_keeps_flows(const struct weights *weights, const struct rs_key *rs);
 const struct ejected *weight_ejection(const struct weights *weights, const struct rs_key *rs);
 /* What the second try says of it, whether that counts or not. Needs weights->vs. Never NULL. */
 const struct ejected *weight_verdict(const struct weights *weights, const struct rs_key *rs);
+/* Is there a backup that would serve if it were its turn? Needs weights->vs. */
+bool weights_have_standby(const struct weights *weights);
 /* False: weight_note() is NULL for all its backends. */
 bool weights_have_notes(const struct wanted_vs *vs);
 

@@ -19,13 +19,13 @@ const struct filter_rule filter_replies[] = {
 	/* Each reply of a Service passes here, so HEAR tells the second try (second_try.c) that its
 	 * backend is alive. A drain needs that too, because conntrack ignores some packets, such as a
 	 * repeated SYN-ACK. These rows name one family each, so that TCP over IPv4 returns after two rules. */
-	{ CHAIN_RESTORE, "", { V4, TCP, HEAR(SAMPLE_MS, ALWAYS) }, WHEN_SECOND_TRY },
+	{ CHAIN_RESTORE, "", { V4, TCP, HEAR(IPPROTO_TCP, SAMPLE_MS) }, WHEN_SECOND_TRY },
 	{ CHAIN_RESTORE, "", { V4, RESTORE(IPPROTO_TCP) }, 0 },
-	{ CHAIN_RESTORE, "", { V4, UDP, HEAR(SAMPLE_UDP_MS, IF_SAMPLED) }, WHEN_SECOND_TRY },
+	{ CHAIN_RESTORE, "", { V4, UDP, HEAR(IPPROTO_UDP, SAMPLE_UDP_MS) }, WHEN_SECOND_TRY },
 	{ CHAIN_RESTORE, "", { V4, RESTORE(IPPROTO_UDP) }, 0 },
-	{ CHAIN_RESTORE, "", { V6, TCP, HEAR(SAMPLE_MS, ALWAYS) }, WHEN_SECOND_TRY },
+	{ CHAIN_RESTORE, "", { V6, TCP, HEAR(IPPROTO_TCP, SAMPLE_MS) }, WHEN_SECOND_TRY },
 	{ CHAIN_RESTORE, "", { V6, RESTORE(IPPROTO_TCP) }, 0 },
-	{ CHAIN_RESTORE, "", { V6, UDP, HEAR(SAMPLE_UDP_MS, IF_SAMPLED) }, WHEN_SECOND_TRY },
+	{ CHAIN_RESTORE, "", { V6, UDP, HEAR(IPPROTO_UDP, SAMPLE_UDP_MS) }, WHEN_SECOND_TRY },
 	{ CHAIN_RESTORE, "", { V6, RESTORE(IPPROTO_UDP) }, 0 },
 	{ CHAIN_RESTORE, "", { BOTH, RESTORE(IPPROTO_SCTP) }, WHEN_5_10 },
 	{ 0 },

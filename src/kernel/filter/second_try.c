@@ -16,7 +16,7 @@
 #define UNREACHABLE STATUS(IPS_SEEN_REPLY, 0), NUMBER(STEP_TRACKS, IPPROTO_TCP), ICMP, TYPE(3, 1)
 #define CLOSED ICMP, NUMBER(STEP_TRACKS, IPPROTO_UDP), TYPE(3, 1), CODE(3, 4)
 #define ACK_ENDS_IN_0 TCP, BYTE(10, 0xff, 0, 0), BYTE(11, 0xff, 0, 0)
-#define SAMPLE_IS_DUE NOT_SERVED_BY(SET_SAMPLED), NOT_SERVED_BY(SET_HEARD)
+#define SAMPLE_IS_DUE(set) SENT_TO(SET_SECOND_TRY), NOT_SERVED_BY(set), NOT_SERVED_BY(SET_HEARD)
 /* Reports in a second: of one backend, so that a blocked client cannot crowd out others, and of all. */
 #define REPORT_FAILURE(sign) REPORT(sign, SET_REPORTED, 2, 200)
 #define REPORT_ANSWER(sign) REPORT(sign, SET_ANSWERS, 1000 / REPORT_SERVED_MS, 200)
@@ -28,22 +28,17 @@ const struct filter_rule filter_second_try[] = {
 	/* Most requests end here, at one look-up. IPVS has made the backend their destination, and a key
 	 * from the packet is cheaper than one from conntrack. */
 	{ CHAIN_SAMPLES, "it answers", { BOTH, IN(SET_HEARD), RETURN }, 0 },
-	/* Where new connections fail, their SYNs would get all samples. But an open one that is ignored too
-	 * shows that no policy is the reason. */
-	{ CHAIN_SAMPLES,
-	  "",
-	  { BOTH, TCP, ASSURED, SERVED_BY(SET_FAILED), NOT_SERVED_BY(SET_HEARD), REPORT_ANSWER(SIGN_SENT) },
-	  0 },
-	{ CHAIN_SAMPLES, "", { BOTH, TCP, SENT_TO(SET_SECOND_TRY), SAMPLE_IS_DUE, SAMPLE(SAMPLE_MS) }, 0 },
-	{ CHAIN_SAMPLES, "", { BOTH, UDP, SENT_TO(SET_SECOND_TRY), SAMPLE_IS_DUE, GOTO(CHAIN_DATAGRAM) }, 0 },
+	{ CHAIN_SAMPLES, "", { BOTH, TCP, SAMPLE_IS_DUE(SET_SAMPLED), SAMPLE(SET_SAMPLED, SAMPLE_MS) }, 0 },
+	{ CHAIN_SAMPLES, "", { BOTH, UDP, SAMPLE_IS_DUE(SET_SAMPLED), GOTO(CHAIN_DATAGRAM) }, 0 },
 
 	/* A limit for all backends may only put off the next sample. If it could prevent this one, the
 	 * busiest backends would get all samples. */
-	{ CHAIN_DATAGRAM, "", { BOTH, UDP, PER_SECOND(20), SAMPLE(SAMPLE_UDP_MS), RETURN }, 0 },
-	{ CHAIN_DATAGRAM, "", { BOTH, UDP, SAMPLE(SAMPLE_MS) }, 0 },
+	{ CHAIN_DATAGRAM, "", { BOTH, UDP, PER_SECOND(20), SAMPLE(SET_SAMPLED, SAMPLE_UDP_MS), RETURN }, 0 },
+	{ CHAIN_DATAGRAM, "", { BOTH, UDP, SAMPLE(SET_SAMPLED, SAMPLE_MS) }, 0 },
 
-	/* SYNs of clients. */
-	{ CHAIN_UNANSWERED, "", { JUMP(CHAIN_SAMPLES) }, 0 },
+	/* SYNs of clients. They have their own samples, because new and open connections prove different
+	 * things (core/health/outage.h), and either kind could crowd out the other. */
+	{ CHAIN_UNANSWERED, "", { BOTH, TCP, NOT_IN(SET_HEARD), SAMPLE_IS_DUE(SET_CALLED), SAMPLE(SET_CALLED, SAMPLE_MS) }, 0 },
 	{ CHAIN_UNANSWERED,
 	  "repeated SYN",
 	  { BOTH_UNTESTED, REPEATED_SYN, SENT_TO(SET_SECOND_TRY), REPORT_FAILURE(SIGN_UNANSWERED) },

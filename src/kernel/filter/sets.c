@@ -151,7 +151,7 @@ static void put_dynamic(struct nlmsghdr *nlh, enum filter_set_id id)
 	static const uint32_t timeouts_ms[] = {
 		[SET_HELD4] = HELD_MS, [SET_FAILED4] = REPORT_BACKEND_MS, [SET_CLIENTS4] = REPORT_CLIENT_MS,
 		[SET_ANSWERS4] = REPORTED_MS, [SET_REPORTED4] = REPORTED_MS, [SET_RESETS4] = HELD_MS,
-		[SET_SAMPLED4] = SAMPLE_MS, [SET_HEARD4] = SAMPLE_MS,
+		[SET_SAMPLED4] = SAMPLE_MS, [SET_CALLED4] = SAMPLE_MS, [SET_HEARD4] = SAMPLE_MS,
 	};
 
 	nl_put_be32(nlh, NFTA_SET_FLAGS, NFT_SET_EVAL | NFT_SET_TIMEOUT);

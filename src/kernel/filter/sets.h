@@ -48,7 +48,8 @@ enum filter_shape {
 	X(RESETS, "held-resets", SHAPE_ACK)        /* the one above is for ICMP errors */             \
 	X(FAILED, "failed-backends", SHAPE_KEY)    /* their successes are reported */                 \
 	X(CLIENTS, "failed-clients", SHAPE_CLIENT) /* theirs too */                                   \
-	X(SAMPLED, "sampled-backends", SHAPE_KEY)  /* their next packet is reported */                \
+	X(SAMPLED, "sampled-backends", SHAPE_KEY)  /* by data or a datagram */                       \
+	X(CALLED, "called-backends", SHAPE_KEY)    /* by a SYN */                                     \
 	X(HEARD, "heard-backends", SHAPE_KEY)      /* they are not sampled */                         \
 	X(ANSWERS, "reported-answers", SHAPE_KEY)  /* limits the reports of a backend's answers … */  \
 	X(REPORTED, "reported-backends", SHAPE_KEY) /* … and of its failures */

@@ -3,6 +3,7 @@
 
 #include "core/wanted/address_rule.h"
 #include "kernel/filter/expr.h"
+#include "kernel/wire.h"
 
 #include <arpa/inet.h>
 #include <assert.h>
@@ -10,6 +11,8 @@
 #include <linux/netfilter/nf_nat.h>
 #include <linux/netfilter/nf_tables.h>
 #include <string.h>
+
+#define TCP_ACK_AT 8 /* in the header */
 
 static bool is_v6(const struct rule_variant *variant)
 {
@@ -101,17 +104,25 @@ static void step_backend_in(struct nlmsghdr *nlh, enum filter_set_id set, bool n
 
 static void step_sample(struct nlmsghdr *nlh, const struct step *step, bool v6)
 {
-	load_tracked_key(nlh, SET_SAMPLED4 + v6, true);
-	expr_remember_for(nlh, SET_SAMPLED4 + v6, step->number);
+	load_tracked_key(nlh, step->offset + v6, true);
+	expr_remember_for(nlh, step->offset + v6, step->number);
 	expr_log(nlh, REPORT_GROUP, WORD_OF(SIGNS, SIGN_SENT));
 }
 
+/* sluice's own segments pass as the backend's. UDP is heard too often to report each time. */
 static void step_hear(struct nlmsghdr *nlh, const struct step *step, bool v6)
 {
+	const uint32_t own_ack = htonl(WIRE_ACK);
+
 	step_backend_in(nlh, SET_HEARD4 + v6, true);
+	if (step->offset == IPPROTO_TCP) {
+		step_meta(nlh, NFT_META_L4PROTO, IPPROTO_TCP); /* or nft would not list the rule's first one, which it needs */
+		expr_payload(nlh, NFT_PAYLOAD_TRANSPORT_HEADER, TCP_ACK_AT, sizeof(own_ack), NFT_REG_1);
+		expr_cmp(nlh, NFT_CMP_NEQ, &own_ack, sizeof(own_ack));
+	}
 	load_tracked_key(nlh, SET_HEARD4 + v6, true);
 	expr_remember_for(nlh, SET_HEARD4 + v6, step->number);
-	if (step->offset == IF_SAMPLED)
+	if (step->offset == IPPROTO_UDP)
 		step_backend_in(nlh, SET_SAMPLED4 + v6, false);
 	expr_log(nlh, REPORT_GROUP, WORD_OF(SIGNS, SIGN_HEARD));
 }

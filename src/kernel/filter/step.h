@@ -44,8 +44,8 @@ enum step_kind {
 	STEP_AT_MOST,     /* low times for this connection, which the set remembers */
 	STEP_PER_SECOND,  /* number packets a second, of all connections together */
 	STEP_REPORT,      /* tell sluice the sign offset: low times a second for each backend in the set, high times for all */
-	STEP_SAMPLE,      /* report SIGN_SENT, and note for number ms that the backend was sampled */
-	STEP_HEAR,        /* note for number ms that the backend was heard, and report that once; offset: ALWAYS or IF_SAMPLED */
+	STEP_SAMPLE,      /* report SIGN_SENT, and note for number ms in the set offset that the backend was sampled */
+	STEP_HEAR,        /* note for number ms that the backend was heard, and report that once; for UDP only if it was sampled */
 	STEP_ORIGINAL,    /* conntrack has it as a packet of the client */
 	STEP_SPOIL_ACK,   /* clears the low 16 bits of TCP's acknowledgement number, and counts */
 	STEP_FROM_POD,    /* makes one rule for each range or device of pods */
@@ -117,7 +117,6 @@ enum {
 #define CT(bits) NUMBER(STEP_CT, bits)
 #define STATUS(mask, bits) { STEP_STATUS, mask, 0, bits, 0, NULL }
 #define FIRST STATUS(IPS_CONFIRMED, 0) /* the first packet of its connection: the only one that nat chains see */
-#define ASSURED STATUS(IPS_ASSURED, IPS_ASSURED)
 #define UNASSURED STATUS(IPS_ASSURED, 0) /* conntrack has seen no whole handshake, or no stream of datagrams */
 #define SENT_TO(set) NUMBER(STEP_SENT_TO, set)
 #define SERVED_BY(set) NUMBER(STEP_SERVED_BY, set)
@@ -127,9 +126,8 @@ enum {
 #define AT_MOST(n, set) { STEP_AT_MOST, set, 0, n, 0, NULL }
 #define REPORT(sign, set, each, all) { STEP_REPORT, set, sign, each, all, NULL }
 #define PER_SECOND(n) NUMBER(STEP_PER_SECOND, n)
-#define SAMPLE(ms) NUMBER(STEP_SAMPLE, ms)
-enum { ALWAYS, IF_SAMPLED };
-#define HEAR(ms, when) { STEP_HEAR, ms, when, 0, 0, NULL }
+#define SAMPLE(set, ms) { STEP_SAMPLE, ms, set, 0, 0, NULL }
+#define HEAR(protocol, ms) { STEP_HEAR, ms, protocol, 0, 0, NULL }
 #define FROM_POD STEP(STEP_FROM_POD)
 #define TO_RANGE STEP(STEP_TO_RANGE)
 #define FROM_RANGE STEP(STEP_FROM_RANGE)

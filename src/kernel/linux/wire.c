@@ -211,6 +211,7 @@ static void take_ack(struct wire *w, struct wire_probe *probe, const struct segm
 	if (!probe->repeated && (leaves || is_between(s, &c->flow.client, c->flow.port, &c->vs.ip, c->vs.port))) {
 		probe->repeated = send_keepalive(w, c, *s);
 		probe->seq = s->seq;
+		probe->ack = s->ack;
 	}
 	probe->ack_left = probe->ack_left || (leaves && s->seq == probe->seq);
 	probe->keepalive_left = probe->keepalive_left || (leaves && s->seq == probe->seq - 1);
@@ -234,6 +235,15 @@ static bool keep_alive(struct wire *w, struct wire_probe *const *probes, size_t 
 	return sent == n;
 }
 
+static bool reset(struct wire *w, const struct wire_probe *probe)
+{
+	const struct connection *c = &probe->connection;
+	struct segment s = between(&c->rs.ip, c->rs.port, &c->flow.seen_as, c->flow.seen_port, SEGMENT_RST);
+
+	s.seq = probe->ack;
+	return raw_send(&self(w)->raw, &s);
+}
+
 static void wire_free(struct wire *w)
 {
 	(void)walk(w, WIRE_NONE, NULL, NULL);
@@ -252,7 +262,7 @@ int wire_linux_open(struct kernel *k, struct wire **ret, struct err *err)
 {
 	static const struct wire_vtbl vtbl = {
 		walk, read_ipvs, fetch, counts_packets, is_blackholed, track, mark, reopen,
-		send_segment, listen_to, keep_alive, wire_free,
+		send_segment, listen_to, keep_alive, reset, wire_free,
 	};
 	struct wire_linux *l = xmalloc(sizeof(*l));
 	int code;

@@ -19,7 +19,6 @@
 #define ROOM_AGAIN (OUTLIERS_MAX * 3 / 4) /* the warning ends well below the limit, so that it does not come and go */
 #define ROUTES_AT_ONCE 256
 #define CLIENTS_WAIT_MS 10000
-#define PROMPT_MS 1000 /* from the beginning of a round to the last report of its prompts */
 
 static void warn_of_full_table(struct detectors *d)
 {
@@ -65,25 +64,6 @@ static void learn_node(const struct detectors *d, const char *service, const str
 		d->find_node(d->find_node_ctx, name);
 }
 
-/* The observer's prompts pass the packet filter as packets of the backend, and so do its notices after a deletion. */
-static bool may_be_ours(const struct detectors *d, const struct report *report)
-{
-	const struct seen_vs *vs = observed_vs(d->observed, &report->vs);
-	const struct seen_rs *rs = vs ? seen_rs_find(vs, &report->rs) : NULL;
-
-	if (!rs)
-		return true;
-	return rs->liveness && !mono_reached(mono_after(rs->liveness->prompted_at, PROMPT_MS), detectors_now(d));
-}
-
-/* IPVS counts such a packet too, but up to two seconds later. */
-static bool shows_life(const struct detectors *d, const struct report *report)
-{
-	if (report->sign == SIGN_HEARD)
-		return !may_be_ours(d, report);
-	return report->sign == SIGN_SERVED || report->sign == SIGN_RESET;
-}
-
 void ejections_report(struct detectors *d, const struct report *report, const struct prober *prober)
 {
 	const char *service;
@@ -97,15 +77,15 @@ void ejections_report(struct detectors *d, const struct report *report, const st
 	d->outliers.now = detectors_now(d);
 	if (report->sign != SIGN_SENT)
 		samples_settle(&d->outliers, report);
-	if (!udp && shows_life(d, report))
+	if (!udp && (report->sign == SIGN_SERVED || report->sign == SIGN_RESET || report->sign == SIGN_HEARD))
 		silences_heard(&d->observed->silences, &report->rs, d->outliers.now);
 	if (udp && (report->sign == SIGN_HEARD || report->sign == SIGN_SERVED))
 		udp_health_reply(&d->outliers, &report->rs);
 	else if (report->sign == SIGN_SERVED)
 		tcp_health_success(&d->outliers, report);
-	else if (report->sign == SIGN_HEARD && !may_be_ours(d, report))
+	else if (report->sign == SIGN_HEARD)
 		tcp_health_heard(&d->outliers, report);
-	else if (!w || !w->second_try || report->sign == SIGN_HEARD || (udp && report->sign == SIGN_ICMP))
+	else if (!w || !w->second_try || (udp && report->sign == SIGN_ICMP))
 		return;
 	else if (report->sign == SIGN_SENT)
 		samples_add(&d->outliers, report);

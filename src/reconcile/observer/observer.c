@@ -29,7 +29,7 @@ void watch_want(struct observer *o, const struct vs_key *vs, const struct rs_key
 
 	if (!w) {
 		w = xmalloc(sizeof(*w));
-		*w = (struct watch){ .vs = *vs, .rs = *rs, .round_began = MONO_NEVER, .untested_at = MONO_NEVER };
+		*w = (struct watch){ .vs = *vs, .rs = *rs, .round_began = MONO_NEVER };
 		if (first)
 			LL_PREPEND(first->next, w);
 		else
@@ -49,7 +49,6 @@ static void forget_backend(struct observer *o, struct watch *first)
 		closing_forget(w);
 		free(w->idle.flows.v);
 		free(w->waiting.flows.v);
-		free(w->untested.v);
 		free(w->round.v);
 		free(w->clients.rows.v);
 		free(w->expiring.rows.v);
@@ -87,18 +86,18 @@ bool watch_may_prompt(const struct observer *o, const struct seen_rs *rs)
 	return o->notifies && !ips_have(o->facts->own, &rs->key.ip);
 }
 
-static bool tests_each(const struct seen_vs *vs, const struct seen_rs *rs)
+static bool cuts_one_by_one(const struct seen_vs *vs, const struct seen_rs *rs)
 {
 	return has_silence_limit(vs, rs) && rs->liveness->needs_tests;
 }
 
-/* A drain counts all silence. Without one, only a silence limit ends connections, and only while other backends work. A backend
- * that needs tests is on trial meanwhile, so it has its weight. */
+/* A drain counts all silence. Without one, only a silence limit ends connections, and only while other backends work. To reset
+ * single ones, the real server need not be out of service. */
 static struct mono limit_from(const struct seen_vs *vs, const struct seen_rs *rs)
 {
 	if (rs->drain->on)
 		return (struct mono){ 0 };
-	if (tests_each(vs, rs) || (has_silence_limit(vs, rs) && !rs->attrs.weight))
+	if (cuts_one_by_one(vs, rs) || (has_silence_limit(vs, rs) && !rs->attrs.weight))
 		return rs->liveness->suspect_at;
 	return MONO_NEVER;
 }
@@ -112,7 +111,8 @@ static struct liveness_settings settings_of(const struct observer *o, const stru
 		.limit_ms = observer_dead_limit(o, vs, rs),
 		.tests_idle = (rs->drain->on ? withdrawn : suspect) && !rs->liveness->idle_done && watch_may_prompt(o, rs),
 		.test_once = !o->keeps_idle,
-		.tests_each = tests_each(vs, rs),
+		.tests_all = has_silence_limit(vs, rs),
+		.cuts_one_by_one = cuts_one_by_one(vs, rs),
 		.limit_from = limit_from(vs, rs),
 	};
 }

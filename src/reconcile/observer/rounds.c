@@ -5,10 +5,12 @@
  * hop does not answer ARP. In rare cases a prompt ends the connection of a client whose TCP predates RFC 5961. */
 #include "reconcile/observer/watch.h"
 
+#include "base/log.h"
+
 #include <sys/param.h>
 
-#define ROUND_IDLE 8 /* connections from each sample */
-#define ROUND_WAITING 2
+#define ROUND_MIN 10    /* connections */
+#define WAITING_SHARE 5 /* one in so many is from the sample of those that wait */
 #define FIRST_PROMPTS 2 /* most backends answer the first round */
 #define IDLE_S 2
 #define ACK_WAIT_MS 500
@@ -40,45 +42,22 @@ static void choose(struct observer *o, struct watch *w, struct sample *sample, s
 	}
 }
 
-/* Takes at most n connections from the list, which a walk makes once in each silence. */
-static void choose_untested(struct observer *o, struct watch *w, struct liveness *l, size_t n)
+/* A live connection among many forgotten ones has to get its turn within the limit. But other backends may need rounds too. */
+static size_t round_size(const struct observer *o, const struct watch *w, const struct liveness *l, size_t fetches_left)
 {
-	const size_t listed = w->untested.n, first = listed - MIN(listed, n);
-
-	if (!liveness_was_silent_at(l, w->untested_at)) {
-		if (mono_set(liveness_silent_since(l)) && !(w->gets & JOB_EACH))
-			watch_want(o, &w->vs, &w->rs, JOB_EACH);
-		return;
-	}
-	w->untested.n = first;
-	for (size_t i = first; i < listed; i++) {
-		struct connection c = { w->vs, rs_first(&w->rs), w->untested.v[i] };
-
-		if (!o->wire->v->fetch(o->wire, &c))
-			continue;
-		if (flow_is_testable(&c.flow)) {
-			rounds_mark(o, &c);
-			*vec_push(&w->round) = (struct wire_probe){ .connection = c };
-		} else if (flow_awaits_server(&c.flow)) {
-			*vec_push(&w->untested) = c.flow;
-		}
-	}
+	if (l->state != LIVENESS_SILENT || !w->settings.tests_all)
+		return ROUND_MIN;
+	return MAX(ROUND_MIN, fetches_left / o->backends.n);
 }
 
-/* fetches: at most so many. */
-static void begin_round(struct observer *o, struct watch *w, struct liveness *l, size_t fetches)
+static void begin_round(struct observer *o, struct watch *w, struct liveness *l, size_t size)
 {
 	const bool first = l->state == LIVENESS_TESTING && !l->rounds;
 	size_t prompts = 0;
 
 	w->round_began = o->now;
-	if (l->state == LIVENESS_SILENT && w->settings.tests_each)
-		choose_untested(o, w, l, fetches);
-	w->round_of_untested = w->round.n > 0;
-	if (!w->round_of_untested) {
-		choose(o, w, &w->idle, ROUND_IDLE);
-		choose(o, w, &w->waiting, ROUND_WAITING);
-	}
+	choose(o, w, &w->idle, size - size / WAITING_SHARE);
+	choose(o, w, &w->waiting, size / WAITING_SHARE);
 	if (!w->round.n && w->idle.flows.n + w->waiting.flows.n)
 		watch_want(o, &w->vs, &w->rs, JOB_SAMPLE);
 	if (l->state == LIVENESS_SILENT ? !watch_may_prompt(o, w->seen_rs) : !w->settings.tests_idle)
@@ -92,33 +71,48 @@ static void begin_round(struct observer *o, struct watch *w, struct liveness *l,
 	l->prompted_at = o->now;
 }
 
+static void reset_ignored(struct observer *o, const struct watch *w)
+{
+	char vs[VS_TEXT], rs[RS_TEXT];
+	size_t n = 0;
+
+	for (size_t i = 0; i < w->round.n; i++)
+		if (w->round.v[i].sent && o->wire->v->reset(o->wire, &w->round.v[i]))
+			n++;
+	o->counters->notified += n;
+	if (n)
+		log_info("service=%s vs=%s rs=%s cut=%zu (resets connections that the backend has ignored for the silence limit)",
+			 w->seen_vs->service ? w->seen_vs->service : "unknown", vs_format(&w->vs, vs), rs_format(&w->rs, rs), n);
+}
+
 /* A router that has forgotten a client answers its prompt with a reset. The packet filter hides that from IPVS, but a liberal
  * conntrack has believed it by then. After a true reset, IPVS deletes the reopened entry with its own. */
 static void end_round(struct observer *o, struct watch *w, struct liveness *l)
 {
 	bool answered = false, ignored = false;
 
-	for (const struct wire_probe *probe = w->round.v; w->round.n; w->round.n--, probe++) {
+	for (size_t i = 0; i < w->round.n; i++) {
+		struct wire_probe *probe = &w->round.v[i];
 		struct connection c = probe->connection;
 
-		if (!o->wire->v->fetch(o->wire, &c))
+		if (!o->wire->v->fetch(o->wire, &c)) {
+			probe->sent = false; /* its answer would not show */
 			continue;
+		}
 		if (!probe->sent && c.flow.server_quiet && c.flow.tracked_s <= RESET_S)
 			o->wire->v->reopen(o->wire, &probe->connection);
 		answered = answered || !c.flow.server_quiet;
-		if (l && liveness_is_ignored(l, &c.flow, probe->sent))
-			ignored = true;
-		else if (w->round_of_untested)
-			*vec_push(&w->untested) = c.flow;
+		ignored = ignored || (l && liveness_is_ignored(l, &c.flow, probe->sent));
 	}
-	if (l && !w->untested.n)
-		l->tested_at = w->untested_at;
 	if (l && answered)
 		liveness_answered(l, &w->settings, o->now);
 	else if (l)
 		liveness_round(l, &w->settings, ignored, w->round_began, o->now);
 	if (l && (l->state == LIVENESS_MARKING || l->state == LIVENESS_CONFIRMING))
 		watch_want(o, &w->vs, &w->rs, l->state == LIVENESS_CONFIRMING && o->notifies ? JOB_MARK | JOB_LIST : JOB_MARK);
+	if (l && liveness_resets(l, &w->settings, w->round_began, o->now))
+		reset_ignored(o, w);
+	w->round.n = 0;
 	w->round_began = MONO_NEVER;
 }
 
@@ -127,10 +121,10 @@ struct mono rounds_advance(struct observer *o, struct watch *w, struct liveness 
 	const bool tests = l && (l->state == LIVENESS_TESTING || l->state == LIVENESS_SILENT), runs = mono_set(w->round_began);
 	const struct mono due = runs ? mono_after(w->round_began, ANSWER_WAIT_MS) : tests ? l->due : MONO_NEVER;
 
-	if (!mono_reached(due, o->now) || *fetches_left < MAX(w->round.n, ROUND_IDLE + ROUND_WAITING))
+	if (!mono_reached(due, o->now) || *fetches_left < MAX(w->round.n, ROUND_MIN))
 		return due;
 	if (!runs)
-		begin_round(o, w, l, *fetches_left);
+		begin_round(o, w, l, round_size(o, w, l, *fetches_left));
 	*fetches_left -= w->round.n;
 	if (runs)
 		end_round(o, w, tests ? l : NULL);

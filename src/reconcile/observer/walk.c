@@ -23,10 +23,6 @@ static void begin(struct observer *o)
 			closing_walk_begin(o, w);
 		if (w->gets & JOB_SAMPLE)
 			w->idle.flows.n = w->waiting.flows.n = 0;
-		if (w->gets & JOB_EACH) {
-			w->untested.n = 0;
-			w->untested_at = MONO_NEVER;
-		}
 		if (w->gets & JOB_LIST) {
 			w->clients.rows.n = 0;
 			w->listed_until = o->now;
@@ -62,10 +58,8 @@ static void count(const struct observer *o, struct watch *w, const struct connec
 	w->tally.active += flow_is_active(flow);
 	w->tally.picked_up += flow->picked_up;
 	w->tally.idle_s = MIN(w->tally.idle_s, flow->idle_s);
-	if (w->gets & JOB_SAMPLE && flow_is_testable(flow) && sample->flows.n < SAMPLE_MAX)
+	if (w->gets & JOB_SAMPLE && flow_is_testable(flow) && (sample->flows.n < SAMPLE_MAX || w->settings.tests_all))
 		*vec_push(&sample->flows) = *flow;
-	if (w->gets & JOB_EACH && flow_awaits_server(flow))
-		*vec_push(&w->untested) = *flow;
 	if (flow_is_open(flow))
 		list(w, c);
 	if (w->gets & JOB_SCAN && !o->keeps_idle && flow->state == FLOW_ESTABLISHED && flow->left_s <= SCAN_PERIOD_S)
@@ -149,8 +143,6 @@ static void end_jobs(struct observer *o, struct watch *w, bool complete, bool co
 	l->untracked = w->tally.picked_up || w->tally.active < w->seen_rs->active;
 	if (w->gets & JOB_CLOSED)
 		closing_walk_end(o, w, complete);
-	if (w->gets & JOB_EACH && complete)
-		w->untested_at = o->walk.began;
 	if (w->gets & JOB_SCAN)
 		scan_end(o, w, counted);
 	if (!(w->gets & (JOB_SAMPLE | JOB_MARK)) || l->state != w->tally.state)

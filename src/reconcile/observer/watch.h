@@ -11,7 +11,6 @@ enum job {
 	JOB_LIST = 8,    /* list its clients before it is deleted */
 	JOB_PROMPT = 16, /* prompt all its clients: another pod has its address */
 	JOB_SCAN = 32,   /* look for idle and stale connections */
-	JOB_EACH = 64,   /* list all connections, to test each */
 };
 
 #define SCAN_PERIOD_S 60
@@ -54,9 +53,6 @@ struct watch {
 	struct sample idle, waiting;  /* waiting: for the backend to acknowledge data */
 	VEC(struct wire_probe) round; /* not judged yet */
 	struct mono round_began;      /* MONO_NEVER: there is no round */
-	VEC(struct flow) untested;    /* of the connections that were open at untested_at */
-	struct mono untested_at;      /* MONO_NEVER: they have not been listed */
-	bool round_of_untested;       /* it has taken its connections from that list, and returns those that it cannot test */
 
 	struct notice_list clients, expiring, prompted;
 	struct mono listed_until; /* clients is complete until then */

@@ -152,4 +152,10 @@ NAMED = {
         Service("web", THREE, (Clients(rate=0.05, most=0), Clients(rate=0.3, patience=40, pool=1))),
         Service("shop", THREE, (Clients(rate=0.05, members=2, most=0),), affinity=True),
     ), (Fault("no-node", pods=THREE, how="drop"), Fault("forgotten", 16, 60, THREE))),
+
+    # The pool's requests and sluice's keepalives must not hide the failures of the others, who repeat no SYN.
+    "an-ignored-pool-beside-impatient-clients": World(3, (
+        Service("web", THREE, (Clients(rate=0.7, patience=0.5, most=5), Clients(rate=1, patience=50, pool=6))),
+    ), (Fault("no-node", pods=THREE, how="drop"), Fault("pause", 2, 4, nodes=(1, 2, 3)),  # which fills the pool
+        Fault("silence", 15, 60, (pod(1),)))),
 }
