@@ -80,11 +80,22 @@ bool foreign_comes_before_ipvs(const struct foreign_chain *chain, const struct v
 	return chain->hook == HOOK_PREROUTING || (chain->hook == HOOK_INPUT && chain->priority <= IPVS_INPUT_PRIORITY);
 }
 
-bool firewall_may_untrack(const struct foreign *foreign, const struct vs_key *vs)
+bool firewall_untracks(const struct foreign *foreign, const struct vs_key *vs)
 {
-	for (size_t i = 0; i < foreign->rules.n; i++)
-		if (foreign->rules.v[i].verdict == FOREIGN_NOTRACK && foreign_may_match(foreign, &foreign->rules.v[i], vs))
+	size_t left = SIZE_MAX; /* the chain that requests may have left by now */
+
+	for (size_t i = 0; i < foreign->rules.n; i++) {
+		const struct foreign_rule *rule = &foreign->rules.v[i];
+
+		if (foreign->chains.v[rule->chain].hook != HOOK_PREROUTING || rule->chain == left)
+			continue;
+		if (!foreign_takes_requests(rule) || !foreign_may_match(foreign, rule, vs))
+			continue;
+		if (rule->verdict == FOREIGN_NOTRACK && !rule->vague && !rule->from.bits)
 			return true;
+		if (foreign_decides(rule) && rule->verdict != FOREIGN_DROP)
+			left = rule->chain;
+	}
 	return false;
 }
 

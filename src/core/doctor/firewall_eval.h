@@ -25,7 +25,7 @@ bool foreign_names_service(const struct foreign_rule *rule); /* it asks for the 
 bool foreign_lists_sources(const struct foreign_rule *rule); /* it is only for some clients */
 bool foreign_decides(const struct foreign_rule *rule);       /* false: packets always go on to the next rule */
 bool foreign_comes_before_ipvs(const struct foreign_chain *chain, const struct vs_key *vs);
-bool firewall_may_untrack(const struct foreign *foreign, const struct vs_key *vs);
+bool firewall_untracks(const struct foreign *foreign, const struct vs_key *vs); /* certainly, and all of its requests */
 /* For each chain, the index of its first rule; 0 if it has none. Owned: free(). */
 size_t *foreign_find_starts(const struct foreign *foreign);
 

@@ -150,7 +150,7 @@ enum flags_choice firewall_choose_flags(const struct host_info *host_info, uint8
 		if (s.ack.vs->proto != PROTO_TCP || s.ack.vs->ip.family != family)
 			continue;
 		s.steps += foreign->rules.n;
-		if (!firewall_may_untrack(foreign, s.ack.vs))
+		if (!firewall_untracks(foreign, s.ack.vs))
 			add_harm(&s, &harm);
 	}
 	if (!harm.limits_new)

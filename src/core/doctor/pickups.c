@@ -61,6 +61,19 @@ static bool is_dropped(struct walk *w)
 	return false;
 }
 
+static bool seems_untracked(const struct foreign *foreign, const struct vs_key *vs)
+{
+	for (size_t i = 0; i < foreign->rules.n; i++) {
+		const struct foreign_rule *rule = &foreign->rules.v[i];
+
+		if (rule->verdict != FOREIGN_NOTRACK || foreign->chains.v[rule->chain].hook == HOOK_OUTPUT || rule->no_ack)
+			continue;
+		if (foreign_takes_requests(rule) && foreign_may_match(foreign, rule, vs) && lets_pass(rule))
+			return true;
+	}
+	return false;
+}
+
 bool firewall_may_drop_pickups(const struct foreign *foreign)
 {
 	for (size_t i = 0; i < foreign->rules.n; i++)
@@ -84,7 +97,7 @@ void doctor_judge_pickups(const struct host_info *host_info, struct findings *re
 		if (w.vs->proto != PROTO_TCP || !is_dropped(&w))
 			continue;
 		w.steps += foreign->rules.n;
-		if (firewall_may_untrack(foreign, w.vs))
+		if (seems_untracked(foreign, w.vs))
 			continue;
 		findings_add(ret, DOCTOR_WARNING, foreign_rule_name(foreign, w.dropped_by),
 			     xfmt("drops new packets that are no SYN, so connections to %s, whose replies bypass this node, "

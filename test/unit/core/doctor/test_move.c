@@ -193,7 +193,6 @@ static void a_rule_against_pickups_and_those_before_it(void **state)
 		{ "a device", { ACCEPT, .vague = true }, true, true },
 		{ "another address", { ACCEPT, .to = "192.0.2.2/32" }, true, true },
 		{ "the Service", { ACCEPT, .to = "192.0.2.10/32" }, false, false },
-		{ "no tracking", { .verdict = FOREIGN_NOTRACK }, false, false },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -234,8 +233,10 @@ static void a_rule_against_pickups_and_those_before_it(void **state)
 #define NOT_FROM .not_from = true, .vague = true, .only_known = true
 #define FROM .from = { .ip = { .family = AF_INET, .bytes = { 10 } }, .bits = 8 }
 #define IN_OUTPUT .chain = 3
+#define IN_RAW .chain = 4
+#define NOTRACK .verdict = FOREIGN_NOTRACK
 
-/* Chain 0 is at the hook input, and chain 3 at output. */
+/* Chain 0 is at the hook input, chain 3 at output, and chain 4 at prerouting. */
 struct firewall {
 	const char *name;
 	enum flags_choice choice;
@@ -253,6 +254,7 @@ static struct host_info behind(const struct firewall *firewall, enum forwarding_
 	s.foreign.chains.v[0].drops = firewall->policy_drops;
 	add_chain(&s, "checks", HOOK_NONE);
 	add_chain(&s, "OUTPUT", HOOK_OUTPUT);
+	add_chain(&s, "PREROUTING", HOOK_PREROUTING);
 	*vec_push(&s.devices) = (struct own_device){ "eth0", range("0.0.0.0/0") };
 	*vec_push(&s.devices) = (struct own_device){ "eth1", range("10.1.0.0/24") };
 	s.director.table.v[0].direct = true;
@@ -422,6 +424,42 @@ static void clients_may_use_another_device_than_the_uplink(void **state)
 	}
 }
 
+static void an_unrelated_notrack_rule_hides_no_rule_against_new_packets(void **state)
+{
+	/* clang-format off */
+	static const struct {
+		const char *name;
+		bool shows, warns;
+		size_t n;
+		struct foreign_rule rules[2];
+	} cases[] = {
+		{ "on lo", true, true, 1, { { NOTRACK, IN_RAW, ON("lo"), .no_requests = true } } },
+		{ "on another device", true, true, 1, { { NOTRACK, IN_RAW, ON("eth9") } } },
+		{ "for a source port", true, true, 1, { { NOTRACK, IN_OUTPUT, VAGUE } } },
+		{ "for the node's own requests", true, true, 1, { { NOTRACK, IN_OUTPUT, PORT(80) } } },
+		{ "for SYNs", true, true, 1, { { NOTRACK, IN_RAW, PORT(80), VAGUE, .no_ack = true } } },
+		{ "for the port on one device", true, false, 1, { { NOTRACK, IN_RAW, PORT(80), ON("eth1") } } },
+		{ "after an exception", true, false, 2, { { PASS, IN_RAW, VAGUE }, { NOTRACK, IN_RAW } } },
+		{ "for the port", false, false, 1, { { NOTRACK, IN_RAW, PORT(80) } } },
+		{ "for all", false, false, 1, { { NOTRACK, IN_RAW } } },
+	};
+	/* clang-format on */
+	static const struct firewall firewall = { .n = 1, .rules = { { DROP, NEW, NO_SYN } } };
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct host_info s = behind(&firewall, FORWARD_ROUTE);
+		struct findings found = { 0 };
+
+		for (size_t k = 0; k < cases[i].n; k++)
+			*vec_push(&s.foreign.rules) = cases[i].rules[k];
+		doctor_judge_pickups(&s, &found);
+		if (found.rows.n != cases[i].warns)
+			fail_msg("%s: %zu warnings", cases[i].name, found.rows.n);
+		findings_fini(&found);
+		expect_choice(&s, cases[i].name, cases[i].shows ? FLAGS_SHOWN : FLAGS_EITHER);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -435,6 +473,7 @@ int main(void)
 		cmocka_unit_test(an_opening_for_administrators_hides_no_drop),
 		cmocka_unit_test(a_tunnel_hides_the_state_from_the_hook_output),
 		cmocka_unit_test(clients_may_use_another_device_than_the_uplink),
+		cmocka_unit_test(an_unrelated_notrack_rule_hides_no_rule_against_new_packets),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
