@@ -129,16 +129,19 @@ static bool is_for_all_but_lo(const struct foreign_device *device)
 	return !*device->name || (device->inverted && strcmp(device->name, "lo") == 0);
 }
 
-/* The device that leads to the servers is unknown. A rule against invalid packets counts for each. */
+bool foreign_names_exit(const struct foreign_rule *rule)
+{
+	return !is_for_all_but_lo(&rule->exit);
+}
+
+/* The device that leads to the servers is unknown. */
 bool foreign_must_match_ack(const struct foreign_rule *rule, const struct client_ack *ack)
 {
-	const bool against_invalid = rule->states && !(rule->states & CT_NEW) && rule->verdict != FOREIGN_ACCEPT;
-
 	if (!foreign_may_match_ack(rule, ack) || !foreign_decides(rule) || rule->from.ip.family)
 		return false;
 	if ((!*ack->device && !is_for_all_but_lo(&rule->entry)) || (rule->not_from && !ack->outsider))
 		return false;
-	return (!rule->vague || rule->only_known) && (is_for_all_but_lo(&rule->exit) || against_invalid);
+	return (!rule->vague || rule->only_known) && !foreign_names_exit(rule);
 }
 
 static enum match match_of(const struct walk *w, const struct foreign_rule *rule)

@@ -22,6 +22,7 @@ bool foreign_may_match(const struct foreign *foreign, const struct foreign_rule 
 /* Can it match the first packet of a connection from a pod or another host? */
 bool foreign_takes_requests(const struct foreign_rule *rule);
 bool foreign_names_service(const struct foreign_rule *rule); /* it asks for the destination's address or port */
+bool foreign_names_exit(const struct foreign_rule *rule);    /* it is only for some of the devices that lead to others */
 bool foreign_lists_sources(const struct foreign_rule *rule); /* it is only for some clients */
 bool foreign_decides(const struct foreign_rule *rule);       /* false: packets always go on to the next rule */
 bool foreign_comes_before_ipvs(const struct foreign_chain *chain, const struct vs_key *vs);

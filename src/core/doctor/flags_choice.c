@@ -53,6 +53,15 @@ static bool may_drop_invalid(const struct foreign *foreign, size_t base, const u
 	return meets_a_drop && goes_on;
 }
 
+/* sluice does not know which device leads to the servers. */
+static bool depends_on_exit(const struct foreign *foreign, const uint32_t *if_invalid)
+{
+	for (size_t i = 0; i < foreign->rules.n; i++)
+		if (if_invalid[i] && foreign_decides(&foreign->rules.v[i]) && foreign_names_exit(&foreign->rules.v[i]))
+			return true;
+	return false;
+}
+
 /* Direct routing sends the packet on with its state. A tunnel's outer packet has its own. */
 static bool is_on_the_way(const struct search *s, const struct foreign_chain *chain)
 {
@@ -88,6 +97,8 @@ static bool judge_device(struct search *s, const char *device, struct harm *ret)
 		ret->limits_new |= limits_new(foreign, if_new, if_invalid);
 		ret->may_drop_invalid |= may_drop_invalid(foreign, base, if_new, if_invalid);
 		passage = ack_walk(&s->ack, base, &s->steps);
+		if (passage.if_new && !passage.if_invalid && depends_on_exit(foreign, if_invalid))
+			passage.if_invalid = ret->may_drop_invalid = true;
 		all.if_new &= passage.if_new;
 		all.if_invalid &= passage.if_invalid;
 	}

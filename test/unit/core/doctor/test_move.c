@@ -229,6 +229,7 @@ static void a_rule_against_pickups_and_those_before_it(void **state)
 #define INVALID .states = CT_INVALID
 #define VAGUE .vague = true
 #define ON(device) .entry.name = device, .vague = true, .only_known = true
+#define OUT(device) .exit.name = device, .vague = true, .only_known = true
 #define LIMIT_ON(device) LIMIT, .entry.name = device
 #define NOT_FROM .not_from = true, .vague = true, .only_known = true
 #define FROM .from = { .ip = { .family = AF_INET, .bytes = { 10 } }, .bits = 8 }
@@ -460,6 +461,28 @@ static void an_unrelated_notrack_rule_hides_no_rule_against_new_packets(void **s
 	}
 }
 
+static void a_drop_for_one_exit_is_uncertain(void **state)
+{
+	/* clang-format off */
+	static const struct firewall cases[] = {
+		{ "a drop at the uplink", FLAGS_SHOWN_IN_DOUBT, false, 2,
+		  { { DROP, NEW, LIMIT }, { DROP, INVALID, OUT("eth0"), IN_OUTPUT } } },
+		{ "all to the servers, and new packets to the uplink", FLAGS_SHOWN_IN_DOUBT, false, 4,
+		  { { DROP, NEW, LIMIT }, { PASS, OUT("eth1"), IN_OUTPUT }, { PASS, NEW, OUT("eth0"), IN_OUTPUT },
+		    { DROP, IN_OUTPUT } } },
+		{ "all to the servers, and new packets anywhere", FLAGS_SHOWN_IN_DOUBT, false, 4,
+		  { { DROP, NEW, LIMIT }, { PASS, OUT("eth1"), IN_OUTPUT }, { PASS, NEW, IN_OUTPUT }, { DROP, IN_OUTPUT } } },
+		{ "only new packets at any exit", FLAGS_NEITHER, false, 3,
+		  { { DROP, NEW, LIMIT }, { PASS, NEW, OUT("eth0"), IN_OUTPUT }, { DROP, IN_OUTPUT } } },
+		{ "a drop at all exits but lo", FLAGS_NEITHER, false, 2,
+		  { { DROP, NEW, LIMIT }, { DROP, INVALID, OUT("lo"), .exit.inverted = true, IN_OUTPUT } } },
+		{ "no limit", FLAGS_HIDDEN, false, 1, { { DROP, INVALID, OUT("eth0"), IN_OUTPUT } } },
+	};
+	/* clang-format on */
+
+	expect_choices(cases, ARRAY_SIZE(cases));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -474,6 +497,7 @@ int main(void)
 		cmocka_unit_test(a_tunnel_hides_the_state_from_the_hook_output),
 		cmocka_unit_test(clients_may_use_another_device_than_the_uplink),
 		cmocka_unit_test(an_unrelated_notrack_rule_hides_no_rule_against_new_packets),
+		cmocka_unit_test(a_drop_for_one_exit_is_uncertain),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
