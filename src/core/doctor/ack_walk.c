@@ -14,6 +14,7 @@ struct walk {
 	bool *needed;  /* for each uncertain rule: a new packet that gets to it has no later way */
 	bool *matches; /* for each uncertain rule: the client meets its conditions */
 	bool limited;  /* the new packet has passed a limit */
+	bool guessed;  /* it has needed an uncertain rule */
 };
 
 bool foreign_limits_acks(const struct foreign_rule *rule)
@@ -105,6 +106,7 @@ static bool takes(struct walk *w, size_t i)
 		return w->matches[i] || may_be_exception(w, rule) || is_for_other_states(rule);
 	w->matches[i] |= w->needed[i] || may_be_exception(w, rule);
 	w->limited |= foreign_limits_acks(rule);
+	w->guessed |= w->needed[i];
 	return w->needed[i];
 }
 
@@ -140,16 +142,23 @@ static bool gets_through(struct walk *w, size_t base, enum ct_state state)
 	return fate == ACCEPTED || (fate == RETURNS && !w->ack.foreign->chains.v[base].drops);
 }
 
+/* After has_way() for new packets. If their way is a guess, the clients may as well use another door of that kind. */
+static bool lets_invalid_follow(struct walk *w, size_t base)
+{
+	(void)gets_through(w, base, CT_NEW);
+	if (gets_through(w, base, CT_INVALID))
+		return true;
+	return w->guessed && has_way(w, base, CT_INVALID, w->doors, w->ack.outsider);
+}
+
 struct passage ack_walk(const struct client_ack *ack, size_t base, size_t *steps)
 {
 	CLEANUP(free_p) bool *needed = xzalloc(ack->foreign->rules.n + 1), *matches = xzalloc(ack->foreign->rules.n + 1);
 	struct walk w = { .ack = *ack, .steps = steps, .needed = needed, .matches = matches };
 
 	for (enum doors doors = DOORS_FOR_ANYBODY; doors <= DOORS_ALL; doors++) {
-		if (has_way(&w, base, CT_NEW, doors, true) || has_way(&w, base, CT_NEW, doors, false)) {
-			(void)gets_through(&w, base, CT_NEW);
-			return (struct passage){ .if_new = true, .if_invalid = gets_through(&w, base, CT_INVALID) };
-		}
+		if (has_way(&w, base, CT_NEW, doors, true) || has_way(&w, base, CT_NEW, doors, false))
+			return (struct passage){ .if_new = true, .if_invalid = lets_invalid_follow(&w, base) };
 		if (has_way(&w, base, CT_INVALID, doors, false))
 			return (struct passage){ .if_invalid = true };
 	}

@@ -1,7 +1,7 @@
 /* Which packets after the SYN get through another program's base chain, for a Service with direct routing or a tunnel.
  *
  * Some conditions of rules are unknown, so the answer is for one *ordinary client*. It meets none of them, except those that its
- * new packets need to get through. */
+ * new packets need to get through. If there is a choice among such rules, invalid packets get the best one. */
 #pragma once
 #include "core/doctor/firewall_eval.h"
 

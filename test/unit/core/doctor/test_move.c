@@ -483,6 +483,24 @@ static void a_drop_for_one_exit_is_uncertain(void **state)
 	expect_choices(cases, ARRAY_SIZE(cases));
 }
 
+static void the_last_uncertain_accept_is_not_the_only_one(void **state)
+{
+	/* clang-format off */
+	static const struct firewall cases[] = {
+		{ "a set of addresses, then administrators", FLAGS_SHOWN_IN_DOUBT, true, 3,
+		  { { DROP, NEW, LIMIT }, { PASS, VAGUE }, { PASS, NEW, FROM } } },
+		{ "the port for two networks", FLAGS_SHOWN_IN_DOUBT, true, 3,
+		  { { DROP, NEW, LIMIT }, { PASS, PORT(80), FROM }, { PASS, NEW, PORT(80), FROM } } },
+		{ "the same after a drop", FLAGS_NEITHER, true, 4,
+		  { { DROP, INVALID }, { DROP, NEW, LIMIT }, { PASS, PORT(80), FROM }, { PASS, NEW, PORT(80), FROM } } },
+		{ "the same without a limit", FLAGS_HIDDEN, true, 2,
+		  { { PASS, PORT(80), FROM }, { PASS, NEW, PORT(80), FROM } } },
+	};
+	/* clang-format on */
+
+	expect_choices(cases, ARRAY_SIZE(cases));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -498,6 +516,7 @@ int main(void)
 		cmocka_unit_test(clients_may_use_another_device_than_the_uplink),
 		cmocka_unit_test(an_unrelated_notrack_rule_hides_no_rule_against_new_packets),
 		cmocka_unit_test(a_drop_for_one_exit_is_uncertain),
+		cmocka_unit_test(the_last_uncertain_accept_is_not_the_only_one),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
