@@ -9,6 +9,7 @@
 /* What may happen to the packets of a connection whose SYN the firewall has accepted. */
 struct harm {
 	bool limits_new;
+	bool may_hinder_new; /* in any way, also one that sluice does not know as a limit */
 	bool may_drop_invalid;
 	bool drops_invalid; /* and passes new ones */
 };
@@ -26,6 +27,18 @@ static bool limits_new(const struct foreign *foreign, const uint32_t *if_new, co
 		if (if_new[i] && !if_invalid[i] && foreign_limits_acks(&foreign->rules.v[i]))
 			return true;
 	return false;
+}
+
+/* A mark, or an entry in a list of clients, may be for a later drop. */
+static bool may_hinder_new(const struct foreign *foreign, size_t base, const uint32_t *if_new, const uint32_t *if_invalid)
+{
+	for (size_t i = 0; i < foreign->rules.n; i++) {
+		const enum foreign_verdict verdict = foreign->rules.v[i].verdict;
+
+		if (if_new[i] && !if_invalid[i] && (verdict == FOREIGN_DROP || verdict == FOREIGN_MARK))
+			return true;
+	}
+	return foreign->chains.v[base].drops && if_new[foreign->rules.n] && !if_invalid[foreign->rules.n];
 }
 
 /* A drop tells nothing if new packets get to it in the same way. Rules for some sources are lists of bad clients. */
@@ -95,6 +108,7 @@ static bool judge_device(struct search *s, const char *device, struct harm *ret)
 		if_new = follow(s, base, CT_NEW);
 		if_invalid = follow(s, base, CT_INVALID);
 		ret->limits_new |= limits_new(foreign, if_new, if_invalid);
+		ret->may_hinder_new |= may_hinder_new(foreign, base, if_new, if_invalid);
 		ret->may_drop_invalid |= may_drop_invalid(foreign, base, if_new, if_invalid);
 		passage = ack_walk(&s->ack, base, &s->steps);
 		if (passage.if_new && !passage.if_invalid && depends_on_exit(foreign, if_invalid))
@@ -137,14 +151,25 @@ static void add_harm(struct search *s, struct harm *ret)
 	if (!judge_devices(s, true, &harm) && !judge_devices(s, false, &harm))
 		harm = anywhere;
 	ret->limits_new |= harm.limits_new || anywhere.limits_new;
+	ret->may_hinder_new |= anywhere.may_hinder_new;
 	ret->may_drop_invalid |= harm.may_drop_invalid;
 	ret->drops_invalid |= harm.drops_invalid;
+}
+
+/* Can it be what makes new packets fare worse than invalid ones? */
+static bool may_favour_invalid(const struct foreign_rule *rule)
+{
+	const unsigned states = rule->states & (CT_NEW | CT_INVALID);
+
+	if (states == CT_NEW)
+		return rule->verdict != FOREIGN_ACCEPT || rule->limits;
+	return states == CT_INVALID && rule->verdict != FOREIGN_DROP;
 }
 
 bool firewall_may_limit_acks(const struct foreign *foreign)
 {
 	for (size_t i = 0; i < foreign->rules.n; i++)
-		if (foreign_limits_acks(&foreign->rules.v[i]))
+		if (foreign_limits_acks(&foreign->rules.v[i]) || may_favour_invalid(&foreign->rules.v[i]))
 			return true;
 	return false;
 }
@@ -164,8 +189,10 @@ enum flags_choice firewall_choose_flags(const struct host_info *host_info, uint8
 		if (!firewall_untracks(foreign, s.ack.vs))
 			add_harm(&s, &harm);
 	}
+	if (!harm.limits_new && harm.may_drop_invalid)
+		return FLAGS_HIDDEN;
 	if (!harm.limits_new)
-		return harm.may_drop_invalid ? FLAGS_HIDDEN : FLAGS_EITHER;
+		return harm.may_hinder_new ? FLAGS_SHOWN : FLAGS_EITHER;
 	if (harm.drops_invalid)
 		return FLAGS_NEITHER;
 	return harm.may_drop_invalid ? FLAGS_SHOWN_IN_DOUBT : FLAGS_SHOWN;

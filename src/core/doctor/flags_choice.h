@@ -5,7 +5,7 @@
 #include "core/doctor/doctor.h"
 
 enum flags_choice {
-	FLAGS_EITHER, /* no rule tells the two states apart */
+	FLAGS_EITHER, /* neither state fares worse */
 	FLAGS_HIDDEN,
 	FLAGS_SHOWN,
 	FLAGS_SHOWN_IN_DOUBT, /* new packets meet a limit, and invalid ones perhaps a drop. Until 0.6.0 they were invalid */

@@ -494,7 +494,7 @@ static int see_dynset(struct reading *r, const struct nlattr *data)
 	if (nl_attrs_in(data, rules, ARRAY_SIZE(rules), at) == 0 && at[NFTA_DYNSET_EXPR] &&
 	    nl_attrs_in(at[NFTA_DYNSET_EXPR], inner_rules, ARRAY_SIZE(inner_rules), inner) == 0)
 		see_meter(&r->ret->rule, inner[NFTA_EXPR_NAME]);
-	r->ret->remembers = r->ret->rule.limits;
+	r->ret->remembers = true;
 	r->ret->rule.vague = true;
 	load(r, HAS_OTHER);
 	return 0;

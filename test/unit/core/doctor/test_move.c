@@ -272,6 +272,8 @@ static void expect_choice(struct host_info *s, const char *name, enum flags_choi
 
 	if (choice != expected)
 		fail_msg("%s: %d, not %d", name, choice, expected);
+	if (choice == FLAGS_SHOWN && !firewall_may_limit_acks(&s->foreign))
+		fail_msg("%s: the daemon would not look", name);
 	assert_string_equal(warning_of(s), choice == FLAGS_SHOWN_IN_DOUBT ? "LimitOnNewPackets" : "");
 }
 
@@ -295,7 +297,7 @@ static void the_flags_follow_the_state_that_passes(void **state)
 		{ "a limit for SYNs", FLAGS_EITHER, false, 1, { { DROP, NEW, LIMIT, .no_ack = true } } },
 		{ "a limit for another port", FLAGS_EITHER, false, 1, { { DROP, NEW, LIMIT, PORT(22) } } },
 		{ "a limit for all states", FLAGS_EITHER, false, 1, { { DROP, LIMIT } } },
-		{ "a list of bad clients", FLAGS_EITHER, false, 1, { { DROP, NEW, VAGUE } } },
+		{ "a list of bad clients", FLAGS_EITHER, false, 1, { { DROP, VAGUE } } },
 		{ "a limit before an open port", FLAGS_SHOWN, true, 2, { { DROP, NEW, LIMIT }, { PASS, PORT(80) } } },
 		{ "a limit as the only opening", FLAGS_NEITHER, true, 1, { { PASS, NEW, LIMIT } } },
 		{ "a limit, and no invalid packets", FLAGS_NEITHER, false, 2, { { DROP, INVALID }, { DROP, NEW, LIMIT } } },
@@ -501,6 +503,27 @@ static void the_last_uncertain_accept_is_not_the_only_one(void **state)
 	expect_choices(cases, ARRAY_SIZE(cases));
 }
 
+static void an_unknown_rule_against_new_packets_stalls_no_upgrade(void **state)
+{
+	/* clang-format off */
+	static const struct firewall cases[] = {
+		{ "a drop after the rule for SYNs", FLAGS_SHOWN, false, 2, { { PASS, VAGUE, .no_ack = true }, { DROP, NEW } } },
+		{ "a limit inside a set", FLAGS_SHOWN, true, 2, { { DROP, NEW, VAGUE }, { PASS, PORT(80) } } },
+		{ "the same in a chain", FLAGS_SHOWN, false, 2, { { JUMP_ON, NEW }, { DROP, VAGUE, .chain = 1 } } },
+		{ "an entry in a list of bad clients", FLAGS_SHOWN, true, 3,
+		  { { DROP, VAGUE }, { .verdict = FOREIGN_MARK, NEW, VAGUE }, { PASS, PORT(80) } } },
+		{ "only SYNs and invalid packets", FLAGS_SHOWN, true, 2, { { PASS, VAGUE, .no_ack = true }, { PASS, INVALID } } },
+		{ "a plain accept", FLAGS_EITHER, false, 1, { { PASS, NEW, PORT(80) } } },
+		{ "a chain that only logs", FLAGS_EITHER, false, 1, { { JUMP_ON, NEW } } },
+		{ "another port", FLAGS_EITHER, false, 1, { { DROP, NEW, VAGUE, PORT(22) } } },
+		{ "beside a drop of invalid packets", FLAGS_HIDDEN, false, 2, { { DROP, NEW, VAGUE }, { DROP, INVALID } } },
+		{ "beside an uncertain one", FLAGS_HIDDEN, false, 2, { { DROP, NEW, VAGUE }, { DROP, INVALID, VAGUE } } },
+	};
+	/* clang-format on */
+
+	expect_choices(cases, ARRAY_SIZE(cases));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -517,6 +540,7 @@ int main(void)
 		cmocka_unit_test(an_unrelated_notrack_rule_hides_no_rule_against_new_packets),
 		cmocka_unit_test(a_drop_for_one_exit_is_uncertain),
 		cmocka_unit_test(the_last_uncertain_accept_is_not_the_only_one),
+		cmocka_unit_test(an_unknown_rule_against_new_packets_stalls_no_upgrade),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
