@@ -17,6 +17,7 @@ struct harm {
 struct search {
 	const struct host_info *host_info;
 	struct client_ack ack;
+	VEC(size_t) risks; /* indexes of the rules that may favour invalid packets */
 	size_t steps;
 };
 
@@ -174,21 +175,52 @@ bool firewall_may_limit_acks(const struct foreign *foreign)
 	return false;
 }
 
-enum flags_choice firewall_choose_flags(const struct host_info *host_info, uint8_t family)
+static bool is_at_risk(struct search *s)
+{
+	s->steps += s->risks.n;
+	for (size_t i = 0; i < s->risks.n; i++)
+		if (foreign_may_match(s->ack.foreign, &s->ack.foreign->rules.v[s->risks.v[i]], s->ack.vs))
+			return true;
+	return false;
+}
+
+/* Judges the Services that are at risk, or else the others. Returns whether the steps have sufficed. */
+static bool judge_services(struct search *s, uint8_t family, bool at_risk, struct harm *ret)
+{
+	for (size_t i = 0; i < s->host_info->direct.n && s->steps < ACK_STEPS_MAX; i++) {
+		s->ack.vs = &s->host_info->direct.v[i];
+		if (s->ack.vs->proto != PROTO_TCP || s->ack.vs->ip.family != family || is_at_risk(s) != at_risk)
+			continue;
+		s->steps += s->ack.foreign->rules.n;
+		if (!firewall_untracks(s->ack.foreign, s->ack.vs))
+			add_harm(s, ret);
+	}
+	return s->steps < ACK_STEPS_MAX;
+}
+
+/* If the steps run out, the rest may have a limit or a drop. Only a certain drop then outweighs the limit. */
+static struct harm find_harm(const struct host_info *host_info, uint8_t family)
 {
 	const struct foreign *foreign = &host_info->foreign;
 	CLEANUP(free_p) size_t *starts = foreign_find_starts(foreign);
 	struct search s = { .host_info = host_info, .ack = { .foreign = foreign, .starts = starts } };
 	struct harm harm = { .limits_new = false };
 
-	for (size_t i = 0; i < host_info->direct.n && s.steps < ACK_STEPS_MAX; i++) {
-		s.ack.vs = &host_info->direct.v[i];
-		if (s.ack.vs->proto != PROTO_TCP || s.ack.vs->ip.family != family)
-			continue;
-		s.steps += foreign->rules.n;
-		if (!firewall_untracks(foreign, s.ack.vs))
-			add_harm(&s, &harm);
-	}
+	for (size_t i = 0; i < foreign->rules.n; i++)
+		if (may_favour_invalid(&foreign->rules.v[i]))
+			*vec_push(&s.risks) = i;
+	if (!judge_services(&s, family, true, &harm) && !harm.drops_invalid)
+		harm.limits_new = true;
+	if (!judge_services(&s, family, false, &harm) && harm.limits_new)
+		harm.may_drop_invalid = true;
+	free(s.risks.v);
+	return harm;
+}
+
+enum flags_choice firewall_choose_flags(const struct host_info *host_info, uint8_t family)
+{
+	const struct harm harm = find_harm(host_info, family);
+
 	if (!harm.limits_new && harm.may_drop_invalid)
 		return FLAGS_HIDDEN;
 	if (!harm.limits_new)

@@ -524,6 +524,38 @@ static void an_unknown_rule_against_new_packets_stalls_no_upgrade(void **state)
 	expect_choices(cases, ARRAY_SIZE(cases));
 }
 
+static void many_services_and_rules_hide_no_limit(void **state)
+{
+	/* clang-format off */
+	static const struct firewall cases[] = {
+		{ "a limit for the last Service", FLAGS_SHOWN_IN_DOUBT, false, 1, { { DROP, NEW, LIMIT, PORT(443) } } },
+		{ "the same in a chain for all", FLAGS_SHOWN_IN_DOUBT, false, 2,
+		  { { JUMP_ON, NEW }, { DROP, LIMIT, PORT(443), .chain = 1 } } },
+		{ "a drop for the last one", FLAGS_NEITHER, false, 2,
+		  { { DROP, NEW, LIMIT, PORT(443) }, { DROP, INVALID, PORT(443) } } },
+		{ "a drop for all", FLAGS_HIDDEN, false, 3,
+		  { { DROP, INVALID }, { JUMP_ON, NEW }, { DROP, LIMIT, PORT(443), .chain = 1 } } },
+		{ "a limit for no Service", FLAGS_EITHER, false, 1, { { DROP, NEW, LIMIT, PORT(22) } } },
+		{ "a limit for all states", FLAGS_EITHER, false, 1, { { DROP, LIMIT } } },
+	};
+	/* clang-format on */
+	const struct vs_key last = vs_of("192.0.2.10:443/tcp");
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct host_info s = behind(&(struct firewall){ .n = 0 }, FORWARD_ROUTE);
+		struct vs_key other = last;
+
+		for (int k = 0; k < 2000; k++)
+			*vec_push(&s.foreign.rules) = (struct foreign_rule){ DROP, FROM };
+		for (size_t k = 0; k < cases[i].n; k++)
+			*vec_push(&s.foreign.rules) = cases[i].rules[k];
+		for (other.port = 1000; other.port < 1400; other.port++)
+			host_info_add_method(&s, &other, FORWARD_ROUTE);
+		host_info_add_method(&s, &last, FORWARD_ROUTE);
+		expect_choice(&s, cases[i].name, cases[i].choice);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -541,6 +573,7 @@ int main(void)
 		cmocka_unit_test(a_drop_for_one_exit_is_uncertain),
 		cmocka_unit_test(the_last_uncertain_accept_is_not_the_only_one),
 		cmocka_unit_test(an_unknown_rule_against_new_packets_stalls_no_upgrade),
+		cmocka_unit_test(many_services_and_rules_hide_no_limit),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
