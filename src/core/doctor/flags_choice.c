@@ -42,6 +42,15 @@ static bool may_hinder_new(const struct foreign *foreign, size_t base, const uin
 	return foreign->chains.v[base].drops && if_new[foreign->rules.n] && !if_invalid[foreign->rules.n];
 }
 
+/* Invalid packets may lack a mark that new ones get. */
+static bool accepts_by_mark(const struct foreign *foreign)
+{
+	for (size_t i = 0; i < foreign->rules.n; i++)
+		if (foreign->rules.v[i].needs_mark && foreign->rules.v[i].verdict != FOREIGN_DROP)
+			return true;
+	return false;
+}
+
 /* A drop tells nothing if new packets get to it in the same way. Rules for some sources are lists of bad clients. */
 static bool may_drop_invalid(const struct foreign *foreign, size_t base, const uint32_t *if_new, const uint32_t *if_invalid)
 {
@@ -223,8 +232,10 @@ enum flags_choice firewall_choose_flags(const struct host_info *host_info, uint8
 
 	if (!harm.limits_new && harm.may_drop_invalid)
 		return FLAGS_HIDDEN;
+	if (!harm.limits_new && !harm.may_hinder_new)
+		return FLAGS_EITHER;
 	if (!harm.limits_new)
-		return harm.may_hinder_new ? FLAGS_SHOWN : FLAGS_EITHER;
+		return accepts_by_mark(&host_info->foreign) ? FLAGS_SHOWN_IN_DOUBT : FLAGS_SHOWN;
 	if (harm.drops_invalid)
 		return FLAGS_NEITHER;
 	return harm.may_drop_invalid ? FLAGS_SHOWN_IN_DOUBT : FLAGS_SHOWN;

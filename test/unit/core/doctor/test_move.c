@@ -513,6 +513,8 @@ static void an_unknown_rule_against_new_packets_stalls_no_upgrade(void **state)
 		{ "an entry in a list of bad clients", FLAGS_SHOWN, true, 3,
 		  { { DROP, VAGUE }, { .verdict = FOREIGN_MARK, NEW, VAGUE }, { PASS, PORT(80) } } },
 		{ "only SYNs and invalid packets", FLAGS_SHOWN, true, 2, { { PASS, VAGUE, .no_ack = true }, { PASS, INVALID } } },
+		{ "a mark that may open the port", FLAGS_SHOWN_IN_DOUBT, true, 2,
+		  { { .verdict = FOREIGN_MARK, .mark = 1, NEW }, { PASS, VAGUE, .needs_mark = true } } },
 		{ "a plain accept", FLAGS_EITHER, false, 1, { { PASS, NEW, PORT(80) } } },
 		{ "a chain that only logs", FLAGS_EITHER, false, 1, { { JUMP_ON, NEW } } },
 		{ "another port", FLAGS_EITHER, false, 1, { { DROP, NEW, VAGUE, PORT(22) } } },

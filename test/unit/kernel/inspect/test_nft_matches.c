@@ -63,6 +63,17 @@ static void zone_of_iptables(struct nlmsghdr *nlh)
 {
 	target(nlh, "CT", 0);
 }
+static void fills_ipset(struct nlmsghdr *nlh)
+{
+	target(nlh, "SET", 0);
+}
+static void fills_set(struct nlmsghdr *nlh)
+{
+	struct expr e = expr_start(nlh, "dynset");
+
+	mnl_attr_put_strz(nlh, NFTA_DYNSET_SET_NAME, "banned");
+	expr_end(nlh, e);
+}
 static void redirect_port(struct nlmsghdr *nlh)
 {
 	to_port(nlh, NFT_CMP_EQ, 443);
@@ -140,6 +151,8 @@ static void where_the_packets_of_a_rule_go(void **state)
 		{ "IPv6", notrack_address6, true, FOREIGN_NOTRACK, "fd00::a/128", 0, 0, 0 },
 		{ "iptables -j CT --notrack", notrack_of_iptables, true, FOREIGN_NOTRACK, "10.96.0.10/32", 0, 0, 0 },
 		{ "iptables -j CT --zone", zone_of_iptables, false, 0, NULL, 0, 0, 0 },
+		{ "iptables -j SET", fills_ipset, true, FOREIGN_MARK, NULL, 0, 0, 0 },
+		{ "add @banned", fills_set, true, FOREIGN_MARK, NULL, 0, 0, 0 },
 		{ "redirect", redirect_port, true, FOREIGN_DNAT, NULL, 0, 443, 443 },
 		{ "ports", dnat_ports, true, FOREIGN_DNAT, NULL, PROTO_TCP, 80, 443 },
 		{ "iptables -j DNAT", dnat_of_iptables, true, FOREIGN_DNAT, NULL, 0, 80, 443 },
