@@ -178,6 +178,7 @@ static bool reset(struct wire *w, const struct wire_probe *probe)
 	struct fake_conn *c = find(f, &probe->connection);
 
 	f->segments++;
+	conn_count(f, c, 1, 1, TCP_HEADER);
 	watch_blame(f, FAKE_CUT, c->name, &c->rs, 1, &f->op);
 	c->notified = fake_reset(f, c->name) == 0;
 	return c->notified;

@@ -20,5 +20,5 @@ expect ops none; cut 10.1.0.5:8080; notified idle0 client; notified idle299 clie
 # A client connects again, and fails. That speaks against the backend.
 report 10.96.0.10:80/tcp 10.1.0.5:8080
 run 1s
-expect ops rs-zero 10.1.0.5:8080
+expect ops rs-zero 10.1.0.5:8080, rs-del 10.1.0.5:8080; cut gone
 probes accepted all

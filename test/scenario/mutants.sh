@@ -100,7 +100,7 @@ mutant "tests nothing before a backup" plan/plan.c 's/ && weights_have_standby(&
 mutant "counts no data on trial" liveness.c 's/ && !l->needs_tests;/;/'
 mutant "ignores a reported packet" ejections.c 's/SIGN_RESET || report->sign == SIGN_HEARD/SIGN_RESET/'
 mutant "joins two pauses" outage.c 's/outage->first = now;/;/'
-mutant "trusts old probes against the node" outage.c 's/return only_node_is_reset(outage) || /return /'
+mutant "takes its resets for the backend's" observer/rounds.c 's/l->prompts += (uint32_t)n;//'
 mutant "trusts old probes that fail differently" outage.c 's/to_probes == ANSWER_REFUSED/0/'
 mutant "misses a slice without nodes" outliers.c 's/o->changed\[by_ip\] = //'
 mutant "writes no verdict for a new Service" detectors.c 's/if (d->outliers.n_verdicts || /if (/'

@@ -7,7 +7,7 @@ pass
 probes lost all
 report 10.96.0.11:80/tcp 10.1.1.5:8080 data
 report 10.96.0.11:80/tcp 10.1.1.5:8080
-run 1m
+run 8s
 report 10.96.0.11:80/tcp 10.1.1.5:8080 heard
 run 1s
 report 10.96.0.11:80/tcp 10.1.1.5:8080 data

@@ -36,19 +36,22 @@ void outage_note(struct outage *outage, const struct report *failure, bool masqu
 /* Two pauses are no long silence. Probes that get through would have ended the first. */
 void outage_hear(struct outage *outage, struct mono now)
 {
-	if (outage->proof != PROOF_FULL && !(outage->failed & FAILED_RESET) && now.ms - outage->last.ms >= FIRM_MS)
+	if (outage->proof == PROOF_FULL || outage->failed & FAILED_RESET)
+		return;
+	/* Otherwise it may serve its open connections, and still accept no new ones. */
+	if (outage->failed & FAILED_OPEN || now.ms - outage->last.ms >= FIRM_MS)
 		outage->first = now;
+}
+
+/* A crash would reset the clients too. */
+bool outage_suggests_policy(const struct outage *outage, enum answer to_probes)
+{
+	return to_probes == ANSWER_REFUSED && !(outage->failed & FAILED_RESET);
 }
 
 static bool only_node_is_reset(const struct outage *outage)
 {
 	return outage->sign == SIGN_RESET && !(outage->failed & (FAILED_UNMASQUERADED | FAILED_MASQUERADING));
-}
-
-/* A crash refuses all clients alike. */
-bool outage_suggests_policy(const struct outage *outage, enum answer to_probes)
-{
-	return only_node_is_reset(outage) || (to_probes == ANSWER_REFUSED && !(outage->failed & FAILED_RESET));
 }
 
 enum proof outage_find_proof(const struct outage *outage, const struct circumstances *known)

@@ -71,7 +71,8 @@ static void begin_round(struct observer *o, struct watch *w, struct liveness *l,
 	l->prompted_at = o->now;
 }
 
-static void reset_ignored(struct observer *o, const struct watch *w)
+/* IPVS counts a reset as it counts a prompt. A new sample keeps closed connections from taking the turns of the others. */
+static void reset_ignored(struct observer *o, struct watch *w, struct liveness *l)
 {
 	char vs[VS_TEXT], rs[RS_TEXT];
 	size_t n = 0;
@@ -79,10 +80,14 @@ static void reset_ignored(struct observer *o, const struct watch *w)
 	for (size_t i = 0; i < w->round.n; i++)
 		if (w->round.v[i].sent && o->wire->v->reset(o->wire, &w->round.v[i]))
 			n++;
+	if (!n)
+		return;
+	l->prompts += (uint32_t)n;
+	l->prompted_at = o->now;
 	o->counters->notified += n;
-	if (n)
-		log_info("service=%s vs=%s rs=%s cut=%zu (resets connections that the backend has ignored for the silence limit)",
-			 w->seen_vs->service ? w->seen_vs->service : "unknown", vs_format(&w->vs, vs), rs_format(&w->rs, rs), n);
+	watch_want(o, &w->vs, &w->rs, JOB_SAMPLE);
+	log_info("service=%s vs=%s rs=%s cut=%zu (resets connections that the backend has ignored for the silence limit)",
+		 w->seen_vs->service ? w->seen_vs->service : "unknown", vs_format(&w->vs, vs), rs_format(&w->rs, rs), n);
 }
 
 /* A router that has forgotten a client answers its prompt with a reset. The packet filter hides that from IPVS, but a liberal
@@ -111,7 +116,7 @@ static void end_round(struct observer *o, struct watch *w, struct liveness *l)
 	if (l && (l->state == LIVENESS_MARKING || l->state == LIVENESS_CONFIRMING))
 		watch_want(o, &w->vs, &w->rs, l->state == LIVENESS_CONFIRMING && o->notifies ? JOB_MARK | JOB_LIST : JOB_MARK);
 	if (l && liveness_resets(l, &w->settings, w->round_began, o->now))
-		reset_ignored(o, w);
+		reset_ignored(o, w, l);
 	w->round.n = 0;
 	w->round_began = MONO_NEVER;
 }
