@@ -4,6 +4,7 @@
 
 #include "core/doctor/ack_walk.h"
 
+#include <sys/param.h>
 #include <sys/socket.h>
 
 /* What may happen to the packets of a connection whose SYN the firewall has accepted. */
@@ -58,10 +59,14 @@ static bool may_drop_invalid(const struct foreign *foreign, size_t base, const u
 	bool meets_a_drop = foreign->chains.v[base].drops && if_invalid[foreign->rules.n];
 	bool goes_on = false;
 
-	for (size_t i = 0; i < foreign->rules.n; i++)
-		if (if_new[i] && !if_invalid[i] && foreign->rules.v[i].verdict != FOREIGN_DROP &&
-		    foreign_decides(&foreign->rules.v[i]) && if_new[i] < parting)
-			parting = if_new[i];
+	for (size_t i = 0; i < foreign->rules.n; i++) {
+		const struct foreign_rule *rule = &foreign->rules.v[i];
+
+		if (!if_new[i] || rule->verdict == FOREIGN_DROP || !foreign_decides(rule))
+			continue;
+		if (!if_invalid[i] || rule->vague_states)
+			parting = MIN(parting, if_new[i]);
+	}
 	if (meets_a_drop && (parting != UINT32_MAX || !if_new[foreign->rules.n]))
 		return true;
 	for (size_t i = 0; i < foreign->rules.n; i++) {
@@ -161,7 +166,8 @@ static void add_harm(struct search *s, struct harm *ret)
 	if (!judge_devices(s, true, &harm) && !judge_devices(s, false, &harm))
 		harm = anywhere;
 	ret->limits_new |= harm.limits_new || anywhere.limits_new;
-	ret->may_hinder_new |= anywhere.may_hinder_new;
+	/* Behind a drop of invalid packets, only new ones meet any rule. */
+	ret->may_hinder_new |= anywhere.may_hinder_new && !anywhere.may_drop_invalid;
 	ret->may_drop_invalid |= harm.may_drop_invalid;
 	ret->drops_invalid |= harm.drops_invalid;
 }
@@ -207,6 +213,17 @@ static bool judge_services(struct search *s, uint8_t family, bool at_risk, struc
 	return s->steps < ACK_STEPS_MAX;
 }
 
+static bool may_limit_a_service(const struct host_info *host_info)
+{
+	const struct foreign *foreign = &host_info->foreign;
+
+	for (size_t i = 0; i < foreign->rules.n; i++)
+		for (size_t k = 0; k < host_info->direct.n && foreign_limits_acks(&foreign->rules.v[i]); k++)
+			if (foreign_may_match(foreign, &foreign->rules.v[i], &host_info->direct.v[k]))
+				return true;
+	return false;
+}
+
 /* If the steps run out, the rest may have a limit or a drop. Only a certain drop then outweighs the limit. */
 static struct harm find_harm(const struct host_info *host_info, uint8_t family)
 {
@@ -218,7 +235,7 @@ static struct harm find_harm(const struct host_info *host_info, uint8_t family)
 	for (size_t i = 0; i < foreign->rules.n; i++)
 		if (may_favour_invalid(&foreign->rules.v[i]))
 			*vec_push(&s.risks) = i;
-	if (!judge_services(&s, family, true, &harm) && !harm.drops_invalid)
+	if (!judge_services(&s, family, true, &harm) && !harm.drops_invalid && may_limit_a_service(host_info))
 		harm.limits_new = true;
 	if (!judge_services(&s, family, false, &harm) && harm.limits_new)
 		harm.may_drop_invalid = true;
@@ -234,11 +251,9 @@ enum flags_choice firewall_choose_flags(const struct host_info *host_info, uint8
 		return FLAGS_HIDDEN;
 	if (!harm.limits_new && !harm.may_hinder_new)
 		return FLAGS_EITHER;
-	if (!harm.limits_new)
-		return accepts_by_mark(&host_info->foreign) ? FLAGS_SHOWN_IN_DOUBT : FLAGS_SHOWN;
 	if (harm.drops_invalid)
 		return FLAGS_NEITHER;
-	return harm.may_drop_invalid ? FLAGS_SHOWN_IN_DOUBT : FLAGS_SHOWN;
+	return harm.may_drop_invalid || accepts_by_mark(&host_info->foreign) ? FLAGS_SHOWN_IN_DOUBT : FLAGS_SHOWN;
 }
 
 bool firewall_needs(const struct host_info *host_info, enum flags_choice choice)
