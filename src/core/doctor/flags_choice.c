@@ -150,6 +150,7 @@ static bool judge_devices(struct search *s, bool likely, struct harm *ret)
 		any_open = true;
 		needs_invalid |= harm.limits_new && !harm.drops_invalid;
 		ret->limits_new |= harm.limits_new;
+		ret->may_hinder_new |= harm.may_hinder_new;
 		ret->may_drop_invalid |= harm.may_drop_invalid;
 		ret->drops_invalid |= harm.drops_invalid;
 	}
@@ -167,7 +168,7 @@ static void add_harm(struct search *s, struct harm *ret)
 		harm = anywhere;
 	ret->limits_new |= harm.limits_new || anywhere.limits_new;
 	/* Behind a drop of invalid packets, only new ones meet any rule. */
-	ret->may_hinder_new |= anywhere.may_hinder_new && !anywhere.may_drop_invalid;
+	ret->may_hinder_new |= harm.may_hinder_new || (anywhere.may_hinder_new && !anywhere.may_drop_invalid);
 	ret->may_drop_invalid |= harm.may_drop_invalid;
 	ret->drops_invalid |= harm.drops_invalid;
 }

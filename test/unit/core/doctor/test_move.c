@@ -521,6 +521,8 @@ static void an_unknown_rule_against_new_packets_stalls_no_upgrade(void **state)
 		  { { DROP, NEW, VAGUE }, { PASS, PORT(80), VAGUE, .vague_states = true } } },
 		{ "a trusted device with the default route", FLAGS_EITHER, true, 4,
 		  { { PASS, ON("eth0") }, { DROP, INVALID }, { DROP, FROM }, { PASS, PORT(80) } } },
+		{ "a drop of invalid packets from the servers", FLAGS_SHOWN, true, 3,
+		  { { DROP, NEW, VAGUE }, { DROP, INVALID, ON("eth1") }, { PASS, PORT(80) } } },
 		{ "a plain accept", FLAGS_EITHER, false, 1, { { PASS, NEW, PORT(80) } } },
 		{ "a chain that only logs", FLAGS_EITHER, false, 1, { { JUMP_ON, NEW } } },
 		{ "another port", FLAGS_EITHER, false, 1, { { DROP, NEW, VAGUE, PORT(22) } } },
