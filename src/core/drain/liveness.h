@@ -17,8 +17,8 @@
  *   these two       the backend is heard elsewhere            SILENT, and the limit starts over
  *   any             it answers on a marked connection         ALIVE
  *
- * If only open connections speak against a backend (core/health/outage.h), a firewall may have forgotten just those. It then stays
- * SILENT after the limit, and each round resets the connections whose keepalives it ignores.
+ * If only open connections speak against a backend (core/health/outage.h), a firewall may have forgotten just those. It then
+ * stays SILENT after the limit, and each round resets the connections whose keepalives it ignores.
  *
  * With a limit of 30 s, a drain has its first round after 1 s, is SILENT after 2 s, has a round every 3 s, and is DEAD after
  * 33 s. A backend that answers is tested again after one, two, then four times the limit. Without the counters of IPVS, a
