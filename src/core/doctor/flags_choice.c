@@ -12,7 +12,8 @@ struct harm {
 	bool limits_new;
 	bool may_hinder_new; /* in any way, also one that sluice does not know as a limit */
 	bool may_drop_invalid;
-	bool drops_invalid; /* and passes new ones */
+	bool may_drop_elsewhere; /* at a device that the clients do not seem to use */
+	bool drops_invalid;      /* and passes new ones */
 };
 
 struct search {
@@ -167,6 +168,7 @@ static void add_harm(struct search *s, struct harm *ret)
 	if (!judge_devices(s, true, &harm) && !judge_devices(s, false, &harm))
 		harm = anywhere;
 	ret->limits_new |= harm.limits_new || anywhere.limits_new;
+	ret->may_drop_elsewhere |= anywhere.may_drop_invalid;
 	/* Behind a drop of invalid packets, only new ones meet any rule. */
 	ret->may_hinder_new |= harm.may_hinder_new || (anywhere.may_hinder_new && !anywhere.may_drop_invalid);
 	ret->may_drop_invalid |= harm.may_drop_invalid;
@@ -254,7 +256,9 @@ enum flags_choice firewall_choose_flags(const struct host_info *host_info, uint8
 		return FLAGS_EITHER;
 	if (harm.drops_invalid)
 		return FLAGS_NEITHER;
-	return harm.may_drop_invalid || accepts_by_mark(&host_info->foreign) ? FLAGS_SHOWN_IN_DOUBT : FLAGS_SHOWN;
+	if (harm.may_drop_invalid || harm.may_drop_elsewhere || accepts_by_mark(&host_info->foreign))
+		return FLAGS_SHOWN_IN_DOUBT;
+	return FLAGS_SHOWN;
 }
 
 bool firewall_needs(const struct host_info *host_info, enum flags_choice choice)

@@ -45,7 +45,7 @@ enum step_kind {
 	STEP_PER_SECOND,  /* number packets a second, of all connections together */
 	STEP_REPORT,      /* tell sluice the sign offset: low times a second for each backend in the set, high times for all */
 	STEP_SAMPLE,      /* report SIGN_SENT, and note for number ms in the set offset that the backend was sampled */
-	STEP_HEAR,        /* note for number ms that the backend was heard, and report that once; for UDP only if it was sampled */
+	STEP_HEAR,        /* note for number ms that the backend was heard, and report that once; UDP: if it was sampled */
 	STEP_ORIGINAL,    /* conntrack has it as a packet of the client */
 	STEP_SPOIL_ACK,   /* clears the low 16 bits of TCP's acknowledgement number, and counts */
 	STEP_FROM_POD,    /* makes one rule for each range or device of pods */

@@ -322,7 +322,7 @@ static void the_flags_follow_the_state_that_passes(void **state)
 		    { PASS, PORT(80), .chain = 1 }, { DROP, INVALID, .chain = 2 } } },
 		{ "a chain that only logs invalid packets", FLAGS_SHOWN, false, 2,
 		  { { JUMP_ON, INVALID }, { DROP, NEW, LIMIT } } },
-		{ "a port that is open on one device", FLAGS_SHOWN, true, 3,
+		{ "a port that is open on one device", FLAGS_SHOWN_IN_DOUBT, true, 3,
 		  { { PASS, NEW, ON("eth1") }, { DROP, NEW, NO_SYN }, { PASS, PORT(80), ON("eth0") } } },
 		{ "another port for new packets", FLAGS_SHOWN, true, 3,
 		  { { PASS, NEW, PORT(25) }, { DROP, NEW, NO_SYN }, { PASS, PORT(80) } } },
@@ -341,12 +341,12 @@ static void an_apparent_drop_of_invalid_packets_stalls_no_upgrade(void **state)
 {
 	/* clang-format off */
 	static const struct firewall cases[] = {
-		{ "no pick-ups, and the chain of another device", FLAGS_SHOWN, true, 5,
+		{ "no pick-ups, and the chain of another device", FLAGS_SHOWN_IN_DOUBT, true, 5,
 		  { { JUMP_ON, ON("eth1") }, { DROP, NEW, NO_SYN }, { PASS, PORT(80) },
 		    { DROP, INVALID, .chain = 1 }, { PASS, PORT(22), .chain = 1 } } },
-		{ "a limit, and the chain of another device", FLAGS_SHOWN, true, 4,
+		{ "a limit, and the chain of another device", FLAGS_SHOWN_IN_DOUBT, true, 4,
 		  { { JUMP_ON, ON("eth1") }, { DROP, NEW, LIMIT }, { PASS, PORT(80) }, { DROP, INVALID, .chain = 1 } } },
-		{ "a drop after the port's rule for the device", FLAGS_SHOWN, false, 5,
+		{ "a drop after the port's rule for the device", FLAGS_SHOWN_IN_DOUBT, false, 5,
 		  { { DROP, NEW, LIMIT }, { PASS, PORT(80), ON("eth0") }, { JUMP_ON, ON("eth0") },
 		    { DROP, INVALID, .chain = 1 }, { DROP, .chain = 1 } } },
 		{ "a drop after the port's rule for a network", FLAGS_SHOWN_IN_DOUBT, true, 6,
@@ -521,7 +521,7 @@ static void an_unknown_rule_against_new_packets_stalls_no_upgrade(void **state)
 		  { { DROP, NEW, VAGUE }, { PASS, PORT(80), VAGUE, .vague_states = true } } },
 		{ "a trusted device with the default route", FLAGS_EITHER, true, 4,
 		  { { PASS, ON("eth0") }, { DROP, INVALID }, { DROP, FROM }, { PASS, PORT(80) } } },
-		{ "a drop of invalid packets from the servers", FLAGS_SHOWN, true, 3,
+		{ "a drop of invalid packets from the servers", FLAGS_SHOWN_IN_DOUBT, true, 3,
 		  { { DROP, NEW, VAGUE }, { DROP, INVALID, ON("eth1") }, { PASS, PORT(80) } } },
 		{ "a plain accept", FLAGS_EITHER, false, 1, { { PASS, NEW, PORT(80) } } },
 		{ "a chain that only logs", FLAGS_EITHER, false, 1, { { JUMP_ON, NEW } } },
