@@ -10,7 +10,7 @@
 #include <sys/param.h>
 
 #define ROUND_MIN 10    /* connections */
-#define WAITING_SHARE 5 /* one in so many is from the sample of those that wait */
+#define WAITING_SHARE 5 /* a fifth of each round tests connections with unacknowledged data */
 #define FIRST_PROMPTS 2 /* most backends answer the first round */
 #define IDLE_S 2
 #define ACK_WAIT_MS 500
