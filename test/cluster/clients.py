@@ -18,23 +18,37 @@ class Ports:
     def __init__(self, ports, per_second):
         self.ports, self.per_second, self.turn, self.lock = ports, per_second, 0, threading.Lock()
 
-    def take(self, source):
-        """One that is free at this address."""
+    def bind(self, client, source):
+        """Gives the socket the next one that is free at this address."""
         while True:
             with self.lock:
                 self.turn = max(self.turn + 1, int(time.time() * self.per_second))
                 port = self.ports[self.turn % len(self.ports)]
-            with socket.socket() as trial:
-                try:
-                    trial.bind((source, port))
-                    return port
-                except OSError as e:
-                    if e.errno != errno.EADDRINUSE:
-                        raise
+            try:
+                return client.bind((source, port))
+            except OSError as e:
+                if e.errno != errno.EADDRINUSE:
+                    raise
 
 
 # Outside the kernel's own range. Neither row repeats within 200 seconds, unless clients are faster than this.
 SHORT_PORTS, KEPT_PORTS = Ports(range(11000, 32768), 100), Ports(range(61000, 65536), 5)
+
+
+class Connection(http.client.HTTPConnection):
+    """To a target of Clients, from one of these Ports."""
+
+    def __init__(self, target, ports):
+        address, port, self.source = target
+        super().__init__(address, port, TIMEOUT)
+        self.ports = ports
+
+    def connect(self):
+        self.sock = socket.socket(socket.AF_INET6 if ":" in self.host else socket.AF_INET)
+        self.sock.settimeout(self.timeout)
+        self.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.ports.bind(self.sock, self.source)
+        self.sock.connect((self.host, self.port))
 
 
 def ask(connection):
@@ -72,9 +86,8 @@ class Clients:
             thread.start()
 
     def connect(self, target, keep=False):
-        address, port, source = target
-        own_port = (KEPT_PORTS if keep else SHORT_PORTS).take(source)
-        connection, began = http.client.HTTPConnection(address, port, TIMEOUT, (source, own_port)), time.time()
+        address, port, _ = target
+        connection, began = Connection(target, KEPT_PORTS if keep else SHORT_PORTS), time.time()
         while not (failure := ask(connection)) and keep and not self.over.wait(1):
             began = time.time()
         connection.close()
