@@ -133,8 +133,9 @@ Each line begins with its level:
 
 *flowtables*
 	Each rule of nf_tables that can add a connection through a Service to a flowtable, where it bypasses IPVS and stalls.
-	It is a warning if the rule has more conditions than protocol and state, otherwise a problem. The flowtable's devices are
-	not looked at. A rule with _ct direction original_ offloads only other connections.
+	It is a warning if the rule has more conditions than protocol and state, otherwise a problem. Those of firewalld, kindnet
+	and Calico are problems, and the advice names the program's switch. The flowtable's devices are not looked at.
+	A rule with _ct direction original_ offloads only other connections.
 
 *ct state invalid*
 	The first rule that drops forwarded packets in this state, and the number of such rules, unless

@@ -5,6 +5,7 @@
 #include "core/doctor/doctor.h"
 #include "core/status/trace.h"
 #include "daemon/large_requests.h"
+#include "kernel/inspect/flowtables.h"
 #include "kernel/inspect/host_info.h"
 #include "kernel/sockets.h"
 #include "kernel/inspect/ways.h"
@@ -149,8 +150,21 @@ static void check_node(struct problem_sources *s, bool all_rules)
 		s->next_thorough = mono_after(check.now, took_ms > SLOW_LOOK_MS ? SLOW_LOOK_SHARE * took_ms : 0);
 }
 
+/* A network plugin may have too many rules for the usual look, so a new flowtable is the reason for a thorough one. */
+static void see_flowtables(struct problem_sources *s)
+{
+	uint64_t digest;
+
+	if (flowtables_digest(&digest) < 0)
+		return;
+	if (digest && digest != s->flowtables)
+		s->all_rules = true;
+	s->flowtables = digest;
+}
+
 void problem_sources_check_node(struct problem_sources *s)
 {
+	see_flowtables(s);
 	if (!s->all_rules || mono_reached(s->next_thorough, mono_now()))
 		check_node(s, s->all_rules);
 }

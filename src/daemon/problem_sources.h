@@ -23,7 +23,8 @@ struct problem_sources { /* borrows its parts */
 	bool masquerade_all;
 	struct failed_inserts inserts;
 	uint64_t scans;    /* of the source, when its mistakes were raised */
-	bool all_rules;    /* a problem was found that the usual look at the node might miss */
+	bool all_rules;    /* a problem was found, or is suspected, that the usual look at the node might miss */
+	uint64_t flowtables; /* their digest at the last look */
 	struct mono polled, node_looked, next_thorough;
 	struct proxy_rules_reader proxy_rules;
 	struct mono proxy_writes_until;

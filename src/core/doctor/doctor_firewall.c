@@ -266,6 +266,23 @@ static bool takes_replies(const struct foreign_rule *rule, const void *ctx)
 	return !rule->no_replies && !rule->no_requests && (!rule->states || rule->states & CT_ESTABLISHED);
 }
 
+/* The rules of these programs have conditions that spare no Service, and return if they are deleted. NULL: another table. */
+static const char *flowtable_switch(const char *table)
+{
+	static const struct {
+		const char *table, *advice;
+	} programs[] = {
+		{ "firewalld", "set NftablesFlowtable=off in firewalld.conf, and restart firewalld" },
+		{ "kindnet-fastpath", "run kindnet with --fastpath-threshold=0, in its DaemonSet" },
+		{ "calico", "set nftablesFlowTableOffload: Disabled in Calico's FelixConfiguration" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(programs); i++)
+		if (strcmp(table, programs[i].table) == 0)
+			return programs[i].advice;
+	return NULL;
+}
+
 /* A flowtable forwards the packets of its connections before IPVS can translate them. Only the replies of such a connection
  * pass the hook forward, so a rule for the other direction offloads all connections except these. */
 static size_t judge_flowtables(const struct host_info *host_info, struct findings *ret)
@@ -280,8 +297,8 @@ static size_t judge_flowtables(const struct host_info *host_info, struct finding
 	for (size_t i = 0; i < foreign->rules.n; i++) {
 		const struct foreign_rule *rule = &foreign->rules.v[i];
 		const struct foreign_chain *chain = &foreign->chains.v[rule->chain];
-		const bool firewalld = strcmp(chain->table, "firewalld") == 0; /* its rule has two sets, and so counts as vague */
-		const bool some = !firewalld && (rule->vague || rule->from.bits || rule->goal.to.bits || rule->goal.port_to);
+		const char *off = flowtable_switch(chain->table);
+		const bool some = !off && (rule->vague || rule->from.bits || rule->goal.to.bits || rule->goal.port_to);
 		CLEANUP(free_p) char *removal = NULL;
 
 		if (rule->verdict != FOREIGN_OFFLOAD || !marks[rule->chain] || !takes_replies(rule, NULL))
@@ -295,8 +312,7 @@ static size_t judge_flowtables(const struct host_info *host_info, struct finding
 		findings_add(ret, some ? DOCTOR_WARNING : DOCTOR_PROBLEM, foreign_rule_name(foreign, rule),
 			     xfmt("%s connections through Services to a flowtable, which bypasses IPVS: "
 				  "on its devices they stall", some ? "may add" : "adds"),
-			     firewalld ? xstrdup("set NftablesFlowtable=off in firewalld.conf, and restart firewalld")
-				       : xfmt("begin the rule with \"ct direction original\", or: %s", removal));
+			     off ? xstrdup(off) : xfmt("begin the rule with \"ct direction original\", or: %s", removal));
 	}
 	return n;
 }

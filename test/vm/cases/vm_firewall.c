@@ -10,6 +10,7 @@
 
 #define BLOCKED_MS 300
 #define STALLED_MS 1500
+#define NOTICED_MS 10000
 
 struct firewall {
 	bool blocks;
@@ -186,6 +187,41 @@ static void flowtable(void)
 	}
 }
 
+/* Each has more rules than the daemon reads at its usual look, and nobody runs `sluice status` until the daemon has noticed. */
+static void plugins_flowtable(void)
+{
+	static const struct plugin {
+		const char *table, *forward, *more, *off;
+	} plugins[] = {
+		{ "inet kindnet-fastpath", "iifname != @tracked return; oifname != @tracked return; jump more",
+		  "ct state established ct packets > 2 flow add @f counter", "--fastpath-threshold=0" },
+		{ "ip calico", "ct state established,related jump more", "ip saddr != @spared ip daddr != @spared flow add @f",
+		  "nftablesFlowTableOffload: Disabled" },
+	};
+	const struct scene *s = scene_new("--ipvs-sync-period=2s");
+	CLEANUP(free_p) char *devices = xfmt("{ c%d, c%d, c%d, c%d }", CLIENT, BACKEND1, BACKEND2, BACKEND3);
+
+	world_must(s->w, NODE, "echo 1 >/proc/sys/net/netfilter/nf_conntrack_acct");
+	world_must(s->w, NODE, "{ echo '*filter\n:pods -'; yes -- '-A pods' | head -n 2100; echo COMMIT; } | "
+			       "iptables-nft-restore -n");
+	for (size_t i = 0; i < ARRAY_SIZE(plugins); i++) {
+		const struct plugin *p = &plugins[i];
+		CLEANUP(free_p) char *advice = NULL;
+
+		world_must(s->w, NODE, "nft 'table %s { flowtable f { hook ingress priority 5; devices = %s; }; "
+				       "set tracked { type ifname; elements = %s; }; set spared { type ipv4_addr; }; "
+				       "chain more { %s; }; chain on { type filter hook forward priority -150; %s; }; }'",
+			   p->table, devices, devices, p->more, p->forward);
+		need(stalls(s, &s->web[0], STALLED_MS), "%s: nothing stalls", p->table);
+		advice = advice_of(s);
+		need(advice && strstr(advice, p->off), "%s: %s", p->table, advice ? advice : "no problem is found");
+		await(NOTICED_MS, log_count(s->w, p->off), "%s: the daemon does not notice", p->table);
+		need(status_says(s, p->off), "%s: status does not name the switch", p->table);
+		world_must(s->w, NODE, "nft delete table %s", p->table);
+		await(NOTICED_MS, !status_says(s, "flowtable"), "%s: the problem stays", p->table);
+	}
+}
+
 static void iptables_nft(void) { iptables("nft"); }
 static void iptables_legacy(void) { iptables("legacy"); }
 
@@ -195,6 +231,7 @@ static const struct check_test tests[] = {
 	{ "iptables-legacy", iptables_legacy, 0, false },
 	{ "forward-drops", forward_drops, 0, false },
 	{ "flowtable", flowtable, 0, false },
+	{ "plugins-flowtable", plugins_flowtable, 0, false },
 };
 
 int main(int argc, char **argv)
