@@ -5,6 +5,7 @@ import argparse
 from concurrent.futures import ThreadPoolExecutor
 
 import move
+import table_file
 from errand import LABEL, NotYet
 from kubectl import AT_ONCE, BACK, SERVE, Failure, Json, Kubectl
 from node_move import HAND_OVER, NodeMove
@@ -48,6 +49,15 @@ def expect_no_sluice(proxies: Proxies, options: argparse.Namespace) -> None:
                       "Start kube-proxy there: sluice hands the node over by itself. Then run this command again.")
 
 
+def remove_table_files(proxies: Proxies, nodes: list[str], timeout: float) -> None:
+    """After all switches, which must not wait for this."""
+    marked = [node for node in nodes if table_file.is_marked(proxies, node)]
+    with ThreadPoolExecutor(AT_ONCE) as pool:
+        for node, line in zip(marked, pool.map(lambda node: table_file.remove(proxies, node, timeout), marked)):
+            if line:
+                say(f"{node}: {line}")
+
+
 def report_end(proxies: Proxies) -> None:
     say(f"kube-proxy serves all nodes{', and its DaemonSet is as it was' * bool(proxies.bindings)}. To finish:")
     if release := proxies.release_name():
@@ -86,6 +96,8 @@ def run(kubectl: Kubectl, options: argparse.Namespace) -> int:
         report_errands(kubectl)
         proxies = Proxies(kubectl, options)  # nodes may have joined meanwhile
         rest = sorted(filter(needs_it, proxies.nodes))
+        back = [node for node in sorted(proxies.nodes) if not needs_it(node) and is_up(proxies.nodes[node])]
+        remove_table_files(proxies, back, options.timeout)
         if rest and not proxies.installed:
             say(f"still without a working proxy: {names(rest)}")
         elif rest:

@@ -14,6 +14,7 @@ from typing import Callable, Iterator, Sequence
 import objections
 import portmap
 import priority
+import table_file
 import traffic
 from errand import INTERRUPTED, Errand, NotYet, Refused, brief, dismiss, state_of, template, wait
 from kubectl import Failure, Json
@@ -36,6 +37,7 @@ class NodeMove:
         self.timeout: float = options.timeout
         self.pod = SluicePod(proxies, node, self.timeout)
         self.portmap = portmap.Need()
+        self.small_table: list[str] = []  # doctor's advice
 
     def tell(self, text: str) -> None:
         with PRINTING:
@@ -113,7 +115,8 @@ class NodeMove:
             if tools:
                 self.check_rules(tools, verdict)
         verdict.ask_forward_consent(self.options.accept_forward_drop or state["state"] != "watching")
-        self.warn(verdict.warnings)
+        self.small_table = verdict.small_table
+        self.warn(verdict.warnings + self.small_table * (self.options.dry_run or not table_file.is_wanted(self.proxies)))
         if state["state"] == "watching":
             self.object_to(verdict.objections)
             if not verdict.objections:
@@ -217,6 +220,12 @@ class NodeMove:
         self.object_to(self.test_again(paths))
         return failed
 
+    def size_table(self) -> None:
+        if table_file.is_wanted(self.proxies):
+            outcome = table_file.leave(self.proxies, self.node, self.timeout)
+            self.tell(outcome.text)
+            self.warn([] if outcome.done else self.small_table)
+
     def finish_take_over(self, failed: list[str]) -> None:
         if failed and not self.options.force:
             raise Failure(listing("sluice serves, but rules of kube-proxy are left (--force goes on):", failed))
@@ -243,6 +252,7 @@ class NodeMove:
             self.switch_to_sluice(watches)
             with self.falling_back(watches or unfinished):
                 failed = self.verify_and_clean_up(tools, paths)
+        self.size_table()
         self.finish_take_over(failed)
 
     def proxy_runs(self) -> None:

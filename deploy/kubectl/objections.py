@@ -28,6 +28,7 @@ class Verdict:
         self.objections: list[str] = []
         self.warnings: list[str] = []
         self.policy_gaps: list[str] = []  # that come with the move, and need consent
+        self.small_table: list[str] = []  # a warning, unless take-over cures it
         self.forward_drops = False  # and only kube-proxy accepts replies there
 
     def advice(self, finding: Json) -> str:
@@ -48,7 +49,9 @@ class Verdict:
                 self.policy_gaps.append(line)
             elif check.get("id") == "ForwardNeedsProxy":
                 self.forward_drops = True
-            elif check["level"] in ("problem", "warning") or check.get("id") == "SmallTable":
+            elif check.get("id") == "SmallTable":
+                self.small_table.append("doctor: " + line)
+            elif check["level"] in ("problem", "warning"):
                 (self.objections if check["level"] == "problem" else self.warnings).append("doctor: " + line)
 
     def hear_plan(self) -> None:

@@ -9,6 +9,7 @@ import threading
 import guard
 import move
 import priority
+import table_file
 import traffic
 import uninstalled
 from binding import label, spec_of
@@ -148,6 +149,8 @@ def summarize(proxies: Proxies, options: argparse.Namespace, work: move.Round) -
         steps.append(f"switch {count(len(switching), 'node')} to sluice, and remove kube-proxy's rules there: {names(switching)}")
     if served:
         steps.append(f"clean up and label {count(len(served), 'node')} that sluice already serves: {names(served)}")
+    if work.done and table_file.is_wanted(proxies):
+        steps.append(f"write {table_file.FILE} where IPVS has the default table, to enlarge it at the next boot")
     if set(remaining(proxies)) <= set(switching) and not all(binding.selects() for binding in proxies.bindings):
         steps.append("give sluice to the nodes that join later")
     say()

@@ -14,6 +14,7 @@ BEFORE = os.path.join(LOGS, "kube-proxy.json")  # the spec of its DaemonSet, fro
 MODE = os.environ.get("MODE") or "ipvs"
 NODES = ("node1", "node2")
 KUBELETS = {"KUBE-FIREWALL", "KUBE-KUBELET-CANARY", "KUBE-IPTABLES-HINT"}
+TABLE_FILE = "/etc/modprobe.d/0-0-sluice.conf"
 LIMIT = 600  # seconds
 
 
@@ -130,6 +131,8 @@ def replace():
         chart.install()
         assert "untested" not in plugin("take-over")
         check_unprivileged()
+        for node in NODES:  # `node` loads ip_vs at boot
+            assert "conn_tab_bits=17" in ask_node(node, "cat " + TABLE_FILE), node
 
 
 def check_unprivileged():
@@ -210,4 +213,5 @@ def check_back():
     for node in NODES:
         left = ask_node(node, "nft list tables; ls /run/sluice; cat /proc/net/ip_vs; ip -o link")
         assert not re.search("sluice$|journal", left, re.M), left
+        assert not ask_node(node, f"! test -e {TABLE_FILE} || echo left"), node
         assert MODE == "ipvs" or not re.search("TCP|kube-ipvs0", left), left

@@ -168,6 +168,30 @@ def way_back():
     assert states() == "k k" and not plane.nodes["n1"].sluice_rules
 
 
+def table_file():
+    """take-over leaves the table's size for the next boot, and hand-back removes it. n2 has its own, n3 a read-only /etc."""
+    def files():
+        return [os.listdir(node.modprobe_d) for node in plane.nodes.values()]
+
+    cluster(3)
+    with open(plane.nodes["n2"].modprobe_d + "/own.conf", "w") as f:
+        f.write("options ip_vs conn_tab_bits=12\n")
+    plane.nodes["n3"].read_only = True
+    install("--set keepKernelTableSize=true")
+    assert "modprobe.d" not in sh("kubectl sluice take-over n1")
+    sh("helm upgrade sluice deploy/chart -n kube-system --reuse-values --set keepKernelTableSize=false --wait")
+    assert "/etc/modprobe.d" not in json.dumps(spec_of("sluice"))
+    sh("kubectl sluice take-over --dry-run n2", "write /etc/modprobe.d/0-0-sluice.conf")
+    assert files() == [[], ["own.conf"], []]
+    sh("kubectl sluice take-over --parallel 2 n1 n2 n3", "0-0-sluice.conf gives it", "your own setting", "read-only file system")
+    assert (states(), files()) == ("s s s", [["0-0-sluice.conf"], ["own.conf"], []])
+    sh("kubectl sluice hand-back n2")
+    assert files()[0]
+    said = sh("kubectl sluice hand-back --parallel 2", "n1: module option: /etc/modprobe.d/0-0-sluice.conf removed")
+    assert (states(), files()) == ("k k k", [[], ["own.conf"], []]) and "warning" not in said, said
+    assert "sluice/table-file" not in sh("kubectl get nodes -o yaml")
+
+
 def kubeadm_upgrade():
     """kube-proxy returns unasked. sluice hands over, says so, and takes the nodes again when it is told to."""
     cluster(1)
@@ -563,7 +587,7 @@ def disturbed():
 
 
 CASES = {case.__name__: case for case in (
-    inert, there_and_back, way_back, kubeadm_upgrade, flags, other_configmap, not_movable, alone,
+    inert, there_and_back, way_back, table_file, kubeadm_upgrade, flags, other_configmap, not_movable, alone,
     packed, gitops, odd_nodes, pod_security, monitoring, capabilities, released_values,
     pinned_image, old_digest, avoided_pool, upgrade_chart, upgrade_manifest, upgrade_after_kubeadm, disturbed)}
 

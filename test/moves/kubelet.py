@@ -11,6 +11,7 @@ import re
 import signal
 import socket
 import subprocess
+import tempfile
 import time
 
 from proxy_ports import ProxyPorts
@@ -20,6 +21,11 @@ RULES = "*nat\n:PREROUTING ACCEPT\n:KUBE-SERVICES -\n-A PREROUTING -j KUBE-SERVI
 ADDRESS = "192.0.2.99"
 LINKS = itertools.count()
 DIGEST_0_3 = "sha256:" + "3" * 64
+WITH_MODPROBE_D = """mount -t tmpfs none /etc; mkdir /etc/modprobe.d; mount --bind "$0" /etc/modprobe.d
+mount -t tmpfs none /run
+mount -t tmpfs none /sys; mkdir -p /sys/module/ip_vs/parameters; cd /sys/module/ip_vs
+echo live >initstate; echo 12 >parameters/conn_tab_bits
+exec setpriv --bounding-set=-all "$@" """
 
 
 def child_of(process):
@@ -63,6 +69,7 @@ class Node:
         self.instance.bind("\0sluice/instance")
         self.instance.listen(1000)
         self.log = plane.path(name + ".log")
+        self.modprobe_d = tempfile.mkdtemp(dir=plane.path(""))
         self.pods = {}  # that run, by name
         self.proxy = self.proxy_pod = self.watcher = self.sluice_pod = None
         self.serves = self.leaves = self.checked = self.proxy_rules = self.sluice_rules = False
@@ -70,6 +77,7 @@ class Node:
         self.init_error = ""  # of the last init container that failed
         # What a case may set
         self.no_image, self.full, self.down, self.cut_off = set(), False, False, False
+        self.read_only = False  # /etc, which has no modprobe.d
 
     def connect(self):
         n = next(LINKS)
@@ -154,7 +162,7 @@ class Node:
     def start(self, pod):
         """Returns its phase, and the state of its container."""
         name, job = pod["spec"]["containers"][0]["name"], pod["metadata"].get("labels", {}).get("sluice/errand")
-        kind = "sluice" if name in ("sluice", "hand-over", "doctor", "client") else "kube-proxy"
+        kind = "sluice" if name in ("sluice", "hand-over", "doctor", "table", "client") else "kube-proxy"
         if self.full and pod["spec"].get("priority", 0) < 2000000000:  # a kubelet makes room only for critical pods
             return "Failed", None
         if kind in self.no_image:
@@ -163,6 +171,8 @@ class Node:
             return "Pending", {"waiting": {"reason": "PodInitializing"}}
         if job == "doctor":
             return "Succeeded", {"terminated": {"exitCode": 0}}
+        if job == "table":
+            return self.run_with_modprobe_d(pod)
         if job == "hand-over":
             if not self.proxy:
                 return "Running", {"running": {}}
@@ -178,6 +188,20 @@ class Node:
             self.start_proxy()
             self.proxy_pod = pod
         return "Running", {"running": {}}
+
+    def run_with_modprobe_d(self, pod):
+        """The real program, without capabilities. It finds ip_vs loaded with the default size."""
+        spec, container = pod["spec"], pod["spec"]["containers"][0]
+        if ([volume["hostPath"]["path"] for volume in spec["volumes"]], container["securityContext"]["capabilities"]) != (
+                ["/etc/modprobe.d"], {"drop": ["ALL"]}):
+            self.plane.faults.append(f"{self.name}: the pod for /etc/modprobe.d has other rights")
+        if self.read_only:
+            return "Pending", {"waiting": {"reason": "CreateContainerError", "message": "read-only file system"}}
+        done = subprocess.run([*self.enter, "unshare", "--mount", "sh", "-ec", WITH_MODPROBE_D, self.modprobe_d,
+                               self.plane.sluice, *container["args"]],
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        self.plane.logs[pod["metadata"]["name"]] = done.stdout
+        return "Failed" if done.returncode else "Succeeded", {"terminated": {"exitCode": done.returncode}}
 
     def stop_sluice(self):
         end(self.watcher)

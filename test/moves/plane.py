@@ -27,6 +27,7 @@ class Plane(Cluster):
         self.url = f"https://{HOST}:{self.port}"
         self.sluice = shutil.copy(os.path.join(TREE, os.environ.get("BUILD", "build"), "src/sluice"), folder)
         self.nodes, self.faults, self.longest_alone = {}, [], 0
+        self.logs = {}  # of pods, by name
         self.lock, self.local = threading.RLock(), threading.local()
         user = f"client-certificate: {folder}/admin.crt, client-key: {folder}/admin.key"
         self.write("admin.conf", (KUBECONFIG % (HOST, self.port, user)).replace("ca.crt", self.path("ca.crt")))
@@ -129,7 +130,7 @@ class Plane(Cluster):
     def answer(self, words, text):
         verb, name = [word for word in words if not word.startswith("-")][:2]
         if verb == "logs":
-            return 0, '{"checks": []}' if name.startswith("sluice-doctor-") else "", ""
+            return 0, '{"checks": []}' if name.startswith("sluice-doctor-") else self.logs.get(name, ""), ""
         for node in list(self.nodes.values()):
             if name in node.pods and not node.down:
                 return node.execute(words[words.index("--") + 1:], text)

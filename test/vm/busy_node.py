@@ -22,17 +22,19 @@ from rig import Namespace, run, until  # noqa: E402
 SLUICE = os.environ.get("SLUICE", "sluice")
 MODULE = Path("/sys/module/ip_vs")
 PROPOSAL, OWN_SETTING = Path("/run/modprobe.d/0-sluice.conf"), Path("/etc/modprobe.d/00-ipvs.conf")
+LASTING = Path("/etc/modprobe.d/0-0-sluice.conf")
+POSTRM = Path(__file__).resolve().parents[2] / "debian/sluice.postrm"
 BOOT = Path(__file__).resolve().parent / "pair/boot"
 SERVICE, BACKEND = "10.96.0.10", "10.244.0.2"
 
 
-def unload():
+def unload(keep=()):
     def gone():
         subprocess.run(["rmmod", *(user.name for user in MODULE.glob("holders/*")), "ip_vs"], capture_output=True)
         return not MODULE.exists()
 
-    PROPOSAL.unlink(missing_ok=True)
-    OWN_SETTING.unlink(missing_ok=True)
+    for path in {PROPOSAL, OWN_SETTING, LASTING} - set(keep):
+        path.unlink(missing_ok=True)
     until(gone, "ip_vs is still in use", 300, 1)
 
 
@@ -118,6 +120,75 @@ def prepare_sizes_the_table_for_others():
     need_fitting_table()
 
 
+def load_at_boot():
+    unload(keep=[LASTING])
+    LASTING.parent.mkdir(exist_ok=True)
+    run("modprobe ip_vs")
+
+
+def prepare(before="", namespaces="--mount"):
+    """What it says, after a line of the shell in namespaces of its own."""
+    return run(f"unshare {namespaces} sh -e", f"{before}\nsetpriv --bounding-set=-all {SLUICE} prepare")
+
+
+def the_table_is_small_at_every_boot():
+    load_at_boot()
+    assert str(LASTING) in prepare("umask 077") and LASTING.stat().st_mode & 0o777 == 0o644
+    load_at_boot()
+    need_fitting_table()
+    written = LASTING.read_text()
+    LASTING.write_text(re.sub(r"\d+", "13", written))  # from a time with less memory
+    load_at_boot()
+    assert "keeps its 8192" in prepare() and LASTING.read_text() == written
+    with serving():
+        assert sluice("cleanup --run-dir=run").returncode and LASTING.exists()
+    assert f"{LASTING} removed" in run(f"{SLUICE} cleanup --run-dir=run") and not LASTING.exists()
+    for remover in f"{SLUICE} cleanup --hand-over --run-dir=run", f"sh {POSTRM} purge":
+        for text in written, re.sub(r"=\d+", "=13", written), written + "options ip_vs_sh x=1\n":
+            LASTING.write_text(text)
+            subprocess.run(remover.split(), capture_output=True)
+            assert LASTING.exists() == (text != written), (remover, text)
+
+
+def an_own_size_wins_at_the_next_boot():
+    load_at_boot()
+    first = LASTING.with_name("+first.conf")
+    try:
+        for text in "options ip_vs conn_tab_bits=12", "options\tip-vs \\\n conn-tab-bits=9", \
+                "install ip_vs modprobe -i ip_vs conn_tab_bits=9":
+            first.write_text("# options ip_vs conn_tab_bits=9\noptions ip_vs_sh conn_tab_bits=9\noptions ip_vs\n")
+            assert str(LASTING) in prepare()
+            first.write_text(text + "\n")
+            assert "your own" in prepare() and not LASTING.exists(), text
+        unload()
+        first.write_text("options ip_vs conn_tab_bits=9\n")
+        prepare()
+        run("modprobe ip_vs")
+        assert (MODULE / "parameters/conn_tab_bits").read_text() == "9\n"
+    finally:
+        first.unlink()
+    load_at_boot()
+    assert "your own" in prepare("echo quiet ip_vs.conn_tab_bits=12 >line; mount --bind line /proc/cmdline")
+    LASTING.symlink_to("/dev/null")
+    assert "your own" in prepare() and LASTING.is_symlink()
+
+
+def prepare_promises_no_file_that_it_cannot_leave():
+    load_at_boot()
+    folder = LASTING.parent
+    for before, namespaces, reason in (
+            (f"mount --bind -o ro {folder} {folder}", "--mount", "Read-only"),
+            ("mount -t tmpfs none /etc", "--mount", "No such file"),
+            (f"mount -t tmpfs -o size=4k none {folder}; echo >{folder}/full", "--mount", "No space"),
+            ("", "--pid --fork", "container"),
+            ("export KUBERNETES_SERVICE_HOST=10.96.0.1", "--mount", "container"),
+            (f"mount -t tmpfs none {MODULE}; mkdir {MODULE}/parameters; echo 12 >{MODULE}/parameters/conn_tab_bits", "--mount",
+             "command line")):
+        said = prepare(before, namespaces)
+        assert reason in said and str(LASTING) not in said and not LASTING.exists(), said
+    assert str(LASTING) in prepare(f"mount --bind {folder} {folder}", "--mount --pid --fork") and LASTING.exists()
+
+
 def systemd_sizes_the_table_at_boot():
     """The machine loads ip_vs long before sluice starts, as many guides advise."""
     script = f"""mountpoint -q /sys/fs/cgroup || mount -t cgroup2 none /sys/fs/cgroup
@@ -177,7 +248,8 @@ def a_slow_estimator_is_reported():
 CASES = rig.by_name(
     only_the_daemon_loads_ipvs, prepare_sizes_the_table_for_others, an_own_size_wins_and_long_chains_are_reported,
     systemd_sizes_the_table_at_boot, a_reloaded_module_is_sized_too, failed_insertions_are_reported,
-    a_slow_estimator_is_reported)
+    a_slow_estimator_is_reported, the_table_is_small_at_every_boot, an_own_size_wins_at_the_next_boot,
+    prepare_promises_no_file_that_it_cannot_leave)
 
 
 def passes(name):

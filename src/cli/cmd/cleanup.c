@@ -3,6 +3,7 @@
 
 #include "daemon/cleanup.h"
 #include "kernel/filter/proxy_tables.h"
+#include "kernel/ipvs/table_file.h"
 #include "ownership/proxy_probe.h"
 #include "serve/status_json.h"
 
@@ -69,6 +70,18 @@ static int remove_proxy_tables(const struct command_options *o)
 	return rc < 0 ? EXIT_FAILED : EXIT_DONE;
 }
 
+/* A file that stays does no harm, so it is no failure. JSON has only the outcomes. */
+static void remove_table_file(const struct command_options *o)
+{
+	struct err err;
+	const int rc = table_file_remove(&err);
+
+	if (rc < 0)
+		say("module option: " TABLE_FILE " stays: %s", err.text);
+	else if (rc && !is_json(o))
+		(void)!put("module option: " TABLE_FILE " removed\n");
+}
+
 /* Prints the outcome, unless it is the same as the last one. */
 static int try_once(const struct command_options *o, char **last)
 {
@@ -106,9 +119,13 @@ static int run(void *target, const char *const *args, size_t n)
 		return say_usage("cleanup", "--kube-proxy-tables and --hand-over do not go together");
 	if (o->proxy_tables)
 		return remove_proxy_tables(o);
+	if (options->hand_over) /* first: `kubectl sluice hand-back` runs this in a pod that can do nothing else */
+		remove_table_file(o);
 	for (;;) {
 		const int rc = try_once(o, &last);
 
+		if (!options->hand_over && rc >= 0)
+			remove_table_file(o);
 		if (!options->wait || (rc != -EBUSY && rc != -EAGAIN && rc != CLEANUP_LATER))
 			return rc ? EXIT_FAILED : EXIT_DONE;
 		(void)poll(NULL, 0, (int)pause_ms);

@@ -1,6 +1,7 @@
 /* Finds the netlink family of IPVS, and makes the kernel load the module if it is missing. */
 #include "kernel/ipvs/load.h"
 
+#include "kernel/ipvs/table_file.h"
 #include "kernel/ipvs/table_size.h"
 
 #include <arpa/inet.h>
@@ -77,7 +78,8 @@ static int family_resolve(struct nl_sock *nl, uint16_t *ret, struct err *err)
 /* The chart and the package have proposed a size already, with `sluice prepare`. */
 int ipvs_load(struct ipvs *ipvs, struct err *err)
 {
-	const bool proposed = !table_size_buckets() && access(TABLE_SIZE_FILE, F_OK) < 0 && table_size_propose(NULL) > 0;
+	const bool proposed = !table_size_buckets() && access(TABLE_SIZE_FILE, F_OK) < 0 && !table_file_is_overruled() &&
+			      table_size_propose(NULL) > 0;
 	const int code = family_resolve(&ipvs->nl, &ipvs->family, err);
 
 	if (proposed)
