@@ -236,4 +236,4 @@ spec:
       - name: modprobe
         hostPath:
           path: /run/modprobe.d
-# Checksum of the chart and the lines above: af0a330df25e7a55648d88c233dd1c16f43e8f5774ad71a14ed13867618c0b66
+# Checksum of the chart and the lines above: 0f204c66476a01bc5b249dd55ae85ecf7362201e93ed2efe22639b918f57b21a

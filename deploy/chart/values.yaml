@@ -55,6 +55,10 @@ priorityFrom: auto
 # If the image's tag names no version, the container stays, without the mount, and only checks that the image is 0.4.0 or later.
 keepKernelTableSize: false
 
+# true: a FlowSchema keeps sluice's lists of Nodes from delaying Kubernetes' controllers. Set it above 250 nodes, if you have
+# the right to create one. `kubectl sluice take-over` creates one too, if it can.
+flowSchema: false
+
 # For files that `options` or the configuration name, such as a kubeconfig. As in a pod, and in its container.
 extraVolumes: []
 extraVolumeMounts: []

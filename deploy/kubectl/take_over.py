@@ -6,6 +6,7 @@ import json
 import sys
 import threading
 
+import flow_schema
 import guard
 import move
 import priority
@@ -67,6 +68,16 @@ def protect(proxies: Proxies) -> None:
             "  permission to create a ValidatingAdmissionPolicy.")
 
 
+def spare_controllers(proxies: Proxies) -> None:
+    if not flow_schema.is_missing(proxies.kubectl):
+        return
+    if flow_schema.create(proxies.kubectl):
+        say(f"The FlowSchema {flow_schema.NAME} now keeps sluice's lists of Nodes from delaying Kubernetes' controllers.")
+    elif len(proxies.nodes) > flow_schema.LARGE_CLUSTER:
+        say("warning: sluice's lists of Nodes can delay Kubernetes' controllers. Have an administrator who may create a\n"
+            "  FlowSchema set the chart's value flowSchema=true.")
+
+
 def move_over(proxies: Proxies, options: argparse.Namespace) -> move.Round:
     def needs_it(node: str) -> bool:
         done = proxies.is_sluices(node) and proxies.has(node, SERVE) and not proxies.moving(node)
@@ -79,6 +90,7 @@ def move_over(proxies: Proxies, options: argparse.Namespace) -> move.Round:
         with preparing:
             if not prepared.is_set():
                 protect(proxies)
+                spare_controllers(proxies)
                 if proxies.bind():
                     say(f"kube-proxy's DaemonSet now excludes nodes with the label {SERVE}=yes. New nodes still get kube-proxy.")
                 prepared.set()
@@ -144,6 +156,8 @@ def summarize(proxies: Proxies, options: argparse.Namespace, work: move.Round) -
         steps.append(f"restart sluice's pods with the priority {priority.missing(proxies)}")
     if switching:
         steps.append("guard sluice against deletion")
+        if flow_schema.is_missing(proxies.kubectl):
+            steps.append(f"create the FlowSchema {flow_schema.NAME}, if you may")
         steps += [f"keep the DaemonSet {binding.name} off sluice's nodes"
                   for binding in proxies.bindings if not binding.is_bound()]
         steps.append(f"switch {count(len(switching), 'node')} to sluice, and remove kube-proxy's rules there: {names(switching)}")

@@ -586,9 +586,34 @@ def disturbed():
         print(f"        seed {seed}: the longest time of a node without a proxy was {plane.longest_alone:.1f} s", flush=True)
 
 
+def queue_of(resource):
+    """The FlowSchema that the API server chooses for sluice's lists."""
+    said = sh(f"kubectl get --raw /api/v1/{resource} -v=8 --as=system:serviceaccount:kube-system:sluice")
+    uid = re.search(r"(?i)X-Kubernetes-Pf-Flowschema-Uid: (\S+)", said)[1]
+    schemas = plane.call("GET", "/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas")["items"]
+    return next((item["metadata"]["name"] for item in schemas if item["metadata"]["uid"] == uid), None)
+
+
+def flow_schema():
+    """Lists of Nodes leave the controllers' queues. A default install needs no right for that, and nothing is left behind."""
+    cluster(1)
+    assert "flowcontrol" not in sh("helm template sluice deploy/chart -n kube-system")
+    install("--set flowSchema=true")
+    until("the chart's FlowSchema", lambda: queue_of("nodes") == "sluice")
+    assert queue_of("services") == "kube-system-service-accounts"
+    sh("helm upgrade sluice deploy/chart -n kube-system --reuse-values --set flowSchema=false")
+    watched()
+    sh("kubectl sluice take-over", "The FlowSchema sluice-nodes")
+    until("the plug-in's FlowSchema", lambda: queue_of("nodes") == "sluice-nodes")
+    assert queue_of("services") == "kube-system-service-accounts"
+    sh("kubectl sluice hand-back")
+    uninstall()
+    until("its deletion", lambda: "sluice" not in sh("kubectl get flowschemas"))
+
+
 CASES = {case.__name__: case for case in (
     inert, there_and_back, way_back, table_file, kubeadm_upgrade, flags, other_configmap, not_movable, alone,
-    packed, gitops, odd_nodes, pod_security, monitoring, capabilities, released_values,
+    packed, gitops, odd_nodes, pod_security, monitoring, capabilities, released_values, flow_schema,
     pinned_image, old_digest, avoided_pool, upgrade_chart, upgrade_manifest, upgrade_after_kubeadm, disturbed)}
 
 
