@@ -133,8 +133,8 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 *--bind-load-balancers*
 	In a cluster, make load balancer addresses local too, as kube-proxy's IPVS mode does. Each node then answers ARP for them, unless
 	*--ipvs-strict-arp* is set, and reaches no other port there. This is the default if *--proxy-mode* or the file of *--config* says
-	*ipvs*; *--bind-load-balancers=false* steers them all the same. A node's address is not bound. So if you give this option
-	in a large cluster, each new address makes all nodes list the Nodes. See *docs/services.md*.
+	*ipvs*; *--bind-load-balancers=false* steers them all the same. A node's address is not bound, but with more than 250 nodes,
+	sluice does not look for one. See *docs/services.md*.
 
 *--connection-sync* _DEVICE_[*:*_ID_]
 	Run the kernel's sync daemons on this device, so that connections survive a fail-over to another director with the

@@ -322,11 +322,11 @@ static void tell_start(const struct run *run, const struct err warnings[2])
 		log_warn("%s: left unchanged (--oom-score-adj)", warning.text);
 }
 
-static bool has_nodes(void *ctx, struct mono since, bool can_wait)
+static bool has_nodes(void *ctx, struct mono since, bool if_few)
 {
 	struct source *source = ctx;
 
-	return source->v->has_nodes(source, since, can_wait);
+	return source->v->has_nodes(source, since, if_few);
 }
 
 static void keep_nodes(void *ctx, enum node_need need)

@@ -431,7 +431,7 @@ struct reconcile_options config_reconcile(const struct config *config, const cha
 			.vrrp = strcmp(config->bind_mode, "vrrp") == 0,
 			.strict_arp = config->strict_arp,
 			.binds_balancers = config->binds_balancers,
-			.binds_unasked = config->binds_balancers && !is_given(config, "bind-load-balancers"),
+			.follows_mode = !is_given(config, "bind-load-balancers"),
 		},
 		.sync_period_ms = config->sync_period_ms,
 		.address_linger_ms = config->address_linger_ms,

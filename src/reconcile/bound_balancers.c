@@ -6,23 +6,43 @@
 
 #include "base/log.h"
 
+/* Each returns true if it has warned. */
+static bool warn_of_binding(const struct reconcile *r, const struct seen_vs *vs)
+{
+	const struct wanted_vs *w = seen_vs_steered(vs) ? wanted_find(r->wanted, &vs->key, NULL) : NULL;
+	char ip[IP_TEXT];
+
+	if (!w || (w->by_key && !ips_have(&r->node_list.still_steered, &vs->key.ip)))
+		return false;
+	log_warn("load balancer addresses such as %s are no longer steered but bound, because kube-proxy's mode was "
+		 "ipvs: this node takes all their ports%s. --bind-load-balancers=false keeps steering them",
+		 ip_format(&vs->key.ip, ip), r->options.facts.strict_arp ? "" : ", and answers ARP for them");
+	return true;
+}
+
+static bool warn_of_steering(const struct reconcile *r, const struct seen_vs *vs)
+{
+	const struct wanted_vs *w = vs->addr && vs->addr->bound ? wanted_find(r->wanted, &vs->key, NULL) : NULL;
+	char ip[IP_TEXT];
+
+	if (!w || !w->steered || seen_vs_steered(vs) || taken_find(r->facts.now.taken, r->facts.now.n_taken, &vs->key.ip))
+		return false;
+	log_warn("load balancer addresses such as %s are no longer bound but steered, because kube-proxy's mode is not ipvs: "
+		 "this node stops answering ARP for them, and rules that need a local address stop matching. "
+		 "--bind-load-balancers keeps binding them",
+		 ip_format(&vs->key.ip, ip));
+	return true;
+}
+
 void bound_balancers_at_start(const struct reconcile *r)
 {
 	const struct seen_vs *vs;
-	char ip[IP_TEXT];
 
-	if (r->dry || !r->options.facts.binds_unasked)
+	if (r->dry || !r->options.facts.follows_mode)
 		return;
-	MAP_EACH(&r->observed.vss, vs) {
-		const struct wanted_vs *w = seen_vs_steered(vs) ? wanted_find(r->wanted, &vs->key, NULL) : NULL;
-
-		if (!w || (w->by_key && !ips_have(&r->node_list.still_steered, &vs->key.ip)))
-			continue;
-		log_warn("load balancer addresses such as %s are no longer steered but bound, because kube-proxy's mode was "
-			 "ipvs: this node takes all their ports%s. --bind-load-balancers=false keeps steering them",
-			 ip_format(&vs->key.ip, ip), r->options.facts.strict_arp ? "" : ", and answers ARP for them");
-		return;
-	}
+	MAP_EACH(&r->observed.vss, vs)
+		if (r->options.facts.binds_balancers ? warn_of_binding(r, vs) : warn_of_steering(r, vs))
+			return;
 }
 
 static bool is_steered(const struct reconcile *r, const struct seen_addr *addr)

@@ -15,7 +15,7 @@ void facts_init(struct facts *facts, const struct facts_options *options)
 					  .skipped = options->skipped, .from_files = options->from_files,
 					  .vrrp = options->vrrp, .strict_arp = options->strict_arp, .api_service = options->api_service,
 					  .untracked = options->traffic.untracked, .no_external = options->no_external,
-					  .binds_balancers = options->binds_balancers, .binds_unasked = options->binds_unasked };
+					  .binds_balancers = options->binds_balancers, .follows_mode = options->follows_mode };
 }
 
 static void forget(struct facts *facts)

@@ -1,20 +1,18 @@
 /* Binding another node's address would cut that node off. So a new external IP or load balancer address is bound only when the
  * source has all Nodes as they were when it appeared, and the source keeps them up to date while a Service has such an address.
- * Cluster IPs and steered addresses need neither, so a load balancer's address is steered if the list takes long. */
+ * Cluster IPs and steered addresses need neither. In a large cluster, neither does a load balancer's address that only
+ * --bind-load-balancers binds: all nodes would list the Nodes at once for each new one. */
 #include "reconcile/pass.h"
 
-#include "base/log.h"
 #include "core/model/model.h"
 
 #define POLL_MS 20
-#define STEER_MS 1000 /* to begin and end steering costs two rewrites of the packet filter */
-#define LATE_MS 5000  /* many times what a list of 1,000 Nodes takes */
+#define LATE_MS 5000 /* many times what a list of 1,000 Nodes takes */
 #define LATE_POLL_MS 1000
 
 void node_list_fini(struct node_list *list)
 {
 	free(list->unverified.list.v);
-	free(list->steerable.list.v);
 	free(list->still_steered.list.v);
 	free(list->verified.list.v);
 }
@@ -26,7 +24,11 @@ static bool is_awaited(const struct reconcile *r)
 
 static enum node_need need_of_all(const struct node_list *list)
 {
-	return list->n_services[NODES_CURRENT] ? NODES_CURRENT : list->n_services[NODES_LISTED] ? NODES_LISTED : NODES_UNUSED;
+	enum node_need need = NODES_CURRENT;
+
+	while (need != NODES_UNUSED && !list->n_services[need])
+		need--;
+	return need;
 }
 
 static void count_service(struct reconcile *r, const struct compiled *before, const struct compiled *compiled)
@@ -38,41 +40,48 @@ static void count_service(struct reconcile *r, const struct compiled *before, co
 	r->options.keep_nodes(r->options.nodes_ctx, need_of_all(&r->node_list));
 }
 
-/* An explicit --bind-load-balancers never waits for a later list: steering may not work on such a node. */
-static bool can_wait(const struct reconcile *r)
+static bool has_nodes(const struct reconcile *r, struct mono since, enum node_need need)
 {
-	return r->node_list.need == NODES_LISTED && r->options.facts.binds_unasked;
+	return r->options.has_nodes(r->options.nodes_ctx, since, need == NODES_IF_FEW);
 }
 
-static bool has_list(const struct reconcile *r)
+static bool is_bound(const struct reconcile *r, const struct ip *ip)
 {
-	return r->options.has_nodes(r->options.nodes_ctx, r->node_list.last_appeared, can_wait(r));
+	const struct seen_addr *seen = observed_addr(&r->observed, ip);
+
+	return seen && seen->bound;
 }
 
 static bool is_bound_or_verified(const struct reconcile *r, const struct ip *ip)
 {
-	const struct seen_addr *seen = observed_addr(&r->observed, ip);
-
-	return (seen && seen->bound) || ips_have(&r->node_list.verified, ip);
+	return is_bound(r, ip) || ips_have(&r->node_list.verified, ip);
 }
 
-/* Returns false if the source has all Nodes already. */
+/* Returns false if the address need not wait. */
 static bool hold_back(struct reconcile *r, const struct ip *ip, enum node_need need)
 {
 	struct node_list *list = &r->node_list;
 	const bool is_first = !is_awaited(r);
+	/* One list is enough for all addresses of the start. */
+	const struct mono appeared = is_first || r->phase == PHASE_RUN ? pass_now(r) : list->last_appeared;
 
+	if ((is_first || need == NODES_IF_FEW) && has_nodes(r, appeared, need))
+		return false;
 	if (is_first)
-		list->waiting_since = pass_now(r);
-	if (is_first || r->phase == PHASE_RUN) /* one list is enough for all addresses of the start */
-		list->last_appeared = pass_now(r);
+		list->waiting_since = appeared;
 	if (is_first || need > list->need)
 		list->need = need;
-	if (is_first && has_list(r))
-		return false;
+	list->last_appeared = appeared;
 	ips_set(&list->unverified, ip, true);
-	if (need == NODES_LISTED)
-		ips_set(&list->steerable, ip, true);
+	return true;
+}
+
+/* The address may be steered because it is a Node's, so this takes a list even in a large cluster. */
+static bool steer_until_listed(struct reconcile *r, const struct ip *ip, enum node_need need)
+{
+	if (!hold_back(r, ip, need == NODES_IF_FEW ? NODES_LISTED : need))
+		return false;
+	ips_set(&r->node_list.still_steered, ip, true);
 	return true;
 }
 
@@ -89,21 +98,20 @@ static bool check_binding(struct reconcile *r, const struct service *service, co
 		need = balancer_node_need(&r->facts.now, ip, service);
 	if (earlier && !earlier->steered) {
 		/* Its owner has removed it from this node. Waiting would cut connections, but another Node may soon list it. */
-		(void)r->options.has_nodes(r->options.nodes_ctx, pass_now(r), need == NODES_LISTED);
+		(void)has_nodes(r, pass_now(r), need);
 		return false;
 	}
 	if (is_bound_or_verified(r, ip))
 		return false;
 	/* It was steered because it was a machine's. That machine may outlive its Node, and must be able to join again. */
-	if (earlier && need == NODES_LISTED && r->options.facts.binds_unasked) {
+	if (earlier && need == NODES_IF_FEW && r->options.facts.follows_mode) {
 		ips_set(&r->node_list.still_steered, ip, true);
 		return true;
 	}
-	if (!hold_back(r, ip, need))
-		return false;
-	if (earlier)
-		ips_set(&r->node_list.still_steered, ip, true);
-	return true;
+	/* At a start, the anchor shows that the last run steered addresses. */
+	if (earlier || (need == NODES_IF_FEW && r->phase != PHASE_RUN && is_bound(r, anchor_of(ip->family))))
+		return steer_until_listed(r, ip, need);
+	return hold_back(r, ip, need);
 }
 
 static bool was_refused(const struct compiled *before, const struct ip *ip)
@@ -133,6 +141,9 @@ bool node_list_holds_back(struct reconcile *r, const struct service *service, co
 	count_service(r, before, compiled);
 	if (!compiled->needs_nodes)
 		return false;
+	/* A start compiles before it reads the kernel, but what is in service there must not wait. */
+	if (r->phase == PHASE_LIST && !r->node_list.has_read_addrs)
+		r->node_list.has_read_addrs = read_addrs(r) == 0;
 	for (size_t i = 0; i < compiled->n_refused; i++)
 		check_refusal(r, &compiled->refused[i].ip, before);
 	for (size_t i = 0; i < compiled->n_vss; i++)
@@ -140,14 +151,14 @@ bool node_list_holds_back(struct reconcile *r, const struct service *service, co
 	return held;
 }
 
-bool node_list_holds_start(const struct reconcile *r)
-{
-	return is_awaited(r) && (r->node_list.need == NODES_CURRENT || r->node_list.steerable.list.n);
-}
-
 static bool has_waited(const struct reconcile *r, int64_t ms)
 {
 	return pass_now(r).ms - r->node_list.waiting_since.ms >= ms;
+}
+
+bool node_list_holds_start(const struct reconcile *r)
+{
+	return is_awaited(r) && (r->node_list.need == NODES_CURRENT || !has_waited(r, LATE_MS));
 }
 
 static bool has_any(const struct ips *wanted, const struct ip *ips, size_t n)
@@ -167,7 +178,7 @@ static bool has_address(void *ips, const struct service_entry *entry)
 
 static void end_wait(struct node_list *list)
 {
-	list->unverified.list.n = list->steerable.list.n = list->still_steered.list.n = 0;
+	list->unverified.list.n = list->still_steered.list.n = 0;
 }
 
 static void release(struct reconcile *r)
@@ -179,29 +190,6 @@ static void release(struct reconcile *r)
 	ips_sort(&list->verified);
 	end_wait(list);
 	model_touch(r->model, has_address, &list->verified);
-}
-
-/* A start compiles before it reads the kernel, so only now can it tell which addresses are bound already. They stay so. */
-static void steer_for_now(struct reconcile *r)
-{
-	struct node_list *list = &r->node_list;
-	char text[IP_TEXT];
-
-	if (!list->steerable.list.n || (r->phase == PHASE_LIST && read_addrs(r) < 0))
-		return;
-	for (size_t i = 0; i < list->steerable.list.n; i++) {
-		const struct ip *ip = &list->steerable.list.v[i];
-
-		if (is_bound_or_verified(r, ip)) {
-			ips_set(&list->unverified, ip, false);
-			continue;
-		}
-		ips_set(&list->still_steered, ip, true);
-		log_info("address=%s: steered until a list of Nodes shows that no node has it (`sluice reload` lists them)",
-			 ip_format(ip, text));
-	}
-	model_touch(r->model, has_address, &list->steerable);
-	list->steerable.list.n = 0;
 }
 
 void node_list_update(struct reconcile *r)
@@ -217,11 +205,9 @@ void node_list_update(struct reconcile *r)
 	check = problems_check(&r->problems, "list of Nodes", pass_now(r));
 	if (!need_of_all(&r->node_list))
 		end_wait(&r->node_list);
-	else if (has_list(r))
+	else if (has_nodes(r, r->node_list.last_appeared, r->node_list.need))
 		release(r);
-	else if (has_waited(r, STEER_MS))
-		steer_for_now(r);
-	if (is_awaited(r) && has_waited(r, LATE_MS) && !can_wait(r))
+	if (is_awaited(r) && has_waited(r, LATE_MS))
 		(void)problem_raise(&check, PROBLEM_ADDRESS_UNVERIFIED, "node", NULL,
 				    "new external addresses may be those of nodes, and wait for a list of Nodes");
 	problems_commit(&check);

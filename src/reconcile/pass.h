@@ -135,9 +135,9 @@ struct node_list {
 	struct mono waiting_since; /* … the first one since then … */
 	struct mono last_appeared; /* … and the list must not be older than this */
 	enum node_need need;       /* the greatest of theirs */
-	struct ips steerable;      /* those of them that will be steered if the list takes long */
 	struct ips still_steered;  /* as in struct node_facts */
 	struct ips verified;       /* the list has come, and their Services have yet to be compiled again */
+	bool has_read_addrs;       /* for the start */
 };
 
 struct reconcile {

@@ -50,7 +50,7 @@ struct reconcile_options {
 	void (*on_filter)(void *ctx);
 	void *settings_ctx; /* for these three */
 	/* As in struct source_vtbl. NULL: the model always has all Nodes. */
-	bool (*has_nodes)(void *ctx, struct mono since, bool can_wait);
+	bool (*has_nodes)(void *ctx, struct mono since, bool if_few);
 	void (*keep_nodes)(void *ctx, enum node_need need);
 	void *nodes_ctx;
 	struct mono (*clock)(void *ctx);

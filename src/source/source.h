@@ -54,11 +54,12 @@ struct source_vtbl {
 	 * has that: ask again. All are NULL if the model is always complete. */
 	/* This Node as it was at about since, if it exists? */
 	bool (*has_node)(struct source *source, const char *name, struct mono since);
-	/* The Node of a client that claims to be a node? name: NULL if it sends none. Also true when it is no use waiting. */
-	bool (*has_peer)(struct source *source, const char *name);
-	/* All Nodes as they were at since, or later? That is expensive in a large cluster. can_wait: there, the answer
-	 * stays false until the next list that keep_nodes() causes anyway. */
-	bool (*has_nodes)(struct source *source, struct mono since, bool can_wait);
+	/* The Node of the client at ip, which claims to be a node? name: NULL if it sends none. Also true when it is no use
+	 * waiting. */
+	bool (*has_peer)(struct source *source, const char *name, const struct ip *ip);
+	/* All Nodes as they were at since, or later? That is expensive in a large cluster. if_few: there, fetch
+	 * none of them, and say true as soon as the size is known. */
+	bool (*has_nodes)(struct source *source, struct mono since, bool if_few);
 	/* This slice as it was at since, or later? */
 	bool (*is_current)(struct source *source, const struct slice *slice, struct mono since);
 	/* Begins or ceases to keep all Nodes in the model. */

@@ -391,6 +391,56 @@ static void another_node_is_read_by_its_name(void **state)
 	no_warning(w);
 }
 
+/* Asks about the clients name-0 …, with the addresses of these Nodes, or else with a pod's. Has that caused a list? */
+static bool peers_cause_a_list(struct api *w, bool are_nodes)
+{
+	(void)say(w, "sent nodes");
+	for (int i = 0; i < 70; i++) {
+		CLEANUP(free_p) char *name = xfmt("name-%d", i), *address = xfmt("10.%d.0.%d", are_nodes ? 2 : 244, i + 1);
+		struct ip ip;
+
+		assert_int_equal(ip_parse(address, &ip), 0);
+		while (!w->source->v->has_peer(w->source, name, &ip))
+			run_for(w, 5);
+	}
+	return atoi(say(w, "sent nodes")) >= 300;
+}
+
+static void follow_many_nodes(struct api *w)
+{
+	w->options.node = "n";
+	say(w, "many nodes 300");
+	follow_three(w);
+}
+
+static void many_confirmed_peers_cause_a_list(void **state)
+{
+	follow_many_nodes(*state);
+	assert_true(peers_cause_a_list(*state, true));
+	assert_string_equal(say(*state, "cached"), "0");
+}
+
+static void clients_that_only_claim_to_be_nodes_cause_none(void **state)
+{
+	follow_many_nodes(*state);
+	assert_false(peers_cause_a_list(*state, false));
+}
+
+static void a_large_cluster_is_only_counted(void **state)
+{
+	struct api *w = *state;
+
+	say(w, "set protobuf on");
+	follow_many_nodes(w);
+	(void)say(w, "sent nodes");
+	say(w, "next nodes list 500 1");
+	w->source->v->keep_nodes(w->source, NODES_IF_FEW);
+	while (!w->source->v->has_nodes(w->source, mono_now(), true))
+		run_for(w, 20);
+	assert_string_equal(say(w, "sent nodes"), "1");
+	await_known(w, THREE);
+}
+
 static void a_server_without_slices(void **state)
 {
 	struct api *w = *state;
@@ -567,6 +617,9 @@ int main(int argc, char **argv)
 		CLEAR(other_nodes_are_followed_only_on_request),
 		CLEAR(many_greetings_are_read_slowly),
 		CLEAR(another_node_is_read_by_its_name),
+		CLEAR(many_confirmed_peers_cause_a_list),
+		CLEAR(clients_that_only_claim_to_be_nodes_cause_none),
+		CLEAR(a_large_cluster_is_only_counted),
 		CLEAR(a_server_without_slices),
 		CLEAR(objects_that_cannot_be_read),
 		CLEAR(an_object_of_which_not_even_the_name_can_be_read),

@@ -2,7 +2,7 @@
 k8s.io/apimachinery; fields that are not named here are an error."""
 
 META = {"name": 1, "namespace": 3, "uid": 5, "resourceVersion": 6, "labels": (11, "map"), "annotations": (12, "map")}
-LIST_META = {"resourceVersion": 2, "continue": 3}
+LIST_META = {"resourceVersion": 2, "continue": 3, "remainingItemCount": 4}
 SERVICE = {"metadata": (1, META), "spec": (2, {"ports": (1, {"name": 1, "protocol": 2, "port": 3}), "clusterIP": 3, "clusterIPs": 18})}
 ENDPOINT = {"addresses": 1, "conditions": (2, {"ready": 1, "serving": 2, "terminating": 3}),
             "targetRef": (4, {"kind": 1, "namespace": 2, "name": 3, "uid": 4}), "nodeName": 6}

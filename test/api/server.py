@@ -45,6 +45,7 @@ Questions
   posted                  the Events so far: "Service/web:AddressConflict:Warning …"
   asked                   requests since the last "asked": "services:list services:watch …"
   sent KIND               number of objects in lists and events since the last "sent KIND"
+  cached                  number of lists of the other Nodes that a cache could have answered
   protocols               of all requests so far, as the clients sent them: "HTTP/1.1 HTTP/2.0"
 """
 import collections
@@ -85,6 +86,7 @@ class World:
     asked = []
     posted = []
     sent = collections.Counter()
+    cached = 0
     protocols = set()
     tls = None  # the folder
     nginx = None
@@ -133,7 +135,13 @@ def list_reply(kind, query):
         return 410, status(410, "The provided continue parameter is too old", f"0.{store.version}")
     items = store.select(kind, query.get("fieldSelector"))
     end = start + (min(int(query.get("limit", 0)), int(World.settings["page"])) or len(items))
-    meta = {"resourceVersion": str(version), **({"continue": f"{end}.{version}"} if end < len(items) else {})}
+    meta = {"resourceVersion": str(version)}
+    if end < len(items):
+        meta["continue"] = f"{end}.{version}"
+        if "fieldSelector" not in query and "labelSelector" not in query:
+            meta["remainingItemCount"] = len(items) - end
+    if "resourceVersion" in query and query.get("fieldSelector", "").startswith("metadata.name!="):
+        World.cached += 1
     World.sent[kind] += len(items[start:end])
     head = json.dumps({"kind": KINDS[kind][0] + "List", "apiVersion": KINDS[kind][1], "metadata": meta})
     return 200, f'{head[:-1]}, "items": [{", ".join(items[start:end])}]}}'.encode()
@@ -429,6 +437,9 @@ class Commands:
 
     def do_sent(self, kind):
         return World.sent.pop(kind, 0)
+
+    def do_cached(self):
+        return World.cached
 
     def do_protocols(self):
         return " ".join(sorted(World.protocols))

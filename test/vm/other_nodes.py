@@ -81,12 +81,16 @@ def a_removed_address_costs_nothing(w):
     assert w.nodes_sent(2) <= 2  # a write or two, until the server notices that the watch is closed
 
 
-def a_new_node_keeps_its_address(w, options="", expose=World.expose):
+def a_new_node_keeps_its_address(w):
     """The last list is older than the Node. While the new list fails, only the new address waits."""
-    w.start(LARGE, EXTERNAL, options=options)
+    w.start(LARGE, EXTERNAL)
     w.api.put_node("peer", [PEER])
     w.api.say("next nodes list 403 1000")
-    expose(w, EXTERNAL, PEER, "203.0.113.2")
+    w.expose(EXTERNAL, PEER, "203.0.113.2")
+    only_new_addresses_wait(w)
+
+
+def only_new_addresses_wait(w):
     until(lambda: "wait for a list of Nodes" in w.sluice.says("status"), "status hides the wait", pause_s=1)
     assert w.reaches_peer() and w.serves(EXTERNAL)
     w.api.say("relent")
@@ -95,34 +99,71 @@ def a_new_node_keeps_its_address(w, options="", expose=World.expose):
 
 
 def the_same_with_a_bound_load_balancer(w):
-    a_new_node_keeps_its_address(w, "--bind-load-balancers", lambda w, external, *balancers: w.publish([external], balancers))
+    w.start(SMALL, options="--bind-load-balancers")
+    w.publish([], [EXTERNAL])
+    until(lambda: w.serves(EXTERNAL), "the first address is not served", pause_s=1)
+    w.api.put_node("peer", [PEER])
+    w.api.say("next nodes list 403 1000")
+    w.publish([], [EXTERNAL, PEER, "203.0.113.2"])
+    only_new_addresses_wait(w)
 
 
 def a_load_balancer_makes_no_node_watch(w):
     w.publish([], [EXTERNAL])
     w.start(SMALL, options="--proxy-mode=ipvs", exposes=False)
     time.sleep(10)
-    assert w.has_bound(EXTERNAL) and w.nodes_sent() == 1 + SMALL
+    assert w.has_bound(EXTERNAL) and w.nodes_sent() == 1 + 1 + SMALL  # this Node, the count, and the others
     w.api.say(f"many nodes {SMALL}")
     time.sleep(10)
     assert not w.nodes_sent()
 
 
-def a_large_cluster_steers_a_new_load_balancer_until_the_next_list(w):
-    """Its nodes must not all list the Nodes at once."""
-    w.node.run("ip route add default via " + PEER)
-    w.publish([], [EXTERNAL])
-    w.start(LARGE, options="--proxy-mode=ipvs", exposes=False)
-    until(lambda: w.has_bound(EXTERNAL), "the first address is not bound", pause_s=1)
+def a_large_cluster_binds_a_load_balancer_at_once(w, options="--proxy-mode=ipvs"):
+    """It counts the Nodes, which costs one of them, and lists none."""
+    w.start(LARGE, options=options, exposes=False)
     w.nodes_sent()
+    for addresses in [EXTERNAL], [EXTERNAL, "203.0.113.2"]:
+        w.publish([], addresses)
+        time.sleep(1)
+        assert w.has_bound(addresses[-1]) and w.serves(addresses[-1])
+    assert w.nodes_sent() == 1
+    assert w.nodes_sent(4) <= 3
+
+
+def the_same_with_the_option(w):
+    a_large_cluster_binds_a_load_balancer_at_once(w, "--bind-load-balancers")
+
+
+def a_small_cluster_binds_no_address_of_a_new_node(w):
+    w.publish([], [EXTERNAL])
+    w.start(SMALL, options="--proxy-mode=ipvs", exposes=False)
     w.api.put_node("peer", [PEER])
-    w.publish([], [EXTERNAL, "203.0.113.2"])
     w.api.put(*rig.service("k3s", "10.96.0.81", [BACKEND], type="LoadBalancer", balancers=[PEER]))
-    time.sleep(3)
-    assert w.serves(PEER) and w.serves("203.0.113.2") and not w.has_bound("203.0.113.2")
-    assert not w.nodes_sent()
-    until(lambda: w.has_bound("203.0.113.2"), "the new address is not bound", LIST_INTERVAL_S, 10)
-    assert w.serves(PEER) and w.serves("203.0.113.2") and w.reaches_peer() and not w.has_bound(PEER)
+    until(lambda: w.serves(PEER), "the address is not served", pause_s=1)
+    assert w.reaches_peer() and not w.has_bound(PEER) and w.api.ask("cached") == "0"
+
+
+def a_cluster_that_shrinks_is_listed_again(w):
+    w.publish([], [PEER])
+    w.start(LARGE, options="--proxy-mode=ipvs", exposes=False)
+    assert w.has_bound(PEER)
+    for number in range(SMALL, LARGE):
+        w.api.say(f"del nodes name-{number}")
+    w.api.put_node("peer", [PEER])
+    until(w.reaches_peer, "the address stays bound", LIST_INTERVAL_S + 2 * KUBELET_S, 20)
+
+
+def a_large_cluster_protects_a_known_node_across_a_restart(w):
+    w.api.put_node("peer", [PEER])
+    w.publish([], [PEER])
+    w.start(SMALL, options="--proxy-mode=ipvs", exposes=False)
+    w.api.say(f"many nodes {LARGE}")
+    w.nodes_sent(3)
+    assert w.serves(PEER) and w.reaches_peer()
+    w.sluice.stop()
+    w.start(LARGE, options="--proxy-mode=ipvs", exposes=False)
+    w.nodes_sent(3)
+    assert w.serves(PEER) and w.reaches_peer() and not w.has_bound(PEER)
 
 
 def join_at_a_bound_address(w, size):
@@ -198,7 +239,9 @@ CASES = rig.by_name(a_large_cluster_is_not_watched, a_removed_address_costs_noth
                     a_large_cluster_releases_it_with_the_next_list, reload_lists_the_nodes, a_balancer_at_a_node_stays_in_service,
                     an_address_stays_steered_until_it_is_bound, the_address_of_a_deleted_node_is_free,
                     a_floating_address_moves_to_another_node, a_load_balancer_makes_no_node_watch,
-                    a_large_cluster_steers_a_new_load_balancer_until_the_next_list)
+                    a_large_cluster_binds_a_load_balancer_at_once, the_same_with_the_option,
+                    a_small_cluster_binds_no_address_of_a_new_node, a_cluster_that_shrinks_is_listed_again,
+                    a_large_cluster_protects_a_known_node_across_a_restart)
 
 rig.run("modprobe -a ip_vs nf_conntrack nf_tables")
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), ["a-new-node-keeps-its-address"]))

@@ -43,9 +43,9 @@ struct node_facts {
 	const struct taken *taken;          /* sorted */
 	size_t n_taken;
 	const struct ips *unverified;       /* not bound yet, because an unknown Node may have them; NULL: none */
-	const struct ips *still_steered;    /* those of them that are steered until then; NULL: none */
+	const struct ips *still_steered;    /* steered before, and not free to be bound; NULL: none */
 	bool binds_balancers;               /* --bind-load-balancers */
-	bool binds_unasked;                 /* … which follows only from kube-proxy's mode */
+	bool follows_mode;                  /* … is not given, but follows from kube-proxy's mode */
 	struct api_server api;
 	const char *api_service;            /* "namespace/name" of the Service that may serve api.front; NULL: none */
 	const struct cidrs *skipped;        /* ranges that another program on this node serves: leave them alone; NULL: none */

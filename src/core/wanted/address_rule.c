@@ -52,17 +52,21 @@ static bool has_ftp(const struct service *service)
 	return false;
 }
 
+static bool is_of_node(const struct node_facts *facts, const struct ip *ip)
+{
+	const struct taken *taken = taken_find(facts->taken, facts->n_taken, ip);
+
+	return taken && taken->node;
+}
+
 /* K3s lists nodes. Any other address in such a list probably belongs to a node that is new or was just deleted. */
 static bool lists_nodes(const struct node_facts *facts, const struct service *service)
 {
 	if (service->n_lb_ips > STEERED_MAX)
 		return true;
-	for (size_t i = 0; i < service->n_lb_ips; i++) {
-		const struct taken *taken = taken_find(facts->taken, facts->n_taken, &service->lb_ips[i]);
-
-		if (taken && taken->node)
+	for (size_t i = 0; i < service->n_lb_ips; i++)
+		if (is_of_node(facts, &service->lb_ips[i]))
 			return true;
-	}
 	return false;
 }
 
@@ -71,7 +75,7 @@ enum address_rule balancer_rule(const struct node_facts *facts, const struct ip 
 	const enum address_rule rule = address_rule(facts, ip, CLAIM_BALANCER);
 	/* Steering needs conntrack, which has to see both directions. */
 	const bool can_steer = !facts->from_files && !facts->untracked && !forwarding_is_direct(&service->forwarding);
-	const bool binds = facts->binds_balancers && !(facts->binds_unasked && lists_nodes(facts, service));
+	const bool binds = facts->binds_balancers && !(facts->follows_mode && lists_nodes(facts, service));
 	const struct ips external = { { service->external_ips, service->n_external_ips, 0 } };
 
 	if (rule == ADDRESS_BIND && can_steer && ips_have(facts->still_steered, ip))
@@ -94,7 +98,9 @@ enum node_need balancer_node_need(const struct node_facts *facts, const struct i
 	if (balancer_rule(&without_owners, ip, service) != ADDRESS_BIND)
 		return NODES_UNUSED;
 	without_owners.binds_balancers = false;
-	return balancer_rule(&without_owners, ip, service) == ADDRESS_STEERED ? NODES_LISTED : NODES_CURRENT;
+	if (balancer_rule(&without_owners, ip, service) != ADDRESS_STEERED)
+		return NODES_CURRENT;
+	return is_of_node(facts, ip) ? NODES_LISTED : NODES_IF_FEW;
 }
 
 /* No packet on a wire has these: one is unassigned in the block for protocols (RFC 6890), the other is for discarding (RFC 6666).

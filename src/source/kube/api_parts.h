@@ -66,7 +66,7 @@ void watcher_proceed(struct kube_watcher *w);
 
 /* api_queries.c: as in struct source_vtbl. */
 bool api_has_node(struct source *source, const char *name, struct mono since);
-bool api_has_peer(struct source *source, const char *name);
-bool api_has_nodes(struct source *source, struct mono since, bool can_wait);
+bool api_has_peer(struct source *source, const char *name, const struct ip *ip);
+bool api_has_nodes(struct source *source, struct mono since, bool if_few);
 void api_keep_nodes(struct source *source, enum node_need need);
 bool api_is_current(struct source *source, const struct slice *slice, struct mono since);

@@ -24,18 +24,18 @@ bool api_has_node(struct source *source, const char *name, struct mono since)
 	return !nodes || other_nodes_have(nodes, name, since);
 }
 
-bool api_has_peer(struct source *source, const char *name)
+bool api_has_peer(struct source *source, const char *name, const struct ip *ip)
 {
 	struct other_nodes *nodes = other_nodes_of(source);
 
-	return !nodes || other_nodes_have_peer(nodes, name);
+	return !nodes || other_nodes_have_peer(nodes, name, ip);
 }
 
-bool api_has_nodes(struct source *source, struct mono since, bool can_wait)
+bool api_has_nodes(struct source *source, struct mono since, bool if_few)
 {
 	struct other_nodes *nodes = other_nodes_of(source);
 
-	return nodes ? other_nodes_have_all(nodes, since, can_wait) : ((struct kube_api *)source)->running;
+	return nodes ? other_nodes_have_all(nodes, since, if_few) : ((struct kube_api *)source)->running;
 }
 
 void api_keep_nodes(struct source *source, enum node_need need)

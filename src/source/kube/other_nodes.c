@@ -5,7 +5,8 @@
  *   one Node                            read it by name
  *   all Nodes, now                      list them, and watch them until no such question has come for five minutes
  *   all Nodes, for an external IP       in a small cluster watch them; in a large one list them at long intervals
- *   all Nodes, for a load balancer      list them at long intervals
+ *   all Nodes, for a load balancer      count them; in a small cluster list them at long intervals
+ *   the same, for a Node's address      list them at long intervals
  *   nothing for five minutes            forget those without endpoints
  */
 #include "source/kube/other_nodes.h"
@@ -26,33 +27,70 @@
 #define INTERVAL_MAX_MS 3000000 /* … up to 1,000 nodes */
 #define PEER_FRESH_MS 2000      /* a Node that was read this recently is not read again for a peer */
 #define PEERS_BY_NAME 40        /* cost the server as much as a list of some hundred Nodes */
+#define CLAIMANTS_MAX 1000
 
 static void on_timer(uv_timer_t *timer);
 
-static int64_t count(const struct other_nodes *nodes)
+static bool is_large(const struct other_nodes *nodes)
 {
-	return (int64_t)nodes->watcher->follow.list.n;
+	return nodes->size > SMALL_CLUSTER;
+}
+
+static bool keeps_all(const struct other_nodes *nodes)
+{
+	if (nodes->kept == NODES_IF_FEW)
+		return nodes->size && !is_large(nodes);
+	return nodes->kept != NODES_UNUSED;
 }
 
 static bool wants_watch(const struct other_nodes *nodes)
 {
-	return nodes->in_demand || (nodes->kept == NODES_CURRENT && count(nodes) <= SMALL_CLUSTER);
+	return nodes->in_demand || (nodes->kept == NODES_CURRENT && !is_large(nodes));
 }
 
+/* Without its jitter. */
 static int64_t list_interval_ms(const struct other_nodes *nodes)
 {
-	const int64_t ms = INTERVAL_MS_PER_N2 * count(nodes) * count(nodes);
+	const int64_t size = nodes->size < INTERVAL_MAX_MS ? nodes->size : INTERVAL_MAX_MS;
+	const int64_t ms = INTERVAL_MS_PER_N2 * size * size;
 
 	if (ms < DEMAND_MS)
-		return jitter_add(DEMAND_MS);
-	return jitter_add(ms < INTERVAL_MAX_MS ? ms : INTERVAL_MAX_MS);
+		return DEMAND_MS;
+	return ms < INTERVAL_MAX_MS ? ms : INTERVAL_MAX_MS;
 }
 
+static void set_size(struct other_nodes *nodes, size_t size)
+{
+	nodes->size = size ? (int64_t)size : 1;
+	nodes->next_count = mono_after(mono_now(), jitter_add(list_interval_ms(nodes)));
+}
+
+/* The list counts as complete at its beginning, so it must not come from a cache that lags behind. */
 static void begin_list(struct other_nodes *nodes)
 {
 	nodes->state = OTHER_NODES_LISTING;
 	nodes->list_began = nodes->watcher->follow.next = mono_now();
+	nodes->watcher->follow.latest = true;
 	watcher_schedule(nodes->watcher);
+}
+
+static void list_if_kept(struct other_nodes *nodes)
+{
+	if (keeps_all(nodes) && nodes->state == OTHER_NODES_IDLE)
+		begin_list(nodes);
+}
+
+static void on_counted(void *ctx, size_t n)
+{
+	set_size(ctx, n);
+	list_if_kept(ctx);
+}
+
+/* A large cluster may shrink. */
+static void count_if_due(struct other_nodes *nodes)
+{
+	if (!nodes->size || mono_reached(nodes->next_count, mono_now()))
+		kube_lookups_count(nodes->counter, on_counted);
 }
 
 static void become_idle(struct other_nodes *nodes, struct mono complete_at)
@@ -62,7 +100,7 @@ static void become_idle(struct other_nodes *nodes, struct mono complete_at)
 	kube_call_cancel(TAKE(nodes->watcher->call));
 	kube_follow_pause(&nodes->watcher->follow);
 	watcher_schedule(nodes->watcher);
-	timer_once(&nodes->timer, on_timer, nodes->kept ? list_interval_ms(nodes) : DEMAND_MS);
+	timer_once(&nodes->timer, on_timer, keeps_all(nodes) ? jitter_add(list_interval_ms(nodes)) : DEMAND_MS);
 }
 
 /* Takes change. */
@@ -72,6 +110,20 @@ static void tell_model(void *ctx, struct change *change)
 
 	(void)model_tell(watcher->api->sink.model, &watcher->follow.list, change);
 	watcher_proceed(watcher);
+}
+
+/* Takes change. */
+static void on_read(void *ctx, struct change *change)
+{
+	struct other_nodes *nodes = ctx;
+	const struct node *node = change->node;
+
+	for (size_t i = 0; node && i < node->n_ips; i++)
+		if (ips_have(&nodes->claimants, &node->ips[i])) {
+			ips_set(&nodes->claimants, &node->ips[i], false);
+			nodes->peers_left--;
+		}
+	tell_model(nodes, change);
 }
 
 /* The model keeps the Nodes with endpoints, as they were last seen. */
@@ -94,7 +146,9 @@ static void on_timer(uv_timer_t *timer)
 	if (nodes->state == OTHER_NODES_LISTING || nodes->watcher->follow.list.open)
 		return;
 	nodes->in_demand = false;
-	if (!nodes->kept) {
+	if (!keeps_all(nodes)) {
+		if (nodes->kept)
+			count_if_due(nodes);
 		become_idle(nodes, MONO_NEVER);
 		model_each_node(nodes->watcher->api->sink.model, forget_if_unused, nodes);
 	} else if (nodes->state == OTHER_NODES_IDLE) {
@@ -126,14 +180,16 @@ bool other_nodes_have(struct other_nodes *nodes, const char *name, struct mono s
 	       !burst_is_pending(&nodes->watcher->api->burst);
 }
 
-bool other_nodes_have_all(struct other_nodes *nodes, struct mono since, bool can_wait)
+bool other_nodes_have_all(struct other_nodes *nodes, struct mono since, bool if_few)
 {
-	if (was_complete_since(nodes, since))
+	if (was_complete_since(nodes, since) || (if_few && is_large(nodes)))
 		return true;
+	if (if_few && !nodes->size) {
+		count_if_due(nodes);
+		return false;
+	}
 	if (nodes->state == OTHER_NODES_LISTING && nodes->list_began.ms >= since.ms)
 		return false;
-	if (can_wait && nodes->kept && nodes->state != OTHER_NODES_WATCHING && count(nodes) > SMALL_CLUSTER)
-		return false; /* all nodes ask at the same moment */
 	nodes->in_demand = true;
 	timer_once(&nodes->timer, on_timer, DEMAND_MS);
 	if (nodes->state == OTHER_NODES_IDLE)
@@ -141,16 +197,37 @@ bool other_nodes_have_all(struct other_nodes *nodes, struct mono since, bool can
 	return nodes->state == OTHER_NODES_WATCHING;
 }
 
+static bool have_all_for_peer(struct other_nodes *nodes, struct mono since)
+{
+	return other_nodes_have_all(nodes, since, false) ||
+	       mono_now().ms - nodes->list_began.ms >= nodes->watcher->api->options.nodes_ms;
+}
+
+static bool has_recent_list(const struct other_nodes *nodes)
+{
+	return nodes->state != OTHER_NODES_LISTING && nodes->watcher->follow.list.complete &&
+	       mono_now().ms - nodes->list_began.ms < list_interval_ms(nodes);
+}
+
 /* A rare hook must not make all nodes list the Nodes, nor a large roll-out make them read each one. The limit differs between
- * nodes, so that they do not list at once. */
-bool other_nodes_have_peer(struct other_nodes *nodes, const char *name)
+ * nodes, so that they do not list at once. Any client can claim to be a node, so only those count whose Node has their address.
+ * Only a list can confirm a client without a name, and a large cluster makes one for them at long intervals at most. */
+bool other_nodes_have_peer(struct other_nodes *nodes, const char *name, const struct ip *ip)
 {
 	const struct mono now = mono_now();
 
-	if (name && nodes->peers_left-- > 0)
-		return other_nodes_have(nodes, name, mono_after(now, -PEER_FRESH_MS));
-	nodes->peers_left = jitter_add(PEERS_BY_NAME);
-	return other_nodes_have_all(nodes, now, false) || now.ms - nodes->list_began.ms >= nodes->watcher->api->options.nodes_ms;
+	if (!name)
+		return (is_large(nodes) && has_recent_list(nodes)) || have_all_for_peer(nodes, now);
+	if (nodes->peers_left <= 0) {
+		nodes->peers_left = jitter_add(PEERS_BY_NAME);
+		return have_all_for_peer(nodes, now);
+	}
+	if (other_nodes_have(nodes, name, mono_after(now, -PEER_FRESH_MS)))
+		return true;
+	if (nodes->claimants.list.n == CLAIMANTS_MAX)
+		nodes->claimants.list.n = 0;
+	ips_set(&nodes->claimants, ip, true);
+	return false;
 }
 
 void other_nodes_keep(struct other_nodes *nodes, enum node_need need)
@@ -167,8 +244,9 @@ void other_nodes_keep(struct other_nodes *nodes, enum node_need need)
 
 void other_nodes_rescan(struct other_nodes *nodes)
 {
-	if (nodes->kept && nodes->state == OTHER_NODES_IDLE)
-		begin_list(nodes);
+	if (nodes->kept == NODES_IF_FEW && !keeps_all(nodes))
+		count_if_due(nodes);
+	list_if_kept(nodes);
 }
 
 bool other_nodes_list_is_pending(const struct other_nodes *nodes)
@@ -180,8 +258,13 @@ bool other_nodes_list_is_pending(const struct other_nodes *nodes)
 
 void other_nodes_see_update(struct other_nodes *nodes)
 {
+	const struct model_list *others = &nodes->watcher->follow.list;
+
+	if (nodes->state == OTHER_NODES_WATCHING && !others->open)
+		set_size(nodes, others->n + 1);
 	if (!other_nodes_list_is_pending(nodes))
 		return;
+	set_size(nodes, others->n + 1);
 	if (!wants_watch(nodes)) {
 		become_idle(nodes, nodes->list_began);
 		return;
@@ -196,7 +279,8 @@ void other_nodes_start(struct other_nodes *nodes, struct kube_watcher *watcher)
 	const struct kube_api *api = watcher->api;
 
 	*nodes = (struct other_nodes){ .watcher = watcher, .complete_at = MONO_NEVER, .peers_left = jitter_add(PEERS_BY_NAME) };
-	nodes->by_name = kube_lookups_new(api->loop, api->http, &api->kinds[NODES], api->options.nodes_ms, tell_model, nodes);
+	nodes->by_name = kube_lookups_new(api->loop, api->http, &api->kinds[NODES], api->options.nodes_ms, on_read, nodes);
+	nodes->counter = kube_lookups_new(api->loop, api->http, &api->kinds[NODES], api->options.nodes_ms, NULL, nodes);
 	(void)uv_timer_init(api->loop, &nodes->timer);
 	nodes->timer.data = nodes;
 }
@@ -204,10 +288,13 @@ void other_nodes_start(struct other_nodes *nodes, struct kube_watcher *watcher)
 void other_nodes_stop(struct other_nodes *nodes)
 {
 	kube_lookups_stop(nodes->by_name);
+	kube_lookups_stop(nodes->counter);
 	uv_close((uv_handle_t *)&nodes->timer, NULL);
 }
 
 void other_nodes_fini(struct other_nodes *nodes)
 {
 	kube_lookups_free(nodes->by_name);
+	kube_lookups_free(nodes->counter);
+	free(nodes->claimants.list.v);
 }

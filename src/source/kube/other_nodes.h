@@ -2,7 +2,7 @@
  * Private to api.c and api_queries.c; source.h has the meaning of the questions. */
 #pragma once
 #include "base/mono.h"
-#include "core/model/node.h"
+#include "core/model/node_facts.h"
 
 #include <uv.h>
 
@@ -17,12 +17,16 @@ enum other_nodes_state {
 struct other_nodes {
 	struct kube_watcher *watcher; /* borrowed */
 	struct kube_lookups *by_name;
+	struct kube_lookups *counter; /* apart from by_name, which any client can keep busy */
+	int64_t size;                 /* of the cluster, by the last count or list; 0: unknown */
+	struct mono next_count;
 	enum other_nodes_state state;
 	struct mono list_began;
 	struct mono complete_at; /* the model has all Nodes as they were then; MONO_NEVER: some may be missing */
 	bool in_demand;          /* a recent question was about the present */
 	enum node_need kept;     /* other_nodes_keep() */
-	int64_t peers_left;      /* to read by name, before a list is cheaper */
+	struct ips claimants;    /* clients that say they are nodes, and whose Nodes have not confirmed it */
+	int64_t peers_left;      /* to confirm by name, before a list is cheaper */
 	uv_timer_t timer;        /* for the end of the demand, or for the next list */
 };
 
@@ -31,8 +35,8 @@ void other_nodes_stop(struct other_nodes *nodes);
 void other_nodes_fini(struct other_nodes *nodes); /* after the loop has run its closing callbacks; {0} is fine */
 
 bool other_nodes_have(struct other_nodes *nodes, const char *name, struct mono since);
-bool other_nodes_have_all(struct other_nodes *nodes, struct mono since, bool can_wait);
-bool other_nodes_have_peer(struct other_nodes *nodes, const char *name);
+bool other_nodes_have_all(struct other_nodes *nodes, struct mono since, bool if_few);
+bool other_nodes_have_peer(struct other_nodes *nodes, const char *name, const struct ip *ip);
 void other_nodes_keep(struct other_nodes *nodes, enum node_need need);
 void other_nodes_rescan(struct other_nodes *nodes);
 

@@ -10,21 +10,24 @@
 
 #define OWN "203.0.113.1"
 #define NEW "203.0.113.2"
+#define IPVS_MODE ((struct facts_options){ .binds_balancers = true, .follows_mode = true })
 
 static struct fake_kernel *fake;
 static struct reconcile *r;
-static bool has_all_nodes, asked, could_wait;
+static bool has_all_nodes, is_large, asked;
+static char *warning;
 static enum node_need kept;
 
-static void no_log(void *ctx, enum log_level level, const char *line)
+static void keep_warning(void *ctx, enum log_level level, const char *line)
 {
+	if (level == LOG_WARN && !warning)
+		warning = xstrdup(line);
 }
 
-static bool has_nodes(void *ctx, struct mono since, bool can_wait)
+static bool has_nodes(void *ctx, struct mono since, bool if_few)
 {
 	asked = true;
-	could_wait = can_wait;
-	return has_all_nodes;
+	return has_all_nodes || (if_few && is_large);
 }
 
 static void keep_nodes(void *ctx, enum node_need need)
@@ -43,27 +46,41 @@ static void tell_node(const char *name, const char *address)
 	tell_change(r, &(struct change){ .kind = CHANGE_NODE, .node = node });
 }
 
-static void start_with(bool has_all, struct facts_options facts)
+static void start_daemon(bool has_all, struct facts_options facts)
 {
 	struct reconcile_options options = {
 		.facts = facts,
 		.sync_period_ms = 30000,
 		.clock = turns_clock,
+		.clock_ctx = fake,
 		.has_nodes = has_nodes,
 		.keep_nodes = keep_nodes,
 	};
 
-	log_sink(no_log, NULL);
+	log_sink(keep_warning, NULL);
+	free(TAKE(warning));
 	has_all_nodes = has_all;
 	asked = false;
 	kept = NODES_UNUSED;
 	options.facts.node = "n1";
 	options.facts.sched = "rr";
 	options.facts.traffic = kernel_traffic_standard;
-	options.clock_ctx = fake = fake_kernel_new();
 	r = reconcile_new(&options, fake_port(fake), NULL);
 	tell_node("n1", OWN);
 	reconcile_synced(r, false);
+}
+
+static void start_with(bool has_all, struct facts_options facts)
+{
+	is_large = false;
+	fake = fake_kernel_new();
+	start_daemon(has_all, facts);
+}
+
+static void restart_with(bool has_all, struct facts_options facts)
+{
+	reconcile_free(r);
+	start_daemon(has_all, facts);
 }
 
 static void start(bool has_all, const char *api_service)
@@ -75,6 +92,7 @@ static int stop(void **state)
 {
 	reconcile_free(r);
 	fake_kernel_free(fake);
+	free(TAKE(warning));
 	return 0;
 }
 
@@ -108,17 +126,90 @@ static void a_balancer_needs_no_list_of_nodes(void **state)
 	assert_false(asked || kept);
 }
 
-static void a_start_steers_a_balancer_until_the_list_comes(void **state)
+static bool has_bound(void)
 {
-	const struct ip ip = ip_of(NEW);
+	return fake_bound(fake, (struct ip[]){ ip_of(NEW) });
+}
 
-	start_with(false, (struct facts_options){ .binds_balancers = true, .binds_unasked = true });
+static void a_late_list_holds_back_only_the_new_balancer(void **state)
+{
+	start_with(false, IPVS_MODE);
 	tell_service(false);
-	assert_true(is_served_after(1100) && kept == NODES_LISTED && could_wait);
-	assert_true(is_served_after(60000) && !fake_bound(fake, &ip));
-	assert_null(reconcile_problems(r)->open);
+	assert_false(is_served_after(6000));
+	assert_int_equal(fake_n_served(fake), 1);
+	assert_int_equal(kept, NODES_IF_FEW);
+	assert_int_equal(reconcile_problems(r)->open->kind, PROBLEM_ADDRESS_UNVERIFIED);
 	has_all_nodes = true;
-	assert_true(is_served_after(1100) && fake_bound(fake, &ip));
+	assert_true(is_served_after(1100) && has_bound());
+	assert_false(fake_bound(fake, anchor_of(AF_INET)));
+}
+
+static void a_large_cluster_binds_a_balancer_at_once(void **state)
+{
+	start_with(false, IPVS_MODE);
+	is_large = true;
+	turns(fake, r, 1000);
+	tell_service(false);
+	assert_true(is_served_after(0) && has_bound());
+	assert_int_equal(kept, NODES_IF_FEW);
+}
+
+static void a_large_cluster_keeps_the_node_that_has_a_balancers_address(void **state)
+{
+	start_with(false, IPVS_MODE);
+	is_large = true;
+	tell_node("n2", NEW);
+	tell_service(false);
+	assert_true(is_served_after(60000));
+	assert_false(has_bound());
+	assert_int_equal(kept, NODES_LISTED);
+}
+
+static void a_restart_steers_an_address_until_it_knows_the_nodes_again(void **state)
+{
+	start_with(true, IPVS_MODE);
+	tell_node("n2", NEW);
+	tell_service(false);
+	assert_true(is_served_after(0));
+	restart_with(false, IPVS_MODE);
+	is_large = true;
+	tell_service(false);
+	assert_true(is_served_after(60000));
+	assert_false(has_bound());
+	tell_node("n2", NEW);
+	has_all_nodes = true;
+	assert_true(is_served_after(60000));
+	assert_false(has_bound());
+}
+
+static void a_change_of_mode_warns_in_both_directions(void **state)
+{
+	start_with(true, IPVS_MODE);
+	tell_service(false);
+	assert_true(is_served_after(0) && has_bound());
+	restart_with(true, (struct facts_options){ .follows_mode = true });
+	tell_service(false);
+	assert_true(is_served_after(600000) && !has_bound());
+	assert_non_null(strstr(warning, NEW " are no longer bound but steered"));
+	restart_with(true, (struct facts_options){ .follows_mode = true });
+	tell_service(false);
+	assert_true(is_served_after(1000));
+	assert_null(warning);
+	restart_with(true, IPVS_MODE);
+	tell_service(false);
+	assert_true(is_served_after(1000) && has_bound());
+	assert_non_null(strstr(warning, NEW " are no longer steered but bound"));
+}
+
+static void steering_that_was_asked_for_needs_no_warning(void **state)
+{
+	start_with(true, IPVS_MODE);
+	tell_service(false);
+	assert_true(is_served_after(0) && has_bound());
+	restart_with(true, (struct facts_options){ 0 });
+	tell_service(false);
+	assert_true(is_served_after(1000));
+	assert_null(warning);
 }
 
 static void a_slow_list_leaves_a_bound_balancer_bound(void **state)
@@ -126,7 +217,7 @@ static void a_slow_list_leaves_a_bound_balancer_bound(void **state)
 	const struct op bind = { .kind = OP_ADDR_ADD, .vs.ip = ip_of(NEW) };
 	struct op_result result;
 
-	start_with(false, (struct facts_options){ .binds_balancers = true, .binds_unasked = true });
+	start_with(false, IPVS_MODE);
 	fake_port(fake)->v->apply(fake_port(fake), &bind, 1, &result);
 	tell_service(false);
 	assert_true(is_served_after(1100));
@@ -156,7 +247,7 @@ static void tell_balancer(size_t n, const char *external)
 
 static void a_balancer_of_many_nodes_needs_no_list(void **state)
 {
-	start_with(false, (struct facts_options){ .binds_balancers = true, .binds_unasked = true });
+	start_with(false, IPVS_MODE);
 	tell_balancer(70, NULL);
 	turns(fake, r, 0);
 	assert_int_equal(fake_n_served(fake), 1);
@@ -165,7 +256,7 @@ static void a_balancer_of_many_nodes_needs_no_list(void **state)
 
 static void a_balancer_of_nodes_steers_an_unknown_one(void **state)
 {
-	start_with(true, (struct facts_options){ .binds_balancers = true, .binds_unasked = true });
+	start_with(true, IPVS_MODE);
 	tell_node("n3", "203.0.113.3");
 	tell_balancer(2, NULL);
 	turns(fake, r, 1000);
@@ -175,7 +266,7 @@ static void a_balancer_of_nodes_steers_an_unknown_one(void **state)
 
 static void the_address_of_a_deleted_node_stays_steered(void **state)
 {
-	start_with(true, (struct facts_options){ .binds_balancers = true, .binds_unasked = true });
+	start_with(true, IPVS_MODE);
 	tell_node("n2", NEW);
 	tell_service(false);
 	assert_true(is_served_after(0));
@@ -188,31 +279,13 @@ static void the_address_of_a_deleted_node_stays_steered(void **state)
 
 static void an_external_ip_does_not_hold_back_a_balancer(void **state)
 {
-	start_with(true, (struct facts_options){ .binds_balancers = true, .binds_unasked = true });
+	start_with(false, IPVS_MODE);
+	is_large = true;
+	turns(fake, r, 0);
 	tell_balancer(0, "198.51.100.1");
-	assert_true(is_served_after(0));
-	has_all_nodes = false;
+	assert_false(is_served_after(1000));
 	tell_balancer(1, "198.51.100.1");
-	turns(fake, r, 1100);
-	assert_int_equal(fake_n_served(fake), 3);
-}
-
-static void a_prompt_list_spares_the_steering(void **state)
-{
-	start_with(false, (struct facts_options){ .binds_balancers = true, .binds_unasked = true });
-	tell_service(false);
-	turns(fake, r, 500);
-	has_all_nodes = true;
-	assert_true(is_served_after(50) && fake_bound(fake, (struct ip[]){ ip_of(NEW) }));
-	assert_false(fake_bound(fake, anchor_of(AF_INET)));
-}
-
-static void a_binding_that_was_asked_for_is_urgent(void **state)
-{
-	start_with(false, (struct facts_options){ .binds_balancers = true });
-	tell_service(false);
-	assert_true(is_served_after(6000) && !could_wait);
-	assert_int_equal(reconcile_problems(r)->open->kind, PROBLEM_ADDRESS_UNVERIFIED);
+	assert_true(is_served_after(0) && has_bound());
 }
 
 static void an_external_ip_of_a_node_is_never_bound(void **state)
@@ -319,14 +392,17 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_teardown(a_balancer_needs_no_list_of_nodes, stop),
-		cmocka_unit_test_teardown(a_start_steers_a_balancer_until_the_list_comes, stop),
+		cmocka_unit_test_teardown(a_late_list_holds_back_only_the_new_balancer, stop),
+		cmocka_unit_test_teardown(a_large_cluster_binds_a_balancer_at_once, stop),
+		cmocka_unit_test_teardown(a_large_cluster_keeps_the_node_that_has_a_balancers_address, stop),
+		cmocka_unit_test_teardown(a_restart_steers_an_address_until_it_knows_the_nodes_again, stop),
+		cmocka_unit_test_teardown(a_change_of_mode_warns_in_both_directions, stop),
+		cmocka_unit_test_teardown(steering_that_was_asked_for_needs_no_warning, stop),
 		cmocka_unit_test_teardown(a_slow_list_leaves_a_bound_balancer_bound, stop),
 		cmocka_unit_test_teardown(a_balancer_of_many_nodes_needs_no_list, stop),
 		cmocka_unit_test_teardown(a_balancer_of_nodes_steers_an_unknown_one, stop),
 		cmocka_unit_test_teardown(the_address_of_a_deleted_node_stays_steered, stop),
 		cmocka_unit_test_teardown(an_external_ip_does_not_hold_back_a_balancer, stop),
-		cmocka_unit_test_teardown(a_prompt_list_spares_the_steering, stop),
-		cmocka_unit_test_teardown(a_binding_that_was_asked_for_is_urgent, stop),
 		cmocka_unit_test_teardown(an_external_ip_of_a_node_is_never_bound, stop),
 		cmocka_unit_test_teardown(a_start_with_an_external_ip_waits_for_the_list, stop),
 		cmocka_unit_test_teardown(only_a_new_address_needs_a_new_list, stop),
