@@ -140,12 +140,12 @@ static void judge_limit_on_new(const struct host_info *host_info, struct finding
 		     xstrdup("sluice will give the packets of direct routing the state invalid, to avoid it. Another rule "
 			     "may drop those, and then connections hang. A client that reuses its port after a reset "
 			     "waits a second"),
-		     xstrdup("let the limit match only SYNs, as with --syn"), ret);
+		     xstrdup("let each limit or blocklist on new packets match only SYNs, as with --syn"), ret);
 	else if (firewall_needs(host_info, FLAGS_SHOWN))
 		note("LimitOnNewPackets", "limit on new packets",
 		     "sluice will give the packets of direct routing the state invalid, to avoid it. A client that reuses its "
 		     "port after a reset then waits a second",
-		     "let the limit match only SYNs, as with --syn", ret);
+		     "let each limit or blocklist on new packets match only SYNs, as with --syn", ret);
 }
 
 static void judge_forwarding(const struct host_info *host_info, struct findings *ret)
