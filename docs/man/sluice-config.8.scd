@@ -14,9 +14,11 @@ Takes the options of *sluice-run*(8), checks them and the file given with *--con
 origin: _flag_, a line of the file, or _default_. If kube-proxy's file has a key for the option, it is shown too, if it fits the terminal. Warnings name
 everything that has no effect.
 
-Changes nothing, and needs neither a running sluice nor root. Given the command line of a running sluice, it shows the options that
-sluice would have after a restart.
-If a sluice runs with other options, the table is followed, on standard error, by the command that shows those; that needs root.
+On a terminal and without options, it shows those of the running sluice, if there is one; that needs root. It reads that sluice's
+*--config* file again, so after an edit you see what a restart would use.
+
+Otherwise it needs neither a running sluice nor root. If a sluice runs with other options, the table is followed, on standard error,
+by the command that shows those.
 
 # OPTIONS
 

@@ -15,10 +15,27 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/un.h>
+#include <unistd.h>
 
 #define ANSWER_BYTES_MAX (512u << 20)
 #define PATIENCE_S 3
 #define TIMEOUT_S 30L /* without a byte; a large table may take longer as a whole */
+
+/* The package and the archive have a unit, which uses the default run directory. */
+static const char *start_command(const char *run_dir)
+{
+	static const char *const units[] = {
+		"/etc/systemd/system/sluice.service", "/usr/local/lib/systemd/system/sluice.service",
+		"/usr/lib/systemd/system/sluice.service", "/lib/systemd/system/sluice.service",
+	};
+
+	if (strcmp(run_dir, "/run/sluice") != 0 || access("/run/systemd/system", F_OK) < 0)
+		return "sluice run";
+	for (size_t i = 0; i < ARRAY_SIZE(units); i++)
+		if (access(units[i], F_OK) == 0)
+			return "systemctl start sluice";
+	return "sluice run";
+}
 
 static size_t on_data(char *data, size_t size, size_t n, void *ctx)
 {
@@ -64,8 +81,8 @@ static int explain(CURL *curl, CURLcode result, const char *run_dir, const char 
 			       "give its --run-dir, or see in its log why it cannot restore that directory",
 			       socket_path, strerror((int)number));
 	if (result == CURLE_COULDNT_CONNECT)
-		return err_set(err, -ENOENT, "sluice is not running here (connect %s: %s): start it with `sluice run`", socket_path,
-			       strerror((int)number));
+		return err_set(err, -ENOENT, "sluice is not running here (connect %s: %s): start it with `%s`", socket_path,
+			       strerror((int)number), start_command(run_dir));
 	if (result == CURLE_OPERATION_TIMEDOUT)
 		return err_set(err, -ETIMEDOUT, "sluice does not answer on %s: its process may be stopped or stuck. Restart it: that cuts no connection", socket_path);
 	return err_set(err, -EIO, "sluice on %s: %s", socket_path, libcurl.easy_strerror(result));

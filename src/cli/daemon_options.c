@@ -4,6 +4,7 @@
 #include "base/arena.h"
 #include "base/mono.h"
 #include "cli/client.h"
+#include "cli/command.h"
 #include "options/configz.h"
 #include "ownership/watch_file.h"
 #include "serve/status_json.h"
@@ -58,7 +59,7 @@ bool daemon_options_given(const struct config *config)
 	return any;
 }
 
-int daemon_options_apply(const json_t *flags, struct config *config, struct err *err)
+static int apply(const json_t *flags, struct config *config, struct err *err)
 {
 	const json_t *value;
 	const char *name;
@@ -83,6 +84,27 @@ int daemon_options_apply(const json_t *flags, struct config *config, struct err 
 		config->origins[row - config_rows].from = FROM_FLAG;
 	}
 	return 0;
+}
+
+int daemon_options_take(struct config *config, const char *command, const char *notice, struct err *err)
+{
+	json_t *flags;
+	int r = daemon_options_get(config->run_dir, &flags, err);
+
+	if (r < 0) {
+		if (r != -ENOENT)
+			say("cannot use the options of the running sluice: %s", err->text);
+		return 0;
+	}
+	r = apply(flags, config, err);
+	json_decref(flags);
+	if (r < 0)
+		return r;
+	flags = config_flags_json(config);
+	say("%s", notice);
+	daemon_options_say(command, flags);
+	json_decref(flags);
+	return 1;
 }
 
 static void add_quoted(struct text *line, const char *value)

@@ -11,9 +11,10 @@ MUST_CHECK int daemon_options_get(const char *run_dir, struct json_t **ret, stru
 /* Was this command given an option of `run` other than --run-dir? */
 bool daemon_options_given(const struct config *config);
 
-/* Sets those that config was not given itself; its own flags also override the daemon's --config.
- * Call it before config_check(). */
-MUST_CHECK int daemon_options_apply(const struct json_t *flags, struct config *config, struct err *err);
+/* Sets those of the daemon's options that config was not given itself; its own flags also override the daemon's --config.
+ * Says notice, and the resulting command line. Call it before config_check(). Returns 1 if it has, 0 if no daemon tells its
+ * options, or a negative errno. */
+MUST_CHECK int daemon_options_take(struct config *config, const char *command, const char *notice, struct err *err);
 
 /* Prints "sluice COMMAND FLAGS…" to standard error, on one line that a shell accepts. */
 void daemon_options_say(const char *command, const struct json_t *flags);

@@ -63,7 +63,8 @@ const struct option_row config_rows[] = {
 	{ "pod-bridge-interface", 0, OPTION_TEXT, 0, MEMBER(bridge_interface), "NAME", NULL, NULL, "the bridge that packets of pods come from, for the mode BridgeInterface" },
 	{ "pod-interface-name-prefix", 0, OPTION_TEXT, 0, MEMBER(interface_name_prefix), "TEXT", NULL, NULL,
 	  "how the names of the pods' devices begin, for the mode InterfaceNamePrefix" },
-	{ "masquerade-all", 0, OPTION_BOOL, 0, MEMBER(masquerade_all), NULL, NULL, NULL, "masquerade pods too when they use a cluster IP" },
+	{ "masquerade-all", 0, OPTION_BOOL, 0, MEMBER(masquerade_all), NULL, NULL, NULL,
+	  "replace each client's address by this machine's, so that backends need no route back through it" },
 	{ "iptables-masquerade-bit", 0, OPTION_NUMBER, 0, MEMBER(masquerade_bit), "N", "14", NULL, "bit of the packet mark that requests masquerading" },
 	{ "nodeport-addresses", 0, OPTION_TEXT, 0, MEMBER(node_port_addresses), "CIDR,...", NULL, NULL,
 	  "serve node ports only on this node's addresses in these ranges; "
@@ -149,7 +150,7 @@ const struct option_row config_rows[] = {
 	  "read a KubeProxyConfiguration (v1alpha1); its keys override kube-proxy's flags of the same meaning" },
 	{ "prefer-flags", 0, OPTION_BOOL, 0, MEMBER(prefer_flags), NULL, NULL, NULL, "let flags override the file of --config instead" },
 	{ "proxy-mode", 0, OPTION_TEXT, 0, MEMBER(proxy_mode), "MODE", "ipvs", "ipvs|iptables|nftables",
-	  "the mode that kube-proxy had; sluice always uses IPVS. If you give ipvs, it binds load balancer addresses; "
+	  "the mode that kube-proxy had, by default none; sluice always uses IPVS. With ipvs, it binds load balancer addresses; "
 	  "nftables makes \"primary\" the default of --nodeport-addresses" },
 	{ "brief", 0, OPTION_BOOL, CONFIG_PLAN, MEMBER(brief), NULL, NULL, NULL,
 	  "with -o json: only the problems, and how many connections would be cut" },

@@ -297,7 +297,10 @@ static void help_row(const struct option_row *row, size_t indent, size_t width, 
 		name = xfmt("  -%c, --%s%s%s", row->letter, row->name, row->value ? " " : "", row->value ? row->value : "");
 	else
 		name = xfmt("      --%s%s%s", row->name, row->value ? " " : "", row->value ? row->value : "");
-	words = row->standard && *row->standard ? xfmt("%s (default %s)", row->help, row->standard) : xstrdup(row->help);
+	if (row->standard && *row->standard && !strstr(row->help, "by default"))
+		words = xfmt("%s (default %s)", row->help, row->standard);
+	else
+		words = xstrdup(row->help);
 	if (strlen(name) + 2 > indent)
 		text_add(ret, "%s\n%*s", name, (int)indent, "");
 	else

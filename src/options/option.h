@@ -21,7 +21,7 @@ struct option_row {
 	const char *value;    /* the value's name in --help, like "DIR"; NULL for OPTION_BOOL */
 	const char *standard; /* the default; NULL: false, NULL or 0 */
 	const char *choices;  /* OPTION_TEXT: the allowed values, like "table|json"; "" is the default one; NULL: any */
-	const char *help;     /* one sentence without a full stop */
+	const char *help;     /* one sentence without a full stop; --help adds the default, unless it says "by default" */
 };
 /* A title in --help, above the option with this name. */
 struct option_group {

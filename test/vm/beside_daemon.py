@@ -2,6 +2,8 @@
 """What plan, config and history show beside a running sluice, and that advice fails nothing. $SLUICE is the program."""
 import json
 import os
+import re
+import shlex
 import signal
 import subprocess
 import sys
@@ -80,11 +82,20 @@ def plan_takes_the_options_of_a_watcher(world: World) -> None:
         api.stop()
 
 
+def on_a_terminal(words: list[str]) -> str:
+    command = ["script", "--quiet", "--return", "--command", "NO_COLOR=1 " + shlex.join(words), "/dev/null"]
+    return subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=True).stdout
+
+
 def config_names_the_options_of_the_daemon(world: World) -> None:
     world.start(*rig.service("web", "10.96.0.1", BACKENDS))
     command = world.passes("config").stderr.splitlines()[-1].replace("sluice", '"$SLUICE"', 1)
     assert not subprocess.run(command, shell=True, capture_output=True, check=True).stderr
     assert not world.passes("config -o json").stderr
+    shown = on_a_terminal(world.sluice.words("config"))
+    assert re.search(r"(?m)^ipvs-scheduler +flag .* lc\s*$", shown), shown
+    shown = on_a_terminal(world.sluice.words("config --ipvs-strict-arp"))
+    assert re.search(r"(?m)^ipvs-scheduler +default .* rr\s*$", shown), shown
     done = subprocess.run(command + " -o json", shell=True, capture_output=True, text=True, check=True)
     values = {row["option"]: row["value"] for row in json.loads(done.stdout)}
     assert (values["ipvs-scheduler"], values["manifests"]) == ("lc", world.folder + "/it's here"), values

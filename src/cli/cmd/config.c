@@ -9,6 +9,7 @@
 
 #include <jansson.h>
 #include <string.h>
+#include <unistd.h>
 
 static const char *key_of(const struct config *config, const struct option_row *row)
 {
@@ -97,18 +98,28 @@ static void compare_with_daemon(const struct config *config)
 	json_decref(theirs);
 }
 
+/* Scripts keep getting the defaults. */
+static bool asks_about_daemon(const struct config *config)
+{
+	return isatty(STDOUT_FILENO) && strcmp(config->output, "json") != 0 && !daemon_options_given(config);
+}
+
 static int run(void *target, const char *const *args, size_t n)
 {
 	CLEANUP(config_fini_p) struct config *config = target;
 	struct err err = { "" };
-	int code;
+	int code, taken = 0;
 
+	if (asks_about_daemon(config))
+		taken = daemon_options_take(config, "config", "these are the options of the running sluice:", &err);
+	if (taken < 0)
+		return say_failed(&err);
 	if (config_check(config, CONFIG_RUN, &err) < 0)
 		return say_usage("config", "%s", err.text);
 	for (size_t i = 0; i < config->problems.n; i++)
 		say("%s", config->problems.v[i].text);
 	code = print(config);
-	if (strcmp(config->output, "json") != 0) /* scripts may merge standard error into it */
+	if (!taken && strcmp(config->output, "json") != 0) /* scripts may merge standard error into it */
 		compare_with_daemon(config);
 	return code;
 }
@@ -118,7 +129,7 @@ const struct command command_config = {
 	.brief = "show the options that `run` would use, and their origin",
 	.text = "Takes the options of `sluice run`, checks them and the file given with --config, and shows each value with its origin: a\n"
 		"flag, a line of the file, or the default. Changes nothing, and does not need a running sluice.\n"
-		"If one runs with other options, standard error has the command that shows those.",
+		"On a terminal and without options, it shows those of the running sluice, if there is one.",
 	.options = { .rows = config_rows, .groups = config_groups, .only = CONFIG_RUN | CONFIG_SHOW },
 	.parse = config_parse,
 	.size = sizeof(struct config),

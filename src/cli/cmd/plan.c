@@ -344,23 +344,8 @@ static bool has_own_source(const struct config *config)
 /* Returns 1 if it has taken them. Without a daemon, config stays as it is. */
 static int take_daemon_options(struct config *config, struct err *err)
 {
-	json_t *flags;
-	int r = daemon_options_get(config->run_dir, &flags, err);
-
-	if (r < 0) {
-		if (r != -ENOENT)
-			say("cannot use the options of the running sluice: %s", err->text);
-		return 0;
-	}
-	r = daemon_options_apply(flags, config, err);
-	json_decref(flags);
-	if (r < 0)
-		return r;
-	flags = config_flags_json(config);
-	say("no source was given, so this plan uses the options of the running sluice:");
-	daemon_options_say("plan", flags);
-	json_decref(flags);
-	return 1;
+	return daemon_options_take(config, "plan", "no source was given, so this plan uses the options of the running sluice:",
+				   err);
 }
 
 static int run(void *target, const char *const *args, size_t n)

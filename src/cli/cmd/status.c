@@ -261,9 +261,8 @@ static void add_second_tries(const json_t *counters, struct text *ret)
 	if (!tries && !ejections)
 		return;
 	text_add(ret, "so far on this node: ");
-	count(ret, tries, "connection retried, ", "connections retried, ");
-	count(ret, ejections, "backend failure", "backend failures");
-	text_add(ret, " seen in traffic\n");
+	count(ret, tries, "connection got a second try, ", "connections got a second try, ");
+	count(ret, ejections, "backend was ejected\n", "backends were ejected\n");
 }
 
 static void add_summary(const struct picture *p, struct text *ret)

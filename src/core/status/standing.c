@@ -105,7 +105,7 @@ static const struct {
 	[STANDING_OPERATOR_DRAINED] = { "drained by operator", NULL, NULL },
 	[STANDING_FAILS] = { NULL, FAILING, "gets no new connections" },
 	[STANDING_ALL_FAIL] = { NULL, FAILING, "stays in service, because no other backend can take over" },
-	[STANDING_EJECTED] = { "ejected", FAILING, "gets no new connections" },
+	[STANDING_EJECTED] = { "ejected", FAILING, "is ejected, so it gets no new connections" },
 	[STANDING_ON_TRIAL] = { "ejected", FAILING, "gets connections again, to test whether it is back" },
 	[STANDING_STICKY] = { "suspect", FAILING, "keeps its weight for now, because clients are sticky" },
 	[STANDING_LAST_RESORT] = { "suspect", FAILING, "stays in service, because no other backend can take over" },

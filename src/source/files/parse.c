@@ -220,6 +220,15 @@ static void note_misspelt(void *ctx, const struct object_error *warning)
 		*first = *warning;
 }
 
+static void note_misspelt_address(void *ctx, const struct object_error *warning)
+{
+	struct object_error *first = ctx;
+	const char *hint = strstr(warning->reason, "did you mean");
+
+	if (!*first->reason && hint && strstr(hint, "clusterIP"))
+		*first = *warning;
+}
+
 static bool has_backends(const struct slice *slice)
 {
 	return slice->n_ports && slice->n_endpoints;
@@ -256,13 +265,19 @@ static bool skip(struct loader *l, const json_t *json, const struct spot *spot, 
 
 static void take_object(struct loader *l, const json_t *json, const struct spot *spot)
 {
-	struct object_error error, mistake;
+	struct object_error error, mistake = { 0 };
 	struct change change;
 	enum object_result result = kube_object_decode(json, &change, &error);
 	CLEANUP(free_p) char *service = result == OBJECT_OK ? service_of(&change) : NULL;
 
 	if (result == OBJECT_OK && lost_by_mistake(l, json, &change, &error, &mistake)) {
 		change_fini(&change);
+		define_unread(l, json, spot, &mistake);
+		return;
+	}
+	if (result == OBJECT_NO_ADDRESS)
+		kube_object_unknown(json, &error, note_misspelt_address, &mistake);
+	if (*mistake.reason) {
 		define_unread(l, json, spot, &mistake);
 		return;
 	}
