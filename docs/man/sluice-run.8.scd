@@ -26,12 +26,7 @@ An external IP that belongs to another
 node, a gateway, the API server or a DNS server of this node is not served, because this node could no longer reach its owner. The log
 and *sluice status* name such addresses.
 
-A backend that leaves its Service drains: see *sluice-drains*(8). If a Service is deleted, its backends drain for at most
-*--service-drain-limit*. Afterwards its address refuses connections for *--address-linger*, and is then removed. UDP and SCTP
-backends are deleted at once, and name servers after 2 seconds, unless *--drain-protocols* says otherwise.
-
-If a new pod gets the address of a deleted one (the same address and port, another _targetRef.uid_), sluice prompts the old pod's
-clients for an ACK. The new pod resets those connections, while a process that lives on keeps them.
+A backend that leaves its Service drains: see *docs/drain.md*.
 
 A Service with a *healthCheckNodePort* answers load balancers there by HTTP, on any path: 200 if this node has ready endpoints
 of it, else 503. It listens at the addresses of node ports, and at the Service's load balancer addresses that are local.
@@ -59,7 +54,7 @@ shows the first line of *sluice status*.
 An empty value means the default, as with kube-proxy, except that it turns an address to listen on off. _TIME_ is a duration like _30s_ or _1m30s_.
 
 *--manifests* _DIR_|_FILE_
-	Read one _FILE_ of any name, or all files below _DIR_ that end in .yaml, .yml or .json, and follow their changes:
+	Read one _FILE_ of any name, but no pipe, or all files below _DIR_ that end in .yaml, .yml or .json, and follow their changes:
 	Service (v1), EndpointSlice
 	(discovery.k8s.io/v1 and v1beta1), Endpoints (v1) and Node (v1). A file may have several documents, and lists. Below _DIR_, names that
 	start with a dot are skipped; links are followed. Objects of other kinds and files of other programs do not matter.
@@ -217,7 +212,8 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	How the names of those devices begin, for *InterfaceNamePrefix*.
 
 *--masquerade-all*
-	Masquerade pods too when they use a cluster IP.
+	Replace the address of each client of a cluster IP by this machine's, so that backends need no route back through it.
+	They then do not see the client's address. In a cluster, this includes pods.
 
 *--iptables-masquerade-bit* _N_
 	Bit of the packet mark that requests masquerading (default *14*). Other programs must not use it. sluice changes no other bit.
@@ -369,78 +365,8 @@ names the keys that need a restart; a restart cuts no connection. *sluice-config
 
 # ANNOTATIONS
 
-A Service can have settings of its own. A wrong value is reported, and the annotation keeps its earlier value.
-
-*sluice/scheduler*: _NAME_
-	Its scheduler. If the kernel does not have it, the Service keeps its old one or gets a simpler one, and *sluice status* says so.
-	With *sed* and *nq*, one backend gets all UDP flows.
-
-*sluice/forwarding*: *masquerade*, *route* or *tunnel*
-	How packets reach the backends (default *masquerade*). With *route* (direct routing) and *tunnel*, a backend has the service address
-	itself, answers the client past this machine, and needs the same port as the Service. After a change, open connections keep their
-	method; *docs/forwarding.md* has the exceptions. If this annotation or the next ones are wrong, the Service keeps what it had.
-
-*sluice/tunnel-type*: *ipip*, *gue* or *gre*++
-*sluice/tunnel-port*: _PORT_++
-*sluice/tunnel-checksum*: *nocsum*, *csum* or *remcsum*
-	For *tunnel*, as in *ipvsadm*(8) (default *ipip* and *nocsum*). Only *gue* has a port, and needs one.
-
-*sluice/scheduler-flags*: *sh-port*, *mh-port* or *none*
-	Whether *sh* or *mh* hashes the client's port too. By default *mh* does and *sh* does not. The fallback flag is always
-	set; *sh-fallback* and *mh-fallback* may be listed, too.
-
-*sluice/slow-start*: _TIME_ or *none*
-	The weight of a new or returning backend rises in ten steps over this time, from 1s to 24h. All weights of the Service
-	are multiplied by 10, unless one exceeds 6553; *rr* becomes *wrr*, and *lc* becomes *wlc*. Each node ramps on its own, and
-	clients with session affinity keep their backend.
-
-*sluice/drain-limit*: _TIME_ or *none*
-	As *--drain-limit*. A change does not affect drains that have already begun.
-
-*sluice/service-drain-limit*: _TIME_ or *none*
-	As *--service-drain-limit*.
-
-*sluice/dead-drain-limit*: _TIME_ or *none*
-	As *--dead-drain-limit*.
-
-*sluice/silence-limit*: _TIME_ or *none*
-	The same, but also for a backend that is only ejected (default *none*). It has no effect with *route* or *tunnel*.
-
-*sluice/drain-until*: *closed*, *empty* or *ignore-time-wait*
-	The kernel counts a closed connection for two more minutes. With *closed* (default), that delays only the backend's deletion;
-	with *empty*, also waits and hooks; with *ignore-time-wait*, nothing. A connection that only one side has closed is open.
-
-*sluice/drain-udp*: *true* or *false*
-	Whether its UDP backends drain, whatever *--drain-protocols* says.
-
-*sluice/health-check*: *tcp*, *udp*, *dns* or _URL_
-	Check each backend, and give it weight 0 while it fails. *docs/health-checks.md* describes the checks, and
-	*docs/reference/annotations.md* their other annotations. A URL like *tcp:///PING%0d%0a* or *udp:///ping* sends that payload,
-	and needs a response.
-
-*sluice/health-check-text*: _TEXT_
-	The page or the response has to contain this text. A *tcp* check without a payload looks for it in the server's greeting.
-
-*sluice/health-check-retry*: _DURATION_
-	The pause between the end of a failed check and the next one, until the backend is out of service. Without it, the next
-	check is due within a second.
-
-*sluice/health-check-first*: *true* or *false*
-	*true*: a new backend gets no connections before it has passed a check. At a start, backends that the kernel has in
-	service are not new.
-
-*sluice/second-try*: *on* or *off*
-	*off*: clients get each refusal at once, and no backend is ejected. *on* does not override *--second-try off*.
-
-An EndpointSlice can have some, too:
-
-*sluice/weight*: _N_
-	The weight of all its backends, from 0 to 65535 (default 1). With 0, they get no new connections and drain. A backend with weight 3 gets three times as many connections as one
-	with weight 1. Use a scheduler that looks at weights, such as *wrr* or *wlc*; *rr* and *lc* do not. A change affects no open
-	connection.
-
-*sluice/backup*: *true* or *false*
-	*true*: its backends get new connections only while no other backend does, and drain when one is back.
+Annotations such as *sluice/scheduler* and *sluice/health-check* configure one Service or EndpointSlice.
+*docs/reference/annotations.md* lists them all.
 
 # WHAT SLUICE CHANGES
 

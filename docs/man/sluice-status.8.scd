@@ -21,11 +21,7 @@ says what to do. If sluice does not run, the command says what prevents its star
 
 Problems that the same backends cause are shown as one, which names the other Services; *-o wide* lists each.
 
-The line may end with a warning or advice, for example about a running kube-proxy. In a container or as a systemd unit, sluice notices
-kube-proxy only if that holds port 10256; *sluice doctor* on the node also finds it by its name.
-
-*FWM:*_NUMBER_ with the word _inside_ is a virtual server of a firewall mark, which an earlier version made for pods and the node
-itself. It gets no new connections, and goes when its last one has ended.
+The line may end with a warning or advice, for example about a kube-proxy that holds port 10256 or writes rules.
 
 STATE of a virtual server is one of these:
 
@@ -126,7 +122,7 @@ start multiplies the weights.++
 "silent" or "node-silent". *weightReason*: {cause, text} has a state that gives the reason for its weight. With a health check it has
 *check*: {kind, state, answer, sinceSeconds}. *standing*: {state, label, sinceSeconds, cause}, unless STATE is empty. label and cause are
 the text of STATE. state is for scripts, and differs from label in these cases: the check's kind and state (_tcp passing_, _tcp failing_,
-_tcp unknown_); _ejected_, also on trial; and _suspect_, if it fails but keeps its weight. While the kernel still counts closed
+_tcp unknown_); _ejected_, also while it gets connections to test it; and _suspect_, if it fails but keeps its weight. While the kernel still counts closed
 connections, state stays _draining_ or _draining by operator_.++
 *drains*: as in *sluice-drains*(8).++
 *source*: {name, troubleSeconds, heardSecondsAgo, trouble, advice}: where the Services come from; how long the source has been failing (null: it is
