@@ -142,8 +142,10 @@ def the_table_is_small_at_every_boot():
     assert "keeps its 8192" in prepare() and LASTING.read_text() == written
     with serving():
         assert sluice("cleanup --run-dir=run").returncode and LASTING.exists()
-    assert f"{LASTING} removed" in run(f"{SLUICE} cleanup --run-dir=run") and not LASTING.exists()
-    for remover in f"{SLUICE} cleanup --hand-over --run-dir=run", f"sh {POSTRM} purge":
+    assert not sluice("cleanup --run-dir=run").returncode and LASTING.exists()  # this network is not the machine's
+    cleanup = f"unshare --pid --fork --mount-proc {SLUICE} cleanup --run-dir=run"  # now it is that of the first process
+    assert f"{LASTING} removed" in run(cleanup) and not LASTING.exists()
+    for remover in f"{cleanup} --hand-over", f"sh {POSTRM} purge":
         for text in written, re.sub(r"=\d+", "=13", written), written + "options ip_vs_sh x=1\n":
             LASTING.write_text(text)
             subprocess.run(remover.split(), capture_output=True)

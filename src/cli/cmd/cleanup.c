@@ -12,6 +12,7 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 
 /* The pause between two tries grows with the wait: kube-proxy is there within seconds, and connections may last for days. */
 #define PAUSE_SHARE 20
@@ -70,12 +71,24 @@ static int remove_proxy_tables(const struct command_options *o)
 	return rc < 0 ? EXIT_FAILED : EXIT_DONE;
 }
 
-/* A file that stays does no harm, so it is no failure. JSON has only the outcomes. */
+/* As with `ip netns exec`, or in `make run`. A pod's first process is in the pod's own network. */
+static bool is_in_inner_network(void)
+{
+	struct stat own, first;
+
+	return stat("/proc/self/ns/net", &own) == 0 && stat("/proc/1/ns/net", &first) == 0 && own.st_ino != first.st_ino;
+}
+
+/* The file is for the whole machine, which may still have a sluice.
+ * A file that stays does no harm, so it is no failure. JSON has only the outcomes. */
 static void remove_table_file(const struct command_options *o)
 {
 	struct err err;
-	const int rc = table_file_remove(&err);
+	int rc;
 
+	if (is_in_inner_network())
+		return;
+	rc = table_file_remove(&err);
 	if (rc < 0)
 		say("module option: " TABLE_FILE " stays: %s", err.text);
 	else if (rc && !is_json(o))
