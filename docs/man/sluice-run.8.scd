@@ -165,8 +165,8 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--ipvs-udp-timeout* _TIME_
 	The same for UDP. Without this option, or with 0, the kernel's value stays (5 minutes), with one exception. In a cluster, sluice
-	shortens the kernel's default to 30 seconds while it runs, if all UDP virtual servers have port 53 and do not drain, and neither
-	*--conntrack-udp-timeout* nor *--conntrack-udp-timeout-stream* is set.
+	shortens the kernel's default to 30 seconds while it runs, until the node has a UDP flow to a port other than 53, unless
+	*--conntrack-udp-timeout* or *--conntrack-udp-timeout-stream* is set. See *docs/drain.md*.
 
 *--connection-tracking* *on*|*off*
 	*off*: need no conntrack, which costs each packet time. Then no client can be masqueraded: external addresses and node ports are

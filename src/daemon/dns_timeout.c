@@ -64,8 +64,7 @@ static int shorten(struct kernel *kernel, struct journal *journal, struct err *e
 	}
 	code = set(kernel, DNS_TIMEOUT_S, err);
 	if (code >= 0)
-		log_info("ipvs-timeouts udp=%us was=%us (all UDP virtual servers are for DNS)", DNS_TIMEOUT_S,
-			 IPVS_DEFAULT_UDP_S);
+		log_info("ipvs-timeouts udp=%us was=%us (all UDP flows are for DNS)", DNS_TIMEOUT_S, IPVS_DEFAULT_UDP_S);
 	return code < 0 ? code : 0;
 }
 

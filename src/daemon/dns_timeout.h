@@ -1,5 +1,5 @@
 /* Shortens the UDP timeout of IPVS while only DNS uses it. The kernel's default keeps each finished query for five minutes.
- * Only a running sluice notices another UDP port, so the short timeout must not outlast the process. */
+ * Only a running sluice notices a flow to another port, so the short timeout must not outlast the process. */
 #pragma once
 #include "base/err.h"
 

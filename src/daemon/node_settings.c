@@ -130,16 +130,29 @@ void node_settings_keep_timeouts(struct node_settings *s)
 	}
 }
 
-void node_settings_see_udp(void *ctx, bool only_dns)
+static enum udp_use udp_use_with(const struct config *c, enum udp_use use)
+{
+	if (c->manifests || c->ipvs_udp_ms || c->conntrack.udp_ms || c->conntrack.udp_stream_ms)
+		return UDP_NEEDS_DEFAULT;
+	return use == UDP_OTHER_PORTS && *c->cluster.sync.device ? UDP_NEEDS_DEFAULT : use; /* a renewal is not synchronised */
+}
+
+void node_settings_see_udp(void *ctx, enum udp_use use)
 {
 	struct node_settings *s = ctx;
-	const struct config *c = s->config;
-	const bool is_ours = !c->manifests && !c->ipvs_udp_ms && !c->conntrack.udp_ms && !c->conntrack.udp_stream_ms;
+	const bool was_short = dns_timeout_is_set(s->journal);
 	struct err err = { "" };
 
-	if (dns_timeout_keep(s->kernel, s->journal, only_dns && is_ours, &err) < 0)
+	if (dns_timeout_keep(s->kernel, s->journal, udp_watch_allows_short(&s->udp, udp_use_with(s->config, use)), &err) < 0)
 		err_wrap(&err, "UDP timeout");
 	check_setting(s, "UDP timeout", PROBLEM_NODE_WARNING, &err);
+	if (was_short && !dns_timeout_is_set(s->journal))
+		udp_watch_renew(&s->udp);
+}
+
+static void on_udp_used(void *ctx)
+{
+	node_settings_see_udp(ctx, UDP_NEEDS_DEFAULT);
 }
 
 static struct sysctl_options sysctl_options_of(const struct config *config)
@@ -183,21 +196,32 @@ void node_settings_see_filter(void *ctx)
 		node_settings_keep_sysctls(s);
 }
 
-int node_settings_start(struct node_settings *s, struct err *err)
+int node_settings_start(struct node_settings *s, uv_loop_t *loop, struct err *err)
 {
+	s->udp = (struct udp_watch){ .kernel = s->kernel, .reconcile = s->reconcile, .on_used = on_udp_used, .ctx = s };
+	udp_watch_start(&s->udp, loop);
 	if (!s->config->cluster.traffic.untracked) {
 		conntrack_apply(&s->config->conntrack, sysctl_root(), (int)sysconf(_SC_NPROCESSORS_ONLN), on_conntrack, s);
 		early_demux_stop(sysctl_root(), on_conntrack, s);
 	}
-	node_settings_see_udp(s, false); /* after a crash, the timeout may still be short */
+	node_settings_see_udp(s, UDP_NEEDS_DEFAULT); /* after a crash, the timeout may still be short */
 	node_settings_keep_timeouts(s);
 	return apply_sysctls(s, err);
 }
 
 void node_settings_stop(struct node_settings *s)
 {
+	udp_watch_stop(&s->udp);
+}
+
+void node_settings_fini(struct node_settings *s)
+{
 	struct err err;
 
-	if (s->kernel && dns_timeout_keep(s->kernel, s->journal, false, &err) < 0)
+	if (!s->kernel)
+		return;
+	if (dns_timeout_keep(s->kernel, s->journal, false, &err) < 0)
 		log_warn("%s: the UDP timeout stays short until the next start or `sluice cleanup`", err.text);
+	udp_watch_renew_now(&s->udp);
+	udp_watch_fini(&s->udp);
 }

@@ -1,6 +1,7 @@
 /* Sets the sysctls and IPVS timeouts that sluice needs, and records their earlier values for `sluice cleanup`. */
 #pragma once
 #include "base/err.h"
+#include "daemon/udp_watch.h"
 
 struct config;
 struct journal;
@@ -14,11 +15,13 @@ struct node_settings { /* borrows its parts */
 	struct journal *journal;
 	struct reconcile *reconcile;
 	bool has_filter; /* node_settings_see_filter() was called */
+	struct udp_watch udp;
 };
 
 /* Sets all of them. Fails only for a sysctl that drains rely on. */
-MUST_CHECK int node_settings_start(struct node_settings *s, struct err *err);
-void node_settings_stop(struct node_settings *s); /* restores the UDP timeout, and nothing else. s may be {0} */
+MUST_CHECK int node_settings_start(struct node_settings *s, uv_loop_t *loop, struct err *err);
+void node_settings_stop(struct node_settings *s); /* closes its timers. s may be {0} */
+void node_settings_fini(struct node_settings *s); /* restores the UDP timeout, and nothing else. s may be {0} */
 /* Calls note for each sysctl that a start would set. */
 void node_settings_preview(const struct config *config, void (*note)(void *ctx, const struct sysctl_note *note), void *ctx);
 /* Restores the sysctls that drains rely on, and raises a problem if it cannot. ctx: a struct node_settings. */
@@ -29,6 +32,6 @@ void node_settings_keep_timeouts(struct node_settings *s);
 struct journal_change;
 int node_settings_restore_timeouts(struct kernel *kernel, const struct journal_change *change, struct err *err);
 /* reconcile_options.on_udp_use. ctx: a struct node_settings. */
-void node_settings_see_udp(void *ctx, bool only_dns);
+void node_settings_see_udp(void *ctx, enum udp_use use);
 /* reconcile_options.on_filter. A director lets IPVS keep conntrack entries only from then on. ctx: a struct node_settings. */
 void node_settings_see_filter(void *ctx);

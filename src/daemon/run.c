@@ -5,7 +5,7 @@
  *
  *   0.5 s            the use count of ip_vs, and a part of the audit, which is most of the work
  *   1 s              the run directory, the second thread's copies, the HTTP servers
- *   2 s              with --serve, whether kube-proxy has written rules
+ *   2 s              with --serve, whether kube-proxy has written rules; whether an unused UDP port has a flow
  *   3 s              the heartbeat for the second thread
  *   5 s              systemd's status line
  *   10 s             the file of --config
@@ -236,6 +236,7 @@ static void stop(struct run *run)
 	rollouts_close(TAKE(run->rollouts));
 	listeners_close(TAKE(run->listeners));
 	health_stop(&run->health);
+	node_settings_stop(&run->settings);
 	history_saver_stop(&run->records);
 	systemd_stop(&run->systemd);
 	uv_walk(&run->loop, close_own_handle, run);
@@ -383,7 +384,7 @@ static int open_kernel_and_journal(struct run *run, struct err *err)
 	run->sync.want = run->config->cluster.sync;
 	connection_sync_keep(&run->sync, run->kernel, run->journal, reconcile_problems(run->reconcile));
 	run->settings = (struct node_settings){ run->config, run->kernel, run->journal, run->reconcile, .has_filter = false };
-	return node_settings_start(&run->settings, err);
+	return node_settings_start(&run->settings, &run->loop, err);
 }
 
 static enum listeners_ports ports_of(const struct run *run)
@@ -523,7 +524,7 @@ static void run_fini(struct run *run)
 	problem_sources_fini(&run->problem_sources);
 	kube_events_fini(&run->kube_events);
 	history_saver_close(&run->records);
-	node_settings_stop(&run->settings);
+	node_settings_fini(&run->settings);
 	reconcile_free(run->reconcile);
 	model_free(run->watched);
 	if (run->kernel)

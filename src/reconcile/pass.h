@@ -173,6 +173,7 @@ struct reconcile {
 	struct problems problems;
 	struct open_problems open;
 	enum policy_plugin plugin;
+	enum udp_use udp_use;    /* as the daemon was told last */
 	bool journal_fails;      /* its last write failed */
 };
 
@@ -224,8 +225,8 @@ bool passive_checks_problem(const struct reconcile *r, const struct seen_vs *vs,
 /* query/trace.c */
 
 /* udp_use.c */
-void udp_use_after_compile(const struct reconcile *r, const struct seen_vs *vs);
-void udp_use_after_list(const struct reconcile *r);
+void udp_use_after_compile(struct reconcile *r, const struct seen_vs *vs);
+void udp_use_after_list(struct reconcile *r);
 
 /* timing.c */
 void timing_received(struct reconcile *r, const struct change *object); /* a source has told it */

@@ -11,6 +11,7 @@
 #include "core/status/trace.h"
 #include "core/wanted/listing.h"
 #include "reconcile/node_facts.h"
+#include "reconcile/udp_use.h"
 
 struct detectors;
 struct drain_order;
@@ -43,9 +44,8 @@ struct reconcile_options {
 	/* Makes sure that the kernel resets connections of deleted servers (sysctl expire_nodest_conn). Called before real servers are deleted that
 	 * may have connections; may be NULL. */
 	void (*before_cut)(void *ctx);
-	/* Are all UDP flows in IPVS DNS queries? Called after each list of virtual servers, and with false before sluice adds one
-	 * for other flows; may be NULL. */
-	void (*on_udp_use)(void *ctx, bool only_dns);
+	/* Called after each list of virtual servers, and before sluice adds one for other flows than DNS queries; may be NULL. */
+	void (*on_udp_use)(void *ctx, enum udp_use use);
 	/* Called once, when the packet filter covers the virtual servers that were found; may be NULL. */
 	void (*on_filter)(void *ctx);
 	void *settings_ctx; /* for these three */
@@ -132,6 +132,7 @@ struct problems *reconcile_problems(struct reconcile *r); /* for other producers
 void reconcile_host_info(const struct reconcile *r, uint8_t family, struct host_info *ret);
 const bool *reconcile_shown_flags(const struct reconcile *r); /* kernel_traffic.shows_flags */
 void reconcile_show_flags(struct reconcile *r, const bool shows_flags[2]);
+void reconcile_other_udp_ports(const struct reconcile *r, struct vs_keys *ret); /* appends those of UDP_OTHER_PORTS */
 void reconcile_node_ports(const struct reconcile *r, struct host_info *ret); /* adds to ret->node_ports */
 void reconcile_set_plugin(struct reconcile *r, enum policy_plugin plugin); /* it enforces NetworkPolicy on this node */
 const struct catch_alls *reconcile_catch_alls(const struct reconcile *r); /* borrowed until the next turn */

@@ -45,17 +45,16 @@ void raw_close(struct raw *raw)
 }
 
 /* Routing ignores the source in the header, so `ip rule from` needs it as ancillary data too. */
-static ssize_t transmit(const struct raw *raw, const struct segment *segment, int flags)
+static ssize_t transmit(const struct raw *raw, const struct ip *from, const struct ip *to, struct iovec packet, int flags)
 {
-	const bool v4 = segment->dst.family == AF_INET;
+	const bool v4 = to->family == AF_INET;
 	struct sockaddr_in to4 = { .sin_family = AF_INET };
 	struct sockaddr_in6 to6 = { .sin6_family = AF_INET6 };
 	_Alignas(struct cmsghdr) uint8_t control[CMSG_SPACE(sizeof(struct in6_pktinfo))] = { 0 };
-	uint8_t packet[SEGMENT_MAX];
 	const struct msghdr msg = {
 		.msg_name = v4 ? (void *)&to4 : (void *)&to6,
 		.msg_namelen = v4 ? sizeof(to4) : sizeof(to6),
-		.msg_iov = &(struct iovec){ packet, segment_write(segment, packet) },
+		.msg_iov = &packet,
 		.msg_iovlen = 1,
 		.msg_control = control,
 		.msg_controllen = CMSG_LEN(v4 ? sizeof(struct in_pktinfo) : sizeof(struct in6_pktinfo)),
@@ -63,21 +62,37 @@ static ssize_t transmit(const struct raw *raw, const struct segment *segment, in
 	struct cmsghdr *source = CMSG_FIRSTHDR(&msg);
 
 	*source = (struct cmsghdr){ msg.msg_controllen, v4 ? IPPROTO_IP : IPPROTO_IPV6, v4 ? IP_PKTINFO : IPV6_PKTINFO };
-	memcpy(CMSG_DATA(source) + (v4 ? offsetof(struct in_pktinfo, ipi_spec_dst) : 0), segment->src.bytes,
-	       ip_size(&segment->src));
-	memcpy(&to4.sin_addr, segment->dst.bytes, sizeof(to4.sin_addr));
-	memcpy(&to6.sin6_addr, segment->dst.bytes, sizeof(to6.sin6_addr));
+	memcpy(CMSG_DATA(source) + (v4 ? offsetof(struct in_pktinfo, ipi_spec_dst) : 0), from->bytes, ip_size(from));
+	memcpy(&to4.sin_addr, to->bytes, sizeof(to4.sin_addr));
+	memcpy(&to6.sin6_addr, to->bytes, sizeof(to6.sin6_addr));
 	return sendmsg(v4 ? raw->v4 : raw->v6, &msg, flags);
+}
+
+static ssize_t transmit_segment(const struct raw *raw, const struct segment *segment, int flags)
+{
+	uint8_t packet[SEGMENT_MAX];
+
+	return transmit(raw, &segment->src, &segment->dst, (struct iovec){ packet, segment_write(segment, packet) }, flags);
 }
 
 bool raw_send(const struct raw *raw, const struct segment *segment)
 {
-	return transmit(raw, segment, 0) > 0;
+	return transmit_segment(raw, segment, 0) > 0;
 }
 
 bool raw_is_blackholed(const struct raw *raw, const struct segment *segment)
 {
-	return transmit(raw, segment, ROUTE_ONLY) < 0 && errno == EINVAL;
+	return transmit_segment(raw, segment, ROUTE_ONLY) < 0 && errno == EINVAL;
+}
+
+bool raw_send_packet(const struct raw *raw, const struct ip *from, const struct ip *to, struct iovec packet)
+{
+	return transmit(raw, from, to, packet, 0) > 0;
+}
+
+bool raw_has_route(const struct raw *raw, const struct ip *from, const struct ip *to)
+{
+	return transmit_segment(raw, &(struct segment){ .src = *from, .dst = *to }, ROUTE_ONLY) >= 0;
 }
 
 /* Offsets count from the IP header. */

@@ -2,6 +2,8 @@
 #pragma once
 #include "kernel/segment/segment.h"
 
+#include <sys/uio.h>
+
 #define RAW_PORTS_MAX 250 /* a jump of classic BPF has 8 bits */
 
 struct raw {
@@ -16,6 +18,9 @@ void raw_close(struct raw *raw);
 /* The segment passes the output hooks like a packet of the node. False: it was not sent. */
 bool raw_send(const struct raw *raw, const struct segment *segment);
 bool raw_is_blackholed(const struct raw *raw, const struct segment *segment); /* its route; sends nothing */
+/* Any packet with its IP header. It takes the route between from and to, whatever that header says. */
+bool raw_send_packet(const struct raw *raw, const struct ip *from, const struct ip *to, struct iovec packet);
+bool raw_has_route(const struct raw *raw, const struct ip *from, const struct ip *to);
 
 /* Collects the segments that come from these ports, on all devices and in both directions. Earlier ones are dropped.
  * ports NULL ends that. */

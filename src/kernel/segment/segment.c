@@ -1,69 +1,20 @@
 /* Writes and reads the headers of IPv4, IPv6 and TCP. */
 #include "kernel/segment/segment.h"
 
+#include "kernel/segment/headers.h"
+
 #include <netinet/in.h>
 #include <string.h>
 
-#define IP4_SIZE 20
-#define IP6_SIZE 40
 #define TCP_SIZE 20
-#define HOPS 64
-
-static void put16(uint8_t *p, uint32_t value)
-{
-	p[0] = (uint8_t)(value >> 8);
-	p[1] = (uint8_t)value;
-}
-
-static void put32(uint8_t *p, uint32_t value)
-{
-	put16(p, value >> 16);
-	put16(p + 2, value);
-}
-
-static uint16_t get16(const uint8_t *p)
-{
-	return (uint16_t)(p[0] << 8 | p[1]);
-}
-
-static uint32_t get32(const uint8_t *p)
-{
-	return (uint32_t)get16(p) << 16 | get16(p + 2);
-}
-
-/* n is even. */
-static uint32_t checksum(const uint8_t *p, size_t n, uint32_t sum)
-{
-	for (size_t i = 0; i < n; i += 2)
-		sum += get16(p + i);
-	while (sum >> 16)
-		sum = (sum & 0xffff) + (sum >> 16);
-	return ~sum;
-}
 
 size_t segment_write(const struct segment *s, uint8_t ret[SEGMENT_MAX])
 {
-	const bool v4 = s->src.family == AF_INET;
-	const size_t head = v4 ? IP4_SIZE : IP6_SIZE, ip = v4 ? 4 : 16;
 	const uint32_t size = TCP_SIZE + s->n_options;
+	const size_t head = put_ip_header(ret, &s->src, &s->dst, IPPROTO_TCP, size), ip = ip_size(&s->src);
 	uint8_t *tcp = ret + head, *ips = tcp - 2 * ip;
 
-	memset(ret, 0, SEGMENT_MAX);
-	memcpy(ips, s->src.bytes, ip);
-	memcpy(ips + ip, s->dst.bytes, ip);
-	if (v4) {
-		ret[0] = 0x45;
-		put16(ret + 2, IP4_SIZE + size);
-		ret[6] = 0x40; /* do not fragment */
-		ret[8] = HOPS;
-		ret[9] = IPPROTO_TCP;
-		put16(ret + 10, checksum(ret, IP4_SIZE, 0));
-	} else {
-		ret[0] = 0x60;
-		put16(ret + 4, size);
-		ret[6] = IPPROTO_TCP;
-		ret[7] = HOPS;
-	}
+	memset(tcp, 0, SEGMENT_MAX - head);
 	put16(tcp, s->src_port);
 	put16(tcp + 2, s->dst_port);
 	put32(tcp + 4, s->seq);

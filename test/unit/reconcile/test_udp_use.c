@@ -1,4 +1,4 @@
-/* When the reconciler says that all UDP flows are DNS queries. */
+/* What the reconciler says about the UDP virtual servers. */
 #include "test/unit/support/objects.h"
 
 #include "base/log.h"
@@ -11,7 +11,7 @@
 struct world {
 	struct fake_kernel *fake;
 	struct reconcile *r;
-	bool only_dns;
+	enum udp_use use;
 	size_t others_added; /* UDP virtual servers with another port */
 };
 
@@ -19,9 +19,9 @@ static void drop_line(void *ctx, enum log_level level, const char *line)
 {
 }
 
-static void on_udp_use(void *ctx, bool only_dns)
+static void on_udp_use(void *ctx, enum udp_use use)
 {
-	((struct world *)ctx)->only_dns = only_dns;
+	((struct world *)ctx)->use = use;
 }
 
 static void before_op(void *ctx, const struct op *op, const struct vs_key *vs)
@@ -30,7 +30,7 @@ static void before_op(void *ctx, const struct op *op, const struct vs_key *vs)
 
 	if (!op || op->kind != OP_VS_ADD || op->vs.proto != PROTO_UDP || op->vs.port == DNS_PORT)
 		return;
-	assert_false(w->only_dns);
+	assert_int_not_equal(w->use, UDP_ONLY_DNS);
 	w->others_added++;
 }
 
@@ -74,10 +74,10 @@ static int set_up(void **state)
 	w->r = reconcile_new(&options, fake_port(fake), NULL);
 	change(w, service_change(a_service("web", "10.96.0.1")), 0);
 	change(w, service_change(dns()), 0);
-	assert_false(w->only_dns); /* the kernel has not been read */
+	assert_int_equal(w->use, UDP_NEEDS_DEFAULT); /* the kernel has not been read */
 	reconcile_synced(w->r, false);
 	turns(fake, w->r, 1000);
-	assert_true(w->only_dns);
+	assert_int_equal(w->use, UDP_ONLY_DNS);
 	return 0;
 }
 
@@ -98,9 +98,9 @@ static void another_port_is_announced_before_it_is_added(void **state)
 
 	change(w, service_change(udp_service("game", "10.96.0.2", 7777)), 2 * PERIOD_MS);
 	assert_int_equal(w->others_added, 1);
-	assert_false(w->only_dns);
+	assert_int_equal(w->use, UDP_OTHER_PORTS);
 	change(w, gone_change(CHANGE_SERVICE, "game"), 2 * PERIOD_MS);
-	assert_true(w->only_dns);
+	assert_int_equal(w->use, UDP_ONLY_DNS);
 }
 
 static void a_port_counts_while_the_kernel_refuses_it(void **state)
@@ -120,7 +120,7 @@ static void a_node_port_is_another_port(void **state)
 	s->ports[0].node_port = 30053;
 	change(w, service_change(s), 2 * PERIOD_MS);
 	assert_int_equal(w->others_added, 1);
-	assert_false(w->only_dns);
+	assert_int_equal(w->use, UDP_OTHER_PORTS);
 }
 
 static void a_name_server_that_drains_has_sessions(void **state)
@@ -130,9 +130,9 @@ static void a_name_server_that_drains_has_sessions(void **state)
 
 	s->drain.udp = DRAIN_UDP_ON;
 	change(w, service_change(s), 100);
-	assert_false(w->only_dns);
+	assert_int_equal(w->use, UDP_NEEDS_DEFAULT);
 	turns(w->fake, w->r, 2 * PERIOD_MS);
-	assert_false(w->only_dns);
+	assert_int_equal(w->use, UDP_NEEDS_DEFAULT);
 }
 
 static void other_programs_count(void **state)
@@ -144,10 +144,26 @@ static void other_programs_count(void **state)
 	assert_int_equal(fake_vs_add(w->fake, &name_server, &(struct vs_attrs){ .sched = "rr" }), 0);
 	assert_int_equal(fake_vs_add(w->fake, &key, &(struct vs_attrs){ .sched = "rr" }), 0);
 	turns(w->fake, w->r, 1000);
-	assert_false(w->only_dns);
+	assert_int_equal(w->use, UDP_NEEDS_DEFAULT);
 	assert_int_equal(fake_vs_del(w->fake, &key), 0);
 	turns(w->fake, w->r, 2 * PERIOD_MS);
-	assert_true(w->only_dns);
+	assert_int_equal(w->use, UDP_ONLY_DNS);
+}
+
+static void another_port_does_not_hide_a_stricter_use(void **state)
+{
+	struct world *w = *state;
+	struct service *s = dns();
+	struct vs_keys keys = { 0 };
+
+	s->drain.udp = DRAIN_UDP_ON;
+	change(w, service_change(s), 100);
+	change(w, service_change(udp_service("game", "10.96.0.2", 7777)), 100);
+	assert_int_equal(w->use, UDP_NEEDS_DEFAULT);
+	reconcile_other_udp_ports(w->r, &keys);
+	assert_int_equal(keys.list.n, 1);
+	assert_int_equal(keys.list.v[0].port, 7777);
+	free(keys.list.v);
 }
 
 static void without_udp_there_is_nothing_to_shorten(void **state)
@@ -155,7 +171,7 @@ static void without_udp_there_is_nothing_to_shorten(void **state)
 	struct world *w = *state;
 
 	change(w, gone_change(CHANGE_SERVICE, "dns"), 2 * PERIOD_MS);
-	assert_false(w->only_dns);
+	assert_int_equal(w->use, UDP_NEEDS_DEFAULT);
 }
 
 int main(void)
@@ -166,6 +182,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(a_node_port_is_another_port, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(a_name_server_that_drains_has_sessions, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(other_programs_count, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(another_port_does_not_hide_a_stricter_use, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(without_udp_there_is_nothing_to_shorten, set_up, tear_down),
 	};
 
