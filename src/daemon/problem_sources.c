@@ -4,7 +4,6 @@
 #include "check/checker.h"
 #include "core/doctor/doctor.h"
 #include "core/status/trace.h"
-#include "daemon/large_requests.h"
 #include "kernel/inspect/flowtables.h"
 #include "kernel/inspect/host_info.h"
 #include "kernel/sockets.h"
@@ -95,8 +94,6 @@ static void check_tables(struct problem_sources *s)
 	estimator_check(&check, reconcile_servers(s->reconcile), totals_cpus_in_interrupt());
 	if (s->kernel && kernel_linux_failed_inserts(s->kernel, &counter))
 		failed_inserts_check(&check, &s->inserts, counter);
-	if (s->kernel && kernel_linux_keeps_dont_fragment(s->kernel))
-		large_requests_check(&check, reconcile_wanted(s->reconcile));
 	problems_commit(&check);
 }
 

@@ -22,6 +22,7 @@
 #include "daemon/health.h"
 #include "daemon/history_saver.h"
 #include "daemon/kube_events.h"
+#include "daemon/large_requests.h"
 #include "daemon/listeners.h"
 #include "daemon/node_settings.h"
 #include "daemon/problem_sources.h"
@@ -80,6 +81,7 @@ struct run {
 	struct kube_events kube_events;
 	struct problem_sources problem_sources;
 	struct firewall_fit firewall;
+	struct large_requests large;
 	struct rollouts *rollouts;
 	struct listeners *listeners;
 	struct calico_wait calico;
@@ -119,7 +121,8 @@ static void turn(struct run *run)
 	if (mono_set(reconcile_done_at(run->reconcile)))
 		systemd_ready(&run->systemd);
 	(void)uv_timer_stop(&run->turn_at);
-	if ((mono_set(due) && due.ms <= now.ms) || firewall_fit_see_services(&run->firewall)) {
+	if ((mono_set(due) && due.ms <= now.ms) || firewall_fit_see_services(&run->firewall) ||
+	    large_requests_see_services(&run->large)) {
 		run->turns++;
 		turn_at_once(run);
 		return;
@@ -213,6 +216,8 @@ static void on_period(uv_timer_t *timer)
 	problem_sources_check_node(&run->problem_sources);
 	if (firewall_fit_see_rules(&run->firewall))
 		turn_at_once(run);
+	if (large_requests_see_routes(&run->large))
+		turn_at_once(run);
 	kube_events_update(&run->kube_events, mono_now());
 	history_saver_update(&run->records);
 }
@@ -237,6 +242,7 @@ static void stop(struct run *run)
 	listeners_close(TAKE(run->listeners));
 	health_stop(&run->health);
 	node_settings_stop(&run->settings);
+	large_requests_stop(&run->large);
 	history_saver_stop(&run->records);
 	systemd_stop(&run->systemd);
 	uv_walk(&run->loop, close_own_handle, run);
@@ -352,6 +358,7 @@ static void open_reconcile(struct run *run)
 	}
 	run->reconcile = start_reconcile(run->config, &options, run->kernel, run->journal, &run->health, &run->calico);
 	run->firewall = (struct firewall_fit){ .kernel = run->kernel, .reconcile = run->reconcile };
+	run->large = (struct large_requests){ .loop = &run->loop, .kernel = run->kernel, .reconcile = run->reconcile };
 }
 
 /* Opens everything that the daemon needs. Changes sysctls, and nothing else in the kernel. If a start is impossible, the reason is the

@@ -14,6 +14,7 @@
 
 #define PROXY_DEVICE "kube-ipvs0" /* kube-proxy's, and ours by default */
 #define REPORT_GROUP 10256 /* of nfnetlink_log. Network plugins and ulogd use small numbers */
+#define LARGE_GROUP 10257  /* the same, for kernel_traffic.large */
 #define KERNEL_OPS_MAX 500 /* operations in one call of apply() */
 
 /* What another process has changed (bits). */
@@ -79,11 +80,16 @@ struct kernel_binding {
 	size_t n_ranges;
 };
 
+struct lengths {
+	uint16_t above, up_to; /* both 0: none */
+};
+
 /* Settings for the filter's rules (which clients are pods, what is masqueraded) and for binding addresses. */
 #define POD_CIDRS_MAX 16
 struct kernel_traffic {
 	uint32_t mark;                /* one bit, set in the mark of packets that are to be masqueraded */
 	uint16_t hook_port;           /* connections of the node to its pods at this TCP port go to sluice; 0: none do */
+	struct lengths large;         /* steered IPv4 packets of these lengths are reported, if they keep "don't fragment" */
 	bool masquerade_all;          /* masquerade pods' connections to cluster IPs too */
 	bool untracked;               /* no rule may need connection tracking, so nobody is masqueraded */
 	bool yields;                  /* no nat chain keeps destinations, so another proxy's rules get new connections */

@@ -15,5 +15,5 @@ kernel = static_library('kernel',
   'ipvs/ipvs.c', 'ipvs/large.c', 'ipvs/load.c', 'ipvs/proc.c', 'ipvs/sockopt.c', 'ipvs/stats.c', 'ipvs/timeouts.c',
   'ipvs/survey.c', 'ipvs/sync.c', 'ipvs/table_file.c', 'ipvs/table_setting.c', 'ipvs/table_size.c', 'ipvs/totals.c',
   'linux/linux.c', 'linux/monitor.c', 'linux/wire.c',
-  'segment/headers.c', 'segment/raw.c', 'segment/renewal.c', 'segment/segment.c',
+  'segment/headers.c', 'segment/raw.c', 'segment/renewal.c', 'segment/segment.c', 'segment/too_large.c',
   include_directories: src, dependencies: [libmnl])

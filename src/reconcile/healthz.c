@@ -46,6 +46,11 @@ bool reconcile_eligible(const struct reconcile *r)
 	return node ? !node->leaving : !r->health.had_node;
 }
 
+uint64_t reconcile_passes(const struct reconcile *r)
+{
+	return r->measures.passes;
+}
+
 struct mono reconcile_done_at(const struct reconcile *r)
 {
 	return r->counters.done_at;

@@ -67,6 +67,7 @@ struct reads {
 	struct kernel_rss rss;      /* kept for its memory */
 	struct catch_alls catch_alls; /* of the last list */
 	bool filter_intact;         /* result of the last read of the filter */
+	bool rules_changed;         /* we want other rules since then, so a difference is no drift */
 	int64_t vs_count;           /* how many virtual servers the kernel should have, if no other process made or deleted any */
 	struct check_queue checks;  /* virtual servers with drains */
 	struct mono count_next;

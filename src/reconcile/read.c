@@ -328,6 +328,9 @@ int read_filter(struct reconcile *r)
 
 	if (rc < 0) {
 		rc = list_failed(r, "filter", rc, &err);
+	} else if (!f.intact && r->phase == PHASE_RUN && !r->dry && r->reads.rules_changed) {
+		rc = restore_filter(r, false);
+		r->gaps.filter = true; /* another process may have changed it too */
 	} else if (!f.intact && r->phase == PHASE_RUN && !r->dry) {
 		r->counters.drift_repairs++;
 		log_warn("drift what=filter: the table was changed by another process, restoring it");
@@ -344,6 +347,8 @@ int read_filter(struct reconcile *r)
 			log_warn("drift what=filter-sets: %zu entries were " CHANGED "; correcting them", differ);
 		}
 	}
+	if (rc == 0)
+		r->reads.rules_changed = false;
 	kernel_filter_fini(&f);
 	return rc;
 }

@@ -293,6 +293,12 @@ void reconcile_show_flags(struct reconcile *r, const bool shows_flags[2])
 	r->facts.stale = true;
 }
 
+void reconcile_report_large(struct reconcile *r, struct lengths large)
+{
+	r->options.facts.traffic.large = large;
+	r->facts.stale = true;
+}
+
 /* Updates what we know of the nodes, because Services are compiled with it. False: we know nothing yet, and reading failed. */
 bool reconcile_facts(struct reconcile *r)
 {
@@ -323,7 +329,7 @@ bool reconcile_facts(struct reconcile *r)
 				 "NetworkPolicy wrongly");
 		r->kernel->v->set_traffic(r->kernel, &r->facts.traffic);
 		tell_ranges(r);
-		r->observed.filter_stale = r->observed.addrs_stale = true;
+		r->observed.filter_stale = r->observed.addrs_stale = r->reads.rules_changed = true;
 	}
 	return true;
 }

@@ -91,6 +91,7 @@ void reconcile_health(const struct reconcile *r, struct health_state *ret);
 bool reconcile_eligible(const struct reconcile *r);
 /* When the kernel was last up to date; MONO_NEVER. */
 struct mono reconcile_done_at(const struct reconcile *r);
+uint64_t reconcile_passes(const struct reconcile *r); /* that were done by then */
 /* Adds the reconciler's metrics to ret. per_service: the number of Services to list. Borrowed until the next turn, except
  * free(ret->services.v). */
 void reconcile_measure(const struct reconcile *r, size_t per_service, struct metrics *ret);
@@ -132,6 +133,7 @@ struct problems *reconcile_problems(struct reconcile *r); /* for other producers
 void reconcile_host_info(const struct reconcile *r, uint8_t family, struct host_info *ret);
 const bool *reconcile_shown_flags(const struct reconcile *r); /* kernel_traffic.shows_flags */
 void reconcile_show_flags(struct reconcile *r, const bool shows_flags[2]);
+void reconcile_report_large(struct reconcile *r, struct lengths large); /* sets kernel_traffic.large */
 void reconcile_other_udp_ports(const struct reconcile *r, struct vs_keys *ret); /* appends those of UDP_OTHER_PORTS */
 void reconcile_node_ports(const struct reconcile *r, struct host_info *ret); /* adds to ret->node_ports */
 void reconcile_set_plugin(struct reconcile *r, enum policy_plugin plugin); /* it enforces NetworkPolicy on this node */

@@ -20,7 +20,7 @@ unit_tests = {
   'kernel/address': ['address', 'route'],
   'kernel/filter': ['rules'],
   'kernel/conntrack': ['flows', 'idle_time', 'reports'],
-  'kernel/segment': ['segment'],
+  'kernel/segment': ['segment', 'too_large'],
   'kernel/ipvs': ['message', 'proc', 'sync', 'table_size'],
   'kernel/inspect': ['host_info', 'iptables_legacy', 'nft', 'nft_matches'],
   'store': ['history_file', 'journal'],

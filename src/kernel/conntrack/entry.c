@@ -12,13 +12,18 @@
 #define ROOM 384 /* bytes of attributes in a request */
 #define TRACK_S 5
 
-static struct nlmsghdr *put(struct nl_batch *batch, uint8_t type, uint16_t flags, const struct connection *c)
+static struct nlmsghdr *put_any(struct nl_batch *batch, uint8_t type, uint16_t flags, uint8_t proto, const struct connection *c)
 {
 	const struct nfgenmsg head = { .nfgen_family = c->vs.ip.family, .version = NFNETLINK_V0 };
 	struct nlmsghdr *nlh = nl_batch_put(batch, NFNL_SUBSYS_CTNETLINK << 8 | type, flags, &head, sizeof(head), ROOM);
 
-	tuple_put(nlh, CTA_TUPLE_ORIG, &(struct tuple){ c->flow.client, c->vs.ip, PROTO_TCP, c->flow.port, c->vs.port });
+	tuple_put(nlh, CTA_TUPLE_ORIG, &(struct tuple){ c->flow.client, c->vs.ip, proto, c->flow.port, c->vs.port });
 	return nlh;
+}
+
+static struct nlmsghdr *put(struct nl_batch *batch, uint8_t type, uint16_t flags, const struct connection *c)
+{
+	return put_any(batch, type, flags, PROTO_TCP, c);
 }
 
 static int take_row(void *ctx, const struct nlmsghdr *nlh)
@@ -34,6 +39,24 @@ int entry_fetch(struct nl_sock *nl, struct connection *connection)
 
 	nl_batch_end(&ask, put(&ask, IPCTNL_MSG_CT_GET, NLM_F_ACK, connection));
 	return nl_read(nl, &ask, &(struct nl_reader){ take_row, NULL, connection }, NULL);
+}
+
+static int take_any_row(void *ctx, const struct nlmsghdr *nlh)
+{
+	return flows_get_any(nlh, AF_INET, ctx) ? -ENOENT : 0;
+}
+
+int entry_find_server(struct nl_sock *nl, const struct connection *connection, struct ip *ret)
+{
+	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
+	struct connection found = { 0 };
+	int code;
+
+	nl_batch_end(&ask, put_any(&ask, IPCTNL_MSG_CT_GET, NLM_F_ACK, connection->vs.proto, connection));
+	code = nl_read(nl, &ask, &(struct nl_reader){ take_any_row, NULL, &found }, NULL);
+	/* If the server spoke first after conntrack had forgotten the connection, the directions are swapped. */
+	*ret = ip_equal(&found.flow.client, &connection->flow.client) ? found.rs.ip : found.flow.client;
+	return code;
 }
 
 int entry_delete(struct nl_sock *nl, const struct connection *connection)

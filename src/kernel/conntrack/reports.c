@@ -1,5 +1,5 @@
 /* A report is a packet's entry in conntrack: its first direction names the virtual server, the other one the backend. The packet
- * itself is not copied. */
+ * itself is not copied. Large packets have their own log group, which copies their heads instead. */
 #include "kernel/conntrack/reports.h"
 
 #include "kernel/conntrack/tuple.h"
@@ -15,26 +15,47 @@
 
 #define READ_MOST 256 /* datagrams in one call. If there are more, the descriptor stays readable */
 
-int reports_open(struct reports *reports, struct err *err)
+/* head_size 0: with the packet's entry in conntrack instead. */
+static int bind_group(struct reports *reports, uint16_t group, uint32_t head_size)
 {
-	const struct nfgenmsg head = { .version = NFNETLINK_V0, .res_id = htons(REPORT_GROUP) };
+	const struct nfgenmsg head = { .version = NFNETLINK_V0, .res_id = htons(group) };
 	const struct nfulnl_msg_config_cmd bind = { NFULNL_CFG_CMD_BIND };
-	const struct nfulnl_msg_config_mode mode = { .copy_mode = NFULNL_COPY_META };
+	const struct nfulnl_msg_config_mode mode = { .copy_range = htonl(head_size),
+						     .copy_mode = head_size ? NFULNL_COPY_PACKET : NFULNL_COPY_META };
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
 	struct nlmsghdr *nlh;
-	int code = nl_open(&reports->nl, NETLINK_NETFILTER, err);
+	int code;
 
-	if (code)
-		return code;
 	/* Otherwise an overrun is an error of the socket, and libuv stops polling it. */
 	(void)setsockopt(reports->nl.fd, SOL_NETLINK, NETLINK_NO_ENOBUFS, &(int){ 1 }, sizeof(int));
 	nlh = nl_batch_put(&ask, NFNL_SUBSYS_ULOG << 8 | NFULNL_MSG_CONFIG, NLM_F_ACK, &head, sizeof(head), 64);
 	mnl_attr_put(nlh, NFULA_CFG_CMD, sizeof(bind), &bind);
 	mnl_attr_put(nlh, NFULA_CFG_MODE, sizeof(mode), &mode);
 	nl_put_be32(nlh, NFULA_CFG_QTHRESH, 1); /* each at once */
-	mnl_attr_put_u16(nlh, NFULA_CFG_FLAGS, htons(NFULNL_CFG_F_CONNTRACK));
+	if (!head_size)
+		mnl_attr_put_u16(nlh, NFULA_CFG_FLAGS, htons(NFULNL_CFG_F_CONNTRACK));
 	nl_batch_end(&ask, nlh);
 	nl_apply(&reports->nl, &ask, 1, &code);
+	return code;
+}
+
+int reports_open_heads(struct reports *reports, uint32_t head_size, struct err *err)
+{
+	int code = nl_open(&reports->nl, NETLINK_NETFILTER, err);
+
+	if (code)
+		return code;
+	code = bind_group(reports, LARGE_GROUP, head_size);
+	return code ? err_set(err, code, "listen to the packet filter's log group %d: %s", LARGE_GROUP, strerror(-code)) : 0;
+}
+
+int reports_open(struct reports *reports, struct err *err)
+{
+	int code = nl_open(&reports->nl, NETLINK_NETFILTER, err);
+
+	if (code)
+		return code;
+	code = bind_group(reports, REPORT_GROUP, 0);
 	if (code == -EPERM || code == -EBUSY)
 		return err_set(err, code, "another program listens to the packet filter's log group %d", REPORT_GROUP);
 	if (code)
@@ -100,21 +121,53 @@ int reports_get(const struct nlmsghdr *nlh, struct report *ret)
 	return ret->sign < SIGN_COUNT ? 0 : -EBADMSG;
 }
 
-void reports_read(struct reports *reports, void (*each)(void *ctx, const struct report *report), void *ctx)
-{
-	struct nl_sock *nl = &reports->nl;
+struct listener {
+	void (*take)(const struct nlmsghdr *nlh, const struct listener *to); /* it calls one of the next two */
+	void (*report)(void *ctx, const struct report *report);
+	head_fn *head;
+	void *ctx;
+};
 
+static void take_report(const struct nlmsghdr *nlh, const struct listener *to)
+{
+	struct report report;
+
+	if (reports_get(nlh, &report) == 0)
+		to->report(to->ctx, &report);
+}
+
+static void take_head(const struct nlmsghdr *nlh, const struct listener *to)
+{
+	static const struct nl_rule rules[] = { [NFULA_IFINDEX_INDEV] = { 4, true, true }, [NFULA_PAYLOAD] = { 1, true, true } };
+	const struct nlattr *at[ARRAY_SIZE(rules)];
+
+	if (nlh->nlmsg_type == (NFNL_SUBSYS_ULOG << 8 | NFULNL_MSG_PACKET) &&
+	    nl_attrs_of(nlh, sizeof(struct nfgenmsg), rules, ARRAY_SIZE(rules), at) == 0)
+		to->head(to->ctx, mnl_attr_get_payload(at[NFULA_PAYLOAD]), mnl_attr_get_payload_len(at[NFULA_PAYLOAD]),
+			 ntohl(nl_u32(at[NFULA_IFINDEX_INDEV])));
+}
+
+static void read_some(struct nl_sock *nl, const struct listener *to)
+{
 	for (int i = 0; i < READ_MOST; i++) {
 		struct nl_from from = { 0 };
 		int left = (int)nl->io.recv(nl->io.ctx, nl->buf, NL_BUF_SIZE, false, &from);
-		struct report report;
 
 		if (left < 0)
 			return;
 		if (from.port || from.truncated)
 			continue;
 		for (const struct nlmsghdr *nlh = (void *)nl->buf; mnl_nlmsg_ok(nlh, left); nlh = mnl_nlmsg_next(nlh, &left))
-			if (reports_get(nlh, &report) == 0)
-				each(ctx, &report);
+			to->take(nlh, to);
 	}
+}
+
+void reports_read(struct reports *reports, void (*each)(void *ctx, const struct report *report), void *ctx)
+{
+	read_some(&reports->nl, &(struct listener){ .take = take_report, .report = each, .ctx = ctx });
+}
+
+void reports_read_heads(struct reports *reports, head_fn *each, void *ctx)
+{
+	read_some(&reports->nl, &(struct listener){ .take = take_head, .head = each, .ctx = ctx });
 }

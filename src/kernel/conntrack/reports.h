@@ -15,5 +15,10 @@ void reports_close(struct reports *reports);
 /* Does not block. Reports that were lost come again, with the next connection that fails. */
 void reports_read(struct reports *reports, void (*each)(void *ctx, const struct report *report), void *ctx);
 
+/* The same for LARGE_GROUP, whose reports are the first bytes of packets. device: the index of the one that it came in by. */
+typedef void head_fn(void *ctx, const uint8_t *head, size_t n, uint32_t device);
+MUST_CHECK int reports_open_heads(struct reports *reports, uint32_t head_size, struct err *err);
+void reports_read_heads(struct reports *reports, head_fn *each, void *ctx);
+
 /* For tests: one message. -EBADMSG. */
 MUST_CHECK int reports_get(const struct nlmsghdr *nlh, struct report *ret);

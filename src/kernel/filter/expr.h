@@ -29,7 +29,8 @@ void expr_reject(struct nlmsghdr *nlh, uint32_t type, uint8_t code); /* with a c
 
 /* The register that begins this many bytes after the start of register 1. */
 uint32_t reg_at(size_t bytes);
-#define FRAGMENT 6 /* offsets in the IPv4 header */
+#define LENGTH 2 /* offsets in the IPv4 header */
+#define FRAGMENT 6
 #define SADDR 12
 #define DADDR 16
 #define SADDR6 8

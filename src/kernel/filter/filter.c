@@ -16,6 +16,7 @@
 #include <linux/netfilter/nfnetlink.h>
 #include <string.h>
 #include <sys/syscall.h>
+#include <sys/utsname.h>
 #include <unistd.h>
 
 static int generation_row(void *ctx, const struct nlmsghdr *nlh)
@@ -137,12 +138,17 @@ uint64_t filter_count_held(struct filter *f)
 	return f->held;
 }
 
+/* Stable kernels may get the behaviour of 7.2, and then only a packet shows it. */
 bool filter_keeps_dont_fragment(struct filter *f)
 {
+	struct utsname host;
 	uint64_t packets;
 
-	if (!f->keeps_df && f->there[SET_STEERED4] && filter_read_counters(&f->nl, CHAIN_ANCHOR, &packets) == 0)
-		f->keeps_df = packets > 0;
+	if (!f->there[SET_STEERED4])
+		return false;
+	if (!f->keeps_df)
+		f->keeps_df = (uname(&host) == 0 && strverscmp(host.release, "7.2") >= 0) ||
+			      (filter_read_counters(&f->nl, CHAIN_ANCHOR, &packets) == 0 && packets > 0);
 	return f->keeps_df;
 }
 

@@ -50,5 +50,5 @@ bool filter_foreign(const struct filter *f, const struct nlmsghdr *nlh);
 
 MUST_CHECK int filter_try_second_try(struct filter *f, struct err *err); /* like filter_try(), for the rules of the second try */
 MUST_CHECK int filter_try_hooks(struct filter *f, struct err *err);      /* the same for those of hooks */
-bool filter_keeps_dont_fragment(struct filter *f); /* has the kernel refused to hide that flag of a steered packet? */
+bool filter_keeps_dont_fragment(struct filter *f); /* do we steer, on a kernel that refuses to hide that flag? */
 uint64_t filter_count_held(struct filter *f); /* refusals that were held back; it never falls */

@@ -49,6 +49,7 @@
 #define CHAIN_STEER_NEW "steer-untranslated"
 #define CHAIN_ANCHOR "to-anchor" /* its counter counts the packets that have kept "don't fragment" */
 #define CHAIN_FROM_ANCHOR "from-anchor"
+#define CHAIN_LARGE "steered-large"
 #define CHAIN_STRAYS "steered-strays"
 #define CHAIN_HIDE "hide-from-ipvs"
 #define CHAIN_STEER_AGAIN "steer-behind-ipvs"
@@ -92,6 +93,7 @@ enum when {
 	WHEN_TRACKED,         /* untracked is off */
 	WHEN_UNTRACKED,
 	WHEN_5_10,            /* before_5_10 is off */
+	WHEN_LARGE,           /* kernel_traffic.large has lengths */
 	WHEN_PODS_KNOWN,      /* masquerade_all, or we can tell pods of the rule's family from other clients */
 };
 

@@ -27,6 +27,7 @@
 /* The connection's server is the steered key itself: IPVS has not given it a backend. nft loads a
  * saved rule with ports of conntrack only if it names a protocol, so each protocol has its row. */
 #define UNTRANSLATED SERVED_BY(SET_STEERED)
+#define REPORT_LARGE PER_SECOND(100), STEP(STEP_REPORT_HEAD)
 
 const struct filter_rule filter_steering[] = {
 	/* ---- Packets of pods and other machines */
@@ -67,16 +68,25 @@ const struct filter_rule filter_steering[] = {
 
 	/* For the same reason IPVS cannot say that an IPv4 packet is too large for its route. It must
 	 * fragment it, so "don't fragment" is hidden from it until CHAIN_STEER_OUT (rules.c).
-	 * Linux 7.2 skips that change, and the counter shows it. The top of this file says why the address
-	 * is not put on a device instead. */
+	 * That loses no packet, and needs no daemon. Linux 7.2 skips the change, and the counter shows it:
+	 * there CHAIN_LARGE helps. The top of this file says why the address is not put on a device instead. */
 	{ CHAIN_ANCHOR, "", { V6, TO_ANCHOR(DESTINATION), ACCEPT }, 0 },
 	{ CHAIN_ANCHOR, "", { V4, TO_ANCHOR(DESTINATION), ICMP, ACCEPT }, 0 },
 	{ CHAIN_ANCHOR, "hide don't fragment", { V4, NUMBER(STEP_SWAP_FLAGS, IP_DF), ACCEPT }, 0 },
 	{ CHAIN_ANCHOR, "kept don't fragment", { V4, NUMBER(STEP_HAS_FLAG, IP_DF), STEP(STEP_COUNT) }, 0 },
 
 	/* After routing. */
+	{ CHAIN_FROM_ANCHOR, "", { V4, STEP(STEP_LARGE), NUMBER(STEP_HAS_FLAG, IP_DF), GOTO(CHAIN_LARGE) }, WHEN_LARGE },
 	{ CHAIN_FROM_ANCHOR, "", { BOTH, ORIGINAL, FROM_ANCHOR(DESTINATION), RETURN }, 0 },
 	{ CHAIN_FROM_ANCHOR, "a backend began", { BOTH, STEP(STEP_REPLY_FROM_ANCHOR) }, 0 },
+
+	/* IPVS may drop these, so the daemon sends the error (daemon/mtu_errors.c). No rule can tell offloaded
+	 * segments from single ones, so TCP must not use up the reports of the others. */
+	{ CHAIN_LARGE, "", { V4, ORIGINAL, FROM_ANCHOR(DESTINATION) }, WHEN_LARGE },
+	{ CHAIN_LARGE, "a backend began", { V4, REPLY, STEP(STEP_REPLY_FROM_ANCHOR) }, WHEN_LARGE },
+	{ CHAIN_LARGE, "", { TCP, REPORT_LARGE }, WHEN_LARGE },
+	{ CHAIN_LARGE, "", { UDP, REPORT_LARGE }, WHEN_LARGE },
+	{ CHAIN_LARGE, "", { SCTP, REPORT_LARGE }, WHEN_LARGE },
 
 	/* No port of the node may get what IPVS leaves, and its TCP could not reset it. */
 	{ CHAIN_STRAYS, "", { TCP, RESET }, 0 },

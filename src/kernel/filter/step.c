@@ -8,6 +8,7 @@
 #include <arpa/inet.h>
 #include <assert.h>
 #include <linux/icmp.h>
+#include <linux/if_packet.h>
 #include <linux/netfilter/nf_nat.h>
 #include <linux/netfilter/nf_tables.h>
 #include <string.h>
@@ -257,6 +258,17 @@ static void step_swap_flags(struct nlmsghdr *nlh, uint16_t flag)
 	expr_set_header(nlh, false, FRAGMENT, 2);
 }
 
+static void step_large(struct nlmsghdr *nlh, struct lengths large)
+{
+	const uint16_t above_be = htons(large.above), up_to_be = htons(large.up_to);
+
+	expr_payload(nlh, NFT_PAYLOAD_NETWORK_HEADER, LENGTH, 2, NFT_REG_1);
+	expr_cmp(nlh, NFT_CMP_GT, &above_be, 2);
+	expr_payload(nlh, NFT_PAYLOAD_NETWORK_HEADER, LENGTH, 2, NFT_REG_1);
+	expr_cmp(nlh, NFT_CMP_LTE, &up_to_be, 2);
+	step_meta(nlh, NFT_META_PKTTYPE, PACKET_HOST);
+}
+
 void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct rule_variant *variant)
 {
 	const struct kernel_traffic *traffic = variant->traffic;
@@ -315,6 +327,12 @@ void filter_put_step(struct nlmsghdr *nlh, const struct step *step, const struct
 		return;
 	case STEP_COUNT:
 		expr_counter(nlh);
+		return;
+	case STEP_LARGE:
+		step_large(nlh, traffic->large);
+		return;
+	case STEP_REPORT_HEAD:
+		expr_log(nlh, LARGE_GROUP, "large");
 		return;
 	case STEP_SWAP_FLAGS:
 		step_swap_flags(nlh, (uint16_t)step->number);

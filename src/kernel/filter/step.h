@@ -74,6 +74,8 @@ enum step_kind {
 	STEP_HAS_FLAG,    /* IPv4 has only this one of IP_DF and IP_RF */
 	STEP_SWAP_FLAGS,  /* the same, and it gets the other instead */
 	STEP_COUNT,
+	STEP_LARGE,       /* IPv4 of a length in kernel_traffic.large, and no broadcast of the link */
+	STEP_REPORT_HEAD, /* tell sluice the packet's first bytes */
 	STEP_TO_HOOK_PORT,
 	STEP_REDIRECT,         /* to this port of the node's loopback address */
 	STEP_MASQUERADE,       /* from a port that the kernel chooses: a low one stays low */

@@ -9,6 +9,8 @@
 #include <string.h>
 #include <sys/ioctl.h>
 
+#define JUMBO_MTU 9216
+
 struct reading {
 	uint32_t mtu, device;
 };
@@ -31,8 +33,9 @@ static int route_row(void *ctx, const struct nlmsghdr *nlh)
 }
 
 /* Any socket serves for these requests. */
-static uint32_t device_mtu(int fd, uint32_t index)
+uint32_t device_mtu(const struct nl_sock *nl, uint32_t index)
 {
+	const int fd = nl->fd;
 	struct ifreq device = { .ifr_ifindex = (int)index };
 
 	return ioctl(fd, SIOCGIFNAME, &device) == 0 && ioctl(fd, SIOCGIFMTU, &device) == 0 ? (uint32_t)device.ifr_mtu : 0;
@@ -44,5 +47,21 @@ uint32_t route_mtu(struct nl_sock *nl, const struct ip *to)
 
 	if (!route_lookup(nl, to, route_row, &route))
 		return 0;
-	return route.mtu ? route.mtu : device_mtu(nl->fd, route.device);
+	return route.mtu ? route.mtu : device_mtu(nl, route.device);
+}
+
+uint32_t widest_device_mtu(const struct nl_sock *nl)
+{
+	struct if_nameindex *all = if_nameindex();
+	uint32_t widest = 0;
+
+	for (const struct if_nameindex *device = all; device && device->if_index; device++) {
+		const uint32_t mtu = device_mtu(nl, device->if_index);
+
+		if (mtu > widest && mtu <= JUMBO_MTU)
+			widest = mtu;
+	}
+	if (all)
+		if_freenameindex(all);
+	return widest;
 }

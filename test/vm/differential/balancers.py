@@ -29,7 +29,7 @@ OWNED = both("198.18.0.50", "2001:db8:7::50")  # the router has it, and serves p
 CLUSTER_IP, ANCHOR = both("10.96.0.50", "2001:db8:5::50"), both("192.0.0.83", "100::83")
 NODE_PORT, INSIDE = 30050, ("pod", "node")
 EVERYWHERE = [(client, address) for client in ("outside", *INSIDE) for address in ROUTED.values()]
-IP_MTU = 14
+IP_MTU_DISCOVER, IP_PMTUDISC_PROBE, IP_MTU, UDP_SEGMENT = 10, 3, 14, 103
 
 
 def word(error):
@@ -201,36 +201,90 @@ def source_ranges_hold(w):
     w.expect_calls("silence", ["outside"], ROUTED)
 
 
-def status_names_the_loss_of_large_requests(w):
-    """Where the kernel has it. A router beyond the node reports its MTU, as for any address."""
-    w.begin()
-    w.expect_calls("there", ["pod"], ROUTED)
-    time.sleep(3)
-    assert "this kernel drops" not in w.sluice.says("status"), "a warning without a narrow route"
+def learnt_mtu(s):
+    return s.getsockopt(socket.IPPROTO_IP, IP_MTU)
+
+
+def large_requests_arrive(w):
+    """A router beyond the node reports its MTU, as for any address. A kernel that lets IPVS fragment loses nothing."""
+    w.begin("--ipvs-sync-period 3s")
     with w.connect("pod", ROUTED[4]) as s:
-        expect((ask(s, bytes(20000) + b"?"), s.getsockopt(socket.IPPROTO_IP, IP_MTU)), ("there", 1300), "answer and MTU")
+        expect((ask(s, bytes(20000) + b"?"), learnt_mtu(s)), ("there", 1300), "answer and MTU")
     w.narrow_route()
+    time.sleep(5)
+    first, mtu = ("EMSGSIZE", 1280) if differences.keeps_dont_fragment() else ("there", None)
+    for client, is_open in itertools.product(("pod", "outside"), (False, True)):
+        w.forget_mtus([client])
+        with w.connect(client, ROUTED[4], 80, "udp") as s:
+            size, before = min(learnt_mtu(s), 1300) - 28, learnt_mtu(s)
+            if is_open:
+                expect(ask(s), "there", "a small datagram")
+            expect([ask(s, bytes(size)) for _ in range(2)], [first, "there"], f"large datagrams of {client}")
+            expect(learnt_mtu(s), mtu or before, "the MTU")
+        w.forget_mtus([client])
+        with w.connect(client, ROUTED[4]) as s:
+            expect(ask(s, bytes(20000) + b"?"), "there", f"TCP of {client}")
+    expect(w.problems(), [], "problems")
+    assert "drift" not in w.sluice.log(), w.sluice.log()
+
+
+def only_lost_packets_get_an_error(w):
+    """One backend has a narrow route. The node's own has none, and offloaded segments fit."""
+    w.narrow_route()
+    w.begin()
+    with w.connect("pod", ROUTED[4], 80, "udp") as s:
+        before = learnt_mtu(s)
+        s.setsockopt(socket.IPPROTO_UDP, UDP_SEGMENT, 1000)
+        expect((ask(s, bytes(4000)), learnt_mtu(s)), ("there", before), "offloaded datagrams")
+    pods = [rig.endpoint(ADDRESS[name][4]) for name in ("there", "here")]
+    w.api.put(rig.slice_object("web", rig.named_ports(PROTOCOLS, TARGET_PORT), pods, 4, "-4"))
+    time.sleep(2)
+    answers = set()
+    for _ in range(4):
+        w.forget_mtus(["pod"])
+        with w.connect("pod", ROUTED[4], 80, "udp") as s:
+            answers.add((ask(s, bytes(1270)), time.sleep(0.1) or learnt_mtu(s)))
+    expect(answers, {("here", before), ("EMSGSIZE", 1280) if differences.keeps_dont_fragment() else ("there", before)}, "answers")
+
+
+def errors_have_a_limited_rate(w):
+    w.narrow_route()
+    w.begin()
+    with w.connect("pod", ROUTED[4], 80, "udp") as s:
+        s.setsockopt(socket.IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_PROBE)
+        errors, began = 0, time.monotonic()
+        for _ in range(1000):
+            s.send(bytes(1270))
+            time.sleep(0.004)
+            errors += s.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR) == errno.EMSGSIZE
+    assert errors <= 100 * (time.monotonic() - began + 1) and (errors > 100) == differences.keeps_dont_fragment(), errors
+
+
+def status_names_the_loss_of_large_requests(w):
+    """Where the kernel has it, and sluice may not send the error."""
+    w.narrow_route()
+    w.publish()
     for options, is_lost in ("", differences.keeps_dont_fragment()), ("--bind-load-balancers", False):
-        w.launch(options)
+        w.sluice.stop()
+        w.sluice.start(f"{w.api.options} {network.OPTIONS} {options}", before=["setpriv", "--bounding-set", "-net_raw"])
         time.sleep(5)
         w.forget_mtus(["pod"])
-        for protocol, size in ("udp", 1400), ("tcp", 20000):
-            with w.connect("pod", ROUTED[4], 80, protocol) as s:
-                expect([ask(s, bytes(size) + b"?") for _ in range(3)][-1], "silence" if is_lost else "there", protocol)
-        expect("this kernel drops" in w.sluice.says("status"), is_lost, "the warning")
+        with w.connect("pod", ROUTED[4], 80, "udp") as s:
+            expect([ask(s, bytes(1400)) for _ in range(3)][-1], "silence" if is_lost else "there", "large datagrams")
+        expect("CAP_NET_RAW" in w.sluice.says("status"), is_lost, "the warning")
 
 
 def a_backend_speaks_first_after_conntrack_has_forgotten(w):
     """conntrack then takes the client's packets, and errors about the backend's, for replies."""
+    w.ip("node", ["route replace %s dev to-here mtu lock 1280" % ADDRESS["here"][4]])
     w.begin(backend=None)
     for family in FAMILIES:
         w.api.put(rig.slice_object("web", rig.named_ports(["udp"], 5060), [rig.endpoint(ADDRESS["here"][family], "node")],
                                    family, "-%d" % family))
     w.api.put(rig.service_object("web", CLUSTER_IP.values(), rig.named_ports(["udp"], 80, nodePort=NODE_PORT), ROUTED.values(),
                                  type="LoadBalancer", externalTrafficPolicy="Local"))
-    w.ip("node", ["route replace %s dev to-here mtu lock 1280" % ADDRESS["here"][4]])
-    time.sleep(1)
-    for family, size in (4, 1000 if differences.keeps_dont_fragment() else 1270), (6, 1000):
+    time.sleep(3)
+    for family, size in (4, 1270), (6, 1000):
         with w.open("here", ROUTED[family], "udp") as server, w.connect("outside", ROUTED[family], 80, "udp") as client:
             server.bind((ADDRESS["here"][family], 5060))
             server.settimeout(2)
@@ -238,7 +292,10 @@ def a_backend_speaks_first_after_conntrack_has_forgotten(w):
             server.connect(server.recvfrom(9)[1])
             run("conntrack -F")
             server.send(b"!")
-            client.send(client.recv(9) * size)
+            expect(client.recv(9), b"!", "the backend's word")
+            if family == 4 and differences.keeps_dont_fragment():
+                expect(ask(client, bytes(size)), "EMSGSIZE", "the first large answer")
+            client.send(bytes(size))
             expect(len(server.recv(2000)), size, "the client's answer")
             client.close()
             expect(ask(server), "ECONNREFUSED", "the error about a closed port")
@@ -514,6 +571,7 @@ def the_end_of_steering_keeps_the_table(w):
 CASES = rig.by_name(
     the_rest_of_the_address_is_its_owners, a_backend_in_the_nodes_network_is_reached, a_backend_may_have_such_an_address,
     without_backends_a_port_refuses, source_ranges_hold, status_names_the_loss_of_large_requests,
+    large_requests_arrive, only_lost_packets_get_an_error, errors_have_a_limited_rate,
     a_backend_speaks_first_after_conntrack_has_forgotten, the_owner_may_speak_first_from_the_port,
     flows_that_began_in_a_gap_recover, packets_without_an_entry_in_conntrack, connections_stay_where_they_began,
     clients_that_are_cut_get_a_reset, keepalives_tell_a_dead_backend_from_an_idle_one, no_port_of_the_node_opens,

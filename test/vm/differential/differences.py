@@ -88,8 +88,8 @@ SHARED = {
 }
 TABLES = {"How sluice differs from kube-proxy": FROM_KUBE_PROXY, "Limits of both": SHARED}
 
-# What else switch.py may lose, with one oracle and set-up. status: what `sluice status` says then. applies: on this kernel.
-Change = collections.namedtuple("Change", "oracle setup excuses status applies", defaults=[None, lambda: True])
+# What else switch.py may lose, with one oracle and set-up. status: what `sluice status` says then.
+Change = collections.namedtuple("Change", "oracle setup excuses status", defaults=[None])
 
 
 def keeps_dont_fragment():
@@ -102,7 +102,6 @@ def is_ipv4_balancer(case):
 
 CHANGES = {
     "Firewall for local addresses": Change("nftables", "ufw", is_ipv4_balancer, "is not local"),
-    "Large IPv4 request": Change("nftables", "overlay", is_ipv4_balancer, "does not tell", keeps_dont_fragment),
     "Host port": Change("ipvs", "plain", lambda c: c.talk is habits.nat_rule and c.detail[1] == -100),
     "The node as a client": Change(
         "ipvs", "plain", lambda c: c.talk is habits.seen and (c.client, c.way) == ("node", "balancer-local")),
@@ -113,7 +112,7 @@ CHANGES = {
 
 
 def changes(oracle, setup):
-    return {title: row for title, row in CHANGES.items() if (row.oracle, row.setup) == (oracle, setup) and row.applies()}
+    return {title: row for title, row in CHANGES.items() if (row.oracle, row.setup) == (oracle, setup)}
 
 
 def is_excused(case, *tables):
