@@ -68,6 +68,7 @@ foreach name, script : {
   'vm_standby': 'standby.py',
   'vm_switch': 'differential/switch.py',
   'vm_tcp_text': 'tcp_text.py',
+  'vm_tutorial': 'tutorial.py',
   'vm_verdicts': 'waits/verdicts.py',
   'vm_waiting': 'plugins/waiting.py',
   'vm_worlds': 'worlds/worlds.py',
