@@ -52,12 +52,6 @@ and run the command again.
 *--ipvs-device* _NAME_
 	Dummy device to clean up if no journal names one (default *kube-ipvs0*).
 
-*--run-dir* _DIR_
-	Run directory of the daemon (default _/run/sluice_).
-
-*-h*, *--help*
-	Show a summary.
-
 # RETURNING TO KUBE-PROXY
 
 Stop sluice, start kube-proxy, then run *sluice cleanup --hand-over*. In IPVS mode, it removes only what kube-proxy cannot take over:
@@ -80,9 +74,7 @@ the others is ready, restart kube-proxy.
 In iptables and nftables mode, kube-proxy takes over nothing. The command gives the new connections to kube-proxy's rules, and removes
 each virtual server and address that has no connection. While others stay, the exit status is 1: run it again later, or use *--wait*.
 The run that finds no connection removes the rest; the sysctls stay. IPVS counts a closed connection for two more minutes. UDP flows
-are moved to kube-proxy by the second run. In nftables mode, kube-proxy itself flushes IPVS when it starts, which cuts the connections,
-unless its environment has *MODPROBE_OPTIONS=--dirname=/nonexistent*. In both modes, a new connection can be cut if it reuses the
-client port of a closed one that IPVS still counts (*docs/migration.md*).
+are moved to kube-proxy by the second run. *docs/migration.md* says which connections these modes can cut, and how to avoid it.
 
 # EXIT STATUS
 

@@ -17,11 +17,6 @@ The scripts also complete the names and addresses of Services and backends. They
 which reads the journal in _/run/sluice_ and the kernel's table. Names of Services need root. Only the first 50,000 real
 servers are read, because the kernel takes quadratic time to list them.
 
-# OPTIONS
-
-*-h*, *--help*
-	Show a summary.
-
 # SEE ALSO
 
 *sluice*(8)

@@ -27,9 +27,6 @@ All of *sluice-run*(8), and
 *-o*, *--output* _FORMAT_
 	*table*, or *json* for scripts.
 
-*-h*, *--help*
-	Show a summary.
-
 # EXIT STATUS
 
 *0*  done++

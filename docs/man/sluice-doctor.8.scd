@@ -42,14 +42,8 @@ Each line begins with its level:
 *--bind-mode* *address*|*route*|*vrrp*
 	As for *sluice run*; not needed while sluice runs. With *vrrp*, ARP is not checked.
 
-*--run-dir* _DIR_
-	Run directory of the daemon (default _/run/sluice_).
-
 *-o*, *--output* _FORMAT_
 	*table*, or *json* for scripts.
-
-*-h*, *--help*
-	Show a summary.
 
 # CHECKS
 
@@ -104,8 +98,7 @@ Each line begins with its level:
 
 *a director before the move*
 	While another program serves IPVS outside a cluster: all that will change with sluice, as listed in *docs/directors.md*.
-	Above all, each masquerade or SNAT rule that will begin to match the clients of NAT. Rules do not count if they need a mark,
-	or are only for the servers' own network or for this machine's containers.
+	A masquerade rule does not count if it needs a mark, or is only for the servers' own network or this machine's containers.
 
 *ip rule*
 	A rule of policy routing by device or source that IPVS would need to reach a backend, or that precedes the table _local_.

@@ -29,9 +29,7 @@ that gets the address. *sluice-drains*(8) lists all operator drains.
 It affects this node only. Run the command on each node that sends traffic to the backend.
 
 Without *--force*, the command refuses an unknown backend, and the last backend in service of a virtual server, unless a
-backup can take over. Backends of protocols that do not drain (UDP and SCTP, see *--drain-protocols* and *sluice/drain-udp* in
-*sluice-run*(8)) are deleted at once here too: UDP flows move to another backend, and SCTP associations are cut. The command
-says how many.
+backup can take over. UDP and SCTP backends do not drain by default: see *docs/drain.md*.
 
 Another backend may have just stopped, so the command first probes those that would remain, if there are at most 12: with the
 Service's health check (for *https*, only its SYN; without its text), or else for TCP with a SYN. It refuses if this backend passes
@@ -58,12 +56,6 @@ and all others fail. Without a health check only a refusal counts, because a pol
 *--force*
 	Drain the backend even if it is the last one that works, so that new connections to its Service are refused. Also accept a backend
 	that no Service has yet.
-
-*--run-dir* _DIR_
-	Run directory of the daemon to talk to (default _/run/sluice_).
-
-*-h*, *--help*
-	Show a summary.
 
 # EXIT STATUS
 

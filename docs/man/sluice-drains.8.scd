@@ -19,7 +19,7 @@ A terminal that is too narrow gets fewer columns, first without POLL and VIRTUAL
 	Connections that are known to be open or half-closed, and UDP flows.
 
 *ACTIVE*, *INACTIVE*
-	The kernel's counts, which include closed connections: now, and in brackets when the drain began.
+	The kernel's counts, which include closed connections (*docs/drain.md*): now, and in brackets when the drain began.
 
 *LIMIT*
 	Time until the server is deleted anyway.
@@ -69,18 +69,6 @@ in brackets:
 *deleted by another program* (lost)
 	It vanished from the kernel.
 
-# WHAT THE KERNEL COUNTS
-
-The kernel counts a TCP connection for 120 more seconds after an orderly close, 10 after a
-reset, and 60 to 120 after one side has closed it. It forgets a connection that was idle for *--ipvs-tcp-timeout* (*sluice-run*(8)),
-even if both ends still have it.
-
-A client that disappeared without closing its connection can hold a drain for that long. A pod that disappeared that way is
-found *dead*.
-
-UDP and SCTP servers are deleted at once, unless *--drain-protocols* of *sluice-run*(8) includes them. UDP flows move
-to another backend, and SCTP associations are cut. The row of an operator drain says how many.
-
 # OPTIONS
 
 *-w*, *--watch*
@@ -104,12 +92,6 @@ to another backend, and SCTP associations are cut. The row of an operator drain 
 	*ipvsadm -L --timeout* shows. UDP and SCTP connections have no such time.
 	For this, the kernel has to search all connections in conntrack. So sluice checks only the 32 oldest drains (of the given Service),
 	and stops after half a second.
-
-*--run-dir* _DIR_
-	Run directory of the daemon to talk to (default _/run/sluice_).
-
-*-h*, *--help*
-	Show a summary.
 
 # JSON
 

@@ -43,9 +43,6 @@ Nothing is changed. To serve the address, write the output to a file in the dire
 *--tunnel-checksum* *nocsum*|*csum*|*remcsum*
 	The tunnel's checksum (default *nocsum*).
 
-*-h*, *--help*
-	Show a summary.
-
 # EXAMPLES
 
 	sluice example 10.96.0.10:80 10.1.0.5:8080 10.1.0.6:8080 >/etc/sluice/web.yaml++

@@ -114,9 +114,6 @@ clients of a virtual server with NAT, because servers then no longer see them. I
 	Instead, print keepalived's configuration without virtual servers, their groups, *lvs_sync_daemon* and *lvs_flush*. Where
 	included files have those, their rest replaces the *include*. Fails on macros like *~SEQ*, and on a missing brace.
 
-*-h*, *--help*
-	Show a summary.
-
 # EXAMPLE
 
 	sluice export >/etc/sluice/lvs.yaml++

@@ -33,12 +33,6 @@ of the node loses all, because _/run_ is in memory.
 *-o*, *--output* _FORMAT_
 	*table*, or *json* for scripts.
 
-*--run-dir* _DIR_
-	Run directory of the daemon to talk to (default _/run/sluice_).
-
-*-h*, *--help*
-	Show a summary.
-
 # JSON
 
 *records*: list of {time, ageSeconds, text, originTime}; originTime is the control plane's time of the change that caused it, or

@@ -54,9 +54,6 @@ It also has these options:
 *-o*, *--output* _FORMAT_
 	*table*, or *json* for scripts.
 
-*-h*, *--help*
-	Show a summary.
-
 # OPERATIONS
 
 JSON and the log name them as follows. They are done in this order:

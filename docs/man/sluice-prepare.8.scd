@@ -23,11 +23,6 @@ you start *sluice run* yourself as root, outside a container, and nothing else l
 
 A failure is only a warning, with exit code 0, so that it never keeps sluice from starting.
 
-# OPTIONS
-
-*-h*, *--help*
-	Show a summary.
-
 # SEE ALSO
 
 *sluice*(8), *modprobe.d*(5)

@@ -23,9 +23,6 @@ reason of a failure, which the kubelet copies into an Event of the pod.
 
 # OPTIONS
 
-*--run-dir* _DIR_
-	Run directory of the daemon to talk to (default _/run/sluice_).
-
 *-o*, *--output* *text*|*json*
 	*json* also prints the _state_: *serving*, *not-serving* or *watching*; for an address or *dns*, *connected* or *failed*. A sluice that
 	watches adds its _reason_, the state of its _ownership_, kube-proxy's _port_ in _proxy_ (whose _pid_ and _command_ are empty),
@@ -34,9 +31,6 @@ reason of a failure, which the kubelet copies into an Event of the pod.
 
 *--timeout* _TIME_
 	Keep asking until the answer is yes, for at most this long, as after a start. Only the last failure is printed.
-
-*-h*, *--help*
-	Show a summary.
 
 # EXIT STATUS
 

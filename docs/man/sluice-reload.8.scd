@@ -17,14 +17,6 @@ cluster, the command does not wait for the new lists.
 sluice notices changed files by itself. Use this command to learn the result in a script, or to confirm that files which
 vanished at once are deleted. *systemctl reload sluice* runs it.
 
-# OPTIONS
-
-*--run-dir* _DIR_
-	Run directory of the daemon to talk to (default _/run/sluice_).
-
-*-h*, *--help*
-	Show a summary.
-
 # EXIT STATUS
 
 *0*: all files are in use. *1*: a file has a mistake, the source cannot be read, or sluice does not run. *3*: sluice still reads

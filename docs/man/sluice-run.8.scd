@@ -15,18 +15,8 @@ Reads Services and EndpointSlices, configures the kernel accordingly, and follow
 needs root (CAP_NET_ADMIN in the initial user namespace) and a kernel with ip_vs and nf_tables. If something is missing, it
 says what, and exits with status 1.
 
-Each port of a Service gets a virtual server at each of its addresses: cluster IPs, external IPs, addresses of load
-balancers and, for node ports, the addresses of the node. An address that the node does not have is bound to the device
-*kube-ipvs0*, or made local by a route (*--bind-mode*). The nf_tables table *inet sluice* protects it from the start: new
-connections to a port that is not served are refused. So are connections to a Service without ready endpoints.
-*docs/services.md* says which client reaches which endpoints, and with which source address.
-
-In a cluster, sluice takes only the Service's ports at a load balancer's address, unless *--bind-load-balancers* is on.
-An external IP that belongs to another
-node, a gateway, the API server or a DNS server of this node is not served, because this node could no longer reach its owner. The log
-and *sluice status* name such addresses.
-
-A backend that leaves its Service drains: see *docs/drain.md*.
+Each port of a Service gets a virtual server at each of its addresses. *docs/services.md* says which addresses are served, which
+client reaches which backends, and with which source address. A backend that leaves its Service drains: see *docs/drain.md*.
 
 A Service with a *healthCheckNodePort* answers load balancers there by HTTP, on any path: 200 if this node has ready endpoints
 of it, else 503. It listens at the addresses of node ports, and at the Service's load balancer addresses that are local.
@@ -34,9 +24,7 @@ IPv4 and IPv6 are counted separately. The answer changes after the kernel has ch
 kernel has been out of date for a minute, or for two sync periods if that is longer.
 
 While the API server is away, sluice keeps everything as it is and goes on with its drains. *sluice status* says how long it has
-been away. Problems of a Service (an address that is not served, a conflict, a missing scheduler, a health check port in use)
-are also posted as Events, so *kubectl describe service* shows them. A Service without usable endpoints looks the same on all
-nodes, so only three of the nodes that have endpoints post that, after it has lasted for a sync period.
+been away.
 
 Nothing is changed before all Services have been read once. If an object cannot be read at the start, its Service keeps what it
 had before, until the object can be read; an unreadable EndpointSlice keeps only its backends. Other Services are not affected,
@@ -55,21 +43,9 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--manifests* _DIR_|_FILE_
 	Read one _FILE_ of any name, but no pipe, or all files below _DIR_ that end in .yaml, .yml or .json, and follow their changes:
-	Service (v1), EndpointSlice
-	(discovery.k8s.io/v1 and v1beta1), Endpoints (v1) and Node (v1). A file may have several documents, and lists. Below _DIR_, names that
-	start with a dot are skipped; links are followed. Objects of other kinds and files of other programs do not matter.
-	As with kubectl, YAML may have merge keys (_<<_), _yes_ and _no_, and octal numbers with a leading 0. A file is UTF-8, or UTF-16
-	with a byte order mark.
-	A document that does not parse, or an invalid object, is reported with its line, and what it defined before stays in force,
-	unless it is a Service that is too large.
-	This includes a Service or EndpointSlice whose kind, apiVersion or label is wrong after an edit; to withdraw it, delete it
-	from the file. It also includes a file that has 0 bytes now; delete it, or leave a comment in it.
-	A file that another process has open for writing is read when it is closed.
-	If all files vanish at once, or _DIR_ is another directory with other objects, it may not be mounted: everything stays in force
-	until the files are back, or until SIGHUP confirms that they are deleted. If _DIR_ has no manifest at a start, nothing that
-	was served before is withdrawn, in the same way.
-	If several files define an object, the file that had it first keeps it, and the log names the others. After a start that is the
-	one with the shortest path, so _web.yaml_ comes before _web-old.yaml_.
+	Service (v1), EndpointSlice (discovery.k8s.io/v1 and v1beta1), Endpoints (v1) and Node (v1). A file may have several
+	documents, and lists. Objects of other kinds do not matter. *docs/manifests.md* says how files are read, and what happens
+	after a mistake or a deletion.
 
 *--kubeconfig* _FILE_
 	Read Services, EndpointSlices and Nodes from the API server in _FILE_'s current context, and follow their changes.
@@ -108,9 +84,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--ipvs-scheduler* _NAME_
 	Scheduler for Services without the annotation *sluice/scheduler* (default *rr*). A change keeps open connections, but the
-	kernel refuses new ones for some milliseconds while it changes a virtual server. With *sh* and *mh*, draining backends are
-	skipped, so no client is refused. With *dh*, one backend gets all clients of an address, and they are refused while it
-	drains: use *sh* or *mh* instead. With *sed* and *nq*, one backend gets all UDP flows, so give those only to TCP Services.
+	kernel refuses new ones for some milliseconds while it changes a virtual server. See *docs/weights.md*.
 
 *--ipvs-device* _NAME_
 	Dummy device for the service addresses (default *kube-ipvs0*). It is created if it is missing. To change the name on a node
@@ -119,9 +93,9 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	node has a device of Calico, a device with another name stays empty: sluice uses routes on *kube-ipvs0*, and logs that.
 
 *--bind-mode* *address*|*route*|*vrrp*
-	How service addresses become local: as addresses of that device (default *address*), or by one route each. Adding a route
-	takes the same short time however many there are. With routes, the node's own connections to Services have the node's
-	address as source, and the device stays, empty. You can change the mode at any start, and no connection is affected. See *docs/services.md*.
+	How service addresses become local: as addresses of that device (default *address*), or by one route each, which is faster
+	with thousands of Services. With routes, the node's own connections to Services have the node's address as source. You can
+	change the mode at any start, and no connection is affected. See *docs/services.md*.
 	With *vrrp*, sluice binds no address: keepalived moves them between directors, and a director without one is its
 	standby. A change to *vrrp* removes the addresses that sluice has bound. See *docs/directors.md*.
 
@@ -262,9 +236,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--drain-sessions* *move*|*keep*
 	What a client with session affinity does when its backend drains. *move* (default): its next connection goes to another backend.
-	*keep*: it stays, and holds the drain and all waits until its affinity expires, or until a limit. A backend with such clients is
-	then deleted if it fails its health check, or in a cluster if it no longer serves. That moves them, and cuts its connections.
-	See *docs/drain.md*.
+	*keep*: it stays, and holds the drain and all waits. Read *docs/drain.md* first, because a failed health check then cuts connections.
 
 *--notify-clients* *on*|*off*
 	Send TCP segments that reset the clients of cut connections, test the idle connections of withdrawn backends, and end those of
@@ -300,10 +272,8 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	Log lines as text with key=value (the default), or as JSON objects with _ts_, _level_ and _msg_.
 
 *--serve* *always*|*if-given*|*if-alone*
-	With *if-given*, as the chart sets it, sluice only watches while the node is kube-proxy's: it opens no port and changes nothing.
-	If kube-proxy writes rules, or the Node gets the label *sluice/back*, sluice hands the node over, provided that kube-proxy works.
-	*if-alone* also takes a node whose kube-proxy has stopped, without the label *sluice/serve=yes*.
-	*docs/kubernetes.md* has the rules. The default is *always*.
+	With *if-given*, as the chart sets it, sluice only watches while the node is kube-proxy's; *docs/kubernetes.md* has the rules.
+	*if-alone* also takes a node whose kube-proxy has stopped, without the label *sluice/serve=yes*. The default is *always*.
 
 *--init-only*
 	Load the modules, set sysctls and IPVS timeouts, and exit: for an init container that has more rights than the main one. Needs no
@@ -344,9 +314,6 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 *-v* _N_
 	Log verbosity. 4: debug lines, and each operation even if more than 1,000 are made at once. 5: also every check of every drain
 	with its counts.
-
-*-h*, *--help*
-	Show a summary.
 
 # KUBE-PROXY'S OPTIONS AND FILE
 

@@ -105,12 +105,6 @@ page use the same words.
 *--no-headers*
 	Print table rows only.
 
-*--run-dir* _DIR_
-	Run directory of the daemon to talk to (default _/run/sluice_).
-
-*-h*, *--help*
-	Show a summary.
-
 # JSON
 
 *virtualServers*: list of {address, port, firewallMark, protocol, scheduler, persistenceTimeoutSeconds, service, portName, state,

@@ -52,9 +52,6 @@ root.
 *--run-dir* _DIR_
 	Run directory of sluice, with the names of Services (default _/run/sluice_).
 
-*-h*, *--help*
-	Show a summary.
-
 # JSON
 
 *traffic*: list of {virtualServer, realServer, service, perSecond, total}; realServer is null for all of them together. *perSecond* and

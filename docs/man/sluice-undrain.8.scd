@@ -39,12 +39,6 @@ drain has ended. The command then waits for it to recover; at the timeout, it sa
 *--service* _NAMESPACE/NAME_
 	Only the drain for this Service.
 
-*--run-dir* _DIR_
-	Run directory of the daemon to talk to (default _/run/sluice_).
-
-*-h*, *--help*
-	Show a summary.
-
 # EXIT STATUS
 
 *0*  done++

@@ -13,9 +13,6 @@ sluice-version - print the version
 *-o*, *--output* _FORMAT_
 	*text*, or *json* for scripts.
 
-*-h*, *--help*
-	Show a summary.
-
 # SEE ALSO
 
 *sluice*(8)

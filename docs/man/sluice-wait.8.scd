@@ -39,12 +39,6 @@ have ended since sluice started.
 *--service* _NAMESPACE/NAME_
 	Only for this Service. The default is for all.
 
-*--run-dir* _DIR_
-	Run directory of the daemon to talk to (default _/run/sluice_).
-
-*-h*, *--help*
-	Show a summary.
-
 # EXIT STATUS
 
 *0*  quiet or drained, as asked++

@@ -64,12 +64,6 @@ clients. With *--from*, rules for clients' addresses are followed too.
 *-o*, *--output* _FORMAT_
 	*table*, or *json* for scripts.
 
-*--run-dir* _DIR_
-	Run directory of the daemon to talk to (default _/run/sluice_).
-
-*-h*, *--help*
-	Show a summary.
-
 # JSON
 
 *ways*: list of {to, service, portName, steps, end, why, advice, remoteBackends}; steps is a list of {at, text}. remoteBackends are those in

@@ -71,9 +71,15 @@ no connection on it.
 *sluice-version*(8)
 	print the version
 
-*sluice* alone lists the commands. *sluice help* _COMMAND_ and *sluice* _COMMAND_ *--help* show a summary of a command.
+*sluice* alone lists the commands. Where a command takes _NAMESPACE/NAME_, the name alone will do if only one namespace has such a Service.
 
-Where a command takes _NAMESPACE/NAME_, the name alone will do if only one namespace has such a Service.
+# COMMON OPTIONS
+
+*--run-dir* _DIR_
+	For each command that talks to the daemon or reads its journal: its run directory (default _/run/sluice_).
+
+*-h*, *--help*
+	Show a summary of the command, as *sluice help* _COMMAND_ does.
 
 # EXIT STATUS
 
