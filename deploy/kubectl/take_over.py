@@ -74,8 +74,8 @@ def spare_controllers(proxies: Proxies) -> None:
     if flow_schema.create(proxies.kubectl):
         say(f"The FlowSchema {flow_schema.NAME} now keeps sluice's lists of Nodes from delaying Kubernetes' controllers.")
     elif len(proxies.nodes) > flow_schema.LARGE_CLUSTER:
-        say("warning: sluice's lists of Nodes can delay Kubernetes' controllers. Have an administrator who may create a\n"
-            "  FlowSchema set the chart's value flowSchema=true.")
+        say("warning: sluice's lists of Nodes can delay Kubernetes' controllers. To create a FlowSchema, this command needs\n"
+            "  Kubernetes 1.29, and the right to. Unless there is one, set the chart's value flowSchema=true.")
 
 
 def move_over(proxies: Proxies, options: argparse.Namespace) -> move.Round:

@@ -15,7 +15,7 @@ in sluice's journal: the virtual servers, the service addresses and their routes
 *inet sluice*, and the journal itself with the history of Services. It restores sysctls and IPVS timeouts that sluice changed, unless another program has changed
 them since, and stops the daemons of *--connection-sync*. It does not touch what other programs made. With another *--ipvs-device*, it also removes the *kube-ipvs0* that sluice
 made for Calico, unless that has addresses. If it can, it removes the file of *sluice-prepare*(8) in _/etc/modprobe.d_; with
-*--hand-over*, it does that first. In a network namespace other than that of process 1, it leaves the file.
+*--hand-over*, it does that first, even if it then refuses. In a network namespace other than that of process 1, it leaves the file.
 
 *This cuts the connections through Services.* To let them finish, delete the Services first and wait until *sluice-drains*(8) shows
 no drains.

@@ -15,7 +15,7 @@ origin: _flag_, a line of the file, or _default_. If kube-proxy's file has a key
 everything that has no effect.
 
 On a terminal and without options, it shows those of the running sluice, if there is one; that needs root. It reads that sluice's
-*--config* file again, so after an edit you see what a restart would use.
+*--config* file again, so after an edit you see what a restart would use. If that file cannot be read here, the next paragraph applies.
 
 Otherwise it needs neither a running sluice nor root. If a sluice runs with other options, the table is followed, on standard error,
 by the command that shows those.

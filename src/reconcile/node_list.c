@@ -31,13 +31,26 @@ static enum node_need need_of_all(const struct node_list *list)
 	return need;
 }
 
+static enum node_need greater(enum node_need a, enum node_need b)
+{
+	return a > b ? a : b;
+}
+
+/* more: that of an address which is about to wait. */
+static void keep_nodes(const struct reconcile *r, enum node_need more)
+{
+	const enum node_need awaited = is_awaited(r) ? r->node_list.need : NODES_UNUSED;
+
+	r->options.keep_nodes(r->options.nodes_ctx, greater(need_of_all(&r->node_list), greater(awaited, more)));
+}
+
 static void count_service(struct reconcile *r, const struct compiled *before, const struct compiled *compiled)
 {
 	if (compiled->needs_nodes)
 		r->node_list.n_services[compiled->needs_nodes]++;
 	if (before && before->needs_nodes)
 		r->node_list.n_services[before->needs_nodes]--;
-	r->options.keep_nodes(r->options.nodes_ctx, need_of_all(&r->node_list));
+	keep_nodes(r, NODES_UNUSED);
 }
 
 static bool has_nodes(const struct reconcile *r, struct mono since, enum node_need need)
@@ -65,6 +78,7 @@ static bool hold_back(struct reconcile *r, const struct ip *ip, enum node_need n
 	/* One list is enough for all addresses of the start. */
 	const struct mono appeared = is_first || r->phase == PHASE_RUN ? pass_now(r) : list->last_appeared;
 
+	keep_nodes(r, need); /* first, because a list for that reason is not followed by a watch */
 	if ((is_first || need == NODES_IF_FEW) && has_nodes(r, appeared, need))
 		return false;
 	if (is_first)
@@ -79,16 +93,17 @@ static bool hold_back(struct reconcile *r, const struct ip *ip, enum node_need n
 /* The address may be steered because it is a Node's, so this takes a list even in a large cluster. */
 static bool steer_until_listed(struct reconcile *r, const struct ip *ip, enum node_need need)
 {
-	if (!hold_back(r, ip, need == NODES_IF_FEW ? NODES_LISTED : need))
+	if (!hold_back(r, ip, greater(need, NODES_LISTED)))
 		return false;
 	ips_set(&r->node_list.still_steered, ip, true);
 	return true;
 }
 
-/* earlier: the same virtual server before this change; NULL: none. Returns true if its address has to wait. */
+/* before: the Service before this change; NULL: none. Returns true if the address of vs has to wait. */
 static bool check_binding(struct reconcile *r, const struct service *service, const struct wanted_vs *vs,
-			  const struct wanted_vs *earlier)
+			  const struct compiled *before)
 {
+	const struct wanted_vs *earlier = compiled_find(before, &vs->key);
 	const struct ip *ip = &vs->key.ip;
 	enum node_need need = NODES_CURRENT;
 
@@ -104,13 +119,15 @@ static bool check_binding(struct reconcile *r, const struct service *service, co
 	if (is_bound_or_verified(r, ip))
 		return false;
 	/* It was steered because it was a machine's. That machine may outlive its Node, and must be able to join again. */
-	if (earlier && need == NODES_IF_FEW && r->options.facts.follows_mode) {
+	if (earlier && need != NODES_CURRENT && r->options.facts.follows_mode) {
 		ips_set(&r->node_list.still_steered, ip, true);
 		return true;
 	}
 	/* At a start, the anchor shows that the last run steered addresses. */
-	if (earlier || (need == NODES_IF_FEW && r->phase != PHASE_RUN && is_bound(r, anchor_of(ip->family))))
+	if (earlier || (need != NODES_CURRENT && r->phase != PHASE_RUN && is_bound(r, anchor_of(ip->family))))
 		return steer_until_listed(r, ip, need);
+	if (before && before->needs_nodes == NODES_LISTED) /* its address may have moved from one Node to a new one */
+		need = greater(need, NODES_LISTED);
 	return hold_back(r, ip, need);
 }
 
@@ -147,7 +164,8 @@ bool node_list_holds_back(struct reconcile *r, const struct service *service, co
 	for (size_t i = 0; i < compiled->n_refused; i++)
 		check_refusal(r, &compiled->refused[i].ip, before);
 	for (size_t i = 0; i < compiled->n_vss; i++)
-		held = check_binding(r, service, &compiled->vss[i], compiled_find(before, &compiled->vss[i].key)) || held;
+		held = check_binding(r, service, &compiled->vss[i], before) || held;
+	keep_nodes(r, NODES_UNUSED);
 	return held;
 }
 
@@ -207,6 +225,7 @@ void node_list_update(struct reconcile *r)
 		end_wait(&r->node_list);
 	else if (has_nodes(r, r->node_list.last_appeared, r->node_list.need))
 		release(r);
+	keep_nodes(r, NODES_UNUSED);
 	if (is_awaited(r) && has_waited(r, LATE_MS))
 		(void)problem_raise(&check, PROBLEM_ADDRESS_UNVERIFIED, "node", NULL,
 				    "new external addresses may be those of nodes, and wait for a list of Nodes");

@@ -417,7 +417,6 @@ static void many_confirmed_peers_cause_a_list(void **state)
 {
 	follow_many_nodes(*state);
 	assert_true(peers_cause_a_list(*state, true));
-	assert_string_equal(say(*state, "cached"), "0");
 }
 
 static void clients_that_only_claim_to_be_nodes_cause_none(void **state)
@@ -433,8 +432,9 @@ static void a_large_cluster_is_only_counted(void **state)
 	say(w, "set protobuf on");
 	follow_many_nodes(w);
 	(void)say(w, "sent nodes");
-	say(w, "next nodes list 500 1");
+	say(w, "next nodes list 500 3");
 	w->source->v->keep_nodes(w->source, NODES_IF_FEW);
+	await_report(w, "cannot count them");
 	while (!w->source->v->has_nodes(w->source, mono_now(), true))
 		run_for(w, 20);
 	assert_string_equal(say(w, "sent nodes"), "1");

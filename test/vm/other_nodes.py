@@ -137,10 +137,25 @@ def the_same_with_the_option(w):
 def a_small_cluster_binds_no_address_of_a_new_node(w):
     w.publish([], [EXTERNAL])
     w.start(SMALL, options="--proxy-mode=ipvs", exposes=False)
+    cached = w.api.ask("cached")
     w.api.put_node("peer", [PEER])
     w.api.put(*rig.service("k3s", "10.96.0.81", [BACKEND], type="LoadBalancer", balancers=[PEER]))
     until(lambda: w.serves(PEER), "the address is not served", pause_s=1)
-    assert w.reaches_peer() and not w.has_bound(PEER) and w.api.ask("cached") == "0"
+    assert w.reaches_peer() and not w.has_bound(PEER) and w.api.ask("cached") == cached == "1"  # only the start
+
+
+def a_listed_node_of_a_large_cluster_spares_the_others(w):
+    """As with K3s. It lists the Nodes once, and does not watch them."""
+    w.api.put_node("peer", [PEER])
+    w.publish([], ["192.0.2.1", PEER])
+    for _ in "start", "restart":
+        w.start(LARGE, options="--proxy-mode=ipvs", exposes=False)
+        assert w.serves(PEER) and w.reaches_peer() and not w.has_bound(PEER)
+        w.nodes_sent()
+        w.api.say(f"many nodes {LARGE}")
+        time.sleep(3)
+        assert not w.nodes_sent()
+        w.sluice.stop()
 
 
 def a_cluster_that_shrinks_is_listed_again(w):
@@ -241,7 +256,8 @@ CASES = rig.by_name(a_large_cluster_is_not_watched, a_removed_address_costs_noth
                     a_floating_address_moves_to_another_node, a_load_balancer_makes_no_node_watch,
                     a_large_cluster_binds_a_load_balancer_at_once, the_same_with_the_option,
                     a_small_cluster_binds_no_address_of_a_new_node, a_cluster_that_shrinks_is_listed_again,
-                    a_large_cluster_protects_a_known_node_across_a_restart)
+                    a_large_cluster_protects_a_known_node_across_a_restart,
+                    a_listed_node_of_a_large_cluster_spares_the_others)
 
 rig.run("modprobe -a ip_vs nf_conntrack nf_tables")
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), ["a-new-node-keeps-its-address"]))

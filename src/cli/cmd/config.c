@@ -104,13 +104,29 @@ static bool asks_about_daemon(const struct config *config)
 	return isatty(STDOUT_FILENO) && strcmp(config->output, "json") != 0 && !daemon_options_given(config);
 }
 
+/* The file of a daemon in a pod is not on the node. */
+static bool can_show_daemon(const struct config *config)
+{
+	json_t *flags;
+	struct err err;
+	const char *file;
+	bool can;
+
+	if (daemon_options_get(config->run_dir, &flags, &err) < 0)
+		return false;
+	file = json_string_value(json_object_get(flags, "config"));
+	can = !file || access(file, R_OK) == 0;
+	json_decref(flags);
+	return can;
+}
+
 static int run(void *target, const char *const *args, size_t n)
 {
 	CLEANUP(config_fini_p) struct config *config = target;
 	struct err err = { "" };
 	int code, taken = 0;
 
-	if (asks_about_daemon(config))
+	if (asks_about_daemon(config) && can_show_daemon(config))
 		taken = daemon_options_take(config, "config", "these are the options of the running sluice:", &err);
 	if (taken < 0)
 		return say_failed(&err);

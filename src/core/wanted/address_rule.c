@@ -89,6 +89,14 @@ enum address_rule balancer_rule(const struct node_facts *facts, const struct ip 
 	return rule == ADDRESS_BIND && has_ftp(service) ? ADDRESS_BIND : ADDRESS_STEERED;
 }
 
+/* Then its other addresses are probably those of Nodes too. */
+static bool lists_this_node_and_more(const struct node_facts *facts, const struct service *service)
+{
+	const struct ips listed = { { service->lb_ips, service->n_lb_ips, 0 } };
+
+	return listed.list.n > 1 && (ips_have(&listed, &facts->primary[0]) || ips_have(&listed, &facts->primary[1]));
+}
+
 enum node_need balancer_node_need(const struct node_facts *facts, const struct ip *ip, const struct service *service)
 {
 	struct node_facts without_owners = *facts;
@@ -100,7 +108,7 @@ enum node_need balancer_node_need(const struct node_facts *facts, const struct i
 	without_owners.binds_balancers = false;
 	if (balancer_rule(&without_owners, ip, service) != ADDRESS_STEERED)
 		return NODES_CURRENT;
-	return is_of_node(facts, ip) ? NODES_LISTED : NODES_IF_FEW;
+	return is_of_node(facts, ip) || lists_this_node_and_more(facts, service) ? NODES_LISTED : NODES_IF_FEW;
 }
 
 /* No packet on a wire has these: one is unassigned in the block for protocols (RFC 6890), the other is for discarding (RFC 6666).

@@ -32,7 +32,7 @@ struct kube_lookups {
 	struct kube_http *http;
 	const struct kube_kind *kind;
 	void (*found)(void *ctx, struct change *change);
-	void (*counted)(void *ctx, size_t n); /* NULL: no count is waiting */
+	kube_counted_fn *counted; /* NULL: no count is waiting */
 	void *ctx;
 	uv_timer_t pause;
 	struct lookup done[REMEMBERED];     /* a ring */
@@ -153,6 +153,8 @@ static void on_ended(void *ctx, const struct kube_answer *answer)
 	kube_stream_free(TAKE(lookups->stream));
 	if (!(whole && lookup.found) && !is_list && !given_up) {
 		retry_later(lookups, &lookup, answer->retry_after_ms);
+		if (!lookup.name)
+			lookups->counted(lookups->ctx, 0, answer);
 		return;
 	}
 	if (lookup.name) {
@@ -160,7 +162,7 @@ static void on_ended(void *ctx, const struct kube_answer *answer)
 		if (is_list && !lookup.found)
 			tell_gone(lookups, &lookup);
 	} else {
-		lookups->counted(lookups->ctx, lookup.found + list.remaining);
+		lookups->counted(lookups->ctx, lookup.found + list.remaining, NULL);
 		lookups->counted = NULL;
 	}
 	read_next(lookups);
@@ -227,7 +229,7 @@ bool kube_lookups_read(struct kube_lookups *lookups, const char *ns, const char 
 	return false;
 }
 
-void kube_lookups_count(struct kube_lookups *lookups, void (*counted)(void *ctx, size_t n))
+void kube_lookups_count(struct kube_lookups *lookups, kube_counted_fn *counted)
 {
 	if (lookups->counted || lookups->n == WAITING_MAX)
 		return;

@@ -19,6 +19,7 @@
 #include "source/kube/http.h"
 #include "source/kube/lookup.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #define DEMAND_MS 300000        /* watching for this long costs the server as many objects as a new list */
@@ -28,6 +29,7 @@
 #define PEER_FRESH_MS 2000      /* a Node that was read this recently is not read again for a peer */
 #define PEERS_BY_NAME 40        /* cost the server as much as a list of some hundred Nodes */
 #define CLAIMANTS_MAX 1000
+#define START_MS 10000 /* after the first list of Services */
 
 static void on_timer(uv_timer_t *timer);
 
@@ -65,25 +67,53 @@ static void set_size(struct other_nodes *nodes, size_t size)
 	nodes->next_count = mono_after(mono_now(), jitter_add(list_interval_ms(nodes)));
 }
 
-/* The list counts as complete at its beginning, so it must not come from a cache that lags behind. */
-static void begin_list(struct other_nodes *nodes)
+static void begin_list(struct other_nodes *nodes, bool from_cache)
 {
+	struct kube_watcher *watcher = nodes->watcher;
+
+	kube_call_cancel(TAKE(watcher->call));
+	kube_follow_pause(&watcher->follow);
 	nodes->state = OTHER_NODES_LISTING;
-	nodes->list_began = nodes->watcher->follow.next = mono_now();
-	nodes->watcher->follow.latest = true;
-	watcher_schedule(nodes->watcher);
+	nodes->list_began = watcher->follow.next = mono_now();
+	nodes->from_cache = from_cache;
+	watcher->follow.latest = !from_cache;
+	watcher_schedule(watcher);
+}
+
+/* The Services of a start come from the cache too, and a node has to start even while nothing else answers. Later, a list
+ * must not be older than the change that asks for it. */
+static bool is_first_list(const struct other_nodes *nodes)
+{
+	const struct kube_watcher *watcher = nodes->watcher;
+
+	return !watcher->follow.list.complete && mono_now().ms - watcher->api->services_listed.ms < START_MS;
 }
 
 static void list_if_kept(struct other_nodes *nodes)
 {
 	if (keeps_all(nodes) && nodes->state == OTHER_NODES_IDLE)
-		begin_list(nodes);
+		begin_list(nodes, is_first_list(nodes));
 }
 
-static void on_counted(void *ctx, size_t n)
+/* A count that fails is reported like a list. */
+static void on_counted(void *ctx, size_t n, const struct kube_answer *failed)
 {
-	set_size(ctx, n);
-	list_if_kept(ctx);
+	struct other_nodes *nodes = ctx;
+	struct kube_trouble *trouble = &nodes->watcher->follow.trouble;
+
+	if (!failed)
+		set_size(nodes, n);
+	if (nodes->state != OTHER_NODES_IDLE)
+		return;
+	if (failed) {
+		trouble->tries++;
+		trouble->code = failed->status;
+		(void)snprintf(trouble->text, sizeof(trouble->text), "%s", failed->error ? failed->error : "cannot count them");
+	} else {
+		trouble->tries = 0;
+		list_if_kept(nodes);
+	}
+	watcher_proceed(nodes->watcher);
 }
 
 /* A large cluster may shrink. */
@@ -152,7 +182,7 @@ static void on_timer(uv_timer_t *timer)
 		become_idle(nodes, MONO_NEVER);
 		model_each_node(nodes->watcher->api->sink.model, forget_if_unused, nodes);
 	} else if (nodes->state == OTHER_NODES_IDLE) {
-		begin_list(nodes);
+		begin_list(nodes, true); /* no question waits for it */
 	} else if (!wants_watch(nodes)) {
 		become_idle(nodes, mono_now());
 	}
@@ -193,7 +223,9 @@ bool other_nodes_have_all(struct other_nodes *nodes, struct mono since, bool if_
 	nodes->in_demand = true;
 	timer_once(&nodes->timer, on_timer, DEMAND_MS);
 	if (nodes->state == OTHER_NODES_IDLE)
-		begin_list(nodes);
+		begin_list(nodes, is_first_list(nodes));
+	else if (nodes->state == OTHER_NODES_LISTING && nodes->from_cache && !is_first_list(nodes))
+		begin_list(nodes, false);
 	return nodes->state == OTHER_NODES_WATCHING;
 }
 
@@ -238,15 +270,17 @@ void other_nodes_keep(struct other_nodes *nodes, enum node_need need)
 		return;
 	nodes->kept = need;
 	timer_once(&nodes->timer, on_timer, DEMAND_MS);
-	if (grows)
-		other_nodes_rescan(nodes);
+	if (!grows)
+		return;
+	if (!keeps_all(nodes))
+		count_if_due(nodes);
+	list_if_kept(nodes);
 }
 
 void other_nodes_rescan(struct other_nodes *nodes)
 {
-	if (nodes->kept == NODES_IF_FEW && !keeps_all(nodes))
-		count_if_due(nodes);
-	list_if_kept(nodes);
+	if (nodes->kept && nodes->state == OTHER_NODES_IDLE)
+		begin_list(nodes, false);
 }
 
 bool other_nodes_list_is_pending(const struct other_nodes *nodes)

@@ -22,6 +22,7 @@ struct other_nodes {
 	struct mono next_count;
 	enum other_nodes_state state;
 	struct mono list_began;
+	bool from_cache;         /* that list may come from the server's cache, which can lag behind */
 	struct mono complete_at; /* the model has all Nodes as they were then; MONO_NEVER: some may be missing */
 	bool in_demand;          /* a recent question was about the present */
 	enum node_need kept;     /* other_nodes_keep() */
@@ -38,7 +39,7 @@ bool other_nodes_have(struct other_nodes *nodes, const char *name, struct mono s
 bool other_nodes_have_all(struct other_nodes *nodes, struct mono since, bool if_few);
 bool other_nodes_have_peer(struct other_nodes *nodes, const char *name, const struct ip *ip);
 void other_nodes_keep(struct other_nodes *nodes, enum node_need need);
-void other_nodes_rescan(struct other_nodes *nodes);
+void other_nodes_rescan(struct other_nodes *nodes); /* for the operator: lists them if any Service depends on them */
 
 /* A list has ended, and the model does not show it yet. The watcher sends no request until it does. */
 bool other_nodes_list_is_pending(const struct other_nodes *nodes);

@@ -182,6 +182,28 @@ static void a_restart_steers_an_address_until_it_knows_the_nodes_again(void **st
 	assert_false(has_bound());
 }
 
+static void an_address_that_replaces_a_nodes_waits_for_the_list(void **state)
+{
+	const struct ip of_node = ip_of("203.0.113.3");
+	struct change service = service_change(a_service("web", "10.96.0.10"));
+
+	start_with(false, IPVS_MODE);
+	is_large = true;
+	tell_node("n3", "203.0.113.3");
+	service.service->lb_ips = arena_dup(service.service->arena, &of_node, sizeof(of_node));
+	service.service->n_lb_ips = 1;
+	tell_change(r, &service);
+	turns(fake, r, 1000);
+	tell_service(false);
+	turns(fake, r, 1000);
+	assert_false(has_bound());
+	assert_int_equal(kept, NODES_LISTED);
+	has_all_nodes = true;
+	turns(fake, r, 1000);
+	assert_true(has_bound());
+	assert_int_equal(kept, NODES_IF_FEW);
+}
+
 static void a_change_of_mode_warns_in_both_directions(void **state)
 {
 	start_with(true, IPVS_MODE);
@@ -396,6 +418,7 @@ int main(void)
 		cmocka_unit_test_teardown(a_large_cluster_binds_a_balancer_at_once, stop),
 		cmocka_unit_test_teardown(a_large_cluster_keeps_the_node_that_has_a_balancers_address, stop),
 		cmocka_unit_test_teardown(a_restart_steers_an_address_until_it_knows_the_nodes_again, stop),
+		cmocka_unit_test_teardown(an_address_that_replaces_a_nodes_waits_for_the_list, stop),
 		cmocka_unit_test_teardown(a_change_of_mode_warns_in_both_directions, stop),
 		cmocka_unit_test_teardown(steering_that_was_asked_for_needs_no_warning, stop),
 		cmocka_unit_test_teardown(a_slow_list_leaves_a_bound_balancer_bound, stop),
