@@ -81,16 +81,18 @@ static void raise_vs(void *ctx, const struct wanted_vs *vs, const char *service)
 				    vs_format(&vs->key, vs_text), mtu, ip_format(backend, backend_text), s->cause);
 }
 
-static void raise_all(struct survey *s, const struct wanted *wanted)
+static void raise_all(struct survey *s, const struct wanted *wanted, const char *cause)
 {
 	static const struct ip far = { AF_INET, { 192, 88, 99, 1 } }; /* in no network, so the default route has it */
 
+	s->cause = cause;
 	s->nth = 0; /* or the problem would come and go */
 	s->uplink_mtu = route_mtu(&s->nl, &far);
 	if (!s->uplink_mtu)
 		s->uplink_mtu = ETHERNET_MTU;
 	wanted_each_service(wanted, find_pod_mtu, s);
 	wanted_each(wanted, raise_vs, s);
+	s->cause = NULL;
 }
 
 /* Returns whether the range has grown. */
@@ -117,12 +119,13 @@ static bool survey(struct large_requests *l, struct survey *s)
 	wanted_each(wanted, measure_vs, s);
 	if (s->narrowest >= widest)
 		return false;
-	if (l->errors || mtu_errors_open(l->loop, l->kernel, l->reconcile, &l->errors, &err) == 0)
-		return report_also(l, (struct lengths){ (uint16_t)s->narrowest, (uint16_t)widest });
-	s->cause = err.text;
-	raise_all(s, wanted);
-	s->cause = NULL;
-	return false;
+	if (!l->errors && mtu_errors_open(l->loop, l->kernel, l->reconcile, &l->errors, &err) < 0) {
+		raise_all(s, wanted, err.text);
+		return false;
+	}
+	if (mtu_errors_are_blocked(l->errors))
+		raise_all(s, wanted, "a firewall drops its errors. Accept ICMP type 3, code 4 at the hook output, in any state");
+	return report_also(l, (struct lengths){ (uint16_t)s->narrowest, (uint16_t)widest });
 }
 
 bool large_requests_see_routes(struct large_requests *l)

@@ -28,6 +28,7 @@ struct mtu_errors {
 	VEC(struct too_large) waiting;
 	uv_poll_t poll;
 	uv_timer_t settle;
+	bool blocked;     /* the last error did not pass the hook output */
 	unsigned handles; /* that are not closed yet */
 };
 
@@ -66,15 +67,16 @@ static void answer(struct mtu_errors *e, const struct too_large *packet)
 	const uint32_t mtu = exceeded_mtu(e, packet);
 	uint8_t error[TOO_LARGE_ERROR];
 	struct rtmsg route;
+	size_t size;
 
 	if (!mtu || (route_lookup_head(&e->routes, &packet->client, &route) && route.rtm_type == RTN_BROADCAST))
 		return;
-	(void)raw_send_packet(&e->raw, &packet->vs.ip, &packet->client,
-			      (struct iovec){ error, too_large_write_error(packet, (uint16_t)mtu, error) });
+	size = too_large_write_error(packet, (uint16_t)mtu, error);
+	e->blocked = !raw_send_packet(&e->raw, &packet->vs.ip, &packet->client, (struct iovec){ error, size }) && errno == EPERM;
 }
 
 /* A packet that exceeds the MTU of its device consists of offloaded segments, whose size no report has. If they are too large,
- * TCP repeats the first one alone. */
+ * TCP repeats the first one alone. A batch that fits the device looks like one packet, so its client is told the true MTU. */
 static void take_head(void *ctx, const uint8_t *head, size_t n, uint32_t device)
 {
 	struct mtu_errors *e = ctx;
@@ -141,6 +143,11 @@ int mtu_errors_open(uv_loop_t *loop, struct kernel *kernel, const struct reconci
 	(void)uv_poll_start(&e->poll, UV_READABLE, on_reports);
 	*ret = e;
 	return 0;
+}
+
+bool mtu_errors_are_blocked(const struct mtu_errors *errors)
+{
+	return errors->blocked;
 }
 
 static void on_closed(uv_handle_t *handle)

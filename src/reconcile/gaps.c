@@ -15,6 +15,15 @@ void gaps_at_start(struct reconcile *r)
 	r->gaps.filter = true;
 }
 
+void gaps_see_traffic(struct reconcile *r, struct kernel_traffic was)
+{
+	was.large = r->facts.traffic.large;
+	if (!kernel_traffic_equal(&was, &r->facts.traffic))
+		r->reads.rules_change = RULES_DIFFER;
+	else if (r->reads.rules_change == RULES_SAME)
+		r->reads.rules_change = RULES_REPORT_OTHERS;
+}
+
 static bool steers_family(const struct reconcile *r, uint8_t family)
 {
 	const struct seen_vs *vs;

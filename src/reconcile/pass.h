@@ -61,13 +61,19 @@ struct pass {
 	struct mono wake;  /* when the last plan has to be looked at again */
 };
 
+enum rules_change {
+	RULES_SAME,
+	RULES_REPORT_OTHERS, /* only kernel_traffic.large differs, so no packet takes another way */
+	RULES_DIFFER,
+};
+
 /* read.c */
 struct reads {
 	struct retry retry;         /* of lists */
 	struct kernel_rss rss;      /* kept for its memory */
 	struct catch_alls catch_alls; /* of the last list */
 	bool filter_intact;         /* result of the last read of the filter */
-	bool rules_changed;         /* we want other rules since then, so a difference is no drift */
+	enum rules_change rules_change; /* that we want since then, so a difference is no drift */
 	int64_t vs_count;           /* how many virtual servers the kernel should have, if no other process made or deleted any */
 	struct check_queue checks;  /* virtual servers with drains */
 	struct mono count_next;
@@ -269,6 +275,7 @@ struct mono node_list_due(const struct reconcile *r);
 void node_list_fini(struct node_list *list);
 
 /* gaps.c */
+void gaps_see_traffic(struct reconcile *r, struct kernel_traffic was); /* sets reads.rules_change */
 void gaps_at_start(struct reconcile *r);                       /* before the filter is written */
 void gaps_before_op(struct reconcile *r, const struct op *op);
 void gaps_close(struct reconcile *r);                          /* all is repaired */

@@ -328,9 +328,10 @@ int read_filter(struct reconcile *r)
 
 	if (rc < 0) {
 		rc = list_failed(r, "filter", rc, &err);
-	} else if (!f.intact && r->phase == PHASE_RUN && !r->dry && r->reads.rules_changed) {
+	} else if (!f.intact && r->phase == PHASE_RUN && !r->dry && r->reads.rules_change != RULES_SAME) {
 		rc = restore_filter(r, false);
-		r->gaps.filter = true; /* another process may have changed it too */
+		if (r->reads.rules_change == RULES_DIFFER)
+			r->gaps.filter = true;
 	} else if (!f.intact && r->phase == PHASE_RUN && !r->dry) {
 		r->counters.drift_repairs++;
 		log_warn("drift what=filter: the table was changed by another process, restoring it");
@@ -348,7 +349,7 @@ int read_filter(struct reconcile *r)
 		}
 	}
 	if (rc == 0)
-		r->reads.rules_changed = false;
+		r->reads.rules_change = RULES_SAME;
 	kernel_filter_fini(&f);
 	return rc;
 }

@@ -303,7 +303,7 @@ void reconcile_report_large(struct reconcile *r, struct lengths large)
 bool reconcile_facts(struct reconcile *r)
 {
 	struct err err = { 0 };
-	const bool routes = r->facts.traffic.binding.routes;
+	const struct kernel_traffic was = r->facts.traffic;
 	unsigned changes;
 
 	if (!model_nodes_changed(r->model) && !(r->facts.stale && !retry_waits(&r->facts.retry, pass_now(r))))
@@ -323,13 +323,14 @@ bool reconcile_facts(struct reconcile *r)
 	if (changes & (FACTS_NEAR | FACTS_EXPOSURE))
 		model_touch(r->model, changes & FACTS_NEAR ? any : is_outside, r);
 	if (changes & FACTS_TRAFFIC) {
-		if (r->facts.traffic.binding.routes && !routes)
+		if (r->facts.traffic.binding.routes && !was.binding.routes)
 			log_warn("--ipvs-device: beside Calico, service addresses are local by routes on " PROXY_DEVICE
 				 " instead: on another device it would take them for the node's own, and apply "
 				 "NetworkPolicy wrongly");
 		r->kernel->v->set_traffic(r->kernel, &r->facts.traffic);
 		tell_ranges(r);
-		r->observed.filter_stale = r->observed.addrs_stale = r->reads.rules_changed = true;
+		r->observed.filter_stale = r->observed.addrs_stale = true;
+		gaps_see_traffic(r, was);
 	}
 	return true;
 }

@@ -295,6 +295,7 @@ bool start_step(struct reconcile *r)
 		if (read_addrs(r) < 0 || read_vss(r) < 0 || read_filter(r) < 0)
 			return failed(r);
 		adopt_all(r);
+		udp_use_after_list(r); /* again, now that it is known which virtual servers are ours */
 		r->phase = PHASE_RSS;
 		return true;
 	case PHASE_RSS:

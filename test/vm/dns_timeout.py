@@ -176,6 +176,14 @@ def a_start_finds_open_flows(w: World) -> None:
     assert (timeout(), w.sluice.log().count("udp=30s")) == (DEFAULT, shortened)
 
 
+def a_restart_shortens_it_at_once(w: World) -> None:
+    w.add("game", GAME)
+    for _ in range(2):
+        w.start("--ipvs-sync-period 1h")
+        assert timeout() == SHORT
+        w.sluice.stop()
+
+
 def without_raw_sockets_another_port_gets_the_default(w: World) -> None:
     w.start(before=["setpriv", "--bounding-set", "-net_raw"])
     assert timeout() == SHORT
@@ -275,7 +283,7 @@ def options_turn_it_off(w: World) -> None:
 CASES = rig.by_name(clients_that_pause_get_answers, another_port_gets_the_default_with_its_first_flow, other_programs_count,
                     the_first_flows_get_late_answers, a_flow_to_a_node_port_counts, a_first_flow_needs_no_conntrack,
                     a_first_flow_survives_a_stop, a_first_flow_survives_a_crash, a_start_finds_open_flows,
-                    without_raw_sockets_another_port_gets_the_default,
+                    a_restart_shortens_it_at_once, without_raw_sockets_another_port_gets_the_default,
                     it_ends_with_the_process, a_start_after_a_crash_knows_its_own_value, cleanup_after_a_crash_restores_it,
                     it_is_not_recorded_as_the_old_value, an_earlier_value_stays, a_later_value_stays, options_turn_it_off,
                     cleanup_restores_only_what_sluice_has_set)

@@ -247,6 +247,34 @@ def only_lost_packets_get_an_error(w):
     expect(answers, {("here", before), ("EMSGSIZE", 1280) if differences.keeps_dont_fragment() else ("there", before)}, "answers")
 
 
+def status_names_a_firewall_that_drops_the_errors(w):
+    w.narrow_route()
+    w.begin("--ipvs-sync-period 2s")
+    run("nft -f -", "table inet t { chain c { type filter hook output priority 0; ct state invalid drop; }; }")
+    for is_lost in differences.keeps_dont_fragment(), False:
+        with w.connect("pod", ROUTED[4], 80, "udp") as s:
+            expect([ask(s, bytes(1270)) for _ in range(2)][-1], "silence" if is_lost else "there", "large datagrams")
+        time.sleep(3)
+        expect("a firewall drops its errors" in w.sluice.says("status"), is_lost, "the warning")
+        run("nft insert rule inet t c icmp type destination-unreachable icmp code 4 accept")
+
+
+def a_restart_beside_a_narrow_route_keeps_unanswered_flows(w):
+    def entries():
+        return run(f"conntrack -L -p udp -d {CLUSTER_IP[4]}").count("UNREPLIED")
+
+    w.narrow_route()
+    w.begin()
+    w.spaces["there"].run("nft -f -", "table inet t { chain c { type filter hook input priority 0; udp dport 8080 drop; }; }")
+    with w.connect("pod", CLUSTER_IP[4], 80, "udp") as s:
+        s.send(b"?")
+        time.sleep(0.2)
+        expect(entries(), 1, "entries before the restart")
+        w.launch("")
+        time.sleep(4)
+        expect(entries(), 1, "entries after it")
+
+
 def errors_have_a_limited_rate(w):
     w.narrow_route()
     w.begin()
@@ -571,6 +599,7 @@ def the_end_of_steering_keeps_the_table(w):
 CASES = rig.by_name(
     the_rest_of_the_address_is_its_owners, a_backend_in_the_nodes_network_is_reached, a_backend_may_have_such_an_address,
     without_backends_a_port_refuses, source_ranges_hold, status_names_the_loss_of_large_requests,
+    status_names_a_firewall_that_drops_the_errors, a_restart_beside_a_narrow_route_keeps_unanswered_flows,
     large_requests_arrive, only_lost_packets_get_an_error, errors_have_a_limited_rate,
     a_backend_speaks_first_after_conntrack_has_forgotten, the_owner_may_speak_first_from_the_port,
     flows_that_began_in_a_gap_recover, packets_without_an_entry_in_conntrack, connections_stay_where_they_began,
