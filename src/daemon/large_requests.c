@@ -124,7 +124,7 @@ static bool survey(struct large_requests *l, struct survey *s)
 		return false;
 	}
 	if (mtu_errors_are_blocked(l->errors))
-		raise_all(s, wanted, "a firewall drops its errors. Accept ICMP type 3, code 4 at the hook output, in any state");
+		raise_all(s, wanted, "a firewall dropped its last error. Accept ICMP type 3, code 4 at output, in any state");
 	return report_also(l, (struct lengths){ (uint16_t)s->narrowest, (uint16_t)widest });
 }
 

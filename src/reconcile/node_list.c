@@ -36,10 +36,10 @@ static enum node_need greater(enum node_need a, enum node_need b)
 	return a > b ? a : b;
 }
 
-/* more: that of an address which is about to wait. */
+/* more: that of an address which is about to wait. It lasts until the Service is compiled again, and may then have it itself. */
 static void keep_nodes(const struct reconcile *r, enum node_need more)
 {
-	const enum node_need awaited = is_awaited(r) ? r->node_list.need : NODES_UNUSED;
+	const enum node_need awaited = is_awaited(r) || r->node_list.verified.list.n ? r->node_list.need : NODES_UNUSED;
 
 	r->options.keep_nodes(r->options.nodes_ctx, greater(need_of_all(&r->node_list), greater(awaited, more)));
 }
@@ -214,8 +214,10 @@ void node_list_update(struct reconcile *r)
 {
 	struct problem_check check;
 
-	if (!model_has_dirty(r->model))
+	if (r->node_list.verified.list.n && !model_has_dirty(r->model)) {
 		r->node_list.verified.list.n = 0;
+		keep_nodes(r, NODES_UNUSED);
+	}
 	if (!is_awaited(r)) {
 		end_wait(&r->node_list);
 		return;

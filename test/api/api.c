@@ -432,9 +432,9 @@ static void a_large_cluster_is_only_counted(void **state)
 	say(w, "set protobuf on");
 	follow_many_nodes(w);
 	(void)say(w, "sent nodes");
-	say(w, "next nodes list 500 3");
+	say(w, "next nodes list 429 3");
 	w->source->v->keep_nodes(w->source, NODES_IF_FEW);
-	await_report(w, "cannot count them");
+	await_report(w, "cannot count the Nodes");
 	while (!w->source->v->has_nodes(w->source, mono_now(), true))
 		run_for(w, 20);
 	assert_string_equal(say(w, "sent nodes"), "1");

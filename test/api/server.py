@@ -36,6 +36,7 @@ Faults
   die                     the present connections stay open and carry nothing, as behind a TCP proxy whose server has died
   down, up                closes the port, opens it again
   set starting on         answers everything with 403, as a real server does until it has read its roles
+  set etcd off            answers lists without a version with 500, because no cache may answer them
   set flaky on            answers two requests of three with 429 or 503, by a fixed seed
   set old on              Events for objects without a namespace must be in kube-system, as before 1.23
   set page N              of a list with a limit; 0: each list is one answer, as from a real server's cache
@@ -82,7 +83,7 @@ class World:
     delays = {"all": 0}
     chance = random.Random(1)
     settings = {"page": "500", "gzip": "off", "slow": "off", "fields": "on", "html": "off", "protobuf": "off", "old": "off",
-                "starting": "off", "flaky": "off"}
+                "starting": "off", "flaky": "off", "etcd": "on"}
     asked = []
     posted = []
     sent = collections.Counter()
@@ -127,6 +128,8 @@ def resource_of(path, query):
 
 def list_reply(kind, query):
     """The status and the body."""
+    if not is_on("etcd") and "resourceVersion" not in query and "continue" not in query:
+        return 500, status(500, "etcdserver: request timed out")
     asked = int(query.get("resourceVersion") or 0)
     if asked > store.version:
         return 504, status(504, f"Timeout: Too large resource version: {asked}, current: {store.version}")

@@ -158,6 +158,30 @@ def a_listed_node_of_a_large_cluster_spares_the_others(w):
         w.sluice.stop()
 
 
+def a_node_starts_while_only_the_cache_answers(w):
+    w.publish([], [EXTERNAL])
+    w.api.say("set etcd off")
+    w.start(SMALL, options="--proxy-mode=ipvs", exposes=False)
+    assert w.has_bound(EXTERNAL) and w.serves(EXTERNAL)
+    time.sleep(10)
+    assert not w.sluice.command("status --brief").returncode, w.sluice.says("status --brief")
+
+
+def an_address_that_moves_between_nodes_costs_one_list(w):
+    w.api.put_node("first", ["203.0.113.2"])
+    w.publish([], [EXTERNAL])
+    w.start(LARGE, options="--proxy-mode=ipvs", exposes=False)
+    assert not w.sluice.command("reload").returncode
+    time.sleep(3)
+    w.publish([], ["203.0.113.2"])
+    time.sleep(3)
+    w.api.put_node("peer", [PEER])
+    w.nodes_sent()
+    w.publish([], [PEER])
+    time.sleep(5)
+    assert w.serves(PEER) and w.reaches_peer() and w.nodes_sent() == LARGE + 2
+
+
 def a_cluster_that_shrinks_is_listed_again(w):
     w.publish([], [PEER])
     w.start(LARGE, options="--proxy-mode=ipvs", exposes=False)
@@ -257,7 +281,8 @@ CASES = rig.by_name(a_large_cluster_is_not_watched, a_removed_address_costs_noth
                     a_large_cluster_binds_a_load_balancer_at_once, the_same_with_the_option,
                     a_small_cluster_binds_no_address_of_a_new_node, a_cluster_that_shrinks_is_listed_again,
                     a_large_cluster_protects_a_known_node_across_a_restart,
-                    a_listed_node_of_a_large_cluster_spares_the_others)
+                    a_listed_node_of_a_large_cluster_spares_the_others, a_node_starts_while_only_the_cache_answers,
+                    an_address_that_moves_between_nodes_costs_one_list)
 
 rig.run("modprobe -a ip_vs nf_conntrack nf_tables")
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), ["a-new-node-keeps-its-address"]))

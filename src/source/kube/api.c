@@ -80,8 +80,10 @@ static void tell_synced(struct kube_api *api)
 		const struct kube_watcher *w = &api->watchers[i];
 		const struct model_list *list = &w->follow.list;
 
-		if (is_of_nodes(w) && !mono_set(api->services_listed))
+		if (is_of_nodes(w) && !mono_set(api->services_listed)) {
 			api->services_listed = mono_now();
+			api->services_changed = api->watchers[SERVICES].follow.changed;
+		}
 		if (!list->complete && !is_optional(api, w))
 			return;
 		/* An unreadable Node hides no Service or endpoint. */

@@ -52,6 +52,7 @@ struct kube_api {
 	enum sync_state sync;
 	struct mono started, trouble_since;
 	struct mono services_listed; /* and their slices, for the first time; MONO_NEVER: not yet */
+	uint64_t services_changed;   /* kube_follow.changed at that time */
 	char *trouble;               /* the present one; NULL: none */
 	int trouble_code;
 	char *silence;            /* the sentence for a server that has sent nothing since the start */

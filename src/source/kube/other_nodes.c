@@ -29,7 +29,6 @@
 #define PEER_FRESH_MS 2000      /* a Node that was read this recently is not read again for a peer */
 #define PEERS_BY_NAME 40        /* cost the server as much as a list of some hundred Nodes */
 #define CLAIMANTS_MAX 1000
-#define START_MS 10000 /* after the first list of Services */
 
 static void on_timer(uv_timer_t *timer);
 
@@ -80,37 +79,51 @@ static void begin_list(struct other_nodes *nodes, bool from_cache)
 	watcher_schedule(watcher);
 }
 
-/* The Services of a start come from the cache too, and a node has to start even while nothing else answers. Later, a list
- * must not be older than the change that asks for it. */
-static bool is_first_list(const struct other_nodes *nodes)
+/* The Services of a start come from the cache too, and a node has to start even while nothing else answers. Once a Service has
+ * changed, a list must not be older than that. */
+static bool is_list_of_start(const struct other_nodes *nodes)
 {
-	const struct kube_watcher *watcher = nodes->watcher;
+	const struct kube_api *api = nodes->watcher->api;
 
-	return !watcher->follow.list.complete && mono_now().ms - watcher->api->services_listed.ms < START_MS;
+	if (nodes->watcher->follow.list.complete)
+		return false;
+	return !mono_set(api->services_listed) || api->watchers[SERVICES].follow.changed == api->services_changed;
 }
 
 static void list_if_kept(struct other_nodes *nodes)
 {
 	if (keeps_all(nodes) && nodes->state == OTHER_NODES_IDLE)
-		begin_list(nodes, is_first_list(nodes));
+		begin_list(nodes, is_list_of_start(nodes));
 }
 
-/* A count that fails is reported like a list. */
+/* No cache answers a count. So a start lists the Nodes instead, unless the server is overloaded. */
+static void on_count_failed(struct other_nodes *nodes, const struct kube_answer *answer)
+{
+	struct kube_trouble *trouble = &nodes->watcher->follow.trouble;
+
+	if (nodes->size || !nodes->kept)
+		return; /* nothing waits for it */
+	if (answer->status != 429 && is_list_of_start(nodes)) {
+		begin_list(nodes, true);
+		return;
+	}
+	trouble->tries++;
+	trouble->code = answer->status;
+	(void)snprintf(trouble->text, sizeof(trouble->text), "%s", answer->error ? answer->error : "cannot count the Nodes");
+}
+
 static void on_counted(void *ctx, size_t n, const struct kube_answer *failed)
 {
 	struct other_nodes *nodes = ctx;
-	struct kube_trouble *trouble = &nodes->watcher->follow.trouble;
 
 	if (!failed)
 		set_size(nodes, n);
 	if (nodes->state != OTHER_NODES_IDLE)
 		return;
 	if (failed) {
-		trouble->tries++;
-		trouble->code = failed->status;
-		(void)snprintf(trouble->text, sizeof(trouble->text), "%s", failed->error ? failed->error : "cannot count them");
+		on_count_failed(nodes, failed);
 	} else {
-		trouble->tries = 0;
+		nodes->watcher->follow.trouble.tries = 0;
 		list_if_kept(nodes);
 	}
 	watcher_proceed(nodes->watcher);
@@ -223,8 +236,8 @@ bool other_nodes_have_all(struct other_nodes *nodes, struct mono since, bool if_
 	nodes->in_demand = true;
 	timer_once(&nodes->timer, on_timer, DEMAND_MS);
 	if (nodes->state == OTHER_NODES_IDLE)
-		begin_list(nodes, is_first_list(nodes));
-	else if (nodes->state == OTHER_NODES_LISTING && nodes->from_cache && !is_first_list(nodes))
+		begin_list(nodes, is_list_of_start(nodes));
+	else if (nodes->state == OTHER_NODES_LISTING && nodes->from_cache && !is_list_of_start(nodes))
 		begin_list(nodes, false);
 	return nodes->state == OTHER_NODES_WATCHING;
 }

@@ -255,7 +255,7 @@ def status_names_a_firewall_that_drops_the_errors(w):
         with w.connect("pod", ROUTED[4], 80, "udp") as s:
             expect([ask(s, bytes(1270)) for _ in range(2)][-1], "silence" if is_lost else "there", "large datagrams")
         time.sleep(3)
-        expect("a firewall drops its errors" in w.sluice.says("status"), is_lost, "the warning")
+        expect("a firewall dropped its last error" in w.sluice.says("status"), is_lost, "the warning")
         run("nft insert rule inet t c icmp type destination-unreachable icmp code 4 accept")
 
 
