@@ -417,6 +417,7 @@ static void many_confirmed_peers_cause_a_list(void **state)
 {
 	follow_many_nodes(*state);
 	assert_true(peers_cause_a_list(*state, true));
+	assert_string_equal(say(*state, "cached"), "0");
 }
 
 static void clients_that_only_claim_to_be_nodes_cause_none(void **state)

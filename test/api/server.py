@@ -37,6 +37,7 @@ Faults
   down, up                closes the port, opens it again
   set starting on         answers everything with 403, as a real server does until it has read its roles
   set etcd off            answers lists without a version with 500, because no cache may answer them
+  set etcd hangs          the same after 20 seconds
   set flaky on            answers two requests of three with 429 or 503, by a fixed seed
   set old on              Events for objects without a namespace must be in kube-system, as before 1.23
   set page N              of a list with a limit; 0: each list is one answer, as from a real server's cache
@@ -212,6 +213,8 @@ class Handler(BaseHTTPRequestHandler):
             World.asked.append(kind + ":" + what)
             fault, retry_after = fault_for(kind, what)
         time.sleep(World.delays.get(kind, World.delays["all"]))
+        if World.settings["etcd"] == "hangs" and what == "list" and "resourceVersion" not in query:
+            time.sleep(20)
         if self.request in Server.dead:
             self.rfile.read()
         elif not self.is_authenticated():

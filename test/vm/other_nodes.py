@@ -158,13 +158,20 @@ def a_listed_node_of_a_large_cluster_spares_the_others(w):
         w.sluice.stop()
 
 
-def a_node_starts_while_only_the_cache_answers(w):
+def a_node_starts_while_only_the_cache_answers(w, etcd="off"):
+    """One address is a Node's."""
     w.publish([], [EXTERNAL])
-    w.api.say("set etcd off")
+    w.api.put_node("peer", [PEER])
+    w.api.put(*rig.service("k3s", "10.96.0.81", [BACKEND], type="LoadBalancer", balancers=[PEER]))
+    w.api.say("set etcd " + etcd)
     w.start(SMALL, options="--proxy-mode=ipvs", exposes=False)
-    assert w.has_bound(EXTERNAL) and w.serves(EXTERNAL)
+    assert w.has_bound(EXTERNAL) and w.serves(EXTERNAL) and w.serves(PEER) and w.reaches_peer()
     time.sleep(10)
     assert not w.sluice.command("status --brief").returncode, w.sluice.says("status --brief")
+
+
+def the_same_while_etcd_hangs(w):
+    a_node_starts_while_only_the_cache_answers(w, "hangs")
 
 
 def an_address_that_moves_between_nodes_costs_one_list(w):
@@ -282,7 +289,7 @@ CASES = rig.by_name(a_large_cluster_is_not_watched, a_removed_address_costs_noth
                     a_small_cluster_binds_no_address_of_a_new_node, a_cluster_that_shrinks_is_listed_again,
                     a_large_cluster_protects_a_known_node_across_a_restart,
                     a_listed_node_of_a_large_cluster_spares_the_others, a_node_starts_while_only_the_cache_answers,
-                    an_address_that_moves_between_nodes_costs_one_list)
+                    the_same_while_etcd_hangs, an_address_that_moves_between_nodes_costs_one_list)
 
 rig.run("modprobe -a ip_vs nf_conntrack nf_tables")
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), ["a-new-node-keeps-its-address"]))

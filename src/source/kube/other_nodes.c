@@ -29,6 +29,7 @@
 #define PEER_FRESH_MS 2000      /* a Node that was read this recently is not read again for a peer */
 #define PEERS_BY_NAME 40        /* cost the server as much as a list of some hundred Nodes */
 #define CLAIMANTS_MAX 1000
+#define SLOW_COUNT_MS 2000
 
 static void on_timer(uv_timer_t *timer);
 
@@ -96,25 +97,32 @@ static void list_if_kept(struct other_nodes *nodes)
 		begin_list(nodes, is_list_of_start(nodes));
 }
 
-/* No cache answers a count. So a start lists the Nodes instead, unless the server is overloaded. */
+/* No cache answers a count. So if that fails or hangs, a start lists the Nodes instead, unless the server is overloaded. */
+static void list_instead_of_count(struct other_nodes *nodes)
+{
+	const struct kube_trouble *trouble = &nodes->watcher->follow.trouble;
+	const bool is_overloaded = trouble->tries && trouble->code == 429;
+
+	if (nodes->state == OTHER_NODES_IDLE && is_list_of_start(nodes) && !is_overloaded)
+		begin_list(nodes, true);
+}
+
 static void on_count_failed(struct other_nodes *nodes, const struct kube_answer *answer)
 {
 	struct kube_trouble *trouble = &nodes->watcher->follow.trouble;
 
 	if (nodes->size || !nodes->kept)
 		return; /* nothing waits for it */
-	if (answer->status != 429 && is_list_of_start(nodes)) {
-		begin_list(nodes, true);
-		return;
-	}
 	trouble->tries++;
 	trouble->code = answer->status;
 	(void)snprintf(trouble->text, sizeof(trouble->text), "%s", answer->error ? answer->error : "cannot count the Nodes");
+	list_instead_of_count(nodes);
 }
 
 static void on_counted(void *ctx, size_t n, const struct kube_answer *failed)
 {
 	struct other_nodes *nodes = ctx;
+	const bool kept_all = keeps_all(nodes);
 
 	if (!failed)
 		set_size(nodes, n);
@@ -124,7 +132,8 @@ static void on_counted(void *ctx, size_t n, const struct kube_answer *failed)
 		on_count_failed(nodes, failed);
 	} else {
 		nodes->watcher->follow.trouble.tries = 0;
-		list_if_kept(nodes);
+		if (!kept_all)
+			list_if_kept(nodes);
 	}
 	watcher_proceed(nodes->watcher);
 }
@@ -132,8 +141,10 @@ static void on_counted(void *ctx, size_t n, const struct kube_answer *failed)
 /* A large cluster may shrink. */
 static void count_if_due(struct other_nodes *nodes)
 {
-	if (!nodes->size || mono_reached(nodes->next_count, mono_now()))
-		kube_lookups_count(nodes->counter, on_counted);
+	if (nodes->size && !mono_reached(nodes->next_count, mono_now()))
+		return;
+	nodes->first_count = mono_min(nodes->first_count, mono_now());
+	kube_lookups_count(nodes->counter, on_counted);
 }
 
 static void become_idle(struct other_nodes *nodes, struct mono complete_at)
@@ -223,21 +234,26 @@ bool other_nodes_have(struct other_nodes *nodes, const char *name, struct mono s
 	       !burst_is_pending(&nodes->watcher->api->burst);
 }
 
+static bool is_listing_too_old(const struct other_nodes *nodes)
+{
+	return nodes->state == OTHER_NODES_LISTING && nodes->from_cache && !is_list_of_start(nodes);
+}
+
 bool other_nodes_have_all(struct other_nodes *nodes, struct mono since, bool if_few)
 {
 	if (was_complete_since(nodes, since) || (if_few && is_large(nodes)))
 		return true;
 	if (if_few && !nodes->size) {
 		count_if_due(nodes);
+		if (mono_now().ms - nodes->first_count.ms >= SLOW_COUNT_MS)
+			list_instead_of_count(nodes);
 		return false;
 	}
 	if (nodes->state == OTHER_NODES_LISTING && nodes->list_began.ms >= since.ms)
 		return false;
 	nodes->in_demand = true;
 	timer_once(&nodes->timer, on_timer, DEMAND_MS);
-	if (nodes->state == OTHER_NODES_IDLE)
-		begin_list(nodes, is_list_of_start(nodes));
-	else if (nodes->state == OTHER_NODES_LISTING && nodes->from_cache && !is_list_of_start(nodes))
+	if (nodes->state == OTHER_NODES_IDLE || is_listing_too_old(nodes))
 		begin_list(nodes, false);
 	return nodes->state == OTHER_NODES_WATCHING;
 }
@@ -277,13 +293,13 @@ bool other_nodes_have_peer(struct other_nodes *nodes, const char *name, const st
 
 void other_nodes_keep(struct other_nodes *nodes, enum node_need need)
 {
-	const bool grows = need > nodes->kept;
+	const bool grows = need > nodes->kept, kept_all = keeps_all(nodes);
 
 	if (need == nodes->kept)
 		return;
 	nodes->kept = need;
 	timer_once(&nodes->timer, on_timer, DEMAND_MS);
-	if (!grows)
+	if (!grows || (kept_all && need != NODES_CURRENT))
 		return;
 	if (!keeps_all(nodes))
 		count_if_due(nodes);
@@ -325,7 +341,9 @@ void other_nodes_start(struct other_nodes *nodes, struct kube_watcher *watcher)
 {
 	const struct kube_api *api = watcher->api;
 
-	*nodes = (struct other_nodes){ .watcher = watcher, .complete_at = MONO_NEVER, .peers_left = jitter_add(PEERS_BY_NAME) };
+	*nodes = (struct other_nodes){
+		.watcher = watcher, .complete_at = MONO_NEVER, .first_count = MONO_NEVER, .peers_left = jitter_add(PEERS_BY_NAME)
+	};
 	nodes->by_name = kube_lookups_new(api->loop, api->http, &api->kinds[NODES], api->options.nodes_ms, on_read, nodes);
 	nodes->counter = kube_lookups_new(api->loop, api->http, &api->kinds[NODES], api->options.nodes_ms, NULL, nodes);
 	(void)uv_timer_init(api->loop, &nodes->timer);

@@ -19,6 +19,7 @@ struct other_nodes {
 	struct kube_lookups *by_name;
 	struct kube_lookups *counter; /* apart from by_name, which any client can keep busy */
 	int64_t size;                 /* of the cluster, by the last count or list; 0: unknown */
+	struct mono first_count;      /* when it began; MONO_NEVER: not yet */
 	struct mono next_count;
 	enum other_nodes_state state;
 	struct mono list_began;
