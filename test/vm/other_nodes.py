@@ -174,6 +174,14 @@ def the_same_while_etcd_hangs(w):
     a_node_starts_while_only_the_cache_answers(w, "hangs")
 
 
+def the_same_without_its_own_node(w):
+    w.api.say("del nodes n1")
+    w.publish([], [EXTERNAL])
+    w.api.say("set etcd off")
+    w.start(SMALL, options="--proxy-mode=ipvs", exposes=False)
+    assert w.has_bound(EXTERNAL) and w.serves(EXTERNAL)
+
+
 def an_address_that_moves_between_nodes_costs_one_list(w):
     w.api.put_node("first", ["203.0.113.2"])
     w.publish([], [EXTERNAL])
@@ -289,7 +297,7 @@ CASES = rig.by_name(a_large_cluster_is_not_watched, a_removed_address_costs_noth
                     a_small_cluster_binds_no_address_of_a_new_node, a_cluster_that_shrinks_is_listed_again,
                     a_large_cluster_protects_a_known_node_across_a_restart,
                     a_listed_node_of_a_large_cluster_spares_the_others, a_node_starts_while_only_the_cache_answers,
-                    the_same_while_etcd_hangs, an_address_that_moves_between_nodes_costs_one_list)
+                    the_same_while_etcd_hangs, the_same_without_its_own_node, an_address_that_moves_between_nodes_costs_one_list)
 
 rig.run("modprobe -a ip_vs nf_conntrack nf_tables")
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), ["a-new-node-keeps-its-address"]))

@@ -254,7 +254,7 @@ bool other_nodes_have_all(struct other_nodes *nodes, struct mono since, bool if_
 	nodes->in_demand = true;
 	timer_once(&nodes->timer, on_timer, DEMAND_MS);
 	if (nodes->state == OTHER_NODES_IDLE || is_listing_too_old(nodes))
-		begin_list(nodes, false);
+		begin_list(nodes, since.ms <= nodes->watcher->api->started.ms && is_list_of_start(nodes));
 	return nodes->state == OTHER_NODES_WATCHING;
 }
 
