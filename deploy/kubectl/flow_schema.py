@@ -1,6 +1,6 @@
 """Keeps sluice's lists of Nodes from delaying Kubernetes' controllers, whose queues all accounts in kube-system share.
 
-The chart's flowschema.yaml has the same rule, but only on request: Helm fails without the right to create it, and this goes on."""
+The chart has the same rule, but only on request: Helm fails without the right to create it, and take-over goes on."""
 from __future__ import annotations
 
 import json
