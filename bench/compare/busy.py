@@ -91,7 +91,8 @@ def measure_all(args: argparse.Namespace) -> dict[str, dict[str, float]]:
                 api.set_udp_service("udp" in variants)
                 say(version(name, programs[name]))
                 figures[proxy] = boot({"proxy": name, "program": programs[name], "options": options.split(),
-                                       "small_table": "small" in variants, "services": args.services,
+                                       "small_table": "small" in variants, "other_udp": "udp" in variants,
+                                       "services": args.services,
                                        "api_port": api.port, "kubeconfig": api.kubeconfig,
                                        "bench": str(BUILD / "bench")}, kernel, api)
                 api.undo()
@@ -109,7 +110,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="bench/busy", description=__doc__)
     parser.add_argument("proxies", nargs="*", metavar="PROXY[:OPTIONS]", default=list(TITLES),
                         help=f"{', '.join(TITLES)} (default: all). small: with the kernel's default connection table; "
-                        "udp: with a UDP Service beside DNS")
+                        "udp: the node also uses a UDP Service beside DNS")
     parser.add_argument("--services", type=int, default=1000, metavar="N", help="default: 1000")
     args = parser.parse_args()
     if not {proxy.partition(":")[0] for proxy in args.proxies} <= set(TITLES):

@@ -197,6 +197,9 @@ class BusyNode:
         return 0 if self.job["proxy"] == "nftables" else int(node.run("ipvsadm", "-L", "--timeout").split()[-1])
 
     def under_load(self) -> dict[str, float]:
+        if self.job["other_udp"]:
+            self.node.send_flows(layout.service_address(layout.FLOWS), 1)
+            time.sleep(5)  # until sluice has noticed it
         warm_up = max(WARM_UP, self.udp_timeout())
         seconds, memory = warm_up + MEASURED + WATCHED, node.kernel_memory()
         self.tell(progress=f"{seconds} s of queries, connections and changes")
