@@ -105,9 +105,6 @@ CHANGES = {
     "Host port": Change("ipvs", "plain", lambda c: c.talk is habits.nat_rule and c.detail[1] == -100),
     "The node as a client": Change(
         "ipvs", "plain", lambda c: c.talk is habits.seen and (c.client, c.way) == ("node", "balancer-local")),
-    "The rest of the address": Change(
-        "release-ipvs", "plain",
-        lambda c: c.way == "balancer" and c.talk in (habits.other_port, habits.from_the_address, habits.nat_rule)),
 }
 
 
