@@ -71,8 +71,9 @@ static ssize_t transmit(const struct raw *raw, const struct ip *from, const stru
 static ssize_t transmit_segment(const struct raw *raw, const struct segment *segment, int flags)
 {
 	uint8_t packet[SEGMENT_MAX];
+	const size_t size = segment_write(segment, packet);
 
-	return transmit(raw, &segment->src, &segment->dst, (struct iovec){ packet, segment_write(segment, packet) }, flags);
+	return transmit(raw, &segment->src, &segment->dst, (struct iovec){ packet, size }, flags);
 }
 
 bool raw_send(const struct raw *raw, const struct segment *segment)
