@@ -80,6 +80,7 @@ class Node:
 
 class Cluster:
     def __init__(self, n):
+        self.flow_schema, self.forbids_flow_schemas = None, False
         self.nodes = {"n%d" % i: Node("n%d" % i) for i in range(1, n + 1)}
         self.proxy = daemonset("kube-proxy", {"k8s-app": "kube-proxy"}, {})
         self.args = ["run", "--serve=if-given", "--ipvs-scheduler", "mh", "--hostname-override=$(NODE_NAME)"]
@@ -163,6 +164,9 @@ class Cluster:
         if item["kind"] == "ConfigMap":
             self.guard = item
             return ""
+        if item["kind"] == "FlowSchema":
+            self.flow_schema = item
+            return ""
         name, job = item["spec"]["nodeName"], item["metadata"]["labels"]["sluice/errand"]
         status = {"doctor": {"phase": "Succeeded"}, "hand-over": {"phase": self.nodes[name].cleanup[0]}}.get(job, RUNS)
         return "pod/" + self.add(name, job, item["metadata"]["labels"], item["spec"], status)
@@ -203,6 +207,10 @@ class Cluster:
     def answer(self, flags, verb, words, stdin):
         if words == ["configmap", "c"]:
             return "kind: KubeProxyConfiguration\nmode: %s\n" % self.mode
+        if verb == "get" and words[0] == "flowschemas":
+            return "flowschema/sluice-nodes" if self.flow_schema else ""
+        if verb == "get" and words[0] == "clusterrole":
+            return "its-uid"
         if verb == "get":
             found = self.get(flags, *words)
             return json.dumps(found) if found else ""
@@ -241,6 +249,8 @@ class Cluster:
         flags = dict(word[2:].partition("=")[::2] for word in command if word.startswith("--"))
         verb, *words = [word for word in command[1:] if not word.startswith("--")]
         with self.lock:
+            if self.forbids_flow_schemas and ("flowschemas" in words or '"FlowSchema"' in (input or "")):
+                return subprocess.CompletedProcess(command, 1, "", "Error from server (Forbidden)")
             if verb == "exec":
                 said = self.execute(self.pod(words[0]), command[command.index("--") + 1:], input)
                 return subprocess.CompletedProcess(command, *said)

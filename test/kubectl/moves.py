@@ -64,6 +64,14 @@ class Moves(unittest.TestCase):
         self.assertEqual((self.cluster.proxy, len(self.made("kube-proxy"))), (self.original, 6))
         self.assertEqual([node.item["metadata"]["annotations"] for node in self.cluster.nodes.values()], [{}] * 3)
 
+    def test_a_flow_schema_is_created_once_and_only_with_the_right(self):
+        self.cluster.forbids_flow_schemas = True
+        self.assertNotIn("FlowSchema", self.expect("take-over n1", 0, "s k k"))
+        self.cluster.forbids_flow_schemas = False
+        self.expect("take-over n2", 0, "s s k", "The FlowSchema sluice-nodes")
+        self.assertEqual(self.cluster.flow_schema["metadata"]["ownerReferences"][0]["uid"], "its-uid")
+        self.assertNotIn("FlowSchema", self.expect("take-over", 0, "s s s"))
+
     def test_one_node_at_a_time_by_name(self):
         self.expect("take-over n2", 0, "k s k", "sluice serves 1 of 3")
         self.expect("take-over n3", 0, "k s s")
