@@ -230,7 +230,6 @@ static void events_on_a_node(void **state)
 	no_warning(w);
 }
 
-#define CLEAR(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
 #define TLS(name) cmocka_unit_test_setup_teardown(name, world_setup_tls, world_teardown)
 
 /* access [PATTERN]: runs all tests, or those whose names match. */

@@ -181,16 +181,6 @@ static void a_watch_that_falls_silent(void **state)
 	no_warning(w);
 }
 
-static void await_node(struct api *w, const char *name)
-{
-	const struct mono since = mono_now();
-
-	while (!w->source->v->has_node(w->source, name, since)) {
-		assert_true(mono_now().ms - since.ms < 20000);
-		run_for(w, 10);
-	}
-}
-
 /* Reading another Node leaves an idle connection. A check that got it would have to be repeated. */
 static void a_server_that_dies_behind_a_proxy(void **state)
 {
@@ -328,118 +318,6 @@ static void all_of_it_in_protobuf(void **state)
 	say(w, "lose nodes");
 	say(w, "end");
 	await_known(w, "s/3 ");
-}
-
-/* Any client can greet, so greetings must not keep the API server busy. */
-static void many_greetings_are_read_slowly(void **state)
-{
-	struct api *w = *state;
-	size_t reads = 0;
-
-	w->options.node = "n";
-	put_three(w);
-	start(w);
-	await_synced(w, false);
-	for (size_t i = 0; i < 300; i++) {
-		CLEANUP(free_p) char *name = xfmt("x%zu", i);
-
-		(void)w->source->v->has_node(w->source, name, mono_now());
-		run_for(w, 20);
-	}
-	for (const char *at = say(w, "asked"); (at = strstr(at, "nodes:list")); at++)
-		reads++;
-	assert_in_range(reads, 20, 125);
-}
-
-/* A large cluster has one such source on each node. */
-static void other_nodes_are_followed_only_on_request(void **state)
-{
-	struct api *w = *state;
-
-	w->options.node = "n";
-	say(w, "put nodes m 10.9.0.2");
-	follow_three(w);
-	assert_null(strstr(strstr(say(w, "asked"), "nodes:list") + 1, "nodes:list"));
-	assert_false(w->source->v->has_nodes(w->source, mono_now(), false));
-	await_known(w, "a=10.0.0.1 m@10.9.0.2 n@10.9.0.1 s/2 ");
-	assert_true(w->source->v->has_nodes(w->source, mono_now(), false));
-	say(w, "put nodes m 10.9.0.3");
-	say(w, "put nodes n 10.9.0.4");
-	await_known(w, "a=10.0.0.1 m@10.9.0.3 n@10.9.0.4 s/2 ");
-	say(w, "del nodes m");
-	await_known(w, "a=10.0.0.1 n@10.9.0.4 s/2 ");
-	no_warning(w);
-}
-
-static void another_node_is_read_by_its_name(void **state)
-{
-	struct api *w = *state;
-
-	w->options.node = "n";
-	say(w, "put nodes m 10.9.0.2");
-	say(w, "put nodes o 10.9.0.3");
-	follow_three(w);
-	say(w, "next nodes list 500 1"); /* it is asked again … */
-	say(w, "next nodes list 403 1"); /* … also after a refusal */
-	await_node(w, "m");
-	await_node(w, "nobody");
-	await_node(w, "not a name&limit=0");
-	await_known(w, "a=10.0.0.1 m@10.9.0.2 n@10.9.0.1 s/2 ");
-	say(w, "del nodes m");
-	await_node(w, "m");
-	await_known(w, THREE);
-	no_warning(w);
-}
-
-/* Asks about the clients name-0 …, with the addresses of these Nodes, or else with a pod's. Has that caused a list? */
-static bool peers_cause_a_list(struct api *w, bool are_nodes)
-{
-	(void)say(w, "sent nodes");
-	for (int i = 0; i < 70; i++) {
-		CLEANUP(free_p) char *name = xfmt("name-%d", i), *address = xfmt("10.%d.0.%d", are_nodes ? 2 : 244, i + 1);
-		struct ip ip;
-
-		assert_int_equal(ip_parse(address, &ip), 0);
-		while (!w->source->v->has_peer(w->source, name, &ip))
-			run_for(w, 5);
-	}
-	return atoi(say(w, "sent nodes")) >= 300;
-}
-
-static void follow_many_nodes(struct api *w)
-{
-	w->options.node = "n";
-	say(w, "many nodes 300");
-	follow_three(w);
-}
-
-static void many_confirmed_peers_cause_a_list(void **state)
-{
-	follow_many_nodes(*state);
-	assert_true(peers_cause_a_list(*state, true));
-	assert_string_equal(say(*state, "cached"), "0");
-}
-
-static void clients_that_only_claim_to_be_nodes_cause_none(void **state)
-{
-	follow_many_nodes(*state);
-	assert_false(peers_cause_a_list(*state, false));
-}
-
-static void a_large_cluster_is_only_counted(void **state)
-{
-	struct api *w = *state;
-
-	say(w, "set protobuf on");
-	follow_many_nodes(w);
-	(void)say(w, "sent nodes");
-	say(w, "next nodes list 429 3");
-	w->source->v->keep_nodes(w->source, NODES_IF_FEW);
-	await_report(w, "cannot count the Nodes");
-	while (!w->source->v->has_nodes(w->source, mono_now(), true))
-		run_for(w, 20);
-	assert_string_equal(say(w, "sent nodes"), "1");
-	await_known(w, THREE);
 }
 
 static void a_server_without_slices(void **state)
@@ -591,8 +469,6 @@ static void everything_again_on_request(void **state)
 	assert_int_equal(w->n_synced, 1);
 }
 
-#define CLEAR(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
-
 int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
@@ -615,12 +491,6 @@ int main(int argc, char **argv)
 		CLEAR(answers_packed_or_in_drops),
 		CLEAR(an_older_server_knows_fewer_words),
 		CLEAR(all_of_it_in_protobuf),
-		CLEAR(other_nodes_are_followed_only_on_request),
-		CLEAR(many_greetings_are_read_slowly),
-		CLEAR(another_node_is_read_by_its_name),
-		CLEAR(many_confirmed_peers_cause_a_list),
-		CLEAR(clients_that_only_claim_to_be_nodes_cause_none),
-		CLEAR(a_large_cluster_is_only_counted),
 		CLEAR(a_server_without_slices),
 		CLEAR(objects_that_cannot_be_read),
 		CLEAR(an_object_of_which_not_even_the_name_can_be_read),

@@ -1,5 +1,5 @@
 # The source of the Kubernetes API against a test server with faults, on loopback.
-foreach name : ['api', 'access']
+foreach name : ['api', 'access', 'other_nodes']
   exe = executable(name, name + '.c', 'world.c', include_directories: test_inc, link_with: [source, decode, http, core, base],
     dependencies: [cmocka, libuv, jansson, yaml])
   env = ['API_SERVER=' + meson.current_source_dir() / 'server.py']

@@ -309,6 +309,16 @@ void await_synced(struct api *w, bool partial)
 			fail_msg("the last sync has partial=%d, expected %d\nreported: %s", w->partial, partial, text_str(&w->reports));
 }
 
+void await_node(struct api *w, const char *name)
+{
+	const struct mono since = mono_now();
+
+	while (!w->source->v->has_node(w->source, name, since)) {
+		assert_true(mono_now().ms - since.ms < LIMIT_MS);
+		run_for(w, 10);
+	}
+}
+
 void await_watches(struct api *w)
 {
 	struct mono until = mono_after(mono_now(), LIMIT_MS);

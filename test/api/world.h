@@ -35,6 +35,7 @@ struct api {
 int world_setup(void **state);     /* starts the server without TLS, but not the source */
 int world_setup_tls(void **state);
 int world_teardown(void **state);
+#define CLEAR(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
 
 /* Sends a command to server.py; returns its answer, borrowed until the next call. */
 const char *say(struct api *w, const char *fmt, ...) PRINTF(2, 3);
@@ -52,6 +53,7 @@ void await_known(struct api *w, const char *known);
 void await_report(struct api *w, const char *text);
 void await_synced(struct api *w, bool partial);
 void await_watches(struct api *w); /* all three kinds are watched */
+void await_node(struct api *w, const char *name); /* it has been read, or found missing */
 void run_for(struct api *w, int64_t ms);
 
 /* One object of each kind. */
