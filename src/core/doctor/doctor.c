@@ -236,10 +236,10 @@ void doctor_judge_hairpin(const struct host_info *host_info, struct findings *re
 		const struct host_info_hairpin *h = &host_info->hairpins.rows.v[i];
 
 		findings_add(ret, DOCTOR_WARNING, xfmt("bridge port %s", h->port),
-			     xfmt("hairpin mode is off (on %zu of %zu ports of %s): a pod's connection to a Service hangs if "
-				  "the backend is that pod itself", h->n_without, h->n_ports, h->bridge),
-			     xfmt("ip link set %s type bridge_slave hairpin on; for new pods, set \"hairpinMode\": true in the "
-				  "configuration of the CNI plugin bridge", h->port));
+			     xfmt("hairpin mode is off (on %zu of %zu ports of %s): if a backend there is also a client of "
+				  "its Service, connections to itself hang", h->n_without, h->n_ports, h->bridge),
+			     xfmt("ip link set %s type bridge_slave hairpin on; in a cluster, also set \"hairpinMode\": true "
+				  "in the configuration of the CNI plugin bridge", h->port));
 	}
 }
 

@@ -130,6 +130,8 @@ def an_api_server_with_tls():
     d.sh("systemctl start sluice")
     assert "does not serve after" in d.log("sluice")
     assert "PROBLEM" in d.sh("systemctl show -p StatusText sluice; systemctl stop sluice")
+    stopped = d.attempt("sluice status 2>&1")
+    assert stopped.returncode == 1 and "systemctl start sluice" in stopped.stdout, stopped.stdout
 
     start = thread(d.sh, "systemctl start sluice")
     until(lambda: d.log("sluice").count("trying again") == 2, "sluice does not miss the API server")
