@@ -20,7 +20,7 @@ made for Calico, unless that has addresses. If it can, it removes the file of *s
 *This cuts the connections through Services.* To let them finish, delete the Services first and wait until *sluice-drains*(8) shows
 no drains.
 
-The command prints one line for each kind of object. You can repeat it. It refuses while sluice runs, and if the journal has
+You can repeat the command. It refuses while sluice runs, and if the journal has
 a newer format.
 
 A missing journal usually means that the node was rebooted, which clears the kernel too. If only the journal was deleted, sluice
@@ -54,27 +54,20 @@ and run the command again.
 
 # RETURNING TO KUBE-PROXY
 
-Stop sluice, start kube-proxy, then run *sluice cleanup --hand-over*. In IPVS mode, it removes only what kube-proxy cannot take over:
+*docs/migration.md* has the steps. *--hand-over* refuses until kube-proxy's rules are on the node, because without them the kernel
+would stop translating the packets of open connections.
 
-- the packet filter table *inet sluice*, which would refuse connections to new ports of Services;
-- the virtual servers of firewall marks that an earlier version has left, because kube-proxy logs an error about them at each sync;
-- the journal.
-
-If sluice has crashed while the UDP timeout was shortened for DNS, the command restores it.
-All other virtual servers, the addresses and the sysctls stay. Load balancers' addresses are bound first, as kube-proxy would
-bind them. No connection is cut, except those that still drain at such an address after it was withdrawn. A virtual server of a
-firewall mark that still has connections stays too, and the exit status is 1: run the command again later.
-
-The command refuses until kube-proxy's rules are on the node. Without them, the kernel would stop translating the packets of open
-connections.
+In IPVS mode, it removes only the journal, the table *inet sluice*, and virtual servers of firewall marks that an earlier version has
+left. If such a virtual server still has connections, it stays, and the exit status is 1. The command restores a UDP timeout that a
+crash has left shortened, and binds the addresses of load balancers, as kube-proxy would. No connection is cut, except those that
+still drain at such an address after it was withdrawn.
 
 It also lists backends with weight 0, which get no new connections. kube-proxy removes those that have left their Service. If one of
 the others is ready, restart kube-proxy.
 
 In iptables and nftables mode, kube-proxy takes over nothing. The command gives the new connections to kube-proxy's rules, and removes
 each virtual server and address that has no connection. While others stay, the exit status is 1: run it again later, or use *--wait*.
-The run that finds no connection removes the rest; the sysctls stay. IPVS counts a closed connection for two more minutes. UDP flows
-are moved to kube-proxy by the second run. *docs/migration.md* says which connections these modes can cut, and how to avoid it.
+The run that finds no connection removes the rest; the sysctls stay. UDP flows are moved to kube-proxy by the second run.
 
 # EXIT STATUS
 

@@ -11,8 +11,7 @@ sluice-config - show the options that sluice run would use, and where each value
 # DESCRIPTION
 
 Takes the options of *sluice-run*(8), checks them and the file given with *--config*, and prints each option with its value and its
-origin: _flag_, a line of the file, or _default_. If kube-proxy's file has a key for the option, it is shown too, if it fits the terminal. Warnings name
-everything that has no effect.
+origin: _flag_, a line of the file, or _default_. Warnings name everything that has no effect.
 
 On a terminal and without options, it shows those of the running sluice, if there is one; that needs root. It reads that sluice's
 *--config* file again, so after an edit you see what a restart would use. If that file cannot be read here, the next paragraph applies.

@@ -11,14 +11,12 @@ sluice-drain - take a backend out of service; its open connections continue
 # DESCRIPTION
 
 Takes a backend out of service on this node until *sluice-undrain*(8), whatever the cluster says about it. Its weight becomes 0: new
-connections go to other backends, open ones continue. Unlike other drained backends, it is not deleted when it is empty. It stays at
-weight 0, so that one change puts it back into service.
+connections go to other backends, open ones continue. Unlike other drained backends, it is not deleted when it is empty.
 
 Without *--wait*, the command returns once the kernel gives the backend no new connections. If that is not confirmed within 5 seconds,
 it says so and exits with 0; the drain stays in place.
 
-If the daemon has *--drain-sessions=keep*, clients with session affinity stay, also with new connections, and the command says so.
-They hold *--wait* until their affinity expires, or until the limit moves them.
+With *--drain-sessions=keep*, clients with session affinity stay, and hold *--wait*; see *docs/drain.md*.
 
 _ADDR_ without a port means all ports of that address. Write an IPv6 address with a port as [fd00::5]:8080.
 You can give up to 64 addresses, such as both of a dual-stack server. If one is refused, none is drained.
@@ -46,7 +44,7 @@ and all others fail. Without a health check only a refusal counts, because a pol
 	default is the limit of the Service or the node. If you repeat the command, the time starts again.
 
 *--wait*
-	Wait until this node has no open connection to the backend, and show the progress: as a bar on a terminal, otherwise as lines. Ctrl-C
+	Wait until this node has no open connection to the backend, and show the progress. Ctrl-C
 	ends the wait, not the drain. A restart of sluice ends neither. Keep-alive clients can hold the wait for ever: see "Restart a server" in
 	*docs/drain.md*.
 

@@ -13,7 +13,7 @@ sluice-drains - show draining backends, their connections, and how the last drai
 Shows the real servers that drain. Such a server has weight 0 and gets no new connections. It is deleted when two
 counts in a row, both after its weight became 0, find no connection.
 
-A terminal that is too narrow gets fewer columns, first without POLL and VIRTUAL SERVER; *-o wide* shows all. The columns:
+A narrow terminal gets fewer columns; *-o wide* shows all:
 
 *OPEN*
 	Connections that are known to be open or half-closed, and UDP flows.
@@ -25,8 +25,7 @@ A terminal that is too narrow gets fewer columns, first without POLL and VIRTUAL
 	Time until the server is deleted anyway.
 
 *POLL*
-	Time between two counts of its connections: 10, 50 and 250 ms at first, then a second, or more if counting would use more than 1 %
-	of a CPU.
+	Time between two counts: at most a second, unless counting would use more than 1 % of a CPU.
 
 *STATE*
 	*draining*; *silent*: it answers no client;
@@ -75,7 +74,7 @@ in brackets:
 	Refresh every second until Ctrl-C.
 
 *-n*, *--namespace* _NAMESPACE_
-	Only Services in this namespace. A _NAME_ needs its namespace only if several namespaces have it.
+	Only Services in this namespace.
 
 *-A*, *--all-namespaces*
 	Services in all namespaces, which is the default.

@@ -15,9 +15,8 @@ made it: address, port, scheduler, persistence, forwarding, servers and weights.
 the servers that fail them now, and the sorry servers. It *sends these checks* to the servers. Changes nothing,
 loads no module, and needs root.
 
-With these manifests, *sluice run* takes the virtual servers over as they are, with two exceptions that have a note. *sh* and
-*mh* gain the fallback flag: the clients of a server with weight 0 get another server instead of a refusal. With *rr*, *lc* and
-*dh*, which ignore weights, each server gets weight 1.
+With these manifests, *sluice run* takes the virtual servers over as they are. *docs/directors.md* has the steps, and the few
+exceptions, for which the export writes notes.
 
 UDP Services get *sluice/drain-udp*, except on port 53. Notes name the options of *sluice run* that keep other behaviour, such as
 *--drain-sessions=keep* for persistence.
@@ -28,10 +27,9 @@ comments in the output. If that is no terminal, they go to standard error too.
 # WHAT THE CONFIGURATION ADDS
 
 Health checks
-	*TCP_CHECK*, *HTTP_GET*, *SSL_GET*, *DNS_CHECK*, *UDP_CHECK* and *SMTP_CHECK*; ldirectord's *connect*, and its services
-	*http*, *https*, *smtp*, *submission*, *pop*, *imap* and *simpletcp*. Each has its port, host, statuses, text and timing,
-	also where these are inherited or defaults. A virtual server without a check gets none. With the exported
-	*sluice/if-all-fail*, only backups serve while all servers fail.
+	Those in the table of *docs/health-checks.md*, each with its port, host, statuses, text and timing, also where these are
+	inherited or defaults. A virtual server without a check gets none. With the exported *sluice/if-all-fail*, only backups serve
+	while all servers fail.
 
 Servers that fail their checks
 	A server that is missing from the table, or has weight 0 through *inhibit_on_failure* or *quiescent*, gets its configured
@@ -66,7 +64,7 @@ of open files is below two for each check. After two seconds, standard error say
 A standby with *ha_suspend* checks nothing itself, so nothing is compared there. A *udp* check that passes by silence does not
 contradict the table.
 
-Each of these is a loss. Its note names the first server and counts the others, and comments above the Services name all.
+Each of these is a loss, and comments above the Services name the servers:
 
 A server in service fails twice
 	sluice would take it out. Unlike ldirectord, sluice follows no redirects, and keeps the connection open after the request
@@ -77,7 +75,7 @@ A server that is out of service passes
 	old check judges it differently: export again, or correct the check and write its weight.
 
 A check cannot be sent
-	The note has the reason, such as a missing libcurl.
+	For example, libcurl is missing.
 
 # WHAT MANIFESTS CANNOT EXPRESS
 
@@ -113,11 +111,6 @@ clients of a virtual server with NAT, because servers then no longer see them. I
 *--vrrp-only*
 	Instead, print keepalived's configuration without virtual servers, their groups, *lvs_sync_daemon* and *lvs_flush*. Where
 	included files have those, their rest replaces the *include*. Fails on macros like *~SEQ*, and on a missing brace.
-
-# EXAMPLE
-
-	sluice export >/etc/sluice/lvs.yaml++
-	sluice plan --manifests /etc/sluice
 
 # EXIT STATUS
 

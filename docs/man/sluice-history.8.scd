@@ -28,7 +28,7 @@ of the node loses all, because _/run_ is in memory.
 # OPTIONS
 
 *-n*, *--namespace* _NAMESPACE_
-	Only Services in this namespace. With a _NAME_, it is needed only if several namespaces have it.
+	Only Services in this namespace.
 
 *-o*, *--output* _FORMAT_
 	*table*, or *json* for scripts.
@@ -38,14 +38,6 @@ of the node loses all, because _/run_ is in memory.
 *records*: list of {time, ageSeconds, text, originTime}; originTime is the control plane's time of the change that caused it, or
 null. Without a name, a record about a Service also has *service*.++
 *version*.
-
-New versions may add fields, but do not remove any.
-
-# FILES
-
-_/run/sluice/history_
-	The changes of Services, usually less than 3 MB. If this file is damaged or missing, only old changes are lost. sluice does not write it while
-	less than 4 MB are free there.
 
 # SEE ALSO
 

@@ -25,10 +25,8 @@ them on standard error. Options that you give replace those of the same name, an
 In a pod, the ServiceAccount is a source too, so there
 it uses the daemon's options only if you give none of *sluice-run*(8) but *--run-dir*.
 
-The command is also a check of manifests before they are used. It names objects that cannot be read, unknown fields, Services without
-an EndpointSlice, EndpointSlices without a Service, and ports that no EndpointSlice has. It warns of settings that have no effect.
-The plan is for a new start: a sluice that is already running
-keeps the earlier version of what cannot be read, until the file is fixed.
+The command also names the mistakes in manifests; see *docs/manifests.md*. The plan is for a new start: a sluice that is already
+running keeps the earlier version of what cannot be read, until the file is fixed.
 
 A backend that leaves its Service is shown as *drain backend* only. It is deleted later, when the kernel counts no connection on it.
 

@@ -18,7 +18,7 @@ not if you have a setting of your own, IPVS is built in, the folder is missing o
 mount the node's folder. Each later run fits that file to the memory and the kernel, or removes it if you have a setting by then.
 *sluice cleanup* and a purge of the package remove it too. Once you edit it, sluice leaves it alone.
 
-It loads nothing, and changes no traffic. The chart, the package and *kubectl sluice take-over* run it. If
+It loads nothing. The chart, the package and *kubectl sluice take-over* run it. If
 you start *sluice run* yourself as root, outside a container, and nothing else loads *ip_vs*, you do not need it.
 
 A failure is only a warning, with exit code 0, so that it never keeps sluice from starting.

@@ -15,8 +15,8 @@ Reads Services and EndpointSlices, configures the kernel accordingly, and follow
 needs root (CAP_NET_ADMIN in the initial user namespace) and a kernel with ip_vs and nf_tables. If something is missing, it
 says what, and exits with status 1.
 
-Each port of a Service gets a virtual server at each of its addresses. *docs/services.md* says which addresses are served, which
-client reaches which backends, and with which source address. A backend that leaves its Service drains: see *docs/drain.md*.
+Each port of a Service gets a virtual server at each of its addresses. *docs/services.md* says which addresses are served,
+and which client reaches which backends. *docs/reference/annotations.md* lists the settings for single Services.
 
 A Service with a *healthCheckNodePort* answers load balancers there by HTTP, on any path: 200 if this node has ready endpoints
 of it, else 503. It listens at the addresses of node ports, and at the Service's load balancer addresses that are local.
@@ -27,9 +27,8 @@ While the API server is away, sluice keeps everything as it is and goes on with 
 been away.
 
 Nothing is changed before all Services have been read once. If an object cannot be read at the start, its Service keeps what it
-had before, until the object can be read; an unreadable EndpointSlice keeps only its backends. Other Services are not affected,
-and drains that had begun go on. If a broken object has no readable name, sluice cannot tell which Service it belongs to, and
-removes nothing from any Service until it is fixed. *sluice status* shows the virtual servers that are kept this way.
+had in the kernel, and *sluice status* calls it _held_; an unreadable EndpointSlice keeps only its backends. If a broken object has no
+readable name, sluice cannot tell which Service it belongs to, and removes nothing from any Service until it is fixed.
 
 On SIGTERM and SIGINT sluice exits and leaves the kernel as it is, except for a UDP timeout that it has shortened for DNS.
 The next start continues from there. If hooks of
@@ -42,14 +41,13 @@ shows the first line of *sluice status*.
 An empty value means the default, as with kube-proxy, except that it turns an address to listen on off. _TIME_ is a duration like _30s_ or _1m30s_.
 
 *--manifests* _DIR_|_FILE_
-	Read one _FILE_ of any name, but no pipe, or all files below _DIR_ that end in .yaml, .yml or .json, and follow their changes:
-	Service (v1), EndpointSlice (discovery.k8s.io/v1 and v1beta1), Endpoints (v1) and Node (v1). A file may have several
-	documents, and lists. Objects of other kinds do not matter. *docs/manifests.md* says how files are read, and what happens
-	after a mistake or a deletion.
+	Read Services, EndpointSlices (v1 and v1beta1), Endpoints and Nodes from a file, but no pipe, or from the files below a
+	directory, and follow their changes. A file may have several documents, and lists. Objects of other kinds are ignored.
+	See *docs/manifests.md*.
 
 *--kubeconfig* _FILE_
 	Read Services, EndpointSlices and Nodes from the API server in _FILE_'s current context, and follow their changes.
-	Other Nodes are read only when sluice needs them; see *docs/performance.md*. Client certificates, tokens and token
+	Client certificates, tokens and token
 	files are used; credential plugins (_exec_) are not. _proxy-url_ is always used if it is set. Otherwise _HTTPS_PROXY_ and
 	_NO_PROXY_ apply, except to a server on this node.
 	Without *--kubeconfig*, *--master* and *--manifests*, sluice in a pod uses the pod's ServiceAccount and its API server. That
@@ -93,17 +91,13 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	node has a device of Calico, a device with another name stays empty: sluice uses routes on *kube-ipvs0*, and logs that.
 
 *--bind-mode* *address*|*route*|*vrrp*
-	How service addresses become local: as addresses of that device (default *address*), or by one route each, which is faster
-	with thousands of Services. With routes, the node's own connections to Services have the node's address as source. You can
-	change the mode at any start, and no connection is affected. See *docs/services.md*.
-	With *vrrp*, sluice binds no address: keepalived moves them between directors, and a director without one is its
-	standby. A change to *vrrp* removes the addresses that sluice has bound. See *docs/directors.md*.
+	How service addresses become local: as addresses of that device (default *address*), or by one route each; see
+	*docs/services.md*. With routes, the node's own connections to Services have the node's address as source.
+	With *vrrp*, keepalived moves the addresses, and sluice removes those that it has bound; see *docs/directors.md*.
 
 *--bind-load-balancers*
-	In a cluster, make load balancer addresses local too, as kube-proxy's IPVS mode does. Each node then answers ARP for them, unless
-	*--ipvs-strict-arp* is set, and reaches no other port there. This is the default if *--proxy-mode* or the file of *--config* says
-	*ipvs*; *--bind-load-balancers=false* steers them all the same. A node's address is not bound, but with more than 250 nodes,
-	sluice does not look for one. See *docs/services.md*.
+	In a cluster, make load balancer addresses local too, as kube-proxy's IPVS mode does. This is the default if *--proxy-mode* or
+	the file of *--config* says *ipvs*; *--bind-load-balancers=false* overrides that. *docs/services.md* has the consequences.
 
 *--connection-sync* _DEVICE_[*:*_ID_]
 	Run the kernel's sync daemons on this device, so that connections survive a fail-over to another director with the
@@ -129,23 +123,19 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	Do not answer ARP requests for service addresses on other devices (sysctls arp_ignore=1, arp_announce=2).
 
 *--ipvs-tcp-timeout* _TIME_
-	IPVS forgets a TCP connection that was idle for this long, which also ends its drain. Without this option, or with 0,
-	it keeps it for conntrack's established timeout, and at least 15 minutes; with *--manifests* or *--connection-tracking=off*, the
-	kernel's value stays (15 minutes). In whole seconds, for all virtual servers of this node.
+	IPVS forgets a TCP connection that was idle for this long, which also ends its drain. In whole seconds, for all virtual servers
+	of this node. *docs/drain.md* has the default, which *0* selects too.
 
 *--ipvs-tcpfin-timeout* _TIME_
 	The same if only the backend has closed the connection (2 minutes). If only the client has, the kernel's limit is always
 	1 minute. With direct routing or a tunnel, this time applies after the client's close instead, and each wait lasts that long.
 
 *--ipvs-udp-timeout* _TIME_
-	The same for UDP. Without this option, or with 0, the kernel's value stays (5 minutes), with one exception. In a cluster, sluice
-	shortens the kernel's default to 30 seconds while it runs, until the node has a UDP flow to a port other than 53, unless
-	*--conntrack-udp-timeout* or *--conntrack-udp-timeout-stream* is set. See *docs/drain.md*.
+	The same for UDP (5 minutes). Without this option, or with 0, sluice may shorten it for DNS; see *docs/drain.md*.
 
 *--connection-tracking* *on*|*off*
-	*off*: need no conntrack, which costs each packet time. Then no client can be masqueraded: external addresses and node ports are
-	served only with externalTrafficPolicy Local or *sluice/forwarding*, and *--masquerade-all* and *--cluster-cidr* are refused. Change
-	it only while no masqueraded connection is open: it would be cut.
+	*off*: work without conntrack; *docs/forwarding.md* says what is lost. No client can be masqueraded, so *--masquerade-all* and
+	*--cluster-cidr* are refused, and a change to *off* cuts the masqueraded connections.
 
 *--conntrack-max-per-core* _N_
 	Number of connections that conntrack can hold per CPU (default *32768*); its hash table gets a matching size. A higher
@@ -202,8 +192,8 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	Has no effect: sluice serves any node port. *sluice doctor* names those that the node's own connections may get as their source.
 
 *--allowed-external-ips* _CIDR,..._
-	Serve external IPs only in these ranges. By default all are served, except addresses of pods (*--cluster-cidr*). Then everybody
-	who may create a Service can redirect the traffic of any address on each node; kube-proxy allows the same.
+	Serve external IPs only in these ranges. By default all are served, except addresses of pods (*--cluster-cidr*). *SECURITY.md*
+	has the risk.
 
 *--feature-gates* _GATE_=_BOOL_,...
 	kube-proxy's feature gates. With *AllowServiceExternalIPs=false* no external IP is served, whatever *--allowed-external-ips*
@@ -216,13 +206,12 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	*--service-cidr* range with *--bind-mode=route*.
 
 *--shared-filter*
-	Let other programs change the nf_tables table *inet sluice*. Since Linux 6.9 the kernel prevents that by default, so a
-	firewall's "flush ruleset" does not affect it. On older kernels, or beside an nft before 1.1, sluice restores the table at once.
+	Let other programs change the nf_tables table *inet sluice*, which is otherwise locked where that is possible; see
+	*docs/services.md*.
 
 *--drain-protocols* _LIST_
-	Drain backends of these protocols: *tcp* (always), *sctp* and *udp* (default *tcp*). A UDP backend keeps its flows only
-	while its endpoint is listed and serving, and does not fail. Backends of other protocols are deleted at once, and their
-	clients' next datagrams go to another backend.
+	Drain backends of these protocols: *tcp* (always), *sctp* and *udp* (default *tcp*). Others are deleted at once; see
+	*docs/drain.md*.
 
 *--drain-limit* _TIME_|*none*
 	Delete a draining backend after this time, even if it still has connections; they are reset (default *none*).
@@ -281,15 +270,11 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--healthz-bind-address* _IP:PORT_
 	Where load balancers and kubelets check this node (default *0.0.0.0:10256*; *0.0.0.0* means all addresses, IPv6 too).
-	*/healthz* answers 200 while sluice keeps up with changes and the node is not about to be removed, else 503. */livez* only
-	checks the first. Both answer 503 if sluice has hung for 60 seconds. The hooks of pods need this port too, at the same
-	number on all nodes. *SECURITY.md* lists what each port tells to whom.
+	*docs/metrics.md* has the paths. The hooks of pods need this port too, at the same number on all nodes.
 	Empty: off. An address that is not available is reported and tried again every 5 seconds.
 
 *--metrics-bind-address* _IP:PORT_
-	Where to serve */metrics* (for Prometheus), */configz* (the options in use, as JSON), */proxyMode*, a simple */healthz*, and
-	the status page at */*, which only clients on this node may read (default *127.0.0.1:10249*). Nothing can be changed there.
-	Empty: off.
+	Where to serve */metrics* and the status page (default *127.0.0.1:10249*). *SECURITY.md* lists all paths. Empty: off.
 
 *--healthz-port* _N_
 	Port for *--healthz-bind-address* if that has none (default *10256*). *0*: off, whatever the address is.
@@ -329,11 +314,6 @@ and _on_ are true, _010_ is 8. Options for other tasks (--cleanup, --write-confi
 
 sluice checks the file every ten seconds and on SIGHUP. Verbosity and format of the log change at once. For other changes the log
 names the keys that need a restart; a restart cuts no connection. *sluice-config*(8) shows the result.
-
-# ANNOTATIONS
-
-Annotations such as *sluice/scheduler* and *sluice/health-check* configure one Service or EndpointSlice.
-*docs/reference/annotations.md* lists them all.
 
 # WHAT SLUICE CHANGES
 

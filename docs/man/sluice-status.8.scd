@@ -14,14 +14,10 @@ Shows the virtual servers that sluice has in this node's kernel, and their real 
 Services. With _NAMESPACE/NAME_ or an address: only those of that Service. Connections are counted now. With more than 256 virtual
 servers they are as last counted: each second for draining servers, once in a sync period for others.
 
-The first line is *OK* or *PROBLEM*, and says what is wrong. Problems of nodes come first, then Services that refuse connections; in
-each group the newest is first. A mistake in a file of *--manifests* is always named, and its earlier version stays in use. So are
-backends that refuse or ignore TCP connections, even without health checks, once clients have tried. A line that begins with *->*
-says what to do. If sluice does not run, the command says what prevents its start.
-
-Problems that the same backends cause are shown as one, which names the other Services; *-o wide* lists each.
-
-The line may end with a warning or advice, for example about a kube-proxy that holds port 10256 or writes rules.
+The first line is *OK* or *PROBLEM*, and may end with a warning or advice. Problems of nodes come first, then Services that refuse
+connections; in each group the newest is first. A line that begins with *->* says what to do. Problems that the same backends cause
+are shown as one; *-o wide* lists each. *docs/reference/problems.md* has all kinds. If sluice does not run, the command says what
+prevents its start.
 
 STATE of a virtual server is one of these:
 
@@ -89,7 +85,7 @@ page use the same words.
 	Refresh every second until Ctrl-C.
 
 *-n*, *--namespace* _NAMESPACE_
-	Only Services in this namespace. A _NAME_ needs its namespace only if several namespaces have it.
+	Only Services in this namespace.
 
 *-A*, *--all-namespaces*
 	Services in all namespaces, which is the default.
@@ -137,14 +133,10 @@ command that removes each. *unclaimedCount*: their number.++
 *countedNow*: true if the connections were counted for this request, otherwise missing.++
 *synced*: all sources have been read once. Before that, the kernel is not changed.++
 *partial*: part of the sources cannot be read. Virtual servers from before this start are kept until it can.++
-*totalsFrozen*: the kernel does not update its totals of connections and bytes (the sysctl run_estimation is 0). sluice turns them off
-before Linux 6.2 if there are more than 50,000 virtual and real servers, because updating them would delay packets every two
-seconds.++
+*totalsFrozen*: the kernel does not update its totals of connections and bytes (run_estimation is 0; see *docs/operations.md*).++
 *large*: true with 1,000 virtual servers or more, otherwise missing. The command then prints the problems before it reads the table.++
 *auditAgeSeconds*: time since the whole kernel table was last compared; null if it was not yet.++
 *version*.
-
-Times are in seconds. New versions may add fields, but do not remove any.
 
 # SEE ALSO
 

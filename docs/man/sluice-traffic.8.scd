@@ -29,7 +29,7 @@ root.
 
 *--connections*
 	Show all connections of the Service that IPVS knows: the client, the address that it connected to, its backend, the state, and when
-	the kernel forgets the connection if no packet comes. Open connections come first. *sluice-drains*(8) shows those of draining backends with *--holders*.
+	the kernel forgets the connection if no packet comes. Open connections come first.
 
 *--sort* _BY_
 	*bytes* a second (default), new *connections* a second, bytes in *total*, or the name of the *service*.
@@ -38,7 +38,7 @@ root.
 	Show only the first _N_ rows (default 50); 0: all.
 
 *--namespace* _NAMESPACE_
-	Only Services in this namespace. A _NAME_ needs its namespace only if several namespaces have it.
+	Only Services in this namespace.
 
 *-A*, *--all-namespaces*
 	Services in all namespaces, which is the default.
@@ -49,17 +49,12 @@ root.
 *--no-headers*
 	Print table rows only.
 
-*--run-dir* _DIR_
-	Run directory of sluice, with the names of Services (default _/run/sluice_).
-
 # JSON
 
 *traffic*: list of {virtualServer, realServer, service, perSecond, total}; realServer is null for all of them together. *perSecond* and
 *total* are {connections, packetsIn, packetsOut, bytesIn, bytesOut}.++
 *connections*, with *--connections*: list of {client, port, virtualServer, realServer, state, forgottenInSeconds}.++
 *version*.
-
-New versions may add fields, but do not remove any.
 
 # SEE ALSO
 

@@ -23,7 +23,7 @@ If sluice cannot prove that the connections have closed, the command says why, a
 
 *Only this node is checked*, unless *--cluster* is given. Other nodes may still have connections to the backend.
 
-The command keeps waiting while sluice restarts. It shows the progress on standard output: as a bar on a terminal, otherwise as lines.
+The command shows its progress on standard output, and keeps waiting while sluice restarts.
 
 sluice knows a backend while a virtual server has it, while it has an operator drain, and while it is among the last 64 drains that
 have ended since sluice started.

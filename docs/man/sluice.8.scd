@@ -78,6 +78,10 @@ no connection on it.
 *--run-dir* _DIR_
 	For each command that talks to the daemon or reads its journal: its run directory (default _/run/sluice_).
 
+*-o json*
+	Where a command has this option, it prints JSON for scripts. Times are in seconds. New versions may add fields, but do not
+	remove any.
+
 *-h*, *--help*
 	Show a summary of the command, as *sluice help* _COMMAND_ does.
 
@@ -96,11 +100,11 @@ _/run/sluice/journal_
 	restores it, the lock and the control socket if they are removed.
 
 _/run/sluice/journal.damaged_, _journal.newer_, _journal.missing_
-	Left by a start that found the journal damaged, in a newer format, or missing. While one exists, *sluice status* reports that
-	operator drains may be lost. Delete it when you have checked them.
+	Left by a start that could not read the whole journal; see *docs/operations.md*.
 
 _/run/sluice/history_
-	The last changes of Services, for *sluice-history*(8). sluice needs it for nothing else.
+	The last changes of Services, for *sluice-history*(8) only; usually less than 3 MB. It is not written while less than 4 MB
+	are free.
 
 _/run/sluice/lock_
 	Locked by the running daemon, so that there is only one.
