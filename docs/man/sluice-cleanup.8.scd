@@ -57,17 +57,15 @@ and run the command again.
 *docs/migration.md* has the steps. *--hand-over* refuses until kube-proxy's rules are on the node, because without them the kernel
 would stop translating the packets of open connections.
 
-In IPVS mode, it removes only the journal, the table *inet sluice*, and virtual servers of firewall marks that an earlier version has
-left. If such a virtual server still has connections, it stays, and the exit status is 1. The command restores a UDP timeout that a
+In IPVS mode, it removes only the journal and the table *inet sluice*. It restores a UDP timeout that a
 crash has left shortened, and binds the addresses of load balancers, as kube-proxy would. No connection is cut, except those that
-still drain at such an address after it was withdrawn.
+still drain at such an address after it was withdrawn. After *--bind-mode=route*, first start sluice once with *--bind-mode=address*.
 
-It also lists backends with weight 0, which get no new connections. kube-proxy removes those that have left their Service. If one of
-the others is ready, restart kube-proxy.
+It also lists the backends with weight 0, and says what to do about them.
 
 In iptables and nftables mode, kube-proxy takes over nothing. The command gives the new connections to kube-proxy's rules, and removes
 each virtual server and address that has no connection. While others stay, the exit status is 1: run it again later, or use *--wait*.
-The run that finds no connection removes the rest; the sysctls stay. UDP flows are moved to kube-proxy by the second run.
+The run that finds no connection removes the rest, except the sysctls. The first run leaves UDP flows in place, and the second moves them.
 
 # EXIT STATUS
 

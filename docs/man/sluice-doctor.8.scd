@@ -36,7 +36,7 @@ Each line begins with its level:
 	Dummy device for the service addresses. The default is the one of the last run, or *kube-ipvs0*.
 
 *--connection-tracking* *on*|*off*
-	As for *sluice run* (default *on*). *off*: also name the tables of other programs that switch connection tracking on.
+	As for *sluice run* (default *on*); not needed while sluice runs. *off*: also name the tables of other programs that switch connection tracking on.
 
 *--bind-mode* *address*|*route*|*vrrp*
 	As for *sluice run*; not needed while sluice runs. With *vrrp*, ARP is not checked.
@@ -46,33 +46,32 @@ Each line begins with its level:
 
 # CHECKS
 
-Each finding explains itself. This list says what is covered, and what is not.
-
-*kernel*
+Kernel
 	Its version, sluice's privileges, the modules and features that sluice needs, the sysctls that *sluice run* sets, and IPVS
 	modes that drop connections. Also how full the tables of IPVS and conntrack are.
 
-*other nodes*
+Other nodes
 	Whether the running sluice can ask all other nodes, as hooks need it. This takes up to 3 seconds. A firewall that blocks
 	a node's port 10256 shows on the other nodes, not on that one.
 
-*other proxies*
+Other proxies
 	Whether kube-proxy runs or has left rules, and whether a file in _/etc/cni/net.d_ needs its chain KUBE-MARK-MASQ. Also virtual
 	servers that no Service needs, and those with a firewall mark or port 0 that can take a Service's connections.
 
-*a director before the move*
+A director before the move
 	While another program serves IPVS outside a cluster: all that will change with sluice, as listed in *docs/directors.md*.
 	A masquerade rule does not count if it needs a mark, or is only for the servers' own network or this machine's containers.
 
-*network*
+Network
 	Bridges, hairpin mode, IPv6 forwarding, ARP, route_localnet, early demux, network managers that remove addresses, and local
 	ports that overlap the node ports. Also policy routing and IPsec, except for rules by mark and policies with a mark or a device.
 
-*other programs' rules*
+Other programs' rules
 	Firewalls, nat rules, _notrack_, drops of invalid packets, and flowtables. A flowtable's rule is a problem if it is that of
-	firewalld, kindnet or Calico, or has no condition but protocol and state. Otherwise it is a warning. Its devices are not checked.
+	firewalld, kindnet or Calico, or has no condition but protocol and state. Otherwise it is a warning, unless it has
+	_ct direction original_. The flowtable's devices are not checked.
 
-*NetworkPolicy*
+NetworkPolicy
 	Beside Calico or kube-router: the Services for which IPVS bypasses a policy. Without a running sluice, *sluice plan* names them.
 
 sluice does not enable IPv6 forwarding itself, because the node could lose the routes that it has from router advertisements.
@@ -84,10 +83,10 @@ as it will be without kube-proxy, so what kube-proxy's chains accept does not co
 
 At the hooks *prerouting* and *input*, it follows a new connection to each Service through the rules. It understands the destination
 address, the protocol, the destination port and the conntrack state, the last three also in small sets and maps. A rule with any
-other condition, such as a client's address, a device or a mark, may or may not match. A running sluice follows connections at the
-hook *output* too: to 20,000 backends, and beyond them to one of each virtual server.
+other condition, such as a client's address, a device or a mark, may or may not match. While sluice runs, the hook *output* is
+checked too: for the first 20,000 backends, and then for one backend of each virtual server.
 
-A chain is a *problem* if it drops the connection either way, or if it accepts nothing. Connections of the node itself and node ports
+A chain is a *problem* if it drops the connection whether or not such rules match, or if it accepts nothing. Connections of the node itself and node ports
 do not count. Any other chain that drops what it does not accept is a *warning*, unless it certainly accepts all Services.
 
 The advice is a command that opens the first blocked Service. With *iptables* or *nft*, it lasts only until the firewall is loaded

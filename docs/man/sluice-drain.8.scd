@@ -11,7 +11,7 @@ sluice-drain - take a backend out of service; its open connections continue
 # DESCRIPTION
 
 Takes a backend out of service on this node until *sluice-undrain*(8), whatever the cluster says about it. Its weight becomes 0: new
-connections go to other backends, open ones continue. Unlike other drained backends, it is not deleted when it is empty.
+connections go to other backends, open ones continue.
 
 Without *--wait*, the command returns once the kernel gives the backend no new connections. If that is not confirmed within 5 seconds,
 it says so and exits with 0; the drain stays in place.

@@ -10,10 +10,10 @@ sluice-drains - show draining backends, their connections, and how the last drai
 
 # DESCRIPTION
 
-Shows the real servers that drain. Such a server has weight 0 and gets no new connections. It is deleted when two
-counts in a row, both after its weight became 0, find no connection.
+Shows the backends that drain. Each has weight 0, and gets no new connections. It is deleted once two counts in a row find no
+connection, unless an operator has drained it.
 
-A narrow terminal gets fewer columns; *-o wide* shows all:
+A narrow terminal gets fewer columns, and *-o wide* shows all. The main ones are:
 
 *OPEN*
 	Connections that are known to be open or half-closed, and UDP flows.
@@ -34,8 +34,8 @@ A narrow terminal gets fewer columns; *-o wide* shows all:
 A line for each server then says whether it may be stopped, as *sluice-wait*(8) would. It covers all ports of the address, or the port
 that an operator has drained. sluice examines the connections of a drain only once a command has asked, so the first answer may be "checking".
 
-Below that are the operator drains (see *sluice-drain*(8)), the failing backends, and the last drains that ended. CUT is the number of connections that
-were cut, NOTIFIED that of the clients that are told so. With direct routing, tunnels, *--connection-tracking=off* or
+Below that are the operator drains (see *sluice-drain*(8)), the failing backends, and the last drains that ended. CUT counts the connections that
+were cut, and NOTIFIED the clients that were told so. With direct routing, tunnels, *--connection-tracking=off* or
 *--notify-clients=off*, CUT includes those closed in the last two minutes. OUTCOME is one of these, with the word of JSON and the log
 in brackets:
 

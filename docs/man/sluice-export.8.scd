@@ -64,18 +64,9 @@ of open files is below two for each check. After two seconds, standard error say
 A standby with *ha_suspend* checks nothing itself, so nothing is compared there. A *udp* check that passes by silence does not
 contradict the table.
 
-Each of these is a loss, and comments above the Services name the servers:
-
-A server in service fails twice
-	sluice would take it out. Unlike ldirectord, sluice follows no redirects, and keeps the connection open after the request
-	of *simpletcp*. Correct the check in the manifests. If the server has only just failed, export again.
-
-A server that is out of service passes
-	It keeps weight 0, which is right if an operator took it out with *ipvsadm*. Otherwise it has only just recovered, or the
-	old check judges it differently: export again, or correct the check and write its weight.
-
-A check cannot be sent
-	For example, libcurl is missing.
+It is a loss if a server in service fails twice, if one that is out of service passes, or if a check cannot be sent. The note says
+what to do, and comments above the Services name the servers. A server that is out of service but passes keeps weight 0.
+Unlike ldirectord, sluice follows no redirects, and keeps the connection open after the request of *simpletcp*.
 
 # WHAT MANIFESTS CANNOT EXPRESS
 

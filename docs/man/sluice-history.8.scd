@@ -13,7 +13,7 @@ sluice-history - show the last changes of Services, and what caused them
 Shows the last changes of a Service, the newest first: its objects in the cluster or in files, health checks, operator drains, and what
 sluice did in the kernel. It also shows when sluice was stopped and started in between. Times are in UTC, as in the log.
 
-Without a name, it shows the latest 50 changes of all Services, or of those in the namespace of *-n*.
+Without a name, it shows the latest 50 changes of all Services.
 
 *problem:* and *problem over:* are the begin and the end of a problem that *sluice-status*(8) names, also of the node or the API server. sluice
 checks a Service when it changes, and the node once in each sync period (30 s) and whenever it is asked for its status. After 20 new

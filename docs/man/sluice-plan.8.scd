@@ -22,13 +22,13 @@ so and compares with an empty table.
 
 Without *--manifests*, *--kubeconfig*, *--master* or *--config*, the command uses the options of the sluice that runs here, and names
 them on standard error. Options that you give replace those of the same name, and warnings about options do not fail *--strict*.
-In a pod, the ServiceAccount is a source too, so there
-it uses the daemon's options only if you give none of *sluice-run*(8) but *--run-dir*.
+In a pod, any option of *sluice-run*(8) except *--run-dir* turns this off, and the command reads the cluster with the pod's
+ServiceAccount.
 
-The command also names the mistakes in manifests; see *docs/manifests.md*. The plan is for a new start: a sluice that is already
+The command also names the mistakes in manifests; *docs/reference/problems.md* lists them. The plan is for a new start: a sluice that is already
 running keeps the earlier version of what cannot be read, until the file is fixed.
 
-A backend that leaves its Service is shown as *drain backend* only. It is deleted later, when the kernel counts no connection on it.
+A backend that leaves its Service is shown as *drain backend* only. Its later deletion is not shown.
 
 # OPTIONS
 

@@ -41,8 +41,8 @@ shows the first line of *sluice status*.
 An empty value means the default, as with kube-proxy, except that it turns an address to listen on off. _TIME_ is a duration like _30s_ or _1m30s_.
 
 *--manifests* _DIR_|_FILE_
-	Read Services, EndpointSlices (v1 and v1beta1), Endpoints and Nodes from a file, but no pipe, or from the files below a
-	directory, and follow their changes. A file may have several documents, and lists. Objects of other kinds are ignored.
+	Read Services, EndpointSlices (v1 and v1beta1), Endpoints and Nodes from a file, or from the files below a
+	directory, and follow their changes. A pipe is refused. A file may have several documents, and lists. Objects of other kinds are ignored.
 	See *docs/manifests.md*.
 
 *--kubeconfig* _FILE_
@@ -128,7 +128,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--ipvs-tcpfin-timeout* _TIME_
 	The same if only the backend has closed the connection (2 minutes). If only the client has, the kernel's limit is always
-	1 minute. With direct routing or a tunnel, this time applies after the client's close instead, and each wait lasts that long.
+	1 minute. For direct routing and tunnels, see *docs/drain.md*.
 
 *--ipvs-udp-timeout* _TIME_
 	The same for UDP (5 minutes). Without this option, or with 0, sluice may shorten it for DNS; see *docs/drain.md*.
@@ -236,7 +236,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--second-try* *on*|*off*
 	Give a new TCP connection that a backend refuses, or does not answer, to another backend, and eject backends and nodes that
-	fail. The default is *on*. The annotation *sluice/second-try: "off"* turns it off for one Service.
+	fail. The default is *on*. The annotation *sluice/second-try* can turn it off for one Service, but not on.
 
 *--health-checks* *auto*|*on*|*off*
 	Check the backends of Services with the annotation *sluice/health-check*, and take those that fail out of service. *auto*, the
@@ -244,13 +244,12 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--if-all-fail* *keep*|*refuse*
 	If all backends of a virtual server fail their health checks, keep them all in service (default), or refuse new connections.
-	Backups (*sluice/backup*) take over first.
 
 *--config* _FILE_
 	Read a _KubeProxyConfiguration_ (kubeproxy.config.k8s.io/v1alpha1), the file in kube-proxy's ConfigMap. See below.
 
 *--prefer-flags*
-	Let flags override the file of *--config*. By default the file overrides them, as in kube-proxy.
+	Let flags override the file of *--config*.
 
 *--proxy-mode* *ipvs*|*iptables*|*nftables*
 	The mode that kube-proxy had; sluice always uses IPVS. If you give *ipvs*, *--bind-load-balancers* is on by default.

@@ -68,7 +68,7 @@ page use the same words.
 	nothing to do with a standby director.
 
 *slow-start*
-	Its weight still rises. *sluice/slow-start* multiplies all weights of the Service by 10, as a line below the table says.
+	Its weight still rises. See *docs/weights.md*.
 
 *unchecked*
 	It is new, and waits for its first health check (*sluice/health-check-first*).

@@ -31,10 +31,10 @@ The last lines say how the connection ends, why, and what to do:
 	It gets through, but no backend accepts it.
 
 *unserved*
-	sluice does nothing with it. If no Service has the address, only JSON has this word.
+	sluice does nothing with it. For an address of no Service, the table leaves this word out.
 
 Below that are the findings of *sluice-status*(8) and *sluice-doctor*(8) that may concern the connection, such as other programs'
-rules for this address. With *--from*, rules for clients' addresses are followed too.
+rules for this address. With *--from*, firewall rules that match the client's address count too.
 
 # OPTIONS
 
@@ -50,7 +50,8 @@ rules for this address. With *--from*, rules for clients' addresses are followed
 # JSON
 
 *ways*: list of {to, service, portName, steps, end, why, advice, remoteBackends}; steps is a list of {at, text}, where at is
-address, source ranges, packet filter, virtual server, backends, hash, ejected, other states, source address, health checks or warning. remoteBackends are those in
+address, source ranges, packet filter, virtual server, backends, hash, ejected (the table says "out of service"),
+other states, source address, health checks, warning or state. remoteBackends are those in
 service whose replies this node forwards, 1,000 at most. keepsSource is present, and true, if the client is certainly not masqueraded.++
 *problems*: list of {object, reason, text, severity, advice}, as in *sluice-status*(8).++
 *node*: problems and warnings of this node: list of {level, subject, found, advice}.++

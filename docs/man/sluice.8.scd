@@ -11,8 +11,7 @@ sluice - service proxy of a Kubernetes node, based on IPVS
 # DESCRIPTION
 
 sluice reads Kubernetes Services and EndpointSlices, and keeps the kernel's IPVS table, the service addresses and a packet filter up
-to date with them. A backend that leaves a Service gets weight 0, and so no new connections. It is deleted only when the kernel counts
-no connection on it.
+to date with them. *docs/concepts.md* defines the words.
 
 *sluice-run*(8)
 	run the service proxy in the foreground
@@ -79,7 +78,7 @@ no connection on it.
 	For each command that talks to the daemon or reads its journal: its run directory (default _/run/sluice_).
 
 *-o json*
-	Where a command has this option, it prints JSON for scripts. Times are in seconds. New versions may add fields, but do not
+	Where a command has this option, it prints JSON for scripts. New versions may add fields, but do not
 	remove any.
 
 *-h*, *--help*
