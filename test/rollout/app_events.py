@@ -86,7 +86,7 @@ class Programs:
         return self
 
     def __exit__(self, *_):
-        for process in self.processes:
+        for process in reversed(self.processes):  # the clients first, or their last request would fail
             process.kill()
             process.wait()
 
