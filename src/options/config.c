@@ -64,7 +64,7 @@ const struct option_row config_rows[] = {
 	{ "pod-interface-name-prefix", 0, OPTION_TEXT, 0, MEMBER(interface_name_prefix), "TEXT", NULL, NULL,
 	  "how the names of the pods' devices begin, for the mode InterfaceNamePrefix" },
 	{ "masquerade-all", 0, OPTION_BOOL, 0, MEMBER(masquerade_all), NULL, NULL, NULL,
-	  "replace each client's address by this machine's, so that backends need no route back through it" },
+	  "at a Service's clusterIP, replace each client's address by this machine's, so that backends need no route back through it" },
 	{ "iptables-masquerade-bit", 0, OPTION_NUMBER, 0, MEMBER(masquerade_bit), "N", "14", NULL, "bit of the packet mark that requests masquerading" },
 	{ "nodeport-addresses", 0, OPTION_TEXT, 0, MEMBER(node_port_addresses), "CIDR,...", NULL, NULL,
 	  "serve node ports only on this node's addresses in these ranges; "

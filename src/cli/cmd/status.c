@@ -262,7 +262,7 @@ static void add_second_tries(const json_t *counters, struct text *ret)
 		return;
 	text_add(ret, "so far on this node: ");
 	count(ret, tries, "connection got a second try, ", "connections got a second try, ");
-	count(ret, ejections, "backend was ejected\n", "backends were ejected\n");
+	count(ret, ejections, "ejection\n", "ejections\n");
 }
 
 static void add_summary(const struct picture *p, struct text *ret)
