@@ -13,7 +13,8 @@ sluice-undrain - put a drained backend back into service
 Ends what *sluice-drain*(8) began. If the cluster wants the backend in service, its weight goes up again, and its open connections
 continue. If not, it goes on draining like any other backend.
 
-_ADDR_ without a port ends all operator drains of that address. If the whole address was drained, you cannot undrain a single port. If one of several addresses has none, the others are still undrained.
+_ADDR_ without a port ends all operator drains of that address. If the whole address was drained, you cannot undrain a single port.
+If one of several addresses is not drained, the others are still undrained.
 
 With *--wait*, the backend stays drained until it works, and the command succeeds only when it is back in service. It has to work in
 each Service that lists it as ready:
