@@ -212,7 +212,8 @@ def a_dead_backend_is_found_without_the_estimator(node):
 
 
 def a_silence_limit_needs_no_node(node):
-    """The only other backend is on this node, so nothing shows whether probes get through. Only an open connection fails."""
+    """The only other backend is on this node, so nothing shows whether probes get through. Only an open connection fails,
+    so that is reset, and the real server stays."""
     node.begin_to_serve("")
     address, ends = ("10.96.1.1", 80), [rig.endpoint(BACKENDS["there"][4], "far"), rig.endpoint(BACKENDS["here"][4], "node")]
     node.api.put(rig.service_object("more-0", address[:1], [{"port": 80}], annotations={"sluice/silence-limit": "20s"}),
@@ -225,7 +226,8 @@ def a_silence_limit_needs_no_node(node):
         client.send(b"request")
     reset = select.select(clients, [], [], 60)[0]
     assert len(reset) == 1 and reset[0].getsockopt(socket.SOL_SOCKET, socket.SO_ERROR), node.sluice.log()
-    assert "outcome=dead" in node.sluice.log() and node.sluice.log().count("why=trial") <= 1, node.sluice.log()
+    until(lambda: "cut=1 (resets connections" in node.sluice.log(), "the log does not have the reset")
+    assert "rs-del" not in node.sluice.log() and node.sluice.log().count("why=trial") == 1, node.sluice.log()
 
 
 def no_keepalive_proves_nothing(node):
