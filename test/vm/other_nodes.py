@@ -13,6 +13,7 @@ PEER, EXTERNAL, BACKEND = "192.0.2.2", "203.0.113.1", "10.244.1.2"
 SMALL, LARGE = 20, 400
 KUBELET_S = 300  # between two writes of a Node
 LIST_INTERVAL_S = 720  # at most, for LARGE
+SMALL_INTERVAL_S = 300  # for SMALL; chance adds up to half
 
 
 class World:
@@ -251,8 +252,11 @@ def a_balancer_at_a_node_stays_in_service(w):
     w.publish([], [PEER])
     until(lambda: w.serves(PEER), "the address is not served", pause_s=1)
     w.nodes_sent()
-    time.sleep(KUBELET_S + 10)
-    assert w.serves(PEER) and w.reaches_peer() and "unserve" not in w.sluice.log() and not w.nodes_sent()
+    time.sleep(SMALL_INTERVAL_S - 10)
+    assert not w.nodes_sent()
+    time.sleep(SMALL_INTERVAL_S)
+    assert w.nodes_sent() == SMALL + 1  # one list
+    assert w.serves(PEER) and w.reaches_peer() and "unserve" not in w.sluice.log()
 
 
 def an_address_stays_steered_until_it_is_bound(w):
