@@ -449,14 +449,13 @@ static int try_request(struct world *w, uint16_t port, const char *request)
 	return stays;
 }
 
-/* A valid answer, or none. */
-static void end_request(struct world *w, int fd)
+static void end_request(struct world *w, int fd, const char *request)
 {
 	struct text answer = { 0 };
 
 	read_all(&w->loop, fd, &answer);
 	(void)close(fd);
-	if (answer.n && strncmp(text_str(&answer), "HTTP/1.", 7) != 0)
+	if (!is_valid_answer(request, &answer))
 		fail_msg("%.200s", text_str(&answer));
 	text_fini(&answer);
 }
@@ -474,8 +473,10 @@ static void hostile_requests_do_no_harm(void **state)
 		metrics[i] = try_request(w, w->metrics.port, request);
 	}
 	for (int i = 0; i < HOSTILE; i++) { /* some wait ten seconds for the rest of a request */
-		end_request(w, health[i]);
-		end_request(w, metrics[i]);
+		CLEANUP(free_p) char *request = hostile(i);
+
+		end_request(w, health[i], request);
+		end_request(w, metrics[i], request);
 	}
 }
 
@@ -495,7 +496,7 @@ static void hostile_questions_do_no_harm(void **state)
 		CLEANUP(free_p) char *request = xfmt("GET %s%s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", paths[i % ARRAY_SIZE(paths)],
 						     questions[i / ARRAY_SIZE(paths)]);
 
-		end_request(w, try_request(w, w->metrics.port, request));
+		end_request(w, try_request(w, w->metrics.port, request), request);
 	}
 }
 

@@ -330,7 +330,7 @@ static void hostile_requests_do_no_harm(void **state)
 		send_all(&w->loop, reads, request);
 		(void)shutdown(reads, SHUT_WR);
 		read_all(&w->loop, reads, &answer);
-		if (answer.n && strncmp(text_str(&answer), "HTTP/1.", 7) != 0)
+		if (!is_valid_answer(request, &answer))
 			fail_msg("request %d: %.200s", i, text_str(&answer));
 		text_fini(&answer);
 		(void)close(reads);

@@ -5,12 +5,21 @@
 #include <string.h>
 
 #define GET "GET / HTTP/1.1\r\nHost: node\r\n\r\n"
+#define OLD_GET "GET /\r\n\r\n" /* HTTP/0.9 */
 #define HOSTILE 50
+
+/* The answer may be empty. HTTP/0.9 has no status line, and libmicrohttpd 0.9.72 still serves it. */
+static inline bool is_valid_answer(const char *request, const struct text *answer)
+{
+	return !answer->n || strncmp(text_str(answer), "HTTP/1.", 7) == 0 || strcmp(request, OLD_GET) == 0;
+}
+
 /* The i-th of 50 invalid or hostile requests. owned: free() */
 static inline char *hostile(int i)
 {
 	static const char *const fixed[] = {
-		"", "\r\n", "\r\n\r\n\r\n\r\n", "nonsense\r\n\r\n", "GET\r\n\r\n", "GET /\r\n\r\n", "GET / HTTP/9.9\r\n\r\n", "GET / HTTP/1.1\r\n\r\n",
+		"", "\r\n", "\r\n\r\n\r\n\r\n", "nonsense\r\n\r\n", "GET\r\n\r\n", OLD_GET, "GET / HTTP/9.9\r\n\r\n",
+		"GET / HTTP/1.1\r\n\r\n",
 		" GET / HTTP/1.1\r\nHost: n\r\n\r\n", "GET / HTTP/1.1\r\n: empty\r\n\r\n", "GET / HTTP/1.1\r\nHost\r\n\r\n",
 		"GET / HTTP/1.1\r\nHost: n\r\nContent-Length: -1\r\n\r\n", "POST / HTTP/1.1\r\nHost: n\r\nContent-Length: 99999999999999999999999\r\n\r\n",
 		"POST / HTTP/1.1\r\nHost: n\r\nContent-Length: 5\r\nContent-Length: 6\r\n\r\nabcdef",
