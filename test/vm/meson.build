@@ -50,6 +50,7 @@ foreach name, script : {
   'vm_dns_timeout': 'dns_timeout.py',
   'vm_drain_worlds': 'plugins/drain_worlds.py',
   'vm_example': 'example.py',
+  'vm_flush_twice': 'flush_twice.py',
   'vm_ftp': 'ftp.py',
   'vm_keepalived': 'differential/keepalived.py',
   'vm_not_local': 'not_local.py',

@@ -19,6 +19,8 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#define TRACKING_TRIES 4
+
 static int generation_row(void *ctx, const struct nlmsghdr *nlh)
 {
 	static const struct nl_rule rules[] = { [NFTA_GEN_ID] = { sizeof(uint32_t), true, true } };
@@ -359,19 +361,32 @@ static void wanted_sets(const struct filter_rows *want, struct filter_sets *ret)
  * once while a packet of an open connection is on its way, conntrack sees that packet for the first time
  * behind IPVS, takes it for a new connection, and may give it another port. The backend then resets the
  * connection. Without address translation, conntrack drops the packet, and TCP sends it again. */
-static int start_tracking(struct filter *f, const struct filter_rows *want, struct err *err)
+static int write_without_nat(struct filter *f, const struct filter_rows *want, struct err *err)
 {
 	CLEANUP(filter_sets_fini) struct filter_sets sets = { 0 };
-	struct filter_reading reading = { 0 };
-	int code = read_table(f, &reading, err);
+	int code;
 
-	if (code || reading.table)
-		return code;
 	if (want)
 		wanted_sets(want, &sets);
 	code = replace_table(f, &sets, CONTENT_WITHOUT_NAT, err);
 	(void)syscall(SYS_membarrier, MEMBARRIER_CMD_GLOBAL, 0, 0); /* waits for the packets that are on their way now */
 	return code;
+}
+
+/* A restart of a firewall flushes the ruleset twice, so the table may be gone again after that wait. */
+static int start_tracking(struct filter *f, const struct filter_rows *want, struct err *err)
+{
+	for (int i = 0; i < TRACKING_TRIES; i++) {
+		struct filter_reading reading = { 0 };
+		int code = read_table(f, &reading, err);
+
+		if (code || reading.table)
+			return code;
+		code = write_without_nat(f, want, err);
+		if (code)
+			return code;
+	}
+	return 0;
 }
 
 /* Since Linux 5.12 a table can end with its process, and "flush ruleset" of other processes skips it. Our
