@@ -14,7 +14,8 @@ from concurrent.futures import ThreadPoolExecutor
 import rig
 
 SERVICE = "10.96.0.1", 80
-ROUNDS, OTHER_FLOWS = 4, 3000
+DELAYS_MS = range(0, 20, 2)  # from the first step of the restoration to the second flush
+OTHER_FLOWS = 3000
 NETLINK_NETFILTER, GET_TABLE, NLMSG_ERROR = 12, 10 << 8 | 1, 2
 
 
@@ -69,10 +70,12 @@ def survives(world: World) -> None:
     with ThreadPoolExecutor() as pool:
         talk = pool.submit(world.talk)
         try:
-            for _ in range(ROUNDS):
+            for delay in DELAYS_MS:
                 flush(world.sluice)
+                time.sleep(delay / 1000)
                 flush(world.sluice)
                 time.sleep(0.3)
+                assert "type nat" in rig.run("nft list chains"), "the table lacks its nat chains"
         finally:
             world.talks = False
         talk.result()

@@ -278,7 +278,7 @@ static bool add_optional(bool there[SET_COUNT], const struct filter_sets *sets)
 
 /* Rewrites rules and elements in the existing chains and sets, so that each packet meets either all old or
  * all new rules. If the table were replaced, a packet could jump to a chain that is just being deleted, find
- * no rule there, and pass. Returns true if the table is intact now. */
+ * no rule there, and pass. Returns true if the table is intact now. A missing one is not created. */
 static bool rewrite_in_place(struct filter *f, const struct filter_reading *before, const struct filter_sets *sets, const struct filter_sets *deleted)
 {
 	CLEANUP(nl_batch_fini) struct nl_batch batch = { 0 };
@@ -287,7 +287,6 @@ static bool rewrite_in_place(struct filter *f, const struct filter_reading *befo
 	memset(reading.sets, 0, SET_SOURCES * sizeof(*reading.sets));
 	(void)add_optional(reading.sets, sets);
 	filter_put_begin(&batch);
-	filter_put_table(&batch, 0);
 	filter_put_content(&batch, &f->traffic, reading.sets, CONTENT_RENEW);
 	for (size_t i = 0; i < before->n_old_chains; i++)
 		filter_put_flush_chain(&batch, before->old_chains[i]); /* all first: they may jump to each other */
@@ -357,36 +356,48 @@ static void wanted_sets(const struct filter_rows *want, struct filter_sets *ret)
 	filter_sets_tidy(ret);
 }
 
-/* The kernel tracks connections and translates their addresses only while a rule needs it. If both begin at
- * once while a packet of an open connection is on its way, conntrack sees that packet for the first time
- * behind IPVS, takes it for a new connection, and may give it another port. The backend then resets the
- * connection. Without address translation, conntrack drops the packet, and TCP sends it again. */
-static int write_without_nat(struct filter *f, const struct filter_rows *want, struct err *err)
+/* The kernel tracks connections and translates their addresses only while a rule needs it. While conntrack starts, it misses
+ * packets of open connections, or finds them invalid. It sees such a packet again behind IPVS, takes it for a new connection,
+ * and may give it another port. The backend then resets the connection. Without address translation, conntrack drops the
+ * packet, and TCP sends it again. */
+static int start_tracking(struct filter *f, const struct filter_sets *sets, struct err *err)
 {
-	CLEANUP(filter_sets_fini) struct filter_sets sets = { 0 };
-	int code;
+	const uint64_t last = f->last_digest, known = f->known_digest;
+	const int code = replace_table(f, sets, CONTENT_WITHOUT_NAT, err);
 
-	if (want)
-		wanted_sets(want, &sets);
-	code = replace_table(f, &sets, CONTENT_WITHOUT_NAT, err);
+	/* This table must never count as intact, however often it is written. */
+	f->last_digest = last;
+	f->known_digest = known;
 	(void)syscall(SYS_membarrier, MEMBARRIER_CMD_GLOBAL, 0, 0); /* waits for the packets that are on their way now */
 	return code;
 }
 
-/* A restart of a firewall flushes the ruleset twice, so the table may be gone again after that wait. */
-static int start_tracking(struct filter *f, const struct filter_rows *want, struct err *err)
+/* Conntrack may be off while our table is missing, so that is made in two steps. A restart of a firewall flushes the ruleset
+ * twice, and can come between them. */
+static int replace_without_tracker(struct filter *f, const struct filter_sets *sets, struct err *err)
 {
+	static const struct filter_sets none;
+
 	for (int i = 0; i < TRACKING_TRIES; i++) {
 		struct filter_reading reading = { 0 };
 		int code = read_table(f, &reading, err);
 
-		if (code || reading.table)
-			return code;
-		code = write_without_nat(f, want, err);
 		if (code)
 			return code;
+		if (reading.table)
+			break;
+		code = start_tracking(f, sets, err);
+		if (code)
+			return code;
+		if (rewrite_in_place(f, &reading, sets, &none))
+			return 0;
 	}
-	return 0;
+	return replace_table(f, sets, CONTENT_NEW, err);
+}
+
+static bool lacks_tracker(const struct filter *f)
+{
+	return !f->traffic.untracked && !f->tracker;
 }
 
 /* Since Linux 5.12 a table can end with its process, and "flush ruleset" of other processes skips it. Our
@@ -424,17 +435,16 @@ static int prepare_table(struct filter *f, const struct filter_rows *want, struc
 	}
 	if (reading.table && rewrite_in_place(f, &reading, &sets, &deleted))
 		return 0;
+	if (lacks_tracker(f))
+		return replace_without_tracker(f, &sets, err);
 	return replace_table(f, &sets, CONTENT_NEW, err);
 }
 
 int filter_prepare(struct filter *f, const struct filter_rows *want, struct err *err)
 {
-	const bool tracks = !f->traffic.untracked;
-	int code = tracks && !f->tracker ? start_tracking(f, want, err) : 0;
+	const int code = prepare_table(f, want, err);
 
-	if (!code)
-		code = prepare_table(f, want, err);
-	if (!code && tracks && !f->tracker && !f->owned)
+	if (!code && lacks_tracker(f) && !f->owned)
 		keep_tracking(f);
 	return code;
 }
