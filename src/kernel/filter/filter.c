@@ -4,7 +4,6 @@
 
 #include "kernel/filter/nft_tool.h"
 #include "kernel/filter/read.h"
-#include "kernel/module.h"
 #include "kernel/newer_constants.h"
 
 #include <arpa/inet.h>
@@ -86,49 +85,6 @@ void filter_close(struct filter *f)
 	nl_close(&f->nl);
 }
 
-/* Without a message that ends the batch nf_tables undoes it, as for `nft --check`. Returns the kernel's first objection. */
-static int try_out(struct filter *f, void (*put)(struct nl_batch *batch))
-{
-	CLEANUP(nl_batch_fini) struct nl_batch batch = { 0 };
-	CLEANUP(free_p) int *codes = NULL;
-
-	filter_put_begin(&batch);
-	put(&batch);
-	codes = xreallocarray(NULL, batch.count, sizeof(*codes));
-	nl_apply(&f->nl, &batch, batch.count, codes);
-	for (size_t i = 0; i < batch.count; i++)
-		if (codes[i] && codes[i] != -ETIMEDOUT)
-			return codes[i];
-	return 0;
-}
-
-int filter_try(struct filter *f, struct err *err)
-{
-	const int code = try_out(f, filter_put_trial);
-
-	if (code)
-		return err_set(err, -EOPNOTSUPP, "this kernel is too old or has no module nft_chain_nat: sluice needs nat chains for "
-			       "IPv4 and IPv6 in one table, which Linux has since 5.3 (%s)", strerror(-code));
-	return 0;
-}
-
-int filter_try_second_try(struct filter *f, struct err *err)
-{
-	const int code = try_out(f, filter_put_second_try_trial);
-
-	if (code)
-		return err_set(err, -EOPNOTSUPP, "this kernel lacks one of the modules nft_limit, nft_log and nfnetlink_log (%s)",
-			       strerror(-code));
-	return 0;
-}
-
-int filter_try_hooks(struct filter *f, struct err *err)
-{
-	const int code = try_out(f, filter_put_hooks_trial);
-
-	return code ? err_set(err, -EOPNOTSUPP, "this kernel lacks the module nft_redir (%s)", strerror(-code)) : 0;
-}
-
 uint64_t filter_count_held(struct filter *f)
 {
 	uint64_t now;
@@ -152,22 +108,6 @@ bool filter_keeps_dont_fragment(struct filter *f)
 		f->keeps_df = (uname(&host) == 0 && strverscmp(host.release, "7.2") >= 0) ||
 			      (filter_read_counters(&f->nl, CHAIN_ANCHOR, &packets) == 0 && packets > 0);
 	return f->keeps_df;
-}
-
-void filter_load(struct filter *f)
-{
-	const char *module = "";
-
-	for (size_t i = 0; module; i++) {
-		CLEANUP(nl_batch_fini) struct nl_batch batch = { 0 };
-		int codes[8];
-
-		filter_put_begin(&batch);
-		module = filter_put_sample(&batch, i);
-		assert(batch.count <= ARRAY_SIZE(codes));
-		if (module && !module_loaded(module))
-			nl_apply(&f->nl, &batch, batch.count, codes); /* undone, as in filter_try() */
-	}
 }
 
 static int read_table(struct filter *f, struct filter_reading *ret, struct err *err)
