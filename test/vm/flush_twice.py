@@ -49,7 +49,7 @@ class World:
 
 
 def has_table() -> bool:
-    """sluice would have finished before nft could tell."""
+    """Uses netlink, because nft is too slow to catch sluice between its two steps."""
     with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as kernel:
         inet_sluice = struct.pack("BxxxHH8s", 1, 11, 1, b"sluice")
         kernel.send(struct.pack("IHH8x", 16 + len(inet_sluice), GET_TABLE, 1) + inet_sluice)

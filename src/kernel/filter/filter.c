@@ -312,8 +312,8 @@ static int start_tracking(struct filter *f, const struct filter_sets *sets, stru
 	return code;
 }
 
-/* Conntrack may be off while our table is missing, so that is made in two steps. A restart of a firewall flushes the ruleset
- * twice, and can come between them. */
+/* Conntrack may be off while our table is missing, so create the table without nat first. A firewall that restarts flushes
+ * the ruleset twice: if the table is gone again before the second step, repeat both. */
 static int replace_without_tracker(struct filter *f, const struct filter_sets *sets, struct err *err)
 {
 	static const struct filter_sets none;
