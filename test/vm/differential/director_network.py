@@ -181,7 +181,8 @@ class Network:
                     f"keepalived -nl -f {self.conf} -p {self.folder}/pid -r {self.folder}/vrrp -c {self.folder}/checkers".split(),
                     stdout=log, stderr=log, start_new_session=True)
         time.sleep(3)
-        rig.until(lambda: address("TUN", 6) in rig.run("ip address show eth0"), "VRRP assigns no address", pause_s=1)
+        rig.until(lambda: address("TUN", 6) in rig.run("ip address show eth0"),
+                  lambda: "VRRP assigns no address: " + rig.run(f"tail {self.folder}/keepalived.log"), pause_s=1)
 
     def take_out(self, *names):
         """For maintenance. Without names, all servers return."""
