@@ -8,6 +8,7 @@ from typing import Iterator, NamedTuple
 
 TITLES = {"nftables": "nftables mode", "sluice": "sluice", "ipvs": "IPVS mode"}
 MIB = 1 << 20
+CPU_MINUTE = 60e9  # instructions, by the guest's clock
 NOISE = 1.03  # closer figures are a tie
 
 
@@ -22,7 +23,7 @@ ROWS = [Row("change", "one endpoint removed, millions", 1e6),
         Row("large", "… from a Service of 5,000 endpoints", 1e6),
         Row("burst", "30 endpoints removed in 3 seconds, millions", 1e6),
         Row("start", "cold start, millions", 1e6),
-        Row("idle", "idle minute of the machine, millions", 1e6, by_cpus=True),
+        Row("idle", "idle machine, % of a CPU", CPU_MINUTE / 100, by_cpus=True),
         Row("memory", "memory of the process, MiB", MIB),
         Row("kernel_memory", "kernel memory, MiB", MIB, by_cpus=True),
         Row("endpoint_memory", "kernel memory for one more endpoint, bytes", 1, by_cpus=True),
