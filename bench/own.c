@@ -62,12 +62,14 @@ static void on_heard(void *ctx, const struct change *object)
 	(void)model_tell(reconcile_model(((struct own *)ctx)->reconcile), NULL, &change);
 }
 
+/* Only the first reading counts, as in the daemon: reconcile_synced() checks all Services again. */
 static void on_synced(void *ctx, bool partial)
 {
 	struct own *o = ctx;
 
+	if (!o->synced)
+		reconcile_synced(o->reconcile, partial);
 	o->synced = true;
-	reconcile_synced(o->reconcile, partial);
 	uv_stop(&o->loop);
 }
 
