@@ -41,6 +41,8 @@ VARIATIONS = {
         {"image": {"tag": "0.3.0", "digest": DIGEST}}],
     "0.5.0": [
         {"securityContext": {"capabilities": {"add": ["DAC_OVERRIDE"]}}}],
+    "0.7.0": [
+        {"flowSchema": True}],
 }
 
 
