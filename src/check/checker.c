@@ -28,6 +28,7 @@
 #define BEGIN_TLS 20       /* checks by libcurl in one step: 1,000 a second */
 #define CLOCK_EVERY 8      /* checks that begin */
 #define LATE_MIN_MS 1000   /* a check is late if it has waited for its interval, and at least this long */
+#define HURRIED_MS 1000    /* between two checks that a command waits for; ICMP_GAP_MS allows no less */
 #define LATE_SHOWN_MS 15000
 #define ICMP_GAP_MS 1000   /* Linux sends one address one error in this time (icmp_ratelimit) */
 
@@ -49,7 +50,7 @@ struct target {
 	struct rise_fall verdict;
 	struct mono began;      /* the last check; MONO_NEVER: none yet */
 	int64_t lost_ms;        /* of the checker's clock, at that time */
-	struct mono passed;     /* as in struct checked_result */
+	struct mono passed, failed; /* as in struct checked_result */
 	struct mono not_run;    /* since when its checks cannot run; MONO_NEVER: they can */
 	struct mono refused_at; /* a client from this node's address got "port unreachable"; MONO_NEVER */
 	uint64_t phase;         /* of the interval */
@@ -124,6 +125,8 @@ static void take_answer(struct target *t, enum probe_end end, const char *answer
 		checker->any_not_run = true;
 	} else {
 		t->not_run = MONO_NEVER;
+		if (end != PROBE_PASSED)
+			t->failed = now;
 		changed = rise_fall_add(&t->verdict, &t->check, end == PROBE_PASSED, now);
 	}
 	plan_next(t);
@@ -424,7 +427,7 @@ void checker_put(struct checker *checker, const char *service, const struct chec
 	t->checker = checker;
 	t->key = checked_key(service, rs);
 	t->key.service = xstrdup(service);
-	t->began = t->passed = t->not_run = t->refused_at = MONO_NEVER;
+	t->began = t->passed = t->failed = t->not_run = t->refused_at = MONO_NEVER;
 	t->verdict = (struct rise_fall){ .failing = failing, .since = checker->now };
 	set_check(t, check);
 	t->phase = t->key.hash ^ hash_bytes(HASH_START, &t->key.rs, sizeof(t->key.rs));
@@ -445,6 +448,18 @@ void checker_ask(struct checker *checker, const char *service, const struct rs_k
 	t->began = MONO_NEVER;
 	if (!t->queued.waits)
 		plan_next(t);
+}
+
+void checker_hurry(struct checker *checker, const char *service, const struct rs_key *rs)
+{
+	struct target *t = find(checker, service, rs);
+	struct mono soon;
+
+	if (!t || t->queued.waits || t->queued.open)
+		return;
+	soon = mono_set(t->began) ? mono_after(t->began, HURRIED_MS) : mono_now();
+	if (soon.ms < t->timer.step * WHEEL_STEP_MS)
+		wheel_set(&checker->wheel, &t->timer, soon);
 }
 
 void checker_refused(struct checker *checker, const char *service, const struct rs_key *rs)
@@ -476,7 +491,7 @@ bool checker_result(const struct checker *checker, const char *service, const st
 		return false;
 	*ret = (struct checked_result){
 		.check = &t->check, .state = state_of(t), .since = t->verdict.since, .contradicted = t->verdict.against > 0,
-		.not_run = mono_set(t->not_run), .passed = t->passed, .answer = t->answer,
+		.not_run = mono_set(t->not_run), .passed = t->passed, .failed = t->failed, .answer = t->answer,
 	};
 	return true;
 }

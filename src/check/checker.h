@@ -29,8 +29,10 @@ void checker_widen(struct checker *checker, size_t descriptors);
 void checker_put(struct checker *checker, const char *service, const struct check *check, const struct rs_key *rs, bool failing);
 /* After checker_put(): check it at once. The next answer alone decides, and is told even if it changes nothing. */
 void checker_ask(struct checker *checker, const char *service, const struct rs_key *rs);
+/* Brings its next check forward to now, or to a second after the last one began. The result counts as usual. */
+void checker_hurry(struct checker *checker, const char *service, const struct rs_key *rs);
 void checker_drop(struct checker *checker, const char *service, const struct rs_key *rs); /* an unknown one is fine */
-void checker_wake(struct checker *checker); /* call it after any number of these three */
+void checker_wake(struct checker *checker); /* call it after any number of these four */
 /* A masqueraded client got "port unreachable" from it. A check then gets none, because the backend limits its errors. */
 void checker_refused(struct checker *checker, const char *service, const struct rs_key *rs);
 
@@ -53,6 +55,7 @@ struct checked_result {
 	bool contradicted;  /* by the last check, which is not enough to change it */
 	bool not_run;       /* the last check could not be made */
 	struct mono passed; /* when the last check began, if it passed; otherwise MONO_NEVER */
+	struct mono failed; /* when a check last failed; MONO_NEVER */
 	const char *answer; /* of the last check; borrowed until the loop runs, or the backend is dropped */
 };
 /* False: it is not checked. service may be NULL. */

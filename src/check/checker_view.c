@@ -90,6 +90,8 @@ void checker_comeback(const struct checker *checker, struct comeback *comeback, 
 		server->test = check_silence_passes(last.check) ? TEST_WEAK_CHECK : TEST_CHECK;
 		if (mono_set(last.passed) && last.state == CHECKED_PASSING)
 			server->passed_ms = mono_now().ms - last.passed.ms;
+		if (mono_set(last.failed))
+			server->failed_ms = mono_now().ms - last.failed.ms;
 		if (!mono_set(last.passed) && *last.answer)
 			server->answer = arena_strdup(arena, last.answer);
 	}

@@ -1,6 +1,6 @@
 cli = static_library('cli',
   'backends.c', 'client.c', 'command.c', 'deferred.c', 'doctor_text.c', 'names.c', 'plan_text.c', 'saved_history.c', 'screen.c',
-  'draft.c', 'status_head.c', 'table.c', 'protocol_text.c', 'traffic_text.c', 'wrap.c',
+  'draft.c', 'servers.c', 'status_head.c', 'table.c', 'protocol_text.c', 'traffic_text.c', 'wrap.c',
   'waiting.c', 'waiting_cluster.c', 'waiting_comeback.c', 'waiting_node.c',
   'remaining.c', 'daemon_options.c', 'trials.c', 'trials_run.c',
   'export/catch_all_steps.c', 'export/director.c', 'export/keepalived.c', 'export/keepalived_check.c',

@@ -29,6 +29,11 @@ double member_number(const json_t *object, const char *key)
 	return json_number_value(json_object_get(object, key));
 }
 
+bool member_is_true(const json_t *object, const char *key)
+{
+	return json_is_true(json_object_get(object, key));
+}
+
 bool is_of_service(const json_t *object, const char *service)
 {
 	const char *own = member_text(object, "service"), *slash = service ? strchr(service, '/') : NULL;
@@ -331,7 +336,7 @@ bool screen_interrupted(void)
 	sigset_t pending;
 
 	(void)sigpending(&pending);
-	return sigismember(&pending, SIGINT) || sigismember(&pending, SIGTERM);
+	return sigismember(&pending, SIGINT) || sigismember(&pending, SIGTERM) || sigismember(&pending, SIGHUP);
 }
 
 void screen_fit(const struct screen_options *options, const char *const *spare, struct table *table)

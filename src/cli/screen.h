@@ -58,7 +58,7 @@ const char *screen_namespace(const struct screen_options *options); /* NULL: all
 #define SCREEN_SERVICE_ARGS "[[NAMESPACE/]NAME|ADDR[:PORT]]"
 /* path, which asks only for this Service if it has a valid name; NULL: all. owned: free() */
 char *screen_path(const char *path, const char *service);
-bool screen_interrupted(void); /* SIGINT or SIGTERM is pending; the caller has blocked them */
+bool screen_interrupted(void); /* SIGINT, SIGTERM or SIGHUP is pending; the caller has blocked them */
 bool screen_wide(const struct screen_options *options); /* -o wide */
 /* Makes a table fit the terminal. With --watch each row stays one line, and columns are dropped in
  * the order of spare (see table_fit()). Otherwise rows wrap and nothing is dropped. */
@@ -69,6 +69,7 @@ int screen_run(const struct screen *screen, const struct screen_options *options
 /* Members of an answer; "" or 0 if they are missing, because the daemon may be older or newer. Borrowed. */
 const char *member_text(const struct json_t *object, const char *key);
 double member_number(const struct json_t *object, const char *key);
+bool member_is_true(const struct json_t *object, const char *key);
 /* Is its member "service" this one? service: NULL: all; "NAMESPACE/": all in that namespace. */
 bool is_of_service(const struct json_t *object, const char *service);
 /* Removes the other objects from array. */

@@ -22,7 +22,6 @@
 #include <errno.h>
 #include <jansson.h>
 #include <string.h>
-#include <string.h>
 
 struct listeners {
 	struct listeners_options options;
@@ -154,13 +153,24 @@ static const struct view_drain *on_holders(void *ctx, const struct holders_query
 	return reconcile_holders(((const struct listeners *)ctx)->options.reconcile, query, arena);
 }
 
-static struct comeback on_comeback(void *ctx, const struct backend *backend, struct arena *arena)
+static struct comeback on_comeback(void *ctx, const struct comeback_query *query, struct arena *arena)
 {
 	const struct listeners_options *o = &((const struct listeners *)ctx)->options;
-	struct comeback comeback = reconcile_comeback(o->reconcile, backend, arena);
+	struct comeback comeback = reconcile_comeback(o->reconcile, &query->backend, arena);
 
 	checker_comeback(o->checker, &comeback, arena);
+	if (!query->check_now)
+		return comeback;
+	for (size_t i = 0; i < comeback.n_servers; i++)
+		if (comeback.servers[i].state == COMEBACK_DRAINED)
+			checker_hurry(o->checker, comeback.servers[i].service, &comeback.servers[i].rs);
+	checker_wake(o->checker);
 	return comeback;
+}
+
+static struct server_list on_servers(void *ctx, const char *service, struct arena *arena)
+{
+	return reconcile_server_list(((const struct listeners *)ctx)->options.reconcile, service, arena);
 }
 
 static struct view_traces on_traces(void *ctx, const struct trace_target *target, struct arena *arena)
@@ -274,7 +284,7 @@ int listeners_open(struct uv_loop_s *loop, const struct listeners_options *optio
 	};
 	const struct control_callbacks control = {
 		.ctx = l, .status = on_status, .drains = on_drains, .backend = on_backend, .comeback = on_comeback,
-		.traces = on_traces,
+		.servers = on_servers, .traces = on_traces,
 		.history = on_history, .policy_gaps = on_policy_gaps, .order = on_order, .more = on_operator,
 		.reload = on_reload, .probe = on_probe,
 	};

@@ -125,6 +125,27 @@ static const char *of_service(const struct backend *backend, char ret[SERVICE_TE
 	return ret;
 }
 
+/* "10.1.0.5", "web1 (10.1.0.5)", or "web1" for both addresses. owned: free() */
+static char *describe(const struct reconcile *r, const struct backend *backend)
+{
+	struct arena *arena = arena_new();
+	const struct server_names names = pass_server_names(r, arena);
+	const char *name = server_names_find(&names, &backend->at.ip);
+	char at[BACKEND_TEXT], *text;
+
+	(void)backend_format(&backend->at, at);
+	if (!name)
+		text = xstrdup(at);
+	else if (!backend->twin.family)
+		text = xfmt("%s (%s)", name, at);
+	else if (backend->at.port)
+		text = xfmt("%s:%u", name, backend->at.port);
+	else
+		text = xstrdup(name);
+	arena_free(arena);
+	return text;
+}
+
 static bool known(const struct reconcile *r, const struct backend *backend)
 {
 	struct seen_vs *vs;
@@ -148,20 +169,23 @@ static const char *near_backend(const struct reconcile *r, const struct ip *ip, 
 
 static int check_known(const struct reconcile *r, const struct backend *backend, struct err *err)
 {
-	char at[BACKEND_TEXT], of[SERVICE_TEXT + 16], meant[NEAR_IP_TEXT];
+	char of[SERVICE_TEXT + 16], meant[NEAR_IP_TEXT];
+	CLEANUP(free_p) char *who = NULL;
 	const char *hint;
 
 	if (known(r, backend))
 		return 0;
+	who = describe(r, backend);
 	hint = near_backend(r, &backend->at.ip, meant);
 	return err_set(err, -ENOENT, "no virtual server%s has a backend %s%s With --force, it is drained when it appears",
-		       of_service(backend, of), backend_format(&backend->at, at), *hint ? hint : ".");
+		       of_service(backend, of), who, *hint ? hint : ".");
 }
 
 static int check(const struct reconcile *r, const struct backend_list *backends, struct err *err)
 {
 	const struct drain_effect effect = operator_drain_effect(&r->overrides, backends, r->wanted);
-	char at[BACKEND_TEXT], vs[VS_TEXT];
+	CLEANUP(free_p) char *last = effect.emptied ? describe(r, effect.last) : NULL;
+	char vs[VS_TEXT];
 
 	if (!r->lists.complete || r->phase != PHASE_RUN)
 		return err_set(err, -EAGAIN, "sluice has just started and does not know all backends yet: try again in a moment");
@@ -171,8 +195,7 @@ static int check(const struct reconcile *r, const struct backend_list *backends,
 	if (effect.emptied)
 		return err_set(err, -EBUSY, "%s %s the last backend in service of %s (%s)%s, so new connections would fail. "
 			       "Bring another one back first (`sluice status`), or use --force",
-			       backend_format(&effect.last->at, at),
-			       backends->n > 1 ? "would be" : "is", vs_format(&effect.first, vs), effect.service,
+			       last, backends->n > 1 ? "would be" : "is", vs_format(&effect.first, vs), effect.service,
 			       effect.emptied > 1 ? " and of others" : "");
 	return 0;
 }
@@ -235,21 +258,44 @@ static size_t begin(struct reconcile *r, struct operator_drain by_operator)
 	return touch(r, &by_operator.backend, "drain");
 }
 
-static int drain(struct reconcile *r, const struct drain_order *order, size_t *ret_n, struct err *err)
+/* Each address gets a drain of its own. False: they are too many. ret_origins: the place in backends of each. */
+static bool split_all(const struct backend_list *backends, struct backend_list *ret, size_t ret_origins[BACKEND_LIST_MAX])
+{
+	ret->n = 0;
+	for (size_t i = 0; i < backends->n; i++) {
+		struct backend each[2];
+		const size_t n = backend_split(&backends->v[i], each);
+
+		if (ret->n + n > BACKEND_LIST_MAX)
+			return false;
+		for (size_t k = 0; k < n; k++) {
+			ret_origins[ret->n] = i;
+			ret->v[ret->n++] = each[k];
+		}
+	}
+	return true;
+}
+
+static int drain(struct reconcile *r, const struct drain_order *given, size_t *ret_n, struct err *err)
 {
 	const struct mono now = pass_now(r);
-	int rc = order->force ? 0 : check(r, &order->backends, err);
+	struct drain_order order = *given;
+	size_t origins[BACKEND_LIST_MAX] = { 0 };
+	int rc = given->force ? 0 : check(r, &given->backends, err);
 
 	if (rc < 0)
 		return rc;
-	if (!operator_drains_fit(&r->overrides.drains, &order->backends))
+	if (!split_all(&given->backends, &order.backends, origins))
+		return err_set(err, -EINVAL, "these servers have more than %d addresses: give fewer at a time", BACKEND_LIST_MAX);
+	if (!operator_drains_fit(&r->overrides.drains, &order.backends))
 		return err_set(err, -ENOSPC, "at most %d backends can be drained: `sluice undrain` some first",
 			       OPERATOR_DRAINS_MAX);
-	rc = remember(r, order, now, err);
+	rc = remember(r, &order, now, err);
 	if (rc < 0)
 		return rc;
-	for (size_t i = 0; i < order->backends.n; i++)
-		ret_n[i] = begin(r, drain_of(order, i, now));
+	memset(ret_n, 0, given->backends.n * sizeof(*ret_n));
+	for (size_t i = 0; i < order.backends.n; i++)
+		ret_n[origins[i]] += begin(r, drain_of(&order, i, now));
 	return 0;
 }
 
@@ -262,26 +308,47 @@ static void forget(void *ctx, const struct operator_drain *by_operator)
 		journal_drop(r->journal, &e);
 }
 
+/* Returns the number of drains that have ended, and adds the backend's virtual servers to ret_n. */
+static size_t end(struct reconcile *r, const struct backend *backend, size_t *ret_n)
+{
+	const size_t taken = operator_drains_remove(&r->overrides.drains, backend, forget, r);
+	char at[BACKEND_TEXT], of[SERVICE_TEXT + 16];
+
+	if (taken) {
+		*ret_n += touch(r, backend, "undrain");
+		log_info("undrain-by-hand backend=%s%s (an operator ran `sluice undrain`)", backend_format(&backend->at, at),
+			 of_service(backend, of));
+	}
+	return taken;
+}
+
 static int undrain(struct reconcile *r, const struct drain_order *order, size_t *ret_n, struct err *err)
 {
 	const struct backend *backend = order->backends.v;
-	char at[BACKEND_TEXT], other[BACKEND_TEXT], of[SERVICE_TEXT + 16];
-	const struct operator_drain *wider;
+	CLEANUP(free_p) char *who = describe(r, backend);
+	char other[BACKEND_TEXT], of[SERVICE_TEXT + 16];
+	struct backend each[2];
+	const size_t n = backend_split(backend, each);
 	struct err trouble;
-	size_t taken;
+	size_t taken = 0;
 
-	backend_format(&backend->at, at);
 	(void)of_service(backend, of);
-	taken = operator_drains_remove(&r->overrides.drains, backend, forget, r);
+	if (order->drained_at_ms && operator_drains_newest(&r->overrides.drains, backend).ms > order->drained_at_ms)
+		return err_set(err, -EBUSY, "%s%s stays drained: a later command has drained it again", who, of);
+	*ret_n = 0;
+	for (size_t i = 0; i < n; i++)
+		taken += end(r, &each[i], ret_n);
 	if (r->journal && journal_write(r->journal, &trouble) < 0)
-		log_warn("%s: until it can be written, a restart would drain %s again", trouble.text, at);
-	wider = operator_drains_find(&r->overrides.drains, backend->service, &backend->at);
-	if (wider)
-		return err_set(err, -ENOENT, "%s%s is part of the drain of %s: undrain that", at, of, backend_format(&wider->backend.at, other));
+		log_warn("%s: until it can be written, a restart would drain %s again", trouble.text, who);
+	for (size_t i = 0; i < n; i++) {
+		const struct operator_drain *wider = operator_drains_find(&r->overrides.drains, backend->service, &each[i].at);
+
+		if (wider)
+			return err_set(err, -ENOENT, "%s%s is part of the drain of %s: undrain that", who, of,
+				       backend_format(&wider->backend.at, other));
+	}
 	if (!taken)
-		return err_set(err, -ENOENT, "%s%s was not drained with `sluice drain`", at, of);
-	*ret_n = touch(r, backend, "undrain");
-	log_info("undrain-by-hand backend=%s%s (an operator ran `sluice undrain`)", at, of);
+		return err_set(err, -ENOENT, "%s%s was not drained with `sluice drain`", who, of);
 	return 0;
 }
 

@@ -1,5 +1,6 @@
 /* The state that the files of the reconciler share, and the steps of a turn. Only for src/reconcile; others use reconcile.h. */
 #pragma once
+#include "core/model/server_names.h"
 #include "core/drain/check_queue.h"
 #include "core/status/traffic.h"
 #include "core/plan/plan.h"
@@ -294,6 +295,12 @@ void apply_journal_vs(struct reconcile *r, struct seen_vs *vs); /* notes that it
 void apply_planned_drains(void *r, struct seen_vs *vs); /* for struct plan_settings */
 void apply_journal_lifetimes(struct reconcile *r); /* after a plan: notes new deadlines */
 
+/* Empty in a cluster. */
+static inline struct server_names pass_server_names(const struct reconcile *r, struct arena *arena)
+{
+	return r->options.facts.from_files ? server_names_of(r->model, arena) : (struct server_names){ 0 };
+}
+
 /* operator_drain.c */
 void operator_load(struct reconcile *r); /* from the journal */
 void operator_note_loss(struct reconcile *r); /* at the start: is the journal of an earlier run missing? */
@@ -324,7 +331,11 @@ void servers_view(const struct reconcile *r, struct view *view); /* sets the ser
 struct lost_flows lost_flows_count(const struct reconcile *r, const struct backend *backend);
 
 /* query/remaining.c */
-void remaining_view(const struct reconcile *r, const struct backend *backend, struct arena *arena, struct view_backend *ret);
+void remaining_view(const struct reconcile *r, const struct backend_query *query, struct arena *arena, struct view_backend *ret);
+
+/* query/servers.c */
+/* Sets ret->other_family if the server may also serve at an address that backend does not name. */
+void other_family_view(const struct reconcile *r, const struct backend *backend, struct arena *arena, struct view_backend *ret);
 
 /* healthz.c */
 void health_received(struct reconcile *r, const struct change *object);

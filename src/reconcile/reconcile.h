@@ -4,10 +4,10 @@
 #include "base/cidr.h"
 #include "base/mono.h"
 #include "core/doctor/network_policy.h"
-#include "core/doctor/network_policy.h"
 #include "core/drain/backend_state.h"
 #include "core/status/comeback.h"
 #include "core/status/history.h"
+#include "core/status/server_list.h"
 #include "core/status/trace.h"
 #include "core/wanted/listing.h"
 #include "reconcile/node_facts.h"
@@ -122,6 +122,8 @@ struct view *reconcile_status(const struct reconcile *r, const struct status_que
 struct view *reconcile_drains(const struct reconcile *r, const struct drains_query *query);
 struct view_backend reconcile_backend(const struct reconcile *r, const struct backend_query *query, struct arena *arena);
 struct comeback reconcile_comeback(const struct reconcile *r, const struct backend *backend, struct arena *arena);
+/* service NULL: all servers that have a name. */
+struct server_list reconcile_server_list(const struct reconcile *r, const char *service, struct arena *arena);
 /* NULL: it does not drain, or conntrack cannot be read. */
 const struct view_drain *reconcile_holders(const struct reconcile *r, const struct holders_query *query, struct arena *arena);
 struct view_traces reconcile_traces(const struct reconcile *r, const struct trace_target *target, struct arena *arena);

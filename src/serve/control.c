@@ -6,8 +6,8 @@
 #include "core/drain/backend_state.h"
 #include "core/model/policy.h"
 #include "http/server.h"
-#include "serve/comeback_json.h"
 #include "serve/status_json.h"
+#include "serve/takeout_json.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -55,6 +55,14 @@ static const char *argument(struct MHD_Connection *connection, const char *key)
 	return value && strlen(value) != n ? "" : value;
 }
 
+/* "ADDR[:PORT][~ADDR]". Changes text. */
+static bool parse_addresses(char *text, struct backend *ret)
+{
+	if (backend_parse(strsep(&text, TWIN_MARK), &ret->at) < 0)
+		return false;
+	return !text || (ip_parse(text, &ret->twin) == 0 && ret->twin.family != ret->at.ip.family);
+}
+
 /* "?address=ADDR[:PORT],…&service=NAMESPACE/NAME" */
 static int parse_backends(struct MHD_Connection *connection, size_t most, struct backend_list *ret, struct err *err)
 {
@@ -67,7 +75,7 @@ static int parse_backends(struct MHD_Connection *connection, size_t most, struct
 	for (ret->n = 0; rest || !ret->n; ret->n++) {
 		if (ret->n == most)
 			return err_set(err, -EINVAL, ADDRESS_KEY " names too many backends: at most %zu", most);
-		if (!rest || backend_parse(strsep(&rest, ","), &ret->v[ret->n].at) < 0)
+		if (!rest || !parse_addresses(strsep(&rest, ","), &ret->v[ret->n]))
 			return err_set(err, -EINVAL, ADDRESS_KEY " is not ADDR or ADDR:PORT");
 		strcpy(ret->v[ret->n].service, service ? service : ""); /* service_valid() checks the length */
 	}
@@ -140,7 +148,7 @@ static enum MHD_Result show_drains(const struct control_callbacks *daemon, struc
 static enum MHD_Result show_backend(const struct control_callbacks *daemon, struct MHD_Connection *connection)
 {
 	const char *until = argument(connection, UNTIL_KEY);
-	struct backend_query query = { .holders = parse_holders(connection) };
+	struct backend_query query = { .holders = parse_holders(connection), .relied_on = argument(connection, RELIED_ON_KEY) };
 	struct backend_list backends = { 0 };
 	struct view_backend view;
 	struct arena *arena;
@@ -158,17 +166,33 @@ static enum MHD_Result show_backend(const struct control_callbacks *daemon, stru
 
 static enum MHD_Result show_comeback(const struct control_callbacks *daemon, struct MHD_Connection *connection)
 {
+	const char *service = argument(connection, SERVICE_KEY);
+	struct comeback_query query = { .check_now = argument(connection, CHECK_NOW_KEY) };
 	struct backend_list backends = { 0 };
 	struct text body = { 0 };
 	struct comeback comeback;
 	struct arena *arena;
 	struct err err;
 
-	if (parse_backends(connection, 1, &backends, &err) < 0)
+	if (!argument(connection, ADDRESS_KEY) && service && service_valid(service))
+		strcpy(backends.v[0].service, service);
+	else if (parse_backends(connection, 1, &backends, &err) < 0)
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, err.text);
+	query.backend = backends.v[0];
 	arena = arena_new();
-	comeback = daemon->comeback(daemon->ctx, backends.v, arena);
+	comeback = daemon->comeback(daemon->ctx, &query, arena);
 	comeback_text(&comeback, &body);
+	arena_free(arena);
+	return answer(connection, &body);
+}
+
+static enum MHD_Result show_servers(const struct control_callbacks *daemon, struct MHD_Connection *connection)
+{
+	struct arena *arena = arena_new();
+	const struct server_list list = daemon->servers(daemon->ctx, argument(connection, SERVICE_KEY), arena);
+	struct text body = { 0 };
+
+	server_list_text(&list, &body);
 	arena_free(arena);
 	return answer(connection, &body);
 }
@@ -272,7 +296,8 @@ static enum MHD_Result order_drain(const struct control_callbacks *daemon, struc
 
 static enum MHD_Result order_undrain(const struct control_callbacks *daemon, struct MHD_Connection *connection)
 {
-	struct drain_order order = { .undrain = true };
+	const char *drained_at = argument(connection, DRAINED_AT_KEY);
+	struct drain_order order = { .undrain = true, .drained_at_ms = drained_at ? strtoll(drained_at, NULL, 10) : 0 };
 	struct err err;
 
 	if (parse_backends(connection, 1, &order.backends, &err) < 0)
@@ -320,6 +345,7 @@ static const struct route {
 	{ ROUTE_GET, DRAINS_PATH, show_drains },
 	{ ROUTE_GET, BACKEND_PATH, show_backend },
 	{ ROUTE_GET, COMEBACK_PATH, show_comeback },
+	{ ROUTE_GET, SERVERS_PATH, show_servers },
 	{ ROUTE_GET, WHY_PATH, show_traces },
 	{ ROUTE_GET, HISTORY_PATH, show_history },
 	{ ROUTE_GET, POLICY_GAPS_PATH, show_policy_gaps },

@@ -5,6 +5,7 @@
 #include "core/doctor/network_policy.h"
 #include "core/status/comeback.h"
 #include "core/status/history.h"
+#include "core/status/server_list.h"
 #include "core/status/trace.h"
 
 #include <microhttpd.h>
@@ -20,7 +21,8 @@ struct control_callbacks {
 	struct view *(*status)(void *ctx, const struct status_query *query);
 	struct view *(*drains)(void *ctx, const struct drains_query *query);
 	struct view_backend (*backend)(void *ctx, const struct backend_query *query, struct arena *arena);
-	struct comeback (*comeback)(void *ctx, const struct backend *backend, struct arena *arena);
+	struct comeback (*comeback)(void *ctx, const struct comeback_query *query, struct arena *arena);
+	struct server_list (*servers)(void *ctx, const char *service, struct arena *arena); /* service NULL: all with a name */
 	struct view_traces (*traces)(void *ctx, const struct trace_target *target, struct arena *arena);
 	struct view_history (*history)(void *ctx, const char *service, struct arena *arena); /* as for history_view() */
 	struct policy_gaps (*policy_gaps)(void *ctx, struct arena *arena);

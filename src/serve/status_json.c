@@ -369,8 +369,8 @@ static json_t *remaining_json(const struct view_remaining *r)
 	for (size_t i = 0; i < r->n; i++)
 		(void)json_array_append_new(backends, json_string(rs_format(&r->backends[i], rs)));
 	if (url)
-		check = json_pack("{s:s, s:s*, s:s*, s:I}", "url", url, "statuses", r->check.statuses, "host", r->check.host_header,
-				  "timeoutMs", (json_int_t)r->check.timeout_ms);
+		check = json_pack("{s:s, s:s*, s:s*, s:s*, s:I}", "url", url, "statuses", r->check.statuses, "host",
+				  r->check.host_header, "text", r->check.text, "timeoutMs", (json_int_t)r->check.timeout_ms);
 	return json_pack("{s:s, s:o, s:o, s:o*}", "virtualServer", vs_format(&r->vs, vs), "service", status_word(r->service),
 			 "backends", backends, "check", check);
 }
@@ -401,6 +401,15 @@ static void add_backend(const void *of, size_t i, struct text *ret)
 		text_add(ret, ",\"keepsClients\":%zu", b->keeps_clients);
 	if (b->none_healthy)
 		text_add(ret, ",\"noHealthyBackend\":%zu", b->none_healthy);
+	if (b->on_backups) {
+		text_add(ret, ",\"onBackups\":");
+		json_add_string(ret, b->on_backups);
+	}
+	if (b->other_family.service) {
+		text_add(ret, ",\"otherFamily\":");
+		status_add_json(ret, JSON_COMPACT,
+				json_pack("{s:s, s:s*}", "service", b->other_family.service, "name", b->other_family.name));
+	}
 	add_protocols("drainingProtocols", b->draining_protocols, ret);
 	add_protocols("deletingProtocols", b->deleting_protocols, ret);
 	if (b->lost.udp)

@@ -14,8 +14,9 @@ struct view_traces;
 #define DRAINS_PATH "/v1/drains" /* ?holders=N: with up to N clients of each drain; &service=NAME: only of this Service */
 #define BACKEND_PATH "/v1/backend" /* ?address=ADDR[:PORT]&service=NAME&holders=N&until=quiet: is it drained? */
 #define DRAIN_PATH "/v1/drain"     /* POST ?address=…,…&service=…&limit=…&force=1 */
-#define UNDRAIN_PATH "/v1/undrain" /* POST ?address=…&service=… */
-#define COMEBACK_PATH "/v1/comeback" /* ?address=…&service=…: does it work, and is it in service? */
+#define UNDRAIN_PATH "/v1/undrain" /* POST ?address=…&service=…&drainedAt=N */
+#define COMEBACK_PATH "/v1/comeback" /* ?address=…&service=…&checkNow=1: does it work, and is it in service? */
+#define SERVERS_PATH "/v1/servers"   /* all that have a name; ?service=NAME: all of this Service */
 #define RELOAD_PATH "/v1/reload"   /* POST: as SIGHUP */
 #define LIVE_PATH "/v1/live"       /* refused if sluice does not keep up with changes */
 #define READY_PATH "/v1/ready"     /* the same, and until the kernel has had all Services once */
@@ -27,6 +28,10 @@ struct view_traces;
 #define FROM_KEY "from"
 #define CLUSTER_PATH "/v1/cluster" /* ?address=ADDR[:PORT]&until=quiet|drained&timeout=TIME: answers when all nodes are done with it, or after TIME */
 #define ADDRESS_KEY "address"
+#define TWIN_MARK "~" /* in ADDRESS_KEY, before the second address of a server: "10.1.0.5:80~fd00::5" */
+#define CHECK_NOW_KEY "checkNow"
+#define DRAINED_AT_KEY "drainedAt" /* as COMEBACK_PATH gave it: refuse if a drain is newer */
+#define RELIED_ON_KEY "reliedOn"   /* of BACKEND_PATH: backend_query.relied_on */
 #define UNTIL_KEY "until"
 #define TIMEOUT_KEY "timeout"
 #define CHECK_KEY "check" /* of CLUSTER_PATH: leave this wait out of sluice_wait_duration_seconds */

@@ -27,9 +27,23 @@ bool service_valid(const char *text)
 	       strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789./-") == strlen(text);
 }
 
+size_t backend_split(const struct backend *backend, struct backend ret[2])
+{
+	ret[0] = *backend;
+	ret[0].twin = (struct ip){ 0 };
+	if (!backend->twin.family)
+		return 1;
+	ret[0].name = NULL;
+	ret[1] = ret[0];
+	ret[1].at.ip = backend->twin;
+	return 2;
+}
+
 bool backend_is(const struct backend *backend, const char *service, const struct rs_key *rs)
 {
-	if (!ip_equal(&backend->at.ip, &rs->ip) || (backend->at.port && backend->at.port != rs->port))
+	const struct ip *ip = rs->ip.family == backend->twin.family ? &backend->twin : &backend->at.ip;
+
+	if (!ip_equal(ip, &rs->ip) || (backend->at.port && backend->at.port != rs->port))
 		return false;
 	return !backend->service[0] || (service && strcmp(backend->service, service) == 0);
 }
@@ -67,6 +81,8 @@ size_t operator_drains_remove(struct operator_drains *drains, const struct backe
 
 bool operator_drains_can_end(const struct operator_drains *drains, const struct backend *backend)
 {
+	struct backend each[2];
+	const size_t n = backend_split(backend, each);
 	bool any = false;
 
 	for (size_t i = 0; i < drains->list.n; i++) {
@@ -74,10 +90,31 @@ bool operator_drains_can_end(const struct operator_drains *drains, const struct 
 
 		if (includes(backend, drained))
 			any = true;
-		else if (includes(drained, backend))
+		else if (includes(drained, &each[0]) || includes(drained, &each[n - 1]))
 			return false;
 	}
 	return any;
+}
+
+bool operator_drains_have_part(const struct operator_drains *drains, const struct backend *backend)
+{
+	for (size_t i = 0; i < drains->list.n; i++) {
+		const struct backend *drained = &drains->list.v[i].backend;
+
+		if (!includes(backend, drained))
+			continue;
+		if (drained->at.port != backend->at.port || strcmp(drained->service, backend->service) != 0)
+			return true;
+	}
+	return false;
+}
+
+struct mono operator_drains_newest(const struct operator_drains *drains, const struct backend *backend)
+{
+	for (size_t i = drains->list.n; i-- > 0;)
+		if (includes(backend, &drains->list.v[i].backend))
+			return drains->list.v[i].since;
+	return MONO_NEVER;
 }
 
 /* The place of the drain of exactly this backend; list.n: there is none. */

@@ -7,11 +7,14 @@
 #define OPERATOR_DRAINS_MAX 1000
 #define SERVICE_TEXT 320 /* "namespace/name" */
 
-/* What an operator names: an address, of all Services or one. */
+/* What an operator names: an address or both addresses of a server, in all Services or one. */
 struct backend {
 	struct rs_key at;           /* port 0: all ports */
 	char service[SERVICE_TEXT]; /* only in this Service; "": in all */
+	struct ip twin;             /* the IPv6 address of a dual-stack server; family 0: none */
+	const char *name;           /* "web1" or "web1:80", if a command was given that; borrowed. NULL: none */
 };
+size_t backend_split(const struct backend *backend, struct backend ret[2]); /* one for each address; returns how many */
 #define BACKEND_TEXT RS_TEXT
 
 /* "10.1.0.5", "10.1.0.5:8080", "fd00::5", "[fd00::5]:8080". -EINVAL. */
@@ -22,7 +25,7 @@ bool service_valid(const char *text); /* could it be a Service's "namespace/name
 /* Does backend include this real server of that Service? service NULL: unknown. */
 bool backend_is(const struct backend *backend, const char *service, const struct rs_key *rs);
 
-/* What one command names, such as both addresses of a dual-stack server. */
+/* What one command names. */
 #define BACKEND_LIST_MAX 64
 struct backend_list {
 	struct backend v[BACKEND_LIST_MAX];
@@ -38,7 +41,7 @@ struct lost_flows {
 };
 
 struct operator_drain {
-	struct backend backend;
+	struct backend backend; /* without a twin */
 	struct mono since;
 	bool limited;      /* until replaces the limit of the Service or the node */
 	struct mono until; /* remaining connections are cut then; MONO_NEVER: no limit */
@@ -57,13 +60,18 @@ size_t operator_drains_remove(struct operator_drains *drains, const struct backe
 			      void (*gone)(void *ctx, const struct operator_drain *drain), void *ctx);
 /* Does backend include a drain, and is it no part of a wider one? */
 bool operator_drains_can_end(const struct operator_drains *drains, const struct backend *backend);
+/* Is a drain narrower than backend, as one for a single port or Service is? */
+bool operator_drains_have_part(const struct operator_drains *drains, const struct backend *backend);
+/* When the newest drain that backend includes was ordered; MONO_NEVER: there is none. */
+struct mono operator_drains_newest(const struct operator_drains *drains, const struct backend *backend);
 /* The newest drain that includes this real server; NULL: none. */
 const struct operator_drain *operator_drains_find(const struct operator_drains *drains, const char *service, const struct rs_key *rs);
 
 /* An operator's request. */
 struct drain_order {
 	struct backend_list backends; /* all are drained, or none */
-	bool undrain;     /* end the drain of the only one; the other members are ignored */
+	bool undrain;     /* end the drain of the only one; of the other members, only the next one counts */
+	int64_t drained_at_ms; /* refuse that if operator_drains_newest() is later; 0: never refuse */
 	bool limited;     /* limit_ms replaces the limit of the Service or the node */
 	int64_t limit_ms; /* LIMIT_NONE */
 	bool force;       /* even if it is the last server of a virtual server, or unknown */

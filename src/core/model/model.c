@@ -338,6 +338,33 @@ void model_each_service(const struct model *model, void (*each)(void *ctx, const
 			each(ctx, s->service);
 }
 
+bool slice_is_outdated(const struct slice *slice, const struct service_entry *entry)
+{
+	for (size_t i = 0; i < entry->slices.n && slice->from_endpoints; i++)
+		if (!entry->slices.v[i]->from_endpoints)
+			return true;
+	return false;
+}
+
+static void each_slice_of(const struct service_entry *s, void (*each)(void *ctx, const struct slice *slice), void *ctx)
+{
+	for (size_t i = 0; s && s->service && i < s->slices.n; i++)
+		if (!slice_is_outdated(s->slices.v[i], s))
+			each(ctx, s->slices.v[i]);
+}
+
+void model_each_slice(const struct model *model, const char *name, void (*each)(void *ctx, const struct slice *slice), void *ctx)
+{
+	const struct service_entry *s;
+
+	if (name) {
+		each_slice_of(service_entry_find(model, name), each, ctx);
+		return;
+	}
+	MAP_EACH(&model->entries, s)
+		each_slice_of(s, each, ctx);
+}
+
 void model_each_node(const struct model *model, void (*each)(void *ctx, const struct node *node), void *ctx)
 {
 	const struct object *object;

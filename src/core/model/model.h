@@ -15,6 +15,8 @@ struct service_entry {
 	bool dirty;
 	struct service_entry *next_dirty;
 };
+/* Files may have Endpoints beside EndpointSlices, if they come from a cluster. The Endpoints do not count then. */
+bool slice_is_outdated(const struct slice *slice, const struct service_entry *entry);
 struct map;
 struct model;
 
@@ -113,6 +115,8 @@ const struct service *model_service_at(const struct model *model, const struct i
 const struct map *model_slices_in(const struct model *model, size_t bucket); /* of slice_index.h; never NULL */
 const struct node *model_node(const struct model *model, const char *name);
 void model_each_service(const struct model *model, void (*each)(void *ctx, const struct service *service), void *ctx);
+/* The slices that count for this Service; name NULL: for any. */
+void model_each_slice(const struct model *model, const char *name, void (*each)(void *ctx, const struct slice *slice), void *ctx);
 void model_each_node(const struct model *model, void (*each)(void *ctx, const struct node *node), void *ctx);
 const struct api_server *model_api_server(const struct model *model); /* all 0: none, or not known yet */
 bool model_nodes_changed(struct model *model); /* since the last call; the API server's address counts as one */

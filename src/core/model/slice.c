@@ -41,6 +41,11 @@ const char *slice_node_name(const struct slice *slice, size_t endpoint)
 	return name ? name : "";
 }
 
+const char *slice_hostname(const struct slice *slice, size_t endpoint)
+{
+	return slice->hostnames && slice->hostnames[endpoint] ? slice->hostnames[endpoint] : "";
+}
+
 uint32_t slice_pod(const char *uid)
 {
 	return (uint32_t)slice_number(uid);
@@ -86,6 +91,9 @@ bool slice_equal(const struct slice *a, const struct slice *b)
 			return false;
 	for (size_t i = 0; i < a->n_endpoints; i++)
 		if (!endpoint_equal(&a->endpoints[i], &b->endpoints[i]))
+			return false;
+	for (size_t i = 0; (a->hostnames || b->hostnames) && i < a->n_endpoints; i++)
+		if (strcmp(slice_hostname(a, i), slice_hostname(b, i)) != 0)
 			return false;
 	return true;
 }

@@ -43,6 +43,7 @@ struct slice {
 	struct slice_port *ports;
 	struct slice_endpoint *endpoints;
 	const char *node_names; /* of the endpoints, each with its NUL; NULL: none has one */
+	const char **hostnames; /* one for each endpoint, NULL if it has no name. NULL: none has one, or it is from a cluster */
 	int64_t triggered;    /* annotation endpoints.kubernetes.io/last-change-trigger-time, in Unix seconds; 0: none */
 	struct wrong_value *wrong; /* NULL: none */
 };
@@ -53,5 +54,6 @@ void slice_free(struct slice *slice);
 /* Hashes that stand for names. 0: the name is NULL or "". */
 uint64_t slice_number(const char *node); /* long enough to differ between all nodes of a cluster */
 const char *slice_node_name(const struct slice *slice, size_t endpoint); /* "": none */
+const char *slice_hostname(const struct slice *slice, size_t endpoint);  /* "": none */
 uint32_t slice_pod(const char *uid);     /* short: compare it only with other pods at the same address */
 bool slice_equal(const struct slice *a, const struct slice *b); /* ignores arena */

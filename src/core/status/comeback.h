@@ -1,6 +1,6 @@
-/* The answer to `sluice undrain --wait`: how to tell that a drained backend works, and whether it is back in service. */
+/* For `undrain --wait` and `roll`: whether a backend is in service, whether it may leave, and how to tell that it works. */
 #pragma once
-#include "core/model/types.h"
+#include "core/drain/operator_drain.h"
 
 /* The words are part of the JSON output. */
 #define COMEBACK_STATES(X)                                                                              \
@@ -29,14 +29,25 @@ struct comeback_rs {
 	struct rs_key rs;
 	enum comeback_state state;
 	enum comeback_test test;
+	bool last;    /* no other backend works and serves here. A backup counts only in place of a backup */
+	bool standby; /* this director is the standby for the virtual server */
+	bool direct;  /* its replies bypass this node */
 	/* Only with a check. */
+	int64_t failed_ms;  /* since a check last failed; -1: none has */
 	int64_t passed_ms;  /* since the last check began, if that passed and the backend is not failing; otherwise -1 */
 	const char *answer; /* of the last check, if it did not pass; otherwise NULL */
 };
 
 struct comeback {
-	bool ready;       /* otherwise the rest may be wrong */
-	bool undrainable; /* `sluice undrain` would succeed */
+	bool ready;             /* otherwise the rest may be wrong */
+	bool undrainable;       /* `sluice undrain` would succeed */
+	bool partly_drained;    /* operator_drains_have_part() */
+	struct mono drained_at; /* operator_drains_newest(): it tells one order from the next */
 	struct comeback_rs *servers;
 	size_t n_servers;
+};
+
+struct comeback_query {
+	struct backend backend; /* without an address: all backends of its Service, and comeback_rs.last is not set */
+	bool check_now;         /* where it is drained, do not wait for the next regular health check */
 };

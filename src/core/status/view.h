@@ -151,6 +151,11 @@ struct view_backend {
 	size_t passive;        /* the same with BACKEND_PASSIVE */
 	size_t keeps_clients;  /* virtual servers in which clients with affinity may connect to it, whatever its weight */
 	size_t none_healthy;   /* virtual servers in which an operator drained it, and no healthy backend is in service */
+	const char *on_backups; /* a Service in which an operator drained it, and only backups serve; NULL: none */
+	struct {
+		const char *service; /* it may still reach the server over the other IP family; NULL: none does */
+		const char *name;    /* of the server, if it certainly does; otherwise NULL */
+	} other_family;
 	struct drain_progress progress;
 	struct view_protocols draining_protocols; /* of its virtual servers that drain */
 	struct view_protocols deleting_protocols; /* of those that delete a backend at once */
@@ -166,6 +171,7 @@ struct backend_query {
 	struct backend backend;
 	enum condition until; /* what the client waits for */
 	size_t holders;       /* as in struct drains_query */
+	bool relied_on;       /* list the remaining backends also where an operator has drained this one */
 };
 /* A pod that waits to end, until the whole cluster is done with it. */
 struct view_wait {

@@ -76,15 +76,6 @@ static int offer_cmp(const void *pa, const void *pb)
 	return strcmp(a->port->name, b->port->name);
 }
 
-/* Files may have both kinds for a Service, if they come from a cluster. */
-static bool is_outdated(const struct slice *slice, const struct service_entry *entry)
-{
-	for (size_t i = 0; i < entry->slices.n && slice->from_endpoints; i++)
-		if (!entry->slices.v[i]->from_endpoints)
-			return true;
-	return false;
-}
-
 struct offers offers_of(const struct service_entry *entry)
 {
 	struct offers offers = { .fitness.service = entry->name };
@@ -92,7 +83,7 @@ struct offers offers_of(const struct service_entry *entry)
 	for (size_t i = 0; i < entry->slices.n; i++) {
 		struct slice *slice = entry->slices.v[i];
 
-		for (size_t p = 0; p < slice->n_ports && !is_outdated(slice, entry); p++)
+		for (size_t p = 0; p < slice->n_ports && !slice_is_outdated(slice, entry); p++)
 			*vec_push(&offers.list) = (struct offer){ slice, &slice->ports[p] };
 	}
 	if (offers.list.n)
@@ -360,7 +351,7 @@ size_t endpoints_ready_here(const struct service_entry *entry, uint8_t family, c
 	for (size_t i = 0; i < entry->slices.n; i++) {
 		const struct slice *slice = entry->slices.v[i];
 
-		for (size_t e = 0; e < slice->n_endpoints && slice->family == family && !is_outdated(slice, entry); e++)
+		for (size_t e = 0; e < slice->n_endpoints && slice->family == family && !slice_is_outdated(slice, entry); e++)
 			if (slice->endpoints[e].ready && !slice->backup && node && slice->endpoints[e].node == node)
 				*vec_push(&ips.list) = slice->endpoints[e].ip;
 	}

@@ -23,11 +23,12 @@ static void copy(const json_t *from, const char *key, json_t *to)
 		(void)json_object_set(to, key, json_object_get(from, key));
 }
 
-/* {ip, nodeName, targetRef} → {addresses: [ip], …} */
+/* {ip, hostname, nodeName, targetRef} → {addresses: [ip], …} */
 static json_t *endpoint(const json_t *address, bool ready)
 {
 	json_t *ip = json_object_get(address, "ip"), *ret = json_pack("{s:[O], s:{s:b}}", "addresses", ip ? ip : json_null(), "conditions", "ready", ready);
 
+	copy(address, "hostname", ret);
 	copy(address, "nodeName", ret);
 	copy(address, "targetRef", ret);
 	return ret;

@@ -1,5 +1,6 @@
 /* Decodes an EndpointSlice (discovery.k8s.io/v1), with the API server's defaults and rules. */
 #include "base/map.h"
+#include "core/model/server_names.h"
 #include "decode/object/dns_name.h"
 #include "decode/object/parts.h"
 #include "decode/object/rfc3339.h"
@@ -187,6 +188,25 @@ static bool read_endpoints(const struct field *endpoints, struct slice *slice, s
 	return true;
 }
 
+/* Call it for files only, where read_endpoints() has skipped no endpoint that has an address. A hostname that cannot be a
+ * server's name is no mistake, because released versions accept any. */
+static void read_hostnames(const struct field *endpoints, struct slice *slice)
+{
+	for (size_t i = 0, kept = 0; kept < slice->n_endpoints; i++) {
+		const struct field item = field_item(endpoints, i);
+		const char *name = json_string_value(field_key(&item, "hostname").json);
+
+		if (!json_array_size(field_key(&item, "addresses").json))
+			continue;
+		if (name && server_name_valid(name)) {
+			if (!slice->hostnames)
+				slice->hostnames = arena_alloc(slice->arena, slice->n_endpoints * sizeof(*slice->hostnames));
+			slice->hostnames[kept] = arena_strdup(slice->arena, name);
+		}
+		kept++;
+	}
+}
+
 /* The Service's name; "" if the slice belongs to none. */
 static bool read_service(const struct kube_meta *meta, const char **ret_name, struct object_error *error)
 {
@@ -258,6 +278,8 @@ enum object_result kube_slice_decode(const struct field *root, const struct kube
 		slice_free(slice);
 		return OBJECT_INVALID;
 	}
+	if (!meta->accepted)
+		read_hostnames(&endpoints, slice);
 	kube_slice_annotations(&meta->annotations, slice, &mistake);
 	*error = mistake;
 	slice->triggered = triggered_at(meta);

@@ -3,14 +3,21 @@
 
 #include "core/status/refusal.h"
 
-static bool none_is_healthy(const struct reconcile *r, const struct seen_vs *vs)
+/* What serves in place of a drained backend. */
+static void add_substitutes(const struct reconcile *r, const struct seen_vs *vs, struct view_backend *ret)
 {
 	const char *service = vs->service;
 	const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, &service);
 	const struct weights weights = weights_of(&r->overrides, service, w);
 	enum problem_kind why;
 
-	return w && (weights.all_fail || weights.all_ejected || refusal_is(&weights, &why));
+	if (!w)
+		return;
+	if (weights.all_fail || weights.all_ejected || refusal_is(&weights, &why))
+		ret->none_healthy++;
+	for (size_t i = 0; weights.on_backups && i < w->n_rs; i++)
+		if (weight_wanted(&weights, &w->rs[i]).value)
+			ret->on_backups = service;
 }
 
 /* state: of the backend in one virtual server. */
@@ -62,7 +69,8 @@ static void add_verdict(const struct reconcile *r, const struct backend *backend
 			continue;
 		ret->known = true;
 		add_protocol(r, vs, ret);
-		ret->none_healthy += ret->by_operator && none_is_healthy(r, vs);
+		if (ret->by_operator)
+			add_substitutes(r, vs, ret);
 	}
 	ret->ready = !sum.unsure;
 	ret->quiet = backend_state_reached(&sum, CONDITION_QUIET, 0);
@@ -70,18 +78,36 @@ static void add_verdict(const struct reconcile *r, const struct backend *backend
 	ret->progress = backend_state_progress(&sum);
 }
 
+static void add_operator_drains(const struct reconcile *r, const struct backend *backend, struct view_backend *ret)
+{
+	struct backend each[2];
+	const size_t n = backend_split(backend, each);
+
+	ret->by_operator = true;
+	for (size_t i = 0; i < n; i++) {
+		const struct operator_drain *drain = operator_drains_find(&r->overrides.drains, backend->service, &each[i].at);
+
+		if (!drain) {
+			ret->by_operator = false;
+		} else if (backend_is(backend, drain->backend.service, &drain->backend.at)) {
+			ret->lost.udp += drain->lost.udp;
+			ret->lost.sctp += drain->lost.sctp;
+		}
+	}
+}
+
 struct view_backend reconcile_backend(const struct reconcile *r, const struct backend_query *query, struct arena *arena)
 {
 	const struct drain_filter filter = { .backend = &query->backend };
-	const struct operator_drain *by_operator =
-		operator_drains_find(&r->overrides.drains, query->backend.service, &query->backend.at);
-	struct view_backend view = { .known = was_known(r, &query->backend), .by_operator = by_operator };
+	struct view_backend view = { .known = was_known(r, &query->backend) };
 
-	if (by_operator && backend_is(&query->backend, by_operator->backend.service, &by_operator->backend.at))
-		view.lost = by_operator->lost;
+	add_operator_drains(r, &query->backend, &view);
 	add_verdict(r, &query->backend, &view);
-	if (view.in_service)
-		remaining_view(r, &query->backend, arena, &view);
+	view.on_backups = arena_strdup(arena, view.on_backups);
+	if (view.by_operator)
+		other_family_view(r, &query->backend, arena, &view);
+	if (view.in_service || query->relied_on)
+		remaining_view(r, query, arena, &view);
 	view.drains = drain_rows(r, filter, arena, &view.n_drains);
 	holders_add(r, view.drains, view.n_drains, query->holders, arena);
 	view.outcomes = outcome_rows(r, filter, arena, &view.n_outcomes);

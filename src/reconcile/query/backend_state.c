@@ -86,6 +86,8 @@ struct backend_state backend_state_in(const struct reconcile *r, const struct se
 	struct backend_state state = { .at = backend->at };
 	struct backend_states one = { .v = &state, .n = 1 };
 
+	if (vs->key.ip.family == backend->twin.family)
+		state.at.ip = backend->twin;
 	if (*backend->service)
 		one.service = backend->service;
 	one.hints[hint_of(&state.at.ip)] = true;

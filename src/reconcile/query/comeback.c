@@ -1,6 +1,8 @@
 /* Lists the real servers of a backend, and what keeps each of them out of service. The checker adds its results. */
 #include "reconcile/pass.h"
 
+#include <string.h>
+
 struct search {
 	const struct reconcile *r;
 	const struct backend *backend;
@@ -35,22 +37,55 @@ static enum comeback_state state_of(const struct reconcile *r, const struct weig
 	return is_in_service(r, &weights->vs->key, &rs->key) ? COMEBACK_SERVING : COMEBACK_RETURNING;
 }
 
+static bool is_asked(const struct search *s, const char *service, const struct rs_key *rs)
+{
+	if (!s->backend->at.ip.family)
+		return strcmp(s->backend->service, service) == 0;
+	return backend_is(s->backend, service, rs);
+}
+
+/* If all backends fail, they stay in service, so the weight does not tell. */
+static bool works(const struct weights *weights, const struct wanted_rs *rs)
+{
+	return weight_wanted(weights, rs).value && !weight_ejection(weights, &rs->key) &&
+	       verdict_find(weights->verdicts, &rs->key)->check != VERDICT_FAILS;
+}
+
+static bool is_last(const struct search *s, const struct weights *weights, const struct wanted_rs *rs)
+{
+	if (!s->backend->at.ip.family)
+		return false;
+	for (size_t i = 0; i < weights->vs->n_rs; i++) {
+		const struct wanted_rs *other = &weights->vs->rs[i];
+
+		if (is_asked(s, weights->service, &other->key) || (other->backup && !rs->backup))
+			continue;
+		if (works(weights, other))
+			return false;
+	}
+	return true;
+}
+
 static void add_vs(void *ctx, const struct wanted_vs *vs, const char *service)
 {
 	struct search *s = ctx;
+	struct weights weights = { 0 };
 
 	for (size_t i = 0; i < vs->n_rs; i++) {
-		struct weights weights;
-
-		if (!backend_is(s->backend, service, &vs->rs[i].key))
+		if (!is_asked(s, service, &vs->rs[i].key))
 			continue;
-		weights = weights_of(&s->r->overrides, service, vs);
+		if (!weights.vs)
+			weights = weights_of(&s->r->overrides, service, vs);
 		*vec_push(&s->servers) = (struct comeback_rs){
 			.service = arena_strdup(s->arena, service),
 			.vs = vs->key,
 			.rs = vs->rs[i].key,
 			.state = state_of(s->r, &weights, &vs->rs[i]),
 			.test = vs->key.proto == PROTO_TCP ? TEST_PROBE : TEST_NONE,
+			.last = is_last(s, &weights, &vs->rs[i]),
+			.standby = vs->role >= ROLE_STANDBY,
+			.direct = forwarding_is_direct(&vs->forwarding),
+			.failed_ms = -1,
 			.passed_ms = -1,
 		};
 	}
@@ -62,6 +97,8 @@ struct comeback reconcile_comeback(const struct reconcile *r, const struct backe
 	struct comeback comeback = {
 		.ready = reconcile_ready(r),
 		.undrainable = operator_drains_can_end(&r->overrides.drains, backend),
+		.partly_drained = operator_drains_have_part(&r->overrides.drains, backend),
+		.drained_at = operator_drains_newest(&r->overrides.drains, backend),
 	};
 
 	wanted_each(r->wanted, add_vs, &s);

@@ -7,7 +7,7 @@
 
 struct search {
 	const struct reconcile *r;
-	const struct backend *backend;
+	const struct backend_query *query;
 	struct arena *arena;
 	struct view_backend *view;
 };
@@ -23,9 +23,11 @@ static bool list_backends(const struct search *s, const struct weights *weights,
 		const struct wanted_rs *rs = &weights->vs->rs[i];
 		const struct weight weight = weight_wanted(weights, rs);
 
-		if (backend_is(s->backend, weights->service, &rs->key)) {
-			keys[0] = weight.value ? rs->key : keys[0];
-			serves = serves || weight.value;
+		if (backend_is(&s->query->backend, weights->service, &rs->key)) {
+			if (weight.value || (s->query->relied_on && weight.why == WEIGHT_DRAINED)) {
+				keys[0] = rs->key;
+				serves = true;
+			}
 		} else if (backups ? weight.why == WEIGHT_STANDBY : weight.value != 0) {
 			if (n > OTHERS_MAX)
 				return true;
@@ -62,8 +64,8 @@ static void add_vs(void *ctx, const struct wanted_vs *vs, const char *name)
 	view->remaining[view->n_remaining++] = found;
 }
 
-void remaining_view(const struct reconcile *r, const struct backend *backend, struct arena *arena, struct view_backend *ret)
+void remaining_view(const struct reconcile *r, const struct backend_query *query, struct arena *arena, struct view_backend *ret)
 {
 	ret->remaining = arena_alloc(arena, GROUPS_MAX * sizeof(*ret->remaining));
-	wanted_each(r->wanted, add_vs, &(struct search){ r, backend, arena, ret });
+	wanted_each(r->wanted, add_vs, &(struct search){ r, query, arena, ret });
 }

@@ -1,0 +1,112 @@
+/* Collects the names of servers from the model, and looks them up in both directions. */
+#include "core/model/server_names.h"
+
+#include "base/map.h"
+#include "core/model/model.h"
+
+#include <string.h>
+
+#define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+
+bool server_name_valid(const char *text)
+{
+	const size_t n = strlen(text);
+
+	return n <= SERVER_NAME_MAX && strspn(text, LETTERS) > 0 && strspn(text, LETTERS "0123456789-_.") == n;
+}
+
+static int by_address(const void *a, const void *b)
+{
+	const struct named_address *x = a, *y = b;
+	const int order = ip_cmp(&x->ip, &y->ip);
+
+	return order ? order : strcmp(x->name, y->name);
+}
+
+static int by_name(const void *a, const void *b)
+{
+	const struct named_address *x = a, *y = b;
+	const int order = strcmp(x->name, y->name);
+
+	return order ? order : ip_cmp(&x->ip, &y->ip);
+}
+
+/* As the key of a map, it ends after the name's NUL. */
+struct pair {
+	struct ip ip;
+	char name[SERVER_NAME_MAX + 1];
+};
+
+struct collection {
+	struct arena *arena;
+	struct map pairs; /* struct named_address by struct pair */
+};
+
+static bool is_pair(const void *entry, const void *key)
+{
+	const struct pair *pair = key;
+
+	return by_address(entry, &(struct named_address){ pair->ip, pair->name }) == 0;
+}
+
+static void collect_pair(struct collection *c, struct named_address found)
+{
+	const size_t size = sizeof(found.ip) + strlen(found.name) + 1;
+	struct pair pair = { .ip = found.ip };
+
+	strcpy(pair.name, found.name); /* server_name_valid() checks the length */
+	if (map_find(&c->pairs, &pair, size, is_pair))
+		return;
+	found.name = arena_strdup(c->arena, found.name);
+	map_add(&c->pairs, &pair, size, arena_dup(c->arena, &found, sizeof(found)));
+}
+
+static void collect_slice(void *ctx, const struct slice *slice)
+{
+	for (size_t i = 0; slice->hostnames && i < slice->n_endpoints; i++)
+		if (slice->hostnames[i])
+			collect_pair(ctx, (struct named_address){ slice->endpoints[i].ip, slice->hostnames[i] });
+}
+
+static const struct named_address *sorted(const struct collection *c, int (*order)(const void *a, const void *b))
+{
+	struct named_address *rows = arena_alloc(c->arena, c->pairs.n * sizeof(*rows));
+	const struct named_address *pair;
+	size_t n = 0;
+
+	MAP_EACH(&c->pairs, pair)
+		rows[n++] = *pair;
+	sort_rows(rows, n, sizeof(*rows), order);
+	return rows;
+}
+
+struct server_names server_names_of(const struct model *model, struct arena *arena)
+{
+	struct collection c = { .arena = arena };
+	struct server_names names;
+
+	model_each_slice(model, NULL, collect_slice, &c);
+	names = (struct server_names){ sorted(&c, by_address), sorted(&c, by_name), c.pairs.n };
+	map_fini(&c.pairs);
+	return names;
+}
+
+const char *server_names_find(const struct server_names *names, const struct ip *ip)
+{
+	const struct named_address key = { *ip, "" };
+	const size_t i = sorted_place(&key, names->by_address, names->n, sizeof(key), by_address);
+
+	return i < names->n && ip_equal(&names->by_address[i].ip, ip) ? names->by_address[i].name : NULL;
+}
+
+size_t server_names_resolve(const struct server_names *names, const char *name, const struct named_address **ret_first)
+{
+	const struct named_address key = { .name = name };
+	const size_t first = sorted_place(&key, names->by_name, names->n, sizeof(key), by_name);
+	size_t end = first;
+
+	while (end < names->n && strcmp(names->by_name[end].name, name) == 0)
+		end++;
+	*ret_first = end > first ? &names->by_name[first] : NULL;
+	return end - first;
+}

@@ -1,0 +1,28 @@
+/* The names of servers. In files, the hostname of an endpoint names its address, in all Services. Pure. */
+#pragma once
+#include "base/arena.h"
+#include "base/ip.h"
+
+#define SERVER_NAME_MAX 253
+
+struct model;
+
+/* A letter, then letters, digits, '-', '_' and '.'. So a name is no address and no option, and needs no quotes in a shell. */
+bool server_name_valid(const char *text);
+
+struct named_address {
+	struct ip ip;
+	const char *name;
+};
+
+/* Each pair of name and address, once in each array. A copy: it stays valid when the model changes. */
+struct server_names { /* {0} is empty */
+	const struct named_address *by_address, *by_name;
+	size_t n;
+};
+struct server_names server_names_of(const struct model *model, struct arena *arena); /* linear in the named endpoints */
+
+/* Of several names, the first in the alphabet. NULL: it has none. */
+const char *server_names_find(const struct server_names *names, const struct ip *ip);
+/* Returns how many addresses have this name. They follow each other from *ret_first on, IPv4 first. */
+size_t server_names_resolve(const struct server_names *names, const char *name, const struct named_address **ret_first);
