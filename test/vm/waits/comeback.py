@@ -1,25 +1,18 @@
 #!/usr/bin/python3 -B
-"""`sluice undrain --wait`, and the README's loop with real nginx. $SLUICE is the program."""
-import collections
-import contextlib
-import http.client
-import os
+"""`sluice undrain --wait`, alone and in a script that restarts real nginx servers. $SLUICE is the program."""
 import re
 import socket
 import subprocess
 import sys
-import threading
 import time
 
 import rig
+from lan import CHECK, SERVERS, SERVICE, World, weights
 
-ROOT = os.path.dirname(os.path.realpath(__file__)) + "/../../.."
-SERVICE = "10.96.0.10"
-SERVERS = ["10.1.0.5", "10.1.0.6", "10.1.0.7"]
 FIRST = SERVERS[0]
-CHECK = {"sluice/health-check": "http", "sluice/health-check-interval": "2s"}
-NGINX = """pid {name}.pid; user root; events {{}}
-http {{ access_log off; {paths} server {{ listen 80; root {name}.d; limit_rate 2000; }} }}"""
+LOOP = """for s in {servers}; do
+    sluice drain $s --wait && ssh $s systemctl restart nginx && sluice undrain $s --wait {options} || break
+done"""
 # Stands in for ssh and systemctl. Like many units, it returns before the server listens.
 SSH = """#!/bin/sh
 nginx="nsenter --net=$(cat {folder}/$1.net) nginx -e {folder}/$1.log -c {folder}/$1"
@@ -29,114 +22,16 @@ while [ -e {folder}/$1.pid ]; do sleep 0.1; done
 """
 
 
-class World:
-    """The servers share a network with the director and the clients' router."""
-
-    def __init__(self, folder):
-        self.folder, self.sluice, self.count = folder, rig.Daemon(folder), collections.Counter()
-        self.client = rig.host()
-        self.router = router = rig.host(forwards=True)
-        rig.add_bridge(router, "lan", ["10.1.0.254/24"])
-        rig.link(router, "client", self.client, "198.51.100.")
-        with router.entered():
-            rig.run(f"ip route add {SERVICE} via 10.1.0.1")
-        self.servers = {}
-        for i, ip in enumerate(SERVERS):
-            self.servers[ip] = rig.host()
-            rig.plug(router, f"server{i}", self.servers[ip], [ip + "/24"], ["10.1.0.254"], "lan")
-            with self.servers[ip].entered():
-                rig.run("sysctl -w net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2")
-                rig.run(f"ip addr add {SERVICE}/32 dev lo")
-        node = rig.host(forwards=True)
-        rig.plug(router, "node", node, ["10.1.0.1/24"], ["10.1.0.254"], "lan")
-        node.enter()
-        os.environ["PATH"] = ":".join([folder, os.environ["PATH"], rig.run(ROOT + "/tools/unpacked").strip()])
-
-    def start(self, annotations=None, protocols=("TCP",), endpoints=None):
-        ports = [{"name": protocol.lower(), "port": 80, "protocol": protocol} for protocol in protocols]
-        service = rig.service_object("web", [SERVICE], ports)
-        service["metadata"]["annotations"] = annotations or {}
-        slice_object = rig.slice_object("web", ports, endpoints or [rig.endpoint(ip) for ip in SERVERS], 4, "")
-        rig.write_manifest(self.folder + "/web.json", [service, slice_object])
-        if self.sluice.processes:
-            self.sluice.stop()
-        self.sluice.start(f"--manifests {self.folder}/web.json --masquerade-all")
-        self.sluice.await_ready()
-
-    def write(self, name, text, mode=0o644):
-        with open(f"{self.folder}/{name}", "w") as f:
-            f.write(text)
-        os.chmod(f"{self.folder}/{name}", mode)
-
-    def start_nginx(self, ip):
-        name = f"{self.folder}/{ip}"
-        paths = "".join(f"{kind}_temp_path {self.folder};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
-        os.makedirs(name + ".d", exist_ok=True)
-        self.write(ip + ".d/index.html", ip.ljust(3000))
-        self.write(ip, NGINX.format(name=name, paths=paths))
-        self.write(ip + ".net", self.servers[ip].path)
-        with self.servers[ip].entered():
-            subprocess.run(["nginx", "-e", name + ".log", "-c", name], check=True)
-        rig.until(lambda: os.path.exists(name + ".pid"), "nginx does not start", pause_s=0.1)
-
-    def stop_nginx(self, ip):
-        name = f"{self.folder}/{ip}"
-        if os.path.exists(name + ".pid"):
-            subprocess.run(["nginx", "-e", name + ".log", "-c", name, "-s", "stop"], check=True)
-            rig.until(lambda: not os.path.exists(name + ".pid"), "nginx does not stop", pause_s=0.1)
-
-    def start_all(self, *arguments):
-        for ip in SERVERS:
-            self.start_nginx(ip)
-        self.start(*arguments)
-
-    def expect(self, line, code, *patterns):
-        done = self.sluice.command(line)
-        said = done.stdout + done.stderr
-        assert done.returncode == code and all(re.search(p, said) for p in patterns), f"{line}: {done.returncode}\n{said}"
-
-    def stop(self):
-        self.sluice.stop()
-        for ip in SERVERS:
-            self.stop_nginx(ip)
-
-
-def weights():
-    return {ip: int(weight) for ip, weight in re.findall(r"-> ([\d.]+):80 +\w+ +(\d+)", rig.run("ipvsadm -Ln"))}
-
-
-def keep_asking(world, over):
-    """A response takes a second."""
-    world.client.enter()
-    while not over.wait(0.2):
-        try:
-            with contextlib.closing(http.client.HTTPConnection(SERVICE, timeout=10)) as connection:
-                connection.request("GET", "/")
-                world.count[connection.getresponse().read().decode().strip()] += 1
-        except (OSError, http.client.HTTPException):
-            world.count["failed"] += 1
-
-
 def run_the_loop(world, undrain_options=""):
-    """As the README has it, under traffic. Returns what it prints."""
-    with open(ROOT + "/README.md") as f:
-        loop = re.search(r"for s in .*?done", f.read(), re.DOTALL).group()
+    """Under traffic. Returns what it prints."""
     world.write("ssh", SSH.format(folder=world.folder), 0o755)
     world.write("sluice", "#!/bin/sh\nexec " + " ".join(world.sluice.words('"$@"')), 0o755)
-    over = threading.Event()
-    clients = [threading.Thread(target=keep_asking, args=(world, over)) for _ in range(4)]
-    for client in clients:
-        client.start()
-    time.sleep(2)
-    loop = loop.replace("undrain $s --wait", "undrain $s --wait " + undrain_options)
-    said = subprocess.run(["timeout", "15m", "sh", "-c", loop], stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, text=True).stdout
-    time.sleep(2)
-    over.set()
-    for client in clients:
-        client.join()
-    print(said, dict(world.count), flush=True)
-    assert set(world.count) == set(SERVERS), world.count
+    loop = LOOP.format(servers=" ".join(SERVERS), options=undrain_options)
+    with world.traffic() as count:
+        said = subprocess.run(["timeout", "15m", "sh", "-c", loop], stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, text=True).stdout
+        print(said, flush=True)
+    assert set(count) == set(SERVERS), count
     return said
 
 
