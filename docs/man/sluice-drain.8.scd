@@ -6,11 +6,11 @@ sluice-drain - take a backend out of service; its open connections continue
 
 # SYNOPSIS
 
-*sluice drain* _ADDR_[:_PORT_]... [_OPTIONS_]
+*sluice drain* _NAME_|_ADDR_[:_PORT_]... [_OPTIONS_]
 
 # DESCRIPTION
 
-Takes a backend out of service on this node until *sluice-undrain*(8), whatever the cluster says about it. Its weight becomes 0: new
+Takes a backend out of service on this node until *sluice-undrain*(8), whatever the files or the cluster say about it. Its weight becomes 0: new
 connections go to other backends, open ones continue.
 
 Without *--wait*, the command returns once the kernel gives the backend no new connections. If that is not confirmed within 5 seconds,
@@ -18,8 +18,9 @@ it says so and exits with 0; the drain stays in place.
 
 With *--drain-sessions=keep*, clients with session affinity stay, and hold *--wait*; see *docs/drain.md*.
 
-_ADDR_ without a port means all ports of that address. Write an IPv6 address with a port as [fd00::5]:8080.
-You can give up to 64 addresses, such as both of a dual-stack server. If one is refused, none is drained.
+_NAME_ is a server's name in the files, and stands for all its addresses. Without a port, all ports are drained. Write an IPv6 address with a port as [fd00::5]:8080.
+You can give up to 64 addresses. If one is refused, none is drained. The command warns if a Service may still reach the server over
+the other IP family.
 
 An operator drain survives restarts of sluice, but not of the node. It applies to Services that are created later, and to another pod
 that gets the address. *sluice-drains*(8) lists all operator drains.
@@ -27,10 +28,10 @@ that gets the address. *sluice-drains*(8) lists all operator drains.
 It affects this node only. Run the command on each node that sends traffic to the backend.
 
 Without *--force*, the command refuses an unknown backend, and the last backend in service of a virtual server, unless a
-backup can take over. UDP and SCTP backends do not drain by default: see *docs/drain.md*.
+backup can take over. It warns if only backups are left. UDP and SCTP backends do not drain by default: see *docs/drain.md*.
 
 Another backend may have just stopped, so the command first probes those that would remain, if there are at most 12: with the
-Service's health check (for *https*, only its SYN; without its text), or else for TCP with a SYN. It refuses if this backend passes
+Service's health check, or else for TCP with a SYN. It refuses if this backend passes
 and all others fail. Without a health check only a refusal counts, because a policy may block the node; silence gives a warning.
 *--wait* warns if a Service later has no healthy backend; the drain continues.
 
@@ -59,15 +60,15 @@ and all others fail. Without a health check only a refusal counts, because a pol
 
 *0*  the drain is stored; with *--wait*: the backend is drained++
 *1*  refused, or sluice does not run; with *--wait* also: *sluice undrain* ended the drain++
-*2*  wrong usage++
+*2*  wrong usage, or an unknown name++
 *3*  not drained before the timeout, or interrupted
 
 # EXAMPLES
 
-Reboot a dual-stack host once its connections have closed, and give up after five minutes:
+Switch a server off once its connections have closed, and give up after five minutes:
 
-	sluice drain 10.1.0.5 fd00::5 --wait --timeout 5m && ssh 10.1.0.5 reboot
+	sluice drain web1 --wait --timeout 5m && ssh web1 poweroff
 
 # SEE ALSO
 
-*sluice*(8), *sluice-undrain*(8), *sluice-wait*(8), *sluice-drains*(8)
+*sluice*(8), *sluice-roll*(8), *sluice-undrain*(8), *sluice-wait*(8), *sluice-drains*(8)

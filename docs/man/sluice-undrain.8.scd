@@ -6,24 +6,27 @@ sluice-undrain - put a drained backend back into service
 
 # SYNOPSIS
 
-*sluice undrain* _ADDR_[:_PORT_]... [_OPTIONS_]
+*sluice undrain* _NAME_|_ADDR_[:_PORT_]... [_OPTIONS_]
 
 # DESCRIPTION
 
-Ends what *sluice-drain*(8) began. If the cluster wants the backend in service, its weight goes up again, and its open connections
+Ends what *sluice-drain*(8) began. If a Service lists the backend as ready, its weight goes up again, and its open connections
 continue. If not, it goes on draining like any other backend.
 
-_ADDR_ without a port ends all operator drains of that address. If the whole address was drained, you cannot undrain a single port.
+Without a port, it ends all operator drains of that name or address. If the whole address was drained, you cannot undrain a single port.
 If one of several addresses is not drained, the others are still undrained.
 
 With *--wait*, the backend stays drained until it works, and the command succeeds only when it is back in service. It has to work in
 each Service that lists it as ready:
 
 - If the Service has a health check, the backend has to be passing, and one check has to begin and pass after the start of the
-  command. That can take one *sluice/health-check-interval*.
+  command. The daemon checks at once, and then about every second.
 - Otherwise, or if an annotation of the check is wrong, each TCP port has to answer a SYN from this node, at the backend's own address.
 - UDP and SCTP without a check cannot be tested, and a plain *udp* check also passes a machine that is down. In both cases the
   command warns, and goes on.
+
+A server that has yet to go down passes these tests, as it does just after *ssh reboot*. *sluice-roll*(8) handles that.
+If another command drains the backend during the wait, that drain stays, and the wait fails.
 
 Several addresses return together, or not at all. A backup succeeds without getting connections. A backend may fail again just after its
 drain has ended. The command then waits for it to recover; at the timeout, it says that the backend is no longer drained.
@@ -42,8 +45,8 @@ drain has ended. The command then waits for it to recover; at the timeout, it sa
 # EXIT STATUS
 
 *0*  done++
-*1*  an address has no operator drain, or sluice does not run++
-*2*  wrong usage++
+*1*  an address has no operator drain, another command has changed the drain, or sluice does not run++
+*2*  wrong usage, or an unknown name++
 *3*  the wait timed out, or was interrupted
 
 # SEE ALSO

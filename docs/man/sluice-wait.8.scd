@@ -6,13 +6,13 @@ sluice-wait - wait until a backend is quiet or drained, for scripts and units
 
 # SYNOPSIS
 
-*sluice wait quiet*|*drained* _ADDR_[:_PORT_]... [_OPTIONS_]
+*sluice wait quiet*|*drained* _NAME_|_ADDR_[:_PORT_]... [_OPTIONS_]
 
 # DESCRIPTION
 
 *quiet* waits until this node gives the backend no new connections, because its weight is 0 or it is gone from all virtual servers.
 *drained* waits until, besides, all its connections have closed. The command does not start a drain: the cluster does,
-or *sluice-drain*(8). With several addresses, it waits for all of them.
+or *sluice-drain*(8). A server's name stands for all its addresses. With several backends, it waits for all of them.
 
 A backend that is only ejected, or passive on a standby director, is neither quiet nor drained: it has weight 0, but may return at
 any time. Drain it, or remove the endpoint.
@@ -25,7 +25,7 @@ If sluice cannot prove that the connections have closed, the command says why, a
 
 The command shows its progress on standard output, and keeps waiting while sluice restarts.
 
-sluice knows a backend while a virtual server has it, while it has an operator drain, and while it is among the last 64 drains that
+sluice knows a backend while a virtual server has it, while it has an operator drain or is in maintenance, and while it is among the last 64 drains that
 have ended since sluice started.
 
 # OPTIONS
@@ -43,7 +43,7 @@ have ended since sluice started.
 
 *0*  quiet or drained, as asked++
 *1*  sluice does not run, or does not know this backend++
-*2*  wrong usage++
+*2*  wrong usage, or an unknown name++
 *3*  not before the timeout, interrupted, or not all nodes have answered
 
 # EXAMPLES

@@ -25,6 +25,9 @@ to date with them. *docs/concepts.md* defines the words.
 *sluice-drains*(8)
 	show draining backends, their connections, and how the last drains ended
 
+*sluice-roll*(8)
+	restart the servers of a Service, one at a time
+
 *sluice-drain*(8), *sluice-undrain*(8)
 	take a backend out of service, and put it back
 
@@ -107,6 +110,9 @@ _/run/sluice/history_
 
 _/run/sluice/lock_
 	Locked by the running daemon, so that there is only one.
+
+_/run/sluice/roll.lock_
+	Locked by *sluice-roll*(8), so that only one roll runs.
 
 _/run/sluice/sluice.sock_
 	The control socket for the other commands. Only root can use it.

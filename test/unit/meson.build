@@ -52,7 +52,7 @@ unit_libraries = {
   'options': [options, reconcile, kernel, decode, store, core, base],
   'daemon': [daemon, reconcile, check, serve, kernel, store, http, core, base],
   'ownership': [ownership, base],
-  'cli': [cli, reconcile, serve, kernel, decode, store, http, core, base],
+  'cli': [cli, reconcile, check, serve, kernel, decode, store, http, core, base],
 }
 
 foreach folder, names : unit_tests

@@ -8,7 +8,7 @@
 const struct command *const commands[] = {
 	&command_run, &command_plan, &command_reload, &command_cleanup,
 	&command_status, &command_drains, &command_traffic, &command_history,
-	&command_drain, &command_undrain, &command_wait,
+	&command_roll, &command_drain, &command_undrain, &command_wait,
 	&command_why, &command_doctor, &command_probe,
 	&command_example, &command_export, &command_config, &command_prepare,
 	&command_completion, &command_version, NULL,
@@ -20,7 +20,7 @@ static const struct {
 } groups[] = {
 	{ &command_run, "Serve" },
 	{ &command_status, "Watch" },
-	{ &command_drain, "Take a backend out" },
+	{ &command_roll, "Take a backend out" },
 	{ &command_why, "Find a fault" },
 	{ &command_example, "Configure" },
 	{ &command_completion, "Other" },
@@ -91,6 +91,7 @@ static const char *near_command(const char *word)
 		{ "check", "plan --strict" }, { "validate", "plan --strict" }, { "test", "plan --strict" }, { "diff", "plan" },
 		{ "list", "status" }, { "get", "status" }, { "show", "status" }, { "start", "run" }, { "apply", "reload" },
 		{ "save", "export" }, { "import", "export" }, { "stats", "traffic" }, { "top", "traffic" },
+		{ "restart", "roll" },
 	};
 	const char *near = NULL;
 	size_t least = SIZE_MAX;

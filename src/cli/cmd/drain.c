@@ -1,16 +1,20 @@
 /* `sluice drain`: an operator takes a backend out of service. */
 #include "cli/client.h"
 #include "cli/cmd/commands.h"
-#include "cli/protocol_text.h"
-#include "cli/remaining.h"
-#include "cli/waiting.h"
+#include "cli/screen.h"
+#include "cli/takeout/orders.h"
+#include "cli/takeout/protocol_text.h"
+#include "cli/takeout/remaining.h"
+#include "cli/takeout/waiting.h"
 #include "core/model/policy.h"
 #include "serve/status_json.h"
 
 #include <jansson.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #define CONFIRM_MS 5000
+#define PROBES_MS 5100 /* a little over keepalived's timeout, which a moved Service may have */
 #define LOOK_US 50000
 
 struct drain_options {
@@ -23,6 +27,7 @@ struct result {
 	bool out; /* the kernel gives it no new connections */
 	bool keeps_clients;
 	struct protocol_fates fates;
+	json_t *answer; /* the last one; NULL: none. owned */
 };
 
 /* Returns false if the daemon does not answer. */
@@ -37,7 +42,8 @@ static bool read_result(const char *run_dir, const struct backend *backend, stru
 	ret->out = json_is_true(json_object_get(answer, "ready")) && !json_integer_value(json_object_get(answer, "inService"));
 	ret->keeps_clients = json_integer_value(json_object_get(answer, "keepsClients")) > 0;
 	protocols_note(&ret->fates, answer);
-	json_decref(answer);
+	json_decref(ret->answer);
+	ret->answer = answer;
 	return true;
 }
 
@@ -67,10 +73,12 @@ static bool others_may_work(const char *run_dir, const struct backend *backend, 
 
 	if (client_get(run_dir, path, NULL, &answer, &why) < 0)
 		return true;
-	verdict = remaining_probe(answer, all, &why);
+	verdict = remaining_probe(answer, all, PROBES_MS, &why);
 	json_decref(answer);
-	if (verdict != REMAINING_WORK)
-		say("%s", why.text);
+	if (verdict == REMAINING_FAIL)
+		say("%s. Bring another one back first, or use --force", why.text);
+	else if (verdict == REMAINING_UNKNOWN)
+		say("%s. A policy may block this node; if not, run `sluice undrain`", why.text);
 	return verdict != REMAINING_FAIL;
 }
 
@@ -79,7 +87,7 @@ static int print_unconfirmed(const struct backend *backend)
 	char at[BACKEND_TEXT];
 	CLEANUP(free_p) char *line = xfmt("%s may still get new connections: the drain is stored, but the kernel has not "
 					  "confirmed it yet. See `sluice status`; `sluice wait quiet` waits for it.",
-					  backend_format(&backend->at, at));
+					  backend_title(backend, at));
 
 	return put_sentence(line);
 }
@@ -90,10 +98,14 @@ static int print_result(const struct backend *backend, const struct result *resu
 	CLEANUP(text_fini) struct text line = { 0 };
 	const char *what = result && result->keeps_clients ? "clients" : "connections";
 	char at[BACKEND_TEXT];
+	const char *name = backend_title(backend, at);
 
-	(void)backend_format(&backend->at, at);
-	text_add(&line, "%s gets no new %s until `sluice undrain %s%s%s`.", at, what, at, *backend->service ? " --service " : "",
-		 backend->service);
+	text_add(&line, "%s gets no new %s", name, what);
+	if (*backend->service)
+		text_add(&line, " from %s until `sluice undrain %s --service %s`", backend->service, name, backend->service);
+	else
+		text_add(&line, " until `sluice undrain %s`", name);
+	text_add(&line, " or a reboot of this node.");
 	if (!result)
 		text_add(&line, " No Service has it now.");
 	else if (result->keeps_clients)
@@ -104,6 +116,35 @@ static int print_result(const struct backend *backend, const struct result *resu
 	if (result)
 		protocols_add_deleted(&result->fates, &line);
 	return put_sentence(text_str(&line));
+}
+
+static void warn_of_backups(const json_t *answer)
+{
+	const char *service = member_text(answer, "onBackups");
+
+	if (*service)
+		say("warning: only a backup is left in %s, and gets all its new connections", service);
+}
+
+static bool has_both_families(const struct backend_list *backends)
+{
+	for (size_t i = 1; i < backends->n; i++)
+		if (backends->v[i].at.ip.family != backends->v[0].at.ip.family)
+			return true;
+	return false;
+}
+
+static void warn_of_other_family(const struct backend *backend, const struct backend_list *all, const json_t *answer)
+{
+	const json_t *other = json_object_get(answer, "otherFamily");
+	const char *service = member_text(other, "service"), *name = member_text(other, "name");
+	const char *family = backend->at.ip.family == AF_INET ? "IPv6" : "IPv4";
+
+	if (*name)
+		say("warning: %s still reaches this server over %s: `sluice drain %s` takes both its addresses", service, family,
+		    name);
+	else if (other && !has_both_families(all))
+		say("warning: %s is dual-stack, and may still reach this server over %s: drain that address too", service, family);
 }
 
 static int print_results(const struct drain_options *o, const struct backend_list *backends, const json_t *answer)
@@ -123,6 +164,9 @@ static int print_results(const struct drain_options *o, const struct backend_lis
 		}
 		result = await_result(o, backend, end);
 		code = is_unconfirmed(o, &result) ? print_unconfirmed(backend) : print_result(backend, &result);
+		warn_of_backups(result.answer);
+		warn_of_other_family(backend, backends, result.answer);
+		json_decref(result.answer);
 	}
 	return code;
 }
@@ -130,38 +174,35 @@ static int print_results(const struct drain_options *o, const struct backend_lis
 static int run(void *target, const char *const *args, size_t n)
 {
 	const struct drain_options *o = target;
-	CLEANUP(free_p) char *backend_at = NULL, *path = NULL;
+	struct drain_order order = { .force = o->force };
+	const struct backend_list *backends = &order.backends;
 	struct err err = { "" };
-	struct backend_list backends;
 	json_t *answer;
-	int64_t limit, timeout_ms;
-	int code;
+	int64_t timeout_ms;
+	int code = backends_take("drain", o->run_dir, args, n, o->service, &order.backends);
 
-	if (!backends_take("drain", o->run_dir, args, n, o->service, &backends))
+	if (code != EXIT_DONE)
+		return code;
+	if (!limit_take("drain", o->limit, &order))
 		return EXIT_USAGE;
-	if (o->limit && limit_parse(o->limit, &limit) < 0)
-		return say_usage("drain", "option --limit: \"%s\" is neither a duration like 30s or 1m30s nor \"none\"", o->limit);
 	if (!timeout_take("drain", o->timeout, &timeout_ms))
 		return EXIT_USAGE;
 	if (o->timeout && !o->wait)
 		return say_usage("drain", "option --timeout needs --wait; to end the drain itself, use --limit");
-	for (size_t i = 0; !o->force && i < backends.n; i++)
-		if (!others_may_work(o->run_dir, &backends.v[i], &backends))
+	for (size_t i = 0; !o->force && i < backends->n; i++)
+		if (!others_may_work(o->run_dir, &backends->v[i], backends))
 			return EXIT_FAILED;
-	backend_at = backends_path(DRAIN_PATH, backends.v, backends.n);
-	path = xfmt("%s%s%s%s", backend_at, o->limit ? "&" LIMIT_KEY "=" : "", o->limit ? o->limit : "", o->force ? "&" FORCE_KEY "=1" : "");
-	if (client_post(o->run_dir, path, &answer, &err) < 0) {
-		if (backends.n > 1 && strstr(err.text, ADDRESS_KEY " is not"))
-			(void)err_set(&err, -1, "the running daemon is older, and takes one address at a time: restart it");
+	if (order_drain(o->run_dir, &order, &answer, &err) < 0)
 		return say_failed(&err);
-	}
-	code = print_results(o, &backends, answer);
+	code = print_results(o, backends, answer);
 	json_decref(answer);
 	if (code == EXIT_DONE && o->force)
 		code = put_sentence("--force may have left a Service without a working backend: see `sluice status`.");
 	if (code != EXIT_DONE || !o->wait)
 		return code;
-	return waiting_run(&(struct waiting){ &wait_on_node, o->run_dir, &backends, timeout_ms, true, CONDITION_DRAINED });
+	return waiting_run(&(struct waiting){
+		&wait_on_node, o->run_dir, backends, timeout_ms, .after_order = true, .until = CONDITION_DRAINED,
+	});
 }
 
 static const struct option_row rows[] = {
@@ -182,16 +223,16 @@ static const struct option_row rows[] = {
 
 const struct command command_drain = {
 	.name = "drain",
-	.args = "ADDR[:PORT]...",
+	.args = "NAME|ADDR[:PORT]...",
 	.max_args = SIZE_MAX,
 	.brief = "take a backend out of service; its open connections continue",
-	.text = "Takes a backend out of service on this node until `sluice undrain`, whatever its EndpointSlice says. Its weight becomes 0:\n"
+	.text = "Takes a backend out of service on this node until `sluice undrain`. Its weight becomes 0:\n"
 		"new connections go to other backends, open ones continue. The drain survives restarts of sluice, but not of the node,\n"
 		"and applies to Services that are created later. It affects this node only.\n"
 		"UDP flows move at once, unless the Service has sluice/drain-udp. SCTP associations are cut, unless the daemon's\n"
 		"--drain-protocols includes sctp.\n"
 		"If the daemon has --drain-sessions=keep, clients with session affinity stay, and hold the wait.\n"
-		"Give a dual-stack server's addresses together: if one is refused, none is drained.",
+		"A server's name stands for all its addresses. If one of several backends is refused, none is drained.",
 	.options.rows = rows,
 	.size = sizeof(struct drain_options),
 	.run = run,

@@ -1,11 +1,11 @@
 /* `sluice export`: prints the kernel's IPVS table as manifests, whichever program has made it. */
+#include "check/once.h"
 #include "cli/cmd/commands.h"
 
 #include "cli/export/keepalived.h"
 #include "cli/export/ldirectord.h"
 #include "cli/export/lvs_file.h"
 #include "cli/export/print.h"
-#include "cli/trials_run.h"
 #include "core/doctor/doctor.h"
 #include "kernel/inspect/director.h"
 #include "kernel/inspect/host_info.h"
@@ -15,6 +15,8 @@
 
 #define IPVS_FILE "/proc/net/ip_vs"
 #define KEEPALIVED_FILE "/etc/keepalived/keepalived.conf"
+
+#define SAY_AFTER_MS 2000
 
 struct export_options {
 	const char *from;
@@ -141,6 +143,41 @@ static int print_all(const struct text *manifests, struct notes *notes)
 	return notes->any_loss ? EXIT_FAILED : code;
 }
 
+static void say_waiting(const struct trials *trials)
+{
+	const struct check_trial *slowest = NULL;
+	char server[RS_TEXT], span[SPAN_TEXT];
+	int64_t limit_ms = 0;
+	size_t n = 0;
+
+	for (size_t i = 0; i < trials->list.n; i++) {
+		const struct check_trial *trial = trials->list.v[i];
+		const int64_t ms = trial->check.timeout_ms * (trial->in_service ? 2 : 1);
+
+		if (trial->result != TRIAL_OPEN)
+			continue;
+		n++;
+		if (ms > limit_ms) {
+			limit_ms = ms;
+			slowest = trial;
+		}
+	}
+	if (slowest)
+		say("waiting up to %s for %zu of %zu health checks, such as that of %s", span_format(limit_ms, span), n,
+		    trials->list.n, rs_format(&slowest->server, server));
+}
+
+static bool show_progress(void *trials, int64_t waited_ms)
+{
+	static bool said;
+
+	if (!said && waited_ms >= SAY_AFTER_MS) {
+		say_waiting(trials);
+		said = true;
+	}
+	return true;
+}
+
 /* Each step may add notes. A NOTE_LOSS makes the command exit with 1. */
 static int export_table(struct survey *table, const char *from)
 {
@@ -157,7 +194,7 @@ static int export_table(struct survey *table, const char *from)
 	note_other_programs(&notes);
 	machine_addresses(&own);
 	export_list_trials(&director);
-	if (trials_run(&trials, &err) < 0)
+	if (check_once(&trials, show_progress, &trials, &err) < 0)
 		notes_add(&notes, NOTE_LOSS, "%s: export again", err.text);
 	export_print(&director, &notes, &manifests);
 	free(own.list.v);

@@ -1,8 +1,9 @@
 /* `sluice undrain`: ends an operator drain. */
-#include "cli/backends.h"
 #include "cli/client.h"
 #include "cli/cmd/commands.h"
-#include "cli/waiting.h"
+#include "cli/takeout/comeback_rows.h"
+#include "cli/takeout/orders.h"
+#include "cli/takeout/waiting.h"
 #include "serve/status_json.h"
 
 #include <errno.h>
@@ -16,34 +17,20 @@ struct undrain_options {
 	bool wait;
 };
 
-/* Says why if the daemon refuses. */
-static bool end_drain(const char *run_dir, const struct backend *backend)
-{
-	CLEANUP(free_p) char *path = backends_path(UNDRAIN_PATH, backend, 1);
-	struct err err = { "" };
-	json_t *answer;
-
-	if (client_post(run_dir, path, &answer, &err) < 0) {
-		(void)say_failed(&err);
-		return false;
-	}
-	json_decref(answer);
-	return true;
-}
-
 static int undrain_now(const char *run_dir, const struct backend *backend)
 {
 	CLEANUP(free_p) char *line = NULL;
 	char at[BACKEND_TEXT];
+	struct err err;
 
-	if (!end_drain(run_dir, backend))
-		return EXIT_FAILED;
-	line = xfmt("%s is no longer drained: it gets new connections if it works", backend_format(&backend->at, at));
+	if (order_undrain(run_dir, backend, 0, &err) < 0)
+		return say_failed(&err);
+	line = xfmt("%s is no longer drained: it gets new connections if it works", backend_title(backend, at));
 	return put_sentence(line);
 }
 
 /* Says why not. */
-static bool can_wait_for(const char *run_dir, const struct backend *backend)
+static bool can_wait_for(const char *run_dir, const struct backend *backend, int64_t *ret_drained_at_ms)
 {
 	CLEANUP(free_p) char *path = backends_path(COMEBACK_PATH, backend, 1);
 	struct err err = { "" };
@@ -59,29 +46,34 @@ static bool can_wait_for(const char *run_dir, const struct backend *backend)
 		return false;
 	}
 	undrainable = json_is_true(json_object_get(answer, "undrainable"));
+	*ret_drained_at_ms = comeback_drained_at(answer);
 	json_decref(answer);
 	if (!undrainable)
 		say("%s was not drained with `sluice drain`, or is part of a wider drain: see `sluice drains`",
-		    backend_format(&backend->at, at));
+		    backend_title(backend, at));
 	return undrainable;
 }
 
 /* The addresses of a dual-stack server return together, or not at all. */
 static int undrain_when_working(const char *run_dir, const struct backend_list *backends, int64_t timeout_ms)
 {
-	struct waiting waiting = { &wait_until_it_works, run_dir, backends, timeout_ms, .after_order = true };
+	int64_t drained_at_ms[BACKEND_LIST_MAX] = { 0 };
+	struct waiting waiting = {
+		&wait_until_it_works, run_dir, backends, timeout_ms, .after_order = true, .drained_at_ms = drained_at_ms,
+	};
 	const struct mono began = mono_now();
+	struct err err;
 	int code;
 
 	for (size_t i = 0; i < backends->n; i++)
-		if (!can_wait_for(run_dir, &backends->v[i]))
+		if (!can_wait_for(run_dir, &backends->v[i], &drained_at_ms[i]))
 			return EXIT_FAILED;
 	code = waiting_run(&waiting);
 	if (code == EXIT_NOT_REACHED && backends->n > 1)
 		say("none of these addresses was undrained");
 	for (size_t i = 0; i < backends->n && code == EXIT_DONE; i++)
-		if (!end_drain(run_dir, &backends->v[i]))
-			code = EXIT_FAILED;
+		if (order_undrain(run_dir, &backends->v[i], drained_at_ms[i], &err) < 0)
+			code = say_failed(&err);
 	if (code != EXIT_DONE)
 		return code;
 	waiting.kind = &wait_until_it_serves;
@@ -95,10 +87,10 @@ static int run(void *target, const char *const *args, size_t n)
 	const struct undrain_options *o = target;
 	struct backend_list backends;
 	int64_t timeout_ms;
-	int code = EXIT_DONE;
+	int code = backends_take("undrain", o->run_dir, args, n, o->service, &backends);
 
-	if (!backends_take("undrain", o->run_dir, args, n, o->service, &backends))
-		return EXIT_USAGE;
+	if (code != EXIT_DONE)
+		return code;
 	if (!timeout_take("undrain", o->timeout, &timeout_ms))
 		return EXIT_USAGE;
 	if (o->timeout && !o->wait)
@@ -125,11 +117,11 @@ static const struct option_row rows[] = {
 
 const struct command command_undrain = {
 	.name = "undrain",
-	.args = "ADDR[:PORT]...",
+	.args = "NAME|ADDR[:PORT]...",
 	.max_args = SIZE_MAX,
 	.brief = "put a drained backend back into service",
 	.text = "Ends what `sluice drain` began. The backend's weight goes up again if a Service lists it as ready; its open connections\n"
-		"continue. An address without a port ends all operator drains of that address. `sluice drains` lists them.",
+		"continue. Without a port, it ends all operator drains of that name or address. `sluice drains` lists them.",
 	.options.rows = rows,
 	.size = sizeof(struct undrain_options),
 	.run = run,

@@ -1,6 +1,6 @@
 /* `sluice wait`: waits until a backend is drained, for scripts and units. */
 #include "cli/cmd/commands.h"
-#include "cli/waiting.h"
+#include "cli/takeout/waiting.h"
 
 #include <string.h>
 
@@ -14,14 +14,20 @@ static int run(void *target, const char *const *args, size_t n)
 	const struct wait_options *o = target;
 	struct backend_list backends;
 	struct waiting waiting = { .run_dir = o->run_dir, .backends = &backends };
+	int code;
 
 	if (!n || !condition_parse(args[0], &waiting.until))
-		return say_usage("wait", "give what to wait for: sluice wait quiet|drained ADDR[:PORT]");
-	if (!backends_take("wait", o->run_dir, args + 1, n - 1, o->service, &backends) ||
-	    !timeout_take("wait", o->timeout, &waiting.timeout_ms))
+		return say_usage("wait", "give what to wait for: sluice wait quiet|drained NAME|ADDR[:PORT]");
+	if (!timeout_take("wait", o->timeout, &waiting.timeout_ms))
 		return EXIT_USAGE;
 	if (o->cluster && o->service)
 		return say_usage("wait", "--cluster waits for all Services: leave out --service");
+	code = backends_take("wait", o->run_dir, args + 1, n - 1, o->service, &backends);
+	if (code != EXIT_DONE)
+		return code;
+	for (size_t i = 0; o->cluster && i < backends.n; i++)
+		if (backends.v[i].name)
+			return say_usage("wait", "--cluster takes only addresses, and %s is a name", backends.v[i].name);
 	waiting.kind = o->cluster ? &wait_on_cluster : &wait_on_node;
 	return waiting_run(&waiting);
 }
@@ -38,11 +44,11 @@ static const struct option_row rows[] = {
 
 const struct command command_wait = {
 	.name = "wait",
-	.args = "quiet|drained ADDR[:PORT]...",
+	.args = "quiet|drained NAME|ADDR[:PORT]...",
 	.max_args = SIZE_MAX,
 	.brief = "wait until a backend is quiet or drained, for scripts and units",
 	.text = "quiet: this node gives the backend no new connections. drained: and none is open on it.\n"
-		"With --cluster, the same holds for all nodes. With several addresses, it waits for all of them.\n"
+		"With --cluster, the same holds for all nodes. With several backends, it waits for all of them.\n"
 		"If the daemon has --drain-sessions=keep, both also wait until no client has affinity to it.\n"
 		"It does not start a drain: a changed EndpointSlice does, or `sluice drain`. Exit code 0: done; 3: not before\n"
 		"--timeout, or not all nodes have answered; 1: sluice does not run, or does not know this backend.",

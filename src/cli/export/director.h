@@ -2,7 +2,7 @@
 #pragma once
 #include "cli/export/machine.h"
 #include "cli/export/notes.h"
-#include "cli/trials.h"
+#include "check/trials.h"
 #include "kernel/ipvs/survey.h"
 
 struct old_director { /* the members are borrowed */

@@ -1,7 +1,7 @@
 /* Compares the result of a trial with the table, and notes a difference. Pure. */
 #pragma once
 #include "cli/export/translation.h"
-#include "cli/trials.h"
+#include "check/trials.h"
 
 void trial_note_in_service(const struct check_trial *trial, const struct rs_key *server, struct translation *t);
 /* weight: the configured one. Returns whether the server passes, so that sluice would bring it back. */

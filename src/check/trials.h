@@ -1,4 +1,4 @@
-/* Checks that a command tries itself, once each. Pure; trials_run.h sends them. */
+/* Checks that a command tries itself, once each. Pure; once.h sends them. */
 #pragma once
 #include "base/map.h"
 #include "core/model/check_spec.h"

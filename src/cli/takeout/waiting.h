@@ -1,10 +1,12 @@
 /* The loop of all commands that wait: it asks the daemon at intervals, until each backend has reached its goal. The daemon
  * decides that; a struct wait_kind only says what to ask, and prints the answers. */
 #pragma once
-#include "cli/backends.h"
+#include "cli/takeout/backends.h"
 #include "cli/command.h"
 #include "core/drain/backend_state.h"
 #include "core/model/policy.h"
+
+#include <signal.h>
 
 struct json_t;
 
@@ -15,15 +17,26 @@ struct waiting {
 	const struct wait_kind *kind;
 	const char *run_dir;
 	const struct backend_list *backends;
-	int64_t timeout_ms; /* LIMIT_NONE: none; 0: check once */
-	bool after_order;   /* the command has just given the daemon an order: it runs, and the order may be taken back */
-	enum condition until;
+	int64_t timeout_ms;   /* LIMIT_NONE: none; 0: check once */
+	bool after_order;     /* the command has just given the daemon an order: it runs, and the order may be taken back */
+	bool in_roll;         /* `sluice roll` has other remedies, and says itself what becomes of the drain */
+	enum condition until; /* for wait_on_node and wait_on_cluster */
+	/* For the other kinds. */
+	const int64_t *drained_at_ms; /* comeback_drained_at() of each backend: a newer drain ends the wait */
+	int64_t steady_ms;            /* a backend has to work this long without a break */
+	const struct json_t *excused; /* virtual servers that do not count, as for row_is_in() */
+	/* Called after each round; may be NULL. Returns an enum exit_code, and has said why unless that is EXIT_DONE. */
+	int (*guard)(void *ctx);
+	void *ctx;
 };
 /* Continues while sluice restarts, but fails if it has never answered. Returns an enum exit_code. */
 int waiting_run(const struct waiting *options);
+/* From now on, the signals that interrupt a wait only make screen_interrupted() true. Returns them. */
+sigset_t waiting_block_signals(void);
 
-extern const struct wait_kind wait_on_node;    /* until this node is done with the backends */
-extern const struct wait_kind wait_on_cluster; /* the same for all nodes */
+extern const struct wait_kind wait_on_node;                              /* until this node is done with the backends */
+extern const struct wait_kind wait_on_cluster;                           /* the same for all nodes */
+extern const struct wait_kind wait_until_it_fails;                       /* until a drained backend goes down */
 extern const struct wait_kind wait_until_it_works, wait_until_it_serves; /* before and after an undrain */
 
 /* ---- for the kinds ---- */
@@ -39,18 +52,20 @@ enum awaited_state {
 struct awaited {
 	const struct waiting *options;
 	const struct backend *backend;
-	char name[BACKEND_TEXT];
+	const char *name;
 	struct mono began;
+	struct mono lost_at;   /* when the daemon last failed to answer; MONO_NEVER */
 	struct json_t *answer; /* the last one; NULL: none yet */
 	void *notes;           /* the kind's own; zero at first */
 	/* Only for the loop. */
+	char address[BACKEND_TEXT];
 	enum awaited_state state;
 	char *news; /* that was printed last; NULL: none */
 	struct mono printed_at;
 };
 
 struct wait_kind {
-	size_t together;   /* this many backends have to reach the goal in the same round; the next ones follow */
+	size_t together; /* this many backends have to reach the goal in the same round; the next ones follow */
 	size_t notes_size;
 	char *(*path)(const struct awaited *a, int64_t within_ms); /* within_ms: the daemon may take this long. owned: free() */
 	enum awaited_state (*take)(struct awaited *a);             /* reads a new answer */
@@ -62,5 +77,5 @@ struct wait_kind {
 /* Shows a line of progress. A terminal replaces the last one. Elsewhere it is printed if news has changed, but not too often. */
 void waiting_show(struct awaited *a, const char *news, const char *line);
 void waiting_note(struct awaited *a, const char *news, const char *sentence); /* the same, but at once, and it stays */
-void waiting_clear(void);                                /* removes a terminal's line: call it before any other output */
-void waiting_hint(struct mono stalled_since, const char *sentence); /* prints it once, if the wait has stalled for long */
+void waiting_clear(void); /* removes a terminal's line: call it before any other output */
+void waiting_hint(struct mono stalled_since, const char *sentence); /* a literal; printed once, after a long stall */

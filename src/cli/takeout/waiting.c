@@ -1,8 +1,9 @@
 /* Asks the daemon at intervals, and owns the signals, the timeout and the line of progress. It reads no answer. */
-#include "cli/waiting.h"
+#include "cli/takeout/waiting.h"
 
 #include "cli/client.h"
 #include "cli/screen.h"
+#include "decode/object/typed.h"
 
 #include <errno.h>
 #include <jansson.h>
@@ -33,8 +34,10 @@ struct wait {
 
 bool timeout_take(const char *command, const char *text, int64_t *ret_ms)
 {
+	bool bare;
+
 	*ret_ms = LIMIT_NONE;
-	if (!text || span_parse(text, ret_ms) == 0)
+	if (!text || typed_span(text, ret_ms, &bare))
 		return true;
 	(void)say_usage(command, "option --timeout: \"%s\" is not a duration like 30s or 1m30s", text);
 	return false;
@@ -86,11 +89,11 @@ void waiting_note(struct awaited *a, const char *news, const char *sentence)
 
 void waiting_hint(struct mono stalled_since, const char *sentence)
 {
-	static bool hinted;
+	static const char *last;
 
-	if (hinted || mono_now().ms - stalled_since.ms < STALLED_MS)
+	if (sentence == last || mono_now().ms - stalled_since.ms < STALLED_MS)
 		return;
-	hinted = true;
+	last = sentence;
 	waiting_clear();
 	(void)put_sentence(sentence);
 }
@@ -150,8 +153,10 @@ static int poll_one(struct wait *w, struct awaited *a)
 
 	if (rc == -EINTR)
 		return finish(w, "interrupted");
-	if (rc < 0)
+	if (rc < 0) {
+		a->lost_at = mono_now();
 		return lose_contact(w, &err);
+	}
 	w->contact = CONTACT_MADE;
 	json_decref(a->answer);
 	a->answer = answer;
@@ -174,6 +179,12 @@ static int poll_all(struct wait *w)
 		if (code != GO_ON || w->contact == CONTACT_LOST)
 			return code;
 		all = all && a->state == AWAITED_REACHED;
+	}
+	if (w->options->guard) {
+		const int code = w->options->guard(w->options->ctx);
+
+		if (code != EXIT_DONE)
+			return code;
 	}
 	if (all)
 		return finish(w, "");
@@ -205,6 +216,21 @@ static int poll_until_done(struct wait *w)
 	}
 }
 
+sigset_t waiting_block_signals(void)
+{
+	struct sigaction hangup;
+	sigset_t signals;
+
+	(void)sigemptyset(&signals);
+	(void)sigaddset(&signals, SIGINT);
+	(void)sigaddset(&signals, SIGTERM);
+	/* A blocked signal becomes pending even if it is ignored, as under nohup. */
+	if (sigaction(SIGHUP, NULL, &hangup) == 0 && hangup.sa_handler != SIG_IGN)
+		(void)sigaddset(&signals, SIGHUP);
+	(void)sigprocmask(SIG_BLOCK, &signals, NULL);
+	return signals;
+}
+
 int waiting_run(const struct waiting *options)
 {
 	const struct mono began = mono_now();
@@ -220,12 +246,10 @@ int waiting_run(const struct waiting *options)
 	for (size_t i = 0; i < n; i++) {
 		each[i] = (struct awaited){ .options = options, .backend = &options->backends->v[i], .began = began };
 		each[i].notes = xzalloc(options->kind->notes_size);
-		(void)backend_format(&each[i].backend->at, each[i].name);
+		each[i].name = backend_title(each[i].backend, each[i].address);
+		each[i].lost_at = MONO_NEVER;
 	}
-	(void)sigemptyset(&w.signals);
-	(void)sigaddset(&w.signals, SIGINT);
-	(void)sigaddset(&w.signals, SIGTERM);
-	(void)sigprocmask(SIG_BLOCK, &w.signals, NULL); /* for pause_until() and screen_interrupted() */
+	w.signals = waiting_block_signals();
 	for (size_t i = 0; i < n && code == EXIT_DONE; i += options->kind->together) {
 		w.first = each + i;
 		w.end = each + MIN(i + options->kind->together, n);

@@ -11,6 +11,7 @@ enum remaining {
 	REMAINING_FAIL,    /* the backend is the only one of a virtual server that passes */
 };
 
-/* Probes from this process, for up to 5 seconds. answer: of BACKEND_PATH. leaving: all that the command drains.
- * Unless all work, ret_why has a sentence. */
-enum remaining remaining_probe(const struct json_t *answer, const struct backend_list *leaving, struct err *ret_why);
+/* Sends each Service's health check from this process, or else a SYN. answer: of BACKEND_PATH. leaving: all that the command
+ * drains. patience_ms: a later reply proves nothing. Unless all work, ret_why has the cause, without a remedy. */
+enum remaining remaining_probe(const struct json_t *answer, const struct backend_list *leaving, int64_t patience_ms,
+			       struct err *ret_why);

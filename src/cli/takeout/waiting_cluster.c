@@ -1,5 +1,5 @@
 /* Prints what the daemon hears from all nodes. It answers within a second, so that there is progress to show. */
-#include "cli/waiting.h"
+#include "cli/takeout/waiting.h"
 
 #include "base/hash.h"
 #include "cli/screen.h"

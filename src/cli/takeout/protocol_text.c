@@ -1,5 +1,5 @@
 /* Words what a drain does to each protocol of a backend. */
-#include "cli/protocol_text.h"
+#include "cli/takeout/protocol_text.h"
 
 #include "cli/screen.h"
 
@@ -76,16 +76,16 @@ void protocols_add_deleted(const struct protocol_fates *fates, struct text *ret)
 	}
 }
 
-void protocols_add_end(const struct protocol_fates *fates, struct text *ret)
+void protocols_add_end(const struct protocol_fates *fates, const char *scope, struct text *ret)
 {
 	CLEANUP(text_fini) struct text list = { 0 };
 	const size_t start = ret->n;
 
 	list_draining(fates, "", " or ", &list);
 	if (is_only_tcp(fates))
-		text_add(ret, "no connection is left on this node");
+		text_add(ret, "no connection is left on this node%s", scope);
 	else if (list.n)
-		text_add(ret, "no %s is left on this node", text_str(&list));
+		text_add(ret, "no %s is left on this node%s", text_str(&list), scope);
 	for (size_t i = 0; i < FATE_PROTOCOLS; i++) {
 		if (!fates->of[i].deletes)
 			continue;

@@ -1,8 +1,8 @@
 /* Prints what the daemon says about a backend on this node: a bar on a terminal, lines otherwise. */
-#include "cli/waiting.h"
+#include "cli/takeout/waiting.h"
 
 #include "base/hash.h"
-#include "cli/protocol_text.h"
+#include "cli/takeout/protocol_text.h"
 #include "cli/screen.h"
 #include "core/drain/drain.h"
 
@@ -11,6 +11,8 @@
 #include <sys/param.h>
 
 #define BAR 20
+#define KEEP_ALIVE "Keep-alive clients may never close their connections. "
+#define OR_MAXIMUM_AGE ", or give its connections a maximum age: see \"Restart a server\" in docs/drain.md."
 
 /* All drains of one backend together, in the last answer. */
 struct drains {
@@ -214,10 +216,13 @@ static void explain_delay(struct awaited *a)
 		notes->obstacle = hash;
 		waiting_note(a, text, line);
 	}
-	if (!*obstacle && notes->now.open > 0 && notes->now.only_tcp)
+	if (*obstacle || notes->now.open <= 0 || !notes->now.only_tcp)
+		return;
+	if (a->options->in_roll)
 		waiting_hint(notes->changed_at,
-			     "Keep-alive clients may never close their connections. Stop the server gracefully, "
-			     "or give its connections a maximum age: see \"Restart a server\" in docs/drain.md.");
+			     KEEP_ALIVE "Use --graceful with a command that stops the server gracefully" OR_MAXIMUM_AGE);
+	else
+		waiting_hint(notes->changed_at, KEEP_ALIVE "Stop the server gracefully" OR_MAXIMUM_AGE);
 }
 
 static void warn_of_health(const struct awaited *a)
@@ -272,18 +277,28 @@ static void add_cuts(const struct notes *notes, struct text *ret)
 		text_add(ret, " moved %.0f UDP flow%s", notes->moved, notes->moved == 1 ? "" : "s");
 }
 
+/* " for port 80 of default/web"; nothing if the wait covers the whole server. */
+static void add_scope(const struct backend *backend, struct text *ret)
+{
+	if (backend->at.port)
+		text_add(ret, " for port %u", backend->at.port);
+	if (*backend->service)
+		text_add(ret, " %s %s", backend->at.port ? "of" : "for", backend->service);
+}
+
 static int print_reached(const struct awaited *a)
 {
-	CLEANUP(text_fini) struct text line = { 0 };
+	CLEANUP(text_fini) struct text line = { 0 }, scope = { 0 };
 	const struct notes *notes = a->notes;
 	char span[SPAN_TEXT];
 
+	add_scope(a->backend, &scope);
 	if (a->options->until == CONDITION_QUIET) {
-		text_add(&line, "%s is quiet: this node gives it no new connections\n", a->name);
+		text_add(&line, "%s is quiet: this node gives it no new connections%s\n", a->name, text_str(&scope));
 		return put(text_str(&line));
 	}
 	text_add(&line, "%s is drained: ", a->name);
-	protocols_add_end(&notes->fates, &line);
+	protocols_add_end(&notes->fates, text_str(&scope), &line);
 	text_add(&line, " (waited %s", span_format(mono_now().ms - a->began.ms, span));
 	add_cuts(notes, &line);
 	text_add(&line, ")");
@@ -295,6 +310,7 @@ static void print_not_reached(const struct awaited *a, const char *why)
 	CLEANUP(text_fini) struct text state = { 0 };
 	const struct drains *now = &((const struct notes *)a->notes)->now;
 	const struct use *use = use_of(a->answer);
+	const char *sequel = a->options->in_roll ? "" : "; the drain continues";
 
 	add_state(a, &state);
 	if (!is_ready(a->answer))
@@ -304,10 +320,9 @@ static void print_not_reached(const struct awaited *a, const char *why)
 	else if (use)
 		say("%s: %s; %s", a->name, why, use->advice);
 	else if (now->open > 0 && now->sessions < 1)
-		say("%s: %s with %.0f connection%s left open; the drain continues", a->name, why, now->open,
-		    now->open == 1 ? "" : "s");
+		say("%s: %s with %.0f connection%s left open%s", a->name, why, now->open, now->open == 1 ? "" : "s", sequel);
 	else
-		say("%s: %s while %s; the drain continues", a->name, why, text_str(&state));
+		say("%s: %s while %s%s", a->name, why, text_str(&state), sequel);
 }
 
 static char *path(const struct awaited *a, int64_t within_ms)

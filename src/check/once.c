@@ -1,17 +1,15 @@
 /* Runs the daemon's checker on a loop of its own, and collects one result for each trial. It does not judge them. */
-#include "cli/trials_run.h"
+#include "check/once.h"
 
 #include "base/descriptors.h"
 #include "base/log.h"
 #include "base/timer.h"
 #include "check/checker.h"
-#include "cli/command.h"
 
 #include <signal.h>
 
 #define POLL_MS 20
-#define SECOND_TRY_MS 1000 /* after the start, at the earliest */
-#define SAY_AFTER_MS 2000
+#define SECOND_TRY_MS 1000                     /* after the start, at the earliest */
 #define NEVER_MS (INT64_C(1000) * 86400 * 365) /* as an interval: the checker sends only what it is asked for */
 
 struct run {
@@ -19,7 +17,8 @@ struct run {
 	bool *repeated; /* for each trial */
 	struct checker *checker;
 	struct mono began;
-	bool said;
+	check_once_fn *goes_on;
+	void *ctx;
 	uv_timer_t poll;
 };
 
@@ -56,30 +55,6 @@ static void collect(struct run *run, size_t i, int64_t waited_ms)
 	checker_drop(run->checker, trial->name, &trial->server);
 }
 
-static void say_waiting(const struct trials *trials)
-{
-	const struct check_trial *slowest = NULL;
-	char server[RS_TEXT], span[SPAN_TEXT];
-	int64_t limit_ms = 0;
-	size_t n = 0;
-
-	for (size_t i = 0; i < trials->list.n; i++) {
-		const struct check_trial *trial = trials->list.v[i];
-		const int64_t ms = trial->check.timeout_ms * (trial->in_service ? 2 : 1);
-
-		if (trial->result != TRIAL_OPEN)
-			continue;
-		n++;
-		if (ms > limit_ms) {
-			limit_ms = ms;
-			slowest = trial;
-		}
-	}
-	if (slowest)
-		say("waiting up to %s for %zu of %zu health checks, such as that of %s", span_format(limit_ms, span), n,
-		    trials->list.n, rs_format(&slowest->server, server));
-}
-
 static void on_poll(uv_timer_t *timer)
 {
 	struct run *run = timer->data;
@@ -92,14 +67,10 @@ static void on_poll(uv_timer_t *timer)
 		if (run->trials->list.v[i]->result == TRIAL_OPEN)
 			any_open = true;
 	}
-	if (!any_open) {
+	if (!any_open || (run->goes_on && !run->goes_on(run->ctx, waited_ms))) {
 		checker_stop(run->checker);
 		uv_close((uv_handle_t *)timer, NULL);
 		return;
-	}
-	if (!run->said && waited_ms >= SAY_AFTER_MS) {
-		say_waiting(run->trials);
-		run->said = true;
 	}
 	checker_wake(run->checker);
 	timer_once(timer, on_poll, POLL_MS);
@@ -119,9 +90,9 @@ static void ask_all(struct run *run)
 	checker_wake(run->checker);
 }
 
-int trials_run(struct trials *trials, struct err *err)
+int check_once(struct trials *trials, check_once_fn *goes_on, void *ctx, struct err *err)
 {
-	struct run run = { .trials = trials, .began = mono_now() };
+	struct run run = { .trials = trials, .began = mono_now(), .goes_on = goes_on, .ctx = ctx };
 	sighandler_t on_pipe;
 	uv_loop_t loop;
 	int r;

@@ -1,5 +1,5 @@
 /* Finds equal trials, so that a server of hundreds of virtual servers gets one request. */
-#include "cli/trials.h"
+#include "check/trials.h"
 
 #include "base/text.h"
 

@@ -1,0 +1,96 @@
+sluice-roll(8)
+
+# NAME
+
+sluice-roll - restart the servers of a Service, one at a time
+
+# SYNOPSIS
+
+*sluice roll* _SERVICE_ [_SERVER_...] [_OPTIONS_] *--* _COMMAND_...
+
+# DESCRIPTION
+
+Takes each server through four steps:
+
+. Drains all its addresses, in all Services, and waits until its connections have closed.
+. Runs the command.
+. Waits until the server has passed the tests of *sluice-undrain*(8) for 10 seconds without a break.
+. Puts it back into service.
+
+In the command, *{}* is the server's name, or its address if it has none. *{address}* is its address, IPv4 if it has both. One of the
+two is required. No shell runs, so use *sh -c* for pipes. Names come from the files: see *docs/manifests.md*.
+
+Without a _SERVER_, it takes all servers except backups and those in maintenance. Step 3 ignores the health checks of other Services
+that the server failed before. So you can restart a database's replicas through their read Service.
+
+The roll affects this node only. After a fail-over, the other director lacks the drain, and only its health checks protect clients.
+
+# REFUSALS
+
+The command refuses:
+
+- a server that is drained or failing, unless you name it. It then goes first, so that a retry breaks no second server.
+- the last working server of any Service, even if there is a backup. To insist, run *sluice drain --force* first, and name the server.
+- a server that cannot be tested, as with UDP and no health check.
+- a server that is drained for only one port or Service, because step 4 would end that drain.
+- servers without names, if an IPv4 and an IPv6 address may belong to the same one.
+- a standby director, a cluster, and a second roll.
+
+# STOPS
+
+The roll stops at the first failure, and prints the command that resumes it. It stores nothing. A server that has not got the command
+returns to service. A server that has got it stays drained.
+
+While a server drains, the roll also stops if the director becomes the standby, if the remaining servers or a restarted one fail, or
+if the files change that server. At any step, a later *sluice drain* or *sluice undrain* of the server wins, and stops the roll. A
+restart of the daemon does not stop it.
+
+After a signal, the roll waits for a running command to end. It passes SIGTERM on. Run a long roll under *tmux* or *nohup*.
+
+# OPTIONS
+
+*--reboot*
+	The command starts a reboot. Accept exit code 255, which ssh gives when it loses the connection, and wait until the server goes
+	down after the command. Without this option, a reboot that begins over 10 seconds late hits a server in service. Leave it out if
+	the command itself waits for the reboot. With direct routing, no test shows whether the server has its service address again.
+
+*--graceful*
+	The command lets open connections finish, so run it as soon as the server gets no new ones. Use this with direct routing and
+	with keep-alive clients. With *--drain-sessions=keep*, clients with affinity still hold the wait.
+
+*--limit* _TIME_|*none*
+	Cut a server's remaining connections after this time, as in *sluice-drain*(8).
+
+*--timeout* _TIME_
+	Stop if one wait takes longer than this, not counting the 10 seconds. The command has no timeout. By default, no wait has one.
+
+# SUDO, DOAS AND OTHER USERS
+
+With *sudo sluice roll* or *doas sluice roll*, the command runs as the invoking user, with that user's home and ssh keys. So a rule that
+allows sluice allows no other program. sudo removes SSH_AUTH_SOCK unless its *env_keep* has it. In a root shell, as from *sudo -i*,
+and in a script that runs as root, the command runs as root. *SECURITY.md* has the limits.
+
+To let a group drain and roll without root, add this with *systemctl edit sluice*:
+
+```
+[Service]
+ExecStartPost=+sh -c 'cd /run/sluice && touch roll.lock && \\
+  chgrp deploy sluice.sock roll.lock && chmod 660 sluice.sock roll.lock'
+```
+
+# EXIT STATUS
+
+*0*  all servers got the command, and are back++
+*1*  refused, or stopped by a failure++
+*2*  wrong usage++
+*3*  a wait timed out, or a signal stopped the roll
+
+# EXAMPLES
+
+	sluice roll web -- ssh {} systemctl restart nginx
+
+	sluice roll web web2 web3 --reboot --timeout 10m -- ssh root@{address} reboot
+
+# SEE ALSO
+
+*sluice*(8), *sluice-drain*(8), *sluice-undrain*(8)

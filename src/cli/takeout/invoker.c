@@ -1,0 +1,127 @@
+/* Finds out whether sudo or doas has started this roll, and for whom.
+ *
+ * Both leave their variables to all descendants, also to those of a root shell, so the variables alone do not tell.
+ * In any doubt, the answer is the one with fewer rights. */
+#include "cli/takeout/invoker.h"
+
+#include "base/text.h"
+
+#include <errno.h>
+#include <grp.h>
+#include <pwd.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+/* "/bin/bash -c …", as with `sudo -i COMMAND`. A user who may do that may run anything. */
+static bool is_shell_command(const char *line)
+{
+	const char *shell;
+	bool found = false;
+
+	while (!found && (shell = getusershell())) {
+		CLEANUP(free_p) char *start = xfmt("%s -c ", shell);
+
+		found = strncmp(line, start, strlen(start)) == 0;
+	}
+	endusershell();
+	return found;
+}
+
+/* The arguments tell, not the program's path: that may be a wrapper, or a link that the user can change. */
+static bool is_started_by_sudo(void)
+{
+	const char *line = getenv("SUDO_COMMAND");
+
+	return line && strstr(line, " roll ") && !is_shell_command(line);
+}
+
+static bool has_variable(const char *environ_path, const char *start)
+{
+	FILE *file = fopen(environ_path, "re");
+	CLEANUP(free_p) char *entry = NULL;
+	bool found = false;
+	size_t size = 0;
+
+	if (!file)
+		return false;
+	while (!found && getdelim(&entry, &size, '\0', file) > 0)
+		found = strncmp(entry, start, strlen(start)) == 0;
+	(void)fclose(file);
+	return found;
+}
+
+/* doas does not say what it has started. That was another program if our parent runs under doas too, and is not doas itself. */
+static bool is_started_by_doas(void)
+{
+	CLEANUP(free_p) char *parent = xfmt("/proc/%d", (int)getppid());
+	CLEANUP(free_p) char *exe = xfmt("%s/exe", parent), *variables = xfmt("%s/environ", parent);
+	struct stat process, program;
+
+	if (!getenv("DOAS_USER"))
+		return false;
+	if (stat(parent, &process) < 0 || process.st_uid != geteuid())
+		return true;
+	/* An upgrade by dpkg leaves the old doas with mode 0600. */
+	if (stat(exe, &program) < 0 || (program.st_mode & S_ISUID) || !(program.st_mode & S_IXUSR))
+		return true;
+	return !has_variable(variables, "DOAS_USER=");
+}
+
+static int take_user(const char *tool, const char *variable, struct invoker *ret, struct err *err)
+{
+	const char *name = getenv(variable);
+	const struct passwd *user = name ? getpwnam(name) : NULL;
+
+	if (!user)
+		return err_set(err, -ENOENT, "%s has started sluice, but %s names no user to run the command as", tool, variable);
+	if (user->pw_uid == geteuid() || user->pw_uid == 0)
+		return 0;
+	if (ret->tool)
+		return err_set(err, -EPERM, "both sudo and doas seem to have started sluice: use only one of them");
+	if (geteuid() != 0)
+		return err_set(err, -EPERM, "under %s, the command has to run as %s, and that takes root: leave out -u", tool,
+			       name);
+	*ret = (struct invoker){
+		tool, xstrdup(user->pw_name), xstrdup(user->pw_dir), xstrdup(user->pw_shell), user->pw_uid, user->pw_gid,
+	};
+	return 0;
+}
+
+int invoker_find(struct invoker *ret, struct err *err)
+{
+	int r = 0;
+
+	*ret = (struct invoker){ 0 };
+	if (is_started_by_sudo())
+		r = take_user("sudo", "SUDO_USER", ret, err);
+	if (r == 0 && is_started_by_doas())
+		r = take_user("doas", "DOAS_USER", ret, err);
+	return r;
+}
+
+void invoker_fini(struct invoker *invoker)
+{
+	free(invoker->name);
+	free(invoker->home);
+	free(invoker->shell);
+}
+
+int invoker_become(const struct invoker *invoker, struct err *err)
+{
+	static const char *const stale[] = {
+		"SUDO_COMMAND", "SUDO_USER", "SUDO_UID", "SUDO_GID", "SUDO_HOME", "DOAS_USER", "MAIL", "USERNAME",
+	};
+
+	if (!invoker->tool)
+		return 0;
+	if (initgroups(invoker->name, invoker->gid) < 0 || setresgid(invoker->gid, invoker->gid, invoker->gid) < 0 ||
+	    setresuid(invoker->uid, invoker->uid, invoker->uid) < 0)
+		return err_set(err, -errno, "cannot become %s: %m", invoker->name);
+	for (size_t i = 0; i < ARRAY_SIZE(stale); i++)
+		(void)unsetenv(stale[i]);
+	if (setenv("HOME", invoker->home, 1) < 0 || setenv("SHELL", invoker->shell, 1) < 0 ||
+	    setenv("USER", invoker->name, 1) < 0 || setenv("LOGNAME", invoker->name, 1) < 0)
+		return err_set(err, -errno, "cannot set the environment of %s: %m", invoker->name);
+	return 0;
+}

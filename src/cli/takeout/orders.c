@@ -1,0 +1,52 @@
+/* Writes the requests that begin and end an operator drain. */
+#include "cli/takeout/orders.h"
+
+#include "cli/client.h"
+#include "cli/command.h"
+#include "cli/takeout/backends.h"
+#include "core/model/policy.h"
+#include "decode/object/typed.h"
+#include "serve/status_json.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <string.h>
+
+bool limit_take(const char *command, const char *text, struct drain_order *ret)
+{
+	bool bare;
+
+	ret->limited = text;
+	if (!text || limit_parse(text, &ret->limit_ms) == 0 || typed_span(text, &ret->limit_ms, &bare))
+		return true;
+	(void)say_usage(command, "option --limit: \"%s\" is neither a duration like 30s or 1m30s nor \"none\"", text);
+	return false;
+}
+
+int order_drain(const char *run_dir, const struct drain_order *order, json_t **ret_answer, struct err *err)
+{
+	CLEANUP(free_p) char *backends = backends_path(DRAIN_PATH, order->backends.v, order->backends.n);
+	CLEANUP(text_fini) struct text path = { 0 };
+	int r;
+
+	text_add(&path, "%s", backends);
+	if (order->limited && order->limit_ms == LIMIT_NONE)
+		text_add(&path, "&" LIMIT_KEY "=none");
+	else if (order->limited)
+		text_add(&path, "&" LIMIT_KEY "=%" PRId64 "ms", order->limit_ms);
+	if (order->force)
+		text_add(&path, "&" FORCE_KEY "=1");
+	r = client_post(run_dir, text_str(&path), ret_answer, err);
+	if (r < 0 && order->backends.n > 1 && strstr(err->text, ADDRESS_KEY " is not"))
+		return err_set(err, r, "the running daemon is older, and takes one address at a time: restart it");
+	return r;
+}
+
+int order_undrain(const char *run_dir, const struct backend *backend, int64_t drained_at_ms, struct err *err)
+{
+	CLEANUP(free_p) char *plain = backends_path(UNDRAIN_PATH, backend, 1);
+	CLEANUP(free_p) char *path = xfmt("%s&" DRAINED_AT_KEY "=%" PRId64, plain, drained_at_ms);
+	json_auto_t *answer = NULL;
+
+	return client_post(run_dir, path, &answer, err);
+}

@@ -1,0 +1,12 @@
+/* Tells the daemon to begin or end an operator drain. */
+#pragma once
+#include "core/drain/operator_drain.h"
+
+struct json_t;
+
+/* text: the value of --limit, or NULL. Sets the limit of ret. If it is wrong, prints why and returns false. */
+bool limit_take(const char *command, const char *text, struct drain_order *ret);
+
+MUST_CHECK int order_drain(const char *run_dir, const struct drain_order *order, struct json_t **ret_answer, struct err *err);
+/* drained_at_ms: as in struct drain_order. */
+MUST_CHECK int order_undrain(const char *run_dir, const struct backend *backend, int64_t drained_at_ms, struct err *err);

@@ -1,0 +1,284 @@
+/* Takes each server through the four steps of a roll: drain it, run the command, wait until it works, undrain it.
+ *
+ * After a stop, a server that the command has not touched returns, and a touched one stays drained. */
+#include "cli/takeout/roll.h"
+
+#include "cli/screen.h"
+#include "cli/takeout/orders.h"
+#include "cli/takeout/waiting.h"
+
+#define STEADY_MS 10000 /* `ssh reboot` returns while the old process still answers */
+#define PROBE_EVERY_MS 5000
+#define RETURN_MS 5000 /* for the kernel, however short --timeout is */
+
+enum stage {
+	STAGE_UNCHANGED,
+	STAGE_DRAINED, /* by this roll */
+	STAGE_TOUCHED, /* the command has started */
+	STAGE_UNDRAINED,
+};
+
+/* One server's way through the steps. */
+struct turn {
+	struct roll *roll;
+	struct roll_server *server;
+	const char *name;
+	enum stage stage;
+	struct backend taken;  /* those of its addresses that had no drain before; family 0: none */
+	int64_t drained_at_ms; /* comeback_drained_at() of this roll's drain; 0: unknown */
+	json_t *reliant;       /* roll_reliant() */
+	json_t *excused;       /* virtual servers of other Services whose check it already failed, as a replica does */
+	struct mono probed_at;
+};
+
+static int check_signals(void)
+{
+	return screen_interrupted() ? roll_stop(EXIT_NOT_REACHED, "interrupted") : EXIT_DONE;
+}
+
+static int check_own_drain(const struct turn *t, const json_t *rows)
+{
+	bool intact = comeback_drained_at(rows) == t->drained_at_ms;
+	const json_t *row;
+
+	ROWS_EACH(rows, row)
+		if (!row_is(row, COMEBACK_DRAINED))
+			intact = false;
+	if (!intact)
+		return roll_stop(EXIT_FAILED, "%s: another command has changed its drain: see `sluice drains`", t->name);
+	return EXIT_DONE;
+}
+
+/* What the server's own rows do not show. */
+static int check_surroundings(struct turn *t)
+{
+	int code = guard_done_ones_work(t->roll);
+
+	if (code == EXIT_DONE)
+		code = guard_unchanged(t->roll, t->server);
+	if (code == EXIT_DONE && t->taken.at.ip.family)
+		code = guard_others_work(t->roll, &t->taken);
+	t->probed_at = mono_now();
+	return code;
+}
+
+/* The guard of all waits while the server is drained. A touched server has to come back, whatever the others do. */
+static int guard_wait(void *ctx)
+{
+	struct turn *t = ctx;
+	json_auto_t *rows = NULL;
+	int code = EXIT_DONE;
+
+	if (t->stage == STAGE_DRAINED && mono_now().ms - t->probed_at.ms >= PROBE_EVERY_MS)
+		code = check_surroundings(t);
+	if (code == EXIT_DONE)
+		code = roll_fetch_rows(t->roll, &t->server->backend, &rows);
+	if (code == EXIT_DONE)
+		code = check_own_drain(t, rows);
+	if (code != EXIT_DONE)
+		return code;
+	if (t->stage == STAGE_TOUCHED)
+		return guard_listed(t->roll, t->server, rows);
+	return guard_may_leave(t->roll, t->server, rows, t->reliant);
+}
+
+/* extra_ms: the wait needs that long at best, so it does not count against --timeout. */
+static int await(struct turn *t, const struct wait_kind *kind, int64_t extra_ms)
+{
+	const struct roll *roll = t->roll;
+
+	return waiting_run(&(struct waiting){
+		.kind = kind,
+		.run_dir = roll->run_dir,
+		.backends = &roll->order.backends,
+		.timeout_ms = roll->timeout_ms == LIMIT_NONE ? LIMIT_NONE : roll->timeout_ms + extra_ms,
+		.after_order = true,
+		.in_roll = true,
+		.until = roll->graceful ? CONDITION_QUIET : CONDITION_DRAINED,
+		.drained_at_ms = &t->drained_at_ms,
+		.steady_ms = STEADY_MS,
+		.excused = t->excused,
+		.guard = t->stage == STAGE_UNDRAINED ? NULL : guard_wait,
+		.ctx = t,
+	});
+}
+
+static bool has_undrained_row(const json_t *rows, const struct backend *address)
+{
+	const json_t *row;
+
+	ROWS_EACH(rows, row)
+		if (row_is_of(row, address) && !row_is(row, COMEBACK_DRAINED))
+			return true;
+	return false;
+}
+
+static struct backend addresses_without_drain(const struct backend *server, const json_t *rows)
+{
+	struct backend each[2];
+	const size_t n = backend_split(server, each);
+
+	if (!comeback_drained_at(rows))
+		return *server;
+	for (size_t i = 0; i < n; i++)
+		if (has_undrained_row(rows, &each[i]))
+			return each[i];
+	return (struct backend){ 0 };
+}
+
+/* Notes what the server does now, and checks that it may leave. */
+static int prepare(struct turn *t)
+{
+	json_auto_t *rows = NULL;
+	const json_t *row;
+	int code = roll_fetch_rows(t->roll, &t->server->backend, &rows);
+
+	if (code != EXIT_DONE)
+		return code;
+	if (comeback_drained_at(rows) > t->server->drained_at_ms)
+		return roll_stop(EXIT_FAILED, "another command has drained %s since the roll began: see `sluice drains`",
+				 t->name);
+	rows_probe(rows);
+	t->taken = addresses_without_drain(&t->server->backend, rows);
+	t->reliant = roll_reliant(t->roll, t->server, rows);
+	t->excused = json_object();
+	ROWS_EACH(rows, row)
+		if (!is_of_service(row, t->roll->service) && row_is_checked(row) && row_fails(row))
+			row_add_to(row, t->excused);
+	code = check_surroundings(t);
+	if (code == EXIT_DONE)
+		code = guard_may_leave(t->roll, t->server, rows, t->reliant);
+	return code;
+}
+
+static int drain(struct turn *t)
+{
+	json_auto_t *answer = NULL, *rows = NULL;
+	struct err err;
+	int code;
+
+	if (order_drain(t->roll->run_dir, &t->roll->order, &answer, &err) < 0)
+		return roll_stop(EXIT_FAILED, "`sluice drain %s` fails: %s", t->name, err.text);
+	t->stage = STAGE_DRAINED;
+	code = roll_fetch_rows(t->roll, &t->server->backend, &rows);
+	t->drained_at_ms = comeback_drained_at(rows);
+	if (code == EXIT_DONE)
+		code = await(t, &wait_on_node, 0);
+	if (code == EXIT_DONE) /* the last chance to turn back */
+		code = check_surroundings(t);
+	if (code == EXIT_DONE)
+		code = guard_wait(t);
+	return code;
+}
+
+static int run_command(struct turn *t)
+{
+	struct err why;
+	const enum command_end end = roll_command_run(&t->roll->command, &t->server->backend, &why);
+
+	if (end != COMMAND_NOT_STARTED)
+		t->stage = STAGE_TOUCHED;
+	if (check_signals() != EXIT_DONE)
+		return EXIT_NOT_REACHED;
+	switch (end) {
+	case COMMAND_SUCCEEDED:
+		break;
+	case COMMAND_DISCONNECTED:
+		if (!t->roll->reboot)
+			return roll_stop(EXIT_FAILED, "%s: %s. If it reboots the server, use --reboot", t->name, why.text);
+		break;
+	case COMMAND_FAILED:
+	case COMMAND_NOT_STARTED:
+		return roll_stop(EXIT_FAILED, "%s: %s", t->name, why.text);
+	}
+	return EXIT_DONE;
+}
+
+static int await_recovery(struct turn *t)
+{
+	const int code = t->roll->reboot ? await(t, &wait_until_it_fails, 0) : EXIT_DONE;
+
+	return code == EXIT_DONE ? await(t, &wait_until_it_works, STEADY_MS) : code;
+}
+
+static int undrain(struct turn *t)
+{
+	struct err err;
+
+	if (order_undrain(t->roll->run_dir, &t->server->backend, t->drained_at_ms, &err) < 0)
+		return say_failed(&err);
+	t->stage = STAGE_UNDRAINED;
+	return await(t, &wait_until_it_serves, RETURN_MS);
+}
+
+static void leave_after_stop(const struct turn *t)
+{
+	const char *fate = t->stage == STAGE_TOUCHED ? "got the command" : "is untouched";
+	json_auto_t *rows = NULL;
+	struct err err;
+
+	if (roll_fetch_rows(t->roll, &t->server->backend, &rows) != EXIT_DONE)
+		say("%s %s, and may still be drained: see `sluice drains`", t->name, fate);
+	else if (!comeback_drained_at(rows))
+		say("%s %s, and is not drained", t->name, fate);
+	else if (t->stage == STAGE_TOUCHED || !t->taken.at.ip.family)
+		say("%s %s, and stays drained: `sluice undrain %s --wait` puts it back", t->name, fate, t->name);
+	else if (order_undrain(t->roll->run_dir, &t->taken, t->drained_at_ms, &err) < 0)
+		say("%s %s; %s", t->name, fate, err.text);
+	else
+		say("%s %s, and this roll's drain has ended", t->name, fate);
+}
+
+static int take_turn(struct roll *roll, struct roll_server *server)
+{
+	static int (*const steps[])(struct turn * t) = { prepare, drain, run_command, await_recovery, undrain };
+	struct turn t = { .roll = roll, .server = server, .name = server->backend.name };
+	int code = EXIT_DONE;
+
+	roll->order.backends.v[0] = server->backend;
+	roll->order.backends.n = 1;
+	for (size_t i = 0; i < ARRAY_SIZE(steps) && code == EXIT_DONE; i++) {
+		code = check_signals();
+		if (code == EXIT_DONE)
+			code = steps[i](&t);
+	}
+	if (t.stage == STAGE_DRAINED || t.stage == STAGE_TOUCHED)
+		leave_after_stop(&t);
+	server->done = code == EXIT_DONE;
+	json_decref(t.reliant);
+	json_decref(t.excused);
+	return code;
+}
+
+/* Neither Ctrl-C nor a closed pipe may end the process while it has a drain to take back. */
+static void block_signals(void)
+{
+	sigset_t signals = waiting_block_signals();
+
+	(void)sigaddset(&signals, SIGPIPE);
+	(void)sigprocmask(SIG_BLOCK, &signals, NULL);
+}
+
+int roll_run(struct roll *roll)
+{
+	const struct mono began = mono_now();
+	const size_t n = roll->servers.n;
+	struct text line = { 0 };
+	char span[SPAN_TEXT];
+	int code = EXIT_DONE;
+
+	block_signals();
+	for (size_t i = 0; i < n && code == EXIT_DONE; i++) {
+		text_add(&line, "[%zu/%zu] %s\n", i + 1, n, roll->servers.v[i].backend.name);
+		code = put_text(&line);
+		if (code == EXIT_DONE)
+			code = take_turn(roll, &roll->servers.v[i]);
+	}
+	if (code == EXIT_DONE)
+		code = guard_done_ones_work(roll);
+	if (code != EXIT_DONE)
+		return code;
+	text_add(&line, "rolled %zu server%s of %s in %s\n", n, n == 1 ? "" : "s", roll->service,
+		 span_format(mono_now().ms - began.ms, span));
+	return put_text(&line);
+}

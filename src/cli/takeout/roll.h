@@ -1,0 +1,54 @@
+/* A roll restarts the servers of a Service, one at a time. It stores nothing.
+ *
+ * All functions that return an int return an enum exit_code, and have said why unless that is EXIT_DONE. */
+#pragma once
+#include "cli/takeout/comeback_rows.h"
+#include "cli/takeout/roll_command.h"
+
+struct roll_server {
+	struct backend backend; /* its name is always set: without one, to its address */
+	const json_t *listed;   /* its part of roll.list */
+	bool was_out;           /* drained or failing, when the roll began */
+	int64_t drained_at_ms;  /* comeback_drained_at() at that time */
+	bool done;
+};
+
+struct roll {
+	const char *run_dir;
+	const char *service; /* "default/web" */
+	struct roll_command command;
+	bool reboot, graceful;
+	int64_t timeout_ms;       /* of each wait; LIMIT_NONE */
+	struct drain_order order; /* with --limit; its only backend is the current server */
+	/* Set by roll_plan(). */
+	json_t *list;                    /* the answer of SERVERS_PATH. owned */
+	VEC(struct roll_server) servers; /* in their order. owned */
+};
+
+/* ---- roll_plan.c ---- */
+
+/* Chooses the servers of roll->list and their order, or refuses. Changes nothing. names: none for all regular ones. */
+MUST_CHECK int roll_plan(struct roll *roll, const char *const *names, size_t n);
+
+/* ---- roll.c ---- */
+
+/* Stops at the first failure. The servers that are not done then remain for the next try. */
+MUST_CHECK int roll_run(struct roll *roll);
+
+/* ---- roll_guard.c ---- */
+
+int roll_stop(int code, const char *fmt, ...) PRINTF(2, 3); /* says why, and returns code */
+/* The rows of a backend, or with NULL those of the Service. Waits while the daemon restarts. owned: json_decref(*ret) */
+MUST_CHECK int roll_fetch_rows(const struct roll *roll, const struct backend *backend, json_t **ret);
+/* Why the server is not in service; NULL: it is. service_rows: after rows_probe(). owned: free() */
+char *roll_outage(const struct roll_server *server, const json_t *service_rows);
+/* The virtual servers that rely on the server, as for row_is_in(). rows: before its drain. owned: json_decref() */
+json_t *roll_reliant(const struct roll *roll, const struct roll_server *server, const json_t *rows);
+
+MUST_CHECK int guard_listed(const struct roll *roll, const struct roll_server *server, const json_t *rows);
+/* Also: this director is the active one, and as far as the daemon knows, each reliant virtual server has another server. */
+MUST_CHECK int guard_may_leave(const struct roll *roll, const struct roll_server *server, const json_t *rows,
+			       const json_t *reliant);
+MUST_CHECK int guard_others_work(const struct roll *roll, const struct backend *leaving);  /* by probes */
+MUST_CHECK int guard_unchanged(const struct roll *roll, const struct roll_server *server); /* in the files */
+MUST_CHECK int guard_done_ones_work(struct roll *roll); /* one that does not is no longer done */

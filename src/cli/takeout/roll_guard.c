@@ -1,0 +1,198 @@
+/* Checks whether a roll may take a server out, or keep it out. One function for each reason to stop. */
+#include "cli/takeout/roll.h"
+
+#include "cli/client.h"
+#include "cli/screen.h"
+#include "cli/servers.h"
+#include "cli/takeout/remaining.h"
+#include "cli/takeout/waiting.h"
+#include "serve/status_json.h"
+
+#include <errno.h>
+
+#define RESTART_MS 30000 /* for the daemon */
+#define RETRY_US 200000
+#define TO_INSIST "Bring another server back first. To restart this one anyway, run `sluice drain --force %s`, and name it"
+
+int roll_stop(int code, const char *fmt, ...)
+{
+	CLEANUP(free_p) char *why = NULL;
+	va_list ap;
+
+	va_start(ap, fmt);
+	why = xvfmt(fmt, ap);
+	va_end(ap);
+	waiting_clear();
+	say("%s", why);
+	return code;
+}
+
+static int fetch(const struct roll *roll, const char *path, json_t **ret)
+{
+	const struct mono end = mono_after(mono_now(), RESTART_MS);
+
+	for (bool first = true;; first = false) {
+		struct err err = { "sluice is still reading the Services or the kernel" };
+		json_auto_t *answer = NULL;
+		const int r = client_get(roll->run_dir, path, NULL, &answer, &err);
+
+		if (r == 0 && member_is_true(answer, "ready")) {
+			*ret = TAKE(answer);
+			return EXIT_DONE;
+		}
+		if (r == -EREMOTEIO || mono_reached(end, mono_now()))
+			return roll_stop(EXIT_FAILED, "%s", err.text);
+		if (screen_interrupted())
+			return roll_stop(EXIT_NOT_REACHED, "interrupted; %s", err.text);
+		if (first) {
+			waiting_clear();
+			say("%s; waiting up to %d s", err.text, RESTART_MS / 1000);
+		}
+		(void)usleep(RETRY_US);
+	}
+}
+
+int roll_fetch_rows(const struct roll *roll, const struct backend *backend, json_t **ret)
+{
+	CLEANUP(free_p) char *path = NULL;
+
+	if (backend)
+		path = backends_path(COMEBACK_PATH, backend, 1);
+	else
+		path = screen_path(COMEBACK_PATH, roll->service);
+	return fetch(roll, path, ret);
+}
+
+char *roll_outage(const struct roll_server *server, const json_t *service_rows)
+{
+	const json_t *row;
+
+	ROWS_EACH(service_rows, row) {
+		if (!row_is_of(row, &server->backend))
+			continue;
+		if (row_is(row, COMEBACK_DRAINED))
+			return xstrdup("it is drained");
+		if (row_fails(row))
+			return row_failure(row);
+		if (row_is(row, COMEBACK_FAILING))
+			return xstrdup("it has yet to pass its health check");
+		if (row_is(row, COMEBACK_EJECTED))
+			return xstrdup("it is ejected");
+	}
+	return NULL;
+}
+
+/* A failing server stays in service if all fail, and then has to be restarted all the same. But if the Service of this roll
+ * has worked at the start, one failed check is no reason to take its last server. */
+json_t *roll_reliant(const struct roll *roll, const struct roll_server *server, const json_t *rows)
+{
+	json_t *reliant = json_object();
+	const json_t *row;
+
+	ROWS_EACH(rows, row) {
+		const bool has_worked = !server->was_out && is_of_service(row, roll->service);
+
+		if (!row_is(row, COMEBACK_SERVING) && !row_is(row, COMEBACK_RETURNING))
+			continue;
+		if (has_worked || !row_fails(row))
+			row_add_to(row, reliant);
+	}
+	return reliant;
+}
+
+int guard_listed(const struct roll *roll, const struct roll_server *server, const json_t *rows)
+{
+	const json_t *row;
+
+	ROWS_EACH(rows, row)
+		if (is_of_service(row, roll->service))
+			return EXIT_DONE;
+	return roll_stop(EXIT_FAILED, "%s does not use %s now: see `sluice status`, or name the other servers", roll->service,
+			 server->backend.name);
+}
+
+int guard_may_leave(const struct roll *roll, const struct roll_server *server, const json_t *rows, const json_t *reliant)
+{
+	const char *name = server->backend.name;
+	const json_t *row;
+
+	ROWS_EACH(rows, row) {
+		const char *vs = member_text(row, "virtualServer"), *service = member_text(row, "service");
+
+		if (member_is_true(row, "standby"))
+			return roll_stop(EXIT_FAILED,
+					 "this director is the standby for %s (%s), which uses %s: roll on the active one. "
+					 "If both are active, use `sluice drain` on each",
+					 vs, service, name);
+		if (member_is_true(row, "last") && row_is_in(row, reliant))
+			return roll_stop(EXIT_FAILED, "%s is the last working server of %s (%s). " TO_INSIST, name, vs, service,
+					 name);
+	}
+	return guard_listed(roll, server, rows);
+}
+
+int guard_others_work(const struct roll *roll, const struct backend *leaving)
+{
+	CLEANUP(free_p) char *plain = backend_state_path(leaving, CONDITION_QUIET);
+	CLEANUP(free_p) char *path = xfmt("%s&" RELIED_ON_KEY "=1", plain);
+	const struct backend_list *current = &roll->order.backends;
+	json_auto_t *answer = NULL;
+	enum remaining verdict;
+	struct err why;
+	const int code = fetch(roll, path, &answer);
+
+	if (code != EXIT_DONE)
+		return code;
+	verdict = remaining_probe(answer, current, INT64_MAX, &why);
+	if (screen_interrupted())
+		return roll_stop(EXIT_NOT_REACHED, "interrupted");
+	if (verdict != REMAINING_WORK)
+		return roll_stop(EXIT_FAILED, "%s. " TO_INSIST, why.text, current->v[0].name);
+	return EXIT_DONE;
+}
+
+int guard_unchanged(const struct roll *roll, const struct roll_server *server)
+{
+	CLEANUP(free_p) char *path = screen_path(SERVERS_PATH, roll->service);
+	json_auto_t *list = NULL;
+	const int code = fetch(roll, path, &list);
+
+	if (code != EXIT_DONE)
+		return code;
+	if (!json_equal(servers_find(list, server->backend.name), server->listed))
+		return roll_stop(EXIT_FAILED, "the files have changed %s since the roll began", server->backend.name);
+	return EXIT_DONE;
+}
+
+/* Probes of the other servers would only cost time. */
+static void keep_done_ones(const struct roll *roll, json_t *service_rows)
+{
+	json_t *kept = json_array(), *row;
+
+	for (size_t i = 0; i < roll->servers.n && roll->servers.v[i].done; i++)
+		ROWS_EACH(service_rows, row)
+			if (row_is_of(row, &roll->servers.v[i].backend))
+				(void)json_array_append(kept, row);
+	(void)json_object_set_new(service_rows, "servers", kept);
+}
+
+int guard_done_ones_work(struct roll *roll)
+{
+	json_auto_t *rows = NULL;
+	int code = roll_fetch_rows(roll, NULL, &rows);
+
+	if (code != EXIT_DONE)
+		return code;
+	keep_done_ones(roll, rows);
+	rows_probe(rows);
+	for (size_t i = 0; i < roll->servers.n && roll->servers.v[i].done; i++) {
+		struct roll_server *server = &roll->servers.v[i];
+		CLEANUP(free_p) char *outage = roll_outage(server, rows);
+
+		if (!outage)
+			continue;
+		server->done = false;
+		code = roll_stop(EXIT_FAILED, "%s was restarted, but is out of service again: %s", server->backend.name, outage);
+	}
+	return code;
+}

@@ -1,0 +1,298 @@
+/* The waits after a restart: until a drained backend goes down, until it works, and until it is in service. */
+#include "cli/takeout/waiting.h"
+
+#include "cli/screen.h"
+#include "cli/takeout/comeback_rows.h"
+#include "serve/status_json.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define OBSTACLE_TEXT 512
+#define NOT_READY "sluice is still reading the Services or the kernel"
+#define NOT_LISTED "no Service lists it as ready, with a weight above 0"
+#define WITHOUT_TEST "If it works for clients although it fails this test, run `sluice undrain` without --wait."
+#define WITHOUT_REBOOT "Did the command reach the server? If it returns only after the reboot, leave out --reboot."
+
+struct notes {
+	struct mono asked_at;         /* before the last request */
+	char obstacle[OBSTACLE_TEXT]; /* "": none */
+	const char *hint;             /* for that obstacle; NULL: none */
+	bool works;                   /* in each answer ... */
+	struct mono works_since;      /* ... since this one */
+};
+
+/* The first such row of the last answer; NULL: none. */
+static const json_t *find_state(const struct awaited *a, enum comeback_state state)
+{
+	const json_t *row;
+
+	ROWS_EACH(a->answer, row)
+		if (row_is(row, state) && !row_is_in(row, a->options->excused))
+			break;
+	return row;
+}
+
+static const json_t *find_test(const struct awaited *a, enum comeback_test test)
+{
+	const json_t *row;
+
+	ROWS_EACH(a->answer, row)
+		if (row_has_test(row, test))
+			break;
+	return row;
+}
+
+static enum awaited_state wait_because(const struct awaited *a, const char *fmt, ...) PRINTF(2, 3);
+static enum awaited_state wait_because(const struct awaited *a, const char *fmt, ...)
+{
+	struct notes *notes = a->notes;
+	va_list ap;
+
+	va_start(ap, fmt);
+	(void)vsnprintf(notes->obstacle, sizeof(notes->obstacle), fmt, ap);
+	va_end(ap);
+	return AWAITED_PENDING;
+}
+
+static const char *obstacle_of(const struct awaited *a)
+{
+	const struct notes *notes = a->notes;
+
+	return *notes->obstacle ? notes->obstacle : "sluice does not answer";
+}
+
+/* key: "passedMsAgo" or "failedMsAgo". */
+static bool is_after(const struct awaited *a, const json_t *row, const char *key, struct mono time)
+{
+	const json_t *ago = json_object_get(row, key);
+	const struct notes *notes = a->notes;
+
+	return json_is_integer(ago) && json_integer_value(ago) < notes->asked_at.ms - time.ms;
+}
+
+/* Of two commands, the later one wins. */
+static enum awaited_state yield_to_later_command(const struct awaited *a)
+{
+	waiting_clear();
+	say("%s: another command has changed its drain: see `sluice drains`", a->name);
+	return AWAITED_FAILED;
+}
+
+/* Leaves only the rows that count in the answer, each with the result of its test. AWAITED_REACHED: there are some. */
+static enum awaited_state test_drained_rows(const struct awaited *a)
+{
+	const int64_t drained_at_ms = a->options->drained_at_ms[a->backend - a->options->backends->v];
+	json_t *rows = json_object_get(a->answer, "servers");
+
+	if (!member_is_true(a->answer, "ready"))
+		return wait_because(a, NOT_READY);
+	if (!member_is_true(a->answer, "undrainable") || (drained_at_ms && comeback_drained_at(a->answer) > drained_at_ms))
+		return yield_to_later_command(a);
+	for (size_t i = json_array_size(rows); i-- > 0;) {
+		const json_t *row = json_array_get(rows, i);
+
+		if (!row_is(row, COMEBACK_DRAINED) || row_is_in(row, a->options->excused))
+			(void)json_array_remove(rows, i);
+	}
+	if (!json_array_size(rows))
+		return wait_because(a, NOT_LISTED);
+	rows_probe(a->answer);
+	return AWAITED_REACHED;
+}
+
+static int print_waited(const struct awaited *a, const char *what)
+{
+	char span[SPAN_TEXT];
+	CLEANUP(free_p) char *line = xfmt("%s %s (waited %s)", a->name, what, span_format(mono_now().ms - a->began.ms, span));
+
+	return put_sentence(line);
+}
+
+static void print_stays_drained(const struct awaited *a, const char *why)
+{
+	say("%s: %s%s: %s", a->name, why, a->options->in_roll ? "" : ", and stays drained", obstacle_of(a));
+}
+
+/* ---- until it fails ---- */
+
+static enum awaited_state take_fails(struct awaited *a)
+{
+	const enum awaited_state state = test_drained_rows(a);
+	struct notes *notes = a->notes;
+	const json_t *row;
+
+	if (state != AWAITED_REACHED)
+		return state;
+	ROWS_EACH(a->answer, row)
+		if (row_is_checked(row) ? is_after(a, row, "failedMsAgo", a->began) : row_fails(row))
+			return AWAITED_REACHED;
+	notes->hint = WITHOUT_REBOOT;
+	return wait_because(a, "it has not gone down yet");
+}
+
+static int print_fails(const struct awaited *a)
+{
+	return print_waited(a, "has gone down");
+}
+
+/* ---- until it works ---- */
+
+/* A check counts only if it began after `since`: an earlier one may have reached the server before it stopped. */
+static enum awaited_state judge_tests(const struct awaited *a, struct mono since)
+{
+	struct notes *notes = a->notes;
+	const json_t *row;
+
+	ROWS_EACH(a->answer, row) {
+		if (row_fails(row)) {
+			CLEANUP(free_p) char *failure = row_failure(row);
+
+			notes->hint = a->options->in_roll ? NULL : WITHOUT_TEST;
+			return wait_because(a, "%s", failure);
+		}
+	}
+	ROWS_EACH(a->answer, row)
+		if (row_is_checked(row) && !is_after(a, row, "passedMsAgo", since))
+			return wait_because(a, "the next health check of %s has to pass", member_text(row, "service"));
+	return AWAITED_REACHED;
+}
+
+/* Between two answers, a check may have failed, or the daemon may have been away. */
+static bool had_break(const struct awaited *a, struct mono since)
+{
+	const json_t *row;
+
+	ROWS_EACH(a->answer, row)
+		if (is_after(a, row, "failedMsAgo", since))
+			return true;
+	return a->lost_at.ms >= since.ms;
+}
+
+static enum awaited_state judge_steadiness(const struct awaited *a)
+{
+	struct notes *notes = a->notes;
+	char span[SPAN_TEXT];
+	struct mono end;
+
+	if (!notes->works || had_break(a, notes->works_since))
+		notes->works_since = notes->asked_at;
+	notes->works = true;
+	end = mono_after(notes->works_since, a->options->steady_ms);
+	if (mono_reached(end, notes->asked_at) && judge_tests(a, end) == AWAITED_REACHED)
+		return AWAITED_REACHED;
+	return wait_because(a, "it works, and has to keep working for %s", span_format(a->options->steady_ms, span));
+}
+
+static enum awaited_state take_works(struct awaited *a)
+{
+	enum awaited_state state = test_drained_rows(a);
+	struct notes *notes = a->notes;
+
+	notes->hint = NULL;
+	if (state == AWAITED_REACHED)
+		state = judge_tests(a, a->began);
+	if (state != AWAITED_REACHED) {
+		notes->works = false;
+		return state;
+	}
+	return a->options->steady_ms ? judge_steadiness(a) : AWAITED_REACHED;
+}
+
+static int print_works(const struct awaited *a)
+{
+	const json_t *untested = find_test(a, TEST_NONE), *weak = find_test(a, TEST_WEAK_CHECK);
+
+	if (untested)
+		say("warning: cannot test %s for %s (%s), so it returns there untested: give that Service a health check",
+		    a->name, member_text(untested, "virtualServer"), member_text(untested, "service"));
+	if (weak)
+		say("warning: cannot tell whether %s is up, because the udp check of %s also passes without a reply: "
+		    "give it a payload and sluice/health-check-text",
+		    a->name, member_text(weak, "service"));
+	if (find_test(a, TEST_CHECK))
+		return print_waited(a, "has passed its health check");
+	if (find_test(a, TEST_PROBE))
+		return print_waited(a, "accepts connections");
+	return EXIT_DONE;
+}
+
+/* ---- until it serves ---- */
+
+static enum awaited_state take_serves(struct awaited *a)
+{
+	static const struct {
+		enum comeback_state state;
+		const char *text;
+	} obstacles[] = {
+		{ COMEBACK_DRAINED, "another drain keeps it out of" },
+		{ COMEBACK_FAILING, "it fails the health check of" },
+		{ COMEBACK_EJECTED, "it is still ejected from" },
+		{ COMEBACK_RETURNING, "the kernel does not have its weight yet for" },
+	};
+
+	if (!member_is_true(a->answer, "ready"))
+		return wait_because(a, NOT_READY);
+	if (comeback_drained_at(a->answer))
+		return yield_to_later_command(a);
+	if (!json_array_size(json_object_get(a->answer, "servers")))
+		return wait_because(a, NOT_LISTED);
+	for (size_t i = 0; i < ARRAY_SIZE(obstacles); i++) {
+		const json_t *row = find_state(a, obstacles[i].state);
+
+		if (row)
+			return wait_because(a, "%s %s", obstacles[i].text, member_text(row, "service"));
+	}
+	return AWAITED_REACHED;
+}
+
+static int print_serves(const struct awaited *a)
+{
+	CLEANUP(free_p) char *line = NULL;
+
+	if (find_state(a, COMEBACK_SERVING))
+		line = xfmt("%s is back in service", a->name);
+	else
+		line = xfmt("%s is no longer drained, but this node does not use it now: `sluice status` says why", a->name);
+	return put_sentence(line);
+}
+
+static void print_not_in_service(const struct awaited *a, const char *why)
+{
+	say("%s: %s; it is no longer drained, but %s", a->name, why, obstacle_of(a));
+}
+
+static bool show(struct awaited *a)
+{
+	const struct notes *notes = a->notes;
+	const int64_t waited_s = (mono_now().ms - a->began.ms) / 1000;
+	CLEANUP(free_p) char *line = NULL;
+	char span[SPAN_TEXT];
+
+	if (!waited_s) /* most waits are over by then */
+		return false;
+	if (notes->hint)
+		waiting_hint(a->began, notes->hint);
+	line = xfmt("%s: %s (%s)", a->name, notes->obstacle, span_format(waited_s * 1000, span));
+	waiting_show(a, notes->obstacle, line);
+	return true;
+}
+
+static char *path(const struct awaited *a, int64_t within_ms)
+{
+	CLEANUP(free_p) char *plain = backends_path(COMEBACK_PATH, a->backend, 1);
+	struct notes *notes = a->notes;
+
+	notes->asked_at = mono_now();
+	return xfmt("%s&" CHECK_NOW_KEY "=1", plain);
+}
+
+const struct wait_kind wait_until_it_fails = {
+	BACKEND_LIST_MAX, sizeof(struct notes), path, take_fails, show, print_fails, print_stays_drained,
+};
+const struct wait_kind wait_until_it_works = {
+	BACKEND_LIST_MAX, sizeof(struct notes), path, take_works, show, print_works, print_stays_drained,
+};
+const struct wait_kind wait_until_it_serves = {
+	BACKEND_LIST_MAX, sizeof(struct notes), path, take_serves, show, print_serves, print_not_in_service,
+};
