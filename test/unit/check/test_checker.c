@@ -550,9 +550,35 @@ static void few_checks_always_connect(void **state)
 	server_close(&server);
 }
 
+static void hurried_checks_come_once_a_second_and_count_as_usual(void **state)
+{
+	struct server server = server_new(NULL);
+	struct check check = check_of("tcp");
+	const struct mono began = mono_now();
+	struct bench b;
+
+	check.interval_ms = 3600000;
+	check.rise = 3;
+	begin(&b);
+	checker_hurry(b.checker, "default/web", &server.at); /* an unknown one is fine */
+	list_one(&b, &check, &server.at, true);
+	while (!b.changes) {
+		checker_hurry(b.checker, "default/web", &server.at);
+		checker_wake(b.checker);
+		serve(&server);
+		turn(&b.loop);
+		assert_true(mono_now().ms - began.ms < LIMIT_MS);
+	}
+	assert_false(b.failing);
+	assert_true(mono_now().ms - began.ms >= 1900);
+	end(&b);
+	server_close(&server);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(hurried_checks_come_once_a_second_and_count_as_usual),
 		cmocka_unit_test(the_first_answer_decides_if_asked_for),
 		cmocka_unit_test(a_listener_that_closes_and_opens), cmocka_unit_test(a_way_has_the_last_answers),
 		cmocka_unit_test(one_failed_check_is_a_warning),

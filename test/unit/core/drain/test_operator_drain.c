@@ -157,9 +157,35 @@ static void what_would_be_empty_is_known(void **state)
 	wanted_free(w);
 }
 
+static void a_server_includes_both_its_addresses(void **state)
+{
+	const struct rs_key own = rs_of("[fd00::5]:80"), other = rs_of("[fd00::6]:80");
+	const struct operator_drain one_port = { .backend = backend_of("10.1.0.5:80", ""), .since.ms = 9 };
+	struct backend server = backend_of("10.1.0.5", ""), port = one_port.backend, each[2];
+	struct operator_drains drains = { 0 };
+
+	assert_int_equal(backend_split(&server, each), 1);
+	server.twin = port.twin = own.ip;
+	assert_true(backend_is(&server, NULL, &own) && !backend_is(&server, NULL, &other));
+	assert_int_equal(backend_split(&server, each), 2);
+	assert_true(!backend_is(&each[0], NULL, &own) && backend_is(&each[1], NULL, &own));
+	assert_false(mono_set(operator_drains_newest(&drains, &server)));
+
+	assert_true(operator_drains_put(&drains, &(struct operator_drain){ .backend = each[1], .since.ms = 5 }));
+	assert_true(operator_drains_can_end(&drains, &server));
+	assert_false(operator_drains_have_part(&drains, &server));
+	assert_true(operator_drains_put(&drains, &one_port));
+	assert_true(operator_drains_have_part(&drains, &server));
+	assert_false(operator_drains_can_end(&drains, &port)); /* the twin's drain is wider */
+	assert_int_equal(operator_drains_newest(&drains, &server).ms, 9);
+	assert_int_equal(operator_drains_remove(&drains, &server, NULL, NULL), 2);
+	free(drains.list.v);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_server_includes_both_its_addresses),
 		cmocka_unit_test(names_of_backends), cmocka_unit_test(names_of_services), cmocka_unit_test(the_newest_word_counts),
 		cmocka_unit_test(there_is_an_end), cmocka_unit_test(what_would_be_empty_is_known),
 	};

@@ -319,9 +319,41 @@ static void backups(void **state)
 	}
 }
 
+static void unusable_hostnames_are_ignored(void **state)
+{
+	struct outcome o;
+	const struct slice *slice = slice_of(&o, ENDPOINT("{addresses: [10.1.0.1], hostname: 1st}, {addresses: [10.1.0.2]}, "
+							  "{addresses: [10.1.0.3], hostname: 'a b'}, "
+							  "{addresses: [10.1.0.4], hostname: 7}, "
+							  "{addresses: [10.1.0.5], hostname: web5}"));
+
+	for (size_t i = 0; i < 4; i++)
+		assert_string_equal(slice_hostname(slice, i), "");
+	assert_string_equal(slice_hostname(slice, 4), "web5");
+	change_fini(&o.change);
+}
+
+static void endpoints_have_hostnames_but_only_in_files(void **state)
+{
+	json_auto_t *endpoints = json_pack("{s:s, s:s, s:{s:s, s:s}, s:[{s:[{s:s, s:s}], s:[{s:i}]}]}", "apiVersion", "v1",
+					   "kind", "Endpoints", "metadata", "name", "web", "namespace", "shop", "subsets",
+					   "addresses", "ip", "10.1.0.5", "hostname", "web5", "ports", "port", 80);
+	json_auto_t *slices = kube_endpoints_slices(endpoints);
+	struct outcome o = { 0 };
+
+	assert_int_equal(kube_object_decode(json_array_get(slices, 0), &o.change, &o.error), OBJECT_OK);
+	assert_string_equal(slice_hostname(o.change.slice, 0), "web5");
+	change_fini(&o.change);
+	assert_int_equal(kube_object_accept(json_array_get(slices, 0), &o.change, &o.error), OBJECT_OK);
+	assert_null(o.change.slice->hostnames);
+	change_fini(&o.change);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(endpoints_have_hostnames_but_only_in_files),
+		cmocka_unit_test(unusable_hostnames_are_ignored),
 		cmocka_unit_test(backups),
 		cmocka_unit_test(a_full_slice),
 		cmocka_unit_test(hints_for_the_same_are_kept_once),
