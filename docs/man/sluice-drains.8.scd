@@ -13,6 +13,9 @@ sluice-drains - show draining backends, their connections, and how the last drai
 Shows the backends that drain. Each has weight 0, and gets no new connections. It is deleted once two counts in a row find no
 connection, unless an operator has drained it.
 
+The argument is the name or address of a Service. If no Service has it, it is the name or address of a server, in all Services.
+Tables show a server's name after its address, and "(maintenance)" after its state, except with *--no-headers*.
+
 A narrow terminal gets fewer columns, and *-o wide* shows all. The main ones are:
 
 *OPEN*
@@ -32,7 +35,8 @@ A narrow terminal gets fewer columns, and *-o wide* shows all. The main ones are
 	*drained*: all its connections have closed; *failing*: it fails its health checks.
 
 A line for each server then says whether it may be stopped, as *sluice-wait*(8) would. It covers all ports of the address, or the port
-that an operator has drained. sluice examines the connections of a drain only once a command has asked, so the first answer may be "checking".
+that an operator has drained, and both addresses of a named server. If a Service still uses the server, the line names it.
+sluice examines the connections of a drain only once a command has asked, so the first answer may be "checking".
 
 Below that are the operator drains (see *sluice-drain*(8)), the failing backends, and the last drains that ended. CUT counts the connections that
 were cut, and NOTIFIED the clients that were told so. With direct routing, tunnels, *--connection-tracking=off* or
@@ -102,7 +106,9 @@ is known. livenessUnknown is present if sluice cannot tell whether the server is
 Each drain has progress: {drained, openConnections, reason, text}, and with it obstacle, a sentence, if its end cannot be proved. drained is
 true if a wait would end. Otherwise reason is open, checking, unchecked, large-table, unprovable, untracked, direct or until-empty.
 With *--drain-sessions=keep* it may be affinity; clientsWithAffinity then counts those clients, and obstacle is present too.
-server: {backend, progress} is the same for its whole server, where reason may also be in-service; *sluice-status*(8) leaves it out.++
+server: {backend, progress} is the same for its whole server, where reason may also be in-service; *sluice-status*(8) leaves it out.
+It then has usedBy: {service, realServer, text}. Its name ("web1" or "web1:80") is present if progress covers a named server.++
+Items of all four lists have name if their server has one. A drain has maintenance (true) if its server is in maintenance.++
 With *--holders*, drains that were checked also have states: {"established": 3, ...} and holders: list of {client, port, state,
 forgottenInSeconds}; the last is null if it is unknown. States are syn, established, fin-wait, close-wait, last-ack, time-wait, close
 and other.++
@@ -116,8 +122,8 @@ clientsNotified}, newest first.
 
 # EXIT STATUS
 
-*0*, also if nothing drains. *1* if the daemon cannot be asked, or, except with *-o json*, has neither the given Service nor a
-drain of it.
+*0*, also if nothing drains. *1* if the daemon cannot be asked, or, except with *-o json*, has neither the given Service or
+server, nor a drain of it.
 
 # SEE ALSO
 

@@ -49,7 +49,7 @@ STATE of a virtual server is one of these:
 
 Each backend that this node has chosen for a virtual server has a row, even if the kernel does not have it. STATE is empty if it
 simply serves. Otherwise it has one of these, then for how long, and the cause. *sluice-why*(8), *sluice-drains*(8) and the status
-page use the same words.
+page use the same words. A server's name follows its address in brackets, except with *--no-headers*.
 
 *check passing*, *in service*
 	It passes its health check; or has not had one yet, or has failed too few in a row to be taken out.
@@ -62,6 +62,9 @@ page use the same words.
 
 *draining by operator*, *drained by operator*
 	It is out of service until *sluice undrain*.
+
+*in maintenance*
+	It has a name, and the files give it weight 0 or list it as not ready. While it still drains, these words are in the cause.
 
 *standby*, *backup*
 	Its EndpointSlice has *sluice/backup*. With *standby* another backend serves, with *backup* none does. This has
@@ -113,7 +116,8 @@ start multiplies the weights.++
 *check*: {kind, state, answer, sinceSeconds}. *standing*: {state, label, sinceSeconds, cause}, unless STATE is empty. label and cause are
 the text of STATE. state is for scripts, and differs from label in these cases: the check's kind and state (_tcp passing_, _tcp failing_,
 _tcp unknown_); _ejected_, also while it gets connections to test it; and _suspect_, if it fails but keeps its weight. While the kernel still counts closed
-connections, state stays _draining_ or _draining by operator_.++
+connections, state stays _draining_ or _draining by operator_. A named server has *name*, and *maintenance* (true) if it is in
+maintenance. The label _in maintenance_ has the state _maintenance_.++
 *drains*: as in *sluice-drains*(8).++
 *source*: {name, troubleSeconds, heardSecondsAgo, trouble, advice}: where the Services come from; how long the source has been failing (null: it is
 not); and for each kind of object, how long ago the API server last proved that it sends changes. *trouble* and *advice* say why it fails and what to

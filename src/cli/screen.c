@@ -78,6 +78,13 @@ void add_standing(const json_t *object, struct text *ret)
 		text_add(ret, "%s", member_text(json_object_get(object, "weightReason"), "cause"));
 }
 
+char *backend_cell(const char *address, const json_t *object, const struct screen_options *options)
+{
+	const char *name = member_text(object, "name");
+
+	return *name && !options->no_headers ? xfmt("%s (%s)", address, name) : xstrdup(address);
+}
+
 double open_connections(const json_t *drain)
 {
 	const json_t *progress = json_object_get(drain, "progress"), *now = json_object_get(drain, "now");
@@ -239,6 +246,29 @@ static bool is_json(const struct screen_options *options)
 	return strcmp(options->output, "json") == 0;
 }
 
+static bool is_of_server(const json_t *object, const struct backend *server)
+{
+	struct rs_key at;
+
+	if (backend_parse(member_text(object, json_object_get(object, "realServer") ? "realServer" : "backend"), &at) < 0)
+		return false;
+	if (!at.port) /* all ports */
+		at.port = server->at.port;
+	return backend_is(server, NULL, &at);
+}
+
+/* Removes other servers from all lists. */
+static void keep_server(json_t *answer, const struct backend *server)
+{
+	const char *key;
+	json_t *list;
+
+	json_object_foreach(answer, key, list)
+		for (size_t i = json_array_size(list); i-- > 0;)
+			if (!is_of_server(json_array_get(list, i), server))
+				(void)json_array_remove(list, i);
+}
+
 /* Formats the answer as text or JSON. JSON with deferred arrays may be very large, so that is printed here. Returns an enum exit_code. */
 static int picture(const struct screen *screen, const struct screen_options *options, const char *service, json_t *answer,
 		   struct text *ret)
@@ -247,6 +277,8 @@ static int picture(const struct screen *screen, const struct screen_options *opt
 
 	if (ns)
 		screen->filter(answer, ns);
+	if (options->server)
+		keep_server(answer, options->server);
 	if (!is_json(options)) {
 		if (screen->draw(answer, service, options, ret) || options->watch)
 			return EXIT_DONE;

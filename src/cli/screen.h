@@ -2,6 +2,7 @@
 #pragma once
 #include "cli/command.h"
 
+struct backend;
 struct json_t;
 struct table;
 
@@ -13,6 +14,7 @@ struct screen_options {
 	const char *output; /* "table", "wide" or "json" */
 	bool watch, no_headers;
 	bool holders; /* of `drains` only: show the clients of each drain */
+	const struct backend *server; /* of `drains` only: show only this one. Its name is as typed. NULL: all */
 	bool brief;   /* of `status` only: the first line */
 	bool head_shown; /* of `status` only: what is wrong has been printed already */
 };
@@ -77,6 +79,8 @@ void keep_service(struct json_t *array, const char *service);
 void add_waits(const struct json_t *answer, struct text *ret); /* the pods that wait to end, under a title; nothing if there is none */
 /* The state of a real server or drain with its cause, as core/status/standing words it. Nothing if there is none. */
 void add_standing(const struct json_t *object, struct text *ret);
+/* "10.1.0.5:80 (web1)" if object has a name, but not with --no-headers, where scripts count columns. owned: free() */
+char *backend_cell(const char *address, const struct json_t *object, const struct screen_options *options);
 double open_connections(const struct json_t *drain); /* for an older daemon: as the kernel counts */
 /* Seconds as "12s"; "" for null. */
 const char *seconds_format(const struct json_t *seconds, char ret[SPAN_TEXT]);

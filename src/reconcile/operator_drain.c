@@ -116,7 +116,7 @@ static size_t touch(struct reconcile *r, const struct backend *backend, const ch
 		}
 		n++;
 	}
-	return n;
+	return n ? n : maintenance_count(r, backend);
 }
 
 static const char *of_service(const struct backend *backend, char ret[SERVICE_TEXT + 16])
@@ -153,7 +153,7 @@ static bool known(const struct reconcile *r, const struct backend *backend)
 	MAP_EACH(&r->observed.vss, vs)
 		if (operator_concerns(r, vs, backend))
 			return true;
-	return false;
+	return maintenance_count(r, backend);
 }
 
 static const char *near_backend(const struct reconcile *r, const struct ip *ip, char ret[NEAR_IP_TEXT])
@@ -368,7 +368,7 @@ void operator_view(const struct reconcile *r, struct view *view)
 		view->operator_drains[view->n_operator_drains++] = (struct view_operator_drain){
 			by_operator->backend.at, arena_strdup(view->arena, by_operator->backend.service), now.ms - by_operator->since.ms, by_operator->limited,
 			!mono_set(by_operator->until) ? -1 : by_operator->until.ms > now.ms ? by_operator->until.ms - now.ms : 0,
-			by_operator->lost,
+			by_operator->lost, server_names_find(&view->names, &by_operator->backend.at.ip),
 		};
 	}
 }

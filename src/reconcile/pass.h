@@ -330,6 +330,16 @@ void servers_view(const struct reconcile *r, struct view *view); /* sets the ser
 /* lost_flows.c: what a drain of the backend would end at once. Asks the kernel. */
 struct lost_flows lost_flows_count(const struct reconcile *r, const struct backend *backend);
 
+/* query/maintenance.c: the real servers that have a name, and that the files list with weight 0 or as not ready. */
+struct maintenance {
+	struct rs_key *v; /* sorted, each once */
+	size_t n;
+};
+struct maintenance maintenance_of(const struct reconcile *r, const struct server_names *names, const struct vs_key *vs,
+				  struct arena *arena);
+bool maintenance_has(struct maintenance list, const struct rs_key *rs);
+size_t maintenance_count(const struct reconcile *r, const struct backend *backend); /* in all virtual servers */
+
 /* query/remaining.c */
 void remaining_view(const struct reconcile *r, const struct backend_query *query, struct arena *arena, struct view_backend *ret);
 

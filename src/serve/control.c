@@ -139,9 +139,15 @@ static enum MHD_Result show_status(const struct control_callbacks *daemon, struc
 
 static enum MHD_Result show_drains(const struct control_callbacks *daemon, struct MHD_Connection *connection)
 {
-	const struct drains_query query = { .service = argument(connection, SERVICE_KEY), .holders = parse_holders(connection) };
-	struct view *view = daemon->drains(daemon->ctx, &query);
+	struct drains_query query = { .service = argument(connection, SERVICE_KEY), .holders = parse_holders(connection) };
+	struct backend_list backends = { 0 };
+	struct view *view;
+	struct err err;
 
+	if (argument(connection, ADDRESS_KEY) && parse_backends(connection, 1, &backends, &err) < 0)
+		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, err.text);
+	query.backend = backends.n ? backends.v : NULL;
+	view = daemon->drains(daemon->ctx, &query);
 	return answer_in_parts(connection, drains_sections, view, view->arena);
 }
 

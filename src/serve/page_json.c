@@ -44,7 +44,8 @@ static json_t *standing_json(const struct view_rs *rs, int64_t now_ms)
 static json_t *drain_json(const struct view_drain *d, int64_t now_ms)
 {
 	const struct view_rs row = standing_of_drain(d);
-	char vs[VS_TEXT], rs[RS_TEXT], server[BACKEND_TEXT];
+	CLEANUP(free_p) char *server = status_server_label(d->server);
+	char vs[VS_TEXT], rs[RS_TEXT];
 	json_t *past = json_array();
 
 	for (size_t i = 0; i < d->n_past; i++)
@@ -56,7 +57,7 @@ static json_t *drain_json(const struct view_drain *d, int64_t now_ms)
 			 number((uint64_t)d->active_start + d->inactive_start), "active", number(d->active),
 			 "inactive", number(d->inactive), "verdict", status_word(d->verdict), "past", past,
 			 "standing", standing_json(&row, now_ms), "progress", status_progress(d->progress),
-			 "server", backend_format(&d->server->at, server));
+			 "server", server);
 }
 
 /* A server with its drains in all Services. */
@@ -69,10 +70,21 @@ struct draining_server {
 	bool by_operator, silent, fails_check; /* any of them */
 };
 
+/* The two addresses of a named server are equal. */
+static int server_cmp(const struct view_server *a, const struct view_server *b)
+{
+	int order;
+
+	if (!a->name && !b->name)
+		return rs_cmp(&a->at, &b->at);
+	order = strverscmp(a->name ? a->name : "", b->name ? b->name : "");
+	return order ? order : a->at.port - b->at.port;
+}
+
 static int by_server(const void *a, const void *b)
 {
 	const struct view_drain *x = *(const struct view_drain *const *)a, *y = *(const struct view_drain *const *)b;
-	int order = rs_cmp(&x->server->at, &y->server->at);
+	int order = server_cmp(x->server, y->server);
 
 	if (!order)
 		order = (int)y->progress.hold - (int)x->progress.hold;
@@ -90,7 +102,7 @@ static int by_urgency(const void *a, const void *b)
 		return x->by_operator ? -1 : 1;
 	if (x->age_ms != y->age_ms)
 		return x->age_ms > y->age_ms ? -1 : 1;
-	return rs_cmp(&x->server->at, &y->server->at);
+	return server_cmp(x->server, y->server);
 }
 
 static void add_to_server(struct draining_server *s, const struct view_drain *d)
@@ -116,7 +128,7 @@ static size_t group_by_server(const struct view *view, const struct view_drain *
 		order[i] = &view->drains[i];
 	sort_rows(order, view->n_drains, sizeof(*order), by_server);
 	for (size_t i = 0; i < view->n_drains; i++) {
-		if (!n || rs_cmp(&ret[n - 1].server->at, &order[i]->server->at) != 0)
+		if (!n || server_cmp(ret[n - 1].server, order[i]->server) != 0)
 			ret[n++] = (struct draining_server){ .server = order[i]->server, .drains = &order[i] };
 		add_to_server(&ret[n - 1], order[i]);
 	}
@@ -141,12 +153,12 @@ static const char *fault_of(const struct draining_server *s)
 static json_t *draining_server_json(const struct draining_server *s)
 {
 	CLEANUP(text_fini) struct text verdict = { 0 };
-	json_t *progress = status_progress(s->server->progress);
-	char at[BACKEND_TEXT];
+	CLEANUP(free_p) char *label = status_server_label(s->server);
+	json_auto_t *server = status_server(s->server);
 
-	status_add_verdict(&verdict, backend_format(&s->server->at, at), progress);
-	return json_pack("{s:s, s:s, s:s?, s:o, s:o, s:o}", "backend", at, "verdict", text_str(&verdict), "fault", fault_of(s),
-			 "progress", progress, "peak", number(s->peak), "drains", number(s->n));
+	status_add_verdict(&verdict, label, server);
+	return json_pack("{s:s, s:s, s:s?, s:O, s:o, s:o}", "backend", label, "verdict", text_str(&verdict), "fault", fault_of(s),
+			 "progress", json_object_get(server, "progress"), "peak", number(s->peak), "drains", number(s->n));
 }
 
 /* Adds the servers and their drains. A verdict and the counts also cover what the lists leave out. */
@@ -183,10 +195,11 @@ static json_t *ended_json(const struct view *view, int64_t now_ms)
 		const struct view_outcome *o = &view->outcomes[i];
 
 		(void)json_array_append_new(list, json_pack(
-			"{s:s, s:s, s:o, s:o, s:o, s:o, s:I, s:o}", "vs", vs_format(&o->vs, vs), "rs", rs_format(&o->rs, rs),
+			"{s:s, s:s, s:o, s:o, s:o, s:o, s:I, s:o, s:s*}",
+			"vs", vs_format(&o->vs, vs), "rs", rs_format(&o->rs, rs),
 			"service", status_word(o->service), "outcome", status_word(o->outcome),
 			"text", status_word(drain_outcome_text_of(o->outcome)), "at", moment(now_ms - o->ago_ms),
-			"took", (json_int_t)o->took_ms, "cut", number(o->cut)));
+			"took", (json_int_t)o->took_ms, "cut", number(o->cut), "name", o->name));
 	}
 	return list;
 }
@@ -275,8 +288,8 @@ static json_t *check_json(const struct view_check *check, int64_t unix_ms)
 		     : json_null();
 }
 
-/* Each as [address, weight, active, inactive, draining, check, why it is ejected, the note on its weight, standing]. */
-static json_t *real_json(const struct view_vs *vs, size_t most, int64_t unix_ms)
+/* Each as [address, weight, active, inactive, draining, check, why it is ejected, the note on its weight, standing, name]. */
+static json_t *real_json(const struct view_vs *vs, const struct server_names *names, size_t most, int64_t unix_ms)
 {
 	json_t *list = json_array();
 	char text[RS_TEXT];
@@ -284,16 +297,17 @@ static json_t *real_json(const struct view_vs *vs, size_t most, int64_t unix_ms)
 	for (size_t i = 0; i < vs->n_rs && i < most; i++) {
 		const struct view_rs *rs = &vs->rs[i];
 
-		(void)json_array_append_new(list, json_pack("[s, i, I, I, b, o, s?, s?, o]", rs_format(&rs->key, text),
+		(void)json_array_append_new(list, json_pack("[s, i, I, I, b, o, s?, s?, o, s*]", rs_format(&rs->key, text),
 							    (int)rs->attrs.weight, (json_int_t)rs->active,
 							    (json_int_t)rs->inactive, (int)rs->draining, check_json(rs->check, unix_ms),
 							    rs->ejected ? ejection_text(rs->ejected) : NULL,
-							    rs->note ? rs->note->word : NULL, standing_json(rs, unix_ms)));
+							    rs->note ? rs->note->word : NULL, standing_json(rs, unix_ms),
+							    server_names_find(names, &rs->key.ip)));
 	}
 	return list;
 }
 
-static json_t *server_json(const struct view_vs *vs, size_t most, int64_t unix_ms)
+static json_t *server_json(const struct view_vs *vs, const struct server_names *names, size_t most, int64_t unix_ms)
 {
 	json_t *object;
 	uint64_t active = 0, inactive = 0;
@@ -306,7 +320,8 @@ static json_t *server_json(const struct view_vs *vs, size_t most, int64_t unix_m
 	object = json_pack("{s:s, s:o, s:o, s:o, s:I, s:o, s:o, s:o, s:o, s:o}", "vs", vs_format(&vs->key, text), "service", status_word(vs->service), "port",
 			 status_word(vs->port_name), "scheduler", status_word(vs->attrs.sched), "persistence",
 			 (json_int_t)(vs->attrs.flags & VS_FLAG_PERSISTENT ? vs->attrs.timeout_s : 0), "state", status_word(vs->state), "servers",
-			 number(vs->n_rs), "active", number(active), "inactive", number(inactive), "real", real_json(vs, most, unix_ms));
+			 number(vs->n_rs), "active", number(active), "inactive", number(inactive),
+			 "real", real_json(vs, names, most, unix_ms));
 	if (vs->weight_factor)
 		(void)json_object_set_new(object, "weightFactor", number(vs->weight_factor));
 	if (vs->text)
@@ -321,8 +336,11 @@ void page_servers_json(const struct view *view, const struct search *ask, const 
 	size_t n, matches;
 
 	matches = search(view, ask, rows, &n);
-	for (size_t i = 0; i < n; i++)
-		(void)json_array_append_new(list, server_json(rows[i], full && vs_cmp(full, &rows[i]->key) == 0 ? SERVERS_MAX : SERVERS_SHOWN, unix_ms));
+	for (size_t i = 0; i < n; i++) {
+		const size_t most = full && vs_cmp(full, &rows[i]->key) == 0 ? SERVERS_MAX : SERVERS_SHOWN;
+
+		(void)json_array_append_new(list, server_json(rows[i], &view->names, most, unix_ms));
+	}
 	status_add_json(ret, JSON_COMPACT, json_pack("{s:o, s:o, s:o, s:o}", "total", number(view->n_vss), "matches", number(matches),
 		"from", number(ask->from), "servers", list));
 }

@@ -90,7 +90,8 @@ static json_t *standing_json(const struct view_rs *rs)
 
 static void add_vs(const void *of, size_t at, struct text *ret)
 {
-	const struct view_vs *vs = &((const struct view *)of)->vss[at];
+	const struct view *view = of;
+	const struct view_vs *vs = &view->vss[at];
 
 	text_add(ret, "{");
 	status_add_vs(ret, &vs->key, &vs->attrs, vs->service, vs->port_name);
@@ -104,12 +105,15 @@ static void add_vs(const void *of, size_t at, struct text *ret)
 	text_add(ret, ",\"realServers\":[");
 	for (size_t i = 0; i < vs->n_rs; i++) {
 		const struct view_rs *rs = &vs->rs[i];
+		const char *name = view->names.n ? server_names_find(&view->names, &rs->key.ip) : NULL;
 		json_t *standing = standing_json(rs);
 
 		text_add(ret, i ? ",{" : "{");
 		status_add_rs(ret, &rs->key, &rs->attrs);
 		text_add(ret, ",\"activeConnections\":%" PRIu32 ",\"inactiveConnections\":%" PRIu32 ",\"draining\":%s", rs->active, rs->inactive,
 			 rs->draining ? "true" : "false");
+		if (name) /* server_name_valid() allows nothing that needs an escape */
+			text_add(ret, ",\"name\":\"%s\"%s", name, rs->standing.maintenance ? ",\"maintenance\":true" : "");
 		if (rs->ejected)
 			text_add(ret, ",\"ejected\":{\"cause\":\"%s\",\"text\":\"%s\"}", ejection_word(rs->ejected),
 				 ejection_text(rs->ejected));
@@ -164,25 +168,50 @@ json_t *status_progress(struct drain_progress progress)
 			 "text", text_str(&text), "obstacle", drain_progress_obstacle(progress));
 }
 
-void status_add_verdict(struct text *text, const char *server, const json_t *progress)
+void status_add_verdict(struct text *text, const char *label, const json_t *server)
 {
-	const char *reason = "", *words = "";
+	const char *words = "", *use = NULL;
 	int drained = 0;
 
-	(void)json_unpack((json_t *)progress, "{s:b, s:s, s:s}", "drained", &drained, "reason", &reason, "text", &words);
+	(void)json_unpack((json_t *)server, "{s:{s:b, s:s}, s?{s:s}}", "progress", "drained", &drained, "text", &words,
+			  "usedBy", "text", &use);
 	if (drained)
-		text_add(text, "%s may be stopped as far as this node knows: %s", server, words);
-	else if (strcmp(reason, WORD_OF(DRAIN_HOLDS, HOLD_IN_SERVICE)) == 0)
-		text_add(text, "%s is not drained: another port or Service may still use it", server);
+		text_add(text, "%s may be stopped as far as this node knows: %s", label, words);
 	else
-		text_add(text, "%s is not drained: %s", server, words);
+		text_add(text, "%s is not drained: %s", label, use ? use : words);
 }
 
-static json_t *server_json(const struct view_server *server)
+static json_t *use_json(const struct view_use *use, uint32_t open)
+{
+	CLEANUP(text_fini) struct text text = { 0 };
+	char rs[RS_TEXT];
+
+	(void)rs_format(&use->rs, rs);
+	text_add(&text, "%s still uses it at %s%s", use->service, rs, use->more_services ? ", among other Services" : "");
+	if (open) {
+		text_add(&text, "; ");
+		drain_progress_text((struct drain_progress){ .hold = HOLD_OPEN, .open = open }, &text);
+	}
+	return json_pack("{s:o, s:s, s:o}", "service", status_word(use->service), "realServer", rs, "text", status_word(text.s));
+}
+
+char *status_server_label(const struct view_server *server)
 {
 	char at[BACKEND_TEXT];
 
-	return json_pack("{s:s, s:o}", "backend", backend_format(&server->at, at), "progress", status_progress(server->progress));
+	if (server->name && server->at.port)
+		return xfmt("%s:%u", server->name, server->at.port);
+	return xstrdup(server->name ? server->name : backend_format(&server->at, at));
+}
+
+json_t *status_server(const struct view_server *server)
+{
+	CLEANUP(free_p) char *name = server->name ? status_server_label(server) : NULL;
+	char at[BACKEND_TEXT];
+
+	return json_pack("{s:s, s:s*, s:o, s:o*}", "backend", backend_format(&server->at, at), "name", name,
+			 "progress", status_progress(server->progress),
+			 "usedBy", server->use.service ? use_json(&server->use, server->progress.open) : NULL);
 }
 
 static json_t *view_drain(const struct view_drain *drain)
@@ -205,7 +234,11 @@ static json_t *view_drain(const struct view_drain *drain)
 	(void)json_object_set_new(object, "standing", standing_json(&row));
 	(void)json_object_set_new(object, "progress", status_progress(drain->progress));
 	if (drain->server)
-		(void)json_object_set_new(object, "server", server_json(drain->server));
+		(void)json_object_set_new(object, "server", status_server(drain->server));
+	if (drain->name)
+		(void)json_object_set_new(object, "name", json_string(drain->name));
+	if (drain->maintenance)
+		(void)json_object_set_new(object, "maintenance", json_true());
 	if (drain->asked) {
 		(void)json_object_set_new(object, "states", status_states(drain));
 		(void)json_object_set_new(object, "holders", holders(drain));
@@ -217,12 +250,13 @@ static json_t *view_outcome(const struct view_outcome *outcome)
 {
 	char vs[VS_TEXT], rs[RS_TEXT];
 
-	return json_pack("{s:s, s:s, s:o, s:o, s:o, s:o, s:I, s:I, s:o*}",
+	return json_pack("{s:s, s:s, s:o, s:o, s:o, s:o, s:I, s:I, s:o*, s:s*}",
 			 "virtualServer", vs_format(&outcome->vs, vs), "realServer",
 			 rs_format(&outcome->rs, rs), "service", status_word(outcome->service), "outcome",
 			 status_word(outcome->outcome), "endedSecondsAgo", status_seconds(outcome->ago_ms), "tookSeconds",
 			 status_seconds(outcome->took_ms), "connectionsCut", (json_int_t)outcome->cut,
-			 "clientsNotified", (json_int_t)outcome->notified, "byChecks", outcome->by_checks ? json_true() : NULL);
+			 "clientsNotified", (json_int_t)outcome->notified, "byChecks", outcome->by_checks ? json_true() : NULL,
+			 "name", outcome->name);
 }
 
 /* NULL for 0, so that "o*" leaves it out. */
@@ -235,10 +269,11 @@ static json_t *view_operator_drain(const struct view_operator_drain *by_operator
 {
 	char at[BACKEND_TEXT];
 
-	return json_pack("{s:s, s:o, s:o, s:b, s:o, s:o*, s:o*}", "backend", backend_format(&by_operator->at, at),
+	return json_pack("{s:s, s:o, s:o, s:b, s:o, s:o*, s:o*, s:s*}", "backend", backend_format(&by_operator->at, at),
 			 "service", status_word(by_operator->service), "ageSeconds", status_seconds(by_operator->age_ms),
 			 "limited", (int)by_operator->limited, "limitSecondsLeft", status_seconds(by_operator->limit_left_ms),
-			 "udpFlowsMoved", if_any(by_operator->lost.udp), "sctpAssociationsCut", if_any(by_operator->lost.sctp));
+			 "udpFlowsMoved", if_any(by_operator->lost.udp), "sctpAssociationsCut", if_any(by_operator->lost.sctp),
+			 "name", by_operator->name);
 }
 
 json_t *status_problem(const struct view_problem *problem)
@@ -444,9 +479,9 @@ static void add_failing(const void *of, size_t i, struct text *ret)
 		for (const struct view_rs *rs = vs->rs; rs && rs < vs->rs + vs->n_rs; rs++)
 			if (rs->standing.kind >= STANDING_FAILS)
 				(void)json_array_append_new(list, json_pack(
-					"{s:s, s:s, s:o, s:o*}", "virtualServer", vs_format(&vs->key, vs_text),
+					"{s:s, s:s, s:o, s:o*, s:s*}", "virtualServer", vs_format(&vs->key, vs_text),
 					"realServer", rs_format(&rs->key, rs_text), "service", status_word(vs->service),
-					"standing", standing_json(rs)));
+					"standing", standing_json(rs), "name", server_names_find(&view->names, &rs->key.ip)));
 	add_members(ret, json_pack("{s:o}", "failing", list));
 }
 

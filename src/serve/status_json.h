@@ -11,7 +11,7 @@ struct view_history;
 struct view_traces;
 
 #define STATUS_PATH "/v1/status" /* ?brief=1 */
-#define DRAINS_PATH "/v1/drains" /* ?holders=N: with up to N clients of each drain; &service=NAME: only of this Service */
+#define DRAINS_PATH "/v1/drains" /* ?holders=N: with up to N clients of each drain; &service=…, &address=…: only those */
 #define BACKEND_PATH "/v1/backend" /* ?address=ADDR[:PORT]&service=NAME&holders=N&until=quiet: is it drained? */
 #define DRAIN_PATH "/v1/drain"     /* POST ?address=…,…&service=…&limit=…&force=1 */
 #define UNDRAIN_PATH "/v1/undrain" /* POST ?address=…&service=…&drainedAt=N */
@@ -70,8 +70,10 @@ void status_add_vs(struct text *text, const struct vs_key *key, const struct vs_
 void status_add_rs(struct text *text, const struct rs_key *key, const struct rs_attrs *attrs);
 struct json_t *status_states(const struct view_drain *drain); /* {"established": 3}, without states that have no connection */
 struct json_t *status_progress(struct drain_progress progress); /* {drained, openConnections, reason, text, obstacle} */
-/* "10.1.0.5 is not drained: 2 connections are open", without the obstacle. progress: of status_progress() */
-void status_add_verdict(struct text *text, const char *server, const struct json_t *progress);
+struct json_t *status_server(const struct view_server *server); /* {backend, name, progress, usedBy} */
+char *status_server_label(const struct view_server *server);    /* "web1", "web1:80", or else its address */
+/* "10.1.0.5 is not drained: 2 connections are open", without the obstacle. server: of status_server() */
+void status_add_verdict(struct text *text, const char *label, const struct json_t *server);
 struct json_t *status_summary(const struct view *view); /* {ok, text, refusingServices}: summary_text() */
 struct json_t *status_problem(const struct view_problem *problem);
 void status_add_json(struct text *text, size_t flags, struct json_t *json); /* takes json; flags: of json_dumps() */

@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
+#include <string.h>
 #include <uv.h>
 
 static struct control *control;
@@ -68,9 +69,23 @@ static const struct view_drain *on_holders(void *ctx, const struct holders_query
 static struct view_traces on_traces(void *ctx, const struct trace_target *target, struct arena *arena)
 {
 	struct view_traces view = { .source = whole->source, .problems = whole->problems, .n_problems = whole->n_problems };
+	static struct trace none = { .to = "", .service = "", .port_name = "", .end = TRACE_UNKNOWN, .why = "no such Service" };
 
+	if (whole->names.n && strcmp(target->service, "default/web4") != 0) /* only this server shares its name with a Service */
+		return (struct view_traces){ .source = whole->source, .traces = &none, .n_traces = 1 };
 	scene_ways(&view, target->service);
 	return view;
+}
+
+static struct server_list on_servers(void *ctx, const char *service, struct arena *arena)
+{
+	const struct server_names *names = &whole->names;
+	struct listed_server *servers = arena_alloc(arena, names->n * sizeof(*servers));
+	size_t n = 0;
+
+	for (size_t i = 0; i < names->n; i += servers[n++].n_addresses)
+		servers[n].n_addresses = server_names_resolve(names, names->by_name[i].name, &servers[n].addresses);
+	return (struct server_list){ .ready = true, .from_files = true, .servers = servers, .n = n };
 }
 
 static struct view_history on_history(void *ctx, const char *service, struct arena *arena)
@@ -142,7 +157,7 @@ int main(int argc, char **argv)
 	CLEANUP(free_p) char *path = probe ? xfmt("%s/" CONTROL_SOCKET, argv[1]) : NULL;
 	struct control_callbacks callbacks = {
 		.status = on_status, .drains = on_drains, .backend = on_backend, .traces = on_traces, .history = on_history,
-		.policy_gaps = on_policy_gaps, .order = on_order, .probe = on_probe,
+		.policy_gaps = on_policy_gaps, .order = on_order, .probe = on_probe, .servers = on_servers,
 	};
 	struct err err = { "" };
 	uv_signal_t stop;

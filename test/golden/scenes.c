@@ -139,15 +139,15 @@ static struct view *busy(void)
 		vs("203.0.113.10:80/tcp"), rs("192.0.2.14:8080"), "default/web", 90000, 5, 0, 0, 0, -1, 1000, -1, NULL,
 		"drained", .by_operator = true };
 	view->operator_drains[view->n_operator_drains++] =
-		(struct view_operator_drain){ { .ip = vs("192.0.2.14:80/tcp").ip }, "", 90000, false, -1, { 0 } };
+		(struct view_operator_drain){ { .ip = vs("192.0.2.14:80/tcp").ip }, "", 90000, false, -1, { 0 }, NULL };
 	view->operator_drains[view->n_operator_drains++] =
-		(struct view_operator_drain){ rs("10.1.0.77:8443"), "default/old", 30000, true, 12000, { 0 } };
+		(struct view_operator_drain){ rs("10.1.0.77:8443"), "default/old", 30000, true, 12000, { 0 }, NULL };
 	view->waits = arena_alloc(view->arena, sizeof(*view->waits));
 	view->waits[view->n_waits++] = (struct view_wait){ { .ip = rs("192.0.2.12:1").ip }, "quiet", "192.0.2.12 is quiet on 2 of 3 nodes; not yet on n3", 1, 2500 };
 	view->outcomes[view->n_outcomes++] = (struct view_outcome){
-		vs("203.0.113.10:80/tcp"), rs("192.0.2.13:8080"), "default/web", "empty", 4000, 131250, 0, 0, false };
+		vs("203.0.113.10:80/tcp"), rs("192.0.2.13:8080"), "default/web", "empty", 4000, 131250, 0, 0, false, NULL };
 	view->outcomes[view->n_outcomes++] = (struct view_outcome){
-		vs("10.96.0.78:443/tcp"), rs("10.1.0.9:8443"), "", "limit", 7200000, 60000, 4, 3, false };
+		vs("10.96.0.78:443/tcp"), rs("10.1.0.9:8443"), "", "limit", 7200000, 60000, 4, 3, false, NULL };
 	view->problems[view->n_problems++] =
 		(struct view_problem){ .object = "default/copy", .kind = PROBLEM_CONFLICT, .text = "203.0.113.10:80/tcp belongs to default/web, which is older" };
 	view->unclaimed = arena_alloc(view->arena, 2 * sizeof(*view->unclaimed));
@@ -410,6 +410,43 @@ static struct view *fleet(void)
 	return view;
 }
 
+/* web1 is drained, web2 drains for maintenance but serves over IPv6, web3 is in maintenance, and web4 fails. */
+static struct view *named(void)
+{
+	const struct named_address web1 = { rs("10.1.0.1:1").ip, "web1" }, web1_v6 = { rs("[fd00::1]:1").ip, "web1" };
+	const struct named_address web2 = { rs("10.1.0.2:1").ip, "web2" }, web2_v6 = { rs("[fd00::2]:1").ip, "web2" };
+	const struct named_address web3 = { rs("10.1.0.3:1").ip, "web3" }, web4 = { rs("10.1.0.4:1").ip, "web4" };
+	const struct named_address by_address[] = { web1, web2, web3, web4, web1_v6, web2_v6 };
+	const struct named_address by_name[] = { web1, web1_v6, web2, web2_v6, web3, web4 };
+	const struct drain_progress one = { .hold = HOLD_OPEN, .open = 1 }, none = { 0 };
+	struct view *view = empty();
+	struct view_vs *v4 = add_vs(view, "10.96.0.10:80/tcp", "default/web", "", "serving");
+	struct view_vs *v6 = add_vs(view, "[fd96::10]:80/tcp", "default/web", "", "serving");
+
+	view->names = (struct server_names){ arena_dup(view->arena, by_address, sizeof(by_address)),
+					     arena_dup(view->arena, by_name, sizeof(by_name)), ARRAY_SIZE(by_name) };
+	add_rs(v4, "10.1.0.1:80", 0, 0, 0);
+	add_rs(v4, "10.1.0.2:80", 0, 1, 0);
+	v4->rs[v4->n_rs++] = (struct view_rs){ rs("10.1.0.3:80"), .standing = { STANDING_MAINTENANCE, .maintenance = true } };
+	v4->rs[v4->n_rs++] = (struct view_rs){ rs("10.1.0.4:80"), .standing = { STANDING_EJECTED, EJECTED_REFUSES } };
+	v4->rs[2].standing.since_ms = -1;
+	add_rs(v4, "10.1.0.5:80", 1, 0, 0);
+	add_rs(v6, "[fd00::1]:80", 0, 0, 0);
+	add_rs(v6, "[fd00::2]:80", 1, 0, 0);
+	add_drain(view, "default/web", "10.96.0.10:80/tcp", "10.1.0.2:80", one)->name = "web2";
+	view->drains[0].by_operator = false;
+	view->drains[0].maintenance = true;
+	add_drain(view, "default/web", "10.96.0.10:80/tcp", "10.1.0.1:80", none)->name = "web1";
+	add_drain(view, "default/web", "[fd96::10]:80/tcp", "[fd00::1]:80", none)->name = "web1";
+	for (size_t i = 0; i < 2; i++)
+		view->operator_drains[view->n_operator_drains++] =
+			(struct view_operator_drain){ { .ip = by_name[i].ip }, "", 60000, .limit_left_ms = -1, .name = "web1" };
+	view->outcomes[view->n_outcomes++] =
+		(struct view_outcome){ v4->key, rs("10.1.0.3:80"), "default/web", "empty", 5000, 2000, .name = "web3" };
+	follow_drains(view);
+	return view;
+}
+
 /* Short, but treated like a table that takes long. */
 static struct view *large(void)
 {
@@ -426,7 +463,7 @@ struct view *scene_new(const char *name)
 		struct view *(*make)(void);
 	} scenes[] = { { "empty", empty }, { "starting", starting }, { "busy", busy }, { "checked", checked }, { "elsewhere", elsewhere },
 		       { "hostile", hostile }, { "crowd", crowd }, { "markup", markup }, { "huge", huge }, { "large", large },
-		       { "ejected", ejected }, { "servers", servers }, { "fleet", fleet } };
+		       { "ejected", ejected }, { "servers", servers }, { "fleet", fleet }, { "named", named } };
 
 	for (size_t i = 0; i < ARRAY_SIZE(scenes); i++)
 		if (strcmp(scenes[i].name, name) == 0)
@@ -491,24 +528,27 @@ void scene_ways(struct view_traces *view, const char *service)
 	view->n_traces = misspelt ? 1 : ARRAY_SIZE(traces);
 }
 
-static bool is_served(const struct view *view, const struct ip *ip)
+static struct view_use use_of(const struct view *view, const struct backend *backend)
 {
 	for (const struct view_vs *server = view->vss; server < view->vss + view->n_vss; server++)
 		for (size_t i = 0; i < server->n_rs; i++)
-			if (server->rs[i].attrs.weight && ip_equal(&server->rs[i].key.ip, ip))
-				return true;
-	return false;
+			if (server->rs[i].attrs.weight && backend_is(backend, NULL, &server->rs[i].key))
+				return (struct view_use){ .service = server->service, .rs = server->rs[i].key };
+	return (struct view_use){ 0 };
 }
 
 void scene_servers(struct view *view)
 {
 	for (struct view_drain *d = view->drains; d < view->drains + view->n_drains; d++) {
 		struct view_server server = { .at.ip = d->rs.ip };
+		struct backend both = { .at = server.at };
 
+		server.name = server_names_find_twin(&view->names, &d->rs.ip, &both.twin);
+		server.use = use_of(view, &both);
 		for (size_t i = 0; i < view->n_drains; i++)
-			if (ip_equal(&view->drains[i].rs.ip, &d->rs.ip))
+			if (backend_is(&both, NULL, &view->drains[i].rs))
 				drain_progress_add(&server.progress, view->drains[i].progress);
-		if (is_served(view, &d->rs.ip))
+		if (server.use.service)
 			server.progress.hold = HOLD_IN_SERVICE;
 		d->server = arena_dup(view->arena, &server, sizeof(server));
 	}

@@ -1,7 +1,7 @@
 # One cmocka program for each file. The folders are those of src: core/plan/test_ack.c is the test core-plan-ack.
 unit_tests = {
   'base': ['cidr', 'descriptors', 'ip', 'ip_sort', 'log', 'map', 'near_ip', 'text', 'timer'],
-  'core/model': ['lone_change', 'model', 'types'],
+  'core/model': ['lone_change', 'model', 'server_names', 'types'],
   'core/problem': ['busy_node', 'problems'],
   'core/wanted': ['compile', 'listing', 'local_pods', 'no_endpoints', 'pod_index', 'service_size', 'wanted'],
   'core/drain': ['census', 'check_queue', 'drain', 'liveness', 'notices', 'operator_drain', 'read_budget'],
@@ -29,7 +29,7 @@ unit_tests = {
   'rollout': ['hooks', 'nodes', 'rollout'],
   'reconcile': ['addresses', 'audit', 'ejections', 'healthz', 'large_table', 'observer', 'rebind', 'sums', 'too_large',
                 'udp_use'],
-  'reconcile/query': ['traffic'],
+  'reconcile/query': ['servers', 'traffic'],
   'options': ['config', 'config_file', 'option'],
   'daemon': ['history_saver', 'kube_events', 'process', 'systemd'],
   'ownership': ['machine'],
@@ -52,7 +52,7 @@ unit_libraries = {
   'options': [options, reconcile, kernel, decode, store, core, base],
   'daemon': [daemon, reconcile, check, serve, kernel, store, http, core, base],
   'ownership': [ownership, base],
-  'cli': [cli, reconcile, check, serve, kernel, decode, store, http, core, base],
+  'cli': [cli, ownership, daemon, reconcile, check, serve, kernel, decode, store, http, core, base],
 }
 
 foreach folder, names : unit_tests

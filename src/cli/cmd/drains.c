@@ -1,8 +1,12 @@
 /* `sluice drains`: one row for each draining real server, the operator drains, and how the last
  * drains ended. */
+#include "cli/client.h"
 #include "cli/cmd/commands.h"
+#include "cli/names.h"
 #include "cli/screen.h"
+#include "cli/servers.h"
 #include "cli/table.h"
+#include "cli/takeout/backends.h"
 #include "serve/status_json.h"
 
 #include <jansson.h>
@@ -110,27 +114,31 @@ static bool is_listed(const json_t *drain, const char *service)
 	return is_of_service(drain, service) && !(only_fails(drain) && open_connections(drain) < 1);
 }
 
-static void add_drain(struct table *table, const json_t *drain)
+static void add_drain(struct table *table, const json_t *drain, const struct screen_options *options)
 {
+	CLEANUP(free_p) char *cell = backend_cell(member_text(drain, "realServer"), drain, options);
 	struct text states = { 0 };
 	CLEANUP(free_p) char *open = xfmt("%.0f", open_connections(drain));
 	CLEANUP(free_p) char *active = then_now(drain, "active");
 	CLEANUP(free_p) char *inactive = then_now(drain, "inactive");
+	const bool maintenance = member_is_true(drain, "maintenance") && !options->no_headers;
+	CLEANUP(free_p) char *state = xfmt("%s%s", state_of(drain), maintenance ? " (maintenance)" : "");
 	char age[SPAN_TEXT], limit[SPAN_TEXT], check[SPAN_TEXT];
 	const json_t *left = json_object_get(drain, "limitSecondsLeft");
 
 	list_states(drain, &states);
-	table_row(table, (const char *[]){ name_of(drain), member_text(drain, "virtualServer"), member_text(drain, "realServer"),
+	table_row(table, (const char *[]){ name_of(drain), member_text(drain, "virtualServer"), cell,
 					   seconds_format(json_object_get(drain, "ageSeconds"), age), open, active, inactive,
 					   json_is_number(left) ? seconds_format(left, limit) : "none",
 					   seconds_format(json_object_get(drain, "checkEverySeconds"), check),
-					   state_of(drain), text_str(&states) });
+					   state, text_str(&states) });
 	text_fini(&states);
 }
 
 /* An operator drain, whether the kernel still has the backend or not. */
-static void add_operator_drain(struct table *table, const json_t *by_operator)
+static void add_operator_drain(struct table *table, const json_t *by_operator, const struct screen_options *options)
 {
+	CLEANUP(free_p) char *cell = backend_cell(member_text(by_operator, "backend"), by_operator, options);
 	const char *service = member_text(by_operator, "service");
 	const json_t *left = json_object_get(by_operator, "limitSecondsLeft");
 	const double moved = member_number(by_operator, "udpFlowsMoved"), cut = member_number(by_operator, "sctpAssociationsCut");
@@ -146,12 +154,13 @@ static void add_operator_drain(struct table *table, const json_t *by_operator)
 		text_add(&since, "; moved %.0f UDP flow%s", moved, moved == 1 ? "" : "s");
 	if (cut > 0)
 		text_add(&since, "; cut %.0f SCTP association%s", cut, cut == 1 ? "" : "s");
-	table_row(table, (const char *[]){ member_text(by_operator, "backend"), *service ? service : "all", since.s });
+	table_row(table, (const char *[]){ cell, *service ? service : "all", since.s });
 }
 
 /* Returns how many of its connections the answer does not list. */
-static size_t add_holders(struct table *table, const json_t *drain)
+static size_t add_holders(struct table *table, const json_t *drain, const struct screen_options *options)
 {
+	CLEANUP(free_p) char *cell = backend_cell(member_text(drain, "realServer"), drain, options);
 	const size_t listed = json_array_size(json_object_get(drain, "holders"));
 	const json_t *holder, *n;
 	const char *state;
@@ -165,7 +174,7 @@ static size_t add_holders(struct table *table, const json_t *drain)
 		CLEANUP(free_p) char *client = xfmt("%s%.0f%s", host, member_number(holder, "port"), own ? " (this node)" : "");
 		char left[SPAN_TEXT];
 
-		table_row(table, (const char *[]){ name_of(drain), member_text(drain, "virtualServer"), member_text(drain, "realServer"), client,
+		table_row(table, (const char *[]){ name_of(drain), member_text(drain, "virtualServer"), cell, client,
 						   member_text(holder, "state"),
 						   seconds_format(json_object_get(holder, "forgottenInSeconds"), left) });
 	}
@@ -203,15 +212,15 @@ static bool doubt_matters(const json_t *drain)
 	return *member_text(drain, "livenessUnknown") && (!json_is_true(json_object_get(drain, "byHand")) || kept_long(drain));
 }
 
-static void add_ended(struct table *table, const json_t *outcome)
+static void add_ended(struct table *table, const json_t *outcome, const struct screen_options *options)
 {
+	CLEANUP(free_p) char *cell = backend_cell(member_text(outcome, "realServer"), outcome, options);
 	char ago[SPAN_TEXT], took[SPAN_TEXT];
 	CLEANUP(free_p) char *ended = xfmt("%s ago", seconds_format(json_object_get(outcome, "endedSecondsAgo"), ago));
 	CLEANUP(free_p) char *cut = xfmt("%.0f", member_number(outcome, "connectionsCut"));
 	CLEANUP(free_p) char *notified = xfmt("%.0f", member_number(outcome, "clientsNotified"));
 
-	table_row(table, (const char *[]){ name_of(outcome), member_text(outcome, "virtualServer"),
-					   member_text(outcome, "realServer"), ended,
+	table_row(table, (const char *[]){ name_of(outcome), member_text(outcome, "virtualServer"), cell, ended,
 					   seconds_format(json_object_get(outcome, "tookSeconds"), took),
 					   cut, drain_outcome_text_of(member_text(outcome, "outcome")), notified });
 }
@@ -229,11 +238,11 @@ static void put_table(struct table *table, const char *title, const char *const 
 	table_fini(table);
 }
 
-static void add_server(const char *name, const json_t *progress, struct text *ret)
+static void add_server(const char *name, const json_t *server, struct text *ret)
 {
-	const char *obstacle = member_text(progress, "obstacle");
+	const char *obstacle = member_text(json_object_get(server, "progress"), "obstacle");
 
-	status_add_verdict(ret, name, progress);
+	status_add_verdict(ret, name, server);
 	text_add(ret, "%s%s\n", *obstacle ? ": " : "", obstacle);
 }
 
@@ -245,10 +254,11 @@ static void draw_servers(const json_t *answer, const char *service, const struct
 	size_t i, n = 0;
 
 	json_array_foreach(json_object_get(answer, "drains"), i, item) {
-		const json_t *server = json_object_get(item, "server");
+		json_t *server = json_object_get(item, "server");
+		const char *label = member_text(server, json_object_get(server, "name") ? "name" : "backend");
 
 		if (server && is_listed(item, service) && !only_fails(item))
-			(void)json_object_set(servers, member_text(server, "backend"), json_object_get(server, "progress"));
+			(void)json_object_set(servers, label, server);
 	}
 	text_add(ret, "%s", json_object_size(servers) ? "\n" : "");
 	json_object_foreach(servers, name, item)
@@ -270,7 +280,7 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 	json_array_foreach(json_object_get(answer, "drains"), i, item) {
 		if (!is_listed(item, service))
 			continue;
-		add_drain(&now, item);
+		add_drain(&now, item, options);
 		n_long += kept_long(item);
 		n_silent += is_silent(item);
 		n_kept += count_sessions(item) > 0;
@@ -279,7 +289,9 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 				 member_text(item, "livenessUnknown"));
 	}
 	any = now.cells.n;
-	if (!any && !options->no_headers)
+	if (!any && !options->no_headers && options->server)
+		text_add(ret, "%s is not draining\n", options->server->name);
+	else if (!any && !options->no_headers)
 		text_add(ret, "no backend%s%s is draining\n", service ? " of " : "", service ? service : "");
 	put_table(&now, "", now_spare, options, ret);
 	if (any && !options->no_headers) {
@@ -315,7 +327,7 @@ static void draw_holders(const json_t *answer, const char *service, const struct
 	json_array_foreach(json_object_get(answer, "drains"), i, item) {
 		if (!is_listed(item, service))
 			continue;
-		n_unlisted += add_holders(&holders, item);
+		n_unlisted += add_holders(&holders, item, options);
 		add_states(item, &states);
 		n_unread += !json_object_get(item, "states");
 	}
@@ -344,17 +356,17 @@ static void draw_operator_drains(const json_t *answer, const char *service, cons
 
 	json_array_foreach(json_object_get(answer, "byHand"), i, item)
 		if (applies_to(item, service))
-			add_operator_drain(&operator_drains, item);
+			add_operator_drain(&operator_drains, item, options);
 	put_table(&operator_drains, "\noperator drains, until `sluice undrain`:\n", operator_spare, options, ret);
 }
 
-static void add_failing(struct table *table, const json_t *backend)
+static void add_failing(struct table *table, const json_t *backend, const struct screen_options *options)
 {
+	CLEANUP(free_p) char *cell = backend_cell(member_text(backend, "realServer"), backend, options);
 	CLEANUP(text_fini) struct text state = { 0 };
 
 	add_standing(backend, &state);
-	table_row(table, (const char *[]){ name_of(backend), member_text(backend, "virtualServer"),
-					   member_text(backend, "realServer"), text_str(&state) });
+	table_row(table, (const char *[]){ name_of(backend), member_text(backend, "virtualServer"), cell, text_str(&state) });
 }
 
 static void draw_failing(const json_t *answer, const char *service, const struct screen_options *options, struct text *ret)
@@ -365,7 +377,7 @@ static void draw_failing(const json_t *answer, const char *service, const struct
 
 	json_array_foreach(json_object_get(answer, "failing"), i, item)
 		if (is_of_service(item, service))
-			add_failing(&failing, item);
+			add_failing(&failing, item, options);
 	put_table(&failing, "\nfailing backends:\n", failing_spare, options, ret);
 }
 
@@ -384,7 +396,7 @@ static void draw_ended(const json_t *answer, const char *service, const struct s
 
 	json_array_foreach(json_object_get(answer, "outcomes"), i, item)
 		if (is_of_service(item, service) && (screen_wide(options) || !is_recovery(item)) && n++ < ENDED_SHOWN)
-			add_ended(&ended, item);
+			add_ended(&ended, item, options);
 	put_table(&ended, "\ndrains that ended recently:\n", ended_spare, options, ret);
 	if (n > ENDED_SHOWN)
 		text_add(ret, "... and %zu more: -o json shows them\n", n - ENDED_SHOWN);
@@ -440,18 +452,83 @@ static void filter(json_t *answer, const char *service)
 			(void)json_array_remove(operator_drains, i);
 }
 
-static int run(void *target, const char *const *args, size_t n)
+/* The answer to path with value at its end; NULL: none. owned: json_decref() */
+static json_t *try_get(const struct screen_options *options, const char *path, const char *value)
 {
-	const struct screen_options *options = target;
-	CLEANUP(free_p) char *all = options->holders ? xstrdup(DRAINS_PATH "?" HOLDERS_KEY "=" HOLDERS_TEXT) : /* wide shows only their states */
-				    xstrdup(screen_wide(options) ? DRAINS_PATH "?" HOLDERS_KEY "=1" : DRAINS_PATH);
+	CLEANUP(free_p) char *whole = xfmt("%s%s", path, value);
+	json_t *answer = NULL;
+	struct err err;
+
+	return client_get(options->run_dir, whole, NULL, &answer, &err) < 0 ? NULL : answer;
+}
+
+/* A service address of the same spelling wins. */
+static bool is_server_address(const struct screen_options *options, const char *word)
+{
+	json_auto_t *why = try_get(options, WHY_PATH "?" TO_KEY "=", word), *backend = NULL;
+	const json_t *trace;
+	size_t i;
+
+	json_array_foreach(json_object_get(why, "ways"), i, trace)
+		if (*member_text(trace, "service"))
+			return false;
+	backend = why ? try_get(options, BACKEND_PATH "?" ADDRESS_KEY "=", word) : NULL;
+	return member_is_true(backend, "known");
+}
+
+/* So does a Service of the same name. */
+static bool may_be_server_name(const struct screen_options *options, const char *word)
+{
+	CLEANUP(text_fini) struct text service = { 0 };
+	json_auto_t *answer = NULL;
+
+	if (!server_name_valid(word))
+		return false;
+	if (screen_namespace(options))
+		text_add(&service, "%s/%s", screen_namespace(options), word);
+	else if (names_with_namespace(word, options->run_dir, &service))
+		return false;
+	if (!service_valid(service.s))
+		return true;
+	answer = try_get(options, DRAINS_PATH "?" SERVICE_KEY "=", service.s);
+	return answer && is_unknown(answer, service.s, options->run_dir);
+}
+
+/* Of a server, or else of the Service that word means; NULL: of all. */
+static int show(struct screen_options options, const struct backend *server, const char *word)
+{
+	CLEANUP(text_fini) struct text all = { 0 };
 	CLEANUP(free_p) char *service = NULL, *path = NULL;
-	const int code = screen_service("drains", options->run_dir, screen_namespace(options), n ? args[0] : NULL, &service);
+	const int code = screen_service("drains", options.run_dir, screen_namespace(&options), word, &service);
 
 	if (code)
 		return code;
-	path = screen_path(all, service);
-	return screen_run(&(struct screen){ path, draw, filter, NULL }, options, service);
+	path = server ? backends_path(DRAINS_PATH, server, 1) : screen_path(DRAINS_PATH, service);
+	text_add(&all, "%s", path);
+	if (options.holders || screen_wide(&options)) /* wide shows only their states */
+		text_add(&all, "%c" HOLDERS_KEY "=%s", strchr(path, '?') ? '&' : '?', options.holders ? HOLDERS_TEXT : "1");
+	options.server = server;
+	return screen_run(&(struct screen){ all.s, draw, filter, NULL }, &options, service);
+}
+
+static int run(void *target, const char *const *args, size_t n)
+{
+	const struct screen_options *options = target;
+	const char *word = n ? args[0] : NULL;
+	json_auto_t *servers = word && may_be_server_name(options, word) ? try_get(options, SERVERS_PATH, "") : NULL;
+	const json_t *named = servers_find(servers, word);
+	struct backend server = { .name = word };
+	struct err err;
+	int code;
+
+	if (named && server_to_backend(named, &server, &err) < 0)
+		return say_failed(&err);
+	if (named || (word && backend_parse(word, &server.at) == 0 && is_server_address(options, word)))
+		return show(*options, &server, NULL);
+	code = show(*options, NULL, word);
+	if (code && servers_near_name(servers, word))
+		say("there is no server %s: did you mean %s?", word, servers_near_name(servers, word));
+	return code;
 }
 
 static const struct option_row rows[] = {
@@ -469,7 +546,8 @@ const struct command command_drains = {
 	.text = "Shows the backends that drain, and whether each may be stopped. Each has weight 0 and gets no new\n"
 		"connections. OPEN are the connections that it still has to serve. It is deleted when the kernel's counts,\n"
 		"ACTIVE and INACTIVE, are zero. LIMIT is the time until it is deleted anyway. POLL is the time between two\n"
-		"counts. Below: how the last drains ended. A narrow terminal gets fewer columns; -o wide shows all.",
+		"counts. Below: how the last drains ended. A narrow terminal gets fewer columns; -o wide shows all.\n"
+		"The argument is the name or address of a Service, or else of a server.",
 	.options.rows = rows,
 	.size = sizeof(struct screen_options),
 	.run = run,

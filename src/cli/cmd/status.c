@@ -28,11 +28,12 @@ static const struct table_column columns[] = {
 static const char *const spare[] = { "LIMIT", "SCHED", "AT START", "WEIGHT", "INACTIVE", NULL };
 
 /* The last line counts a real server under the first of these words that its STATE has. Older daemons send the last two. */
-static const char *const counted_states[] = { "draining", "drained", "failing", "ejected", "suspect" };
+static const char *const counted_states[] = { "draining", "drained", "failing", "in maintenance", "ejected", "suspect" };
 
 /* What is being drawn, and the numbers for the last line. */
 struct picture {
 	const json_t *answer;
+	const struct screen_options *options;
 	json_t *drains; /* by drain_key(); owned */
 	size_t vs, refusing, failing, rs;
 	size_t rs_states[ARRAY_SIZE(counted_states)];
@@ -115,6 +116,7 @@ static void add_rs(struct table *table, struct picture *p, const json_t *vs, con
 	bool drains = json_is_true(json_object_get(rs, "draining"));
 	const json_t *drain = drains ? drain_of(p, vs, rs) : NULL, *start = json_object_get(drain, "start");
 	char where[80], weight[24], active[24], inactive[24], then[24] = "", limit[SPAN_TEXT];
+	CLEANUP(free_p) char *backend = backend_cell(endpoint(rs, where), rs, p->options);
 	CLEANUP(text_fini) struct text state = { 0 };
 
 	if (repeats_note(rs, before))
@@ -124,7 +126,8 @@ static void add_rs(struct table *table, struct picture *p, const json_t *vs, con
 	count_rs(p, text_str(&state));
 	if (start)
 		(void)number(then, member_number(start, "active") + member_number(start, "inactive"));
-	table_row(table, (const char *[]){ "  ->", endpoint(rs, where), member_text(rs, "forwarding"), number(weight, member_number(rs, "weight")),
+	table_row(table, (const char *[]){ "  ->", backend, member_text(rs, "forwarding"),
+					   number(weight, member_number(rs, "weight")),
 					   number(active, member_number(rs, "activeConnections")),
 					   number(inactive, member_number(rs, "inactiveConnections")), text_str(&state), NULL, then,
 					   seconds_format(json_object_get(drain, "limitSecondsLeft"), limit) });
@@ -291,7 +294,7 @@ static bool draw(const json_t *answer, const char *service, const struct screen_
 	struct table table = { .columns = columns, .n_columns = screen_wide(options) ? ARRAY_SIZE(columns) : NARROW,
 			       .spills = STATE_COLUMN };
 	bool bare = options->no_headers;
-	struct picture p = { .answer = answer, .drains = index_drains(json_object_get(answer, "drains")) };
+	struct picture p = { .answer = answer, .options = options, .drains = index_drains(json_object_get(answer, "drains")) };
 	const json_t *servers = json_object_get(answer, "virtualServers"), *vs;
 	size_t i, n = json_array_size(servers);
 	CLEANUP(free_p) struct sorted *sorted = xzalloc(sizeof(*sorted) * n);

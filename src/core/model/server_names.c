@@ -99,6 +99,19 @@ const char *server_names_find(const struct server_names *names, const struct ip 
 	return i < names->n && ip_equal(&names->by_address[i].ip, ip) ? names->by_address[i].name : NULL;
 }
 
+const char *server_names_find_twin(const struct server_names *names, const struct ip *ip, struct ip *ret_twin)
+{
+	const char *name = server_names_find(names, ip);
+	const struct named_address *all = NULL;
+	const size_t n = name ? server_names_resolve(names, name, &all) : 0;
+
+	*ret_twin = (struct ip){ 0 };
+	if (n != 2 || all[0].ip.family == all[1].ip.family)
+		return n == 1 ? name : NULL;
+	*ret_twin = all[ip_equal(&all[0].ip, ip)].ip;
+	return name;
+}
+
 size_t server_names_resolve(const struct server_names *names, const char *name, const struct named_address **ret_first)
 {
 	const struct named_address key = { .name = name };

@@ -24,5 +24,8 @@ struct server_names server_names_of(const struct model *model, struct arena *are
 
 /* Of several names, the first in the alphabet. NULL: it has none. */
 const char *server_names_find(const struct server_names *names, const struct ip *ip);
+/* The same, but also NULL if the name is not that of one server, because it has two addresses of a family. ret_twin: the
+ * server's other address, or family 0. Always written. */
+const char *server_names_find_twin(const struct server_names *names, const struct ip *ip, struct ip *ret_twin);
 /* Returns how many addresses have this name. They follow each other from *ret_first on, IPv4 first. */
 size_t server_names_resolve(const struct server_names *names, const char *name, const struct named_address **ret_first);

@@ -35,7 +35,7 @@ static bool may_be_address(const char *words)
 	return words[strcspn(words, ".:")] != '\0';
 }
 
-static void describe(const struct view_vs *vs, bool with_servers, struct text *to)
+static void describe(const struct view_vs *vs, const struct server_names *names, bool with_servers, struct text *to)
 {
 	char text[VS_TEXT];
 
@@ -44,8 +44,11 @@ static void describe(const struct view_vs *vs, bool with_servers, struct text *t
 	for (size_t i = 0; with_servers && i < vs->n_rs; i++)
 		text_add(to, " %s", rs_format(&vs->rs[i].key, text));
 	for (size_t i = 0; i < vs->n_rs; i++) {
+		const char *name = names->n ? server_names_find(names, &vs->rs[i].key.ip) : NULL;
 		struct standing_words words;
 
+		if (name)
+			text_add(to, " %s%s", name, vs->rs[i].standing.maintenance ? " in maintenance" : "");
 		if (vs->rs[i].standing.kind == STANDING_SERVES || !standing_words(&vs->rs[i], &words))
 			continue;
 		text_add(to, " %s %s", words.state, words.label);
@@ -122,7 +125,7 @@ size_t search(const struct view *view, const struct search *ask, const struct vi
 		const struct view_vs *vs = &view->vss[i];
 
 		if (*words) {
-			describe(vs, addresses, &text);
+			describe(vs, &view->names, addresses, &text);
 			if (!has_all(text.s, words))
 				continue;
 		}

@@ -84,6 +84,7 @@ struct view_rs standing_of_drain(const struct view_drain *drain)
 	struct view_rs row = { .key = drain->rs, .draining = true, .check = drain->check, .progress = drain->progress };
 
 	row.standing = (struct standing){ .kind = fails ? STANDING_FAILS : STANDING_DRAINS, .fails_check = fails };
+	row.standing.maintenance = drain->maintenance;
 	if (drain->by_operator)
 		row.standing.kind = over ? STANDING_OPERATOR_DRAINED : STANDING_OPERATOR_DRAINS;
 	row.standing.since_ms = row.standing.kind == STANDING_FAILS ? drain->check->since_ms : drain->age_ms;
@@ -99,6 +100,7 @@ static const struct {
 } kinds[] = {
 	[STANDING_SERVES] = { NULL, NULL, NULL },
 	[STANDING_NOTED] = { NULL, NULL, NULL },
+	[STANDING_MAINTENANCE] = { "maintenance", "in maintenance", NULL },
 	[STANDING_PENDING] = { "pending", NULL, "is not in the kernel yet" },
 	[STANDING_DRAINS] = { "draining", NULL, NULL },
 	[STANDING_OPERATOR_DRAINS] = { "draining by operator", NULL, NULL },
@@ -152,6 +154,8 @@ static void add_cause(const struct view_rs *rs, struct text *ret)
 		text_add(ret, "failed its last %s check: %s", rs->check->kind, rs->check->answer);
 	else if (s->kind == STANDING_SERVES && !passes(rs->check))
 		text_add(ret, "%s", rs->check->answer);
+	if (s->maintenance && s->kind != STANDING_MAINTENANCE)
+		text_add(ret, "%s%s", next(ret), kinds[STANDING_MAINTENANCE].label);
 	if (s->step)
 		text_add(ret, "%shas %d %% of its weight, which still rises", next(ret), s->step * 100 / RAMP_STEPS);
 	else if (rs->note && s->kind != STANDING_ON_TRIAL)
@@ -186,7 +190,7 @@ bool standing_words(const struct view_rs *rs, struct standing_words *ret)
 
 	if (s->kind == STANDING_SERVES && !rs->check)
 		return false;
-	*ret = (struct standing_words){ .label = label_of(rs), .since_ms = s->since_ms, .notable = s->kind > STANDING_NOTED };
+	*ret = (struct standing_words){ .label = label_of(rs), .since_ms = s->since_ms, .notable = s->kind >= STANDING_PENDING };
 	if (check_is_state) {
 		(void)snprintf(ret->state, sizeof(ret->state), "%s %s", rs->check ? rs->check->kind : "check",
 			       rs->check && s->kind == STANDING_SERVES ? rs->check->state : "failing");

@@ -9,6 +9,7 @@
 #include "core/drain/flow.h"
 #include "core/drain/operator_drain.h"
 #include "core/health/verdicts.h"
+#include "core/model/server_names.h"
 #include "core/problem/problems.h"
 
 #define UNCLAIMED_SHOWN 20
@@ -40,6 +41,7 @@ struct view_check {
 enum standing_kind {
 	STANDING_SERVES,
 	STANDING_NOTED, /* view_rs.note */
+	STANDING_MAINTENANCE, /* and it does not drain */
 	STANDING_PENDING, /* from here on, it does not work or is on its way out */
 	STANDING_DRAINS,
 	STANDING_OPERATOR_DRAINS,
@@ -56,6 +58,7 @@ struct standing {
 	enum standing_kind kind : 8;
 	enum ejection fault : 8; /* even if it stays in service */
 	bool fails_check;
+	bool maintenance; /* it has a name, and the files give it weight 0 or call it not ready */
 	uint8_t step;     /* of a slow start; 0: none */
 	int64_t since_ms; /* for how long it has had this kind; < 0: unknown */
 };
@@ -83,9 +86,17 @@ struct view_vs {
 	size_t n_rs;
 	unsigned weight_factor; /* a slow start multiplies all weights by it; 0: none */
 };
+/* Where a server is still in service. */
+struct view_use {
+	const char *service; /* the first in the alphabet; NULL: none is known */
+	struct rs_key rs;    /* its first real server there */
+	bool more_services;
+};
 struct view_server {
 	struct rs_key at; /* port 0: all ports */
 	struct drain_progress progress;
+	const char *name; /* NULL: none. With a name, progress and use cover all its addresses */
+	struct view_use use;
 };
 struct view_drain {
 	struct vs_key vs;
@@ -109,6 +120,8 @@ struct view_drain {
 	struct drain_progress progress;
 	/* Its server in all Services: its address, or the port that an operator has drained. Only for drains and STATUS_SERVERS */
 	const struct view_server *server;
+	const char *name; /* of its server; NULL: none */
+	bool maintenance; /* as in struct standing */
 };
 struct view_outcome {
 	struct vs_key vs;
@@ -119,6 +132,7 @@ struct view_outcome {
 	uint32_t cut; /* connections that were cut */
 	uint32_t notified; /* clients that were told so */
 	bool by_checks;    /* as in struct drain */
+	const char *name;  /* of its server; NULL: none */
 };
 struct view_operator_drain {
 	struct rs_key at;      /* port 0: all ports */
@@ -127,6 +141,7 @@ struct view_operator_drain {
 	bool limited;          /* the operator set a limit, so limit_left_ms is valid; otherwise the Service's or the node's limit applies */
 	int64_t limit_left_ms; /* < 0: no limit */
 	struct lost_flows lost;
+	const char *name;      /* of its server; NULL: none */
 };
 /* A virtual server that a backend serves, and the others that would serve it without that one. */
 struct view_remaining {
@@ -142,7 +157,7 @@ struct view_protocols {
 /* One backend. `sluice drain --wait` follows it. */
 struct view_backend {
 	bool ready;            /* sources and kernel were read and the first pass is done, so the other members are reliable */
-	bool known;            /* it is or was a real server, or an operator drained it */
+	bool known;            /* it is or was a real server, is in maintenance, or an operator drained it */
 	bool by_operator;      /* an operator drained all of it */
 	bool quiet, drained;   /* backend_state_reached(). The counts below only explain that verdict */
 	size_t in_service;     /* virtual servers that send it new connections, or are about to */
@@ -225,6 +240,7 @@ struct view {
 	struct arena *arena; /* holds all of it */
 	struct view_source source;
 	struct view_sync sync;
+	struct server_names names;
 	bool synced, partial;
 	bool totals_frozen;  /* as in struct ipvs_totals */
 	bool vrrp;           /* --bind-mode=vrrp */
@@ -276,6 +292,7 @@ struct status_query {
 struct drains_query {
 	const char *service; /* only of this Service; NULL: of all */
 	size_t holders;      /* connections to list for each drain; 0: do not ask conntrack */
+	const struct backend *backend; /* only its drains and outcomes; NULL: all */
 };
 /* The clients of one drain. */
 struct holders_query {

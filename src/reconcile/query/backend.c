@@ -103,6 +103,7 @@ struct view_backend reconcile_backend(const struct reconcile *r, const struct ba
 
 	add_operator_drains(r, &query->backend, &view);
 	add_verdict(r, &query->backend, &view);
+	view.known = view.known || maintenance_count(r, &query->backend);
 	view.on_backups = arena_strdup(arena, view.on_backups);
 	if (view.by_operator)
 		other_family_view(r, &query->backend, arena, &view);

@@ -1,9 +1,12 @@
 /* What the kernel does with some backends, found in one look at all virtual servers. */
 #include "reconcile/pass.h"
 
+#include <string.h>
+
 struct backend_states {
 	struct backend_state *v;
 	size_t n;
+	struct view_use *used_by; /* one for each; NULL: not needed */
 	const char *service; /* only in this Service; NULL: in all */
 	bool hints[256]; /* by the last byte of an address: is one of them asked for? */
 };
@@ -60,6 +63,43 @@ static struct backend_state state_of_seen(const struct seen_vs *vs, const struct
 	};
 }
 
+static void use_add(struct view_use *sum, struct view_use part)
+{
+	int order;
+
+	if (!part.service)
+		return;
+	if (!sum->service)
+		*sum = part;
+	order = strcmp(part.service, sum->service);
+	sum->more_services |= part.more_services || order != 0;
+	if (order < 0 || (order == 0 && rs_cmp(&part.rs, &sum->rs) < 0)) {
+		sum->service = part.service;
+		sum->rs = part.rs;
+	}
+}
+
+static void add_part(const struct backend_states *uses, struct backend_state *sum, const struct backend_state *part,
+		     struct view_use where)
+{
+	backend_state_add(sum, part);
+	if (uses->used_by && backend_state_progress(part).hold == HOLD_IN_SERVICE)
+		use_add(&uses->used_by[sum - uses->v], where);
+}
+
+/* Only the audit counts the connections of a real server that does not drain. read: of vs; filled at the first call. */
+static void recount(const struct reconcile *r, const struct seen_vs *vs, const struct seen_rs *rs, struct kernel_rss *read,
+		    uint32_t *open)
+{
+	if (rs->drain->on || r->observed.vss.n > COUNTED_NOW)
+		return;
+	if (!read->rows.n && r->kernel->v->list_rs(r->kernel, &vs->key, read, NULL) < 0)
+		return;
+	for (size_t i = 0; i < read->rows.n; i++)
+		if (rs_equal(&read->rows.v[i].key, &rs->key))
+			*open = read->rows.v[i].active + (vs->key.proto == PROTO_UDP ? read->rows.v[i].inactive : 0);
+}
+
 static void look_at(const struct reconcile *r, const struct seen_vs *vs, const struct backend_states *uses)
 {
 	const char *service = vs->service;
@@ -67,18 +107,22 @@ static void look_at(const struct reconcile *r, const struct seen_vs *vs, const s
 	const struct weights weights = weights_of(&r->overrides, service, w);
 	const size_t n_wanted = w && service_is_asked(uses->service, service) ? w->n_rs : 0;
 	const size_t n_seen = service_is_asked(uses->service, vs->service) ? vs->n_rs : 0;
+	struct kernel_rss read = { 0 };
 	struct backend_state *use, part;
 
 	for (size_t i = 0; i < n_wanted; i++)
 		for (use = next_use(uses, &w->rs[i].key, NULL); use; use = next_use(uses, &w->rs[i].key, use)) {
 			part = state_of_wanted(vs, weight_wanted(&weights, &w->rs[i]));
-			backend_state_add(use, &part);
+			add_part(uses, use, &part, (struct view_use){ .service = service, .rs = w->rs[i].key });
 		}
 	for (size_t i = 0; i < n_seen; i++)
 		for (use = next_use(uses, &vs->rs[i].key, NULL); use; use = next_use(uses, &vs->rs[i].key, use)) {
 			part = state_of_seen(vs, &vs->rs[i]);
-			backend_state_add(use, &part);
+			if (uses->used_by)
+				recount(r, vs, &vs->rs[i], &read, &part.progress.open);
+			add_part(uses, use, &part, (struct view_use){ .service = service, .rs = vs->rs[i].key });
 		}
+	kernel_rss_fini(&read);
 }
 
 struct backend_state backend_state_in(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend)
@@ -95,10 +139,10 @@ struct backend_state backend_state_in(const struct reconcile *r, const struct se
 	return state;
 }
 
-void reconcile_backend_states(const struct reconcile *r, struct backend_state *ret, size_t n)
+static void find_states(const struct reconcile *r, struct backend_state *ret, struct view_use *ret_used_by, size_t n)
 {
 	const bool ready = reconcile_ready(r);
-	struct backend_states uses = { .v = ret, .n = n };
+	struct backend_states uses = { .v = ret, .n = n, .used_by = ret_used_by };
 	struct seen_vs *vs;
 
 	for (size_t i = 0; i < n; i++) {
@@ -110,6 +154,11 @@ void reconcile_backend_states(const struct reconcile *r, struct backend_state *r
 	if (ready)
 		MAP_EACH(&r->observed.vss, vs)
 			look_at(r, vs, &uses);
+}
+
+void reconcile_backend_states(const struct reconcile *r, struct backend_state *ret, size_t n)
+{
+	find_states(r, ret, NULL, n);
 }
 
 static int by_address_and_port(const void *a, const void *b)
@@ -124,24 +173,57 @@ static struct backend_state server_of(const struct reconcile *r, const struct vi
 	return (struct backend_state){ .at = { .ip = drain->rs.ip, .port = by_operator ? by_operator->backend.at.port : 0 } };
 }
 
+/* The servers of all drains, with both their addresses: sorted, and each once. Returns their number. */
+static size_t list_servers(const struct reconcile *r, const struct view *view, struct backend_state *ret)
+{
+	size_t all = 0, n = 0;
+
+	for (size_t i = 0; i < view->n_drains; i++) {
+		struct backend_state server = server_of(r, &view->drains[i]);
+
+		ret[all++] = server;
+		if (server_names_find_twin(&view->names, &view->drains[i].rs.ip, &server.at.ip) && server.at.ip.family)
+			ret[all++] = server;
+	}
+	sort_rows(ret, all, sizeof(*ret), by_address_and_port);
+	for (size_t i = 0; i < all; i++)
+		if (!n || by_address_and_port(&ret[n - 1], &ret[i]) != 0)
+			ret[n++] = ret[i];
+	return n;
+}
+
+static struct view_server whole_server(const struct view *view, const struct backend_states *all, size_t i)
+{
+	struct backend_state sum = all->v[i], key = sum;
+	struct view_server server = { .at = sum.at, .use = all->used_by[i] };
+	const struct backend_state *twin;
+
+	server.name = server_names_find_twin(&view->names, &sum.at.ip, &key.at.ip);
+	twin = key.at.ip.family ? bsearch(&key, all->v, all->n, sizeof(key), by_address_and_port) : NULL;
+	if (twin) {
+		backend_state_add(&sum, twin);
+		use_add(&server.use, all->used_by[twin - all->v]);
+	}
+	server.progress = backend_state_progress(&sum);
+	server.use.service = arena_strdup(view->arena, server.use.service);
+	return server;
+}
+
 void servers_view(const struct reconcile *r, struct view *view)
 {
-	CLEANUP(free_p) struct backend_state *states = xreallocarray(NULL, view->n_drains + 1, sizeof(*states));
+	const size_t most = view->names.n ? 2 * view->n_drains : view->n_drains;
+	CLEANUP(free_p) struct backend_state *states = xreallocarray(NULL, most + 1, sizeof(*states));
+	const size_t n = list_servers(r, view, states);
+	CLEANUP(free_p) struct view_use *used_by = xzalloc(n * sizeof(*used_by));
+	const struct backend_states all = { .v = states, .n = n, .used_by = used_by };
 	struct view_server *servers;
-	size_t n = 0;
 
-	for (size_t i = 0; i < view->n_drains; i++)
-		states[i] = server_of(r, &view->drains[i]);
-	sort_rows(states, view->n_drains, sizeof(*states), by_address_and_port);
-	for (size_t i = 0; i < view->n_drains; i++)
-		if (!n || by_address_and_port(&states[n - 1], &states[i]) != 0)
-			states[n++] = states[i];
 	if (!n)
 		return;
-	reconcile_backend_states(r, states, n);
+	find_states(r, states, used_by, n);
 	servers = arena_alloc(view->arena, n * sizeof(*servers));
 	for (size_t i = 0; i < n; i++)
-		servers[i] = (struct view_server){ states[i].at, backend_state_progress(&states[i]) };
+		servers[i] = whole_server(view, &all, i);
 	for (size_t i = 0; i < view->n_drains; i++) {
 		const struct backend_state key = server_of(r, &view->drains[i]);
 

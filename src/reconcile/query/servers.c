@@ -181,25 +181,15 @@ static void search_service(void *ctx, const char *service, const struct compiled
 	}
 }
 
-static void find_twin(struct twin_search *s)
-{
-	const struct named_address *both;
-
-	s->name = server_names_find(&s->names, &s->backend->at.ip);
-	if (!s->name || server_names_resolve(&s->names, s->name, &both) != 2 || both[0].ip.family == both[1].ip.family)
-		return;
-	s->twin = *s->backend;
-	s->twin.at.ip = both[s->backend->at.ip.family == AF_INET].ip;
-}
-
 void other_family_view(const struct reconcile *r, const struct backend *backend, struct arena *arena, struct view_backend *ret)
 {
-	struct twin_search s = { .r = r, .backend = backend };
+	struct twin_search s = { .r = r, .backend = backend, .twin = *backend };
 
 	if (backend->twin.family)
 		return;
 	s.names = pass_server_names(r, arena);
-	find_twin(&s);
+	s.name = server_names_find(&s.names, &backend->at.ip);
+	(void)server_names_find_twin(&s.names, &backend->at.ip, &s.twin.at.ip);
 	wanted_each_service(r->wanted, search_service, &s);
 	ret->other_family.service = arena_strdup(arena, s.found);
 	if (s.twin.at.ip.family)

@@ -34,16 +34,32 @@ static bool has_causes(const struct reconcile *r, const struct seen_vs *vs, cons
 	       vs->unanswered || vs->retry.tries || vs->lacks_sched;
 }
 
+/* The row of a server in maintenance that the kernel lacks. */
+static struct view_rs maintenance_row(const struct reconcile *r, const char *service, const struct rs_key *key)
+{
+	struct view_rs row = { .key = *key, .standing = { .kind = STANDING_MAINTENANCE, .maintenance = true, .since_ms = -1 } };
+
+	if (operator_drains_find(&r->overrides.drains, service, key))
+		row.standing.kind = STANDING_OPERATOR_DRAINED;
+	return row;
+}
+
 /* The kernel lacks some wanted backends, such as UDP ones that are out of service. They get a row too. w NULL: no causes. */
 static void add_rows(const struct reconcile *r, const struct seen_vs *vs, const struct wanted_vs *w, const char *service,
 		     struct view *view, struct view_vs *out)
 {
 	const struct weights weights = weights_of(&r->overrides, service, w);
+	const struct maintenance maintenance = maintenance_of(r, &view->names, &vs->key, view->arena);
 	const struct mono now = pass_now(r);
 
-	out->rs = arena_alloc(view->arena, (vs->n_rs + (w ? w->n_rs : 0)) * sizeof(*out->rs));
-	for (size_t i = 0; i < vs->n_rs; i++)
+	out->rs = arena_alloc(view->arena, (vs->n_rs + (w ? w->n_rs : 0) + maintenance.n) * sizeof(*out->rs));
+	for (size_t i = 0; i < vs->n_rs; i++) {
 		out->rs[out->n_rs++] = standing_row(&weights, vs, &vs->rs[i], w ? wanted_vs_find(w, &vs->rs[i].key) : NULL, now);
+		out->rs[i].standing.maintenance = maintenance_has(maintenance, &vs->rs[i].key);
+	}
+	for (size_t i = 0; i < maintenance.n; i++)
+		if (!seen_rs_find(vs, &maintenance.v[i]))
+			out->rs[out->n_rs++] = maintenance_row(r, service, &maintenance.v[i]);
 	for (size_t i = 0; w && i < w->n_rs; i++)
 		if (!seen_rs_find(vs, &w->rs[i].key))
 			out->rs[out->n_rs++] = standing_row(&weights, vs, NULL, &w->rs[i], now);
@@ -258,13 +274,29 @@ static struct view *view_new(const struct reconcile *r)
 	return view;
 }
 
-static void add_drains(const struct reconcile *r, struct view *view, const char *service)
+static void name_drains(const struct reconcile *r, struct view *view)
 {
-	const struct drain_filter filter = { .service = service };
+	struct maintenance maintenance = { 0 };
 
+	for (size_t i = 0; i < view->n_drains; i++) {
+		struct view_drain *drain = &view->drains[i];
+
+		if (!i || vs_cmp(&view->drains[i - 1].vs, &drain->vs) != 0)
+			maintenance = maintenance_of(r, &view->names, &drain->vs, view->arena);
+		drain->maintenance = maintenance_has(maintenance, &drain->rs);
+		drain->name = server_names_find(&view->names, &drain->rs.ip);
+	}
+	for (size_t i = 0; i < view->n_outcomes; i++)
+		view->outcomes[i].name = server_names_find(&view->names, &view->outcomes[i].rs.ip);
+}
+
+static void add_drains(const struct reconcile *r, struct view *view, struct drain_filter filter)
+{
 	view->drains = drain_rows(r, filter, view->arena, &view->n_drains);
 	view->outcomes = outcome_rows(r, filter, view->arena, &view->n_outcomes);
 	memcpy(view->outcome_counts, r->ended.outcomes, sizeof(view->outcome_counts));
+	if (view->names.n)
+		name_drains(r, view);
 	operator_view(r, view);
 }
 
@@ -284,9 +316,11 @@ struct view *reconcile_status(const struct reconcile *r, const struct status_que
 {
 	struct view *view = view_new(r);
 
+	if (query->scope != STATUS_PROBLEMS)
+		view->names = pass_server_names(r, view->arena);
 	switch (query->scope) {
 	case STATUS_WHOLE:
-		add_drains(r, view, query->service);
+		add_drains(r, view, (struct drain_filter){ .service = query->service });
 		add_vss(r, view, query->service, LISTED_ALL);
 		add_addresses(r, view, !query->service, pass_now(r));
 		add_problems(r, view, query->service);
@@ -295,7 +329,7 @@ struct view *reconcile_status(const struct reconcile *r, const struct status_que
 		add_problems(r, view, query->service);
 		break;
 	case STATUS_SERVERS:
-		add_drains(r, view, query->service);
+		add_drains(r, view, (struct drain_filter){ .service = query->service });
 		servers_view(r, view);
 		add_problems(r, view, query->service);
 		break;
@@ -310,7 +344,8 @@ struct view *reconcile_drains(const struct reconcile *r, const struct drains_que
 {
 	struct view *view = view_new(r);
 
-	add_drains(r, view, query->service);
+	view->names = pass_server_names(r, view->arena);
+	add_drains(r, view, (struct drain_filter){ query->service, query->backend });
 	servers_view(r, view);
 	holders_add(r, view->drains, view->n_drains, query->holders, view->arena);
 	add_vss(r, view, query->service, LISTED_FAILING);

@@ -28,7 +28,7 @@ static struct view full(void)
 					 59650, 250, -1, NULL, "settle",
 					 false, .progress = { .hold = HOLD_OPEN, .open = 1 } };
 	outcomes[0] = (struct view_outcome){ vs_of("10.96.0.10:80/tcp"), rs_of("10.1.0.7:8080"), "default/web", "limit",
-					     4000, 131250, 7, 6, false };
+					     4000, 131250, 7, 6, false, NULL };
 	problems[0] = (struct view_problem){ .object = "default/copy", .kind = PROBLEM_CONFLICT, .text = "10.96.0.10:80/tcp belongs to default/web" };
 	addresses[0] = (struct view_address){ ip_of("10.96.0.10"), true, true, -1 };
 	addresses[1] = (struct view_address){ ip_of("fd00::10"), true, false, 4500 };
@@ -118,7 +118,7 @@ static void drains_have_their_promised_form(void **state)
 	struct view view = full();
 
 	view.n_drains = 0;
-	view.operator_drains = &(struct view_operator_drain){ rs_of("10.1.0.9:80"), "default/web", 1500, true, -1, { 0 } };
+	view.operator_drains = &(struct view_operator_drain){ rs_of("10.1.0.9:80"), "default/web", 1500, true, -1, { 0 }, NULL };
 	view.n_operator_drains = 1;
 	view.outcome_counts[OUTCOME_LIMIT] = 9;
 	expect_page(drains_text, &view,

@@ -1,0 +1,79 @@
+/* Finds the named servers that the files list with weight 0 or as not ready. No virtual server wants them, so only the model
+ * knows them once their drains have ended. */
+#include "reconcile/pass.h"
+
+#include <string.h>
+
+struct maintenance_search {
+	const struct server_names *names;
+	const struct wanted_vs *w;
+	VEC(struct rs_key) found;
+};
+
+static void search_port(struct maintenance_search *s, const struct slice *slice, uint16_t port)
+{
+	for (size_t i = 0; i < slice->n_endpoints; i++) {
+		const struct rs_key key = { .ip = slice->endpoints[i].ip, .port = port };
+
+		if (!slice->endpoints[i].ready && server_names_find(s->names, &key.ip) && !wanted_vs_find(s->w, &key))
+			*vec_push(&s->found) = key;
+	}
+}
+
+static void search_slice(void *ctx, const struct slice *slice)
+{
+	struct maintenance_search *s = ctx;
+
+	for (size_t i = 0; slice->family == s->w->key.ip.family && i < slice->n_ports; i++)
+		if (slice->ports[i].proto == s->w->key.proto && strcmp(slice->ports[i].name, s->w->port_name) == 0)
+			search_port(s, slice, slice->ports[i].port);
+}
+
+static int by_key(const void *a, const void *b)
+{
+	return rs_cmp(a, b);
+}
+
+struct maintenance maintenance_of(const struct reconcile *r, const struct server_names *names, const struct vs_key *vs,
+				  struct arena *arena)
+{
+	const char *service = NULL;
+	struct maintenance_search s = { .names = names, .w = names->n ? wanted_find(r->wanted, vs, &service) : NULL };
+	struct maintenance list = { 0 };
+
+	if (s.w)
+		model_each_slice(r->model, service, search_slice, &s);
+	if (!s.found.v)
+		return list;
+	sort_rows(s.found.v, s.found.n, sizeof(*s.found.v), by_key);
+	list.v = arena_alloc(arena, s.found.n * sizeof(*list.v));
+	for (size_t i = 0; i < s.found.n; i++)
+		if (!i || !rs_equal(&s.found.v[i - 1], &s.found.v[i]))
+			list.v[list.n++] = s.found.v[i];
+	free(s.found.v);
+	return list;
+}
+
+bool maintenance_has(struct maintenance list, const struct rs_key *rs)
+{
+	return list.n && bsearch(rs, list.v, list.n, sizeof(*rs), by_key);
+}
+
+size_t maintenance_count(const struct reconcile *r, const struct backend *backend)
+{
+	struct arena *arena = arena_new();
+	const struct server_names names = pass_server_names(r, arena);
+	const struct seen_vs *vs;
+	size_t n = 0;
+
+	if (names.n) {
+		MAP_EACH(&r->observed.vss, vs) {
+			const struct maintenance list = maintenance_of(r, &names, &vs->key, arena);
+
+			for (size_t i = 0; i < list.n; i++)
+				n += backend_is(backend, vs->service, &list.v[i]);
+		}
+	}
+	arena_free(arena);
+	return n;
+}
