@@ -17,6 +17,9 @@ The scripts also complete the names and addresses of Services and backends. They
 which reads the journal in _/run/sluice_ and the kernel's table. Names of Services need root. Only the first 50,000 real
 servers are read, because the kernel takes quadratic time to list them.
 
+Names of servers come from the daemon, and are left out if it does not answer in about a second. After *sluice roll*, the scripts
+offer a Service, then its servers, and no names after *--*.
+
 # SEE ALSO
 
 *sluice*(8)

@@ -1,22 +1,28 @@
-/* Reads Services and their addresses from the journal, and backends from /proc/net/ip_vs: a shell must not wait for a busy daemon. */
+/* Reads Services and their addresses from the journal, and backends from /proc/net/ip_vs: a shell must not wait for a busy
+ * daemon. Only the daemon knows the names of servers, so they are left out if it does not answer within a second. */
 #include "cli/names.h"
 
+#include "cli/client.h"
 #include "kernel/ipvs/proc.h"
+#include "serve/status_json.h"
 #include "store/journal.h"
 
+#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define IPVS_FILE "/proc/net/ip_vs"
 #define BACKENDS_MAX 50000 /* for each page of that file, the kernel walks its table from the start */
+#define PATIENCE_MS 500    /* client_get() notices its end up to a second later */
 
-enum { SERVICES = 1, ADDRESSES = 2, BACKENDS = 4 };
+enum { SERVICES = 1, ADDRESSES = 2, BACKENDS = 4, SERVERS = 8 };
 static const struct {
 	const char *command;
 	unsigned takes;
 } commands_with_names[] = {
-	{ "status", SERVICES | ADDRESSES }, { "drains", SERVICES | ADDRESSES }, { "history", SERVICES | ADDRESSES }, { "traffic", SERVICES | ADDRESSES }, { "why", SERVICES | ADDRESSES },
-	{ "drain", BACKENDS }, { "undrain", BACKENDS }, { "wait", BACKENDS },
+	{ "status", SERVICES | ADDRESSES }, { "drains", SERVICES | ADDRESSES | SERVERS }, { "history", SERVICES | ADDRESSES },
+	{ "traffic", SERVICES | ADDRESSES }, { "why", SERVICES | ADDRESSES }, { "roll", SERVICES },
+	{ "drain", BACKENDS | SERVERS }, { "undrain", BACKENDS | SERVERS }, { "wait", BACKENDS | SERVERS },
 	{ NAMES_SERVICE, SERVICES },
 };
 
@@ -57,9 +63,45 @@ static void add_backends(struct names *names)
 		(void)fclose(file);
 }
 
+static struct mono give_up_at;
+
+static bool is_late(void)
+{
+	return mono_reached(give_up_at, mono_now());
+}
+
+/* A server without a name is offered by its address. */
+static void add_servers(struct names *names, const char *run_dir, const char *path)
+{
+	json_auto_t *answer = NULL;
+	const char *name;
+	json_t *server;
+	struct err err;
+	size_t i;
+
+	give_up_at = mono_after(mono_now(), PATIENCE_MS);
+	if (client_get(run_dir, path, is_late, &answer, &err) < 0)
+		return;
+	json_array_foreach(json_object_get(answer, "servers"), i, server)
+		if (json_unpack(server, "{s:s}", "name", &name) == 0 || json_unpack(server, "{s:[s]}", "addresses", &name) == 0)
+			add(names, name);
+}
+
 static int name_cmp(const void *a, const void *b)
 {
 	return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+static void put_and_free(struct names *names, struct text *ret)
+{
+	if (names->list.n)
+		qsort(names->list.v, names->list.n, sizeof(*names->list.v), name_cmp);
+	for (size_t i = 0; i < names->list.n; i++)
+		if (!i || strcmp(names->list.v[i], names->list.v[i - 1]) != 0)
+			text_add(ret, "%s\n", names->list.v[i]);
+	for (size_t i = 0; i < names->list.n; i++)
+		free(names->list.v[i]);
+	free(names->list.v);
 }
 
 void names_offer(const char *command, const char *prefix, const char *run_dir, struct text *ret)
@@ -75,14 +117,24 @@ void names_offer(const char *command, const char *prefix, const char *run_dir, s
 	journal_close(journal);
 	if (names.takes & BACKENDS)
 		add_backends(&names);
-	if (names.list.n)
-		qsort(names.list.v, names.list.n, sizeof(*names.list.v), name_cmp);
-	for (size_t i = 0; i < names.list.n; i++)
-		if (!i || strcmp(names.list.v[i], names.list.v[i - 1]) != 0)
-			text_add(ret, "%s\n", names.list.v[i]);
-	for (size_t i = 0; i < names.list.n; i++)
-		free(names.list.v[i]);
-	free(names.list.v);
+	if (names.takes & SERVERS)
+		add_servers(&names, run_dir, SERVERS_PATH);
+	put_and_free(&names, ret);
+}
+
+void names_offer_servers(const char *service, const char *prefix, const char *run_dir, struct text *ret)
+{
+	CLEANUP(text_fini) struct text whole = { 0 };
+	CLEANUP(free_p) char *path = NULL;
+	struct names names = { .prefix = prefix };
+
+	if (!strchr(service, '/') && names_with_namespace(service, run_dir, &whole) <= 1)
+		service = text_str(&whole);
+	if (!service_valid(service))
+		return;
+	path = xfmt(SERVERS_PATH "?" SERVICE_KEY "=%s", service);
+	add_servers(&names, run_dir, path);
+	put_and_free(&names, ret);
 }
 
 size_t names_with_namespace(const char *name, const char *run_dir, struct text *ret)

@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#define RUN_DIR "/run/sluice"
+
 static bool is_single(const struct option_row *row)
 {
 	return !row->name[1]; /* -v */
@@ -88,6 +90,8 @@ static void bash(struct text *ret)
 		      "\tif [ \"$prev\" = = ]; then prev=${COMP_WORDS[COMP_CWORD-2]}; fi\n"
 		      "\tif [ \"$cur\" = = ]; then cur=; fi\n"
 		      "\tCOMPREPLY=()\n"
+		      "\tlocal line=${COMP_LINE:0:COMP_POINT}\n"
+		      "\tcase ${COMP_WORDS[1]}:$line in roll:*' -- '*) compopt -o default 2>/dev/null; return 0 ;; esac\n"
 		      "\tif [ \"$COMP_CWORD\" = 1 ]; then COMPREPLY=($(compgen -W '");
 	add_names(ret);
 	text_add(ret, "help' -- \"$cur\")); return; fi\n\tcase \"${COMP_WORDS[1]} $prev\" in\n");
@@ -102,8 +106,9 @@ static void bash(struct text *ret)
 	text_add(ret, "' ;;\n\tesac\n\tCOMPREPLY=($(compgen -W \"$words\" -- \"$cur\"))\n"
 		      "\tcase $cur in -*) return ;; esac\n"
 		      "\t# bash takes a colon for the end of a word\n"
-		      "\tlocal word=${COMP_LINE:0:COMP_POINT} name; word=${word##* }\n"
-		      "\tfor name in $(sluice completion names \"${COMP_WORDS[1]}\" \"$word\" 2>/dev/null); do\n"
+		      "\tlocal word=${line##* } name\n"
+		      "\tfor name in $(sluice completion names \"${COMP_WORDS[1]}\" \"$word\" \"${line%% *}\" "
+		      "2>/dev/null); do\n"
 		      "\t\tCOMPREPLY+=(\"${name#\"${word%%\"${word##*:}\"}\"}\")\n"
 		      "\tdone\n}\ncomplete -F _sluice sluice\n");
 }
@@ -153,7 +158,8 @@ static void zsh_options(const struct command *command, struct text *ret)
 	text_add(ret, "\t%s) _arguments '(- *)'{-h,--help}'[help]'", command->name);
 	if (*words_of(command))
 		text_add(ret, " '1:what:(%s)'", words_of(command));
-	text_add(ret, " '*:name:{compadd -- ${(f)\"$(sluice completion names %s 2>/dev/null)\"}}'", command->name);
+	text_add(ret, " '*:name:{compadd -- ${(f)\"$(sluice completion names %s \"$PREFIX\" \"$typed\" 2>/dev/null)\"}}'",
+		 command->name);
 	OPTIONS_EACH(&command->options, row)
 		zsh_option(row, ret);
 	text_add(ret, " ;;\n");
@@ -173,6 +179,8 @@ static void zsh(struct text *ret)
 	text_add(ret, "\t\t'help:more about a command'\n\t)\n"
 		      "\tif (( CURRENT == 2 )); then _describe command commands; return; fi\n"
 		      "\tshift words\n\t(( CURRENT-- ))\n"
+		      "\tlocal typed=\"${words[1,CURRENT-1]} \"\n"
+		      "\tif [[ $typed = roll*' -- '* ]]; then _files; return; fi\n"
 		      "\tcase $words[1] in\n");
 	for (const struct command *const *c = commands; *c; c++)
 		zsh_options(*c, ret);
@@ -219,12 +227,44 @@ static void fish_command(const struct command *command, struct text *ret)
 static void fish(struct text *ret)
 {
 	text_add(ret, "# fish completion of sluice; made by `sluice completion fish`\ncomplete -c sluice -f\n"
-		      "complete -c sluice -n 'not __fish_use_subcommand' -a '(sluice completion names (commandline -opc)[2] (commandline -ct) 2>/dev/null)'\n");
+		      "complete -c sluice -n 'not __fish_use_subcommand' -a '(sluice completion names (commandline -opc)[2] "
+		      "(commandline -ct) (commandline -opc | string join \" \") 2>/dev/null)'\n");
 	for (const struct command *const *c = commands; *c; c++)
 		fish_command(*c, ret);
 }
 
 /* ---- */
+
+static bool takes_value(const struct command *command, const char *word)
+{
+	OPTIONS_EACH(&command->options, row)
+		if (word[1] == '-' ? strcmp(word + 2, row->name) == 0 : word[1] && word[1] == row->letter && !word[2])
+			return row->value;
+	return false;
+}
+
+/* First a Service, then its servers. typed: the command line before the word to complete. */
+static void offer_for_roll(const char *prefix, const char *typed, struct text *ret)
+{
+	CLEANUP(free_p) char *line = xstrdup(typed);
+	const char *service = NULL;
+	char *rest, *word = strtok_r(line, " \t", &rest);
+
+	while (word && strcmp(word, command_roll.name) != 0)
+		word = strtok_r(NULL, " \t", &rest);
+	while ((word = strtok_r(NULL, " \t", &rest))) {
+		if (strcmp(word, "--") == 0)
+			return;
+		if (*word == '-' && takes_value(&command_roll, word))
+			(void)strtok_r(NULL, " \t", &rest);
+		else if (*word != '-' && !service)
+			service = word;
+	}
+	if (service)
+		names_offer_servers(service, prefix, RUN_DIR, ret);
+	else
+		names_offer(command_roll.name, prefix, RUN_DIR, ret);
+}
 
 static int run(void *target, const char *const *args, size_t n)
 {
@@ -236,7 +276,10 @@ static int run(void *target, const char *const *args, size_t n)
 
 	(void)target;
 	if (n && strcmp(args[0], "names") == 0) { /* for these scripts */
-		names_offer(n > 1 ? args[1] : "", n > 2 ? args[2] : "", "/run/sluice", &text);
+		if (n > 3 && strcmp(args[1], command_roll.name) == 0)
+			offer_for_roll(args[2], args[3], &text);
+		else
+			names_offer(n > 1 ? args[1] : "", n > 2 ? args[2] : "", RUN_DIR, &text);
 		return put_text(&text);
 	}
 	for (size_t i = 0; n == 1 && i < ARRAY_SIZE(shells); i++)
@@ -250,7 +293,7 @@ static int run(void *target, const char *const *args, size_t n)
 const struct command command_completion = {
 	.name = "completion",
 	.args = "bash|zsh|fish",
-	.max_args = 3,
+	.max_args = 4,
 	.brief = "print a completion script for your shell",
 	.text = "Prints a script for the shell. After `make install`, shells load it by themselves; to try it in bash: "
 		"`source <(sluice completion bash)`",

@@ -5,6 +5,8 @@
 #include "store/journal.h"
 
 #include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 
 static void put(struct journal *journal, enum journal_kind kind, const char *vs, const char *service)
 {
@@ -44,6 +46,7 @@ static void a_command_is_offered_what_it_takes(void **state)
 	expect(dir, "history", "default/w", "default/web\n");
 	expect(dir, "why", "", "10.96.0.10\ndefault/api\ndefault/web\nother/web\n");
 	expect(dir, "service", "", "default/api\ndefault/web\nother/web\n");
+	expect(dir, "roll", "a", "api\n");
 	expect(dir, "config", "", "");
 	journal_close(journal);
 	for (size_t i = 0; i < 2; i++) {
@@ -51,6 +54,23 @@ static void a_command_is_offered_what_it_takes(void **state)
 
 		(void)unlink(path);
 	}
+	assert_int_equal(rmdir(dir), 0);
+}
+
+static void a_stopped_daemon_does_not_hang_the_shell(void **state)
+{
+	char dir[] = "/tmp/sluice-names.XXXXXX";
+	CLEANUP(close_p) int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	struct sockaddr_un address = { .sun_family = AF_UNIX };
+	const struct mono began = mono_now();
+
+	assert_non_null(mkdtemp(dir));
+	(void)snprintf(address.sun_path, sizeof(address.sun_path), "%s/sluice.sock", dir);
+	assert_int_equal(bind(fd, (struct sockaddr *)&address, sizeof(address)), 0);
+	assert_int_equal(listen(fd, 1), 0);
+	expect(dir, "drain", "web", "");
+	assert_true(mono_now().ms - began.ms < 10000); /* commands wait for 30 s */
+	assert_int_equal(unlink(address.sun_path), 0);
 	assert_int_equal(rmdir(dir), 0);
 }
 
@@ -76,7 +96,11 @@ static void backends_are_read_from_the_table(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(a_command_is_offered_what_it_takes), cmocka_unit_test(backends_are_read_from_the_table) };
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_command_is_offered_what_it_takes),
+		cmocka_unit_test(a_stopped_daemon_does_not_hang_the_shell),
+		cmocka_unit_test(backends_are_read_from_the_table),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
