@@ -20,10 +20,13 @@ Takes each server through four steps:
 In the command, *{}* is the server's name, or its address if it has none. *{address}* is its address, IPv4 if it has both. One of the
 two is required. No shell runs, so use *sh -c* for pipes. Names come from the files: see *docs/manifests.md*.
 
-Without a _SERVER_, it takes all servers except backups and those in maintenance. Step 3 ignores the health checks of other Services
-that the server failed before. So you can restart a database's replicas through their read Service.
+Without a _SERVER_, it takes all servers except backups and those in maintenance, which have weight 0 or are not ready. Step 3 ignores
+the tests of other Services that the server failed before.
+So you can restart a database's replicas through their read Service.
 
-The roll affects this node only. After a fail-over, the other director lacks the drain, and only its health checks protect clients.
+The roll does not wait for a slow start to end.
+
+It affects this node only. After a fail-over, the other director lacks the drain, and only its health checks protect clients.
 
 # REFUSALS
 
@@ -39,7 +42,7 @@ The command refuses:
 # STOPS
 
 The roll stops at the first failure, and prints the command that resumes it. It stores nothing. A server that has not got the command
-returns to service. A server that has got it stays drained.
+returns to service, unless it was drained before. A server that has got it stays drained.
 
 While a server drains, the roll also stops if the director becomes the standby, if the remaining servers or a restarted one fail, or
 if the files change that server. At any step, a later *sluice drain* or *sluice undrain* of the server wins, and stops the roll. A
@@ -51,12 +54,14 @@ After a signal, the roll waits for a running command to end. It passes SIGTERM o
 
 *--reboot*
 	The command starts a reboot. Accept exit code 255, which ssh gives when it loses the connection, and wait until the server goes
-	down after the command. Without this option, a reboot that begins over 10 seconds late hits a server in service. Leave it out if
+	down after the command: its TCP ports neither accept nor refuse connections for about two seconds, and its test fails.
+	Without this option, a reboot that begins over 10 seconds late hits a server in service. Leave it out if
 	the command itself waits for the reboot. With direct routing, no test shows whether the server has its service address again.
 
 *--graceful*
 	The command lets open connections finish, so run it as soon as the server gets no new ones. Use this with direct routing and
 	with keep-alive clients. With *--drain-sessions=keep*, clients with affinity still hold the wait.
+	A drain limit also cuts connections while the command runs; *sluice-drains*(8) counts those.
 
 *--limit* _TIME_|*none*
 	Cut a server's remaining connections after this time, as in *sluice-drain*(8).

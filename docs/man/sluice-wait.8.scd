@@ -25,7 +25,7 @@ If sluice cannot prove that the connections have closed, the command says why, a
 
 The command shows its progress on standard output, and keeps waiting while sluice restarts.
 
-sluice knows a backend while a virtual server has it, while it has an operator drain or is in maintenance, and while it is among the last 64 drains that
+sluice knows a backend while a virtual server has it, while the files list it by name, while it has an operator drain, and while it is among the last 64 drains that
 have ended since sluice started.
 
 # OPTIONS

@@ -153,6 +153,14 @@ static const struct view_drain *on_holders(void *ctx, const struct holders_query
 	return reconcile_holders(((const struct listeners *)ctx)->options.reconcile, query, arena);
 }
 
+/* A server limits its "port unreachable" for all ports together, so frequent checks that pass by silence would pass wrongly. */
+static bool may_hurry(const struct comeback_rs *server)
+{
+	if (server->test == TEST_WEAK_CHECK && server->answer)
+		return false;
+	return server->state == COMEBACK_DRAINED;
+}
+
 static struct comeback on_comeback(void *ctx, const struct comeback_query *query, struct arena *arena)
 {
 	const struct listeners_options *o = &((const struct listeners *)ctx)->options;
@@ -162,7 +170,7 @@ static struct comeback on_comeback(void *ctx, const struct comeback_query *query
 	if (!query->check_now)
 		return comeback;
 	for (size_t i = 0; i < comeback.n_servers; i++)
-		if (comeback.servers[i].state == COMEBACK_DRAINED)
+		if (may_hurry(&comeback.servers[i]))
 			checker_hurry(o->checker, comeback.servers[i].service, &comeback.servers[i].rs);
 	checker_wake(o->checker);
 	return comeback;

@@ -144,7 +144,8 @@ static void warn_of_other_family(const struct backend *backend, const struct bac
 		say("warning: %s still reaches this server over %s: `sluice drain %s` takes both its addresses", service, family,
 		    name);
 	else if (other && !has_both_families(all))
-		say("warning: %s is dual-stack, and may still reach this server over %s: drain that address too", service, family);
+		say("warning: %s is dual-stack, and may still reach this server over %s: drain that address too", service,
+		    family);
 }
 
 static int print_results(const struct drain_options *o, const struct backend_list *backends, const json_t *answer)

@@ -2,6 +2,7 @@
 #include "cli/takeout/comeback_rows.h"
 
 #include "check/once.h"
+#include "check/probe.h"
 #include "cli/screen.h"
 #include "serve/status_json.h"
 
@@ -55,13 +56,13 @@ void row_add_to(const json_t *row, json_t *set)
 	(void)json_object_set_new(set, member_text(row, "virtualServer"), json_true());
 }
 
-/* NULL: the row needs no probe. */
+/* NULL: the row has no TCP port. */
 static const struct check_trial *probe_of(const json_t *row, struct trials *trials)
 {
 	const struct rs_key at = server_of(row);
 	struct check syn = CHECK_OF_KIND(CHECK_TCP);
 
-	if (!row_has_test(row, TEST_PROBE) || !at.port)
+	if (!strstr(member_text(row, "virtualServer"), "/tcp") || !at.port)
 		return NULL;
 	syn.timeout_ms = SYN_MS;
 	return trials_get(trials, &syn, &at);
@@ -75,14 +76,33 @@ void rows_probe(json_t *answer)
 	int r;
 
 	ROWS_EACH(answer, row)
-		(void)probe_of(row, &trials);
+		if (row_has_test(row, TEST_PROBE))
+			(void)probe_of(row, &trials);
 	r = check_once(&trials, NULL, NULL, &err);
 	ROWS_EACH(answer, row) {
-		const struct check_trial *probe = probe_of(row, &trials);
+		const struct check_trial *probe = row_has_test(row, TEST_PROBE) ? probe_of(row, &trials) : NULL;
 
 		if (probe && probe->result != TRIAL_PASSED)
 			(void)json_object_set_new(row, "answer", status_word(r < 0 ? err.text : probe->answer));
 	}
+}
+
+bool rows_are_silent(const json_t *answer)
+{
+	CLEANUP(trials_fini) struct trials trials = { 0 };
+	const json_t *row;
+
+	ROWS_EACH(answer, row)
+		(void)probe_of(row, &trials);
+	if (check_once(&trials, NULL, NULL, NULL) < 0)
+		return false;
+	for (size_t i = 0; i < trials.list.n; i++) {
+		const struct check_trial *probe = trials.list.v[i];
+
+		if (probe->result != TRIAL_FAILED || strcmp(probe->answer, PROBE_REFUSED_TEXT) == 0)
+			return false;
+	}
+	return true;
 }
 
 bool row_fails(const json_t *row)

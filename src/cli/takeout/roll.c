@@ -27,7 +27,7 @@ struct turn {
 	struct backend taken;  /* those of its addresses that had no drain before; family 0: none */
 	int64_t drained_at_ms; /* comeback_drained_at() of this roll's drain; 0: unknown */
 	json_t *reliant;       /* roll_reliant() */
-	json_t *excused;       /* virtual servers of other Services whose check it already failed, as a replica does */
+	json_t *excused;       /* virtual servers of other Services whose test it already failed, as a replica does */
 	struct mono probed_at;
 };
 
@@ -52,7 +52,7 @@ static int check_own_drain(const struct turn *t, const json_t *rows)
 /* What the server's own rows do not show. */
 static int check_surroundings(struct turn *t)
 {
-	int code = guard_done_ones_work(t->roll);
+	int code = guard_done_ones_work(t->roll, &t->server->backend);
 
 	if (code == EXIT_DONE)
 		code = guard_unchanged(t->roll, t->server);
@@ -126,6 +126,14 @@ static struct backend addresses_without_drain(const struct backend *server, cons
 	return (struct backend){ 0 };
 }
 
+/* A server that is down fails everywhere. If it returned too early then, only a health check would protect clients. */
+static bool is_excused(const struct turn *t, const json_t *row)
+{
+	if (is_of_service(row, t->roll->service) || !row_fails(row))
+		return false;
+	return row_is_checked(row) || !t->server->was_out;
+}
+
 /* Notes what the server does now, and checks that it may leave. */
 static int prepare(struct turn *t)
 {
@@ -143,7 +151,7 @@ static int prepare(struct turn *t)
 	t->reliant = roll_reliant(t->roll, t->server, rows);
 	t->excused = json_object();
 	ROWS_EACH(rows, row)
-		if (!is_of_service(row, t->roll->service) && row_is_checked(row) && row_fails(row))
+		if (is_excused(t, row))
 			row_add_to(row, t->excused);
 	code = check_surroundings(t);
 	if (code == EXIT_DONE)
@@ -153,11 +161,12 @@ static int prepare(struct turn *t)
 
 static int drain(struct turn *t)
 {
+	const bool needs_order = t->taken.at.ip.family || t->roll->order.limited; /* an order replaces an earlier limit */
 	json_auto_t *answer = NULL, *rows = NULL;
 	struct err err;
 	int code;
 
-	if (order_drain(t->roll->run_dir, &t->roll->order, &answer, &err) < 0)
+	if (needs_order && order_drain(t->roll->run_dir, &t->roll->order, &answer, &err) < 0)
 		return roll_stop(EXIT_FAILED, "`sluice drain %s` fails: %s", t->name, err.text);
 	t->stage = STAGE_DRAINED;
 	code = roll_fetch_rows(t->roll, &t->server->backend, &rows);
@@ -275,7 +284,7 @@ int roll_run(struct roll *roll)
 			code = take_turn(roll, &roll->servers.v[i]);
 	}
 	if (code == EXIT_DONE)
-		code = guard_done_ones_work(roll);
+		code = guard_done_ones_work(roll, NULL);
 	if (code != EXIT_DONE)
 		return code;
 	text_add(&line, "rolled %zu server%s of %s in %s\n", n, n == 1 ? "" : "s", roll->service,

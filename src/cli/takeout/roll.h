@@ -51,4 +51,5 @@ MUST_CHECK int guard_may_leave(const struct roll *roll, const struct roll_server
 			       const json_t *reliant);
 MUST_CHECK int guard_others_work(const struct roll *roll, const struct backend *leaving);  /* by probes */
 MUST_CHECK int guard_unchanged(const struct roll *roll, const struct roll_server *server); /* in the files */
-MUST_CHECK int guard_done_ones_work(struct roll *roll); /* one that does not is no longer done */
+/* One that does not is no longer done. current: its addresses do not count, as a done server may share them; may be NULL. */
+MUST_CHECK int guard_done_ones_work(struct roll *roll, const struct backend *current);

@@ -165,25 +165,25 @@ int guard_unchanged(const struct roll *roll, const struct roll_server *server)
 }
 
 /* Probes of the other servers would only cost time. */
-static void keep_done_ones(const struct roll *roll, json_t *service_rows)
+static void keep_done_ones(const struct roll *roll, const struct backend *current, json_t *service_rows)
 {
 	json_t *kept = json_array(), *row;
 
 	for (size_t i = 0; i < roll->servers.n && roll->servers.v[i].done; i++)
 		ROWS_EACH(service_rows, row)
-			if (row_is_of(row, &roll->servers.v[i].backend))
+			if (row_is_of(row, &roll->servers.v[i].backend) && !(current && row_is_of(row, current)))
 				(void)json_array_append(kept, row);
 	(void)json_object_set_new(service_rows, "servers", kept);
 }
 
-int guard_done_ones_work(struct roll *roll)
+int guard_done_ones_work(struct roll *roll, const struct backend *current)
 {
 	json_auto_t *rows = NULL;
 	int code = roll_fetch_rows(roll, NULL, &rows);
 
 	if (code != EXIT_DONE)
 		return code;
-	keep_done_ones(roll, rows);
+	keep_done_ones(roll, current, rows);
 	rows_probe(rows);
 	for (size_t i = 0; i < roll->servers.n && roll->servers.v[i].done; i++) {
 		struct roll_server *server = &roll->servers.v[i];
@@ -192,7 +192,7 @@ int guard_done_ones_work(struct roll *roll)
 		if (!outage)
 			continue;
 		server->done = false;
-		code = roll_stop(EXIT_FAILED, "%s was restarted, but is out of service again: %s", server->backend.name, outage);
+		code = roll_stop(EXIT_FAILED, "%s was restarted, but now %s", server->backend.name, outage);
 	}
 	return code;
 }

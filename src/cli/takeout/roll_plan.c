@@ -30,10 +30,11 @@ static int add_server(struct roll *roll, const json_t *listed)
 	if (server_to_backend(listed, &server.backend, &err) < 0)
 		return say_failed(&err);
 	if (member_is_true(listed, "mayHaveTwin"))
-		return roll_stop(EXIT_FAILED,
-				 "%s may also serve at an address of the other IP family. Give the servers names, "
-				 "so that sluice knows which addresses belong together: see sluice-roll(8)",
-				 title_of(listed));
+		return roll_stop(
+			EXIT_FAILED,
+			"%s may also serve at an address of the other IP family. Give the servers of all Services names, "
+			"so that sluice knows which addresses belong together: see \"Names\" in docs/manifests.md",
+			title_of(listed));
 	server.backend.name = title_of(listed);
 	*vec_push(&roll->servers) = server;
 	return EXIT_DONE;
@@ -88,7 +89,7 @@ static int say_must_be_named(const struct roll *roll, const struct roll_server *
 
 	for (size_t i = 0; i < roll->servers.n; i++)
 		text_add(&all, " %s", roll->servers.v[i].backend.name);
-	return roll_stop(EXIT_FAILED, "%s is out of service: %s. Name the servers to restart, with or without it. They are:%s",
+	return roll_stop(EXIT_FAILED, "%s: %s. Name the servers to restart, with or without it. They are:%s",
 			 server->backend.name, outage, text_str(&all));
 }
 

@@ -12,7 +12,9 @@
 #define NOT_READY "sluice is still reading the Services or the kernel"
 #define NOT_LISTED "no Service lists it as ready, with a weight above 0"
 #define WITHOUT_TEST "If it works for clients although it fails this test, run `sluice undrain` without --wait."
-#define WITHOUT_REBOOT "Did the command reach the server? If it returns only after the reboot, leave out --reboot."
+#define WITHOUT_REBOOT \
+	"Did the command reach the server? If it does not reboot it, or returns only afterwards, leave out --reboot."
+#define WITHOUT_ROLL "If this failure is expected, `sluice undrain` puts the server back, and stops the roll."
 
 struct notes {
 	struct mono asked_at;         /* before the last request */
@@ -20,6 +22,7 @@ struct notes {
 	const char *hint;             /* for that obstacle; NULL: none */
 	bool works;                   /* in each answer ... */
 	struct mono works_since;      /* ... since this one */
+	bool was_silent, has_failed;  /* at some time during the wait */
 };
 
 /* The first such row of the last answer; NULL: none. */
@@ -79,8 +82,8 @@ static enum awaited_state yield_to_later_command(const struct awaited *a)
 	return AWAITED_FAILED;
 }
 
-/* Leaves only the rows that count in the answer, each with the result of its test. AWAITED_REACHED: there are some. */
-static enum awaited_state test_drained_rows(const struct awaited *a)
+/* Leaves only the rows that count in the answer. AWAITED_REACHED: there are some. */
+static enum awaited_state keep_drained_rows(const struct awaited *a)
 {
 	const int64_t drained_at_ms = a->options->drained_at_ms[a->backend - a->options->backends->v];
 	json_t *rows = json_object_get(a->answer, "servers");
@@ -97,7 +100,6 @@ static enum awaited_state test_drained_rows(const struct awaited *a)
 	}
 	if (!json_array_size(rows))
 		return wait_because(a, NOT_LISTED);
-	rows_probe(a->answer);
 	return AWAITED_REACHED;
 }
 
@@ -116,17 +118,23 @@ static void print_stays_drained(const struct awaited *a, const char *why)
 
 /* ---- until it fails ---- */
 
+/* A failed test alone proves no reboot: an upgrade also restarts the application. Nor does silence alone, because a firewall
+ * may let only the health check through. */
 static enum awaited_state take_fails(struct awaited *a)
 {
-	const enum awaited_state state = test_drained_rows(a);
+	const enum awaited_state state = keep_drained_rows(a);
 	struct notes *notes = a->notes;
 	const json_t *row;
 
 	if (state != AWAITED_REACHED)
 		return state;
+	if (rows_are_silent(a->answer))
+		notes->was_silent = true;
 	ROWS_EACH(a->answer, row)
-		if (row_is_checked(row) ? is_after(a, row, "failedMsAgo", a->began) : row_fails(row))
-			return AWAITED_REACHED;
+		if (row_has_test(row, TEST_PROBE) ? notes->was_silent : is_after(a, row, "failedMsAgo", a->began))
+			notes->has_failed = true;
+	if (notes->was_silent && notes->has_failed)
+		return AWAITED_REACHED;
 	notes->hint = WITHOUT_REBOOT;
 	return wait_because(a, "it has not gone down yet");
 }
@@ -138,6 +146,19 @@ static int print_fails(const struct awaited *a)
 
 /* ---- until it works ---- */
 
+/* In a roll, a server that fails everywhere is still restarting. */
+static const char *hint_at_failure(const struct awaited *a)
+{
+	const json_t *row;
+
+	if (!a->options->in_roll)
+		return WITHOUT_TEST;
+	ROWS_EACH(a->answer, row)
+		if (!row_fails(row) && (row_has_test(row, TEST_CHECK) || row_has_test(row, TEST_PROBE)))
+			return WITHOUT_ROLL;
+	return NULL;
+}
+
 /* A check counts only if it began after `since`: an earlier one may have reached the server before it stopped. */
 static enum awaited_state judge_tests(const struct awaited *a, struct mono since)
 {
@@ -148,7 +169,7 @@ static enum awaited_state judge_tests(const struct awaited *a, struct mono since
 		if (row_fails(row)) {
 			CLEANUP(free_p) char *failure = row_failure(row);
 
-			notes->hint = a->options->in_roll ? NULL : WITHOUT_TEST;
+			notes->hint = hint_at_failure(a);
 			return wait_because(a, "%s", failure);
 		}
 	}
@@ -186,12 +207,14 @@ static enum awaited_state judge_steadiness(const struct awaited *a)
 
 static enum awaited_state take_works(struct awaited *a)
 {
-	enum awaited_state state = test_drained_rows(a);
+	enum awaited_state state = keep_drained_rows(a);
 	struct notes *notes = a->notes;
 
 	notes->hint = NULL;
-	if (state == AWAITED_REACHED)
+	if (state == AWAITED_REACHED) {
+		rows_probe(a->answer);
 		state = judge_tests(a, a->began);
+	}
 	if (state != AWAITED_REACHED) {
 		notes->works = false;
 		return state;

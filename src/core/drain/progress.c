@@ -63,7 +63,8 @@ const char *drain_progress_obstacle(struct drain_progress progress)
 		return "its Service has sluice/drain-until: empty" UNTIL_FORGOTTEN;
 	case HOLD_AFFINITY:
 		if (progress.sessions)
-			return "it lasts while a client keeps connecting, unless you set a limit (`sluice drain --limit`)";
+			return "it lasts while a client keeps connecting, unless you set a limit "
+			       "(`sluice drain --limit`, or for a roll its own --limit)";
 		break;
 	case HOLD_OPEN:
 		if (progress.half_closed && progress.half_closed >= progress.open)
