@@ -1,4 +1,4 @@
-# A web server with three pods, at one IPv4 and one IPv6 address.
+# Three web servers at one IPv4 and one IPv6 address. `hostname` gives both addresses of a server one name.
 apiVersion: v1
 kind: Service
 metadata:
@@ -23,11 +23,11 @@ ports:
     port: 8080
 endpoints:
   - addresses: [192.0.2.11]
-    conditions: {ready: true}
+    hostname: web1
   - addresses: [192.0.2.12]
-    conditions: {ready: true}
+    hostname: web2
   - addresses: [192.0.2.13]
-    conditions: {ready: true}
+    hostname: web3
 ---
 apiVersion: discovery.k8s.io/v1
 kind: EndpointSlice
@@ -41,8 +41,8 @@ ports:
     port: 8080
 endpoints:
   - addresses: ["2001:db8:1::11"]
-    conditions: {ready: true}
+    hostname: web1
   - addresses: ["2001:db8:1::12"]
-    conditions: {ready: true}
+    hostname: web2
   - addresses: ["2001:db8:1::13"]
-    conditions: {ready: true}
+    hostname: web3

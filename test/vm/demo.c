@@ -12,6 +12,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 
 #define COLUMNS 80
@@ -75,31 +76,27 @@ static void show(const struct world *w, const char *command)
 {
 	const struct winsize size = { .ws_col = COLUMNS };
 	CLEANUP(close_p) int terminal = posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC);
+	const int verb = (int)strcspn(command, " "); /* --run-dir follows it, because options end at "--" */
 	pthread_t copier;
 
 	need(terminal >= 0 && unlockpt(terminal) == 0 && ioctl(terminal, TIOCSWINSZ, &size) == 0,
 	     "terminal: %s", strerror(errno));
 	(void)printf("\n$ sluice %s\n", command);
 	need(pthread_create(&copier, NULL, copy_output, &terminal) == 0, "no thread can be started");
-	world_must(w, NODE, "NO_COLOR=1 %s %s --run-dir %s >%s", sluice_path(), command, w->run_dir, ptsname(terminal));
+	world_must(w, NODE, "NO_COLOR=1 %s %.*s --run-dir %s%s >%s", sluice_path(), verb, command, w->run_dir, command + verb,
+		   ptsname(terminal));
 	(void)pthread_join(copier, NULL);
 }
 
-static void copy_examples(const struct world *w)
+static void copy_example(const struct world *w)
 {
-	static const char *const names[] = { "web.yaml", "dns.yaml" };
+	CLEANUP(free_p) char *text = read_text("examples/web.yaml"), *to = xfmt("%s/web.yaml", w->manifests);
 
-	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
-		CLEANUP(free_p) char *from = xfmt("examples/%s", names[i]), *to = xfmt("%s/%s", w->manifests, names[i]);
-		CLEANUP(free_p) char *text = read_text(from);
-
-		need(*text, "%s is missing: run this in the project's directory", from);
-		write_text(to, text);
-	}
+	need(*text, "examples/web.yaml is missing: run this in the project's directory");
+	write_text(to, text);
 }
 
-/* Removes the second backend from the manifest: both addresses, each with the line of conditions
- * below it. */
+/* Removes the second backend from the manifest: both addresses, each with the name below it. */
 static void remove_second_backend(const struct world *w)
 {
 	CLEANUP(free_p) char *path = xfmt("%s/web.yaml", w->manifests), *text = read_text(path);
@@ -133,9 +130,9 @@ static void count_new(const struct world *w, const struct target *to, const char
 		served[c.who >= '1' && c.who <= '3' ? c.who - '0' : 0]++;
 		conn_reset(&c);
 	}
-	say("Of %d new %s connections, backends 1, 2 and 3 get %u, %u and %u.", NEW_CONNECTIONS, what,
+	say("Of %d new %s connections, web1, web2 and web3 get %u, %u and %u.", NEW_CONNECTIONS, what,
 	    served[1], served[2], served[3]);
-	need(!served[0] && (served[2] > 0) == second_too, "backend 2 was %s to serve new connections over %s", second_too ? "expected" : "not expected", what);
+	need(!served[0] && (served[2] > 0) == second_too, "web2 was %s to serve new connections over %s", second_too ? "expected" : "not expected", what);
 }
 
 static void await_weight(const struct world *w, int family, bool present)
@@ -144,9 +141,9 @@ static void await_weight(const struct world *w, int family, bool present)
 	struct rs_key rs = backend_key(family, 2, TCP_PORT);
 
 	if (present)
-		await(5000, table_rs(w, &vs, &rs).present && table_rs(w, &vs, &rs).weight == 0, "backend 2 did not get weight 0 within 5 s");
+		await(5000, table_rs(w, &vs, &rs).present && table_rs(w, &vs, &rs).weight == 0, "web2 did not get weight 0 within 5 s");
 	else
-		await(20000, !table_rs(w, &vs, &rs).present, "backend 2 was not deleted within 20 s of its last connection");
+		await(20000, !table_rs(w, &vs, &rs).present, "web2 was not deleted within 20 s of its last connection");
 }
 
 static void stay(const struct world *w)
@@ -181,10 +178,10 @@ static void watch_it_drain(const struct world *w)
 	count_new(w, &web6, "IPv6", true);
 	held = conn_to(w, CLIENT, &web, '2');
 	held6 = conn_to(w, CLIENT, &web6, '2');
-	say("It keeps one connection over each family open, both to backend 2, and keeps sending.");
+	say("It keeps one connection over each family open, both to web2, and keeps sending.");
 	need(conn_echo(&held, 5000) == 0 && conn_echo(&held6, 5000) == 0, "the open connections do not echo");
 
-	step("Backend 2 is removed from the manifest (its two addresses in web.yaml).");
+	step("web2 is removed from the manifest (its two addresses in web.yaml).");
 	remove_second_backend(w);
 	await_weight(w, AF_INET, true);
 	await_weight(w, AF_INET6, true);
@@ -196,7 +193,7 @@ static void watch_it_drain(const struct world *w)
 	count_new(w, &web, "IPv4", false);
 	count_new(w, &web6, "IPv6", false);
 	need(conn_echo(&held, 5000) == 0 && conn_echo(&held6, 5000) == 0, "an open connection was cut by the drain");
-	say("The two open connections still work: backend 2 echoes.");
+	say("The two open connections still work: web2 echoes.");
 
 	step("The drain lasts as long as the connections.");
 	show(w, "drains");
@@ -209,7 +206,7 @@ static void watch_it_drain(const struct world *w)
 	conn_reset(&held6);
 	await_weight(w, AF_INET, false);
 	await_weight(w, AF_INET6, false);
-	step("Both counters are zero: backend 2 is deleted.");
+	step("Both counters are zero: web2 is deleted.");
 	show(w, "status default/web");
 	show(w, "drains");
 }
@@ -224,50 +221,71 @@ static void *close_later(void *conn)
 	return NULL;
 }
 
-static void *listen_later(void *server)
+struct restarts {
+	struct server **servers;
+	int requests; /* a FIFO, to which the command `restart` writes a name */
+	int64_t stopped_us[BACKENDS];
+};
+
+/* The servers are threads of this program, so a script stands in for ssh and systemctl. Returns its FIFO. */
+static int install_restart(void)
 {
-	pause_ms(START_MS);
-	server_listen(server);
+	CLEANUP(free_p) char *fifo = xfmt("%s/restarts", check_dir), *program = xfmt("%s/restart", check_dir);
+	CLEANUP(free_p) char *script = xfmt("#!/bin/sh\nprintf %%s \"$1\" >%s\n", fifo);
+	CLEANUP(free_p) char *path = xfmt("%s:%s", check_dir, getenv("PATH"));
+	int fd;
+
+	write_text(program, script);
+	need(chmod(program, 0700) == 0 && mkfifo(fifo, 0600) == 0 && setenv("PATH", path, 1) == 0, "restart: %s", strerror(errno));
+	fd = open(fifo, O_RDWR | O_CLOEXEC);
+	need(fd >= 0, "%s: %s", fifo, strerror(errno));
+	return fd;
+}
+
+static void *restart_each(void *data)
+{
+	struct restarts *restarts = data;
+
+	for (int i = 0; i < BACKENDS; i++) {
+		CLEANUP(free_p) char *expected = xfmt("web%d", i + 1);
+		char name[16] = "";
+
+		need(read(restarts->requests, name, sizeof(name) - 1) > 0 && strcmp(name, expected) == 0,
+		     "the command ran for '%s', not for %s", name, expected);
+		restarts->stopped_us[i] = now_us();
+		server_close(restarts->servers[i]);
+		pause_ms(START_MS);
+		server_listen(restarts->servers[i]);
+	}
 	return NULL;
 }
 
-static void watch_it_return(const struct world *w, struct server *third)
+static void watch_it_roll(const struct world *w, struct server *servers[BACKENDS])
 {
 	const struct target web = target_vip(AF_INET, 10, 80);
-	const int64_t starts_us = now_us() + START_MS * INT64_C(1000);
-	struct conn first;
-	pthread_t starter;
+	CLEANUP(close_p) int requests = install_restart();
+	struct restarts restarts = { .servers = servers, .requests = requests };
+	struct conn held = conn_to(w, CLIENT, &web, '1');
+	pthread_t client, restarter;
+	struct prober *traffic;
+	int64_t closes_us;
 
-	server_close(third);
-	need(pthread_create(&starter, NULL, listen_later, third) == 0, "no thread can be started");
-	show(w, "undrain 192.0.2.13 2001:db8:1::13 --wait --timeout 1m");
-	need(now_us() > starts_us, "backend 3 returned before it had started");
-	(void)pthread_join(starter, NULL);
-	first = conn_to(w, CLIENT, &web, '3');
-	conn_reset(&first);
-	(void)putchar('\n');
-	say("Backend 3 stayed out until it worked, and serves clients again.");
-}
-
-static void watch_it_wait(const struct world *w)
-{
-	const struct target web = target_vip(AF_INET, 10, 80);
-	struct conn held = conn_to(w, CLIENT, &web, '3');
-	int64_t closes_us, late_us;
-	pthread_t client;
-
-	step("An operator wants to restart backend 3, and drains both its addresses. "
-	     "The client has one connection to it, and closes that normally in 3 s.");
+	step("One command restarts all three servers, while the client keeps connecting.");
+	say("`restart {}` stands for `ssh {} systemctl restart nginx`. A server needs 3 s to start. "
+	    "The client also has an open connection to web1, and closes it in 3 s.");
+	traffic = prober_start(w, CLIENT, &web, 200);
 	closes_us = now_us() + CLOSE_MS * INT64_C(1000);
 	need(pthread_create(&client, NULL, close_later, &held) == 0, "no thread can be started");
-	show(w, "drain 192.0.2.13 2001:db8:1::13 --wait --timeout 1m");
-	late_us = now_us() - closes_us;
-	need(late_us > 0, "the wait ended while the connection was open");
+	need(pthread_create(&restarter, NULL, restart_each, &restarts) == 0, "no thread can be started");
+	show(w, "roll web --timeout 1m -- restart {}");
+	prober_stop(traffic);
+	need(pthread_tryjoin_np(restarter, NULL) == 0, "the roll ended before all servers had restarted");
 	(void)pthread_join(client, NULL);
+	need(restarts.stopped_us[0] > closes_us, "web1 was stopped while its connection was open");
+	need(!traffic->refused && !traffic->failed, "%u connections failed", traffic->refused + traffic->failed);
 	(void)putchar('\n');
-	say("The wait ended %.1f s after the close, although the kernel counts that connection for two more minutes.",
-	    (double)late_us / 1e6);
-	show(w, "drains");
+	say("%u new connections, and none failed. web1 was stopped %.1f s after its connection had closed.",
+	    prober_served(traffic), (double)(restarts.stopped_us[0] - closes_us) / 1e6);
 }
 
 static int first_weight(const struct world *w)
@@ -283,7 +301,7 @@ static void watch_it_crash(const struct world *w, struct server *first)
 	const struct target web = target_vip(AF_INET, 10, 80);
 	int64_t slowest_us = 0;
 
-	step("Backend 1 crashes: its port refuses connections. Nobody tells sluice, and there is no health check.");
+	step("web1 crashes: its port refuses connections. Nobody tells sluice, and there is no health check.");
 	server_close(first);
 	for (int i = 0; i < NEW_CONNECTIONS; i++) {
 		const int64_t start_us = now_us();
@@ -293,16 +311,16 @@ static void watch_it_crash(const struct world *w, struct server *first)
 		slowest_us = took_us > slowest_us ? took_us : slowest_us;
 		conn_reset(&c);
 	}
-	await(5000, first_weight(w) == 0, "backend 1 was not ejected within 5 s"); /* so a connection has met it */
+	await(5000, first_weight(w) == 0, "web1 was not ejected within 5 s"); /* so a connection has met it */
 	say("%d new connections, and none failed; the slowest took %.0f ms. "
 	    "The node held the refusal back, so the client's kernel sent its SYN again, and another backend got it.",
 	    NEW_CONNECTIONS, (double)slowest_us / 1e3);
-	say("sluice has confirmed the failure with a probe of its own, and has taken backend 1 out of service.");
+	say("sluice has confirmed the failure with a probe of its own, and has taken web1 out of service.");
 	show(w, "status default/web");
 
-	step("Backend 1 listens again. sluice probes it each second, and puts it back.");
+	step("web1 listens again. sluice probes it each second, and puts it back.");
 	server_listen(first);
-	await(5000, first_weight(w) == 1, "backend 1 did not return within 5 s");
+	await(5000, first_weight(w) == 1, "web1 did not return within 5 s");
 	count_new(w, &web, "IPv4", true);
 }
 
@@ -318,24 +336,22 @@ int main(void)
 	check_dir = dir;
 	began_us = now_us();
 	(void)puts("A small network, in namespaces of its own:\n\n"
-		   "client ─────────── node ───────────┬── backend 1  192.0.2.11  2001:db8:1::11\n"
-		   "198.51.100.90      198.51.100.1    ├── backend 2  192.0.2.12  2001:db8:1::12\n"
-		   "2001:db8:3::90     2001:db8:3::1   └── backend 3  192.0.2.13  2001:db8:1::13");
+		   "client ─────────── node ───────────┬── web1  192.0.2.11  2001:db8:1::11\n"
+		   "198.51.100.90      198.51.100.1    ├── web2  192.0.2.12  2001:db8:1::12\n"
+		   "2001:db8:3::90     2001:db8:3::1   └── web3  192.0.2.13  2001:db8:1::13");
 	w = world_new();
 	servers_start(w, servers);
-	copy_examples(w);
+	copy_example(w);
 	began_us = now_us();
 
-	step("sluice starts on the node with a copy of examples/: the Service default/web at 203.0.113.10 and "
-	     "2001:db8:2::10, and a DNS server.");
+	step("sluice starts on the node with a copy of examples/web.yaml: the Service default/web at 203.0.113.10 and "
+	     "2001:db8:2::10.");
 	daemon = daemon_start(w, "");
-	await(20000, log_count(w, "serve vs=") >= 4, "sluice did not serve all four virtual servers within 20 s");
+	await(20000, log_count(w, "serve vs=") >= 2, "sluice did not serve both virtual servers within 20 s");
 	show(w, "status");
 
 	watch_it_crash(w, servers[0]);
-	watch_it_wait(w);
-	step("The operator restarts backend 3, which needs 3 s to start.");
-	watch_it_return(w, servers[2]);
+	watch_it_roll(w, servers);
 	watch_it_drain(w);
 
 	if (getenv("STAY") && *getenv("STAY"))
@@ -343,7 +359,7 @@ int main(void)
 	step("sluice is stopped. The kernel's state stays, and traffic goes on:");
 	daemon_end(daemon, SIGTERM);
 	count_new(w, &(struct target){ world_vip(AF_INET, 10), 80, VIA_TCP }, "IPv4", false);
-	(void)puts("\nOne backend crashed, one was restarted and one removed, and no connection failed or was cut.");
+	(void)puts("\nOne server crashed, all were restarted, and one was removed.\nNo connection failed or was cut.");
 	(void)world_run(w, NODE, "rm -rf %s", dir);
 	return 0;
 }
