@@ -177,7 +177,8 @@ class World:
         os.remove(f"{self.folder}/{IPV4[server]}.broken")
 
     def await_passing(self, count):
-        rig.until(lambda: self.sluice.says("status").count("check passing") == count, lambda: self.sluice.says("status"), 90, 2)
+        """First checks are spread over one interval."""
+        rig.until(lambda: self.sluice.says("status").count("check passing") == count, "the checks do not pass", 90, 21)
 
     def launch(self, words, **options):
         self.commands.append(Command(words, **options))
