@@ -34,7 +34,7 @@ A narrow terminal gets fewer columns, and *-o wide* shows all. The main ones are
 	*draining*; *silent*: it answers no client;
 	*drained*: all its connections have closed; *failing*: it fails its health checks.
 
-A line for each server then says whether it may be stopped, as *sluice-wait*(8) would. It covers all ports of the address, or the port
+A line for each server then says whether it may be stopped, as *sluice-wait*(8) would for its name. It covers all ports of the address, or the port
 that an operator has drained, and both addresses of a named server. If a Service still uses the server, the line names it.
 sluice examines the connections of a drain only once a command has asked, so the first answer may be "checking".
 

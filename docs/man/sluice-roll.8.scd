@@ -54,7 +54,8 @@ After a signal, the roll waits for a running command to end. It passes SIGTERM o
 
 *--reboot*
 	The command starts a reboot. Accept exit code 255, which ssh gives when it loses the connection, and wait until the server goes
-	down after the command: its TCP ports neither accept nor refuse connections for about two seconds, and its test fails.
+	down after the command: it neither accepts nor refuses TCP connections for about two seconds, and its test fails.
+	A container's quicker restart is missed, and a network outage looks the same.
 	Without this option, a reboot that begins over 10 seconds late hits a server in service. Leave it out if
 	the command itself waits for the reboot. With direct routing, no test shows whether the server has its service address again.
 

@@ -249,7 +249,7 @@ static void clean_settings(struct cleaning *c, const char *prefix)
 static void clean_run_dir(struct cleaning *c)
 {
 	static const char *const files[] = {
-		"journal.new", HISTORY_FILE_NEW, HISTORY_FILE, CONTROL_SOCKET, OWNERSHIP_FILE, "lock", "journal",
+		"journal.new", HISTORY_FILE_NEW, HISTORY_FILE, CONTROL_SOCKET, ROLL_LOCK, OWNERSHIP_FILE, "lock", "journal",
 	};
 	size_t n = 0;
 

@@ -13,6 +13,7 @@
 struct uv_loop_s;
 
 #define CONTROL_SOCKET "sluice.sock" /* in the run directory */
+#define ROLL_LOCK "roll.lock"        /* beside it; `sluice roll` makes it */
 
 /* Called from the loop. */
 struct control_callbacks {

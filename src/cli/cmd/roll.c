@@ -6,6 +6,7 @@
 #include "cli/servers.h"
 #include "cli/takeout/orders.h"
 #include "cli/takeout/waiting.h"
+#include "serve/control.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -13,7 +14,6 @@
 #include <string.h>
 #include <sys/file.h>
 
-#define LOCK_FILE "roll.lock"
 #define STANDARD_RUN_DIR "/run/sluice"
 #define EXAMPLE "sluice roll web -- ssh {} systemctl restart nginx"
 
@@ -42,7 +42,7 @@ static int parse(const struct options *options, void *target, int argc, char **a
 /* Two rolls could each count on the server that the other is about to take, also across Services. */
 static int take_lock(const char *run_dir, int *ret_fd, struct err *err)
 {
-	CLEANUP(free_p) char *path = xfmt("%s/" LOCK_FILE, run_dir);
+	CLEANUP(free_p) char *path = xfmt("%s/" ROLL_LOCK, run_dir);
 	CLEANUP(close_p) int fd = open(path, O_RDONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600);
 
 	if (fd < 0)

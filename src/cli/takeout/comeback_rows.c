@@ -56,13 +56,13 @@ void row_add_to(const json_t *row, json_t *set)
 	(void)json_object_set_new(set, member_text(row, "virtualServer"), json_true());
 }
 
-/* NULL: the row has no TCP port. */
+/* NULL: the row has no port. */
 static const struct check_trial *probe_of(const json_t *row, struct trials *trials)
 {
 	const struct rs_key at = server_of(row);
 	struct check syn = CHECK_OF_KIND(CHECK_TCP);
 
-	if (!strstr(member_text(row, "virtualServer"), "/tcp") || !at.port)
+	if (!at.port)
 		return NULL;
 	syn.timeout_ms = SYN_MS;
 	return trials_get(trials, &syn, &at);

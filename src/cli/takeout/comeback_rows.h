@@ -17,7 +17,7 @@ void row_add_to(const json_t *row, json_t *set);
 
 /* Sends a SYN for each row with TEST_PROBE, and notes a failure in the row, as the daemon does for a check. */
 void rows_probe(json_t *answer);
-/* Sends a SYN to each TCP port. True if none accepts or refuses it, as while a machine reboots, or if there is no such port. */
+/* Sends a SYN to each row's port, whatever its protocol. True if none accepts or refuses it, as while a machine reboots. */
 bool rows_are_silent(const json_t *answer);
 bool row_fails(const json_t *row);    /* its last check or probe has failed */
 char *row_failure(const json_t *row); /* "the health check of default/web fails: status 503". owned: free() */

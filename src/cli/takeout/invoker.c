@@ -36,36 +36,51 @@ static bool is_started_by_sudo(void)
 	return line && strstr(line, " roll ") && !is_shell_command(line);
 }
 
-static bool has_variable(const char *environ_path, const char *start)
+/* The first entry of a file in /proc/PID that begins with these n bytes; NULL: none. owned: free() */
+static char *find_entry(pid_t pid, const char *name, char separator, const char *start, size_t n)
 {
-	FILE *file = fopen(environ_path, "re");
-	CLEANUP(free_p) char *entry = NULL;
+	CLEANUP(free_p) char *path = xfmt("/proc/%d/%s", (int)pid, name), *entry = NULL;
+	FILE *file = fopen(path, "re");
 	bool found = false;
 	size_t size = 0;
 
 	if (!file)
-		return false;
-	while (!found && getdelim(&entry, &size, '\0', file) > 0)
-		found = strncmp(entry, start, strlen(start)) == 0;
+		return NULL;
+	while (!found && getdelim(&entry, &size, separator, file) > 0)
+		found = strncmp(entry, start, n) == 0;
 	(void)fclose(file);
-	return found;
+	return found ? TAKE(entry) : NULL;
 }
 
-/* doas does not say what it has started. That was another program if our parent runs under doas too, and is not doas itself. */
-static bool is_started_by_doas(void)
+/* It has our rights and doas's variable, but is not doas itself. */
+static bool runs_under_doas(pid_t pid)
 {
-	CLEANUP(free_p) char *parent = xfmt("/proc/%d", (int)getppid());
-	CLEANUP(free_p) char *exe = xfmt("%s/exe", parent), *variables = xfmt("%s/environ", parent);
+	CLEANUP(free_p) char *folder = xfmt("/proc/%d", (int)pid), *exe = xfmt("%s/exe", folder);
+	CLEANUP(free_p) char *user = find_entry(pid, "environ", '\0', "DOAS_USER=", strlen("DOAS_USER="));
 	struct stat process, program;
 
+	if (!user || stat(folder, &process) < 0 || process.st_uid != geteuid() || stat(exe, &program) < 0)
+		return false;
+	/* An upgrade by dpkg leaves the old doas with mode 0600. */
+	return !(program.st_mode & S_ISUID) && (program.st_mode & S_IXUSR);
+}
+
+/* doas does not say what it has started, so look at the processes between it and us. Wrappers have our arguments. */
+static bool is_started_by_doas(void)
+{
 	if (!getenv("DOAS_USER"))
 		return false;
-	if (stat(parent, &process) < 0 || process.st_uid != geteuid())
-		return true;
-	/* An upgrade by dpkg leaves the old doas with mode 0600. */
-	if (stat(exe, &program) < 0 || (program.st_mode & S_ISUID) || !(program.st_mode & S_IXUSR))
-		return true;
-	return !has_variable(variables, "DOAS_USER=");
+	for (pid_t pid = getppid(); runs_under_doas(pid);) {
+		CLEANUP(free_p) char *argument = find_entry(pid, "cmdline", '\0', "roll", sizeof("roll"));
+		CLEANUP(free_p) char *parent = find_entry(pid, "status", '\n', "PPid:", strlen("PPid:"));
+
+		if (!parent || !runs_under_doas(pid)) /* it has ended meanwhile, and so has no arguments */
+			break;
+		if (!argument)
+			return false;
+		pid = (pid_t)strtol(parent + strlen("PPid:"), NULL, 10);
+	}
+	return true;
 }
 
 static int take_user(const char *tool, const char *variable, struct invoker *ret, struct err *err)

@@ -126,19 +126,36 @@ static struct backend addresses_without_drain(const struct backend *server, cons
 	return (struct backend){ 0 };
 }
 
-/* A server that is down fails everywhere. If it returned too early then, only a health check would protect clients. */
-static bool is_excused(const struct turn *t, const json_t *row)
+static bool works_in_own_service(const struct turn *t, const json_t *rows)
 {
-	if (is_of_service(row, t->roll->service) || !row_fails(row))
-		return false;
-	return row_is_checked(row) || !t->server->was_out;
+	const json_t *row;
+
+	ROWS_EACH(rows, row)
+		if (is_of_service(row, t->roll->service) && row_fails(row))
+			return false;
+	return true;
+}
+
+/* A server that is down fails everywhere. If it returned too early then, only a health check would protect clients. */
+static json_t *find_excused(const struct turn *t, const json_t *rows)
+{
+	const bool is_up = works_in_own_service(t, rows);
+	json_t *excused = json_object();
+	const json_t *row;
+
+	ROWS_EACH(rows, row) {
+		if (is_of_service(row, t->roll->service) || !row_fails(row))
+			continue;
+		if (is_up || row_is_checked(row))
+			row_add_to(row, excused);
+	}
+	return excused;
 }
 
 /* Notes what the server does now, and checks that it may leave. */
 static int prepare(struct turn *t)
 {
 	json_auto_t *rows = NULL;
-	const json_t *row;
 	int code = roll_fetch_rows(t->roll, &t->server->backend, &rows);
 
 	if (code != EXIT_DONE)
@@ -149,10 +166,7 @@ static int prepare(struct turn *t)
 	rows_probe(rows);
 	t->taken = addresses_without_drain(&t->server->backend, rows);
 	t->reliant = roll_reliant(t->roll, t->server, rows);
-	t->excused = json_object();
-	ROWS_EACH(rows, row)
-		if (is_excused(t, row))
-			row_add_to(row, t->excused);
+	t->excused = find_excused(t, rows);
 	code = check_surroundings(t);
 	if (code == EXIT_DONE)
 		code = guard_may_leave(t->roll, t->server, rows, t->reliant);
@@ -161,12 +175,14 @@ static int prepare(struct turn *t)
 
 static int drain(struct turn *t)
 {
-	const bool needs_order = t->taken.at.ip.family || t->roll->order.limited; /* an order replaces an earlier limit */
+	struct drain_order order = t->roll->order;
 	json_auto_t *answer = NULL, *rows = NULL;
 	struct err err;
 	int code;
 
-	if (needs_order && order_drain(t->roll->run_dir, &t->roll->order, &answer, &err) < 0)
+	if (!order.limited) /* an earlier drain keeps its limit */
+		order.backends.v[0] = t->taken;
+	if (order.backends.v[0].at.ip.family && order_drain(t->roll->run_dir, &order, &answer, &err) < 0)
 		return roll_stop(EXIT_FAILED, "`sluice drain %s` fails: %s", t->name, err.text);
 	t->stage = STAGE_DRAINED;
 	code = roll_fetch_rows(t->roll, &t->server->backend, &rows);

@@ -96,6 +96,8 @@ const char *server_names_find(const struct server_names *names, const struct ip 
 	const struct named_address key = { *ip, "" };
 	const size_t i = sorted_place(&key, names->by_address, names->n, sizeof(key), by_address);
 
+	if (i + 1 < names->n && ip_equal(&names->by_address[i + 1].ip, ip))
+		return NULL;
 	return i < names->n && ip_equal(&names->by_address[i].ip, ip) ? names->by_address[i].name : NULL;
 }
 

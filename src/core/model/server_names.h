@@ -22,7 +22,7 @@ struct server_names { /* {0} is empty */
 };
 struct server_names server_names_of(const struct model *model, struct arena *arena); /* linear in the named endpoints */
 
-/* Of several names, the first in the alphabet. NULL: it has none. */
+/* NULL: it has no name, or several, of which any one could mislead. */
 const char *server_names_find(const struct server_names *names, const struct ip *ip);
 /* The same, but also NULL if the name is not that of one server, because it has two addresses of a family. ret_twin: the
  * server's other address, or family 0. Always written. */

@@ -15,7 +15,9 @@ static void search_port(struct maintenance_search *s, const struct slice *slice,
 	for (size_t i = 0; i < slice->n_endpoints; i++) {
 		const struct rs_key key = { .ip = slice->endpoints[i].ip, .port = port };
 
-		if (!slice->endpoints[i].ready && server_names_find(s->names, &key.ip) && !wanted_vs_find(s->w, &key))
+		if (slice->endpoints[i].ready || wanted_vs_find(s->w, &key))
+			continue;
+		if (*slice_hostname(slice, i) || server_names_find(s->names, &key.ip))
 			*vec_push(&s->found) = key;
 	}
 }

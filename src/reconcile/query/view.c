@@ -35,10 +35,14 @@ static bool has_causes(const struct reconcile *r, const struct seen_vs *vs, cons
 }
 
 /* The row of a server in maintenance that the kernel lacks. */
-static struct view_rs maintenance_row(const struct reconcile *r, const char *service, const struct rs_key *key)
+static struct view_rs maintenance_row(const struct reconcile *r, const struct vs_key *vs, const struct rs_key *key)
 {
+	const char *service = NULL;
+	const struct wanted_vs *w = wanted_find(r->wanted, vs, &service);
 	struct view_rs row = { .key = *key, .standing = { .kind = STANDING_MAINTENANCE, .maintenance = true, .since_ms = -1 } };
 
+	if (w)
+		row.attrs = wanted_rs_attrs(w, 0);
 	if (operator_drains_find(&r->overrides.drains, service, key))
 		row.standing.kind = STANDING_OPERATOR_DRAINED;
 	return row;
@@ -59,7 +63,7 @@ static void add_rows(const struct reconcile *r, const struct seen_vs *vs, const 
 	}
 	for (size_t i = 0; i < maintenance.n; i++)
 		if (!seen_rs_find(vs, &maintenance.v[i]))
-			out->rs[out->n_rs++] = maintenance_row(r, service, &maintenance.v[i]);
+			out->rs[out->n_rs++] = maintenance_row(r, &vs->key, &maintenance.v[i]);
 	for (size_t i = 0; w && i < w->n_rs; i++)
 		if (!seen_rs_find(vs, &w->rs[i].key))
 			out->rs[out->n_rs++] = standing_row(&weights, vs, NULL, &w->rs[i], now);

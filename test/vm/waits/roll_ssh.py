@@ -152,8 +152,7 @@ def an_indirect_start_gives_no_root(world):
     os.symlink("sluice", BIN + "/lb")
     world.permit("sluice", "lb", "wrapper", "forking-wrapper")
     world.expect_user("alice", f"sudo -b sluice {IDENTIFY} | cat", f"script -qec 'sudo sluice {IDENTIFY}' /dev/null")
-    world.expect_user("alice", f"sudo forking-wrapper {IDENTIFY}")  # with doas, SECURITY.md requires exec
-    for program in "lb", "wrapper":
+    for program in "lb", "wrapper", "forking-wrapper":
         world.expect_user("alice", f"sudo {program} {IDENTIFY}", f"doas {program} {IDENTIFY}")
 
 
