@@ -398,6 +398,35 @@ def direct_routing_gets_advice(world):
     roll.ends(DONE)
 
 
+def a_closed_port_of_another_service_is_excused(world):
+    world.serve(site() + site({}, name="staging", port=81, target_port=81))
+    roll = Roll(world, "web web1 web2 --timeout 20s").runs("web1").runs("web2", code=1).ends(FAILED, drained=["web2"])
+    roll.resume().runs("web2").ends(DONE)
+
+
+def two_names_can_share_an_address(world):
+    alias = site(servers=["web1"], hostnames=["app1"], target_port=81)[1]
+    alias["metadata"]["name"] = "alias"
+    world.serve(site() + [alias], nginx_settings="listen 81;")
+    assert "(app1)" not in world.expect("status", 0)
+    Roll(world, "web app1 web1").runs("app1", "web1").ends(DONE)
+
+
+def an_earlier_limit_stays(world):
+    world.serve(site(families=rig.FAMILIES))
+    for drained in "web1", IPV4["web1"]:
+        with world.connection_to("web1"):
+            world.expect(f"drain {drained} --limit 5s", 0)
+            Roll(world, "web web1 --timeout 20s").runs("web1").ends(DONE)
+
+
+def a_udp_server_has_to_fall_silent_too(world):
+    world.serve(site({**CHECK, "sluice/health-check": "http://:80/"}, protocol="UDP"))
+    roll = Roll(world, "web web1 --reboot --timeout 10s").runs("web1")
+    world.stop_nginx(IPV4["web1"])
+    roll.ends(STOPPED, "timed out: it has not gone down", drained=["web1"])
+
+
 QUICK = rig.by_name(a_failed_command_stops_it)
 CASES = QUICK | rig.by_name(
     both_families_are_waited_for, a_server_must_work_without_a_break, mistakes_touch_no_server, a_bad_release_breaks_one_server,
@@ -406,5 +435,7 @@ CASES = QUICK | rig.by_name(
     a_second_roll_is_refused, it_outlasts_the_daemon, the_drain_of_a_colleague_stays, changes_during_the_drain_stop_it,
     a_backup_does_not_replace_the_last_server, the_others_are_probed_first, replicas_roll_without_the_primary,
     servers_must_be_identifiable_and_testable, a_kept_session_holds_it, only_the_active_director_rolls, a_cluster_is_refused,
-    direct_routing_gets_advice, a_closed_port_is_no_reboot)
+    direct_routing_gets_advice, a_closed_port_is_no_reboot,
+    a_closed_port_of_another_service_is_excused, two_names_can_share_an_address, an_earlier_limit_stays,
+    a_udp_server_has_to_fall_silent_too)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))

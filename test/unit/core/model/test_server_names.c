@@ -28,6 +28,7 @@ static void add(struct model *model, const char *slice_name, struct ip ip, const
 static void names_and_addresses_find_each_other(void **state)
 {
 	const struct ip v4 = ip_of("10.1.0.5"), v6 = ip_of("fd00::5"), shared = ip_of("10.1.0.6"), bare = ip_of("10.1.0.1");
+	const struct ip twice = ip_of("10.1.0.9");
 	struct change service = service_change(a_service("web", "10.96.0.10"));
 	struct model *model = model_new();
 	struct arena *arena = arena_new();
@@ -38,7 +39,8 @@ static void names_and_addresses_find_each_other(void **state)
 	assert_null(server_names_find(&names, &v4));
 	tell_model(model, &service);
 	add(model, "a", v6, "web1");
-	add(model, "b", v4, "www");
+	add(model, "b", twice, "www");
+	add(model, "h", twice, "mail");
 	add(model, "c", v4, "web1");
 	add(model, "d", v4, "web1");
 	add(model, "e", shared, "db");
@@ -49,6 +51,8 @@ static void names_and_addresses_find_each_other(void **state)
 
 	assert_string_equal(server_names_find(&names, &v4), "web1");
 	assert_null(server_names_find(&names, &bare));
+	assert_null(server_names_find(&names, &twice));
+	assert_int_equal(server_names_resolve(&names, "www", &first), 1);
 	assert_int_equal(server_names_resolve(&names, "web", &first), 0);
 	assert_int_equal(server_names_resolve(&names, "web1", &first), 2);
 	assert_true(ip_equal(&first[0].ip, &v4) && ip_equal(&first[1].ip, &v6));
