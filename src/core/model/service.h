@@ -41,6 +41,7 @@ struct service {
 	bool no_second_try;    /* annotation sluice/second-try */
 	bool check_first;      /* annotation sluice/health-check-first */
 	uint8_t if_all_fail;   /* annotation sluice/if-all-fail; enum if_all_fail */
+	bool is_short;         /* it is from a short file, whose author knows no slices and annotations */
 	uint32_t affinity_s;   /* 0 = no session affinity */
 	uint32_t slow_start_ms; /* annotation sluice/slow-start; 0: none */
 	uint32_t n_ports, n_external_ips, n_lb_ips, n_ranges; /* the API server does not limit them */

@@ -35,6 +35,7 @@ struct slice {
 	const char *service;  /* label kubernetes.io/service-name. "": could not be read, so it may be any Service in ns */
 	bool unread;          /* it exists, but could never be read: everything below is empty */
 	bool from_endpoints;  /* made from an object of the older kind Endpoints; counts only if the Service has no other slice */
+	bool is_short;        /* made from a short file: its name means nothing to people */
 	bool no_weight;       /* annotation sluice/weight is 0, so none of its endpoints counts as ready */
 	bool backup;          /* annotation sluice/backup: its endpoints serve only while no other one does */
 	uint8_t family;       /* addressType: AF_INET or AF_INET6 */

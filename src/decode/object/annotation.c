@@ -13,7 +13,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define PREFIX "sluice/"
+#define PREFIX ANNOTATION_PREFIX
 
 /* The annotations that make up a Service's struct forwarding. Its backends are set up for one way, and no other would do in
  * place of a wrong one. So a Service is not served without a right one, or an earlier one. */
@@ -43,7 +43,7 @@ static const struct annotation {
 	{ PREFIX "scheduler", SERVICE(sched), &a_scheduler, "--ipvs-scheduler", NULL,
 	  "The IPVS scheduler, which chooses the backend for a new connection." },
 	{ PREFIX "scheduler-flags", SERVICE(hash_port), &a_flags, NULL, NULL,
-	  "Whether `sh` or `mh` hashes the client's port too. Without the annotation, `mh` does and `sh` does not." },
+	  "Whether `sh` or `mh` hashes the client's port too. By default, `mh` does and `sh` does not." },
 	{ PREFIX "slow-start", SERVICE(slow_start_ms), &a_ramp, "none", NULL,
 	  "The weight of a new or returning backend rises over this time. `rr` becomes `wrr`, and `lc` becomes `wlc`." },
 	{ PREFIX "drain-limit", SERVICE(drain.limit_ms), &a_limit, "--drain-limit", "none",
@@ -106,6 +106,15 @@ void annotations_reference(struct text *ret)
 			 a->help);
 }
 
+/* The rows of slices come last. */
+bool service_setting_at(size_t i, struct service_setting *ret)
+{
+	if (i >= ARRAY_SIZE(table) || table[i].on == ON_SLICE)
+		return false;
+	*ret = (struct service_setting){ table[i].name + strlen(PREFIX), table[i].syntax, table[i].standard, table[i].help };
+	return true;
+}
+
 /* The row of this name, or else the one that was probably meant; NULL: none. */
 static const struct annotation *find(const char *name)
 {
@@ -165,8 +174,7 @@ static bool has_key(const struct reading *r, const char *name)
 	return json_object_get(r->annotations->json, name);
 }
 
-/* What to write for a term of keepalived or ldirectord; NULL: name is none. */
-static const char *translate(const char *name)
+const char *annotation_translate(const char *word)
 {
 	static const char *const terms[][2] = {
 		{ "sorry", PREFIX "backup on an EndpointSlice" },
@@ -186,7 +194,7 @@ static const char *translate(const char *name)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(terms); i++)
-		if (word_is_near(name + strlen(PREFIX), terms[i][0]))
+		if (word_is_near(word, terms[i][0]))
 			return terms[i][1];
 	return NULL;
 }
@@ -197,7 +205,7 @@ static void take(const struct reading *r, const struct field *f)
 	const bool of_slice = a && a->on == ON_SLICE && !r->objects[ON_SLICE];
 	const char *unknown = r->objects[ON_SLICE] ? "is not an annotation of EndpointSlices" :
 						     "is not an annotation that sluice knows";
-	const char *meant = a ? NULL : translate(f->key);
+	const char *meant = a ? NULL : annotation_translate(f->key + strlen(PREFIX));
 	CLEANUP(free_p) char *hint = meant ? xfmt("%s (did you mean %s?)", unknown, meant) : NULL;
 
 	if (hint)

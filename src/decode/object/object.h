@@ -65,3 +65,15 @@ const char *kube_object_version(const char *kind);
 
 struct text;
 void annotations_reference(struct text *ret); /* all annotations sluice/…, as a Markdown table */
+
+/* An annotation of Services, as a short file has it. */
+#define ANNOTATION_PREFIX "sluice/"
+struct service_setting {
+	const char *name; /* without the prefix */
+	const struct syntax *syntax;
+	const char *standard; /* the default: a value, or the flag that has it; NULL: none */
+	const char *help;
+};
+bool service_setting_at(size_t i, struct service_setting *ret); /* false: there are no more */
+/* What a long file has for a term of keepalived or ldirectord: "sluice/scheduler" for "lb_algo". NULL: word is none. */
+const char *annotation_translate(const char *word);
