@@ -18,6 +18,13 @@ Nothing is changed. To serve the address, write the output to a file in the dire
 
 # OPTIONS
 
+*--short*
+	Print a short file (*apiVersion: sluice/v1*) in place of Kubernetes objects. It names the servers after the Service
+	(*web1*, *web2*), and has an empty *maintenance* list. Rename them to their host names to use *ssh {}* in *sluice-roll*(8).
+
+	Add further Services of these servers, and their addresses of the other IP family, to the same file. A server needs one
+	name everywhere, and *maintenance* applies only to its own document.
+
 *--name* _NAME_
 	Name of the Service (default *web*). Each Service needs its own.
 
@@ -45,7 +52,7 @@ Nothing is changed. To serve the address, write the output to a file in the dire
 
 # EXAMPLES
 
-	sluice example 10.96.0.10:80 10.1.0.5:8080 10.1.0.6:8080 >/etc/sluice/web.yaml++
+	sluice example --short 10.96.0.10:80 10.1.0.5:8080 10.1.0.6:8080 >/etc/sluice/web.yaml++
 	sluice example 203.0.113.10:443 192.0.2.11:443=3 192.0.2.12:443 --forwarding route --name shop >/etc/sluice/shop.yaml++
 	sluice example '[fd00::1]:53/udp' '[fd00::5]:53' --name dns >/etc/sluice/dns.yaml
 

@@ -4,11 +4,14 @@
 #include "decode/object/object.h"
 #include "decode/yaml/document.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <string.h>
 #include <sys/socket.h>
 
 #define DNS_PORT 53
+#define LIST_COLUMNS 100
+#define ADDRESS_COMMENT "   # clients connect to this address: you choose it"
 
 /* Adds the character at value, which is UTF-8, as an escape of YAML. Returns its length. */
 static size_t add_escape(struct text *ret, const char *value)
@@ -47,24 +50,41 @@ static void add_value(struct text *ret, const char *value)
 	text_add(ret, "%s", plain ? "" : "\"");
 }
 
+/* A short file is read as typed, so numbers, durations and simple URLs need no quotes. */
+static void add_short_value(struct text *ret, const char *value)
+{
+	const size_t n = strspn(value, "abcdefghijklmnopqrstuvwxyz0123456789-_./:");
+
+	if (isalnum((unsigned char)*value) && !value[n] && value[n - 1] != ':' && strcmp(value, "null") != 0)
+		text_add(ret, "%s", value);
+	else
+		add_value(ret, value);
+}
+
+static void add_setting(struct draft *d, const char *lead, const char *key, const char *value, const char *comment)
+{
+	text_add(&d->annotations, "    %s" ANNOTATION_PREFIX "%s: ", lead, key);
+	add_value(&d->annotations, value);
+	text_add(&d->annotations, "%s\n", comment);
+	text_add(&d->settings, "    %s%s: ", lead, key);
+	add_short_value(&d->settings, value);
+	text_add(&d->settings, "%s\n", comment);
+}
+
 void draft_annotate(struct draft *draft, const char *key, const char *value)
 {
-	if (!value || !*value)
-		return;
-	text_add(&draft->annotations, "    sluice/%s: ", key);
-	add_value(&draft->annotations, value);
-	text_add(&draft->annotations, "\n");
+	if (value && *value)
+		add_setting(draft, "", key, value, "");
 }
 
 void draft_check(struct draft *draft, const char *check, bool off)
 {
 	const char *usual = draft->vs.proto == PROTO_TCP ? "tcp" : draft->vs.port == DNS_PORT ? "dns" : "udp";
+	CLEANUP(free_p) char *why = xfmt("   # a %s that fails this gets no new connections", draft->is_short ? "server" : "backend");
 
 	if (!check && draft->vs.proto == PROTO_SCTP)
 		return;
-	text_add(&draft->annotations, "    %ssluice/health-check: ", off ? "# " : "");
-	add_value(&draft->annotations, check ? check : usual);
-	text_add(&draft->annotations, "%s\n", draft->brief ? "" : "   # a backend that fails this gets no new connections");
+	add_setting(draft, off ? "# " : "", "health-check", check ? check : usual, draft->brief ? "" : why);
 }
 
 static const char *protocol_word(uint8_t proto)
@@ -90,7 +110,7 @@ static void add_service(const struct draft *d, struct text *ret)
 	add_value(ret, d->name);
 	text_add(ret, "\n%s%s", d->annotations.n ? "  annotations:\n" : "", text_str(&d->annotations));
 	text_add(ret, "spec:\n  clusterIP: \"%s\"%s\n", ip_format(&d->vs.ip, ip),
-		 d->brief ? "" : "   # clients connect to this address: you choose it");
+		 d->brief ? "" : ADDRESS_COMMENT);
 	add_ports(d, "  ", d->vs.port, ret);
 	if (d->affinity_s)
 		text_add(ret, "  sessionAffinity: ClientIP\n  sessionAffinityConfig: {clientIP: {timeoutSeconds: %u}}\n",
@@ -135,10 +155,31 @@ static bool begins_slice(const struct draft *d, size_t at)
 
 static void keep_first(void *ctx, const struct object_error *error)
 {
-	struct err *first = ctx;
+	struct object_error *first = ctx;
 
-	if (!*first->text)
-		(void)err_set(first, -EINVAL, "%s%s%s", error->path, *error->path ? " " : "", error->reason);
+	if (!*first->reason)
+		*first = *error;
+}
+
+void draft_drop_prefixes(char *message)
+{
+	const size_t n = strlen(ANNOTATION_PREFIX);
+
+	for (char *at = message; *at && (at = strstr(at + 1, ANNOTATION_PREFIX));)
+		if (at[-1] == ' ' || at[-1] == '(')
+			memmove(at, at + n, strlen(at + n) + 1);
+}
+
+/* What a short file has at this path of an object. */
+static const char *short_path(const char *path)
+{
+	const char *setting = strstr(path, ANNOTATION_PREFIX);
+
+	if (setting)
+		return setting + strlen(ANNOTATION_PREFIX);
+	if (strstr(path, "endpoints"))
+		return strstr(path, "addresses") ? "a server" : "servers";
+	return strstr(path, "clusterIP") ? "address" : path;
 }
 
 static void check_object(void *ctx, struct json_t *tree, unsigned index)
@@ -156,7 +197,8 @@ int draft_write(const struct draft *draft, struct text *ret, struct err *err)
 {
 	const size_t from = ret->n;
 	struct document_error error;
-	struct err first = { "" };
+	struct object_error first = { 0 };
+	const char *path;
 	size_t n_slices = 0;
 
 	add_service(draft, ret);
@@ -165,11 +207,85 @@ int draft_write(const struct draft *draft, struct text *ret, struct err *err)
 			add_slice(draft, &draft->backends.v[i], ++n_slices, ret);
 	if (document_parse(ret->s + from, ret->n - from, false, check_object, &first, &error) < 0)
 		return err_set(err, -EINVAL, "%s", error.reason);
-	return *first.text ? err_set(err, -EINVAL, "%s", first.text) : 0;
+	if (draft->is_short)
+		draft_drop_prefixes(first.reason);
+	path = draft->is_short ? short_path(first.path) : first.path;
+	return *first.reason ? err_set(err, -EINVAL, "%s%s%s", path, *path ? " " : "", first.reason) : 0;
+}
+
+/* Without quotes, YAML misreads "fd00::" and "[fd00::5]:80". */
+static const char *quote_for(const struct ip *ip)
+{
+	return ip->family == AF_INET6 ? "\"" : "";
+}
+
+void draft_short_server(const char *name, const struct ip *ip, struct text *ret)
+{
+	char text[IP_TEXT];
+
+	text_add(ret, "  %s: %s%s%s\n", name, quote_for(ip), ip_format(ip, text), quote_for(ip));
+}
+
+void draft_short_head(const struct text *servers, struct text *ret)
+{
+	text_add(ret, "apiVersion: sluice/v1\n");
+	if (servers->n)
+		text_add(ret, "servers:\n%smaintenance: []   # servers named here get no new connections\n", servers->s);
+	text_add(ret, "services:\n");
+}
+
+/* port: that of the servers without their own. */
+static void add_short_backend(const struct draft_backend *b, uint16_t port, struct text *ret)
+{
+	const char *quote = *b->name ? "" : quote_for(&b->key.ip);
+	char text[RS_TEXT];
+
+	if (b->key.port == port)
+		text_add(ret, "%s%s", quote, *b->name ? b->name : ip_format(&b->key.ip, text));
+	else if (*b->name)
+		text_add(ret, "%s:%u", b->name, b->key.port);
+	else
+		text_add(ret, "%s%s", quote, rs_format(&b->key, text));
+	if (b->backup)
+		text_add(ret, "=backup");
+	else if (b->weight != 1)
+		text_add(ret, "=%u", b->weight);
+	text_add(ret, "%s", quote);
+}
+
+void draft_short_service(const struct draft *draft, struct text *ret)
+{
+	const struct vs_key *vs = &draft->vs;
+	const uint16_t port = draft->backends.n ? draft->backends.v[0].key.port : vs->port;
+	CLEANUP(text_fini) struct text servers = { 0 };
+	char ip[IP_TEXT];
+
+	text_add(ret, "  ");
+	add_value(ret, draft->name);
+	text_add(ret, ":\n    address: %s%s%s%s\n", quote_for(&vs->ip), ip_format(&vs->ip, ip), quote_for(&vs->ip),
+		 draft->brief ? "" : ADDRESS_COMMENT);
+	text_add(ret, "    ports: [%u", vs->port);
+	if (port != vs->port)
+		text_add(ret, ":%u", port);
+	if (vs->proto != PROTO_TCP)
+		text_add(ret, "/%s", proto_name(vs->proto));
+	for (size_t i = 0; i < draft->backends.n; i++) {
+		text_add(&servers, "%s", i ? ", " : "");
+		add_short_backend(&draft->backends.v[i], port, &servers);
+	}
+	text_add(ret, "]\n    servers: [");
+	text_add_wrapped(ret, text_str(&servers), strlen("    servers: ["), LIST_COLUMNS);
+	text_add(ret, "]\n%s", text_str(&draft->settings));
+	if (draft->affinity_s) {
+		text_add(ret, "    persistence: ");
+		text_add_span(ret, (int64_t)draft->affinity_s * 1000);
+		text_add(ret, "\n");
+	}
 }
 
 void draft_fini(struct draft *draft)
 {
 	text_fini(&draft->annotations);
+	text_fini(&draft->settings);
 	free(draft->backends.v);
 }

@@ -6,6 +6,8 @@
 #include "core/model/policy.h"
 #include "decode/object/dns_name.h"
 
+#include <ctype.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -15,6 +17,7 @@
 struct example_options {
 	const char *name, *check, *sched, *forwarding, *tunnel_type, *tunnel_port, *tunnel_checksum;
 	int64_t persistence_ms;
+	bool is_short;
 };
 
 /* "10.96.0.10:80" or "10.96.0.10:53/udp" */
@@ -91,10 +94,36 @@ static int take_options(const struct example_options *o, struct draft *d)
 	return EXIT_DONE;
 }
 
+/* Names each address after the Service: web1, web2. A name has to begin with a letter. */
+static int print_short(struct draft *d)
+{
+	const char *lead = isdigit((unsigned char)*d->name) ? "server-" : "";
+	const char *dash = isdigit((unsigned char)d->name[strlen(d->name) - 1]) ? "-" : "";
+	CLEANUP(text_fini) struct text servers = { 0 }, file = { 0 };
+	char key[RS_TEXT];
+	unsigned n = 0;
+
+	for (struct draft_backend *b = d->backends.v; b < d->backends.v + d->backends.n; b++) {
+		for (const struct draft_backend *earlier = d->backends.v; earlier < b; earlier++) {
+			if (rs_equal(&earlier->key, &b->key))
+				return say_usage("example", "%s is listed twice", rs_format(&b->key, key));
+			if (ip_equal(&earlier->key.ip, &b->key.ip))
+				memcpy(b->name, earlier->name, sizeof(b->name));
+		}
+		if (*b->name)
+			continue;
+		(void)snprintf(b->name, sizeof(b->name), "%s%s%s%u", lead, d->name, dash, ++n);
+		draft_short_server(b->name, &b->key.ip, &servers);
+	}
+	draft_short_head(&servers, &file);
+	draft_short_service(d, &file);
+	return put(file.s);
+}
+
 static int run(void *target, const char *const *args, size_t n)
 {
 	const struct example_options *o = target;
-	CLEANUP(draft_fini) struct draft d = { .name = o->name };
+	CLEANUP(draft_fini) struct draft d = { .name = o->name, .is_short = o->is_short };
 	CLEANUP(text_fini) struct text text = { 0 };
 	struct err err;
 	int code;
@@ -111,11 +140,14 @@ static int run(void *target, const char *const *args, size_t n)
 		code = take_options(o, &d);
 	if (code != EXIT_DONE)
 		return code;
-	return draft_write(&d, &text, &err) < 0 ? say_usage("example", "%s", err.text) : put(text_str(&text));
+	if (draft_write(&d, &text, &err) < 0)
+		return say_usage("example", "%s", err.text);
+	return o->is_short ? print_short(&d) : put(text_str(&text));
 }
 
 #define AT(member) offsetof(struct example_options, member)
 static const struct option_row rows[] = {
+	{ "short", 0, OPTION_BOOL, 0, AT(is_short), NULL, NULL, NULL, "print a short file with named servers, not Kubernetes objects" },
 	{ "name", 0, OPTION_TEXT, 0, AT(name), "NAME", "web", NULL, "name of the Service; each needs its own" },
 	{ "health-check", 0, OPTION_TEXT, 0, AT(check), "CHECK", "", NULL,
 	  "how to check the backends: tcp, udp, dns, none, or a URL like http://:8080/healthz (default: by protocol and port)" },
