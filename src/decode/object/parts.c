@@ -68,7 +68,7 @@ const char *kube_skip_label(const struct kube_meta *meta)
 }
 
 /* Why a server cannot have this address; NULL: it can. */
-static const char *unusable(const struct ip *ip)
+const char *kube_address_flaw(const struct ip *ip)
 {
 	static const uint8_t ones[4] = { 0xff, 0xff, 0xff, 0xff };
 
@@ -97,7 +97,7 @@ bool kube_address(const struct field *f, struct ip *ret_ip, struct object_error 
 		return false;
 	if (!text || ip_parse(text, &ip) < 0)
 		return field_bad(f, error, "must be an IP address, is %s", field_show(f->json, shown));
-	why = unusable(&ip);
+	why = kube_address_flaw(&ip);
 	if (why)
 		return field_bad(f, error, "is %s, %s: it cannot be used here", text, why);
 	*ret_ip = ip;

@@ -1,4 +1,4 @@
-/* What the decoders of Services, EndpointSlices and Nodes share. Private to this folder. */
+/* What the decoders of Services, EndpointSlices and Nodes share. Also for decode/short. */
 #pragma once
 #include "decode/object/field.h"
 
@@ -34,6 +34,7 @@ const char *kube_skip_label(const struct kube_meta *meta);
 
 /* An address that a server can have: not loopback, unspecified, multicast, broadcast or link-local. */
 bool kube_address(const struct field *f, struct ip *ret_ip, struct object_error *error);
+const char *kube_address_flaw(const struct ip *ip); /* why it is none; NULL: it is one */
 
 /* In any case; absent is TCP. */
 bool kube_protocol(const struct field *f, uint8_t *ret_proto, struct object_error *error);

@@ -26,5 +26,7 @@ MUST_CHECK int document_parse_lenient(const char *text, size_t n, void (*each)(v
 				      struct document_error *ret_duplicate, struct document_error *ret_error);
 
 /* Finds the line and column of a path ("spec.ports[0].port") in a document, for error messages. If the path
- * is not complete, the position is that of its deepest existing part. */
+ * is not complete, the position is that of its deepest existing part. With DOCUMENT_AT_KEY at its end, it is that of the
+ * last key, not of its value. */
+#define DOCUMENT_AT_KEY "[key]"
 void document_locate(const char *text, size_t n, unsigned index, const char *path, unsigned *ret_line, unsigned *ret_column);

@@ -61,6 +61,7 @@ static void enter_mapping(struct locator *l, const char *path)
 	size_t longest = 1;
 
 	while (next(l) && l->event.type != YAML_MAPPING_END_EVENT) {
+		const yaml_mark_t key = l->event.start_mark;
 		size_t n = key_match(l, path);
 
 		if (!skip(l) || !next(l))
@@ -68,6 +69,8 @@ static void enter_mapping(struct locator *l, const char *path)
 		if (n >= longest) {
 			longest = n;
 			follow(l, path + n);
+			if (strcmp(path + n, DOCUMENT_AT_KEY) == 0)
+				l->best = key;
 		} else if (!skip(l)) {
 			return;
 		}

@@ -225,13 +225,30 @@ static int on_key(struct builder *b, const yaml_event_t *event)
 	return 0;
 }
 
-/* An annotation is a text, whatever it looks like: 007 is not 7. */
+static bool is_own(const char *text)
+{
+	return text && strncmp(text, OWN_KEYS, strlen(OWN_KEYS)) == 0;
+}
+
+/* Its apiVersion may come last. */
+static bool is_in_short_file(const struct builder *b)
+{
+	const char *key = b->depth ? b->levels[0].key : NULL;
+	const json_t *version = key ? json_object_get(b->levels[0].node, "apiVersion") : NULL;
+
+	if (version)
+		return is_own(json_string_value(version));
+	return key && (strcmp(key, "services") == 0 || strcmp(key, "maintenance") == 0);
+}
+
+/* An annotation, or a value of a short file, is a text, whatever it looks like: 007 is not 7. */
 static bool is_as_typed(const struct builder *b, const yaml_event_t *event)
 {
 	const char *key = b->depth ? b->levels[b->depth - 1].key : NULL, *text = (const char *)event->data.scalar.value;
 
-	return key && strncmp(key, OWN_KEYS, strlen(OWN_KEYS)) == 0 && !event->data.scalar.tag && *text &&
-	       strcmp(text, "~") != 0 && strcmp(text, "null") != 0;
+	if (event->data.scalar.tag || !*text || strcmp(text, "~") == 0 || strcmp(text, "null") == 0)
+		return false;
+	return is_own(key) || is_in_short_file(b);
 }
 
 static int on_scalar(struct builder *b, const yaml_event_t *event)
@@ -244,7 +261,7 @@ static int on_scalar(struct builder *b, const yaml_event_t *event)
 		return on_key(b, event);
 	r = count(b, event, 1);
 	if (r == 0 && anchor) { /* an alias may stand where the type matters */
-		r = scalar_value(b, event, false, &value);
+		r = scalar_value(b, event, is_in_short_file(b) && is_as_typed(b, event), &value);
 		if (r == 0)
 			anchor_set(b, xstrdup(anchor), value, (struct extent){ 1, 0 });
 		json_decref(TAKE(value));

@@ -7,81 +7,16 @@
 #include "decode/object/parts.h"
 #include "decode/yaml/document.h"
 #include "decode/object/object.h"
+#include "source/files/loader.h"
 #include "source/files/name.h"
-#include "source/files/split.h"
-#include "source/files/stray.h"
+#include "source/files/parse_short.h"
 
 #include <errno.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <string.h>
 
-#define REPORTS_MAX 20 /* per text, because each report has to search the text for the line */
-#define NO_EFFECT_MAX 10 /* the same for settings without effect, which must leave room for errors */
 #define LISTS_MAX 8    /* lists within lists */
-
-/* The place of an object in the text: a part of it, a document, and a path in it if the object is in a list. */
-struct spot {
-	const struct manifest_part *part;
-	unsigned document;  /* in the part */
-	const char *prefix; /* "items[3]", "" = the document itself */
-};
-
-/* It is a stray if the rest of the file does not define the object. */
-struct candidate {
-	struct manifest_stray stray;
-	struct spot spot;
-};
-
-struct loader {
-	struct manifest_file *file;
-	const char *path;
-	const struct source_sink *sink;
-	const struct manifest_part *part; /* what is parsed now: all of the text, or one document */
-	bool quiet;
-	struct arena *arena;      /* has defs */
-	struct map defs;          /* struct change by change_object() */
-	bool nameless;            /* an invalid object has no readable name */
-	VEC(struct candidate) strays;
-	struct manifest_others others; /* for file->others */
-	size_t n_reported, n_unreported, n_no_effect;
-	size_t n_parsed;          /* documents */
-};
-
-static char *join(const char *prefix, const char *path)
-{
-	return xfmt("%s%s%s", prefix, *prefix && *path && *path != '[' ? "." : "", path);
-}
-
-/* "/etc/sluice/web.yaml:9:3" */
-static char *place_of(const struct loader *l, const struct spot *spot, const char *path)
-{
-	CLEANUP(free_p) char *full = join(spot->prefix, path);
-	unsigned row, column;
-
-	document_locate(spot->part->text, spot->part->n, spot->document, full, &row, &column);
-	return xfmt("%s:%u:%u", l->path, row + spot->part->line, column);
-}
-
-/* service: who lacks something because of this, or "": it is unknown; NULL: just a warning. */
-static void report_at(struct loader *l, const struct spot *spot, const char *path, const char *what, const char *service)
-{
-	bool said = !l->quiet && l->n_reported < REPORTS_MAX, kept = service && l->file->mistakes.n < MANIFEST_MISTAKES_MAX;
-	CLEANUP(free_p) char *place = said || kept ? place_of(l, spot, path) : NULL, *line = NULL;
-
-	if (kept) {
-		CLEANUP(free_p) char *object = xfmt("Service %s: ", service);
-		size_t n = strncmp(what, object, strlen(object)) == 0 ? strlen(object) : 0;
-
-		manifest_file_add_mistake(l->file, *service ? service : NULL, place, what + n);
-	}
-	l->n_reported += said;
-	l->n_unreported += !l->quiet && !said;
-	if (!said)
-		return;
-	line = xfmt("%s: %s", place, what);
-	l->sink->report(l->sink->ctx, LOG_WARN, line);
-}
 
 static const char *entry(const struct object_error *error, char *ret, size_t size)
 {
@@ -96,7 +31,7 @@ static void report_invalid(struct loader *l, const struct spot *spot, const stru
 
 	what = xfmt("%s: %s%s%s%s", entry(error, who, sizeof(who)), error->path, *error->path ? " " : "", error->reason,
 		    kept ? "; its earlier version stays in use" : "");
-	report_at(l, spot, error->path, what, service);
+	loader_report(l, spot, error->path, what, service);
 }
 
 /* "default/web", the Service that the object belongs to; "": unknown. owned: free() */
@@ -118,19 +53,6 @@ static void report_skipped(struct loader *l, const struct object_error *error)
 	l->sink->report(l->sink->ctx, LOG_DEBUG, line);
 }
 
-static bool is_def(const void *def, const void *object)
-{
-	CLEANUP(free_p) char *own = change_object(def);
-
-	return strcmp(own, object) == 0;
-}
-
-/* Takes change. object: as change_object() gives it. */
-static void add(struct loader *l, const char *object, struct change *change)
-{
-	map_add(&l->defs, object, strlen(object), arena_dup(l->arena, change, sizeof(*change)));
-}
-
 /* Takes stray. */
 static void add_stray(struct loader *l, const struct spot *spot, struct manifest_stray *stray)
 {
@@ -143,23 +65,23 @@ static void define(struct loader *l, const struct spot *spot, struct change *cha
 	CLEANUP(free_p) char *object = change_object(change);
 	struct manifest_stray stray;
 
-	if (map_find(&l->defs, object, strlen(object), is_def)) {
+	if (loader_find(l, object)) {
 		CLEANUP(free_p) char *what = xfmt("%s is defined twice in this file; the first definition is used", object);
 
-		report_at(l, spot, "metadata.name", what, "");
+		loader_report(l, spot, "metadata.name", what, "");
 		change_fini(change);
 		return;
 	}
 	if (change->slice && manifest_stray_slice(l->sink->model, l->file, change->slice, &stray))
 		add_stray(l, spot, &stray);
-	add(l, object, change);
+	loader_add(l, object, change);
 }
 
 /* An invalid object: the model keeps the earlier definition, if there is one. */
 static void define_unread(struct loader *l, const json_t *json, const struct spot *spot, const struct object_error *error)
 {
 	CLEANUP(free_p) char *object = xfmt("%s %s", error->kind, error->name);
-	bool defined = map_find(&l->defs, object, strlen(object), is_def);
+	bool defined = loader_find(l, object);
 	CLEANUP(free_p) char *service = NULL;
 	struct object_error nothing;
 	struct change change = { 0 };
@@ -169,7 +91,7 @@ static void define_unread(struct loader *l, const json_t *json, const struct spo
 	report_invalid(l, spot, error, !defined && model_has_readable(l->sink->model, &l->file->list, object, NULL), service);
 	l->nameless = l->nameless || !*error->name;
 	if (named && !defined)
-		add(l, object, &change);
+		loader_add(l, object, &change);
 	else
 		change_fini(&change);
 }
@@ -177,7 +99,7 @@ static void define_unread(struct loader *l, const json_t *json, const struct spo
 struct unknown {
 	struct loader *loader;
 	const struct spot *spot;
-	const char *service; /* as for report_at() */
+	const char *service; /* as for loader_report() */
 };
 
 static void report_unknown(void *ctx, const struct object_error *warning)
@@ -197,19 +119,9 @@ static void report_wrong(void *ctx, const struct object_error *warning)
 static void report_no_effect(void *ctx, const struct object_error *warning)
 {
 	const struct unknown *in = ctx;
-	struct loader *l = in->loader;
-	CLEANUP(free_p) char *place = NULL, *what = NULL, *line = NULL;
+	CLEANUP(free_p) char *what = xfmt("%s %s", warning->path, warning->reason);
 
-	if (l->n_no_effect++ >= NO_EFFECT_MAX)
-		return;
-	place = place_of(l, in->spot, warning->path);
-	what = xfmt("%s %s", warning->path, warning->reason);
-	line = xfmt("%s: %s %s: %s", place, warning->kind, warning->name, what);
-	*vec_push(&l->file->mistakes) = (struct manifest_mistake){
-		xstrdup(in->service), TAKE(place), TAKE(what), PROBLEM_NO_EFFECT,
-	};
-	if (!l->quiet)
-		l->sink->report(l->sink->ctx, LOG_WARN, line);
+	loader_no_effect(in->loader, in->spot, warning, what, in->service);
 }
 
 static void note_misspelt(void *ctx, const struct object_error *warning)
@@ -298,7 +210,7 @@ static void take_object(struct loader *l, const json_t *json, const struct spot 
 		CLEANUP(free_p) char *what = xfmt("%s %s skipped: %s", error.kind, error.name, error.reason);
 
 		if (skip(l, json, spot, result, &error))
-			report_at(l, spot, "spec", what, strcmp(error.kind, "Service") == 0 ? error.name : "");
+			loader_report(l, spot, "spec", what, strcmp(error.kind, "Service") == 0 ? error.name : "");
 		break;
 	}
 	case OBJECT_INVALID:
@@ -418,7 +330,7 @@ static void take(struct loader *l, json_t *json, const struct spot *spot, unsign
 	}
 	for (size_t i = 0; i < json_array_size(items); i++) {
 		json_t *item = complete_item(json_array_get(items, i), kind, text_of(json, "apiVersion"));
-		CLEANUP(free_p) char *step = xfmt("items[%zu]", i), *prefix = join(spot->prefix, step);
+		CLEANUP(free_p) char *step = xfmt("items[%zu]", i), *prefix = path_join(spot->prefix, step);
 
 		take(l, item, &(struct spot){ spot->part, spot->document, prefix }, lists + 1);
 		json_decref(item);
@@ -430,6 +342,10 @@ static void take_document(void *ctx, json_t *tree, unsigned index)
 	struct loader *l = ctx;
 
 	l->n_parsed++;
+	if (short_is_meant(tree)) {
+		manifest_take_short(l, tree, &(struct spot){ l->part, index, "" });
+		return;
+	}
 	if (manifest_other_program(tree) && !l->file->list.n) {
 		report_skipped(l, &(struct object_error){ .reason = "it has neither kind, apiVersion, metadata nor spec" });
 		return;
@@ -442,7 +358,7 @@ static bool is_stray(const struct loader *l, const struct manifest_stray *stray,
 {
 	if (!stray->service)
 		return !def;
-	return !map_find(&l->defs, stray->service, strlen(stray->service), is_def) && !model_has_readable(l->sink->model, NULL, stray->service, NULL);
+	return !loader_find(l, stray->service) && !model_has_readable(l->sink->model, NULL, stray->service, NULL);
 }
 
 /* Defines strays as objects that exist and cannot be read, so the model keeps their earlier versions. */
@@ -451,20 +367,20 @@ static void keep_strays(struct loader *l)
 	for (size_t i = 0; i < l->strays.n; i++) {
 		struct candidate *c = &l->strays.v[i];
 		struct manifest_stray *stray = &c->stray;
-		struct change *def = map_find(&l->defs, stray->object, strlen(stray->object), is_def);
+		struct change *def = loader_find(l, stray->object);
 
 		if (!l->file->bad && is_stray(l, stray, def)) {
 			CLEANUP(free_p) char *what = xfmt("%s: %s; its earlier version stays in use. To remove it, delete it from the file", stray->object,
 							  stray->reason);
 
-			report_at(l, &c->spot, stray->path, what, strncmp(stray->object, "Service ", 8) == 0 ? stray->object + 8 : "");
+			loader_report(l, &c->spot, stray->path, what, strncmp(stray->object, "Service ", 8) == 0 ? stray->object + 8 : "");
 			if (stray->service)
 				*vec_push(&l->file->awaited) = TAKE(stray->service);
 			if (def) {
 				change_fini(def);
 				*def = stray->earlier;
 			} else {
-				add(l, stray->object, &stray->earlier);
+				loader_add(l, stray->object, &stray->earlier);
 			}
 			stray->earlier = (struct change){ 0 };
 		} else if (stray->other) {
@@ -585,6 +501,8 @@ void manifest_text_load(struct manifest_file *file, const char *path, const char
 	if (!file->bad)
 		manifest_file_await_none(file);
 	keep_strays(&l);
+	if (l.nameless)
+		manifest_drop_replaced_slices(&l);
 	tell(&l);
 	if (!file->bad) {
 		free(file->others.v);

@@ -3,6 +3,7 @@
 #include "source/files/set.h"
 
 #include "base/text.h"
+#include "decode/short/document.h"
 #include "source/files/file.h"
 #include "source/files/name.h"
 #include "source/files/walk.h"
@@ -489,7 +490,8 @@ static void report_shadowed(void *ctx, const struct model_list *list, const char
 	CLEANUP(free_p) char *line = xfmt("%s/%s: %s is also defined in %s/%s, which is used. Delete one of them, or rename it", set->dir, file_of(list)->rel, object,
 					  set->dir, file_of(winner)->rel);
 
-	set->sink->report(set->sink->ctx, LOG_WARN, line);
+	if (!strstr(object, SHORT_SLICE_MARK)) /* its Service is reported */
+		set->sink->report(set->sink->ctx, LOG_WARN, line);
 }
 
 /* Reads files again that were doubted because of a missing Service that exists now. */

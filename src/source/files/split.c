@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "decode/yaml/document.h"
 #include "decode/object/object.h"
+#include "decode/short/document.h"
 
 #include <jansson.h>
 #include <string.h>
@@ -72,6 +73,8 @@ bool manifest_is_other(const json_t *json)
 	bool other = kube_object_unread(json, &change, &error) == OBJECT_SKIPPED && !kube_object_version(error.kind) && !has_ours(error.kind);
 
 	change_fini(&change);
+	if (short_is_meant(json))
+		return false;
 	return other || manifest_other_program(json);
 }
 

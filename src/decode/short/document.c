@@ -1,0 +1,111 @@
+/* Reads the top level of a short file: its marker, the named servers and `maintenance`. Then it goes through the Services. */
+#include "decode/short/parts.h"
+
+#include <string.h>
+
+#define VERSION "sluice/v1"
+
+/* Compose files have `services` too. */
+bool short_is_meant(const json_t *json)
+{
+	const char *version = json_string_value(json_object_get(json, "apiVersion")), *name;
+	const json_t *service;
+
+	if (version && strcmp(version, VERSION) == 0)
+		return true;
+	json_object_foreach(json_object_get(json, "services"), name, service)
+		if (json_object_get(service, "address") && json_object_get(service, "servers"))
+			return true;
+	return false;
+}
+
+/* Keys with "x-" are free, as in Compose files: they hold anchors for `<<`. */
+static bool check_key(struct short_document *d, const struct field *f)
+{
+	static const char *const keys[] = { "apiVersion", "servers", "maintenance", "services", "$schema" };
+	const char *meant = NULL;
+
+	if (strncmp(f->key, "x-", 2) == 0)
+		return true;
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+		if (strcmp(f->key, keys[i]) == 0)
+			return true;
+		meant = short_nearer(f->key, meant, keys[i]);
+	}
+	if (meant)
+		return short_bad_key(d, f, "is unknown (did you mean %s?)", meant);
+	return short_bad_key(d, f, "is unknown: only apiVersion, servers, maintenance and services are not indented");
+}
+
+/* A line that is indented too little has left its Service, which must not be used without it. */
+static bool check_indentation(struct short_document *d, const struct field *f)
+{
+	if (f->json && !json_is_object(f->json))
+		return short_bad_key(d, f, "stands where a Service's name does, but has a value: correct its indentation");
+	return true;
+}
+
+static bool read_head(struct short_document *d, const struct field *root)
+{
+	const struct field version = field_key(root, "apiVersion"), services = field_key(root, "services");
+	const struct field servers = field_key(root, "servers"), maintenance = field_key(root, "maintenance");
+
+	if (strcmp(short_word(&version, d->arena), VERSION) != 0)
+		return field_bad(&version, &d->error, "this file needs the line \"apiVersion: " VERSION "\"");
+	if (!short_each_key(d, root, check_key))
+		return false;
+	if (short_count(&servers) && !json_is_object(servers.json))
+		return short_bad_key(d, &servers, "needs indented lines like \"web1: 10.1.0.5\", without a dash");
+	if (!short_each_key(d, &servers, short_read_server) || !short_read_maintenance(d, &maintenance))
+		return false;
+	if (!json_object_size(services.json))
+		return short_bad_key(d, &services, "needs an indented line like \"web:\" for each Service, without a dash");
+	return short_each_key(d, &services, check_indentation);
+}
+
+static bool check_size(struct short_document *d, const struct field *services, struct short_size *so_far)
+{
+	struct short_size sum = *so_far;
+	const json_t *value;
+	const char *key;
+
+	json_object_foreach((json_t *)services->json, key, value) {
+		const struct short_size size = short_service_size(&(struct field){ .json = value });
+
+		sum.vss += size.vss;
+		sum.rss += size.rss;
+	}
+	if (!short_size_fits(d, services, sum, (struct short_size){ SHORT_VSS_MAX, SHORT_RSS_MAX }, "file"))
+		return false;
+	*so_far = sum;
+	return true;
+}
+
+/* A mistake in one Service does not keep the others from being read. */
+static bool expand_service(struct short_document *d, const struct field *f)
+{
+	struct short_service s = { .document = d, .field = f, .arena = arena_new() };
+
+	d->error = (struct object_error){ .kind = "Service" };
+	if (!short_read_service(&s) || !short_make_objects(&s)) {
+		d->sink->remark(d->sink->ctx, SHORT_SERVICE_MISTAKE, &d->error);
+		short_make_unread(&s);
+	}
+	arena_free(s.arena);
+	return true;
+}
+
+void short_decode(const json_t *json, struct short_size *so_far, const struct short_sink *sink)
+{
+	const struct field root = { .json = json }, services = field_key(&root, "services");
+	struct short_document d = { .sink = sink, .arena = arena_new() };
+
+	if (read_head(&d, &root) && check_size(&d, &services, so_far))
+		(void)short_each_key(&d, &services, expand_service);
+	else
+		sink->remark(sink->ctx, SHORT_DOCUMENT_MISTAKE, &d.error);
+	map_fini(&d.by_name);
+	map_fini(&d.by_address);
+	map_fini(&d.claims);
+	arena_free(d.arena);
+}

@@ -1,0 +1,183 @@
+/* Makes the Service and the EndpointSlices for a Service of a short file.
+ *
+ * The Service goes through decode/object, with its settings as annotations, so that each has one implementation. */
+#include "decode/short/parts.h"
+
+#include "decode/object/parts.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define PORT_NAME_TEXT 16
+
+static const char *port_name(const struct short_service *s, const struct short_port *port, char ret[PORT_NAME_TEXT])
+{
+	(void)snprintf(ret, PORT_NAME_TEXT, "%s-%u", proto_name(port->proto), port->port);
+	return s->n_ports > 1 ? ret : "";
+}
+
+static json_t *annotations_of(const struct short_service *s)
+{
+	json_t *annotations = json_object();
+	struct service_setting setting;
+
+	if (s->weighted)
+		(void)json_object_set_new(annotations, ANNOTATION_PREFIX "scheduler", json_string("wrr"));
+	for (size_t i = 0; service_setting_at(i, &setting); i++) {
+		json_t *value = json_object_get(s->field->json, setting.name);
+		CLEANUP(free_p) char *key = value ? xfmt(ANNOTATION_PREFIX "%s", setting.name) : NULL;
+
+		if (key)
+			(void)json_object_set(annotations, key, value);
+	}
+	return annotations;
+}
+
+static json_t *spec_of(const struct short_service *s)
+{
+	json_t *ips = json_array(), *ports = json_array(), *affinity = NULL;
+	char ip[IP_TEXT], name[PORT_NAME_TEXT];
+
+	for (size_t i = 0; i < 2; i++)
+		if (s->ips[i].family)
+			(void)json_array_append_new(ips, json_string(ip_format(&s->ips[i], ip)));
+	for (const struct short_port *port = s->ports; port < s->ports + s->n_ports; port++)
+		(void)json_array_append_new(ports, json_pack("{s:s, s:s, s:i}", "name", port_name(s, port, name), "protocol",
+							     proto_name(port->proto), "port", (int)port->port));
+	if (s->persistence_s)
+		affinity = json_pack("{s:{s:i}}", "clientIP", "timeoutSeconds", (int)s->persistence_s);
+	return json_pack("{s:o, s:o, s:s, s:o*}", "clusterIPs", ips, "ports", ports, "sessionAffinity",
+			 affinity ? "ClientIP" : "None", "sessionAffinityConfig", affinity);
+}
+
+/* Turns a remark on an annotation into one on the setting, in document->error. */
+static void reword(const struct short_service *s, const struct object_error *remark)
+{
+	const char *name = strstr(remark->path, ANNOTATION_PREFIX), *rest = remark->reason, *at;
+	const struct field f = name ? field_key(s->field, name + strlen(ANNOTATION_PREFIX)) : *s->field;
+	CLEANUP(text_fini) struct text start = { 0 };
+
+	for (; (at = strstr(rest, " " ANNOTATION_PREFIX)); rest = at + strlen(" " ANNOTATION_PREFIX))
+		text_add(&start, "%.*s ", (int)(at - rest), rest);
+	(void)field_bad(&f, &s->document->error, "%s %s%s", f.key, text_str(&start), rest);
+}
+
+static void report(const struct short_service *s, enum short_remark kind, const struct object_error *remark)
+{
+	const struct short_sink *sink = s->document->sink;
+
+	reword(s, remark);
+	sink->remark(sink->ctx, kind, &s->document->error);
+}
+
+static void report_no_effect(void *ctx, const struct object_error *remark)
+{
+	report(ctx, SHORT_NO_EFFECT, remark);
+}
+
+static void report_wrong(void *ctx, const struct object_error *remark)
+{
+	report(ctx, SHORT_WRONG_SETTING, remark);
+}
+
+static bool make_service(struct short_service *s)
+{
+	json_auto_t *json = json_pack("{s:s, s:s, s:{s:s, s:s, s:o}, s:o}", "apiVersion", "v1", "kind", "Service", "metadata",
+				      "namespace", s->ns, "name", s->name, "annotations", annotations_of(s), "spec", spec_of(s));
+	const struct short_sink *sink = s->document->sink;
+	struct object_error error;
+	struct change change;
+
+	if (kube_object_decode(json, &change, &error) != OBJECT_OK) {
+		reword(s, &error);
+		return false;
+	}
+	kube_object_no_effect(json, &change, &error, report_no_effect, s);
+	kube_object_keep(&change, sink->model);
+	kube_object_wrong(&change, &error, report_wrong, s);
+	if (*error.reason)
+		report_wrong(s, &error);
+	change.service->is_short = true;
+	return sink->take(sink->ctx, &change) || short_bad_key(s->document, s->field, "is defined twice in this file");
+}
+
+/* All that the backends of one slice have in common. */
+static uint64_t group_of(const struct short_backend *b)
+{
+	return (uint64_t)b->at.ip.family << 40 | (uint64_t)b->backup << 32 | (uint64_t)b->at.port << 16 | b->weight;
+}
+
+static int by_group(const void *a, const void *b)
+{
+	const struct short_backend *x = a, *y = b;
+
+	if (group_of(x) != group_of(y))
+		return group_of(x) < group_of(y) ? -1 : 1;
+	return rs_cmp(&x->at, &y->at);
+}
+
+static void add_backends(struct slice *slice, const struct short_backend *backends, size_t n)
+{
+	slice->family = backends->at.ip.family;
+	slice->weight = backends->weight;
+	slice->no_weight = !backends->weight;
+	slice->backup = backends->backup;
+	slice->n_endpoints = (uint16_t)n;
+	slice->endpoints = arena_alloc(slice->arena, n * sizeof(*slice->endpoints));
+	slice->hostnames = arena_alloc(slice->arena, n * sizeof(*slice->hostnames));
+	for (size_t i = 0; i < n; i++) {
+		slice->endpoints[i] = (struct slice_endpoint){ .ip = backends[i].at.ip, .ready = slice->weight, .serving = true };
+		slice->hostnames[i] = arena_strdup(slice->arena, backends[i].name);
+	}
+}
+
+static struct slice *make_slice(const struct short_service *s, size_t number, const struct short_backend *backends, size_t n)
+{
+	CLEANUP(free_p) char *name = xfmt("%s" SHORT_SLICE_MARK "%zu", s->name, number);
+	struct slice *slice = slice_new_for(n * (sizeof(*slice->endpoints) + sizeof(*slice->hostnames)));
+	char text[PORT_NAME_TEXT];
+
+	add_backends(slice, backends, n);
+	slice->is_short = true;
+	slice->ns = arena_strdup(slice->arena, s->ns);
+	slice->name = arena_strdup(slice->arena, name);
+	slice->service = arena_strdup(slice->arena, s->name);
+	slice->ports = arena_alloc(slice->arena, s->n_ports * sizeof(*slice->ports));
+	for (const struct short_port *port = s->ports; port < s->ports + s->n_ports; port++)
+		slice->ports[slice->n_ports++] = (struct slice_port){
+			.name = arena_strdup(slice->arena, port_name(s, port, text)),
+			.proto = port->proto,
+			.port = backends->at.port ? backends->at.port : port->target,
+		};
+	return slice;
+}
+
+/* A new weight moves a server to another slice. That drains nothing, because the model takes a file as a whole. */
+bool short_make_objects(struct short_service *s)
+{
+	const struct short_sink *sink = s->document->sink;
+
+	if (!make_service(s))
+		return false;
+	sort_rows(s->backends, s->n_backends, sizeof(*s->backends), by_group);
+	for (size_t first = 0, end = 0, number = 1; first < s->n_backends; first = end) {
+		struct change change = { .kind = CHANGE_SLICE };
+
+		while (end < s->n_backends && group_of(&s->backends[end]) == group_of(&s->backends[first]))
+			end++;
+		change.slice = make_slice(s, number++, &s->backends[first], end - first);
+		(void)sink->take(sink->ctx, &change);
+	}
+	return true;
+}
+
+void short_make_unread(const struct short_service *s)
+{
+	struct change change = { .kind = CHANGE_SERVICE };
+
+	if (!s->name)
+		return;
+	change.service = kube_service_unread(&(struct kube_meta){ .ns = s->ns, .name = s->name });
+	change.service->is_short = true;
+	(void)s->document->sink->take(s->document->sink->ctx, &change);
+}

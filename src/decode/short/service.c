@@ -1,0 +1,304 @@
+/* Reads and checks one Service of a short file: all but the values of its settings, which decode/object reads. */
+#include "decode/short/parts.h"
+
+#include "core/wanted/service_size.h"
+#include "decode/object/dns_name.h"
+#include "decode/object/typed.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define PERSISTENCE_MAX_MS 86400000
+
+static struct short_size size_of(const struct field *service)
+{
+	const struct field address = field_key(service, "address"), ports = field_key(service, "ports");
+	const struct field servers = field_key(service, "servers");
+	const uint64_t vss = (uint64_t)short_count(&ports) * (short_count(&address) > 1 ? 2 : 1);
+
+	return (struct short_size){ vss, vss * short_count(&servers) };
+}
+
+struct short_size short_service_size(const struct field *service)
+{
+	const struct short_size size = size_of(service);
+
+	return size.vss > SERVICE_VSS_MAX || size.rss > SERVICE_ROWS_MAX ? (struct short_size){ 0 } : size;
+}
+
+bool short_size_fits(struct short_document *d, const struct field *f, struct short_size size, struct short_size most,
+		     const char *what)
+{
+	if (size.vss > most.vss)
+		return short_bad_key(d, f, "is too large: addresses times ports is %" PRIu64 ", and a %s may have %" PRIu64,
+				     size.vss, what, most.vss);
+	if (size.rss > most.rss)
+		return short_bad_key(
+			d, f, "is too large: addresses times ports times servers is %" PRIu64 ", and a %s may have %" PRIu64,
+			size.rss, what, most.rss);
+	return true;
+}
+
+static bool read_name(struct short_service *s)
+{
+	char *first = arena_strdup(s->arena, s->field->key);
+	const char *second = short_split(first, '/');
+	struct object_error *error = &s->document->error;
+
+	if (!dns_label(first) || (second && !dns_label(second)))
+		return short_bad_key(s->document, s->field,
+				     "cannot name a Service: use up to 63 lower-case letters, digits and -");
+	s->ns = second ? first : "default";
+	s->name = second ? second : first;
+	(void)snprintf(error->name, sizeof(error->name), "%s/%s", s->ns, s->name);
+	return true;
+}
+
+/* What to write for a word of a long file, or of another load balancer; NULL: key is none. */
+static const char *translate(const char *key)
+{
+	const char *meant = annotation_translate(key);
+
+	if (typed_is(key, "weight weights backup") || (meant && strstr(meant, "backup")))
+		return "servers: [web1=3, web2=backup]";
+	if (typed_is(key, "sessionAffinity") || (meant && strstr(meant, "sessionAffinity")))
+		return "persistence";
+	if (typed_is(key, "addresses ip vip clusterIP"))
+		return "address";
+	if (typed_is(key, "backends endpoints"))
+		return "servers";
+	if (typed_is(key, "protocol targetPort"))
+		return "ports: [53/udp, 443:8443]";
+	return meant ? meant + strlen(ANNOTATION_PREFIX) : NULL;
+}
+
+/* NULL after the last one. */
+static const char *key_at(size_t i)
+{
+	static const char *const own[] = { "address", "ports", "servers", "persistence" };
+	struct service_setting setting;
+
+	if (i < ARRAY_SIZE(own))
+		return own[i];
+	return service_setting_at(i - ARRAY_SIZE(own), &setting) ? setting.name : NULL;
+}
+
+static bool check_key(struct short_document *d, const struct field *f)
+{
+	const char *bare = strchr(f->key, '/') ? strchr(f->key, '/') + 1 : f->key, *meant = NULL;
+
+	if (json_string_length(f->json) > SHORT_TEXT_MAX)
+		return short_bad_key(d, f, "has a value of more than %d bytes", SHORT_TEXT_MAX);
+	for (size_t i = 0; key_at(i); i++)
+		if (strcmp(f->key, key_at(i)) == 0)
+			return true;
+	if (strcmp(f->key, "maintenance") == 0 || json_object_get(f->json, "address"))
+		return short_bad_key(d, f, "is no part of a Service: indent it less");
+	for (size_t i = 0; key_at(i); i++)
+		meant = short_nearer(bare, meant, key_at(i));
+	if (!meant)
+		meant = translate(bare);
+	if (meant)
+		return short_bad_key(d, f, "is unknown (did you mean %s?)", meant);
+	return short_bad_key(d, f, "is unknown: see \"Settings\" in docs/manifests.md");
+}
+
+static bool check_list(const struct short_service *s, const struct field *list, size_t most)
+{
+	if (!json_object_get(s->field->json, list->key))
+		return short_bad_key(s->document, s->field, "has no `%s`", list->key);
+	if (!short_count(list))
+		return short_bad_key(s->document, list, "is empty");
+	if (short_count(list) > most)
+		return short_bad_key(s->document, list, "has more than %zu items: split the Service", most);
+	return true;
+}
+
+/* ---- ports ---- */
+
+struct claim {
+	struct vs_key key;
+	const char *service; /* its key in the file */
+};
+
+static bool is_claim(const void *claim, const void *key)
+{
+	return vs_cmp(&((const struct claim *)claim)->key, key) == 0;
+}
+
+/* A copied Service whose address was left as it is must not take the clients of the original. */
+static bool claim_port(const struct short_service *s, const struct field *f, const struct ip *ip, const struct short_port *port)
+{
+	const struct claim claim = { { .ip = *ip, .proto = port->proto, .port = port->port }, s->field->key };
+	struct short_document *d = s->document;
+	const struct claim *earlier = map_find(&d->claims, &claim.key, sizeof(claim.key), is_claim);
+	char text[IP_TEXT];
+
+	if (earlier && earlier->service == claim.service)
+		return short_bad_value(d, f, "repeats a port of this list");
+	if (earlier)
+		return short_bad_value(d, f, "is a port of %s too, at the same address %s", earlier->service,
+				       ip_format(ip, text));
+	map_add(&d->claims, &claim.key, sizeof(claim.key), arena_dup(d->arena, &claim, sizeof(claim)));
+	return true;
+}
+
+/* "80", "443:8443", "53/udp" */
+static bool read_port(const struct short_service *s, const struct field *f, struct short_port *ret)
+{
+	char *word = short_word(f, s->arena);
+	const char *proto = short_split(word, '/'), *target = short_split(word, ':');
+
+	ret->proto = PROTO_TCP;
+	if (proto && proto_parse(proto, &ret->proto) < 0)
+		return short_bad_value(s->document, f, "has to end with /tcp, /udp or /sctp, like 53/udp or 53:5353/udp");
+	if (*word >= '0' && *word <= '9' && strchr(word, '-'))
+		return short_bad_value(s->document, f, "is a range: list each port. 443:8443 maps one port to another");
+	if (!short_port_number(word, &ret->port) || !short_port_number(target ? target : word, &ret->target))
+		return short_bad_value(s->document, f, "is not a port from 1 to 65535, like 80, 443:8443 or 53/udp");
+	for (size_t i = 0; i < 2; i++)
+		if (s->ips[i].family && !claim_port(s, f, &s->ips[i], ret))
+			return false;
+	return true;
+}
+
+static bool read_ports(struct short_service *s, const struct field *list)
+{
+	s->ports = arena_alloc(s->arena, short_count(list) * sizeof(*s->ports));
+	for (; s->n_ports < short_count(list); s->n_ports++) {
+		const struct field item = short_item(list, s->n_ports);
+
+		if (!read_port(s, &item, &s->ports[s->n_ports]))
+			return false;
+	}
+	return true;
+}
+
+/* ---- servers ---- */
+
+static bool read_weight(struct short_service *s, const struct field *f, const char *text, struct short_backend *ret)
+{
+	uint32_t weight;
+
+	ret->backup = typed_is(text, "backup");
+	if (ret->backup)
+		return true;
+	if (!typed_number(text, UINT16_MAX, &weight))
+		return short_bad_value(s->document, f, "needs a weight from 0 to 65535 after the =, or the word backup");
+	ret->weight = (uint16_t)weight;
+	s->weighted |= weight > 0;
+	return true;
+}
+
+/* Leaves the port 0 if it only repeats that of the Service, so that web1 and web1:80 are the same backend. */
+static bool read_own_port(const struct short_service *s, const struct field *f, const char *text, struct short_backend *ret)
+{
+	uint16_t port;
+
+	if (!short_port_number(text, &port))
+		return short_bad_value(s->document, f, "needs a port from 1 to 65535 after the colon");
+	for (size_t i = 0; i < s->n_ports; i++) {
+		if (s->ports[i].port != s->ports[0].port)
+			return short_bad_value(
+				s->document, f,
+				"has its own port, but the Service has several: map them in `ports`, like 443:8443. "
+				"A weight follows an =");
+		if (s->ports[i].target != port)
+			ret->at.port = port;
+	}
+	return true;
+}
+
+/* Cuts "web1:80" or "[fd00::5]:80" down to the server, and returns the port; NULL: it has none. */
+static const char *split_port(char **word)
+{
+	char *bracket = **word == '[' ? strchr(*word, ']') : NULL;
+
+	if (bracket && (!bracket[1] || bracket[1] == ':')) {
+		++*word;
+		*bracket = 0;
+		return short_split(bracket + 1, ':');
+	}
+	return strchr(*word, ':') == strrchr(*word, ':') ? short_split(*word, ':') : NULL;
+}
+
+static bool is_backend(const void *backend, const void *at)
+{
+	return rs_equal(&((const struct short_backend *)backend)->at, at);
+}
+
+/* "NAME|ADDRESS[:PORT][=WEIGHT|=backup]" */
+static bool read_server(struct short_service *s, const struct field *f, struct map *listed)
+{
+	char *word = short_word(f, s->arena);
+	const char *weight = short_split(word, '='), *port = split_port(&word);
+	const struct short_server *server = short_find_server(s->document, f, word, s->arena);
+	struct short_backend backend = { .weight = 1 };
+	const size_t before = s->n_backends;
+
+	if (!server || (port && !read_own_port(s, f, port, &backend)) || (weight && !read_weight(s, f, weight, &backend)))
+		return false;
+	backend.name = server->name;
+	if (server->in_maintenance)
+		backend.weight = 0;
+	for (size_t i = 0; i < 2; i++) {
+		if (!s->ips[i].family || !server->ips[i].family)
+			continue;
+		backend.at.ip = server->ips[i];
+		if (map_find(listed, &backend.at, sizeof(backend.at), is_backend))
+			return short_bad_value(s->document, f, "repeats a server of this list");
+		s->backends[s->n_backends] = backend;
+		map_add(listed, &backend.at, sizeof(backend.at), &s->backends[s->n_backends++]);
+	}
+	if (s->n_backends == before)
+		return short_bad_value(s->document, f, "needs an %s address, like the Service",
+				       s->ips[0].family ? "IPv4" : "IPv6");
+	return true;
+}
+
+static bool read_servers(struct short_service *s, const struct field *list)
+{
+	CLEANUP(map_fini) struct map listed = { 0 };
+
+	s->backends = arena_alloc(s->arena, 2 * short_count(list) * sizeof(*s->backends));
+	for (size_t i = 0; i < short_count(list); i++) {
+		const struct field item = short_item(list, i);
+
+		if (!read_server(s, &item, &listed))
+			return false;
+	}
+	return true;
+}
+
+static bool read_persistence(struct short_service *s)
+{
+	const struct field f = field_key(s->field, "persistence");
+	const char *word = short_word(&f, s->arena);
+	int64_t ms;
+	bool bare;
+
+	if (!json_object_get(s->field->json, f.key) || typed_is(word, TYPED_NONE))
+		return true;
+	if (!typed_span(word, &ms, &bare) || ms % 1000 || ms > PERSISTENCE_MAX_MS)
+		return short_bad_value(s->document, &f, "is no `persistence`: write a duration from 1s to 24h, or none");
+	s->persistence_s = (uint32_t)(ms / 1000);
+	return true;
+}
+
+bool short_read_service(struct short_service *s)
+{
+	const struct field address = field_key(s->field, "address"), ports = field_key(s->field, "ports");
+	const struct field servers = field_key(s->field, "servers");
+	struct short_document *d = s->document;
+
+	if (!read_name(s) || !short_each_key(d, s->field, check_key))
+		return false;
+	if (!check_list(s, &address, SIZE_MAX) || !check_list(s, &ports, SLICE_PORTS_MAX) ||
+	    !check_list(s, &servers, SLICE_ENDPOINTS_MAX))
+		return false;
+	/* core/wanted would withdraw a Service that is too large. */
+	if (!short_size_fits(d, s->field, size_of(s->field), (struct short_size){ SERVICE_VSS_MAX, SERVICE_ROWS_MAX }, "Service"))
+		return false;
+	return short_addresses(d, &address, s->ips) && read_ports(s, &ports) && read_servers(s, &servers) && read_persistence(s);
+}

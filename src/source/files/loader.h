@@ -1,0 +1,49 @@
+/* The state while one file is parsed: its objects so far, and its mistakes. Private to this folder. */
+#pragma once
+#include "decode/short/document.h"
+#include "source/files/split.h"
+#include "source/files/stray.h"
+
+#define REPORTS_MAX 20   /* per text, because each report has to search the text for the line */
+#define NO_EFFECT_MAX 10 /* the same for settings without effect, which must leave room for errors */
+
+/* The place of an object in the text: a part of it, a document, and a path in it if the object is in a list. */
+struct spot {
+	const struct manifest_part *part;
+	unsigned document;  /* in the part */
+	const char *prefix; /* "items[3]", "" = the document itself */
+};
+
+/* It is a stray if the rest of the file does not define the object. */
+struct candidate {
+	struct manifest_stray stray;
+	struct spot spot;
+};
+
+struct loader {
+	struct manifest_file *file;
+	const char *path;
+	const struct source_sink *sink;
+	const struct manifest_part *part; /* what is parsed now: all of the text, or one document */
+	bool quiet;
+	struct arena *arena; /* has defs */
+	struct map defs;     /* struct change by change_object() */
+	bool nameless;       /* an invalid object has no readable name */
+	VEC(struct candidate) strays;
+	struct manifest_others others; /* for file->others */
+	size_t n_reported, n_unreported, n_no_effect;
+	struct short_size short_size;
+	size_t n_parsed; /* documents */
+};
+
+char *path_join(const char *prefix, const char *path); /* owned: free() */
+
+/* service: who lacks something because of this, or "": it is unknown; NULL: just a warning. */
+void loader_report(struct loader *l, const struct spot *spot, const char *path, const char *what, const char *service);
+/* object: has the kind, the name and the path. */
+void loader_no_effect(struct loader *l, const struct spot *spot, const struct object_error *object, const char *what,
+		      const char *service);
+
+/* object: as change_object() gives it. */
+struct change *loader_find(const struct loader *l, const char *object);       /* NULL: the file has not defined it so far */
+void loader_add(struct loader *l, const char *object, struct change *change); /* takes change */

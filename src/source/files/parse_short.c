@@ -1,0 +1,90 @@
+/* Passes the objects and mistakes of a short document to the loader, and decides what a mistake holds back. */
+#include "source/files/parse_short.h"
+
+#include "base/text.h"
+
+struct short_load {
+	struct loader *loader;
+	const struct spot *spot;
+};
+
+static bool take(void *ctx, struct change *change)
+{
+	struct loader *l = ((const struct short_load *)ctx)->loader;
+	CLEANUP(free_p) char *object = change_object(change);
+
+	if (loader_find(l, object)) {
+		change_fini(change);
+		return false;
+	}
+	loader_add(l, object, change);
+	return true;
+}
+
+static const char *consequence(const struct loader *l, enum short_remark kind, const char *object)
+{
+	if (kind == SHORT_DOCUMENT_MISTAKE && l->file->list.n)
+		return "; the earlier Services stay in use";
+	if (kind == SHORT_SERVICE_MISTAKE && model_has_readable(l->sink->model, &l->file->list, object, NULL))
+		return "; its earlier version stays in use";
+	return "";
+}
+
+/* A mistake in one Service may hide another one, as a wrong indentation does. So the file then withdraws none. */
+static void remark(void *ctx, enum short_remark kind, const struct object_error *error)
+{
+	const struct short_load *load = ctx;
+	struct loader *l = load->loader;
+	CLEANUP(free_p) char *object = xfmt("Service %s", error->name);
+	CLEANUP(text_fini) struct text what = { 0 };
+
+	if (kind == SHORT_NO_EFFECT) {
+		loader_no_effect(l, load->spot, error, error->reason, error->name);
+		return;
+	}
+	if (*error->name)
+		text_add(&what, "%s: ", object);
+	text_add(&what, "%s%s", error->reason, consequence(l, kind, object));
+	loader_report(l, load->spot, error->path, text_str(&what), error->name);
+	if (kind != SHORT_WRONG_SETTING)
+		l->nameless = true;
+}
+
+void manifest_take_short(struct loader *l, const struct json_t *json, const struct spot *spot)
+{
+	struct short_load load = { l, spot };
+
+	short_decode(json, &l->short_size, &(struct short_sink){ &load, l->sink->model, take, remark });
+}
+
+static void drop_slices_of(struct loader *l, const struct change *service)
+{
+	CLEANUP(free_p) char *name = change_owner(service);
+	const struct service_entry *entry = model_entry(l->sink->model, name);
+
+	for (size_t i = 0; entry && entry->service && i < entry->slices.n; i++) {
+		struct slice *slice = entry->slices.v[i];
+		CLEANUP(free_p) char *object = change_object(&(struct change){ .kind = CHANGE_SLICE, .slice = slice });
+		struct change gone = { .kind = CHANGE_SLICE, .gone = true };
+
+		/* A long slice beside a Service that was short already may be in the part that cannot be read. */
+		if (loader_find(l, object) || (entry->service->is_short && !slice->is_short))
+			continue;
+		gone.ns = xstrdup(slice->ns);
+		gone.name = xstrdup(slice->name);
+		loader_add(l, object, &gone);
+	}
+}
+
+void manifest_drop_replaced_slices(struct loader *l)
+{
+	VEC(const struct change *) services = { 0 };
+	const struct change *def;
+
+	MAP_EACH(&l->defs, def)
+		if (def->service && def->service->is_short && !def->service->unread)
+			*vec_push(&services) = def;
+	for (size_t i = 0; i < services.n; i++)
+		drop_slices_of(l, services.v[i]);
+	free((void *)services.v);
+}

@@ -1,0 +1,9 @@
+/* Loads the short documents of a file. */
+#pragma once
+#include "source/files/loader.h"
+
+void manifest_take_short(struct loader *l, const struct json_t *json, const struct spot *spot);
+
+/* Call it at the end of a file that is nameless, and so keeps all its earlier objects. A short Service that was read lists all
+ * its servers, so its earlier slices have to go all the same: they would keep a server in maintenance in service. */
+void manifest_drop_replaced_slices(struct loader *l);
