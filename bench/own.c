@@ -14,6 +14,7 @@
 #include <malloc.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <uv.h>
@@ -286,7 +287,7 @@ static void make_dirs(struct own *o)
 		err(1, "%s", o->dir);
 }
 
-static void cold(struct own *o)
+static void cold(struct own *o, const char *path)
 {
 	const struct reconcile_options options = {
 		.facts = { .node = "node-0", .sched = "rr", .drain = { .tcp = true, .limit_ms = LIMIT_NONE, .gone_limit_ms = LIMIT_NONE },
@@ -300,11 +301,29 @@ static void cold(struct own *o)
 		errx(1, "%s", why.text);
 	yes_kernel_init(&o->kernel);
 	o->reconcile = reconcile_new(&options, &o->kernel.port, journal);
-	printf("manifests read                        %9.1f ms\n", follow_manifests(o, o->all));
+	printf("manifests read                        %9.1f ms\n", follow_manifests(o, path));
 	printf("cold start without them               %9.1f ms\n", settle_all(o));
 	printf("  longest turn                        %9.1f ms\n", o->longest_ms);
 	printf("  operations                          %9zu\n", o->kernel.ops);
 	printf("memory                                %9.1f MB, with the kernel's part\n", (double)memory_kb() / 1000);
+}
+
+static int remove_dirs(const struct own *o)
+{
+	CLEANUP(free_p) char *command = xfmt("rm -rf %s", o->dir);
+
+	return system(command);
+}
+
+static int cold_only(struct own *o, const char *path)
+{
+	struct rusage usage;
+
+	make_dirs(o);
+	cold(o, path);
+	(void)getrusage(RUSAGE_SELF, &usage);
+	printf("memory at its peak                    %9.1f MB\n", (double)usage.ru_maxrss / 1000);
+	return remove_dirs(o);
 }
 
 int main(int argc, char **argv)
@@ -312,20 +331,20 @@ int main(int argc, char **argv)
 	struct own o = { .table = { .services = argc > 1 ? strtoul(argv[1], NULL, 10) : 10000, .endpoints = argc > 2 ? strtoul(argv[2], NULL, 10) : 10,
 				    .seed = 1 } };
 	const size_t changes = argc > 3 ? strtoul(argv[3], NULL, 10) : 0;
-	CLEANUP(free_p) char *clean = NULL;
 
 	mem_init();
+	if (argc == 3 && strcmp(argv[1], "--cold") == 0)
+		return cold_only(&o, argv[2]);
 	if (argc > 4 || o.table.services < 2 || o.table.endpoints < 2)
-		errx(2, "usage: bench_own [SERVICES [ENDPOINTS [CHANGES]]]; the log goes to standard error");
+		errx(2, "usage: bench_own [SERVICES [ENDPOINTS [CHANGES]]] | --cold PATH; the log goes to standard error");
 	make_dirs(&o);
-	clean = xfmt("rm -rf %s", o.dir);
 	table_write(&o.table, o.all);
-	cold(&o);
+	cold(&o, o.all);
 	shown(&o);
 	followed(&o);
 	one_endpoint(&o);
 	held_drains(&o);
 	if (changes)
 		many_changes(&o, changes);
-	return system(clean);
+	return remove_dirs(&o);
 }

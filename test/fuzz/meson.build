@@ -14,6 +14,7 @@ fuzz_targets = {
   'netlink': [kernel, core, base],
   'record_lines': [reconcile, store, core, base],
   'segment': [kernel, base],
+  'short_file': [source, decode, http, core, base],
 }
 fuzz_clang = find_program('clang', required: false)
 

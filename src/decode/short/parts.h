@@ -79,7 +79,8 @@ struct short_server *short_find_server(struct short_document *d, const struct fi
 /* ---- service.c ---- */
 
 struct short_size short_service_size(const struct field *service); /* {0} if it is too large, and so will not be read */
-bool short_read_service(struct short_service *s);                  /* fills the members after arena */
+bool short_read_name(struct short_service *s);
+bool short_read_service(struct short_service *s); /* fills the members after name */
 bool short_size_fits(struct short_document *d, const struct field *f, struct short_size size, struct short_size most,
 		     const char *what);
 

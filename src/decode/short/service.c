@@ -40,7 +40,7 @@ bool short_size_fits(struct short_document *d, const struct field *f, struct sho
 	return true;
 }
 
-static bool read_name(struct short_service *s)
+bool short_read_name(struct short_service *s)
 {
 	char *first = arena_strdup(s->arena, s->field->key);
 	const char *second = short_split(first, '/');
@@ -117,33 +117,6 @@ static bool check_list(const struct short_service *s, const struct field *list, 
 
 /* ---- ports ---- */
 
-struct claim {
-	struct vs_key key;
-	const char *service; /* its key in the file */
-};
-
-static bool is_claim(const void *claim, const void *key)
-{
-	return vs_cmp(&((const struct claim *)claim)->key, key) == 0;
-}
-
-/* A copied Service whose address was left as it is must not take the clients of the original. */
-static bool claim_port(const struct short_service *s, const struct field *f, const struct ip *ip, const struct short_port *port)
-{
-	const struct claim claim = { { .ip = *ip, .proto = port->proto, .port = port->port }, s->field->key };
-	struct short_document *d = s->document;
-	const struct claim *earlier = map_find(&d->claims, &claim.key, sizeof(claim.key), is_claim);
-	char text[IP_TEXT];
-
-	if (earlier && earlier->service == claim.service)
-		return short_bad_value(d, f, "repeats a port of this list");
-	if (earlier)
-		return short_bad_value(d, f, "is a port of %s too, at the same address %s", earlier->service,
-				       ip_format(ip, text));
-	map_add(&d->claims, &claim.key, sizeof(claim.key), arena_dup(d->arena, &claim, sizeof(claim)));
-	return true;
-}
-
 /* "80", "443:8443", "53/udp" */
 static bool read_port(const struct short_service *s, const struct field *f, struct short_port *ret)
 {
@@ -157,9 +130,6 @@ static bool read_port(const struct short_service *s, const struct field *f, stru
 		return short_bad_value(s->document, f, "is a range: list each port. 443:8443 maps one port to another");
 	if (!short_port_number(word, &ret->port) || !short_port_number(target ? target : word, &ret->target))
 		return short_bad_value(s->document, f, "is not a port from 1 to 65535, like 80, 443:8443 or 53/udp");
-	for (size_t i = 0; i < 2; i++)
-		if (s->ips[i].family && !claim_port(s, f, &s->ips[i], ret))
-			return false;
 	return true;
 }
 
@@ -292,7 +262,7 @@ bool short_read_service(struct short_service *s)
 	const struct field servers = field_key(s->field, "servers");
 	struct short_document *d = s->document;
 
-	if (!read_name(s) || !short_each_key(d, s->field, check_key))
+	if (!short_each_key(d, s->field, check_key))
 		return false;
 	if (!check_list(s, &address, SIZE_MAX) || !check_list(s, &ports, SLICE_PORTS_MAX) ||
 	    !check_list(s, &servers, SLICE_ENDPOINTS_MAX))

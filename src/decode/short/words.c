@@ -122,7 +122,7 @@ bool short_addresses(struct short_document *d, const struct field *list, struct 
 static const char *syntax_hint(const json_t *value)
 {
 	if (json_is_object(value))
-		return ". A colon takes no blank after it here, and a value that ends with one needs quotes";
+		return ". Put no blank after a colon, and quote a value that ends with one";
 	if (json_is_string(value) && strchr(json_string_value(value), ','))
 		return ". A list needs brackets: [a, b]";
 	return "";
@@ -137,6 +137,8 @@ bool short_bad_value(struct short_document *d, const struct field *f, const char
 	va_start(ap, fmt);
 	what = xvfmt(fmt, ap);
 	va_end(ap);
+	if (json_is_object(f->json))
+		return field_bad(f, &d->error, "a \"key: value\" %s%s", what, syntax_hint(f->json));
 	return field_bad(f, &d->error, "%s %s%s", f->json ? field_show(f->json, shown) : "an empty value", what,
 			 syntax_hint(f->json));
 }

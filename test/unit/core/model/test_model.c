@@ -144,7 +144,7 @@ static void every_field_of_a_service_counts(void **state)
 	struct cidr ranges[] = { { ips[0], 32 } };
 
 	(void)state;
-	for (int field = 0; field <= 48; field++) {
+	for (int field = 0; field <= 49; field++) {
 		struct service *b = a_service("web", "10.96.0.10");
 
 		switch (field) {
@@ -196,6 +196,7 @@ static void every_field_of_a_service_counts(void **state)
 		case 37: b->check.host_header = "x"; break;
 		case 38: b->check.statuses = "200"; break;
 		case 39: b->check.text = "x"; break;
+		case 49: b->is_short = true; break;
 		case 48: b->check.retry_ms = 1; break;
 		}
 		assert_int_equal(service_equal(a, b), field == 0);
@@ -213,7 +214,7 @@ static void every_field_of_a_slice_counts(void **state)
 	(void)state;
 	an_endpoint(a, "10.1.0.1", "rs", "n1");
 	a->endpoints[0].hints = &hints;
-	for (int field = 0; field <= 20; field++) {
+	for (int field = 0; field <= 21; field++) {
 		struct slice *b = a_slice("x", "web", AF_INET);
 
 		an_endpoint(b, "10.1.0.1", "rs", "n1");
@@ -239,6 +240,7 @@ static void every_field_of_a_slice_counts(void **state)
 		case 17: b->endpoints[0].hints = &others; break;
 		case 18: b->weight = 3; break;
 		case 19: b->backup = true; break;
+		case 21: b->is_short = true; break;
 		case 20: b->wrong = arena_alloc(b->arena, sizeof(*b->wrong)); break;
 		}
 		assert_int_equal(slice_equal(a, b), field == 0);

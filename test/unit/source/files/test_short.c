@@ -1,0 +1,313 @@
+/* The short file: it equals its long form, and a mistake has a place and removes nothing. */
+#include "test/unit/support/unit.h"
+
+#include "test/unit/support/short_file.h"
+
+#define MARKER "apiVersion: sluice/v1\n"
+#define SEEDS 500
+
+static const char SITE[] = MARKER "servers:\n"
+				  "  web1: [10.1.0.5, fd00::5]\n"
+				  "  web2: 10.1.0.6\n"
+				  "maintenance: []\n"
+				  "services:\n"
+				  "  web:\n"
+				  "    address: 192.0.2.10\n"
+				  "    ports: [80, 443:8443]\n"
+				  "    servers: [web1=3, web2]\n"
+				  "    health-check: /healthz\n"
+				  "  dns:\n"
+				  "    address: 192.0.2.12\n"
+				  "    ports: 53/udp\n"
+				  "    servers: [10.1.0.41, 10.1.0.42=backup]\n";
+
+/* owned: free() */
+static char *edit(const char *text, const char *old, const char *new)
+{
+	const char *at = strstr(text, old);
+
+	assert_non_null(at);
+	return xfmt("%.*s%s%s", (int)(at - text), text, new, at + strlen(old));
+}
+
+static void assert_has(const char *text, const char *part)
+{
+	if (!strstr(text, part))
+		fail_msg("no \"%s\" in:\n%s", part, text);
+}
+
+static void assert_own_words(const struct site *site)
+{
+	static const char *const words[] = { "lice", "label", "nnotation", "metadata", "spec.", "kind", "sluice/health" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
+		if (strstr(text_str(&site->said), words[i]))
+			fail_msg("\"%s\" in: %s", words[i], site->said.s);
+}
+
+static void values_are_read_as_people_type_them(void **state)
+{
+	static const char *const edits[][2] = {
+		{ "53/udp", "53/UDP" },
+		{ "53/udp", "[ '53:53 / udp' ]" },
+		{ "web1=3", "web1 = 3" },
+		{ "80,", "\"80\"," },
+		{ "80,", "80/tcp," },
+		{ "=backup", ":53=Backup" },
+		{ "[]", "" },
+		{ "  web:", "  default/web:" },
+		{ "10.1.0.6", "\n  - ' 10.1.0.6 '" },
+		{ "/healthz", "/healthz\n    persistence: none" },
+		{ "services:\n  web:\n", "x-all: &all {ports: 1}\nservices:\n  web:\n    <<: *all\n" },
+	};
+	CLEANUP(site_fini) struct site site = { 0 };
+	CLEANUP(free_p) char *table = xstrdup(site_load(&site, SITE));
+
+	assert_has(table, "web 443/tcp 10.1.0.5:8443 web1 3\n");
+	for (size_t i = 0; i < ARRAY_SIZE(edits); i++) {
+		CLEANUP(free_p) char *text = edit(SITE, edits[i][0], edits[i][1]);
+
+		assert_string_equal(site_load(&site, text), table);
+		assert_string_equal(text_str(&site.said), "");
+	}
+	(void)site_load(&site, "services: {web: {address: 192.0.2.10, ports: 22:22, servers: no, health-check: tcp, "
+			       "health-check-text: 007}}\nservers: {no: 10.1.0.5}\n" MARKER);
+	assert_has(site.table.s, "web 22/tcp 10.1.0.5:22 no 1\n");
+	assert_string_equal(model_service(site.model, "default/web")->check.text, "007");
+}
+
+static void a_mistake_has_a_place_and_changes_nothing(void **state)
+{
+	static const struct {
+		const char *old, *new, *place, *said;
+	} cases[] = {
+		{ MARKER, "", "1:1", "needs the line" },
+		{ "v1\n", "v2\n", "1:13", "needs the line" },
+		{ "maintenance", "maintenence", "5:1", "did you mean maintenance?" },
+		{ "[]", "[wbe2]", "5:15", "did you mean web2?" },
+		{ "[]", "10.1.0.41", "5:14", "needs a name" },
+		{ "10.1.0.6", "web2.example.org", "4:9", "no host names" },
+		{ "10.1.0.6", "10.1.0.5", "4:9", "address of web1 too" },
+		{ "10.1.0.41", "127.0.0.1", "15:15", "cannot be used" },
+		{ "10.1.0.41", "fd00::41", "15:15", "needs an IPv4 address" },
+		{ "10.1.0.41", "10.1.0.42:53", "15:29", "repeats a server" },
+		{ "web2]", "10.1.0.6]", "10:23", "write web2" },
+		{ "web1=3", "web1: 3", "10:15", "no blank after a colon" },
+		{ "web1=3", "web1:3", "10:15", "A weight follows an =" },
+		{ "[web1=3, web2]", "[]", "10:5", "is empty" },
+		{ "[80, 443:8443]", "80, 443", "9:12", "needs brackets" },
+		{ "443:8443", "443-8443", "9:17", "is a range" },
+		{ "443:8443", "80:8443", "9:17", "repeats a port" },
+		{ "    ports: 53/udp\n", "", "12:3", "has no `ports`" },
+		{ "health-check", "lb_algo", "11:5", "did you mean scheduler?" },
+		{ "health-check: /healthz", "sluice/drain-limit: 1s", "11:5", "did you mean drain-limit?" },
+		{ "health-check: /healthz", "sorry_server: a", "11:5", "=backup" },
+		{ "health-check: /healthz", "persistence: 2d", "11:18", "from 1s to 24h" },
+		{ "/healthz", "/healthz\n    tunnel-type: gue", "12:18", "tunnel-type needs forwarding tunnel" },
+		{ "/healthz", "sometimes", "11:19", "the earlier value stays in use" },
+		{ "    health-check", "  health-check", "11:3", "indentation" },
+		{ "  dns", "dns", "12:1", "not indented" },
+		{ "  dns", "  DNS", "12:3", "lower-case" },
+		{ "  dns", "  default/web", "12:3", "defined twice" },
+		{ "  web:", "  copy: {address: 192.0.2.10, ports: 80, servers: web2}\n  web:", "7:38", "is a port of web too" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		CLEANUP(site_fini) struct site site = { 0 };
+		CLEANUP(free_p) char *table = xstrdup(site_load(&site, SITE)), *text = edit(SITE, cases[i].old, cases[i].new);
+		CLEANUP(free_p) char *place = xfmt("x.yaml:%s: ", cases[i].place);
+
+		assert_string_equal(site_load(&site, text), table);
+		assert_int_equal(model_service(site.model, "default/web")->check.kind, CHECK_HTTP);
+		assert_has(text_str(&site.said), place);
+		assert_has(text_str(&site.said), cases[i].said);
+		assert_own_words(&site);
+	}
+}
+
+static void maintenance_applies_beside_a_mistake(void **state)
+{
+	CLEANUP(free_p) char *broken = edit(SITE, "53/udp", "dns"), *text = edit(broken, "[]", "[web1, web2]");
+	CLEANUP(site_fini) struct site site = { 0 };
+
+	(void)site_load(&site, SITE);
+	assert_has(site_load(&site, text), "web1 0\n");
+	assert_null(strstr(site.table.s, "web1 3\n"));
+	assert_has(site.table.s, "dns 53/udp 10.1.0.41:53");
+}
+
+static void products_and_aliases_are_limited(void **state)
+{
+	CLEANUP(site_fini) struct site site = { 0 };
+	CLEANUP(free_p) char *table = xstrdup(site_load(&site, SITE)), *both_families = NULL;
+	CLEANUP(text_fini) struct text text = { 0 };
+
+	text_add(&text, MARKER "services:\n  web: &web {address: 192.0.2.10, ports: [");
+	for (int i = 1; i <= 1000; i++)
+		text_add(&text, "%d,", i);
+	text_add(&text, "], servers: [");
+	for (int i = 1; i <= 250; i++)
+		text_add(&text, "10.1.0.%d,", i);
+	text_add(&text, "]}\n");
+	both_families = edit(text.s, "192.0.2.10", "[192.0.2.10, fd00::1]");
+	assert_string_equal(site_load(&site, both_families), table);
+	assert_has(text_str(&site.said), "is 500000, and a Service may have 300000");
+	for (int i = 1; i <= 9; i++)
+		text_add(&text, "  copy%d: {<<: *web, address: 192.0.2.%d}\n", i, i);
+	assert_string_equal(site_load(&site, text.s), table);
+	assert_has(text_str(&site.said), "is 2500000, and a file may have 2000000");
+}
+
+/* ---- random sites, in both forms ---- */
+
+#define SERVERS 6
+
+struct twins {
+	unsigned seed;
+	struct text brief, full;
+	bool named[SERVERS], resting[SERVERS];
+	/* Of the current Service. */
+	unsigned service, n_ports, shift; /* a port's target is shift higher */
+	bool dual, weighted;
+};
+
+static unsigned draw(struct twins *t, unsigned n)
+{
+	return (unsigned)rand_r(&t->seed) % n;
+}
+
+static void add_long_ports(struct twins *t, unsigned shift)
+{
+	text_add(&t->full, "ports: [");
+	for (unsigned i = 0; i < t->n_ports; i++)
+		text_add(&t->full, "{name: p%u, protocol: %s, port: %u},", i, i % 2 ? "UDP" : "TCP", 80 + i / 2 + shift);
+	text_add(&t->full, "]");
+}
+
+static void add_member(struct twins *t, unsigned server)
+{
+	const unsigned own_shift = t->n_ports <= 2 && !draw(t, 4) ? 9000 : 0;
+	const bool backup = !draw(t, 5), has_weight = !backup && !draw(t, 3);
+	const unsigned weight = has_weight ? draw(t, 4) : 1;
+
+	text_add(&t->brief, "    - %s%u", t->named[server] ? "host" : "10.1.0.1", server);
+	if (own_shift)
+		text_add(&t->brief, ":%u", 80 + own_shift);
+	if (has_weight)
+		text_add(&t->brief, "=%u", weight);
+	text_add(&t->brief, "%s\n", backup ? "=backup" : "");
+	t->weighted |= has_weight && weight;
+	for (int six = 0; six <= (t->dual && t->named[server]); six++) {
+		text_add(
+			&t->full,
+			"--- {apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, addressType: IPv%d, metadata: {name: s%u-%u-%d, "
+			"labels: {kubernetes.io/service-name: s%u}, annotations: {sluice/weight: %u, sluice/backup: %d}}, ",
+			six ? 6 : 4, t->service, server, six, t->service, t->resting[server] ? 0 : weight, backup);
+		add_long_ports(t, own_shift ? own_shift : t->shift);
+		text_add(&t->full, ", endpoints: [{addresses: ['%s%u']", six ? "fd00::1" : "10.1.0.1", server);
+		if (t->named[server])
+			text_add(&t->full, ", hostname: host%u", server);
+		text_add(&t->full, "}]}\n");
+	}
+}
+
+static void add_service(struct twins *t)
+{
+	CLEANUP(text_fini) struct text addresses = { 0 };
+	const unsigned minutes = draw(t, 3);
+
+	t->n_ports = 1 + draw(t, 4);
+	t->shift = 8000 * draw(t, 2);
+	t->dual = draw(t, 2);
+	t->weighted = false;
+	text_add(&addresses, "192.0.2.%u", t->service);
+	if (t->dual)
+		text_add(&addresses, ", 2001:db8::%u", t->service);
+	text_add(&t->brief, "  s%u:\n    address: [%s]\n    persistence: %um\n    ports:\n", t->service, addresses.s, minutes);
+	for (unsigned i = 0; i < t->n_ports; i++)
+		text_add(&t->brief, "    - %u:%u%s\n", 80 + i / 2, 80 + i / 2 + t->shift, i % 2 ? "/udp" : "");
+	text_add(&t->brief, "    servers:\n");
+	for (unsigned server = draw(t, 3); server < SERVERS; server += 1 + draw(t, 2))
+		add_member(t, server);
+	text_add(&t->full,
+		 "--- {apiVersion: v1, kind: Service, metadata: {name: s%u, annotations: {%s}}, spec: {clusterIPs: [%s], ",
+		 t->service, t->weighted ? "sluice/scheduler: wrr" : "", addresses.s);
+	if (minutes)
+		text_add(&t->full, "sessionAffinity: ClientIP, sessionAffinityConfig: {clientIP: {timeoutSeconds: %u}}, ",
+			 60 * minutes);
+	add_long_ports(t, 0);
+	text_add(&t->full, "}}\n");
+}
+
+static struct twins draw_twins(unsigned seed)
+{
+	CLEANUP(text_fini) struct text maintenance = { 0 };
+	struct twins t = { .seed = seed };
+
+	text_add(&t.brief, MARKER "servers:\n");
+	for (unsigned i = 0; i < SERVERS; i++) {
+		t.named[i] = draw(&t, 3);
+		t.resting[i] = t.named[i] && !draw(&t, 4);
+		if (t.named[i])
+			text_add(&t.brief, "  host%u: [10.1.0.1%u, fd00::1%u]\n", i, i, i);
+		if (t.resting[i])
+			text_add(&maintenance, "host%u,", i);
+	}
+	text_add(&t.brief, "maintenance: [%s]\nservices:\n", text_str(&maintenance));
+	for (t.service = 1 + draw(&t, 3); t.service; t.service--)
+		add_service(&t);
+	return t;
+}
+
+static void twins_fini(struct twins *t)
+{
+	text_fini(&t->brief);
+	text_fini(&t->full);
+}
+
+/* Each site replaces the one before it, so nothing of that may be left. */
+static void both_forms_give_the_same_model(void **state)
+{
+	CLEANUP(site_fini) struct site brief = { 0 }, full = { 0 };
+
+	for (unsigned seed = 1; seed <= SEEDS; seed++) {
+		CLEANUP(twins_fini) struct twins t = draw_twins(seed);
+
+		if (strcmp(site_load(&brief, t.brief.s), site_load(&full, t.full.s)) != 0 || brief.said.n || full.said.n)
+			fail_msg("seed %u: %s%s\n%s", seed, text_str(&brief.said), text_str(&full.said), t.brief.s);
+	}
+}
+
+static void a_reported_typo_changes_nothing(void **state)
+{
+	static const char keys[] = " \t\n:=,-[]/.\"x9";
+	unsigned reported = 0;
+
+	for (unsigned seed = 1; seed <= 4 * SEEDS; seed++) {
+		CLEANUP(twins_fini) struct twins t = draw_twins(seed);
+		CLEANUP(site_fini) struct site site = { 0 };
+		CLEANUP(free_p) char *table = xstrdup(site_load(&site, t.brief.s));
+		const unsigned at = draw(&t, (unsigned)t.brief.n);
+
+		t.brief.s[at] = keys[draw(&t, sizeof(keys) - 1)];
+		if (strcmp(site_load(&site, t.brief.s), table) != 0 && site.said.n)
+			fail_msg("seed %u: %s\n%s", seed, site.said.s, t.brief.s);
+		assert_own_words(&site);
+		reported += site.said.n > 0;
+	}
+	assert_true(reported > 2 * SEEDS);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(values_are_read_as_people_type_them),
+		cmocka_unit_test(a_mistake_has_a_place_and_changes_nothing),
+		cmocka_unit_test(maintenance_applies_beside_a_mistake),
+		cmocka_unit_test(products_and_aliases_are_limited),
+		cmocka_unit_test(both_forms_give_the_same_model),
+		cmocka_unit_test(a_reported_typo_changes_nothing),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
