@@ -96,28 +96,15 @@ static void copy_example(const struct world *w)
 	write_text(to, text);
 }
 
-/* Removes the second backend from the manifest: both addresses, each with the name below it. */
 static void remove_second_backend(const struct world *w)
 {
-	CLEANUP(free_p) char *path = xfmt("%s/web.yaml", w->manifests), *text = read_text(path);
-	struct text out = { 0 };
-	bool skip = false;
-	int removed = 0;
+	static const char entry[] = "web2, ";
+	CLEANUP(free_p) char *path = xfmt("%s/web.yaml", w->manifests), *text = read_text(path), *edited = NULL;
+	const char *at = strstr(text, entry);
 
-	for (char *line = text, *end; (end = strchr(line, '\n')); line = end + 1) {
-		*end = 0;
-		if (strstr(line, "192.0.2.12]") || strstr(line, "2001:db8:1::12\"")) {
-			skip = true;
-			removed++;
-			continue;
-		}
-		if (!skip)
-			text_add(&out, "%s\n", line);
-		skip = false;
-	}
-	need(removed == 2, "the second backend is not in %s as expected", path);
-	write_text(path, text_str(&out));
-	text_fini(&out);
+	need(at, "the second backend is not in %s as expected", path);
+	edited = xfmt("%.*s%s", (int)(at - text), text, at + strlen(entry));
+	write_text(path, edited);
 }
 
 static void count_new(const struct world *w, const struct target *to, const char *what, bool second_too)
@@ -181,7 +168,7 @@ static void watch_it_drain(const struct world *w)
 	say("It keeps one connection over each family open, both to web2, and keeps sending.");
 	need(conn_echo(&held, 5000) == 0 && conn_echo(&held6, 5000) == 0, "the open connections do not echo");
 
-	step("web2 is removed from the manifest (its two addresses in web.yaml).");
+	step("web2 is removed from the Service's servers in web.yaml.");
 	remove_second_backend(w);
 	await_weight(w, AF_INET, true);
 	await_weight(w, AF_INET6, true);
