@@ -39,7 +39,7 @@ clean:         ; @rm -rf build build-san build-san-long build-fuzz build-arm64 b
 
 golden:
 	@tools/build src/sluice test/golden/golden_daemon test/golden/golden_metrics test/golden/golden_annotations \
-		test/golden/golden_problems
+		test/golden/golden_problems test/golden/golden_schema
 	@test/golden/run $(BUILD) --rewrite
 
 .PHONY: packages test-packages

@@ -44,5 +44,6 @@ endif
 install_data('src/cli/completion/sluice', install_dir: get_option('datadir') / 'bash-completion/completions')
 install_data('src/cli/completion/_sluice', install_dir: get_option('datadir') / 'zsh/site-functions')
 install_data('src/cli/completion/sluice.fish', install_dir: get_option('datadir') / 'fish/vendor_completions.d')
+install_data('deploy/sluice.schema.json', install_dir: get_option('datadir') / 'sluice')
 subdir('docs/man')
 alias_target('program', sluice, manual) # what `make` builds

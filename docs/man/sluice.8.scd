@@ -117,6 +117,9 @@ _/run/sluice/roll.lock_
 _/run/sluice/sluice.sock_
 	The control socket for the other commands. Only root can use it.
 
+_/usr/share/sluice/sluice.schema.json_
+	A JSON Schema of the short file, for editors. Without the package, it is under _/usr/local_.
+
 _/usr/share/doc/sluice_
 	In the Debian package: the pages that this manual names, such as *docs/services.md*, and examples.
 
