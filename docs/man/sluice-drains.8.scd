@@ -108,7 +108,8 @@ true if a wait would end. Otherwise reason is open, checking, unchecked, large-t
 With *--drain-sessions=keep* it may be affinity; clientsWithAffinity then counts those clients, and obstacle is present too.
 server: {backend, progress} is the same for its whole server, where reason may also be in-service; *sluice-status*(8) leaves it out.
 It then has usedBy: {service, realServer, text}. Its name ("web1" or "web1:80") is present if progress covers a named server.++
-Items of all four lists have name if their server has one. A drain has maintenance (true) if its server is in maintenance.++
+Items of all four lists have name if their server has one. A drain has maintenance (true) if its server is in maintenance.
+It has shortFile (true) if its Service is from a short file.++
 With *--holders*, drains that were checked also have states: {"established": 3, ...} and holders: list of {client, port, state,
 forgottenInSeconds}; the last is null if it is unknown. States are syn, established, fin-wait, close-wait, last-ack, time-wait, close
 and other.++

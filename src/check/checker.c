@@ -209,7 +209,7 @@ static bool begin(struct target *t, struct err *err)
 	struct rs_key to = t->key.rs;
 
 	if (t->check.kind == CHECK_SUSPENDED) {
-		(void)err_set(err, -EINVAL, "an annotation of the check is wrong");
+		(void)err_set(err, -EINVAL, "a setting of the check is wrong");
 		return false;
 	}
 	to.port = t->check.port ? t->check.port : to.port;

@@ -348,7 +348,8 @@ static int undrain(struct reconcile *r, const struct drain_order *order, size_t 
 				       backend_format(&wider->backend.at, other));
 	}
 	if (!taken)
-		return err_set(err, -ENOENT, "%s%s was not drained with `sluice drain`", who, of);
+		return err_set(err, -ENOENT, "%s%s was not drained with `sluice drain`%s", who, of,
+			       maintenance_count(r, backend) ? ": it is in maintenance, which only its file can end" : "");
 	return 0;
 }
 

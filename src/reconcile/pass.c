@@ -29,6 +29,21 @@ const char *pass_unread_text(const char *service, const struct compiled *compile
 		       "what Services had there before this start stays until it can be";
 }
 
+bool pass_is_short(const struct reconcile *r, const char *service)
+{
+	const struct service_entry *entry = service ? model_entry(r->model, service) : NULL;
+
+	for (size_t i = 0; entry && i < entry->slices.n; i++)
+		if (!entry->slices.v[i]->is_short)
+			return false;
+	return entry && entry->service && entry->service->is_short;
+}
+
+const char *pass_words(const struct reconcile *r, const char *service, const char *message, struct arena *arena)
+{
+	return pass_is_short(r, service) ? short_words(message, arena) : message;
+}
+
 int64_t pass_drain_period(const struct reconcile *r)
 {
 	return drain_period_ms(r->observed.n_watching, r->reads.check_cost_us);

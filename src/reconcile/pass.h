@@ -295,6 +295,11 @@ void apply_journal_vs(struct reconcile *r, struct seen_vs *vs); /* notes that it
 void apply_planned_drains(void *r, struct seen_vs *vs); /* for struct plan_settings */
 void apply_journal_lifetimes(struct reconcile *r); /* after a plan: notes new deadlines */
 
+/* Is all of this Service from a short file? service may be NULL. */
+bool pass_is_short(const struct reconcile *r, const char *service);
+/* The message in the words of the Service's file: itself, or a text in arena. */
+const char *pass_words(const struct reconcile *r, const char *service, const char *message, struct arena *arena);
+
 /* Empty in a cluster. */
 static inline struct server_names pass_server_names(const struct reconcile *r, struct arena *arena)
 {

@@ -46,6 +46,8 @@ static void keep(struct inquiry *q, struct view_problem problem)
 		problem.advice = arena_strdup(q->arena, advice);
 	}
 	problem.object = q->weights.service;
+	problem.text = pass_words(q->r, problem.object, problem.text, q->arena);
+	problem.advice = pass_words(q->r, problem.object, problem.advice, q->arena);
 	q->found->v[q->found->n++] = problem;
 }
 
@@ -61,7 +63,7 @@ static void add(struct inquiry *q, enum problem_kind kind, char *text, const cha
 
 static void find_refusal(struct inquiry *q)
 {
-	const bool partial = q->r->lists.partial;
+	const bool partial = q->r->lists.partial && !pass_is_short(q->r, q->weights.service);
 	enum problem_kind kind;
 
 	if ((seen_vs_takes_clients(q->vs) && (!q->r->dry || partial)) || !refusal_is(&q->weights, &kind))
@@ -297,6 +299,15 @@ static void check_vs(struct reconcile *r, const struct problem_check *check, con
 	}
 }
 
+static void raise_gap(const struct reconcile *r, const struct problem_check *check, const struct gap *gap, const char *subject,
+		      struct arena *arena)
+{
+	const char *service = check->area, *text = pass_words(r, service, gap->text, arena);
+	CLEANUP(free_p) char *advice = problem_advice(gap->kind, service);
+
+	problem_advise(problem_raise(check, gap->kind, service, subject, "%s", text), pass_words(r, service, advice, arena));
+}
+
 static void check_service(struct reconcile *r, const char *service, struct mono now, struct arena *arena)
 {
 	const struct problem_check check = problems_check(&r->problems, service, now);
@@ -309,10 +320,10 @@ static void check_service(struct reconcile *r, const char *service, struct mono 
 	/* The missing Service may be among the objects that cannot be read. */
 	for (size_t i = 0; c && i < c->n_gaps; i++)
 		if (c->gaps[i].kind >= PROBLEM_REFUSALS && !(r->lists.partial && c->gaps[i].kind == PROBLEM_NO_SERVICE))
-			(void)problem_raise(&check, c->gaps[i].kind, service, gap_subject(c, &c->gaps[i], subject),
-					    "%s", c->gaps[i].text);
+			raise_gap(r, &check, &c->gaps[i], gap_subject(c, &c->gaps[i], subject), arena);
 	if (c && c->unread)
-		(void)problem_raise(&check, PROBLEM_PARTLY_UNREAD, service, NULL, "%s", pass_unread_text(service, c));
+		raise_gap(r, &check, &(struct gap){ .kind = PROBLEM_PARTLY_UNREAD, .text = pass_unread_text(service, c) }, NULL,
+			  arena);
 	for (size_t i = 0; c && i < c->n_vss; i++)
 		check_vs(r, &check, c, &c->vss[i], arena);
 	problems_commit(&check);

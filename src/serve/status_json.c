@@ -237,6 +237,8 @@ static json_t *view_drain(const struct view_drain *drain)
 		(void)json_object_set_new(object, "server", status_server(drain->server));
 	if (drain->name)
 		(void)json_object_set_new(object, "name", json_string(drain->name));
+	if (drain->is_short)
+		(void)json_object_set_new(object, "shortFile", json_true());
 	if (drain->maintenance)
 		(void)json_object_set_new(object, "maintenance", json_true());
 	if (drain->asked) {
@@ -436,6 +438,7 @@ static void add_backend(const void *of, size_t i, struct text *ret)
 		text_add(ret, ",\"keepsClients\":%zu", b->keeps_clients);
 	if (b->none_healthy)
 		text_add(ret, ",\"noHealthyBackend\":%zu", b->none_healthy);
+	text_add(ret, "%s%s", b->is_short ? ",\"shortFile\":true" : "", b->maintenance ? ",\"maintenance\":true" : "");
 	if (b->on_backups) {
 		text_add(ret, ",\"onBackups\":");
 		json_add_string(ret, b->on_backups);

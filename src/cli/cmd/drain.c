@@ -115,6 +115,9 @@ static int print_result(const struct backend *backend, const struct result *resu
 		protocols_add_continuing(&result->fates, &line);
 	if (result)
 		protocols_add_deleted(&result->fates, &line);
+	if (result && result->fates.is_short && backend->name && !member_is_true(result->answer, "maintenance") &&
+	    !*backend->service && !backend->at.port)
+		text_add(&line, " To keep it out after a reboot, add it to `maintenance` in its file.");
 	return put_sentence(text_str(&line));
 }
 

@@ -275,13 +275,14 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 	const json_t *item;
 	size_t i, n_long = 0, n_silent = 0, n_unknown = 0, n_kept = 0;
 	struct text unknown = { 0 };
-	bool any;
+	bool any, all_short = true;
 
 	json_array_foreach(json_object_get(answer, "drains"), i, item) {
 		if (!is_listed(item, service))
 			continue;
 		add_drain(&now, item, options);
 		n_long += kept_long(item);
+		all_short = all_short && member_is_true(item, "shortFile");
 		n_silent += is_silent(item);
 		n_kept += count_sessions(item) > 0;
 		if (doubt_matters(item) && n_unknown++ < UNKNOWN_SHOWN)
@@ -309,7 +310,8 @@ static void draw_now(const json_t *answer, const char *service, const struct scr
 			      "it is deleted and its connections are reset\n", n_silent);
 	if (n_long && !options->no_headers)
 		text_add(ret, "\n%zu kept for more than 15 minutes by open connections: --holders lists their clients; "
-			      "--drain-limit or the Service's annotation sluice/drain-limit sets a limit\n", n_long);
+			      "--drain-limit or the Service's %s sets a limit\n", n_long,
+			 all_short ? "`drain-limit`" : "annotation sluice/drain-limit");
 	if (n_unknown && !options->no_headers)
 		text_add(ret, "\n%zu kept because sluice cannot tell whether the backend is alive%s:\n%s", n_unknown,
 			 n_unknown > UNKNOWN_SHOWN ? " (-o json has all)" : "", text_str(&unknown));

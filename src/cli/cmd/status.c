@@ -320,7 +320,7 @@ static bool draw(const json_t *answer, const char *service, const struct screen_
 	if (!bare && p.any_inactive)
 		text_add(ret, "\nACTIVE connections are open. INACTIVE ones have closed recently, or are UDP.\n");
 	if (!bare && p.multiplied)
-		text_add(ret, "\nsluice/slow-start multiplies the weights of %s%s by %.0f.\n", member_text(p.multiplied, "service"),
+		text_add(ret, "\nSlow start multiplies the weights of %s%s by %.0f.\n", member_text(p.multiplied, "service"),
 			 p.more_multiplied ? " and others" : "", member_number(p.multiplied, "weightFactor"));
 	if (!bare && service)
 		add_reasons(answer, service, ret);

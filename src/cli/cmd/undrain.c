@@ -11,11 +11,21 @@
 #include <sys/param.h>
 
 #define RETURN_MS 5000 /* for the kernel, however little is left of --timeout */
+#define MAINTENANCE "it stays in maintenance, which only its file can end"
 
 struct undrain_options {
 	const char *run_dir, *service, *timeout;
 	bool wait;
 };
+
+static bool is_in_maintenance(const char *run_dir, const struct backend *backend)
+{
+	CLEANUP(free_p) char *path = backend_state_path(backend, CONDITION_QUIET);
+	json_auto_t *answer = NULL;
+	struct err err;
+
+	return client_get(run_dir, path, NULL, &answer, &err) == 0 && json_is_true(json_object_get(answer, "maintenance"));
+}
 
 static int undrain_now(const char *run_dir, const struct backend *backend)
 {
@@ -25,7 +35,8 @@ static int undrain_now(const char *run_dir, const struct backend *backend)
 
 	if (order_undrain(run_dir, backend, 0, &err) < 0)
 		return say_failed(&err);
-	line = xfmt("%s is no longer drained: it gets new connections if it works", backend_title(backend, at));
+	line = xfmt("%s is no longer drained: %s", backend_title(backend, at),
+		    is_in_maintenance(run_dir, backend) ? MAINTENANCE : "it gets new connections if it works");
 	return put_sentence(line);
 }
 
@@ -49,8 +60,8 @@ static bool can_wait_for(const char *run_dir, const struct backend *backend, int
 	*ret_drained_at_ms = comeback_drained_at(answer);
 	json_decref(answer);
 	if (!undrainable)
-		say("%s was not drained with `sluice drain`, or is part of a wider drain: see `sluice drains`",
-		    backend_title(backend, at));
+		say("%s was not drained with `sluice drain`, or is part of a wider drain: %s", backend_title(backend, at),
+		    is_in_maintenance(run_dir, backend) ? MAINTENANCE : "see `sluice drains`");
 	return undrainable;
 }
 

@@ -18,6 +18,7 @@ static const struct {
 
 void protocols_note(struct protocol_fates *fates, const json_t *answer)
 {
+	fates->is_short |= member_is_true(answer, "shortFile");
 	for (size_t i = 0; i < FATE_PROTOCOLS; i++) {
 		struct protocol_fate *fate = &fates->of[i];
 
@@ -48,8 +49,9 @@ static void list_draining(const struct protocol_fates *fates, const char *plural
 static void add_deleted(const struct protocol_fates *fates, size_t i, struct text *ret)
 {
 	const double lost = fates->of[i].lost;
+	const char *setting = fates->is_short && i == FATE_UDP ? "`drain-udp: true`" : protocols[i].setting;
 
-	text_add(ret, "%s does not drain without %s", protocols[i].name, protocols[i].setting);
+	text_add(ret, "%s does not drain without %s", protocols[i].name, setting);
 	if (lost > 0)
 		text_add(ret, ", so %.0f %s%s %s", lost, protocols[i].unit, lost == 1 ? " was" : "s were", protocols[i].verb);
 }

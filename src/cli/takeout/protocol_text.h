@@ -10,6 +10,7 @@ struct protocol_fates { /* {0}: none is known. A daemon up to 0.6.0 does not tel
 		bool drains, deletes; /* in some of its virtual servers */
 		double lost;          /* flows that the deletion has ended; 0: none, or unknown */
 	} of[FATE_PROTOCOLS];
+	bool is_short; /* its Services are from short files */
 };
 
 void protocols_note(struct protocol_fates *fates, const struct json_t *answer); /* adds an answer of BACKEND_PATH */

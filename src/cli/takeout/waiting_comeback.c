@@ -231,7 +231,7 @@ static int print_works(const struct awaited *a)
 		    a->name, member_text(untested, "virtualServer"), member_text(untested, "service"));
 	if (weak)
 		say("warning: cannot tell whether %s is up, because the udp check of %s also passes without a reply: "
-		    "give it a payload and sluice/health-check-text",
+		    "give it a payload and a health-check-text",
 		    a->name, member_text(weak, "service"));
 	if (find_test(a, TEST_CHECK))
 		return print_waited(a, "has passed its health check");

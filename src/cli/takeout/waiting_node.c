@@ -42,10 +42,10 @@ static const struct use {
 	const char *key, *state, *advice;
 } uses[] = {
 	{ "inService", "still in service", "it is still in service" },
-	{ "ejected", "ejected, but still an endpoint",
-	  "it is ejected, and returns when it works: drain it, or remove the endpoint" },
-	{ "passive", "passive, but still an endpoint",
-	  "this node is the standby, and will use it after a fail-over: drain it, or remove the endpoint" },
+	{ "ejected", "ejected, but still in its Service",
+	  "it is ejected, and returns when it works: drain it, or remove it from its Service" },
+	{ "passive", "passive, but still in its Service",
+	  "this node is the standby, and will use it after a fail-over: drain it, or remove it from its Service" },
 };
 
 static const struct use *use_of(const json_t *answer)

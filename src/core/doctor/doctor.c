@@ -140,7 +140,7 @@ static void judge_modules(const struct host_info *host_info, struct findings *re
 		judge_module(host_info, &host_info->modules[i], ret);
 	if (host_info->lacks_ftp_helper)
 		add(ret, DOCTOR_NOTE, "FTP", "a Service has port 21, but ip_vs_ftp is not loaded: passive transfers may fail",
-		    "give the Service sessionAffinity: ClientIP, or: modprobe ip_vs_ftp");
+		    "give the Service persistence (session affinity by ClientIP), or: modprobe ip_vs_ftp");
 }
 
 static void judge_scheduler(const struct host_info *host_info, struct findings *ret)

@@ -60,7 +60,7 @@ const char *drain_progress_obstacle(struct drain_progress progress)
 	case HOLD_DIRECT:
 		return "its replies bypass this node" UNTIL_FORGOTTEN " (see --ipvs-tcpfin-timeout)";
 	case HOLD_UNTIL_EMPTY:
-		return "its Service has sluice/drain-until: empty" UNTIL_FORGOTTEN;
+		return "its Service has drain-until: empty" UNTIL_FORGOTTEN;
 	case HOLD_AFFINITY:
 		if (progress.sessions)
 			return "it lasts while a client keeps connecting, unless you set a limit "

@@ -170,8 +170,8 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 		"run sluice there, and let nodes reach each other at TCP port 10256 from the addresses in their Node objects" },
 	[PROBLEM_CHECKS_LATE] = { "ChecksLate", WARNING, TRAIT_BARE,
 		"Health checks wait longer than their interval, so failures are noticed later. Changes do not wait.",
-		"if many are running, backends are silent: repair them, or shorten sluice/health-check-timeout. "
-		"Otherwise give sluice more CPU time, or lengthen sluice/health-check-interval" },
+		"if many are running, backends are silent: repair them, or shorten the Services' health-check-timeout. "
+		"Otherwise give sluice more CPU time, or lengthen their health-check-interval" },
 	[PROBLEM_NO_SYNC] = { "ConnectionSyncFails", ERROR, 0,
 		"The kernel's sync daemons cannot be started, so a fail-over cuts connections.",
 		"the device of --connection-sync must exist and be up; sluice tries again in each --ipvs-sync-period" },
@@ -245,4 +245,69 @@ char *problem_advice_for(enum problem_kind kind, const char *object, bool from_f
 	if (advice)
 		text_add(&text, "%s", advice);
 	return text.s;
+}
+
+/* For short_words(); test/vm/waits/short_file.py provokes the messages.
+ * A phrase begins a word, and the first match counts. '*' is the name of a slice. Settings are listed one by one, because
+ * "sluice/" may also be a namespace. */
+static const struct phrase {
+	const char *from, *to;
+} phrases[] = {
+	{ "no EndpointSlice (label kubernetes.io/service-name: *)", "no servers" },
+	{ "no EndpointSlice with addressType", "no server for" },
+	{ "list its backends in an EndpointSlice in its namespace; `sluice example` prints one",
+	  "its `servers` need an address of each IP family that its `address` has" },
+	{ "its EndpointSlice * has sluice/weight 0, and no other one has a ready endpoint",
+	  "all its servers are in maintenance or have weight 0" },
+	{ "remove the annotation sluice/weight from the EndpointSlice, or set it to 1 or more",
+	  "take a server out of `maintenance`, or give one a weight of 1 or more" },
+	{ "no ready endpoint", "no server in service" },
+	{ "see `conditions` in the EndpointSlice", "see `servers` and `maintenance` in its file" },
+	{ "Service or one of its EndpointSlices", "Service" },
+	{ "correct the object", "correct the Service" },
+	{ "twice, in EndpointSlice * and *,", "twice," },
+	{ "twice, in EndpointSlice *,", "twice," },
+	{ "port in the EndpointSlice", "port in `ports` or `servers`" },
+	{ "the EndpointSlice", "the Service's `servers`" },
+	{ "the annotation ", "" },
+	{ "ignores sluice/weight", "ignores weights" },
+	{ "sluice/weight", "the weight" },
+	{ "sluice/forwarding", "`forwarding`" },
+	{ "sluice/health-check", "`health-check`" },
+	{ "sluice/if-all-fail", "`if-all-fail`" },
+	{ "sluice/scheduler-flags", "`scheduler-flags`" },
+	{ "sluice/scheduler", "`scheduler`" },
+	{ "sluice/silence-limit", "`silence-limit`" },
+	{ "sluice/slow-start", "`slow-start`" },
+};
+
+/* The text after the phrase; NULL: it does not begin with it. */
+static const char *skip_phrase(const char *text, const char *phrase)
+{
+	for (; *phrase; phrase++) {
+		if (*phrase == '*')
+			text += strcspn(text, " ,)");
+		else if (*text++ != *phrase)
+			return NULL;
+	}
+	return text;
+}
+
+const char *short_words(const char *message, struct arena *arena)
+{
+	CLEANUP(text_fini) struct text text = { 0 };
+
+	for (const char *at = message; at && *at;) {
+		const bool begins_word = at == message || at[-1] == ' ' || at[-1] == '(';
+		const char *rest = NULL;
+
+		for (size_t i = 0; begins_word && !rest && i < ARRAY_SIZE(phrases); i++)
+			if ((rest = skip_phrase(at, phrases[i].from)))
+				text_add(&text, "%s", phrases[i].to);
+		if (rest)
+			at = rest;
+		else
+			text_add_bytes(&text, at++, 1);
+	}
+	return message ? arena_strdup(arena, text_str(&text)) : NULL;
 }

@@ -1,6 +1,8 @@
 /* Every kind of problem that sluice can have. A new one is a row in catalogue.c, its name here, and a call of
  * problem_raise(). Several kinds may share a reason word if they differ in their effect. */
 #pragma once
+#include "base/arena.h"
+
 #include <stdbool.h>
 
 enum problem_kind {
@@ -115,3 +117,5 @@ enum problem_kind problem_first_of_reason(enum problem_kind kind);
 /* The table's advice for this object; NULL: none. owned: free() */
 char *problem_advice(enum problem_kind kind, const char *object);
 char *problem_advice_for(enum problem_kind kind, const char *object, bool from_files); /* then it speaks of no pods */
+/* The message for the author of a short file, in arena; NULL for NULL. Not for text that quotes a file. */
+const char *short_words(const char *message, struct arena *arena);

@@ -157,7 +157,10 @@ void history_object(struct history *history, const struct change *object, struct
 						      object->is_new ? "was added" : "has changed");
 	} else if (slice && *slice->service) {
 		service = xfmt("%s/%s", slice->ns, slice->service);
-		text = object->gone ? xfmt("EndpointSlice %s was deleted", slice->name) : slice_text(slice, version);
+		if (slice->is_short)
+			text = xstrdup("its list of servers has changed");
+		else
+			text = object->gone ? xfmt("EndpointSlice %s was deleted", slice->name) : slice_text(slice, version);
 	} else {
 		return;
 	}

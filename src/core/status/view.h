@@ -122,6 +122,7 @@ struct view_drain {
 	const struct view_server *server;
 	const char *name; /* of its server; NULL: none */
 	bool maintenance; /* as in struct standing */
+	bool is_short;    /* its Service is from a short file */
 };
 struct view_outcome {
 	struct vs_key vs;
@@ -159,6 +160,8 @@ struct view_backend {
 	bool ready;            /* sources and kernel were read and the first pass is done, so the other members are reliable */
 	bool known;            /* it is or was a real server, is in maintenance, or an operator drained it */
 	bool by_operator;      /* an operator drained all of it */
+	bool is_short;         /* all its Services are from short files */
+	bool maintenance;      /* it is in maintenance, and in service nowhere */
 	bool quiet, drained;   /* backend_state_reached(). The counts below only explain that verdict */
 	size_t in_service;     /* virtual servers that send it new connections, or are about to */
 	size_t draining;       /* virtual servers that do not, but in which it may still have connections */

@@ -106,8 +106,9 @@ static struct gap other_port(const struct gap_ask *ask, struct arena *arena)
 	const struct service_port *port = ask->port;
 
 	return make(arena, ask->found->all.n ? PROBLEM_LEFT_OUT : PROBLEM_OTHER_PORT,
-		    xfmt("sluice/forwarding cannot change ports, so endpoints with port %u get no connections to port %u/%s%s", ask->found->other_port, port->port,
-			 proto_name(port->proto), ask->found->all.n ? "" : ": they are refused"), port);
+		    xfmt("sluice/forwarding cannot change ports, so backends with port %u get no connections to port %u/%s%s",
+			 ask->found->other_port, port->port, proto_name(port->proto),
+			 ask->found->all.n ? "" : ": they are refused"), port);
 }
 
 bool gap_of_some(const struct gap_ask *ask, const char *sched, struct arena *arena, struct gap *ret)

@@ -64,7 +64,7 @@ char *service_size_refusal(const struct service_size *size)
 	} limits[] = {
 		{ size->addresses, SERVICE_ADDRESSES_MAX, "external IPs and load balancer addresses" },
 		{ size->vss, SERVICE_VSS_MAX, "virtual servers (ports times addresses)" },
-		{ size->rss, SERVICE_ROWS_MAX, "real servers (ports times addresses times endpoints)" },
+		{ size->rss, SERVICE_ROWS_MAX, "real servers (ports times addresses times backends)" },
 		{ size->ranges, SERVICE_ROWS_MAX, "source ranges (loadBalancerSourceRanges times ports times addresses)" },
 	};
 

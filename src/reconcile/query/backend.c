@@ -58,6 +58,7 @@ static bool was_known(const struct reconcile *r, const struct backend *backend)
 static void add_verdict(const struct reconcile *r, const struct backend *backend, struct view_backend *ret)
 {
 	struct backend_state sum = { .at = backend->at, .unsure = !reconcile_ready(r) };
+	bool any_long = false;
 	struct seen_vs *vs;
 
 	MAP_EACH(&r->observed.vss, vs) {
@@ -68,6 +69,8 @@ static void add_verdict(const struct reconcile *r, const struct backend *backend
 		if (!operator_concerns(r, vs, backend))
 			continue;
 		ret->known = true;
+		any_long = any_long || !pass_is_short(r, vs->service);
+		ret->is_short = !any_long;
 		add_protocol(r, vs, ret);
 		if (ret->by_operator)
 			add_substitutes(r, vs, ret);
@@ -103,7 +106,8 @@ struct view_backend reconcile_backend(const struct reconcile *r, const struct ba
 
 	add_operator_drains(r, &query->backend, &view);
 	add_verdict(r, &query->backend, &view);
-	view.known = view.known || maintenance_count(r, &query->backend);
+	view.maintenance = !view.in_service && maintenance_count(r, &query->backend);
+	view.known = view.known || view.maintenance;
 	view.on_backups = arena_strdup(arena, view.on_backups);
 	if (view.by_operator)
 		other_family_view(r, &query->backend, arena, &view);

@@ -57,6 +57,7 @@ static void add_way(struct traces *traces, struct seen_vs *vs, const struct want
 		.pods_known = *traffic->pod_device || traffic->n_pod_cidrs, .from_files = r->options.facts.from_files,
 		.plugin = r->plugin,
 	};
+	struct trace *trace = vec_push(&traces->list);
 	struct vs_problems problems;
 
 	problems_of_vs(r, vs, w, service, traces->arena, &problems);
@@ -65,8 +66,12 @@ static void add_way(struct traces *traces, struct seen_vs *vs, const struct want
 		ask.problem = vs_problems_find(&problems, PROBLEM_MAY_BE_DENIED);
 	if (!ask.problem && problems.n)
 		ask.problem = problems.v;
-	trace_find(&ask, traces->arena, vec_push(&traces->list));
-	add_remote(traces, vs, &traces->list.v[traces->list.n - 1]);
+	trace_find(&ask, traces->arena, trace);
+	trace->why = pass_words(r, service, trace->why, traces->arena);
+	trace->advice = pass_words(r, service, trace->advice, traces->arena);
+	for (size_t i = 0; i < trace->n_steps; i++)
+		trace->steps[i].text = pass_words(r, service, trace->steps[i].text, traces->arena);
+	add_remote(traces, vs, trace);
 }
 
 /* A virtual server that the kernel has, and no Service wants. */
@@ -171,10 +176,14 @@ static struct nothing no_service(const struct reconcile *r, const char *name)
 		if (wanted_find(r->wanted, &compiled->vss[i].key, NULL) != &compiled->vss[i])
 			return lost_key(r, name, &compiled->vss[i].key);
 	if (s && s->n_cluster_ips && address_rule(&r->facts.now, &s->cluster_ips[0], CLAIM_CLUSTER) == ADDRESS_ELSEWHERE)
-		return (struct nothing){ xfmt("another program of this node has the cluster IP of %s on its device, and serves it", name),
+		return (struct nothing){ xfmt("another program of this node has the address of %s on its device, and serves it",
+					      name),
 					 xstrdup("sluice serves it again when that address is removed: `ip address` shows the device"), TRACE_UNKNOWN };
 	if (s && s->n_cluster_ips)
 		return (struct nothing){ xfmt("%s has no virtual server on this node", name), NULL, TRACE_UNKNOWN };
+	if (s && s->unread)
+		return (struct nothing){ xfmt("%s cannot be read, so it is not served: `sluice status` says why", name), NULL,
+					 TRACE_UNKNOWN };
 	if (s)
 		return (struct nothing){ xfmt("%s has no cluster IP, so clients connect to its backends", name), NULL, TRACE_UNKNOWN };
 	if (history_saw_deletion(&r->history, name))

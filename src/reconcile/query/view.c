@@ -288,6 +288,7 @@ static void name_drains(const struct reconcile *r, struct view *view)
 		if (!i || vs_cmp(&view->drains[i - 1].vs, &drain->vs) != 0)
 			maintenance = maintenance_of(r, &view->names, &drain->vs, view->arena);
 		drain->maintenance = maintenance_has(maintenance, &drain->rs);
+		drain->is_short = pass_is_short(r, drain->service);
 		drain->name = server_names_find(&view->names, &drain->rs.ip);
 	}
 	for (size_t i = 0; i < view->n_outcomes; i++)

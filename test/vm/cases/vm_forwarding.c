@@ -340,7 +340,7 @@ static void another_port_is_refused_with_a_reason(void)
 
 	manifest_annotated(s->w, "web", "{sluice/forwarding: route}", ADDRESSES, "{name: http, port: 80}");
 	s->daemon = daemon_start(s->w, "");
-	await(START_MS, log_count(s->w, "endpoints with port 8080 get no connections to port 80/tcp"), "the log does not say why");
+	await(START_MS, log_count(s->w, "backends with port 8080 get no connections to port 80/tcp"), "the log does not say why");
 	s->web[0].port = 80;
 	await(CHANGE_MS, conn_open(s->w, CLIENT, &s->web[0], 0, 5000, &c) == -ECONNREFUSED, "the port is not refused");
 	said = sluice_says(s->w, "status");

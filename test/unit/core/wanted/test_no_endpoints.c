@@ -65,7 +65,8 @@ static void ports_that_cannot_be_changed(void **state)
 		an_endpoint(slice, "10.1.0.5", "rs", NULL);
 		service->forwarding.method = (uint8_t)way;
 		slice->ports[0].port = 8080;
-		check(service, slice, way == FORWARD_MASQUERADE ? "" : "OtherEndpointPort: sluice/forwarding cannot change ports, so endpoints with port 8080 "
+		check(service, slice, way == FORWARD_MASQUERADE ? "" :
+		      "OtherEndpointPort: sluice/forwarding cannot change ports, so backends with port 8080 "
 								   "get no connections to port 80/tcp: they are refused\n");
 	}
 }
