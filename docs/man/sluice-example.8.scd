@@ -20,7 +20,8 @@ Nothing is changed. To serve the address, write the output to a file in the dire
 
 *--short*
 	Print a short file (*apiVersion: sluice/v1*) in place of Kubernetes objects. It names the servers after the Service
-	(*web1*, *web2*), and has an empty *maintenance* list. Rename them to their host names to use *ssh {}* in *sluice-roll*(8).
+	(*web1*, *web2*), and has an empty *maintenance* list. Rename them to their host names to use *ssh {}* in
+	*sluice-roll*(8).
 
 	Add further Services of these servers, and their addresses of the other IP family, to the same file. A server needs one
 	name everywhere, and *maintenance* applies only to its own document.

@@ -6,7 +6,7 @@ sluice-export - print the kernel's IPVS table as manifests
 
 # SYNOPSIS
 
-*sluice export* [*--from* _FILE_] [*--vrrp-only*]
+*sluice export* [*--short*] [*--from* _FILE_] [*--vrrp-only*]
 
 # DESCRIPTION
 
@@ -23,6 +23,19 @@ UDP Services get *sluice/drain-udp*, except on port 53. Notes name the options o
 
 A Service is named by protocol and port, like *tcp-80*, or *tcp-80-203-0-113-10* if several addresses have that port. Notes are
 comments in the output. If that is no terminal, they go to standard error too.
+
+# THE SHORT FILE
+
+With *--short*, the same Services form one document with *apiVersion: sluice/v1*, whose settings have no *sluice/* prefix.
+A virtual server without any server does not fit there, and follows as a Kubernetes object.
+
+Servers are named after their addresses, like *ip-10-1-0-5*, so each director has the same names. List one in *maintenance*
+to take it out. These are not host names: use *{address}* in *sluice-roll*(8), or rename the servers.
+
+	sed -i 's/\\bip-10-1-0-5\\b/web1/g' /etc/sluice/lvs.yaml
+
+If the table has both IPv4 and IPv6, the export cannot tell which addresses belong to one server, and gives no names.
+*maintenance* and *sluice roll* then need you to add them; a comment shows how.
 
 # WHAT THE CONFIGURATION ADDS
 
@@ -94,6 +107,9 @@ clients of a virtual server with NAT, because servers then no longer see them. I
 *--connection-tracking=off*, the manifests are complete all the same.
 
 # OPTIONS
+
+*--short*
+	Print a short file in place of Kubernetes objects: see *THE SHORT FILE*.
 
 *--from* _FILE_
 	The old configuration. The default is each of _/etc/keepalived/keepalived.conf_, and _ldirectord.cf_ in _/etc/ha.d_,

@@ -80,7 +80,8 @@ void draft_annotate(struct draft *draft, const char *key, const char *value)
 void draft_check(struct draft *draft, const char *check, bool off)
 {
 	const char *usual = draft->vs.proto == PROTO_TCP ? "tcp" : draft->vs.port == DNS_PORT ? "dns" : "udp";
-	CLEANUP(free_p) char *why = xfmt("   # a %s that fails this gets no new connections", draft->is_short ? "server" : "backend");
+	CLEANUP(free_p) char *why = xfmt("   # a %s that fails this gets no new connections",
+					 draft->is_short ? "server" : "backend");
 
 	if (!check && draft->vs.proto == PROTO_SCTP)
 		return;

@@ -45,7 +45,7 @@ static void ignore(void *ctx, struct json_t *tree, unsigned index)
 {
 }
 
-static void export_conf(struct lvs_conf *conf, struct notes *notes)
+static void export_conf(struct lvs_conf *conf, bool is_short, struct notes *notes)
 {
 	CLEANUP(survey_fini) struct survey table = { 0 };
 	CLEANUP(text_fini) struct text manifests = { 0 };
@@ -61,7 +61,7 @@ static void export_conf(struct lvs_conf *conf, struct notes *notes)
 		if (virtual->n_ranges && table.list.n < VIRTUALS_MAX)
 			add_virtual(&table, virtual);
 	}
-	export_print(&(struct old_director){ &table, conf, &own, &trials }, notes, &manifests);
+	export_print(&(struct old_director){ &table, conf, &own, &trials, is_short }, notes, &manifests);
 	notes_write(notes, &manifests);
 	for (size_t i = 0; i < manifests.n; i++)
 		assert(manifests.s[i] == '\n' || (manifests.s[i] >= ' ' && manifests.s[i] <= '~'));
@@ -81,6 +81,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 		ldirectord_read("/conf", text, &lookups, &conf, &notes);
 	else if (keepalived_read("/conf", text, &lookups, &conf, &notes, &err) < 0)
 		assert(!conf.virtuals.n && !notes.list.n);
-	export_conf(&conf, &notes);
+	export_conf(&conf, false, &notes);
+	export_conf(&conf, true, &notes);
 	return 0;
 }

@@ -34,7 +34,7 @@ unit_tests = {
   'daemon': ['history_saver', 'kube_events', 'process', 'systemd'],
   'ownership': ['machine'],
   'cli': ['deferred', 'doctor_text', 'names', 'plan_text', 'saved_history', 'table', 'traffic_text'],
-  'cli/export': ['keepalived', 'keepalived_syntax', 'ldirectord', 'pool', 'random', 'trial_notes'],
+  'cli/export': ['keepalived', 'keepalived_syntax', 'ldirectord', 'pool', 'random', 'short', 'trial_notes'],
 }
 # A test links the library of its folder, and these.
 unit_libraries = {
@@ -52,7 +52,7 @@ unit_libraries = {
   'options': [options, reconcile, kernel, decode, store, core, base],
   'daemon': [daemon, reconcile, check, serve, kernel, store, http, core, base],
   'ownership': [ownership, base],
-  'cli': [cli, ownership, daemon, reconcile, check, serve, kernel, decode, store, http, core, base],
+  'cli': [cli, ownership, daemon, source, reconcile, check, serve, kernel, decode, store, http, core, base],
 }
 
 foreach folder, names : unit_tests

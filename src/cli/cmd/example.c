@@ -147,7 +147,8 @@ static int run(void *target, const char *const *args, size_t n)
 
 #define AT(member) offsetof(struct example_options, member)
 static const struct option_row rows[] = {
-	{ "short", 0, OPTION_BOOL, 0, AT(is_short), NULL, NULL, NULL, "print a short file with named servers, not Kubernetes objects" },
+	{ "short", 0, OPTION_BOOL, 0, AT(is_short), NULL, NULL, NULL,
+	  "print a short file with named servers, not Kubernetes objects" },
 	{ "name", 0, OPTION_TEXT, 0, AT(name), "NAME", "web", NULL, "name of the Service; each needs its own" },
 	{ "health-check", 0, OPTION_TEXT, 0, AT(check), "CHECK", "", NULL,
 	  "how to check the backends: tcp, udp, dns, none, or a URL like http://:8080/healthz (default: by protocol and port)" },

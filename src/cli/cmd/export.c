@@ -20,7 +20,7 @@
 
 struct export_options {
 	const char *from;
-	bool vrrp_only;
+	bool vrrp_only, is_short;
 };
 
 /* The old configuration, and whose files it is from. */
@@ -179,14 +179,14 @@ static bool show_progress(void *trials, int64_t waited_ms)
 }
 
 /* Each step may add notes. A NOTE_LOSS makes the command exit with 1. */
-static int export_table(struct survey *table, const char *from)
+static int export_table(struct survey *table, const char *from, bool is_short)
 {
 	CLEANUP(text_fini) struct text manifests = { 0 };
 	CLEANUP(notes_fini) struct notes notes = { 0 };
 	CLEANUP(trials_fini) struct trials trials = { 0 };
 	struct configuration old = { 0 };
 	struct own_addresses own = { 0 };
-	const struct old_director director = { table, &old.conf, &own, &trials };
+	const struct old_director director = { table, &old.conf, &own, &trials, is_short };
 	struct err err;
 
 	lvs_conf_init(&old.conf);
@@ -221,10 +221,12 @@ static int run(void *target, const char *const *args, size_t n)
 		say("IPVS has no virtual server: export its table while keepalived, ldirectord or ipvsadm has filled it");
 		return EXIT_FAILED;
 	}
-	return export_table(&table, from);
+	return export_table(&table, from, o->is_short);
 }
 
 static const struct option_row rows[] = {
+	{ "short", 0, OPTION_BOOL, 0, offsetof(struct export_options, is_short), NULL, NULL, NULL,
+	  "print a short file, not Kubernetes objects" },
 	{ "from", 0, OPTION_TEXT, 0, offsetof(struct export_options, from), "FILE", NULL, NULL,
 	  "the configuration of keepalived or ldirectord, if it is not in its usual place" },
 	{ "vrrp-only", 0, OPTION_BOOL, 0, offsetof(struct export_options, vrrp_only), NULL, NULL, NULL,

@@ -41,13 +41,13 @@ static void add_server(const struct rs_entry *rs, const struct forwarding *way, 
 		text_add(ret, "=%u", rs->weight);
 }
 
-/* The command that prints a Service with its settings and servers. ADDRESS and PORT are for the reader to fill in. */
+/* The arguments of `sluice example` for its settings and servers. ADDRESS and PORT are for the reader to fill in. */
 static void add_example(const struct vs_entry *e, const struct pool *pool, struct text *ret)
 {
 	char ip[IP_TEXT];
 	const char *address = e->mark ? "ADDRESS" : ip_format(&e->key.ip, ip);
 
-	text_add(ret, "sluice example --name NAME --scheduler %s", joins_ports(e) ? "sh" : e->attrs.sched);
+	text_add(ret, " --name NAME --scheduler %s", joins_ports(e) ? "sh" : e->attrs.sched);
 	if (e->attrs.flags & VS_FLAG_PERSISTENT)
 		text_add(ret, " --persistence %us", e->attrs.timeout_s);
 	add_way(&pool->way, ret);
@@ -82,14 +82,17 @@ void catch_all_steps(const struct old_director *director, const struct survey_vs
 		last = "Once sluice has bound the address, it refuses new connections to all other ports.";
 	}
 	add_example(&vs->entry, &pool, &example);
-	notes_add(&t->notes, NOTE_ADVICE, "  %s", example.s);
+	notes_add(&t->notes, NOTE_ADVICE, "  sluice example%s%s", director->as_short_file ? " --short" : "", example.s);
+	if (director->as_short_file)
+		notes_add(&t->notes, NOTE_ADVICE, "Copy each Service into this file, and give no server a second name.");
 	if (joins_ports(&vs->entry))
 		notes_add(&t->notes, NOTE_ADVICE,
 			  "It gives a client one server for all ports. Separate Services do that only with the scheduler sh, "
 			  "and with the same servers, weights and checks. Clients may get another server once.");
 	notes_add(&t->notes, NOTE_ADVICE,
 		  "Add its check, its sorry server and the servers that are out of service. With a health check, "
-		  "also give them the annotation sluice/if-all-fail: " EXPORT_IF_ALL_FAIL);
+		  "also give them %sif-all-fail: " EXPORT_IF_ALL_FAIL,
+		  director->as_short_file ? "" : "the annotation sluice/");
 	(void)catch_all_ipvsadm(&it, key);
 	notes_add(&t->notes, NOTE_ADVICE, "%s When `ipvsadm -Ln %s` counts no connection, delete it: ipvsadm -D %s", last, key,
 		  key);

@@ -4,6 +4,31 @@
 #include "cli/export/catch_all_steps.h"
 #include "cli/export/translate.h"
 
+#include <stdio.h>
+
+#define NAMES_COMMENT "# Replace the servers' names with their host names throughout, or use {address} in `sluice roll`.\n"
+#define NO_NAMES_COMMENT                                                                                       \
+	"# The export cannot tell which IPv4 and IPv6 addresses belong to one server. For `maintenance` and\n" \
+	"# `sluice roll`, name each server like this, and write the names in place of its addresses below:\n"  \
+	"# servers:\n#   web1: [10.1.0.5, \"fd00::5\"]\n# maintenance: []\n"
+
+struct output {
+	struct text objects;  /* Kubernetes objects; they follow the short file */
+	struct notes written; /* those about single virtual servers */
+	/* The parts of the short file. */
+	struct text services;
+	bool any_service; /* that is not a comment */
+	bool names_servers;
+	VEC(struct ip) named; /* with repeats */
+};
+
+static void dash_address(char *name)
+{
+	for (char *c = name; *c; c++)
+		if (*c == '.' || *c == ':')
+			*c = c[1] ? '-' : '0'; /* a name must not end with a dash */
+}
+
 static bool same_port(const struct survey_vs *a, const struct survey_vs *b)
 {
 	return a->entry.key.port == b->entry.key.port && a->entry.key.proto == b->entry.key.proto;
@@ -20,10 +45,59 @@ static char *name_of(const struct survey *table, size_t at)
 	text_add(&name, "%s-%u", proto_name(vs->entry.key.proto), vs->entry.key.port);
 	if (after_same || before_same)
 		text_add(&name, "-%s", ip_format(&vs->entry.key.ip, ip));
-	for (char *c = name.s; *c; c++)
-		if (*c == '.' || *c == ':')
-			*c = c[1] ? '-' : '0'; /* a name must not end with a dash */
+	dash_address(name.s);
 	return TAKE(name.s);
+}
+
+/* "ip-10-1-0-5". Unlike a number, it is the same on each director. */
+static const char *server_name(const struct ip *ip, char ret[DRAFT_NAME_TEXT])
+{
+	char text[IP_TEXT];
+
+	(void)snprintf(ret, DRAFT_NAME_TEXT, "ip-%s", ip_format(ip, text));
+	dash_address(ret);
+	return ret;
+}
+
+/* Then servers get no names: with one for each address, roll would restart a server while its other address serves. */
+static bool has_both_families(const struct survey *table)
+{
+	for (size_t i = 1; i < table->list.n; i++)
+		if (table->list.v[i].entry.key.ip.family != table->list.v[0].entry.key.ip.family)
+			return true;
+	return false;
+}
+
+static void name_servers(struct draft *draft, struct output *out)
+{
+	for (struct draft_backend *b = draft->backends.v; b < draft->backends.v + draft->backends.n; b++) {
+		(void)server_name(&b->key.ip, b->name);
+		*vec_push(&out->named) = b->key.ip;
+	}
+}
+
+static void add_short_file(struct output *out, struct text *ret)
+{
+	CLEANUP(text_fini) struct text servers = { 0 }, head = { 0 };
+	const struct ip *ips = out->named.v;
+	char name[DRAFT_NAME_TEXT];
+
+	sort_rows(out->named.v, out->named.n, sizeof(*ips), ip_order);
+	for (size_t i = 0; i < out->named.n; i++)
+		if (!i || !ip_equal(&ips[i], &ips[i - 1]))
+			draft_short_server(server_name(&ips[i], name), &ips[i], &servers);
+	draft_short_head(&servers, &head);
+	if (out->any_service)
+		text_add(ret, "---\n%s%s", out->names_servers ? NAMES_COMMENT : NO_NAMES_COMMENT, head.s);
+	else
+		notes_comment_out(head.s, ret);
+	text_add_bytes(ret, out->services.s, out->services.n);
+}
+
+static void drop_prefixes(struct notes *notes)
+{
+	for (size_t i = 0; i < notes->list.n; i++)
+		draft_drop_prefixes(notes->list.v[i].text);
 }
 
 /* If a program has made other virtual servers, it may check this one too, by a file that was not read. */
@@ -40,7 +114,7 @@ static void note_undefined(const struct old_director *director, struct translati
 }
 
 static void add_manifests(const struct old_director *director, size_t at, const struct definitions *definitions,
-			  struct translation *t, struct text *ret)
+			  struct translation *t, struct output *out, struct text *ret)
 {
 	const struct survey_vs *vs = &director->table->list.v[at];
 	CLEANUP(free_p) char *name = name_of(director->table, at);
@@ -51,26 +125,40 @@ static void add_manifests(const struct old_director *director, size_t at, const 
 		note_undefined(director, t);
 	t->draft.name = name;
 	translate(director, vs, definitions, t);
+	if (!t->draft.backends.n) /* a mistake in a short file */
+		t->draft.is_short = false;
 	if (draft_write(&t->draft, ret, &err) < 0)
 		translation_note(t, EFFECT_LEFT_OUT, "%s", err.text);
+	else if (t->draft.is_short && out->names_servers) /* an invalid address in `servers` would spoil the whole file */
+		name_servers(&t->draft, out);
+	if (t->draft.is_short) {
+		text_fini(ret);
+		draft_short_service(&t->draft, ret);
+		out->any_service |= !t->left_out;
+	}
 	t->draft.name = NULL;
 }
 
 static void print_vs(const struct old_director *director, size_t at, const struct definitions *definitions, struct notes *general,
-		     struct notes *written, struct text *ret)
+		     struct output *out)
 {
 	const struct survey_vs *vs = &director->table->list.v[at];
-	CLEANUP(translation_fini) struct translation t = { .general = general };
+	CLEANUP(translation_fini) struct translation t = { .general = general, .draft.is_short = director->as_short_file };
 	CLEANUP(text_fini) struct text manifests = { 0 };
+	struct text *ret;
 
 	if (vs->entry.mark || !vs->entry.key.port)
 		catch_all_steps(director, vs, &t);
 	else
-		add_manifests(director, at, definitions, &t, &manifests);
-	text_add(ret, "---\n");
+		add_manifests(director, at, definitions, &t, out, &manifests);
+	ret = t.draft.is_short ? &out->services : &out->objects;
+	if (!t.draft.is_short)
+		text_add(ret, "---\n");
+	else if (ret->n)
+		text_add(ret, "\n");
 	notes_write(&t.notes, ret);
 	notes_write(&t.remarks, ret);
-	notes_move(written, &t.notes);
+	notes_move(&out->written, &t.notes);
 	if (t.left_out)
 		notes_comment_out(text_str(&manifests), ret);
 	else
@@ -96,12 +184,20 @@ void export_print(const struct old_director *director, struct notes *notes, stru
 {
 	struct definitions *definitions = old_director_match(director, notes);
 	const size_t n = director->table->list.n;
-	struct notes written = { 0 };
+	struct output out = { .names_servers = !has_both_families(director->table) };
 
 	note_timeouts(&director->table->timeouts, notes);
 	for (size_t i = 0; i < n; i++)
-		print_vs(director, i, &definitions[i], notes, &written, ret);
-	notes_move(notes, &written);
+		print_vs(director, i, &definitions[i], notes, &out);
+	if (director->as_short_file)
+		drop_prefixes(notes);
+	notes_move(notes, &out.written);
+	if (out.services.n)
+		add_short_file(&out, ret);
+	text_add_bytes(ret, text_str(&out.objects), out.objects.n);
+	text_fini(&out.objects);
+	text_fini(&out.services);
+	free(out.named.v);
 	definitions_free(definitions, n);
 }
 

@@ -1,6 +1,6 @@
 /* Exports a table and a configuration that are given as texts, and reads the manifests back with sluice's own decoder. */
 #pragma once
-#include "test/unit/support/unit.h"
+#include "test/unit/support/same_services.h"
 
 #include "cli/export/keepalived.h"
 #include "cli/export/ldirectord.h"
@@ -150,10 +150,9 @@ static inline void add_own_addresses(struct own_addresses *own)
 	}
 }
 
-/* The configuration is the file /conf. Nothing is sent: respond() gives each trial its result; NULL: all stay open.
- * owned: exported_fini() */
-static inline struct exported export_tried(const char *table_text, const char *conf_text,
-					   void (*respond)(struct check_trial *trial))
+/* As export_tried(), but in one form, and without a summary. */
+static inline struct exported export_in_form(bool is_short, const char *table_text, const char *conf_text,
+					     void (*respond)(struct check_trial *trial))
 {
 	const struct lvs_lookups lookups = { machine_lookups.files, test_host, test_port };
 	CLEANUP(free_p) char *lines = xstrdup(table_text);
@@ -162,8 +161,7 @@ static inline struct exported export_tried(const char *table_text, const char *c
 	CLEANUP(lvs_conf_fini) struct lvs_conf conf;
 	CLEANUP(trials_fini) struct trials trials = { 0 };
 	struct own_addresses own = { 0 };
-	const struct old_director director = { &table, &conf, &own, &trials };
-	struct document_error error;
+	const struct old_director director = { &table, &conf, &own, &trials, is_short };
 	struct exported e = { 0 };
 	struct err err;
 
@@ -189,6 +187,30 @@ static inline struct exported export_tried(const char *table_text, const char *c
 	}
 	notes_write(&notes, &e.manifests);
 	e.loses = notes.any_loss;
+	return e;
+}
+
+static inline void assert_short_words(const char *notes)
+{
+	static const char *const words[] = { "slice", "Slice", "label", "annotation", "sluice/", "endpoints", "clusterIP" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
+		if (strstr(notes, words[i]))
+			fail_msg("the notes of a short file say %s:\n%s", words[i], notes);
+}
+
+/* The configuration is the file /conf. Nothing is sent: respond() gives each trial its result; NULL: all stay open.
+ * Also asserts that the short form means the same. owned: exported_fini() */
+static inline struct exported export_tried(const char *table_text, const char *conf_text,
+					   void (*respond)(struct check_trial *trial))
+{
+	CLEANUP(exported_fini) struct exported twin = export_in_form(true, table_text, conf_text, respond);
+	struct exported e = export_in_form(false, table_text, conf_text, respond);
+	struct document_error error;
+
+	assert_same_services(text_str(&e.manifests), text_str(&twin.manifests));
+	assert_int_equal(twin.loses, e.loses);
+	assert_short_words(text_str(&twin.notes));
 	assert_int_equal(document_parse(e.manifests.s, e.manifests.n, false, summarize, &e.summary, &error), 0);
 	return e;
 }

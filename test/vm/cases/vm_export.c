@@ -62,9 +62,9 @@ static char *saved(const struct world *w)
 }
 
 /* Returns its exit code. */
-static int export_and_plan(const struct world *w, const char *options)
+static int export_and_plan(const struct world *w, const char *form, const char *options)
 {
-	int code = world_run(w, NODE, "%s export >%s/lvs.yaml 2>%s/notes", sluice_path(), w->manifests, w->dir);
+	int code = world_run(w, NODE, "%s export %s >%s/lvs.yaml 2>%s/notes", sluice_path(), form, w->manifests, w->dir);
 	CLEANUP(free_p) char *command = xfmt("plan --manifests %s %s", w->manifests, options), *plan = sluice_says(w, command);
 
 	need(strstr(plan, "accept new connections") && !strstr(plan, " virtual server") && !strstr(plan, " backend "),
@@ -72,7 +72,7 @@ static int export_and_plan(const struct world *w, const char *options)
 	return code;
 }
 
-static void the_table_stays_and_comes_back(void)
+static void take_over_and_restore(const char *form)
 {
 	struct world *w = world_new();
 	CLEANUP(free_p) char *before = NULL;
@@ -80,7 +80,7 @@ static void the_table_stays_and_comes_back(void)
 
 	restore(w, expressed);
 	before = saved(w);
-	need(export_and_plan(w, "--ipvs-scheduler sed") == 0, "the export is not complete");
+	need(export_and_plan(w, form, "--ipvs-scheduler sed") == 0, "the export is not complete");
 	daemon = daemon_start(w, "");
 	await(START_MS, log_count(w, " took over 7 virtual servers") && log_count(w, " serve "), "sluice does not take over");
 	daemon_end(daemon, SIGTERM);
@@ -88,6 +88,16 @@ static void the_table_stays_and_comes_back(void)
 	world_must(w, NODE, "ipvsadm -C");
 	daemon_restart(daemon);
 	await(START_MS, strcmp(saved(w), before) == 0, "the table was\n%sand the manifests make\n%s", before, saved(w));
+}
+
+static void the_table_stays_and_comes_back(void)
+{
+	take_over_and_restore("");
+}
+
+static void a_short_file_makes_the_same_table(void)
+{
+	take_over_and_restore("--short");
 }
 
 static void what_cannot_be_expressed_is_named(void)
@@ -100,7 +110,9 @@ static void what_cannot_be_expressed_is_named(void)
 	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
 		text_add(&table, "%s", others[i].table);
 	restore(w, text_str(&table));
-	need(export_and_plan(w, "") == 1, "the export counts as complete");
+	need(export_and_plan(w, "--short", "") == 1, "the short export counts as complete");
+	world_must(w, NODE, "! grep -iE 'slice|label|annotation|sluice/' %s", path);
+	need(export_and_plan(w, "", "") == 1, "the export counts as complete");
 	notes = read_text(path);
 	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
 		need(strstr(notes, others[i].note), "\"%s\" is not among the notes:\n%s", others[i].note, notes);
@@ -299,6 +311,7 @@ int main(int argc, char **argv)
 {
 	static const struct check_test tests[] = {
 		{ "the-table-stays-and-comes-back", the_table_stays_and_comes_back, 0, false },
+		{ "a-short-file-makes-the-same-table", a_short_file_makes_the_same_table, 0, false },
 		{ "sh-gets-its-fallback-flag", sh_gets_its_fallback_flag, 0, false },
 		{ "failed-servers-stay-out-until-they-pass", failed_servers_stay_out_until_they_pass, 0, false },
 		{ "servers-that-sluice-judges-differently-are-named", servers_that_sluice_judges_differently_are_named, 0,
