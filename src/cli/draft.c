@@ -162,15 +162,6 @@ static void keep_first(void *ctx, const struct object_error *error)
 		*first = *error;
 }
 
-void draft_drop_prefixes(char *message)
-{
-	const size_t n = strlen(ANNOTATION_PREFIX);
-
-	for (char *at = message; *at && (at = strstr(at + 1, ANNOTATION_PREFIX));)
-		if (at[-1] == ' ' || at[-1] == '(')
-			memmove(at, at + n, strlen(at + n) + 1);
-}
-
 /* What a short file has at this path of an object. */
 static const char *short_path(const char *path)
 {
@@ -209,7 +200,7 @@ int draft_write(const struct draft *draft, struct text *ret, struct err *err)
 	if (document_parse(ret->s + from, ret->n - from, false, check_object, &first, &error) < 0)
 		return err_set(err, -EINVAL, "%s", error.reason);
 	if (draft->is_short)
-		draft_drop_prefixes(first.reason);
+		settings_drop_prefixes(first.reason);
 	path = draft->is_short ? short_path(first.path) : first.path;
 	return *first.reason ? err_set(err, -EINVAL, "%s%s%s", path, *path ? " " : "", first.reason) : 0;
 }

@@ -35,5 +35,3 @@ void draft_short_head(const struct text *servers, struct text *ret);
 void draft_short_server(const char *name, const struct ip *ip, struct text *ret);
 /* Valid if draft_write() accepts the draft, it has a backend, and none is listed twice. */
 void draft_short_service(const struct draft *draft, struct text *ret);
-/* Removes "sluice/" from the settings that a message names after its first word. Paths like /etc/sluice/ stay. */
-void draft_drop_prefixes(char *message);

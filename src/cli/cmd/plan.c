@@ -385,7 +385,7 @@ static int run(void *target, const char *const *args, size_t n)
 	model_listen(gathered.model, on_object, &gathered);
 	r = sources_read_once(config, &sink, &err);
 	if (r == 0 && gathered.partial)
-		say("an object without a readable name could not be read: `run` would not remove anything from the kernel");
+		say("a mistake may hide Services, so `run` would not remove anything from the kernel");
 	if (r == 0 && config->master)
 		r = dry_run_check_master(gathered.model, &err);
 	if (r == 0)

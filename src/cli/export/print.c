@@ -3,6 +3,7 @@
 
 #include "cli/export/catch_all_steps.h"
 #include "cli/export/translate.h"
+#include "decode/object/object.h"
 
 #include <stdio.h>
 
@@ -97,7 +98,7 @@ static void add_short_file(struct output *out, struct text *ret)
 static void drop_prefixes(struct notes *notes)
 {
 	for (size_t i = 0; i < notes->list.n; i++)
-		draft_drop_prefixes(notes->list.v[i].text);
+		settings_drop_prefixes(notes->list.v[i].text);
 }
 
 /* If a program has made other virtual servers, it may check this one too, by a file that was not read. */

@@ -115,6 +115,15 @@ bool service_setting_at(size_t i, struct service_setting *ret)
 	return true;
 }
 
+void settings_drop_prefixes(char *message)
+{
+	const size_t n = strlen(PREFIX);
+
+	for (char *at = message; *at && (at = strstr(at + 1, PREFIX));)
+		if (at[-1] == ' ' || at[-1] == '(')
+			memmove(at, at + n, strlen(at + n) + 1);
+}
+
 /* The row of this name, or else the one that was probably meant; NULL: none. */
 static const struct annotation *find(const char *name)
 {

@@ -75,5 +75,6 @@ struct service_setting {
 	const char *help;
 };
 bool service_setting_at(size_t i, struct service_setting *ret); /* false: there are no more */
+void settings_drop_prefixes(char *message); /* "set sluice/scheduler" becomes "set scheduler" */
 /* What a long file has for a term of keepalived or ldirectord: "sluice/scheduler" for "lb_algo". NULL: word is none. */
 const char *annotation_translate(const char *word);

@@ -53,13 +53,11 @@ static json_t *spec_of(const struct short_service *s)
 /* Turns a remark on an annotation into one on the setting, in document->error. */
 static void reword(const struct short_service *s, const struct object_error *remark)
 {
-	const char *name = strstr(remark->path, ANNOTATION_PREFIX), *rest = remark->reason, *at;
+	const char *name = strstr(remark->path, ANNOTATION_PREFIX);
 	const struct field f = name ? field_key(s->field, name + strlen(ANNOTATION_PREFIX)) : *s->field;
-	CLEANUP(text_fini) struct text start = { 0 };
 
-	for (; (at = strstr(rest, " " ANNOTATION_PREFIX)); rest = at + strlen(" " ANNOTATION_PREFIX))
-		text_add(&start, "%.*s ", (int)(at - rest), rest);
-	(void)field_bad(&f, &s->document->error, "%s %s%s", f.key, text_str(&start), rest);
+	(void)field_bad(&f, &s->document->error, "%s %s", f.key, remark->reason);
+	settings_drop_prefixes(s->document->error.reason);
 }
 
 static void report(const struct short_service *s, enum short_remark kind, const struct object_error *remark)
