@@ -150,6 +150,57 @@ static struct definition *choose(struct object *object)
 	return first;
 }
 
+/* The Service that will be used, if it is from a short file; otherwise NULL. object may be NULL, or of another kind. */
+static const struct definition *short_service(struct object *object)
+{
+	if (!object || object->kind != CHANGE_SERVICE)
+		return NULL;
+	for (const struct definition *def = object->definitions; def; def = def->next)
+		if (def->content && ((const struct service *)def->content)->is_short && def == choose(object))
+			return def;
+	return NULL;
+}
+
+/* A short Service and its slices are one entry of one file, so a copy of that file supplies none of them. May return NULL. */
+static struct definition *choose_with_service(const struct model *model, struct object *object)
+{
+	struct definition *def, *chosen = choose(object);
+	const struct slice *slice = chosen && object->kind == CHANGE_SLICE ? chosen->content : NULL;
+	const struct definition *service;
+	CLEANUP(free_p) char *name = NULL;
+
+	if (!slice || !slice->is_short)
+		return chosen;
+	name = xfmt("Service %s/%s", slice->ns, slice->service);
+	service = short_service(find_object(model, name));
+	if (!service)
+		return chosen;
+	chosen = NULL;
+	LL_FOREACH(object->definitions, def) {
+		def->used = def->list == service->list;
+		if (def->used)
+			chosen = def;
+	}
+	return chosen;
+}
+
+/* The Service may come from another file now. */
+static void touch_short_slices(struct model *model, struct object *object)
+{
+	const struct definition *def = short_service(object);
+	const struct service *service = def ? def->content : NULL;
+
+	for (size_t number = 1; service; number++) {
+		CLEANUP(free_p) char *name =
+			xfmt("EndpointSlice %s/%s" SHORT_SLICE_MARK "%zu", service->ns, service->name, number);
+		struct object *slice = find_object(model, name);
+
+		if (!slice)
+			return;
+		touch(model, slice);
+	}
+}
+
 /* Returns whether anything is different. */
 static bool update(struct model *model, struct object *object, void *now)
 {
@@ -181,12 +232,14 @@ static bool is_open(const struct object *object)
 
 bool model_update(struct model *model, model_shadowed_fn *shadowed, void *ctx)
 {
-	struct object *object = model->touched, *next;
+	struct object *object, *next;
 	bool differs = model->nodes_changed;
 
-	model->touched = NULL;
+	for (object = model->touched; object; object = object->next_touched)
+		touch_short_slices(model, object);
+	object = TAKE(model->touched);
 	for (; object; object = next) {
-		struct definition *def = choose(object);
+		struct definition *def = choose_with_service(model, object);
 
 		next = object->next_touched;
 		object->touched = false;
@@ -196,7 +249,7 @@ bool model_update(struct model *model, model_shadowed_fn *shadowed, void *ctx)
 		if (def && shadowed)
 			report_shadowed(object, def, shadowed, ctx);
 		differs = update(model, object, def ? def->content : NULL) || differs;
-		if (def)
+		if (object->definitions)
 			continue;
 		if (object->kind == CHANGE_NODE)
 			map_remove(&model->nodes, object->name, strlen(object->name), object);

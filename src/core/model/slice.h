@@ -7,6 +7,8 @@
 #define SLICE_ENDPOINTS_MAX 20000 /* the API server allows 1,000 */
 #define SLICE_PORTS_MAX 20000     /* the API server's limit */
 #define SLICE_HINTS_MAX 64
+/* The slices of a Service from a short file are called web#1, web#2 and so on. No long file can have such a name. */
+#define SHORT_SLICE_MARK "#"
 
 struct slice_port {
 	const char *name; /* "" if it has none */

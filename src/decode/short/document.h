@@ -2,8 +2,6 @@
 #pragma once
 #include "decode/object/object.h"
 
-#define SHORT_SLICE_MARK "#" /* in the names of its slices, so that no long file can have the same */
-
 /* Also true if only its apiVersion is missing or wrong. */
 bool short_is_meant(const struct json_t *json);
 

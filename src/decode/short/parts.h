@@ -16,7 +16,7 @@ struct short_document {
 	const struct short_sink *sink;
 	struct arena *arena;
 	struct map by_name, by_address; /* struct short_server */
-	struct map claims;              /* the virtual servers of the Services so far */
+	struct map claims;              /* of claims.c */
 	unsigned searches;              /* for a misspelt name of a server */
 	struct object_error error;
 };
@@ -83,6 +83,11 @@ bool short_read_name(struct short_service *s);
 bool short_read_service(struct short_service *s); /* fills the members after name */
 bool short_size_fits(struct short_document *d, const struct field *f, struct short_size size, struct short_size most,
 		     const char *what);
+
+/* ---- claims.c ---- */
+
+bool short_reserve_ports(struct short_document *d, const struct field *f); /* for all Services first; never fails */
+bool short_claim_ports(const struct short_service *s);
 
 /* ---- objects.c ---- */
 

@@ -26,6 +26,8 @@ bool short_read_server(struct short_document *d, const struct field *f)
 
 	if (!server_name_valid(f->key))
 		return short_bad_key(d, f, "cannot name a server: begin with a letter, and use only letters, digits, -, _ and .");
+	if (strcmp(f->key, "maintenance") == 0 && !short_addresses(d, f, (struct ip[2]){ 0 }))
+		return short_bad_key(d, f, "is no server: indent it less");
 	server->name = f->key;
 	if (!short_addresses(d, f, server->ips))
 		return false;
@@ -53,8 +55,13 @@ static void explain_unknown(struct short_document *d, const struct field *f, con
 	if (d->searches++ < SEARCHES_MAX)
 		MAP_EACH(&d->by_name, server)
 			meant = short_nearer(word, meant, server->name);
-	if (meant)
-		(void)short_bad_value(d, f, "is not among the file's `servers` (did you mean %s?)", meant);
+	if (json_is_object(f->json))
+		(void)field_bad(f, &d->error,
+				"\"key: value\" is no server: a weight is written web1=3, and a name gets its address "
+				"in the file's own `servers`");
+	else if (meant)
+		(void)short_bad_value(
+			d, f, "is not among the file's `servers` (did you mean %s? A new server has to be added there)", meant);
 	else if (server_name_valid(word))
 		(void)short_bad_value(d, f, "is not among the file's `servers`: add it there. sluice looks up no host names");
 	else

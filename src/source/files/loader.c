@@ -65,7 +65,10 @@ void loader_no_effect(struct loader *l, const struct spot *spot, const struct ob
 	if (l->n_no_effect++ >= NO_EFFECT_MAX)
 		return;
 	place = place_of(l, spot, object->path);
-	line = xfmt("%s: %s %s: %s", place, object->kind, object->name, what);
+	if (service)
+		line = xfmt("%s: %s %s: %s", place, object->kind, object->name, what);
+	else
+		line = xfmt("%s: %s", place, what);
 	*vec_push(&l->file->mistakes) =
 		(struct manifest_mistake){ xstrdup(service), TAKE(place), xstrdup(what), PROBLEM_NO_EFFECT };
 	if (!l->quiet)

@@ -24,9 +24,9 @@ static bool take(void *ctx, struct change *change)
 static const char *consequence(const struct loader *l, enum short_remark kind, const char *object)
 {
 	if (kind == SHORT_DOCUMENT_MISTAKE && l->file->list.n)
-		return "; the earlier Services stay in use";
+		return "; the earlier Services stay in use until a reboot";
 	if (kind == SHORT_SERVICE_MISTAKE && model_has_readable(l->sink->model, &l->file->list, object, NULL))
-		return "; its earlier version stays in use";
+		return "; its earlier version stays in use until a reboot";
 	return "";
 }
 
@@ -39,7 +39,7 @@ static void remark(void *ctx, enum short_remark kind, const struct object_error 
 	CLEANUP(text_fini) struct text what = { 0 };
 
 	if (kind == SHORT_NO_EFFECT) {
-		loader_no_effect(l, load->spot, error, error->reason, error->name);
+		loader_no_effect(l, load->spot, error, error->reason, *error->name ? error->name : NULL);
 		return;
 	}
 	if (*error->name)

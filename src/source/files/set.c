@@ -3,7 +3,6 @@
 #include "source/files/set.h"
 
 #include "base/text.h"
-#include "decode/short/document.h"
 #include "source/files/file.h"
 #include "source/files/name.h"
 #include "source/files/walk.h"

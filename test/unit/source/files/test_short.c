@@ -92,7 +92,9 @@ static void a_mistake_has_a_place_and_changes_nothing(void **state)
 		{ "10.1.0.41", "fd00::41", "15:15", "needs an IPv4 address" },
 		{ "10.1.0.41", "10.1.0.42:53", "15:29", "repeats a server" },
 		{ "web2]", "10.1.0.6]", "10:23", "write web2" },
-		{ "web1=3", "web1: 3", "10:15", "no blank after a colon" },
+		{ "web1=3", "web1: 3", "10:15", "a weight is written web1=3" },
+		{ "maintenance: []", "  maintenance: [web2]", "5:3", "indent it less" },
+		{ "=backup]\n", "=backup]\n---\nmaintenance: [web2]\n", "17:14", "has no effect" },
 		{ "web1=3", "web1:3", "10:15", "A weight follows an =" },
 		{ "[web1=3, web2]", "[]", "10:5", "is empty" },
 		{ "[80, 443:8443]", "80, 443", "9:12", "needs brackets" },
@@ -134,6 +136,36 @@ static void maintenance_applies_beside_a_mistake(void **state)
 	assert_has(site_load(&site, text), "web1 0\n");
 	assert_null(strstr(site.table.s, "web1 3\n"));
 	assert_has(site.table.s, "dns 53/udp 10.1.0.41:53");
+}
+
+static void a_copy_of_the_file_has_no_say(void **state)
+{
+	CLEANUP(free_p) char *plain = edit(SITE, "=3", ""), *resting = edit(plain, "[]", "web1");
+	CLEANUP(site_fini) struct site site = { 0 }, alone = { 0 };
+	struct manifest_file *copy = manifest_file_new("x-copy.yaml");
+	const char *const versions[] = { SITE, plain, resting, plain };
+
+	(void)site_load(&site, SITE);
+	manifest_text_load(copy, "x-copy.yaml", SITE, strlen(SITE), true, &(struct source_sink){ .model = site.model });
+	for (size_t i = 0; i < ARRAY_SIZE(versions); i++)
+		assert_string_equal(site_load(&site, versions[i]), site_load(&alone, versions[i]));
+	assert_string_equal(site_load(&site, MARKER "services: {}\n"), site_load(&alone, SITE));
+	manifest_file_free(copy);
+}
+
+static void a_service_keeps_its_port_until_it_gives_it_up(void **state)
+{
+	CLEANUP(free_p) char *copied = edit(SITE, "  web:", "  copy: {address: 192.0.2.10, ports: 80, servers: web2}\n  web:");
+	CLEANUP(free_p) char *typo = edit(copied, "=3", "=x"), *more = edit(copied, "[80,", "[80, 81,");
+	CLEANUP(free_p) char *fewer = edit(copied, "[80,", "[");
+	CLEANUP(site_fini) struct site site = { 0 };
+
+	(void)site_load(&site, SITE);
+	assert_null(strstr(site_load(&site, typo), "copy"));
+	assert_null(strstr(site_load(&site, more), "copy"));
+	assert_has(site.table.s, "web 81/tcp");
+	assert_has(site_load(&site, fewer), "copy 80/tcp");
+	assert_string_equal(text_str(&site.said), "");
 }
 
 static void products_and_aliases_are_limited(void **state)
@@ -304,6 +336,8 @@ int main(void)
 		cmocka_unit_test(values_are_read_as_people_type_them),
 		cmocka_unit_test(a_mistake_has_a_place_and_changes_nothing),
 		cmocka_unit_test(maintenance_applies_beside_a_mistake),
+		cmocka_unit_test(a_copy_of_the_file_has_no_say),
+		cmocka_unit_test(a_service_keeps_its_port_until_it_gives_it_up),
 		cmocka_unit_test(products_and_aliases_are_limited),
 		cmocka_unit_test(both_forms_give_the_same_model),
 		cmocka_unit_test(a_reported_typo_changes_nothing),
