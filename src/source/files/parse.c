@@ -498,6 +498,7 @@ void manifest_text_load(struct manifest_file *file, const char *path, const char
 	file->bad = r < 0 && (json || r == -E2BIG || !take_parts(&l, text, n));
 	file->flawed = r < 0;
 	l.part = &whole;
+	manifest_hold_conversion(&l);
 	if (!file->bad)
 		manifest_file_await_none(file);
 	keep_strays(&l);

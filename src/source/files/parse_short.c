@@ -88,3 +88,34 @@ void manifest_drop_replaced_slices(struct loader *l)
 		drop_slices_of(l, services.v[i]);
 	free((void *)services.v);
 }
+
+static bool has_mistake(const struct manifest_file *file)
+{
+	for (size_t i = 0; i < file->mistakes.n; i++)
+		if (file->mistakes.v[i].kind != PROBLEM_NO_EFFECT)
+			return true;
+	return false;
+}
+
+static bool becomes_long(const struct loader *l, const struct change *def)
+{
+	CLEANUP(free_p) char *object = change_object(def);
+	struct change earlier;
+
+	if (!def->service || def->service->is_short)
+		return false;
+	return model_has_readable(l->sink->model, &l->file->list, object, &earlier) && earlier.service->is_short;
+}
+
+void manifest_hold_conversion(struct loader *l)
+{
+	const struct change *def;
+
+	if (l->file->bad || !has_mistake(l->file))
+		return;
+	MAP_EACH(&l->defs, def)
+		l->file->bad |= becomes_long(l, def);
+	if (l->file->bad)
+		loader_report(l, &(struct spot){ l->part, 0, "" }, "",
+			      "the file changes to the long form with a mistake, so all its earlier Services stay in use", "");
+}

@@ -168,6 +168,26 @@ static void a_service_keeps_its_port_until_it_gives_it_up(void **state)
 	assert_string_equal(text_str(&site.said), "");
 }
 
+static void a_conversion_with_a_mistake_changes_nothing(void **state)
+{
+	static const char full[] = "{apiVersion: v1, kind: Service, metadata: {name: web}, "
+				   "spec: {clusterIP: 192.0.2.10, ports: [{port: 80}]}}\n"
+				   "---\n{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, addressType: IPv4, "
+				   "metadata: {name: web, labels: {kubernetes.io/service-name: web}}, "
+				   "ports: [{port: 81}], endpoints: [{addresses: [10.1.0.5]}]}\n";
+	static const char *const typos[][2] = { { "80", "x" }, { "81", "x" }, { "81}]", "81}" }, { "service-name", "service" } };
+	CLEANUP(site_fini) struct site site = { 0 };
+	CLEANUP(free_p) char *table = xstrdup(site_load(&site, SITE));
+
+	for (size_t i = 0; i < ARRAY_SIZE(typos); i++) {
+		CLEANUP(free_p) char *text = edit(full, typos[i][0], typos[i][1]);
+
+		assert_string_equal(site_load(&site, text), table);
+	}
+	assert_has(site_load(&site, full), "web 80/tcp 10.1.0.5:81");
+	assert_null(strstr(site.table.s, "web2"));
+}
+
 static void products_and_aliases_are_limited(void **state)
 {
 	CLEANUP(site_fini) struct site site = { 0 };
@@ -338,6 +358,7 @@ int main(void)
 		cmocka_unit_test(maintenance_applies_beside_a_mistake),
 		cmocka_unit_test(a_copy_of_the_file_has_no_say),
 		cmocka_unit_test(a_service_keeps_its_port_until_it_gives_it_up),
+		cmocka_unit_test(a_conversion_with_a_mistake_changes_nothing),
 		cmocka_unit_test(products_and_aliases_are_limited),
 		cmocka_unit_test(both_forms_give_the_same_model),
 		cmocka_unit_test(a_reported_typo_changes_nothing),
