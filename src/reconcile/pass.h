@@ -335,7 +335,7 @@ void servers_view(const struct reconcile *r, struct view *view); /* sets the ser
 /* lost_flows.c: what a drain of the backend would end at once. Asks the kernel. */
 struct lost_flows lost_flows_count(const struct reconcile *r, const struct backend *backend);
 
-/* query/maintenance.c: the real servers that have a name, and that the files list with weight 0 or as not ready. */
+/* maintenance.c: the real servers that have a name, and that the files list with weight 0 or as not ready. */
 struct maintenance {
 	struct rs_key *v; /* sorted, each once */
 	size_t n;

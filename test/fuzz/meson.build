@@ -9,7 +9,7 @@ fuzz_targets = {
   'kube_json': [decode, core, base],
   'kube_object': [decode, core, base],
   'kube_protobuf': [decode, core, base],
-  'lvs_conf': [cli, kernel, decode, core, base],
+  'lvs_conf': [cli, check, kernel, decode, core, base],
   'manifest_text': [source, decode, http, core, base],
   'netlink': [kernel, core, base],
   'record_lines': [reconcile, store, core, base],

@@ -498,10 +498,10 @@ void manifest_text_load(struct manifest_file *file, const char *path, const char
 	file->bad = r < 0 && (json || r == -E2BIG || !take_parts(&l, text, n));
 	file->flawed = r < 0;
 	l.part = &whole;
-	manifest_hold_conversion(&l);
 	if (!file->bad)
 		manifest_file_await_none(file);
 	keep_strays(&l);
+	manifest_hold_removals(&l);
 	if (l.nameless)
 		manifest_drop_replaced_slices(&l);
 	tell(&l);
@@ -511,7 +511,8 @@ void manifest_text_load(struct manifest_file *file, const char *path, const char
 	} else {
 		free(l.others.v);
 	}
-	if (file->bad && file->mistakes.n == (l.n_no_effect < NO_EFFECT_MAX ? l.n_no_effect : NO_EFFECT_MAX)) /* no error yet */
+	if (r < 0 && file->bad &&
+	    file->mistakes.n == (l.n_no_effect < NO_EFFECT_MAX ? l.n_no_effect : NO_EFFECT_MAX)) /* no error yet */
 		report_parse(&l, &error, false);
 	else if (!file->bad)
 		report_end(&l, was_bad && !file->flawed);

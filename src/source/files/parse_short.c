@@ -97,25 +97,26 @@ static bool has_mistake(const struct manifest_file *file)
 	return false;
 }
 
-static bool becomes_long(const struct loader *l, const struct change *def)
+static void hold_if_removed(void *ctx, const struct service *service)
 {
-	CLEANUP(free_p) char *object = change_object(def);
-	struct change earlier;
-
-	if (!def->service || def->service->is_short)
-		return false;
-	return model_has_readable(l->sink->model, &l->file->list, object, &earlier) && earlier.service->is_short;
-}
-
-void manifest_hold_conversion(struct loader *l)
-{
+	struct loader *l = ctx;
+	CLEANUP(free_p) char *object = NULL, *what = NULL;
 	const struct change *def;
 
-	if (l->file->bad || !has_mistake(l->file))
+	if (l->file->bad || !service->is_short)
 		return;
-	MAP_EACH(&l->defs, def)
-		l->file->bad |= becomes_long(l, def);
-	if (l->file->bad)
-		loader_report(l, &(struct spot){ l->part, 0, "" }, "",
-			      "the file changes to the long form with a mistake, so all its earlier Services stay in use", "");
+	object = xfmt("Service %s/%s", service->ns, service->name);
+	def = loader_find(l, object);
+	if ((def && def->service && def->service->is_short) || !model_has_readable(l->sink->model, &l->file->list, object, NULL))
+		return;
+	l->file->bad = true;
+	what = xfmt("no edit of this file applies while it has a mistake, because %s could be lost", object);
+	if (l->defs.n) /* otherwise the mistake says so itself */
+		loader_report(l, &(struct spot){ l->part, 0, "" }, "", what, "");
+}
+
+void manifest_hold_removals(struct loader *l)
+{
+	if (l->file->list.n && has_mistake(l->file))
+		model_each_service(l->sink->model, hold_if_removed, l);
 }

@@ -8,6 +8,6 @@ void manifest_take_short(struct loader *l, const struct json_t *json, const stru
  * its servers, so its earlier slices have to go all the same: they would keep a server in maintenance in service. */
 void manifest_drop_replaced_slices(struct loader *l);
 
-/* Makes the file bad if it has a mistake while one of its short Services becomes long. The objects of the two forms have other
- * names, so a wrong one has no earlier version to fall back on. */
-void manifest_hold_conversion(struct loader *l);
+/* Makes the file bad if it has a mistake, and no longer has one of its short Services. That one may have another name or the
+ * long form now, and so no earlier version to fall back on. Call it when all mistakes are known. */
+void manifest_hold_removals(struct loader *l);

@@ -175,7 +175,15 @@ static void a_conversion_with_a_mistake_changes_nothing(void **state)
 				   "---\n{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, addressType: IPv4, "
 				   "metadata: {name: web, labels: {kubernetes.io/service-name: web}}, "
 				   "ports: [{port: 81}], endpoints: [{addresses: [10.1.0.5]}]}\n";
-	static const char *const typos[][2] = { { "80", "x" }, { "81", "x" }, { "81}]", "81}" }, { "service-name", "service" } };
+	static const char *const typos[][2] = {
+		{ "80", "x" },
+		{ "81", "x" },
+		{ "81}]", "81}" },
+		{ "service-name", "service" },
+		{ "80}]", "80}" },
+		{ "clusterIP: 192.0.2.10,", "" },
+		{ "kind: Service", "kind: Balancer" },
+	};
 	CLEANUP(site_fini) struct site site = { 0 };
 	CLEANUP(free_p) char *table = xstrdup(site_load(&site, SITE));
 
@@ -186,6 +194,16 @@ static void a_conversion_with_a_mistake_changes_nothing(void **state)
 	}
 	assert_has(site_load(&site, full), "web 80/tcp 10.1.0.5:81");
 	assert_null(strstr(site.table.s, "web2"));
+}
+
+static void a_renaming_beside_a_mistake_is_held_back(void **state)
+{
+	CLEANUP(free_p) char *broken = edit(SITE, "53/udp", "dns"), *text = edit(broken, "  web:", "  www:");
+	CLEANUP(site_fini) struct site site = { 0 };
+	CLEANUP(free_p) char *table = xstrdup(site_load(&site, SITE));
+
+	assert_string_equal(site_load(&site, text), table);
+	assert_has(text_str(&site.said), "default/web");
 }
 
 static void products_and_aliases_are_limited(void **state)
@@ -250,11 +268,11 @@ static void add_member(struct twins *t, unsigned server)
 	text_add(&t->brief, "%s\n", backup ? "=backup" : "");
 	t->weighted |= has_weight && weight;
 	for (int six = 0; six <= (t->dual && t->named[server]); six++) {
-		text_add(
-			&t->full,
-			"--- {apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, addressType: IPv%d, metadata: {name: s%u-%u-%d, "
-			"labels: {kubernetes.io/service-name: s%u}, annotations: {sluice/weight: %u, sluice/backup: %d}}, ",
-			six ? 6 : 4, t->service, server, six, t->service, t->resting[server] ? 0 : weight, backup);
+		text_add(&t->full,
+			 "--- {apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, addressType: IPv%d, "
+			 "metadata: {name: s%u-%u-%d, "
+			 "labels: {kubernetes.io/service-name: s%u}, annotations: {sluice/weight: %u, sluice/backup: %d}}, ",
+			 six ? 6 : 4, t->service, server, six, t->service, t->resting[server] ? 0 : weight, backup);
 		add_long_ports(t, own_shift ? own_shift : t->shift);
 		text_add(&t->full, ", endpoints: [{addresses: ['%s%u']", six ? "fd00::1" : "10.1.0.1", server);
 		if (t->named[server])
@@ -359,6 +377,7 @@ int main(void)
 		cmocka_unit_test(a_copy_of_the_file_has_no_say),
 		cmocka_unit_test(a_service_keeps_its_port_until_it_gives_it_up),
 		cmocka_unit_test(a_conversion_with_a_mistake_changes_nothing),
+		cmocka_unit_test(a_renaming_beside_a_mistake_is_held_back),
 		cmocka_unit_test(products_and_aliases_are_limited),
 		cmocka_unit_test(both_forms_give_the_same_model),
 		cmocka_unit_test(a_reported_typo_changes_nothing),
