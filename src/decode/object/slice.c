@@ -194,7 +194,7 @@ static void read_hostnames(const struct field *endpoints, struct slice *slice)
 {
 	for (size_t i = 0, kept = 0; kept < slice->n_endpoints; i++) {
 		const struct field item = field_item(endpoints, i);
-		const char *name = json_string_value(field_key(&item, "hostname").json);
+		const char *name = json_string_value(json_object_get(item.json, "hostname")); /* not in kube.proto */
 
 		if (!json_array_size(field_key(&item, "addresses").json))
 			continue;
