@@ -26,7 +26,7 @@ So you can restart a database's replicas through their read Service.
 
 The roll does not wait for a slow start to end.
 
-It affects this node only. After a fail-over, the other director lacks the drain, and only its health checks protect clients.
+It affects this node only. After a fail-over, the server is not drained on the other director, so only its health checks protect clients.
 
 # REFUSALS
 

@@ -119,7 +119,8 @@ static void count_new(const struct world *w, const struct target *to, const char
 	}
 	say("Of %d new %s connections, web1, web2 and web3 get %u, %u and %u.", NEW_CONNECTIONS, what,
 	    served[1], served[2], served[3]);
-	need(!served[0] && (served[2] > 0) == second_too, "web2 was %s to serve new connections over %s", second_too ? "expected" : "not expected", what);
+	need(!served[0] && (served[2] > 0) == second_too, "web2 was %s to serve new connections over %s",
+	     second_too ? "expected" : "not expected", what);
 }
 
 static void await_weight(const struct world *w, int family, bool present)
@@ -288,7 +289,7 @@ static void watch_it_crash(const struct world *w, struct server *first)
 	const struct target web = target_vip(AF_INET, 10, 80);
 	int64_t slowest_us = 0;
 
-	step("web1 crashes: its port refuses connections. Nobody tells sluice, and there is no health check.");
+	step("web1 crashes: its port refuses connections. sluice gets no notice, and there is no health check.");
 	server_close(first);
 	for (int i = 0; i < NEW_CONNECTIONS; i++) {
 		const int64_t start_us = now_us();

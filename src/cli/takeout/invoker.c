@@ -74,7 +74,7 @@ static bool is_started_by_doas(void)
 		CLEANUP(free_p) char *argument = find_entry(pid, "cmdline", '\0', "roll", sizeof("roll"));
 		CLEANUP(free_p) char *parent = find_entry(pid, "status", '\n', "PPid:", strlen("PPid:"));
 
-		if (!parent || !runs_under_doas(pid)) /* it has ended meanwhile, and so has no arguments */
+		if (!parent || !runs_under_doas(pid)) /* it has just exited, so its cmdline was empty */
 			break;
 		if (!argument)
 			return false;

@@ -34,7 +34,7 @@ static bool has_causes(const struct reconcile *r, const struct seen_vs *vs, cons
 	       vs->unanswered || vs->retry.tries || vs->lacks_sched;
 }
 
-/* The row of a server in maintenance that the kernel lacks. */
+/* The row of a server in maintenance that is not in the kernel. */
 static struct view_rs maintenance_row(const struct reconcile *r, const struct vs_key *vs, const struct rs_key *key)
 {
 	const char *service = NULL;

@@ -38,7 +38,7 @@ struct loader {
 
 char *path_join(const char *prefix, const char *path); /* owned: free() */
 
-/* service: who lacks something because of this, or "": it is unknown; NULL: just a warning. */
+/* service: the Service that the mistake affects. "": unknown. NULL: it is only a warning. */
 void loader_report(struct loader *l, const struct spot *spot, const char *path, const char *what, const char *service);
 /* object: has the kind, the name and the path. service may be NULL. */
 void loader_no_effect(struct loader *l, const struct spot *spot, const struct object_error *object, const char *what,
