@@ -90,9 +90,9 @@ in brackets:
 	Print table rows only.
 
 *--holders*
-	Show how many connections each drain has in which state, and the clients of its oldest ones (20 at most; a line counts the rest) with the time after which
-	the kernel forgets an idle connection. For an open connection that is its last packet plus the time that
-	*ipvsadm -L --timeout* shows. UDP and SCTP connections have no such time.
+	Count each drain's connections by state, and list the clients of up to 20 that are still open or half-closed. *-o wide*,
+	*-o json* and *--no-headers* also list closed ones. EXPIRES IN is the time until the kernel forgets the connection if it stays idle.
+	UDP and SCTP connections have no such time.
 	For this, the kernel has to search all connections in conntrack. So sluice checks only the 32 oldest drains (of the given Service),
 	and stops after half a second.
 

@@ -157,14 +157,21 @@ static void add_operator_drain(struct table *table, const json_t *by_operator, c
 	table_row(table, (const char *[]){ cell, *service ? service : "all", since.s });
 }
 
-/* Returns how many of its connections the answer does not list. */
+/* Closed connections hold no wait, and usually far outnumber the open ones. Scripts get all rows. */
+static bool shows_state(const char *state, const struct screen_options *options)
+{
+	if (screen_wide(options) || options->no_headers)
+		return true;
+	return strcmp(state, flow_state_word(FLOW_TIME_WAIT)) != 0 && strcmp(state, flow_state_word(FLOW_CLOSE)) != 0;
+}
+
+/* Returns how many more rows there would be if the answer listed all connections. */
 static size_t add_holders(struct table *table, const json_t *drain, const struct screen_options *options)
 {
 	CLEANUP(free_p) char *cell = backend_cell(member_text(drain, "realServer"), drain, options);
-	const size_t listed = json_array_size(json_object_get(drain, "holders"));
 	const json_t *holder, *n;
 	const char *state;
-	size_t i, all = 0;
+	size_t i, listed = 0, all = 0;
 
 	json_array_foreach(json_object_get(drain, "holders"), i, holder) {
 		const char *ip = member_text(holder, "client");
@@ -174,12 +181,16 @@ static size_t add_holders(struct table *table, const json_t *drain, const struct
 		CLEANUP(free_p) char *client = xfmt("%s%.0f%s", host, member_number(holder, "port"), own ? " (this node)" : "");
 		char left[SPAN_TEXT];
 
+		if (!shows_state(member_text(holder, "state"), options))
+			continue;
+		listed++;
 		table_row(table, (const char *[]){ name_of(drain), member_text(drain, "virtualServer"), cell, client,
 						   member_text(holder, "state"),
 						   seconds_format(json_object_get(holder, "forgottenInSeconds"), left) });
 	}
 	json_object_foreach(json_object_get(drain, "states"), state, n)
-		all += (size_t)json_number_value(n);
+		if (shows_state(state, options))
+			all += (size_t)json_number_value(n);
 	return all > listed ? all - listed : 0;
 }
 
@@ -339,7 +350,7 @@ static void draw_holders(const json_t *answer, const char *service, const struct
 		text_add(ret, "... and %zu more drains: name a Service to see theirs\n", n_unread);
 	put_table(&holders, "\n", holder_spare, options, ret);
 	if (n_unlisted && !bare)
-		text_add(ret, "... and %zu more: the " HOLDERS_TEXT " oldest of each drain are shown; `ipvsadm -Lnc` lists all\n",
+		text_add(ret, "... and %zu more: at most " HOLDERS_TEXT " of each drain are shown; `ipvsadm -Lnc` lists all\n",
 			 n_unlisted);
 	text_fini(&states);
 }

@@ -7,10 +7,12 @@
 #define ASKING_MS 500        /* all of them together */
 #define FLOWS_LOOKED_AT 5000 /* of one drain, to find the ones that hold it longest */
 
-static int longest_first(const void *a, const void *b)
+static int open_and_longest_first(const void *a, const void *b)
 {
 	const struct flow *x = a, *y = b;
 
+	if (flow_is_closed(x) != flow_is_closed(y)) /* a half-closed one has less time left than a closed one */
+		return flow_is_closed(x) ? 1 : -1;
 	return (y->left_s > x->left_s) - (y->left_s < x->left_s);
 }
 
@@ -24,7 +26,7 @@ static void add_to_drain(const struct reconcile *r, struct view_drain *drain, si
 	memcpy(drain->by_state, flows.n, sizeof(drain->by_state));
 	if (!flows.rows.n)
 		return;
-	qsort(flows.rows.v, flows.rows.n, sizeof(*flows.rows.v), longest_first);
+	qsort(flows.rows.v, flows.rows.n, sizeof(*flows.rows.v), open_and_longest_first);
 	drain->n_holders = flows.rows.n < most ? flows.rows.n : most;
 	drain->holders = arena_dup(arena, flows.rows.v, drain->n_holders * sizeof(*drain->holders));
 }
