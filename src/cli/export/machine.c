@@ -2,6 +2,7 @@
 #include "cli/export/machine.h"
 
 #include "base/file.h"
+#include "kernel/inspect/director.h"
 #include "kernel/ipvs/ipvs.h"
 
 #include <arpa/inet.h>
@@ -13,15 +14,6 @@
 
 #define KEEPALIVED_SWITCHES "aBCdDeGIlLmnPRVxX" /* its short options without a value */
 #define USE_FILE "--use-file"
-
-static struct ip ip_of_socket(const struct sockaddr *address, int family)
-{
-	struct ip ip = { .family = (uint8_t)family };
-	const size_t at = family == AF_INET ? offsetof(struct sockaddr_in, sin_addr) : offsetof(struct sockaddr_in6, sin6_addr);
-
-	memcpy(ip.bytes, (const char *)address + at, ip_size(&ip));
-	return ip;
-}
 
 static void find_files(const char *pattern, glob_t *ret)
 {
@@ -35,7 +27,7 @@ static bool find_host(const char *name, uint8_t family, struct ip *ret)
 
 	if (getaddrinfo(name, NULL, &hints, &found) != 0)
 		return false;
-	*ret = ip_of_socket(found->ai_addr, family);
+	*ret = director_ip_of(found->ai_addr);
 	freeaddrinfo(found);
 	return true;
 }
@@ -53,15 +45,7 @@ const struct lvs_lookups machine_lookups = { find_files, find_host, find_port };
 
 static struct own_address own_address_of(const struct ifaddrs *a)
 {
-	const struct ip mask = ip_of_socket(a->ifa_netmask, a->ifa_addr->sa_family);
-	struct own_address own = { .ip = ip_of_socket(a->ifa_addr, a->ifa_addr->sa_family) };
-
-	own.network.ip = own.ip;
-	for (size_t i = 0; i < ip_size(&mask); i++) {
-		own.network.ip.bytes[i] &= mask.bytes[i];
-		own.network.bits += (uint8_t)__builtin_popcount(mask.bytes[i]);
-	}
-	return own;
+	return (struct own_address){ .ip = director_ip_of(a->ifa_addr), .network = director_network_of(a) };
 }
 
 void own_addresses_fini(struct own_addresses *own)
