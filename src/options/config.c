@@ -83,7 +83,7 @@ const struct option_row config_rows[] = {
 	{ "ipvs-tcpfin-timeout", 0, OPTION_SPAN, CONFIG_RUN, MEMBER(ipvs_tcp_fin_ms), "TIME", NULL, NULL,
 	  "the same if only the backend has closed it (kernel default: 2m); if only the client has, always 1m" },
 	{ "ipvs-udp-timeout", 0, OPTION_SPAN, CONFIG_RUN, MEMBER(ipvs_udp_ms), "TIME", NULL, NULL,
-	  "the same for UDP (default: the kernel's 5m; in a cluster, 30s while all UDP virtual servers have port 53)" },
+	  "the same for UDP (default: the kernel's 5m; in a cluster, 30s until the node has a flow to a port other than 53)" },
 	{ "connection-tracking", 0, OPTION_TEXT, 0, MEMBER(connection_tracking), "on|off", "on", "on|off",
 	  "off: need no connection tracking, which costs each packet time; then no client can be masqueraded" },
 	{ "connection-sync", 0, OPTION_TEXT, CONFIG_RUN, MEMBER(connection_sync), "DEVICE[:ID]", NULL, NULL,

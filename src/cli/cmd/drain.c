@@ -233,7 +233,7 @@ const struct command command_drain = {
 	.text = "Takes a backend out of service on this node until `sluice undrain`. Its weight becomes 0:\n"
 		"new connections go to other backends, open ones continue. The drain survives restarts of sluice, but not of the node,\n"
 		"and applies to Services that are created later. It affects this node only.\n"
-		"UDP flows move at once, unless the Service has sluice/drain-udp. SCTP associations are cut, unless the daemon's\n"
+		"UDP flows move at once, unless the Service sets drain-udp. SCTP associations are cut, unless the daemon's\n"
 		"--drain-protocols includes sctp.\n"
 		"If the daemon has --drain-sessions=keep, clients with session affinity stay, and hold the wait.\n"
 		"A server's name stands for all its addresses. If one of several backends is refused, none is drained.",

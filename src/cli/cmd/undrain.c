@@ -131,7 +131,7 @@ const struct command command_undrain = {
 	.args = "NAME|ADDR[:PORT]...",
 	.max_args = SIZE_MAX,
 	.brief = "put a drained backend back into service",
-	.text = "Ends what `sluice drain` began. The backend's weight goes up again if a Service lists it as ready; its open connections\n"
+	.text = "Ends what `sluice drain` began. The backend's weight goes up again if a Service still uses it; its open connections\n"
 		"continue. Without a port, it ends all operator drains of that name or address. `sluice drains` lists them.",
 	.options.rows = rows,
 	.size = sizeof(struct undrain_options),

@@ -152,17 +152,24 @@ static void judge_scheduler(const struct host_info *host_info, struct findings *
 		findings_add(ret, DOCTOR_WARNING, xfmt("scheduler %s", sched), xstrdup(flaw), xstrdup("use sh or mh"));
 }
 
+static const char *sysctl_advice(const struct host_info *host_info, const char *key)
+{
+	if (host_info->sluice_runs)
+		return "sluice has set it, and another program has changed it back";
+	if (strstr(key, "expire_quiescent_template"))
+		return "nothing to do: `sluice run` sets it, unless it has --drain-sessions=keep";
+	return "nothing to do: `sluice run` sets it";
+}
+
 static void judge_sysctls(const struct host_info *host_info, struct findings *ret)
 {
 	for (size_t i = 0; i < host_info->sysctls.n; i++) {
 		const struct host_info_sysctl *s = &host_info->sysctls.v[i];
-		const char *cause = host_info->sluice_runs ? "sluice has set it, and another program has changed it back"
-							   : "nothing to do: `sluice run` sets it";
 		const enum doctor_level level = host_info->sluice_runs ? DOCTOR_WARNING : DOCTOR_NOTE;
 
 		findings_add(ret, s->writable ? level : DOCTOR_PROBLEM, xfmt("sysctl %s", s->key),
 			     xfmt("is %s, should be %s", s->found, s->wanted),
-			     s->writable ? xstrdup(cause)
+			     s->writable ? xstrdup(sysctl_advice(host_info, s->key))
 					 : xfmt("not writable from here; on the node: sysctl -w %s=%s", s->key, s->wanted));
 		findings_name(ret, s->writable ? "SysctlSetByRun" : "SysctlReadOnly");
 	}

@@ -50,7 +50,7 @@ static const struct annotation {
 	  "Delete a draining backend after this time, and reset its connections." },
 	{ PREFIX "failed-drain-limit", SERVICE(drain.failed_limit_ms), &a_limit, NULL, "none",
 	  "The limit for a backend that fails its check, and for a backup that is no longer needed. "
-	  "Not under an operator drain." },
+	  "It does not apply during `sluice drain`." },
 	{ PREFIX "service-drain-limit", SERVICE(drain.gone_limit_ms), &a_limit, "--service-drain-limit", "none",
 	  "The limit for all backends once the Service or its port is deleted." },
 	{ PREFIX "dead-drain-limit", SERVICE(drain.dead_limit_ms), &a_limit, "--dead-drain-limit", "none",
@@ -58,8 +58,8 @@ static const struct annotation {
 	{ PREFIX "silence-limit", SERVICE(drain.silence_limit_ms), &a_limit, "none", NULL,
 	  "The same for an ejected backend, even while it is still an endpoint: its connections are reset." },
 	{ PREFIX "drain-until", SERVICE(drain.until), &an_end, "closed", "empty",
-	  "Closed connections delay only the backend's deletion. With `empty` they also delay waits and hooks, and with "
-	  "`ignore-time-wait` nothing." },
+	  "IPVS counts a closed connection for two more minutes. With `closed`, that delays only the backend's deletion. "
+	  "With `empty`, it also delays waits and hooks. With `ignore-time-wait`, it delays neither." },
 	{ PREFIX "drain-udp", SERVICE(drain.udp), &a_udp_drain, "--drain-protocols", NULL,
 	  "Drain UDP backends: flows stay while the endpoint is listed and serving." },
 	{ PREFIX "second-try", SERVICE(no_second_try), &a_switch, "on", "off",
