@@ -4,7 +4,7 @@ servers:
   web1: [192.0.2.11, 2001:db8:1::11]
   web2: [192.0.2.12, 2001:db8:1::12]
   web3: [192.0.2.13, 2001:db8:1::13]
-maintenance: []  # the servers that you name here get no new connections
+maintenance: []  # servers named here get no new connections
 services:
   web:
     address: [203.0.113.10, 2001:db8:2::10]

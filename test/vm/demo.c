@@ -17,8 +17,10 @@
 
 #define COLUMNS 80
 #define INDENT 7 /* the width of a step's time */
-#define NEW_CONNECTIONS 20
+#define NEW_CONNECTIONS 18
 #define READ_MS 4000 /* pauses for the reader */
+#define CLOSE_MS 3000
+#define START_MS 3000
 
 static int64_t began_us;
 
@@ -42,8 +44,10 @@ static void step(const char *text)
 	CLEANUP(text_fini) struct text wrapped = { 0 };
 	const bool bold = isatty(STDOUT_FILENO);
 
-	if (now_us() - began_us > 1000000)
+	if (began_us)
 		pause_ms(READ_MS);
+	else
+		began_us = now_us();
 	text_add_wrapped(&wrapped, text, INDENT, COLUMNS);
 	(void)printf("\n%s[%2d s] %s%s\n", bold ? "\033[1m" : "", (int)((now_us() - began_us) / 1000000), wrapped.s,
 		     bold ? "\033[0m" : "");
@@ -88,50 +92,42 @@ static void show(const struct world *w, const char *command)
 	(void)pthread_join(copier, NULL);
 }
 
-static void copy_example(const struct world *w)
+static void install_example(const struct world *w)
 {
 	CLEANUP(free_p) char *text = read_text("examples/web.yaml"), *to = xfmt("%s/web.yaml", w->manifests);
 
 	need(*text, "examples/web.yaml is missing: run this in the project's directory");
 	write_text(to, text);
+	(void)printf("\n%s", strstr(text, "apiVersion"));
 }
 
-static void remove_second_backend(const struct world *w)
+static void begin_maintenance(const struct world *w)
 {
-	static const char entry[] = "web2, ";
-	CLEANUP(free_p) char *path = xfmt("%s/web.yaml", w->manifests), *text = read_text(path), *edited = NULL;
-	const char *at = strstr(text, entry);
-
-	need(at, "the second backend is not in %s as expected", path);
-	edited = xfmt("%.*s%s", (int)(at - text), text, at + strlen(entry));
-	write_text(path, edited);
+	world_must(w, NODE, "sed -i 's/^maintenance:.*/maintenance: [web2]/' %s/web.yaml", w->manifests);
 }
 
-static void count_new(const struct world *w, const struct target *to, const char *what, bool second_too)
+static void count_new(const struct world *w, bool second_too)
 {
+	const struct target web = target_vip(AF_INET, 10, 80);
 	unsigned served[4] = { 0 };
 
 	for (int i = 0; i < NEW_CONNECTIONS; i++) {
-		struct conn c = conn_must(w, CLIENT, to);
+		struct conn c = conn_must(w, CLIENT, &web);
 
 		served[c.who >= '1' && c.who <= '3' ? c.who - '0' : 0]++;
 		conn_reset(&c);
 	}
-	say("Of %d new %s connections, web1, web2 and web3 get %u, %u and %u.", NEW_CONNECTIONS, what,
-	    served[1], served[2], served[3]);
-	need(!served[0] && (served[2] > 0) == second_too, "web2 was %s to serve new connections over %s",
-	     second_too ? "expected" : "not expected", what);
+	say("Of %d new connections, web1, web2 and web3 get %u, %u and %u.", NEW_CONNECTIONS, served[1], served[2], served[3]);
+	need(!served[0] && (served[2] > 0) == second_too, "web2 was %s to serve new connections",
+	     second_too ? "expected" : "not expected");
 }
 
-static void await_weight(const struct world *w, int family, bool present)
+static int weight_of(const struct world *w, int server)
 {
-	struct vs_key vs = vs_key_of(family == AF_INET ? "203.0.113.10:80/tcp" : "[2001:db8:2::10]:80/tcp");
-	struct rs_key rs = backend_key(family, 2, TCP_PORT);
+	const struct vs_key vs = vs_key_of("203.0.113.10:80/tcp");
+	const struct rs_key rs = backend_key(AF_INET, server, TCP_PORT);
 
-	if (present)
-		await(5000, table_rs(w, &vs, &rs).present && table_rs(w, &vs, &rs).weight == 0, "web2 did not get weight 0 within 5 s");
-	else
-		await(20000, !table_rs(w, &vs, &rs).present, "web2 was not deleted within 20 s of its last connection");
+	return table_rs(w, &vs, &rs).weight;
 }
 
 static void stay(const struct world *w)
@@ -140,8 +136,8 @@ static void stay(const struct world *w)
 	pid_t pid;
 
 	step("This is a shell on the node. `exit` ends the demo.");
-	say("Try `sluice status --watch`, `sluice drains`, `ipvsadm -Ln` or `nft list ruleset`. "
-	    "The manifests are in %s: edit them.", w->manifests);
+	say("Try `sluice status --watch`, `sluice drains --holders`, `ipvsadm -Ln` or `nft list ruleset`. "
+	    "Or edit %s/web.yaml.", w->manifests);
 	pid = fork();
 	need(pid >= 0, "fork: %s", strerror(errno));
 	if (pid == 0) {
@@ -156,63 +152,37 @@ static void stay(const struct world *w)
 	(void)waitpid(pid, &status, 0);
 }
 
-static void watch_it_drain(const struct world *w)
-{
-	struct target web = target_vip(AF_INET, 10, 80), web6 = target_vip(AF_INET6, 10, 80);
-	struct conn held, held6;
-
-	step("The client makes connections to all three backends.");
-	count_new(w, &web, "IPv4", true);
-	count_new(w, &web6, "IPv6", true);
-	held = conn_to(w, CLIENT, &web, '2');
-	held6 = conn_to(w, CLIENT, &web6, '2');
-	say("It keeps one connection over each family open, both to web2, and keeps sending.");
-	need(conn_echo(&held, 5000) == 0 && conn_echo(&held6, 5000) == 0, "the open connections do not echo");
-
-	step("web2 is removed from the Service's servers in web.yaml.");
-	remove_second_backend(w);
-	await_weight(w, AF_INET, true);
-	await_weight(w, AF_INET6, true);
-	say("It still exists, with weight 0: it gets no new connections, and stays until its open ones have ended.");
-	pause_ms(1200);
-	show(w, "status default/web");
-	show(w, "drains --holders");
-	(void)putchar('\n');
-	count_new(w, &web, "IPv4", false);
-	count_new(w, &web6, "IPv6", false);
-	need(conn_echo(&held, 5000) == 0 && conn_echo(&held6, 5000) == 0, "an open connection was cut by the drain");
-	say("The two open connections still work: web2 echoes.");
-
-	step("The drain lasts as long as the connections.");
-	show(w, "drains");
-	need(conn_echo(&held, 5000) == 0 && conn_echo(&held6, 5000) == 0, "an open connection was cut by the drain");
-
-	step("The client resets both connections.");
-	say("The kernel forgets a connection 10 s after a reset (120 s after a normal close: TIME_WAIT). "
-	    "sluice waits until the kernel's own counters are zero in two readings.");
-	conn_reset(&held);
-	conn_reset(&held6);
-	await_weight(w, AF_INET, false);
-	await_weight(w, AF_INET6, false);
-	step("Both counters are zero: web2 is deleted.");
-	show(w, "status default/web");
-	show(w, "drains");
-}
-
-#define CLOSE_MS 3000
-#define START_MS 3000
-
-static void *close_later(void *conn)
+static void *finish_later(void *conn)
 {
 	pause_ms(CLOSE_MS);
+	need(conn_echo(conn, 5000) == 0, "an open connection was cut by the drain");
 	conn_close(conn);
 	return NULL;
+}
+
+static void watch_it_drain(const struct world *w)
+{
+	const struct target web = target_vip(AF_INET, 10, 80);
+	struct conn held = conn_to(w, CLIENT, &web, '2');
+	pthread_t client;
+
+	step("web2 needs a repair, so the file gets `maintenance: [web2]`. The client still has an open connection to it.");
+	begin_maintenance(w);
+	await(5000, weight_of(w, 2) == 0, "web2 did not get weight 0 within 5 s");
+	count_new(w, false);
+	need(conn_echo(&held, 5000) == 0, "an open connection was cut by the drain");
+	say("The open connection still works, and it holds the drain.");
+	show(w, "drains web2 --holders");
+
+	step("The client closes it in 3 s. Only then may web2 be stopped.");
+	need(pthread_create(&client, NULL, finish_later, &held) == 0, "no thread can be started");
+	show(w, "wait drained web2");
+	need(pthread_tryjoin_np(client, NULL) == 0, "the wait ended while the connection was open");
 }
 
 struct restarts {
 	struct server **servers;
 	int requests; /* a FIFO, to which the command `restart` writes a name */
-	int64_t stopped_us[BACKENDS];
 };
 
 /* The servers are threads of this program, so a script stands in for ssh and systemctl. Returns its FIFO. */
@@ -240,7 +210,6 @@ static void *restart_each(void *data)
 
 		need(read(restarts->requests, name, sizeof(name) - 1) > 0 && strcmp(name, expected) == 0,
 		     "the command ran for '%s', not for %s", name, expected);
-		restarts->stopped_us[i] = now_us();
 		server_close(restarts->servers[i]);
 		pause_ms(START_MS);
 		server_listen(restarts->servers[i]);
@@ -253,35 +222,19 @@ static void watch_it_roll(const struct world *w, struct server *servers[BACKENDS
 	const struct target web = target_vip(AF_INET, 10, 80);
 	CLEANUP(close_p) int requests = install_restart();
 	struct restarts restarts = { .servers = servers, .requests = requests };
-	struct conn held = conn_to(w, CLIENT, &web, '1');
-	pthread_t client, restarter;
 	struct prober *traffic;
-	int64_t closes_us;
+	pthread_t restarter;
 
 	step("One command restarts all three servers, while the client keeps connecting.");
-	say("`restart {}` stands for `ssh {} systemctl restart nginx`. A server needs 3 s to start. "
-	    "The client also has an open connection to web1, and closes it in 3 s.");
+	say("`restart {}` stands for `ssh {} systemctl restart nginx`.");
 	traffic = prober_start(w, CLIENT, &web, 200);
-	closes_us = now_us() + CLOSE_MS * INT64_C(1000);
-	need(pthread_create(&client, NULL, close_later, &held) == 0, "no thread can be started");
 	need(pthread_create(&restarter, NULL, restart_each, &restarts) == 0, "no thread can be started");
 	show(w, "roll web --timeout 1m -- restart {}");
 	prober_stop(traffic);
 	need(pthread_tryjoin_np(restarter, NULL) == 0, "the roll ended before all servers had restarted");
-	(void)pthread_join(client, NULL);
-	need(restarts.stopped_us[0] > closes_us, "web1 was stopped while its connection was open");
 	need(!traffic->refused && !traffic->failed, "%u connections failed", traffic->refused + traffic->failed);
 	(void)putchar('\n');
-	say("%u new connections, and none failed. web1 was stopped %.1f s after its connection had closed.",
-	    prober_served(traffic), (double)(restarts.stopped_us[0] - closes_us) / 1e6);
-}
-
-static int first_weight(const struct world *w)
-{
-	const struct vs_key vs = vs_key_of("203.0.113.10:80/tcp");
-	const struct rs_key rs = backend_key(AF_INET, 1, TCP_PORT);
-
-	return table_rs(w, &vs, &rs).weight;
+	say("The client made %u connections, and none failed.", prober_served(traffic));
 }
 
 static void watch_it_crash(const struct world *w, struct server *first)
@@ -289,7 +242,7 @@ static void watch_it_crash(const struct world *w, struct server *first)
 	const struct target web = target_vip(AF_INET, 10, 80);
 	int64_t slowest_us = 0;
 
-	step("web1 crashes: its port refuses connections. sluice gets no notice, and there is no health check.");
+	step("web1 crashes, and there is no health check to notice that.");
 	server_close(first);
 	for (int i = 0; i < NEW_CONNECTIONS; i++) {
 		const int64_t start_us = now_us();
@@ -299,17 +252,16 @@ static void watch_it_crash(const struct world *w, struct server *first)
 		slowest_us = took_us > slowest_us ? took_us : slowest_us;
 		conn_reset(&c);
 	}
-	await(5000, first_weight(w) == 0, "web1 was not ejected within 5 s"); /* so a connection has met it */
-	say("%d new connections, and none failed; the slowest took %.0f ms. "
-	    "The node held the refusal back, so the client's kernel sent its SYN again, and another backend got it.",
+	await(5000, weight_of(w, 1) == 0, "web1 was not ejected within 5 s"); /* so a connection has met it */
+	say("Of %d new connections, none fails, and the slowest takes %.0f ms. "
+	    "web1 refused one, so sluice gave that a second try at another server, and took web1 out of service.",
 	    NEW_CONNECTIONS, (double)slowest_us / 1e3);
-	say("sluice has confirmed the failure with a probe of its own, and has taken web1 out of service.");
-	show(w, "status default/web");
+	show(w, "status web --brief");
 
-	step("web1 listens again. sluice probes it each second, and puts it back.");
+	step("web1 starts again, and returns by itself.");
 	server_listen(first);
-	await(5000, first_weight(w) == 1, "web1 did not return within 5 s");
-	count_new(w, &web, "IPv4", true);
+	await(5000, weight_of(w, 1) == 1, "web1 did not return within 5 s");
+	count_new(w, true);
 }
 
 int main(void)
@@ -322,21 +274,16 @@ int main(void)
 	(void)setvbuf(stdout, NULL, _IOLBF, 0);
 	need(mkdtemp(dir), "mkdtemp: %s", strerror(errno));
 	check_dir = dir;
-	began_us = now_us();
-	(void)puts("A small network, in namespaces of its own:\n\n"
-		   "client ─────────── node ───────────┬── web1  192.0.2.11  2001:db8:1::11\n"
-		   "198.51.100.90      198.51.100.1    ├── web2  192.0.2.12  2001:db8:1::12\n"
-		   "2001:db8:3::90     2001:db8:3::1   └── web3  192.0.2.13  2001:db8:1::13");
+	(void)puts("A client, a load balancer and three servers run in network namespaces.");
 	w = world_new();
 	servers_start(w, servers);
-	copy_example(w);
-	began_us = now_us();
 
-	step("sluice starts on the node with a copy of examples/web.yaml: the Service default/web at 203.0.113.10 and "
-	     "2001:db8:2::10.");
+	step("sluice starts with this file, examples/web.yaml:");
+	install_example(w);
 	daemon = daemon_start(w, "");
 	await(20000, log_count(w, "serve vs=") >= 2, "sluice did not serve both virtual servers within 20 s");
-	show(w, "status");
+	step("The client connects to 203.0.113.10.");
+	count_new(w, true);
 
 	watch_it_crash(w, servers[0]);
 	watch_it_roll(w, servers);
@@ -344,10 +291,8 @@ int main(void)
 
 	if (getenv("STAY") && *getenv("STAY"))
 		stay(w);
-	step("sluice is stopped. The kernel's state stays, and traffic goes on:");
 	daemon_end(daemon, SIGTERM);
-	count_new(w, &(struct target){ world_vip(AF_INET, 10), 80, VIA_TCP }, "IPv4", false);
-	(void)puts("\nOne server crashed, all were restarted, and one was removed.\nNo connection failed or was cut.");
+	(void)puts("\nOne server crashed, all were restarted, and one was drained.\nNo connection failed or was cut.");
 	(void)world_run(w, NODE, "rm -rf %s", dir);
 	return 0;
 }
