@@ -79,7 +79,7 @@ sluice does not enable IPv6 forwarding itself, because the node could lose the r
 
 # FIREWALLS
 
-*docs/services.md* says which hooks a Service's packets pass. The doctor reads nf_tables and *iptables-legacy*. It judges the node
+*docs/host.md* says which hooks a Service's packets pass. The doctor reads nf_tables and *iptables-legacy*. It judges the node
 as it will be without kube-proxy, so what kube-proxy's chains accept does not count.
 
 At the hooks *prerouting* and *input*, it follows a new connection to each Service through the rules. It understands the destination

@@ -46,8 +46,8 @@ and all others fail. Without a health check only a refusal counts, because a pol
 
 *--wait*
 	Wait until this node has no open connection to the backend, and show the progress. Ctrl-C
-	ends the wait, not the drain. A restart of sluice ends neither. Keep-alive clients can hold the wait for ever: see "Restart a server" in
-	*docs/drain.md*.
+	ends the wait, not the drain. A restart of sluice ends neither. Keep-alive clients can hold the wait for ever: see
+	*docs/restarts.md*.
 
 *--timeout* _TIME_
 	With *--wait*: stop waiting after this time. The drain continues.
@@ -65,9 +65,7 @@ and all others fail. Without a health check only a refusal counts, because a pol
 
 # EXAMPLES
 
-Switch a server off once its connections have closed, and give up after five minutes:
-
-	sluice drain web1 --wait --timeout 5m && ssh web1 poweroff
+	sluice drain web1 --wait --timeout 5m
 
 # SEE ALSO
 

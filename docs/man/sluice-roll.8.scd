@@ -20,8 +20,8 @@ Takes each server through four steps:
 In the command, *{}* is the server's name, or its address if it has none. *{address}* is its address, IPv4 if it has both. One of the
 two is required. No shell runs, so use *sh -c* for pipes. Names come from the files: see *docs/manifests.md*.
 
-Without a _SERVER_, it takes all servers except backups and those in maintenance, which have weight 0 or are not ready. Step 3 ignores
-the tests of other Services that the server failed before.
+Without a _SERVER_, it takes all servers except backups and those in maintenance, which have weight 0 or are not ready. If a server already
+failed the test of another Service, step 3 does not wait for that test.
 So you can restart a database's replicas through their read Service.
 
 The roll does not wait for a slow start to end.
@@ -30,9 +30,9 @@ It affects this node only. After a fail-over, the server is not drained on the o
 
 # REFUSALS
 
-The command refuses:
+*sluice roll* refuses:
 
-- a server that is drained or failing, unless you name it. It then goes first, so that a retry breaks no second server.
+- a server that is drained or failing, unless you name it. It is then restarted first, so a faulty command reaches no healthy server.
 - the last working server of any Service, even if there is a backup. To insist, run *sluice drain --force* first, and name the server.
 - a server that cannot be tested, as with UDP and no health check.
 - a server that is drained for only one port or Service, because step 4 would end that drain.
@@ -41,8 +41,8 @@ The command refuses:
 
 # STOPS
 
-The roll stops at the first failure, and prints the command that resumes it. It stores nothing. A server that has not got the command
-returns to service, unless it was drained before. A server that has got it stays drained.
+The roll stops at the first failure, and prints the command that resumes it. It stores nothing. If your command has not yet run for the current server,
+that server returns to service, unless it was drained before the roll. If the command has run, the server stays drained.
 
 While a server drains, the roll also stops if the director becomes the standby, if the remaining servers or a restarted one fail, or
 if the files change that server. At any step, a later *sluice drain* or *sluice undrain* of the server wins, and stops the roll. A
@@ -56,7 +56,7 @@ After a signal, the roll waits for a running command to end. It passes SIGTERM o
 	The command starts a reboot. Accept exit code 255, which ssh gives when it loses the connection, and wait until the server goes
 	down after the command: it neither accepts nor refuses TCP connections for about two seconds, and its test fails.
 	A container's quicker restart is missed, and a network outage looks the same.
-	Without this option, a reboot that begins over 10 seconds late hits a server in service. Leave it out if
+	Without this option, a server that needs over 10 seconds to begin its shutdown is put back, and then reboots with clients on it. Leave it out if
 	the command itself waits for the reboot. With direct routing, no test shows whether the server has its service address again.
 
 *--graceful*
@@ -80,8 +80,9 @@ To let a group drain and roll without root, add this with *systemctl edit sluice
 
 ```
 [Service]
-ExecStartPost=+sh -c 'cd /run/sluice && touch roll.lock && \\
-  chgrp deploy sluice.sock roll.lock && chmod 660 sluice.sock roll.lock'
+Group=deploy
+ExecStartPost=touch /run/sluice/roll.lock
+ExecStartPost=chmod 660 /run/sluice/sluice.sock /run/sluice/roll.lock
 ```
 
 # EXIT STATUS

@@ -11,11 +11,11 @@ sluice-run - run the service proxy of this node
 
 # DESCRIPTION
 
-Reads Services and EndpointSlices, configures the kernel accordingly, and follows their changes, in the foreground. It
+Reads Services from files or a cluster, configures the kernel accordingly, and follows their changes, in the foreground. It
 needs root (CAP_NET_ADMIN in the initial user namespace) and a kernel with ip_vs and nf_tables. If something is missing, it
 says what, and exits with status 1.
 
-Each port of a Service gets a virtual server at each of its addresses. *docs/services.md* says which addresses are served,
+Each port of a Service gets a virtual server at each of its addresses. For clusters, *docs/services.md* says which addresses are served,
 and which client reaches which backends. *docs/reference/annotations.md* lists the settings for single Services.
 
 A Service with a *healthCheckNodePort* answers load balancers there by HTTP, on any path: 200 if this node has ready endpoints
@@ -41,8 +41,8 @@ shows the first line of *sluice status*.
 An empty value means the default, as with kube-proxy, except that it turns an address to listen on off. _TIME_ is a duration like _30s_ or _1m30s_.
 
 *--manifests* _DIR_|_FILE_
-	Read Services, EndpointSlices (v1 and v1beta1), Endpoints and Nodes from a file, or from the files below a
-	directory, and follow their changes. A pipe is refused. A file may have several documents, and lists. Objects of other kinds are ignored.
+	Read Services from a file, or from the files below a directory, and follow their changes. A pipe is refused. A file has the
+	short form, or Kubernetes objects: Services, EndpointSlices (v1 and v1beta1), Endpoints and Nodes. Other kinds are ignored.
 	See *docs/manifests.md*.
 
 *--kubeconfig* _FILE_
@@ -92,7 +92,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--bind-mode* *address*|*route*|*vrrp*
 	How service addresses become local: as addresses of that device (default *address*), or by one route each; see
-	*docs/services.md*. With routes, the node's own connections to Services have the node's address as source.
+	*docs/host.md*. With routes, the node's own connections to Services have the node's address as source.
 	With *vrrp*, keepalived moves the addresses, and sluice removes those that it has bound; see *docs/directors.md*.
 
 *--bind-load-balancers*
@@ -131,7 +131,8 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 	1 minute. For direct routing and tunnels, see *docs/drain.md*.
 
 *--ipvs-udp-timeout* _TIME_
-	The same for UDP (5 minutes). Without this option, or with 0, sluice may shorten it for DNS; see *docs/drain.md*.
+	The same for UDP (5 minutes). Without this option, or with 0, sluice uses 30 seconds in a cluster until the node has a flow
+	to a port other than 53; see *docs/applications.md*.
 
 *--connection-tracking* *on*|*off*
 	*off*: work without conntrack; *docs/forwarding.md* says what is lost. No client can be masqueraded, so *--masquerade-all* and
@@ -207,7 +208,7 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--shared-filter*
 	Let other programs change the nf_tables table *inet sluice*, which is otherwise locked where that is possible; see
-	*docs/services.md*.
+	*docs/host.md*.
 
 *--drain-protocols* _LIST_
 	Drain backends of these protocols: *tcp* (always), *sctp* and *udp* (default *tcp*). Others are deleted at once; see

@@ -10,25 +10,25 @@ sluice-undrain - put a drained backend back into service
 
 # DESCRIPTION
 
-Ends what *sluice-drain*(8) began. If a Service lists the backend as ready, its weight goes up again, and its open connections
-continue. If not, it goes on draining like any other backend.
+Ends what *sluice-drain*(8) began. The backend gets its weight back, and its open connections continue. It stays out of service if it is in
+*maintenance*, if it has left its Service, or if it is a pod that is not ready.
 
 Without a port, it ends all operator drains of that name or address. If the whole address was drained, you cannot undrain a single port.
 If one of several addresses is not drained, the others are still undrained.
 
 With *--wait*, the backend stays drained until it works, and the command succeeds only when it is back in service. It has to work in
-each Service that lists it as ready:
+each Service that would use it:
 
 - If the Service has a health check, the backend has to be passing, and one check has to begin and pass after the start of the
-  command. The daemon checks at once, and then about every second. Only a failing plain *udp* check keeps its interval.
-- Otherwise, or if an annotation of the check is wrong, each TCP port has to answer a SYN from this node, at the backend's own address.
+  command. The daemon checks at once, and then about every second.
+- Otherwise, or if a setting of the check is wrong, each TCP port has to answer a SYN from this node, at the backend's own address.
 - UDP and SCTP without a check cannot be tested, and a plain *udp* check also passes a machine that is down. In both cases the
   command warns, and goes on.
 
 A server that has yet to go down passes these tests, as it does just after *ssh reboot*. *sluice-roll*(8) handles that.
 If another command drains the backend during the wait, that drain stays, and the wait fails.
 
-Several addresses return together, or not at all. A backup succeeds without getting connections. A backend may fail again just after its
+Several addresses return together, or not at all. For a backup, the wait succeeds once it works, although it gets no connections. A backend may fail again just after its
 drain has ended. The command then waits for it to recover; at the timeout, it says that the backend is no longer drained.
 
 # OPTIONS
@@ -51,4 +51,4 @@ drain has ended. The command then waits for it to recover; at the timeout, it sa
 
 # SEE ALSO
 
-*sluice*(8), *sluice-drain*(8)
+*sluice*(8), *sluice-drain*(8), *docs/restarts.md*

@@ -11,15 +11,16 @@ sluice-wait - wait until a backend is quiet or drained, for scripts and units
 # DESCRIPTION
 
 *quiet* waits until this node gives the backend no new connections, because its weight is 0 or it is gone from all virtual servers.
-*drained* waits until, besides, all its connections have closed. The command does not start a drain: the cluster does,
-or *sluice-drain*(8). A server's name stands for all its addresses. With several backends, it waits for all of them.
+*drained* waits until, besides, all its connections have closed. The command does not start a drain: *sluice-drain*(8) does,
+or a change in the files or the cluster. A server's name stands for all its addresses. With several backends, it waits for all of them.
 
 A backend that is only ejected, or passive on a standby director, is neither quiet nor drained: it has weight 0, but may return at
-any time. Drain it, or remove the endpoint.
+any time. Drain it, or remove it from its Service.
 
 If the daemon has *--drain-sessions=keep*, both also wait until no client has session affinity to the backend.
 
-If sluice cannot prove that the connections have closed, the command says why, and waits until the kernel forgets them.
+If sluice cannot prove that the connections have closed, the command says why, and waits until the kernel forgets them. That takes two minutes,
+or with direct routing up to fifteen.
 
 *Only this node is checked*, unless *--cluster* is given. Other nodes may still have connections to the backend.
 
@@ -48,9 +49,9 @@ have ended since sluice started.
 
 # EXAMPLES
 
-A unit that stops its server only when this node has no connection to it. The endpoint has left its Service before:
+After you have put a server under *maintenance* in the file:
 
-	ExecStop=/usr/local/bin/sluice wait drained 10.1.0.5:8080 --timeout 60s
+	sluice reload && sluice wait drained web1
 
 # SEE ALSO
 

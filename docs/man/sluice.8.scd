@@ -2,7 +2,7 @@ sluice(8)
 
 # NAME
 
-sluice - service proxy of a Kubernetes node, based on IPVS
+sluice - service proxy and load balancer, based on IPVS
 
 # SYNOPSIS
 
@@ -10,8 +10,11 @@ sluice - service proxy of a Kubernetes node, based on IPVS
 
 # DESCRIPTION
 
-sluice reads Kubernetes Services and EndpointSlices, and keeps the kernel's IPVS table, the service addresses and a packet filter up
-to date with them. *docs/concepts.md* defines the words.
+sluice sets up the kernel's load balancer, IPVS, so that connections to a Service reach a healthy backend. A backend that leaves
+gets no new connections, and keeps its open ones until they end.
+
+On a director, it reads its Services from files, and replaces the virtual servers of keepalived: start with *docs/for-directors.md*.
+On a Kubernetes node, it reads them from the cluster, and replaces kube-proxy: start with *docs/for-clusters.md*.
 
 *sluice-run*(8)
 	run the service proxy in the foreground
@@ -50,16 +53,16 @@ to date with them. *docs/concepts.md* defines the words.
 	show the options that *run* would use, and where each value comes from
 
 *sluice-example*(8)
-	print a manifest for an address and its backends
+	print a file for an address and its backends
 
 *sluice-export*(8)
-	print the kernel's IPVS table as manifests
+	print the kernel's IPVS table as a file, with the checks of keepalived or ldirectord
 
 *sluice-prepare*(8)
 	size the IPVS connection table at boot
 
 *sluice-probe*(8)
-	tell by the exit code whether sluice serves, for the probes of a pod
+	tell by the exit code whether sluice serves, for VRRP or the probes of a pod
 
 *sluice-reload*(8)
 	read the files again, and fail if one has a mistake
@@ -121,7 +124,7 @@ _/usr/share/sluice/sluice.schema.json_
 	A JSON Schema of the short file, for editors. Without the package, it is under _/usr/local_.
 
 _/usr/share/doc/sluice_
-	In the Debian package: the pages that this manual names, such as *docs/services.md*, and examples.
+	In the Debian package: the pages that this manual names, such as *docs/drain.md*, and examples.
 
 # SEE ALSO
 

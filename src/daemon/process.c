@@ -13,6 +13,7 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/un.h>
 
@@ -74,6 +75,16 @@ int process_drop_capabilities(const struct config *config, struct err *err)
 static const struct sockaddr_un address = { .sun_family = AF_UNIX, .sun_path = "\0" LOCK_NAME };
 static const socklen_t size = offsetof(struct sockaddr_un, sun_path) + sizeof(LOCK_NAME); /* with the leading NUL only */
 
+/* Only root can create a folder in /run, and systemd gives this one to the unit's User=. */
+static bool may_run_sluice(uid_t user)
+{
+	struct stat folder;
+
+	if (user == 0 || user == geteuid())
+		return true;
+	return stat("/run/sluice", &folder) == 0 && folder.st_uid == user;
+}
+
 bool instance_held(void)
 {
 	CLEANUP(close_p) int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -84,7 +95,7 @@ bool instance_held(void)
 		return false;
 	if (connect(fd, (const struct sockaddr *)&address, size) < 0)
 		return errno == EAGAIN; /* its queue is full: assume yes */
-	return getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &cred, &n) == 0 && (cred.uid == 0 || cred.uid == geteuid());
+	return getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &cred, &n) == 0 && may_run_sluice(cred.uid);
 }
 
 int instance_hold(int *ret_fd, struct err *ret_warning, struct err *err)

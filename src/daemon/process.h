@@ -16,4 +16,4 @@ MUST_CHECK int process_drop_capabilities(const struct config *config, struct err
  * Locks the namespace until *ret_fd is closed. -EBUSY: another sluice has locked it. Any user can take the name, so the lock
  * of an ordinary user is ignored: then *ret_fd is -1, and ret_warning says so. */
 MUST_CHECK int instance_hold(int *ret_fd, struct err *ret_warning, struct err *err);
-bool instance_held(void); /* by a process of this user or of root */
+bool instance_held(void); /* by a process of this user, of root, or of the owner of /run/sluice */

@@ -63,6 +63,8 @@ foreach name, script : {
   'vm_comeback': 'waits/comeback.py',
   'vm_promise': 'waits/promise.py',
   'vm_promises_kept': 'promises_kept.py',
+  'vm_recipes': 'waits/recipes.py',
+  'vm_crashes': 'waits/crashes.py',
   'vm_roll': 'waits/roll.py',
   'vm_roll_ssh': 'waits/roll_ssh.py',
   'vm_server_restarts': 'waits/restarts.py',

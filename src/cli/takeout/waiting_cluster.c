@@ -41,7 +41,8 @@ static bool show(struct awaited *a)
 	if (hash != notes->text)
 		*notes = (struct notes){ hash, mono_now() };
 	if (a->options->until == CONDITION_DRAINED)
-		waiting_hint(notes->changed_at, "If open connections hold this wait, see \"Restart a server\" in docs/drain.md.");
+		waiting_hint(notes->changed_at,
+			     "If open connections hold this wait, see \"When a wait takes longer\" in docs/drain.md.");
 	waiting_show(a, line, line);
 	return true;
 }

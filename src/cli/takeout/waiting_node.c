@@ -12,7 +12,7 @@
 
 #define BAR 20
 #define KEEP_ALIVE "Keep-alive clients may never close their connections. "
-#define OR_MAXIMUM_AGE ", or give its connections a maximum age: see \"Restart a server\" in docs/drain.md."
+#define OR_MAXIMUM_AGE ", or give its connections a maximum age: see docs/restarts.md."
 
 /* All drains of one backend together, in the last answer. */
 struct drains {

@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""An operator restarts servers: what the commands say, and the two ways of docs/drain.md with nginx. $SLUICE is the program."""
+"""An operator restarts servers: what the commands say, and what keep-alive clients of nginx lose. $SLUICE is the program."""
 import collections
 import http.client
 import os
@@ -98,7 +98,7 @@ def all_views_agree_with_the_wait(world):
     half_closed[0].shutdown(socket.SHUT_WR)
     check_like_a_balancer(world)
     world.expect("drain 10.1.0.5 --wait --timeout 12s", 3, "2 connections are open", "with 2 connections left open",
-                 "Restart a server")
+                 "docs/restarts.md")
     world.expect("drains", 0, r"10.1.0.5:80 +\S+ +2 +2 +11 .* draining", "10.1.0.5 is not drained: 2 connections are open")
     world.expect("status", 0, "draining by operator .*: 2 connections are open")
     close([*established, *half_closed])
@@ -111,6 +111,19 @@ def all_views_agree_with_the_wait(world):
     world.sluice.stop()
     world.start()
     rig.until(lambda: "may be stopped" in world.sluice.says("drains"), "a view alone gets no proof", 30, 1)
+
+
+def closed_connections_hide_no_holder(world):
+    world.listen()
+    world.start()
+    half_closed = world.connect()
+    half_closed[0].shutdown(socket.SHUT_WR)
+    for _ in range(25):
+        close(world.connect())
+    world.expect("drain 10.1.0.5", 0)
+    said = world.sluice.says("drains --holders")
+    assert re.findall(r"198.51.100.2:(\d+)", said) == [str(half_closed[0].getsockname()[1])], said
+    assert "time-wait 25" in said and "more:" not in said, said
 
 
 def a_wait_says_why_it_has_no_proof(world):
@@ -190,6 +203,7 @@ def a_limit_loses_requests(world):
     assert restart_all(world, "--wait --limit 10s", "stop") > 0
 
 
-QUICK = rig.by_name(all_views_agree_with_the_wait, a_wait_says_why_it_has_no_proof, both_addresses_drain_together)
+QUICK = rig.by_name(all_views_agree_with_the_wait, a_wait_says_why_it_has_no_proof, both_addresses_drain_together,
+                    closed_connections_hide_no_holder)
 CASES = {**QUICK, **rig.by_name(a_graceful_stop_loses_nothing, a_maximum_age_loses_nothing, a_limit_loses_requests)}
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))

@@ -57,7 +57,8 @@ class World(lan.World):
         self.sluice.run_dir = "/run/sluice"
         self.install_packages()
         for path, text in FILES.items():
-            self.write(path, text)
+            self.write(path + ".new", text)  # the old one may be unreadable on the host, so overlayfs could not copy it
+            os.replace(path + ".new", path)
         for name, text in SCRIPTS.items():
             self.write(f"{BIN}/{name}", "#!/bin/sh\n" + text.format(nginx=shutil.which("nginx"), folder=folder) + "\n", 0o755)
         shutil.copy(os.environ["SLUICE"], BIN + "/sluice")
@@ -91,6 +92,9 @@ class World(lan.World):
 
     def permit(self, *programs):
         """What alice may run as root; without arguments, all. The defaults are Debian's."""
+        if os.stat("/usr/bin/sudo").st_uid != 0:  # another user has unpacked them
+            rig.run("chown -R root /usr/bin/sudo /usr/bin/doas /usr/libexec/sudo /etc/sudo.conf")
+            rig.run("chmod u+s /usr/bin/sudo /usr/bin/doas")
         rule = ", ".join(f"{BIN}/{program}" for program in programs) or "ALL"
         self.write("/etc/sudoers", f'Defaults env_reset, use_pty, secure_path="{PATH}"\nalice ALL=NOPASSWD: {rule}\n', 0o440)
         limits = [" cmd " + program for program in programs] or [""]
@@ -189,4 +193,5 @@ def a_group_needs_no_root(world):
 QUICK = rig.by_name(no_request_fails_with_nat, a_rule_for_sluice_gives_no_root)
 CASES = QUICK | rig.by_name(no_request_fails_with_direct_routing, ssh_has_the_key_of_the_user, an_indirect_start_gives_no_root,
                             a_root_shell_stays_root, the_printed_command_resumes, a_group_needs_no_root)
-sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
+if __name__ == "__main__":
+    sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
