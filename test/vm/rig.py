@@ -437,6 +437,8 @@ def play(name: str, make: Callable[[str], W], case: Callable[[W], object]) -> bo
 
 def summary(verdicts: Sequence[bool]) -> int:
     """Prints the closing count, and returns the exit status."""
+    if not verdicts:
+        verdicts = [report("the-selection", ["it matches no test"])]
     print("%d passed, %d failed" % (sum(verdicts), len(verdicts) - sum(verdicts)), flush=True)
     return int(not all(verdicts))
 
