@@ -256,7 +256,7 @@ static void watch_it_crash(const struct world *w, struct server *first)
 	say("Of %d new connections, none fails, and the slowest takes %.0f ms. "
 	    "web1 refused one, so sluice gave that a second try at another server, and took web1 out of service.",
 	    NEW_CONNECTIONS, (double)slowest_us / 1e3);
-	show(w, "status web --brief");
+	show(w, "status web");
 
 	step("web1 starts again, and returns by itself.");
 	server_listen(first);

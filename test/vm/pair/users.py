@@ -56,13 +56,14 @@ def the_daemon_needs_no_root():
     # As after a boot, it has to set up the kernel itself.
     director.sh(f"""systemctl stop sluice; sluice cleanup; sysctl -w net.ipv4.ip_forward=0; rm {DROP_INS}/override.conf
         : >/run/sluice.log; systemctl daemon-reload; systemctl start sluice; systemctl reload sluice; sluice status --brief""")
-    assert not re.search("denied|not permitted", director.log("sluice"))
+    for line in re.findall(".*(?:denied|not permitted).*", director.log("sluice")):
+        assert "nf_conntrack_max" in line, line  # in a network namespace, root cannot write it either
     assert calls(site.client, NAT, 4) == {"n1": 2, "n2": 2}
     site.machines[0].sh("iptables -A INPUT -p tcp -j REJECT --reject-with tcp-reset")
     assert calls(site.client, NAT, 4) == {"n2": 4}, "no second try"
     first.well = False
     site.machines[0].sh("iptables -F")
-    until(lambda: "status 503" in site.problems(), site.problems)
+    until(lambda: "ChecksFail" in site.problems(), site.problems)
 
 
 CASES = (the_daemon_needs_no_root,)
