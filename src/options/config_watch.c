@@ -19,7 +19,7 @@ static void identify(const char *path, char ret[96])
 			       (long long)st.st_mtim.tv_sec, st.st_mtim.tv_nsec);
 }
 
-static bool is_json(const struct config *config)
+bool config_logs_json(const struct config *config)
 {
 	return strcmp(config->logging_format, "json") == 0;
 }
@@ -27,7 +27,7 @@ static bool is_json(const struct config *config)
 static void set_log(struct config_watch *watch, const struct config *config)
 {
 	watch->verbosity = config->verbosity;
-	watch->json = is_json(config);
+	watch->json = config_logs_json(config);
 	log_verbosity(watch->verbosity);
 	log_json(watch->json);
 }
@@ -60,7 +60,7 @@ static void take(struct config_watch *watch, const struct config *now)
 {
 	struct text names = { 0 };
 
-	if (now->verbosity != watch->verbosity || is_json(now) != watch->json) {
+	if (now->verbosity != watch->verbosity || config_logs_json(now) != watch->json) {
 		set_log(watch, now);
 		log_info("config file=%s v=%d logging-format=%s", now->file, now->verbosity, now->logging_format);
 	}

@@ -17,3 +17,4 @@ void config_watch_init(struct config_watch *watch, const struct config *running)
 /* If the file has changed: applies its log settings, and logs which other changes need a restart. If it has an error, logs that and
  * changes nothing. */
 void config_watch_look(struct config_watch *watch);
+bool config_logs_json(const struct config *config);

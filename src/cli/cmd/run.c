@@ -5,11 +5,13 @@
 #include "daemon/process.h"
 #include "daemon/run.h"
 #include "daemon/sources.h"
+#include "options/config_watch.h"
 
 static int start(const struct config *config, struct err *err)
 {
 	struct err warning;
 
+	log_json(config_logs_json(config)); /* also for errors before the event loop */
 	if (config->init_only)
 		return daemon_run(config, err);
 	(void)!process_oom_score("/proc", config->oom_score_adj, &warning); /* while it still can; the daemon reports a failure */
