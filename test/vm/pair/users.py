@@ -44,6 +44,8 @@ def the_daemon_needs_no_root():
     as_root = exposure(director)
     give_up_root(director)
     print(f"     exposure: {as_root} as root, and {exposure(director)} without", flush=True)
+    director.sh("""systemctl stop sluice; . /etc/default/sluice; timeout --preserve-status 3 sluice run $SLUICE_OPTIONS
+        systemctl start sluice""")
     held.use("without root")
     assert calls(site.client, NAT, 4) == {"n2": 4}
     assert "another sluice is running" in director.attempt("timeout 20 sluice run --manifests /etc/sluice --run-dir /run/x").stdout
@@ -64,6 +66,8 @@ def the_daemon_needs_no_root():
     first.well = False
     site.machines[0].sh("iptables -F")
     until(lambda: "ChecksFail" in site.problems(), site.problems)
+    director.sh("iptables-legacy -A INPUT -p tcp --dport 80 -j DROP")
+    until(lambda: "iptables-legacy" in director.log("sluice"), "the daemon does not see the firewall")
 
 
 CASES = (the_daemon_needs_no_root,)
