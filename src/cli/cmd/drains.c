@@ -157,7 +157,7 @@ static void add_operator_drain(struct table *table, const json_t *by_operator, c
 	table_row(table, (const char *[]){ cell, *service ? service : "all", since.s });
 }
 
-/* Closed connections hold no wait, and usually far outnumber the open ones. Scripts get all rows. */
+/* Closed connections need no action, and usually far outnumber the open ones. Scripts get all rows. */
 static bool shows_state(const char *state, const struct screen_options *options)
 {
 	if (screen_wide(options) || options->no_headers)

@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#define DRAINS_ASKED 32      /* to list the clients that hold drains, in one answer */
-#define ASKING_MS 500        /* all of them together */
-#define FLOWS_LOOKED_AT 5000 /* of one drain, to find the ones that hold it longest */
+#define DRAINS_ASKED 32        /* to list the clients that hold drains, in one answer */
+#define ASKING_MS 500          /* all of them together */
+#define FLOWS_LOOKED_AT 100000 /* of one drain; on a busy server, most are closed */
 
 static int open_and_longest_first(const void *a, const void *b)
 {
