@@ -124,7 +124,7 @@ int main(int argc, char **argv)
 	};
 
 	if (argc > 1)
-		cmocka_set_test_filter(argv[1]);
+		select_tests(argv[1], tests, ARRAY_SIZE(tests));
 	(void)setenv("no_proxy", "*", 1);
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -4,6 +4,7 @@
 
 #include "base/mono.h"
 
+#include <fnmatch.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -359,4 +360,14 @@ void follow_three(struct api *w)
 	await_synced(w, false);
 	await_known(w, THREE);
 	await_watches(w);
+}
+
+void select_tests(const char *pattern, const struct CMUnitTest *tests, size_t n)
+{
+	cmocka_set_test_filter(pattern);
+	for (size_t i = 0; i < n; i++)
+		if (!strchr(pattern, '[') && fnmatch(pattern, tests[i].name, FNM_NOESCAPE) == 0) /* cmocka has no [a-z] */
+			return;
+	(void)fprintf(stderr, "no test matches %s\n", pattern);
+	exit(2);
 }

@@ -62,3 +62,6 @@ void put_three(struct api *w);
 void follow_three(struct api *w);  /* returns when they are known and watched */
 
 void no_warning(const struct api *w);
+
+/* The pattern may have * and ?. Exits if it matches no test. */
+void select_tests(const char *pattern, const struct CMUnitTest *tests, size_t n);

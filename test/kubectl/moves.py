@@ -472,4 +472,5 @@ class Moves(unittest.TestCase):
         self.expect("take-over", 1, "k k k", "on n2, kube-proxy is a static pod")
 
 
-unittest.main()
+result = unittest.main(exit=False).result
+sys.exit(not result.wasSuccessful() or not result.testsRun)

@@ -225,4 +225,4 @@ class Views(unittest.TestCase):
 result = unittest.main(exit=False).result
 failed = len(result.failures + result.errors)
 print("%d passed, %d failed" % (result.testsRun - failed, failed))
-sys.exit(failed > 0)
+sys.exit(failed > 0 or not result.testsRun)
