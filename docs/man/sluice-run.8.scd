@@ -12,7 +12,7 @@ sluice-run - run the service proxy of this node
 # DESCRIPTION
 
 Reads Services from files or a cluster, configures the kernel accordingly, and follows their changes, in the foreground. It
-needs root (CAP_NET_ADMIN in the initial user namespace) and a kernel with ip_vs and nf_tables. If something is missing, it
+needs CAP_NET_ADMIN in the initial user namespace, usually as root, and a kernel with ip_vs and nf_tables. If something is missing, it
 says what, and exits with status 1.
 
 Each port of a Service gets a virtual server at each of its addresses. For clusters, *docs/services.md* says which addresses are served,

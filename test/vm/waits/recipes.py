@@ -166,12 +166,20 @@ def graceful(world, code):
 
 
 def limit(world, code):
-    with world.connection_to("web1" if world.fetch("198.51.100.2", "/address") == IPV4["web1"] else "web2"):
+    """An idle keep-alive client would hold the roll."""
+    with contextlib.closing(http.client.HTTPConnection(SERVICE, timeout=10)) as idle:
+        with world.client.entered():
+            lan.get(idle)
         roll(world, code)
 
 
 def single(world, code):
     world.restart(["web1"], code)
+
+
+def quiet(world, code):
+    world.stop_servers_with("quit")
+    single(world, code)
 
 
 def several(world, code):
@@ -224,7 +232,7 @@ def a_reset_holds_a_direct_wait_for_fifteen_minutes(world):
 
 # By the heading on the page. A block under another heading is an error.
 RECIPES = {"Restart a server": ("roll", roll), "Reboot": ("reboot", roll), "A graceful stop": ("graceful", graceful),
-           "A limit": ("limit", limit), "With single commands": ("single", single),
+           "A limit": ("limit", limit), "With single commands": ("single", single), "Before a graceful stop": ("quiet", quiet),
            "Several active machines": ("several", several), "Ansible": ("ansible", ansible),
            "Longer work": ("maintenance", maintenance)}
 
