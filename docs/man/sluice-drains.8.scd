@@ -94,7 +94,7 @@ in brackets:
 	*-o json* and *--no-headers* also list closed ones. EXPIRES IN is the time until the kernel forgets the connection if it stays idle.
 	UDP and SCTP connections have no such time.
 	For this, the kernel has to search all connections in conntrack. So sluice checks only the 32 oldest drains (of the given Service),
-	and stops after half a second.
+	and stops after half a second. It chooses the clients among the first 100,000 connections of each drain.
 
 # JSON
 
