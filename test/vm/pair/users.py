@@ -48,7 +48,8 @@ def the_daemon_needs_no_root():
         systemctl start sluice""")
     held.use("without root")
     assert calls(site.client, NAT, 4) == {"n2": 4}
-    assert "another sluice is running" in director.attempt("timeout 20 sluice run --manifests /etc/sluice --run-dir /run/x").stdout
+    second = director.attempt("timeout 20 sluice run --manifests /etc/sluice --run-dir /run/second")
+    assert "another sluice is running" in second.stdout, second.stdout
     assert director.attempt("setpriv --reuid sluice --regid sluice --clear-groups systemd-run true").returncode
     for connection in held.conns:
         connection.close()

@@ -28,7 +28,7 @@ def keepalived(world, method):
     servers = "".join(map(REAL_SERVER.format, SERVERS))
     world.write("keepalived.conf", KEEPALIVED.format(address=SERVICE, interval=INTERVAL_S, method=method, servers=servers))
     rig.run(f"ip address add {SERVICE}/32 dev eth0")
-    world.sluice.launch(["keepalived", "--dont-fork", "--check", "--log-console", "--use-file", world.folder + "/keepalived.conf"])
+    world.sluice.launch(["keepalived", "--dont-fork", "--check", "--log-console", "-f", world.folder + "/keepalived.conf"])
 
 
 def sluice(world, method):

@@ -48,7 +48,7 @@ shift
 case $SSH_CONNECTION in *" 10.1.0.2 22") set -- --run-dir {second} "$@" ;; esac
 exec {program} "$verb" "$@"
 """
-ANSIBLE = "LC_ALL=C.UTF-8 ANSIBLE_PIPELINING=1 ANSIBLE_PYTHON_INTERPRETER=/usr/bin/python3 ansible-playbook -i /run/hosts /run/play"
+ANSIBLE = "LC_ALL=C.UTF-8 ANSIBLE_PIPELINING=1 ANSIBLE_PYTHON_INTERPRETER=/usr/bin/python3 ansible-playbook"
 
 
 def blocks_of(page):
@@ -191,7 +191,7 @@ def several(world, code):
 def ansible(world, code):
     world.write("/run/hosts", "[web]\nweb1\n[directors]\nlb1\nlb2\n")
     world.write("/run/play", code)
-    several(world, ANSIBLE)
+    several(world, ANSIBLE + " -i /run/hosts /run/play")
 
 
 def maintenance(world, code):
