@@ -87,16 +87,17 @@ static const char *key_at(size_t i)
 static bool check_key(struct short_document *d, const struct field *f)
 {
 	const char *bare = strchr(f->key, '/') ? strchr(f->key, '/') + 1 : f->key, *meant = NULL;
+	const char *known;
 
 	if (json_string_length(f->json) > SHORT_TEXT_MAX)
 		return short_bad_key(d, f, "has a value of more than %d bytes", SHORT_TEXT_MAX);
-	for (size_t i = 0; key_at(i); i++)
-		if (strcmp(f->key, key_at(i)) == 0)
+	for (size_t i = 0; (known = key_at(i)); i++)
+		if (strcmp(f->key, known) == 0)
 			return true;
 	if (strcmp(f->key, "maintenance") == 0 || json_object_get(f->json, "address"))
 		return short_bad_key(d, f, "is no part of a Service: indent it less");
-	for (size_t i = 0; key_at(i); i++)
-		meant = short_nearer(bare, meant, key_at(i));
+	for (size_t i = 0; (known = key_at(i)); i++)
+		meant = short_nearer(bare, meant, known);
 	if (!meant)
 		meant = translate(bare);
 	if (meant)
