@@ -108,7 +108,7 @@ const char *server_names_find_twin(const struct server_names *names, const struc
 	const size_t n = name ? server_names_resolve(names, name, &all) : 0;
 
 	*ret_twin = (struct ip){ 0 };
-	if (n != 2 || all[0].ip.family == all[1].ip.family)
+	if (!all || n != 2 || all[0].ip.family == all[1].ip.family)
 		return n == 1 ? name : NULL;
 	*ret_twin = all[ip_equal(&all[0].ip, ip)].ip;
 	return name;
