@@ -93,7 +93,7 @@ class World(lan.World):
     def permit(self, *programs):
         """What alice may run as root; without arguments, all. The defaults are Debian's."""
         if os.stat("/usr/bin/sudo").st_uid != 0:  # another user has unpacked them
-            rig.run("chown -R root /usr/bin/sudo /usr/bin/doas /usr/libexec/sudo /etc/sudo.conf")
+            rig.run("chown -R root /usr/bin/sudo /usr/bin/doas /usr/libexec/sudo /etc/sudo.conf /etc/sudoers")
             rig.run("chmod u+s /usr/bin/sudo /usr/bin/doas")
         rule = ", ".join(f"{BIN}/{program}" for program in programs) or "ALL"
         self.write("/etc/sudoers", f'Defaults env_reset, use_pty, secure_path="{PATH}"\nalice ALL=NOPASSWD: {rule}\n', 0o440)
