@@ -1,97 +1,8 @@
-/* The checker on real servers at free ports of 127.0.0.1, all on the test's own loop. */
-#include "base/log.h"
-#include "check/checker.h"
-#include "core/status/view.h"
+/* The verdicts of the checker, and how it shows them. */
 #include "core/status/trace.h"
-#include "test/unit/support/server.h"
+#include "test/unit/support/checker.h"
 
 #include <sys/resource.h>
-
-static struct check check_of(const char *text)
-{
-	static struct arena *arena;
-	struct check check = CHECK_STANDARD;
-
-	arena = arena ? arena : arena_new();
-	assert_int_equal(check_parse(text, arena, &check), 0);
-	check.interval_ms = 40;
-	check.timeout_ms = 2000;
-	check.rise = check.fall = 2;
-	return check;
-}
-
-struct bench {
-	uv_loop_t loop;
-	struct checker *checker;
-	unsigned changes;
-	bool failing;
-	char service[64];
-};
-
-static void on_changed(void *ctx, const char *service, const struct rs_key *rs, bool failing)
-{
-	struct bench *b = ctx;
-
-	b->changes++;
-	b->failing = failing;
-	(void)snprintf(b->service, sizeof(b->service), "%s", service);
-}
-
-static void no_log(void *ctx, enum log_level level, const char *line)
-{
-}
-
-static void begin(struct bench *b)
-{
-	memset(b, 0, sizeof(*b));
-	log_sink(no_log, NULL);
-	assert_int_equal(uv_loop_init(&b->loop), 0);
-	b->checker = checker_new(&b->loop, on_changed, b);
-}
-
-static void end(struct bench *b)
-{
-	checker_stop(b->checker);
-	(void)uv_run(&b->loop, UV_RUN_DEFAULT);
-	checker_free(b->checker);
-	assert_int_equal(uv_loop_close(&b->loop), 0); /* everything was closed */
-	log_sink(NULL, NULL);
-}
-
-static void list_one(struct bench *b, const struct check *check, const struct rs_key *rs, bool failing)
-{
-	if (check)
-		checker_put(b->checker, "default/web", check, rs, failing);
-	else
-		checker_drop(b->checker, "default/web", rs);
-	checker_wake(b->checker);
-}
-
-/* The check of the only backend, as people see it. Borrowed until the next call. */
-static const struct view_check *seen(const struct bench *b, const struct rs_key *rs)
-{
-	static struct view_rs row;
-	static struct view_vs vs;
-	static struct view view;
-
-	arena_free(view.arena);
-	row = (struct view_rs){ .key = *rs };
-	vs = (struct view_vs){ .service = "default/web", .rs = &row, .n_rs = 1 };
-	view = (struct view){ .arena = arena_new(), .vss = &vs, .n_vss = 1 };
-	checker_view(b->checker, &view);
-	return row.check;
-}
-
-#define run_until(b, server, condition)                                        \
-	do {                                                                   \
-		struct mono end_ = mono_after(mono_now(), LIMIT_MS);           \
-		while (!(condition)) {                                         \
-			serve(server);                                         \
-			turn(&(b)->loop);                                      \
-			if (mono_reached(end_, mono_now()))                    \
-				fail_msg("not in time: %s", #condition);       \
-		}                                                              \
-	} while (0)
 
 static void a_listener_that_closes_and_opens(void **state)
 {
@@ -439,120 +350,6 @@ static void more_backends_than_open_checks(void **state)
 	server_close(&server);
 }
 
-#define OK "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
-#define SERVICES 50 /* each checked every 40 ms: enough for connections that serve two checks */
-
-static void list_many(struct bench *b, struct server *server, const struct check *check, bool failing)
-{
-	assert_int_equal(listen(server->fd, 2 * SERVICES), 0);
-	begin(b);
-	for (int i = 0; i < SERVICES; i++) {
-		CLEANUP(free_p) char *service = xfmt("default/s%d", i);
-		struct check own = *check;
-
-		own.host_header = service; /* equal checks would be sent once */
-		checker_put(b->checker, service, &own, &server->at, failing);
-	}
-	checker_wake(b->checker);
-}
-
-/* Waits until some connections have served a second check. */
-static void begin_with_old_connections(struct bench *b, struct server *server, const struct check *check)
-{
-	list_many(b, server, check, false);
-	run_until(b, server, server->asked_again > SERVICES);
-	assert_true(server->accepted >= server->asked_again);
-	assert_int_equal(b->changes, 0);
-}
-
-/* As with a server that ends, but first answers those who are connected. */
-static void a_closed_listener_that_old_connections_hide(void **state)
-{
-	struct server server = server_new(OK);
-	struct check check = check_of("http://");
-	struct bench b;
-
-	(void)state;
-	begin_with_old_connections(&b, &server, &check);
-	server_stop_listening(&server);
-	run_until(&b, &server, b.changes == SERVICES);
-	assert_true(b.failing);
-	end(&b);
-	server_close_conns(&server);
-}
-
-/* As after a firewall has forgotten them. */
-static void dead_old_connections_fail_nobody(void **state)
-{
-	struct server server = server_new(OK);
-	struct check check = check_of("http://");
-	struct mono until;
-	struct bench b;
-
-	(void)state;
-	check.fall = 1;
-	begin_with_old_connections(&b, &server, &check);
-	server.again = NULL;
-	until = mono_after(mono_now(), check.timeout_ms + 500);
-	run_until(&b, &server, mono_reached(until, mono_now()));
-	assert_true(server.asked_again > 2 * SERVICES);
-	assert_int_equal(b.changes, 0);
-	end(&b);
-	server_close(&server);
-}
-
-/* The time-out is for the whole check, on the old connection and on the new one. */
-static void a_backend_that_hangs_is_noticed_in_time(void **state)
-{
-	struct server server = server_new(OK);
-	struct check check = check_of("http://");
-	struct mono began;
-	struct bench b;
-
-	(void)state;
-	check.fall = 1;
-	begin_with_old_connections(&b, &server, &check);
-	began = mono_now();
-	server.answer = server.again = NULL;
-	run_until(&b, &server, b.changes == SERVICES);
-	assert_true(b.failing);
-	assert_in_range(mono_now().ms - began.ms, check.timeout_ms, 2 * check.timeout_ms - 300);
-	end(&b);
-	server_close(&server);
-}
-
-static void a_backend_returns_by_new_connections(void **state)
-{
-	struct server server = server_new(OK);
-	struct check check = check_of("http://");
-	struct bench b;
-
-	(void)state;
-	check.rise = 10;
-	list_many(&b, &server, &check, true);
-	run_until(&b, &server, b.changes);
-	assert_int_equal(server.asked_again, 0);
-	run_until(&b, &server, server.asked_again);
-	end(&b);
-	server_close(&server);
-}
-
-/* They cost little, so each of their checks shows that the backend accepts connections. */
-static void few_checks_always_connect(void **state)
-{
-	struct server server = server_new(OK);
-	struct check check = check_of("http://");
-	struct bench b;
-
-	(void)state;
-	begin(&b);
-	list_one(&b, &check, &server.at, false);
-	run_until(&b, &server, server.accepted == 20);
-	assert_int_equal(server.asked_again, 0);
-	end(&b);
-	server_close(&server);
-}
-
 static void hurried_checks_come_once_a_second_and_count_as_usual(void **state)
 {
 	struct server server = server_new(NULL);
@@ -578,68 +375,6 @@ static void hurried_checks_come_once_a_second_and_count_as_usual(void **state)
 	server_close(&server);
 }
 
-static uint64_t n_in(const struct bench *b, enum checked_state state)
-{
-	uint64_t count[CHECKED_STATES];
-
-	checker_count(b->checker, count);
-	return count[state];
-}
-
-/* The failing Service needs five results, and the others one. */
-static void equal_checks_are_sent_once_and_judged_apart(void **state)
-{
-	struct server server = server_new(OK);
-	struct check check = check_of("http");
-	struct bench b;
-
-	check.rise = 5;
-	begin(&b);
-	for (int i = 0; i < SERVICES; i++) {
-		CLEANUP(free_p) char *service = xfmt("default/s%d", i);
-
-		checker_put(b.checker, service, &check, &server.at, i == 7);
-	}
-	checker_wake(b.checker);
-	run_until(&b, &server, n_in(&b, CHECKED_UNKNOWN) == 0);
-	assert_int_equal(n_in(&b, CHECKED_FAILING), 1);
-	run_until(&b, &server, b.changes == 1);
-	assert_string_equal(b.service, "default/s7");
-	assert_in_range(server.accepted, 5, SERVICES / 2);
-	server_close(&server);
-	run_until(&b, &server, n_in(&b, CHECKED_FAILING) == SERVICES);
-	end(&b);
-}
-
-/* Either of the two Services may be the sender. The interval is too long for a second check. */
-static void a_shared_check_outlasts_each_service(void **state)
-{
-	static const char *const services[] = { "default/a", "default/b" };
-
-	for (size_t leaver = 0; leaver < 2; leaver++) {
-		struct server server = server_new(OK);
-		struct check check = check_of("http");
-		struct bench b;
-
-		check.interval_ms = 3600000;
-		begin(&b);
-		for (size_t i = 0; i < 2; i++)
-			checker_put(b.checker, services[i], &check, &server.at, false);
-		for (size_t i = 0; i < 2; i++)
-			checker_ask(b.checker, services[i], &server.at);
-		checker_wake(b.checker);
-		for (serve(&server); !server.accepted; serve(&server))
-			turn(&b.loop);
-		checker_drop(b.checker, services[leaver], &server.at);
-		checker_wake(b.checker);
-		run_until(&b, &server, b.changes == 1);
-		assert_string_equal(b.service, services[!leaver]);
-		assert_false(b.failing);
-		end(&b);
-		server_close(&server);
-	}
-}
-
 static void a_failed_first_check_is_repeated_soon(void **state)
 {
 	struct server server = server_new("HTTP/1.1 503 No\r\n\r\n");
@@ -661,19 +396,18 @@ static void a_failed_first_check_is_repeated_soon(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(hurried_checks_come_once_a_second_and_count_as_usual),
+		cmocka_unit_test(a_listener_that_closes_and_opens),
 		cmocka_unit_test(the_first_answer_decides_if_asked_for),
-		cmocka_unit_test(a_listener_that_closes_and_opens), cmocka_unit_test(a_way_has_the_last_answers),
+		cmocka_unit_test(a_way_has_the_last_answers),
 		cmocka_unit_test(one_failed_check_is_a_warning),
-		cmocka_unit_test(statuses_of_http), cmocka_unit_test(silence_is_a_failure),
-		cmocka_unit_test(a_check_that_cannot_run_fails_nobody), cmocka_unit_test(an_answer_in_parts), cmocka_unit_test(a_backend_that_resets),
+		cmocka_unit_test(statuses_of_http),
+		cmocka_unit_test(silence_is_a_failure),
+		cmocka_unit_test(a_check_that_cannot_run_fails_nobody),
+		cmocka_unit_test(an_answer_in_parts),
+		cmocka_unit_test(a_backend_that_resets),
 		cmocka_unit_test(what_is_not_listed_is_not_checked),
-		cmocka_unit_test(more_backends_than_open_checks), cmocka_unit_test(a_closed_listener_that_old_connections_hide),
-		cmocka_unit_test(a_backend_that_hangs_is_noticed_in_time), cmocka_unit_test(a_backend_returns_by_new_connections),
-		cmocka_unit_test(dead_old_connections_fail_nobody),
-		cmocka_unit_test(few_checks_always_connect),
-		cmocka_unit_test(equal_checks_are_sent_once_and_judged_apart),
-		cmocka_unit_test(a_shared_check_outlasts_each_service),
+		cmocka_unit_test(more_backends_than_open_checks),
+		cmocka_unit_test(hurried_checks_come_once_a_second_and_count_as_usual),
 		cmocka_unit_test(a_failed_first_check_is_repeated_soon),
 	};
 
