@@ -105,7 +105,8 @@ _/run/sluice/journal_
 	restores it, the lock and the control socket if they are removed.
 
 _/run/sluice/journal.damaged_, _journal.newer_, _journal.missing_
-	Left by a start that could not read the whole journal; see *docs/operations.md*.
+	Left by a start that could not read the whole journal; see *docs/operations.md*. The first is a copy of a journal with
+	damaged lines, and the second of one in a newer format. The third means that there was none.
 
 _/run/sluice/history_
 	The last changes of Services, for *sluice-history*(8) only; usually less than 3 MB. It is not written while less than 4 MB

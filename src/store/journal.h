@@ -34,7 +34,8 @@ struct journal_entry {
 	bool ranged;           /* … and whether it serves only some clients */
 };
 
-/* Why operator drains of the last run may be lost. Each leaves a file in the run directory, which only an operator removes. */
+/* Why operator drains of the last run may be lost. Each leaves a file in the run directory, which only an operator removes.
+ * A journal that lost its last lines while sluice was stopped looks intact. */
 enum journal_loss {
 	JOURNAL_NO_LOSS,
 	JOURNAL_DAMAGED, /* some lines could not be read; the file is the journal as it was */

@@ -1,4 +1,7 @@
-/* `sluice cleanup`: removes from the node what sluice made there. */
+/* `sluice cleanup`: removes from the node what sluice made there.
+ *
+ * IPVS keeps closed connections after a hand-over. When it forgets one, Linux deletes the conntrack entry with its addresses
+ * and ports, even if that belongs to a new connection through kube-proxy's rules by then. */
 #include "cli/cmd/commands.h"
 
 #include "daemon/cleanup.h"

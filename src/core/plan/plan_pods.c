@@ -1,5 +1,8 @@
 /* What is decided before anything is planned: which objects are held (I10), and which real servers have an address
- * that another pod has now (I8). */
+ * that another pod has now (I8).
+ *
+ * The old pod's clients are prompted for an ACK. The new pod resets those connections, while a process that lives on keeps
+ * them. A change of pods goes unnoticed if it happens while sluice is down. */
 #include "core/plan/plan_parts.h"
 
 /* I10 */

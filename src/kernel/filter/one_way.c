@@ -43,7 +43,8 @@ const struct filter_rule filter_one_way[] = {
 
 	/* conntrack has to see a reset, and delete the entry: IPVS drops the first SYN of a client that
 	 * reuses the ports of a closed connection which still has one (ip_vs_conn_uses_old_conntrack()).
-	 * A reset without an entry passes most firewalls if it is untracked instead of invalid. */
+	 * A reset without an entry passes most firewalls if it is untracked instead of invalid. The entry is missing
+	 * after five minutes of silence, and for a connection from before the start. */
 	{ CHAIN_SWAP_BACK, "", { FLAGS_WORD(TCP_RST, TCP_RST), TO_LOCAL, STEP(STEP_NOTRACK) }, 0 },
 	{ CHAIN_SWAP_BACK, "", { GOTO(CHAIN_SWAP) }, 0 },
 	{ 0 },

@@ -1,6 +1,7 @@
 /* Only a packet changes the timer of a flow (udp_state_transition()). This one looks like the server's reply to IPVS, which reads
  * only its ports. It takes the route to the loopback address, and IPVS gives such a reply no other (ip_vs_route_me_harder()).
- * Its header claims a byte that it does not have, so conntrack ignores it, and UDP discards it before it looks for a socket. */
+ * Its header claims a byte that it does not have, so conntrack ignores it, and UDP discards it before it looks for a socket.
+ * That counts in the node's UDP InErrors. */
 #include "kernel/segment/renewal.h"
 
 #include "kernel/segment/headers.h"

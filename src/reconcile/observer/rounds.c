@@ -2,7 +2,8 @@
  * second later, the marks show whether the backend has answered. The prompts of several rounds go out in one batch.
  *
  * Firewalls take a keepalive for the client's traffic. None can be sent for the node's own clients while the backend's next
- * hop does not answer ARP. In rare cases a prompt ends the connection of a client whose TCP predates RFC 5961. */
+ * hop does not answer ARP, and none at all without a route to a load balancer's address.
+ * In rare cases a prompt ends the connection of a client whose TCP predates RFC 5961. */
 #include "reconcile/observer/watch.h"
 
 #include "base/log.h"

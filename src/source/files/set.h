@@ -34,7 +34,8 @@ void manifest_set_confirm(struct manifest_set *set);
 bool manifest_set_empty(const struct manifest_set *set); /* no manifest at all */
 
 /* Updates the model with everything that was read since the last call, and reports objects that are
- * defined in several files. */
+ * defined in several files. The file that had such an object first keeps it; at a start, the readable one with the
+ * shortest path does. */
 void manifest_set_tell(struct manifest_set *set);
 
 /* As in struct source_vtbl. */
