@@ -105,8 +105,9 @@ _/run/sluice/journal_
 	restores it, the lock and the control socket if they are removed.
 
 _/run/sluice/journal.damaged_, _journal.newer_, _journal.missing_
-	Left by a start that could not read the whole journal; see *docs/operations.md*. The first is a copy of a journal with
-	damaged lines, and the second of one in a newer format. The third means that there was none.
+	Left by a start that could not read the whole journal; see *docs/operations.md*. _journal.damaged_ is a copy of a journal with
+	damaged lines. _journal.newer_ is a copy of one in a newer format. _journal.missing_ means that there was no journal,
+	although a backend was out of service.
 
 _/run/sluice/history_
 	The last changes of Services, for *sluice-history*(8) only; usually less than 3 MB. It is not written while less than 4 MB
