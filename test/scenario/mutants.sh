@@ -121,7 +121,7 @@ mutant "deletes a failing backend without sessions" plan_sessions.c 's/!rs->drai
 mutant "keeps sessions on the sorry page" plan_sessions.c 's/return want->backup && /return 0 \&\& /'
 mutant "takes a file for the kubelet" plan_sessions.c 's/p->observed->facts->from_files || //'
 mutant "refuses the sessions of the only backend" plan/plan.c 's/)) || seen_vs_keeps_clients(vs))/)))/'
-mutant "inherits a failure that moves sessions" health/checks.c 's/if (seen_vs_keeps_sessions(vs))/if (0)/'
+mutant "inherits a failure that moves sessions" health/checks.c 's/if (seen_vs_keeps_sessions(vs) || /if (/'
 mutant "stops checking a backend with sessions" health/checks.c 's/ || leavers_adopt(d, service, rs)//'
 mutant "lets a standby follow its sessions" plan_sessions.c 's/w->role != ROLE_STANDBY_SERVER/1/'
 mutant "checks a leaver for ever" health/checks.c '/leavers_review(/d'

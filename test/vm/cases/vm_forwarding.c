@@ -376,10 +376,21 @@ static void need_untracked(const struct scene *s)
 	need(strcmp(ipvs, "0") == 0, "net.ipv4.vs.conntrack is %s", ipvs);
 }
 
+static void add_nat_table(const struct scene *s)
+{
+	world_must(s->w, NODE, "nft 'add table ip other; add chain ip other post { type nat hook postrouting priority 100; }'");
+}
+
+static bool doctor_says(const struct scene *s, const char *text)
+{
+	CLEANUP(free_p) char *said = world_output(s->w, NODE, "%s doctor --connection-tracking=off; true", sluice_path());
+
+	return strstr(said, text) != NULL;
+}
+
 static void serves_without_connection_tracking(void)
 {
 	struct scene *s = begin(&route);
-	CLEANUP(free_p) char *before = NULL, *after = NULL;
 	struct conn conns[2][BACKENDS];
 
 	start(s, "--connection-tracking=off");
@@ -394,11 +405,9 @@ static void serves_without_connection_tracking(void)
 		conn_reset(&conns[v6][0]);
 	await(2 * FORGET_MS + NOTICE_MS + CHANGE_MS, log_count(s->w, " rs-del ") == 2, "the drain does not end");
 	need_untracked(s);
-	before = world_output(s->w, NODE, "%s doctor --connection-tracking=off; true", sluice_path());
-	need(strstr(before, "no other program switches it on"), "the doctor says: %s", before);
-	world_must(s->w, NODE, "nft 'add table ip other; add chain ip other post { type nat hook postrouting priority 100; }'");
-	after = world_output(s->w, NODE, "%s doctor --connection-tracking=off; true", sluice_path());
-	need(strstr(after, "nft delete table ip other"), "the doctor does not name the table: %s", after);
+	add_nat_table(s);
+	need(doctor_says(s, "0 problems"), "the doctor finds a problem");
+	need(!doctor_says(s, "nft delete table"), "the doctor objects to a table that direct routing works with");
 }
 
 /* IPVS rewrites packets to the server and back without help. The server sees the client's address. */
@@ -413,6 +422,9 @@ static void rewrites_without_connection_tracking(void)
 	need(conn_echo(&c, 5000) == 0, "no answer");
 	need(memcmp(s->servers[0]->last.bytes, client.bytes, ip_size(&client)) == 0, "the server does not see the client's address");
 	need_untracked(s);
+	need(doctor_says(s, "no other program switches it on"), "the doctor does not confirm that nothing is tracked");
+	add_nat_table(s);
+	need(doctor_says(s, "nft delete table ip other"), "the doctor does not name the table");
 }
 
 /* The table with nat chains is replaced by one without, and back. Nobody is masqueraded here, so connections survive. */
