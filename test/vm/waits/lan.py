@@ -159,6 +159,9 @@ class World:
         with self.servers[ip].entered():
             subprocess.run(["nginx", "-e", name + ".log", "-c", name], check=True)
         rig.until(lambda: os.path.exists(name + ".pid") and self.read(name + ".pid"), "nginx does not start", pause_s=0.1)
+        # A signal that comes just after the PID file is written does not wake nginx.
+        pid = self.nginx_pid(ip)
+        rig.until(lambda: self.read(f"/proc/{pid}/task/{pid}/children"), "nginx starts no worker", pause_s=0.1)
 
     def nginx_pid(self, ip):
         return int(self.read(ip + ".pid"))
