@@ -132,8 +132,8 @@ An empty value means the default, as with kube-proxy, except that it turns an ad
 
 *--ipvs-udp-timeout* _TIME_
 	The same for UDP (5 minutes). Without this option, or with 0, sluice uses 30 seconds in a cluster until the node has a flow
-	to a port other than 53; see *docs/applications.md*. It does not if you have set a UDP timeout of conntrack with its options,
-	or one of IPVS with *ipvsadm --set*.
+	to a port other than 53; see *docs/applications.md*. sluice leaves the timeout alone if you set *--conntrack-udp-timeout*
+	or *--conntrack-udp-timeout-stream*, or change it with *ipvsadm --set*.
 
 *--connection-tracking* *on*|*off*
 	*off*: work without conntrack; *docs/forwarding.md* says what is lost. No client can be masqueraded, so *--masquerade-all* and
