@@ -12,6 +12,7 @@
 #define NOT_READY "sluice is still reading the Services or the kernel"
 #define NOT_LISTED "no Service lists it as ready, with a weight above 0"
 #define WITHOUT_TEST "If it works for clients although it fails this test, run `sluice undrain` without --wait."
+#define WITHOUT_SERVICE "If it is in maintenance, end that in its file, or run `sluice undrain` without --wait."
 #define WITHOUT_REBOOT \
 	"Did the command reach the server? If it does not reboot it, or returns only afterwards, leave out --reboot."
 #define WITHOUT_ROLL "If this failure is expected, `sluice undrain` puts the server back, and stops the roll."
@@ -98,8 +99,13 @@ static enum awaited_state keep_drained_rows(const struct awaited *a)
 		if (!row_is(row, COMEBACK_DRAINED) || row_is_in(row, a->options->excused))
 			(void)json_array_remove(rows, i);
 	}
-	if (!json_array_size(rows))
+	if (!json_array_size(rows)) {
+		struct notes *notes = a->notes;
+
+		if (a->backend->name && !a->options->in_roll) /* only a named server can be in maintenance */
+			notes->hint = WITHOUT_SERVICE;
 		return wait_because(a, NOT_LISTED);
+	}
 	return AWAITED_REACHED;
 }
 
@@ -207,10 +213,11 @@ static enum awaited_state judge_steadiness(const struct awaited *a)
 
 static enum awaited_state take_works(struct awaited *a)
 {
-	enum awaited_state state = keep_drained_rows(a);
 	struct notes *notes = a->notes;
+	enum awaited_state state;
 
 	notes->hint = NULL;
+	state = keep_drained_rows(a);
 	if (state == AWAITED_REACHED) {
 		rows_probe(a->answer);
 		state = judge_tests(a, a->began);

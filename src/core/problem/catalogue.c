@@ -188,7 +188,8 @@ static const struct problem_info catalogue[PROBLEM_KINDS] = {
 		"conntrack has dropped 100 or more packets of new connections in the last minute or two. "
 		"Any traffic of the node counts.",
 		"`conntrack -L -n` shows the busy destination: give it more backends, let clients reuse connections, or avoid "
-		"masquerading (in a cluster with externalTrafficPolicy: Local; a director must then be the backends' gateway)" },
+		"masquerading. In a cluster, set externalTrafficPolicy: Local. A director needs no --masquerade-all if it is the "
+		"backends' gateway" },
 	[PROBLEM_NODE] = { "NodeProblem", ERROR, 0,
 		"A setting, a full table or another program stops connections to Services. See `sluice doctor`.",
 		"`sluice doctor` on the node lists all that it finds" },

@@ -217,6 +217,7 @@ def drains_use_the_words_of_the_file(world):
         world.expect("drain web2", 0)
         assert '"shortFile"' in world.sluice.says("drains -o json")
     world.edit(MAINTENANCE.replace("53/udp", "53/udp, drain-udp: true"))
+    world.expect_words("undrain web2 --wait --timeout 15s", "stays drained", "If it is in maintenance")
     world.expect_words("undrain web2", "no longer drained", "in maintenance")
     world.expect_words("undrain web2", "was not drained", "in maintenance")
     world.expect_words("undrain web2 --wait", "in maintenance")
