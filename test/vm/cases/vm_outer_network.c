@@ -50,6 +50,7 @@ static void addresses_of_others_stay_theirs(void)
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		CLEANUP(free_p) char *line = xfmt("address %s is not served: %s", rows[i].ip, rows[i].why);
 
+		await(CHANGE_MS, log_count(s->w, line), "the log does not say: %s", line); /* a pass logs its problems last */
 		need(log_count(s->w, line) == 1, "the log does not say this exactly once: %s", line);
 		need(world_run(s->w, NODE, "ip -o addr show | grep -q ' %s/'", rows[i].ip) != 0, "%s is bound", rows[i].ip);
 	}
