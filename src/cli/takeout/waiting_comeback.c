@@ -12,7 +12,7 @@
 #define NOT_READY "sluice is still reading the Services or the kernel"
 #define NOT_LISTED "no Service lists it as ready, with a weight above 0"
 #define WITHOUT_TEST "If it works for clients although it fails this test, run `sluice undrain` without --wait."
-#define WITHOUT_SERVICE "If it is in maintenance, end that in its file, or run `sluice undrain` without --wait."
+#define WITHOUT_SERVICE "If it is in maintenance, only its file can bring it back. To end just the drain, leave out --wait."
 #define WITHOUT_REBOOT \
 	"Did the command reach the server? If it does not reboot it, or returns only afterwards, leave out --reboot."
 #define WITHOUT_ROLL "If this failure is expected, `sluice undrain` puts the server back, and stops the roll."
@@ -102,7 +102,7 @@ static enum awaited_state keep_drained_rows(const struct awaited *a)
 	if (!json_array_size(rows)) {
 		struct notes *notes = a->notes;
 
-		if (a->backend->name && !a->options->in_roll) /* only a named server can be in maintenance */
+		if (a->backend->name && !a->options->in_roll) /* an address may be a pod's, which has no file */
 			notes->hint = WITHOUT_SERVICE;
 		return wait_because(a, NOT_LISTED);
 	}
