@@ -3,10 +3,6 @@
 #include "base/err.h"
 #include "base/text.h"
 
-/* How the journal remembers the times of IPVS among the sysctls. */
-#define TIMEOUTS_KEY "ipvs-timeouts"
-#define TIMEOUTS_TEXT "%u,%u,%u" /* tcp, tcpfin, udp; in seconds */
-
 struct cleanup_options {
 	const char *run_dir;
 	const char *device; /* looked at if no journal names another */

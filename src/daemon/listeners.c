@@ -3,7 +3,7 @@
 
 #include "check/checker.h"
 #include "core/status/trace.h"
-#include "daemon/connection_sync.h"
+#include "daemon/host/connection_sync.h"
 #include "daemon/complete.h"
 #include "daemon/problem_sources.h"
 #include "daemon/rollouts.h"

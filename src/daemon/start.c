@@ -5,7 +5,7 @@
 #include "core/doctor/doctor.h"
 #include "core/doctor/network_policy.h"
 #include "core/problem/problems.h"
-#include "daemon/firewall_fit.h"
+#include "daemon/host/firewall_fit.h"
 #include "daemon/health.h"
 #include "kernel/inspect/host_info.h"
 #include "kernel/linux/linux.h"

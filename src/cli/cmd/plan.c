@@ -6,7 +6,7 @@
 #include "cli/plan_text.h"
 #include "core/doctor/doctor.h"
 #include "core/status/refusal.h"
-#include "daemon/node_settings.h"
+#include "daemon/host/node_settings.h"
 #include "kernel/sysctl.h"
 #include "options/configz.h"
 #include "store/journal.h"

@@ -80,7 +80,7 @@ const struct filter_rule filter_steering[] = {
 	{ CHAIN_FROM_ANCHOR, "", { BOTH, ORIGINAL, FROM_ANCHOR(DESTINATION), RETURN }, 0 },
 	{ CHAIN_FROM_ANCHOR, "a backend began", { BOTH, STEP(STEP_REPLY_FROM_ANCHOR) }, 0 },
 
-	/* IPVS may drop these, so the daemon sends the error (daemon/mtu_errors.c). No rule can tell offloaded
+	/* IPVS may drop these, so the daemon sends the error (daemon/host/mtu_errors.c). No rule can tell offloaded
 	 * segments from single ones, so TCP must not use up the reports of the others. */
 	{ CHAIN_LARGE, "", { V4, ORIGINAL, FROM_ANCHOR(DESTINATION) }, WHEN_LARGE },
 	{ CHAIN_LARGE, "a backend began", { V4, REPLY, STEP(STEP_REPLY_FROM_ANCHOR) }, WHEN_LARGE },

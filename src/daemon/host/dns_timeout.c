@@ -1,6 +1,6 @@
 /* The journal tells our 30 seconds from an operator's. If the process dies between a write to the journal and the matching
  * one to the kernel, the kernel has its default, and the next start takes that for the operator's choice. */
-#include "daemon/dns_timeout.h"
+#include "daemon/host/dns_timeout.h"
 
 #include "base/log.h"
 #include "base/text.h"

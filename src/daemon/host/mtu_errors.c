@@ -2,7 +2,7 @@
  * later: it has the backend if any packet of the connection has passed. Otherwise this one was dropped, on a route that is
  * narrower than the packet. Of those routes the client is told the widest, so it never learns too low an MTU. The rules limit
  * the rate. */
-#include "daemon/mtu_errors.h"
+#include "daemon/host/mtu_errors.h"
 
 #include "base/timer.h"
 #include "core/wanted/wanted.h"

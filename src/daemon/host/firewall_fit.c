@@ -1,5 +1,5 @@
 /* Reads the firewalls, and tells the reconciler which flags pass. */
-#include "daemon/firewall_fit.h"
+#include "daemon/host/firewall_fit.h"
 
 #include "base/log.h"
 #include "core/doctor/flags_choice.h"

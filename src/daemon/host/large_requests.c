@@ -2,11 +2,11 @@
  * node carries. Its TCP segments also fit the backend's device, which probably has the MTU of this node's pods.
  *
  * Each change of the reported lengths rewrites the filter, so their range only grows. */
-#include "daemon/large_requests.h"
+#include "daemon/host/large_requests.h"
 
 #include "core/problem/problems.h"
 #include "core/wanted/wanted.h"
-#include "daemon/mtu_errors.h"
+#include "daemon/host/mtu_errors.h"
 #include "kernel/inspect/route_mtu.h"
 #include "kernel/linux/linux.h"
 #include "reconcile/reconcile.h"

@@ -2,11 +2,11 @@
  * finds flows from before the start. A rule's report would be no help: the first flow has the short timeout before any process
  * can react, and keeps it until its next packet. So such flows are looked up in the connection table, and renewed
  * (kernel/segment/renewal.h). */
-#include "daemon/udp_watch.h"
+#include "daemon/host/udp_watch.h"
 
 #include "base/log.h"
 #include "base/timer.h"
-#include "daemon/dns_timeout.h"
+#include "daemon/host/dns_timeout.h"
 #include "kernel/kernel.h"
 #include "kernel/segment/renewal.h"
 #include "reconcile/reconcile.h"

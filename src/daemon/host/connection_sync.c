@@ -1,5 +1,5 @@
 /* Both daemons run on each director, so nothing has to happen at a fail-over: the one that gets the packets sends. */
-#include "daemon/connection_sync.h"
+#include "daemon/host/connection_sync.h"
 
 #include "base/log.h"
 #include "base/text.h"

@@ -1,7 +1,7 @@
 /* Sets the sysctls and IPVS timeouts that sluice needs, and records their earlier values for `sluice cleanup`. */
 #pragma once
 #include "base/err.h"
-#include "daemon/udp_watch.h"
+#include "daemon/host/udp_watch.h"
 
 struct config;
 struct journal;
@@ -35,3 +35,7 @@ int node_settings_restore_timeouts(struct kernel *kernel, const struct journal_c
 void node_settings_see_udp(void *ctx, enum udp_use use);
 /* reconcile_options.on_filter. A director lets IPVS keep conntrack entries only from then on. ctx: a struct node_settings. */
 void node_settings_see_filter(void *ctx);
+
+/* How the journal remembers the times of IPVS among the sysctls. */
+#define TIMEOUTS_KEY "ipvs-timeouts"
+#define TIMEOUTS_TEXT "%u,%u,%u" /* tcp, tcpfin, udp; in seconds */

@@ -1,12 +1,11 @@
 /* Decides the values of the node's settings, writes them, and reports those that cannot be written. */
-#include "daemon/node_settings.h"
+#include "daemon/host/node_settings.h"
 
 #include "base/log.h"
 #include "base/text.h"
 #include "core/drain/flow.h"
 #include "core/problem/problems.h"
-#include "daemon/cleanup.h"
-#include "daemon/dns_timeout.h"
+#include "daemon/host/dns_timeout.h"
 #include "kernel/ipvs/ipvs.h"
 #include "kernel/linux/linux.h"
 #include "kernel/sysctl.h"
@@ -109,7 +108,9 @@ void node_settings_keep_timeouts(struct node_settings *s)
 {
 	const struct config *c = s->config;
 	const struct ipvs_timeouts want = {
-		tcp_timeout_s(c), (uint32_t)(c->ipvs_tcp_fin_ms / 1000), (uint32_t)(c->ipvs_udp_ms / 1000),
+		tcp_timeout_s(c),
+		(uint32_t)(c->ipvs_tcp_fin_ms / 1000),
+		(uint32_t)(c->ipvs_udp_ms / 1000),
 	};
 	struct ipvs_timeouts was = { 0 };
 	struct err err = { "" };
@@ -158,8 +159,11 @@ static void on_udp_used(void *ctx)
 static struct sysctl_options sysctl_options_of(const struct config *config)
 {
 	return (struct sysctl_options){
-		.root = sysctl_root(), .strict_arp = config->strict_arp, .untracked = config->cluster.traffic.untracked,
-		.synced = *config->cluster.sync.device, .keeps_sessions = config->drain.keeps_sessions,
+		.root = sysctl_root(),
+		.strict_arp = config->strict_arp,
+		.untracked = config->cluster.traffic.untracked,
+		.synced = *config->cluster.sync.device,
+		.keeps_sessions = config->drain.keeps_sessions,
 	};
 }
 
