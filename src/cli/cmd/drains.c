@@ -6,7 +6,7 @@
 #include "cli/screen.h"
 #include "cli/servers.h"
 #include "cli/table.h"
-#include "cli/takeout/backends.h"
+#include "cli/drain/backends.h"
 #include "serve/status_json.h"
 
 #include <jansson.h>

@@ -4,7 +4,7 @@
 #include "base/mono.h"
 #include "cli/client.h"
 #include "cli/screen.h"
-#include "cli/takeout/waiting.h"
+#include "cli/drain/waiting.h"
 #include "core/model/types.h"
 #include "ownership/machine.h"
 #include "ownership/watch_file.h"

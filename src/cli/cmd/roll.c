@@ -1,11 +1,11 @@
 /* `sluice roll`: restarts the servers of a Service, one at a time. */
-#include "cli/takeout/roll.h"
+#include "cli/roll/roll.h"
 
 #include "cli/cmd/commands.h"
 #include "cli/screen.h"
 #include "cli/servers.h"
-#include "cli/takeout/orders.h"
-#include "cli/takeout/waiting.h"
+#include "cli/drain/orders.h"
+#include "cli/drain/waiting.h"
 #include "serve/control.h"
 
 #include <errno.h>

@@ -1,9 +1,9 @@
 /* `sluice undrain`: ends an operator drain. */
 #include "cli/client.h"
 #include "cli/cmd/commands.h"
-#include "cli/takeout/comeback_rows.h"
-#include "cli/takeout/orders.h"
-#include "cli/takeout/waiting.h"
+#include "cli/drain/comeback_rows.h"
+#include "cli/drain/orders.h"
+#include "cli/drain/waiting.h"
 #include "serve/status_json.h"
 
 #include <errno.h>

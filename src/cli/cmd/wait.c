@@ -1,6 +1,6 @@
 /* `sluice wait`: waits until a backend is drained, for scripts and units. */
 #include "cli/cmd/commands.h"
-#include "cli/takeout/waiting.h"
+#include "cli/drain/waiting.h"
 
 #include <string.h>
 

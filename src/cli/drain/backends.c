@@ -1,5 +1,5 @@
 /* Reads backends from the command line, and writes them into requests. */
-#include "cli/takeout/backends.h"
+#include "cli/drain/backends.h"
 
 #include "cli/screen.h"
 #include "cli/servers.h"

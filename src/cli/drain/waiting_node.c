@@ -1,8 +1,8 @@
 /* Prints what the daemon says about a backend on this node: a bar on a terminal, lines otherwise. */
-#include "cli/takeout/waiting.h"
+#include "cli/drain/waiting.h"
 
 #include "base/hash.h"
-#include "cli/takeout/protocol_text.h"
+#include "cli/drain/protocol_text.h"
 #include "cli/screen.h"
 #include "core/drain/drain.h"
 

@@ -1,7 +1,7 @@
 /* The operator's command, which `sluice roll` runs for each server. No shell takes part. */
 #pragma once
 #include "base/text.h"
-#include "cli/takeout/invoker.h"
+#include "cli/roll/invoker.h"
 #include "core/drain/operator_drain.h"
 
 #include <signal.h>

@@ -1,5 +1,5 @@
 /* Asks the daemon at intervals, and owns the signals, the timeout and the line of progress. It reads no answer. */
-#include "cli/takeout/waiting.h"
+#include "cli/drain/waiting.h"
 
 #include "cli/client.h"
 #include "cli/screen.h"

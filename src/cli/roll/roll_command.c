@@ -1,8 +1,8 @@
 /* Fills a server into the operator's command, and runs that as a child process. */
-#include "cli/takeout/roll_command.h"
+#include "cli/roll/roll_command.h"
 
 #include "base/arena.h"
-#include "cli/takeout/waiting.h"
+#include "cli/drain/waiting.h"
 
 #include <errno.h>
 #include <fcntl.h>

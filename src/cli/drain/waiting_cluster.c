@@ -1,5 +1,5 @@
 /* Prints what the daemon hears from all nodes. It answers within a second, so that there is progress to show. */
-#include "cli/takeout/waiting.h"
+#include "cli/drain/waiting.h"
 
 #include "base/hash.h"
 #include "cli/screen.h"

@@ -1,11 +1,11 @@
 /* Takes each server through the four steps of a roll: drain it, run the command, wait until it works, undrain it.
  *
  * After a stop, a server that the command has not touched returns, and a touched one stays drained. */
-#include "cli/takeout/roll.h"
+#include "cli/roll/roll.h"
 
 #include "cli/screen.h"
-#include "cli/takeout/orders.h"
-#include "cli/takeout/waiting.h"
+#include "cli/drain/orders.h"
+#include "cli/drain/waiting.h"
 
 #define STEADY_MS 10000 /* `ssh reboot` returns while the old process still answers */
 #define PROBE_EVERY_MS 5000

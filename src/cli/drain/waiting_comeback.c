@@ -1,8 +1,8 @@
 /* The waits after a restart: until a drained backend goes down, until it works, and until it is in service. */
-#include "cli/takeout/waiting.h"
+#include "cli/drain/waiting.h"
 
 #include "cli/screen.h"
-#include "cli/takeout/comeback_rows.h"
+#include "cli/drain/comeback_rows.h"
 #include "serve/status_json.h"
 
 #include <stdio.h>

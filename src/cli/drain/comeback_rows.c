@@ -1,5 +1,5 @@
 /* Reads the daemon's rows about a backend, and tests those that have no health check. */
-#include "cli/takeout/comeback_rows.h"
+#include "cli/drain/comeback_rows.h"
 
 #include "check/once.h"
 #include "check/probe.h"

@@ -1,5 +1,5 @@
 /* Words what a drain does to each protocol of a backend. */
-#include "cli/takeout/protocol_text.h"
+#include "cli/drain/protocol_text.h"
 
 #include "cli/screen.h"
 

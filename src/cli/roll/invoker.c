@@ -2,7 +2,7 @@
  *
  * Both leave their variables to all descendants, also to those of a root shell, so the variables alone do not tell.
  * In any doubt, the answer is the one with fewer rights. */
-#include "cli/takeout/invoker.h"
+#include "cli/roll/invoker.h"
 
 #include "base/text.h"
 

@@ -1,6 +1,6 @@
 /* Probes the backends that a drain would leave in service. The backend that is to be drained is probed too, as a control: if
  * it does not pass, a policy may block this node. */
-#include "cli/takeout/remaining.h"
+#include "cli/drain/remaining.h"
 
 #include "check/once.h"
 #include "check/probe.h"

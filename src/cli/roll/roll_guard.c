@@ -1,11 +1,11 @@
 /* Checks whether a roll may take a server out, or keep it out. One function for each reason to stop. */
-#include "cli/takeout/roll.h"
+#include "cli/roll/roll.h"
 
 #include "cli/client.h"
 #include "cli/screen.h"
 #include "cli/servers.h"
-#include "cli/takeout/remaining.h"
-#include "cli/takeout/waiting.h"
+#include "cli/drain/remaining.h"
+#include "cli/drain/waiting.h"
 #include "serve/status_json.h"
 
 #include <errno.h>

@@ -1,7 +1,7 @@
 /* The loop of all commands that wait: it asks the daemon at intervals, until each backend has reached its goal. The daemon
  * decides that; a struct wait_kind only says what to ask, and prints the answers. */
 #pragma once
-#include "cli/takeout/backends.h"
+#include "cli/drain/backends.h"
 #include "cli/command.h"
 #include "core/drain/backend_state.h"
 #include "core/model/policy.h"

@@ -1,9 +1,9 @@
 /* Writes the requests that begin and end an operator drain. */
-#include "cli/takeout/orders.h"
+#include "cli/drain/orders.h"
 
 #include "cli/client.h"
 #include "cli/command.h"
-#include "cli/takeout/backends.h"
+#include "cli/drain/backends.h"
 #include "core/model/policy.h"
 #include "decode/object/typed.h"
 #include "serve/status_json.h"

@@ -1,5 +1,5 @@
 /* Chooses the servers of a roll and their order. It refuses all that can be foreseen, before the first server is touched. */
-#include "cli/takeout/roll.h"
+#include "cli/roll/roll.h"
 
 #include "cli/screen.h"
 #include "cli/servers.h"

@@ -2,8 +2,8 @@
  *
  * All functions that return an int return an enum exit_code, and have said why unless that is EXIT_DONE. */
 #pragma once
-#include "cli/takeout/comeback_rows.h"
-#include "cli/takeout/roll_command.h"
+#include "cli/drain/comeback_rows.h"
+#include "cli/roll/roll_command.h"
 
 struct roll_server {
 	struct backend backend; /* its name is always set: without one, to its address */
