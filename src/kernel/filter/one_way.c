@@ -29,7 +29,8 @@
 #define WAS_SYN 0x0800 /* reserved bits */
 #define WAS_FIN 0x0400
 
-#define HAS(flags, reserved) FLAGS_WORD(TCP_RESERVED | TCP_SYN_RST_ACK | TCP_FIN, (flags) | (reserved)), TCP, TO_LOCAL
+#define RESERVED(bits) BYTE(TCP_FLAGS - 1, TCP_RESERVED >> 8, (bits) >> 8, (bits) >> 8)
+#define HAS(flags, reserved) TCP, FLAGS(TCP_SYN_RST_ACK | TCP_FIN, flags), RESERVED(reserved), TO_LOCAL
 #define SWAP_SYN NUMBER(STEP_FLIP_FLAGS, WAS_SYN | TCP_SYN | TCP_ACK)
 #define SWAP_FIN NUMBER(STEP_FLIP_FLAGS, WAS_FIN | TCP_FIN)
 

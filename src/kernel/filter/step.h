@@ -166,7 +166,8 @@ enum { DESTINATION, SOURCE };
 #define TCP_RST_ACK 0x14
 #define FLAGS(mask, bits) BYTE(TCP_FLAGS, mask, bits, bits) /* of the TCP flags in mask, exactly these are set */
 #define TCP_RESERVED 0x0e00 /* before the flags; the bit between them is for accurate ECN */
-/* As FLAGS, and also for those bits. It is cheaper, but nft lists it as numbers. */
+/* As FLAGS, and also for those bits. It is cheaper, but nft lists it as numbers. nft 1.1 cannot load its own
+ * listing if a reserved bit has to be set. */
 #define FLAGS_WORD(mask, bits) NUMBER(STEP_FLAGS_WORD, (mask) << 16 | (bits))
 #define NEW_TCP TCP, FLAGS(TCP_SYN_RST_ACK, TCP_SYN)
 #define NO_SYN TCP, FLAGS(TCP_SYN, 0)
