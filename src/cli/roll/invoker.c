@@ -7,11 +7,34 @@
 #include "base/text.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <grp.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+
+#define SUDO_ARGUMENTS_MAX 4096 /* SUDO_COMMAND lacks the rest */
+
+/* Shells differ about brackets, so here they match anything. */
+static bool may_match_roll(const char *pattern)
+{
+	const char *first = strchr(pattern, '['), *last = first ? strrchr(first, ']') : NULL;
+	CLEANUP(free_p) char *wider = last ? xfmt("%.*s*%s", (int)(first - pattern), pattern, last + 1) : xstrdup(pattern);
+
+	return fnmatch(wider, "roll", 0) == 0;
+}
+
+/* A wrapper with an unquoted $@ splits its arguments into words, and expands each as a pattern of file names. */
+static bool may_become_roll(const char *arguments)
+{
+	CLEANUP(free_p) char *copy = xstrdup(arguments);
+
+	for (char *rest = copy; rest;)
+		if (may_match_roll(strsep(&rest, " \t\n")))
+			return true;
+	return false;
+}
 
 /* "/bin/bash -c …", as with `sudo -i COMMAND`. A user who may do that may run anything. */
 static bool is_shell_command(const char *line)
@@ -33,11 +56,13 @@ static bool is_started_by_sudo(void)
 {
 	const char *line = getenv("SUDO_COMMAND");
 
-	return line && strstr(line, " roll ") && !is_shell_command(line);
+	if (!line || is_shell_command(line))
+		return false;
+	return strlen(line) >= SUDO_ARGUMENTS_MAX || may_become_roll(line);
 }
 
-/* The first entry of a file in /proc/PID that begins with these n bytes; NULL: none. owned: free() */
-static char *find_entry(pid_t pid, const char *name, char separator, const char *start, size_t n)
+/* The first entry of a file in /proc/PID that begins with start; NULL: none. owned: free() */
+static char *find_entry(pid_t pid, const char *name, char separator, const char *start)
 {
 	CLEANUP(free_p) char *path = xfmt("/proc/%d/%s", (int)pid, name), *entry = NULL;
 	FILE *file = fopen(path, "re");
@@ -47,7 +72,7 @@ static char *find_entry(pid_t pid, const char *name, char separator, const char 
 	if (!file)
 		return NULL;
 	while (!found && getdelim(&entry, &size, separator, file) > 0)
-		found = strncmp(entry, start, n) == 0;
+		found = strncmp(entry, start, strlen(start)) == 0;
 	(void)fclose(file);
 	return found ? TAKE(entry) : NULL;
 }
@@ -56,7 +81,7 @@ static char *find_entry(pid_t pid, const char *name, char separator, const char 
 static bool runs_under_doas(pid_t pid)
 {
 	CLEANUP(free_p) char *folder = xfmt("/proc/%d", (int)pid), *exe = xfmt("%s/exe", folder);
-	CLEANUP(free_p) char *user = find_entry(pid, "environ", '\0', "DOAS_USER=", strlen("DOAS_USER="));
+	CLEANUP(free_p) char *user = find_entry(pid, "environ", '\0', "DOAS_USER=");
 	struct stat process, program;
 
 	if (!user || stat(folder, &process) < 0 || process.st_uid != geteuid() || stat(exe, &program) < 0)
@@ -65,18 +90,36 @@ static bool runs_under_doas(pid_t pid)
 	return !(program.st_mode & S_ISUID) && (program.st_mode & S_IXUSR);
 }
 
+/* The text of `sh -c` is a script, and no argument that a wrapper splits. */
+static bool has_roll_argument(pid_t pid)
+{
+	CLEANUP(free_p) char *path = xfmt("/proc/%d/cmdline", (int)pid), *word = NULL;
+	FILE *file = fopen(path, "re");
+	bool found = false, is_script = false;
+	size_t size = 0;
+
+	if (!file)
+		return true;
+	for (int i = 0; !found && getdelim(&word, &size, '\0', file) > 0; i++) {
+		found = is_script ? strcmp(word, "roll") == 0 : may_become_roll(word);
+		is_script = i == 1 && strcmp(word, "-c") == 0;
+	}
+	(void)fclose(file);
+	return found;
+}
+
 /* doas does not say what it has started, so look at the processes between it and us. Wrappers have our arguments. */
 static bool is_started_by_doas(void)
 {
 	if (!getenv("DOAS_USER"))
 		return false;
 	for (pid_t pid = getppid(); runs_under_doas(pid);) {
-		CLEANUP(free_p) char *argument = find_entry(pid, "cmdline", '\0', "roll", sizeof("roll"));
-		CLEANUP(free_p) char *parent = find_entry(pid, "status", '\n', "PPid:", strlen("PPid:"));
+		const bool is_wrapper = has_roll_argument(pid);
+		CLEANUP(free_p) char *parent = find_entry(pid, "status", '\n', "PPid:");
 
 		if (!parent || !runs_under_doas(pid)) /* it has just exited, so its cmdline was empty */
 			break;
-		if (!argument)
+		if (!is_wrapper)
 			return false;
 		pid = (pid_t)strtol(parent + strlen("PPid:"), NULL, 10);
 	}

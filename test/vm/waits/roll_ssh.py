@@ -39,6 +39,7 @@ while [ -e "{folder}/$4.pid" ]; do sleep 0.5; done
     "identify": 'echo "I am $(id) $HOME $USER $LOGNAME"',
     "wrapper": 'exec sluice "$@"',
     "forking-wrapper": 'sluice "$@"\nexit $?',
+    "careless-wrapper": "sluice $@\nexit $?",
 }
 IDENTIFY = "roll web web1 -- identify {}"
 
@@ -160,13 +161,33 @@ def an_indirect_start_gives_no_root(world):
         world.expect_user("alice", f"sudo {program} {IDENTIFY}", f"doas {program} {IDENTIFY}")
 
 
+def unquoted_arguments_give_no_root(world):
+    world.serve(site({}))
+    world.permit("careless-wrapper")
+    world.write("/run/alice/roll", "")
+    world.write(BIN + "/identify", world.read(BIN + "/identify") + "exit 1\n", 0o755)  # saves the rest of each roll
+    for tool in "sudo", "doas":
+        for words in "'roll\t' web", "'roll web'", "'r?ll' web", "'[q-s]oll' web", '"$(printf %5000s)" roll web':
+            world.shell("alice", f"{tool} careless-wrapper {words} web1 -- identify {{}}").expect(1, re.escape(IDS["alice"]))
+
+
+def noexec_stops_the_command(world):
+    world.serve(site({}))
+    world.permit("sluice")
+    world.write("/etc/sudoers", world.read("/etc/sudoers").replace("NOPASSWD:", "NOPASSWD:NOEXEC:"), 0o440)
+    assert "I am" not in world.shell("alice", "sudo sluice " + IDENTIFY).expect(1, "Permission denied")
+    assert not world.drains()
+    world.shell("alice", "sudo sluice drain web1 --wait").expect(0)
+
+
 def a_root_shell_stays_root(world):
     world.serve(site({}))
     world.permit()
     for shell in "sudo -i", "sudo -s", "doas -s":
         world.expect_user("root", f"echo 'sluice {IDENTIFY}' | {shell}")
     world.write("/run/alice/script", f"#!/bin/sh\nsluice {IDENTIFY}\n", 0o755)
-    world.expect_user("root", f"sudo -i sluice {IDENTIFY}", "sudo ./script")
+    world.expect_user("root", f"sudo -i sluice {IDENTIFY}", "sudo ./script", f"doas sh -c 'sluice {IDENTIFY}; exit'")
+    world.expect_user("root", *(f"{tool} ./script payroll 'web*' '[fd00::5]:80'" for tool in ("sudo", "doas")))
 
 
 def the_printed_command_resumes(world):
@@ -190,8 +211,8 @@ def a_group_needs_no_root(world):
     world.expect_user("alice", "sluice " + IDENTIFY)
 
 
-QUICK = rig.by_name(no_request_fails_with_nat, a_rule_for_sluice_gives_no_root)
+QUICK = rig.by_name(no_request_fails_with_nat, a_rule_for_sluice_gives_no_root, unquoted_arguments_give_no_root)
 CASES = QUICK | rig.by_name(no_request_fails_with_direct_routing, ssh_has_the_key_of_the_user, an_indirect_start_gives_no_root,
-                            a_root_shell_stays_root, the_printed_command_resumes, a_group_needs_no_root)
+                            a_root_shell_stays_root, the_printed_command_resumes, a_group_needs_no_root, noexec_stops_the_command)
 if __name__ == "__main__":
     sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
