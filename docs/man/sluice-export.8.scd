@@ -69,8 +69,8 @@ These are *lost*, and a note names the file and line or the virtual server:
 A word that keepalived 2.2.7 does not know either gets a note, but is no loss unless it has a block.
 
 Without any configuration, as after *ipvsadm*, each Service has a check as a comment. If keepalived or ldirectord runs and its
-file is not found, that is a loss too. So is a file without virtual servers: if keepalived only moves the addresses, use
-*--from /dev/null*. After sluice has taken over, the export always exits with 1.
+file is not found, that is a loss too. A file without virtual servers gets a note: if keepalived only moves the addresses, use
+*--from /dev/null*. So does an export after sluice has taken over, because the table shows no checks. With *--short*, both are losses.
 
 keepalived's *connect_timeout* counts for each step of a check, and sluice's timeout for all of it. So the export adds it once
 more for TLS, and once more for a *regex*. Slow servers then stay in service, but a dead one is noticed later.

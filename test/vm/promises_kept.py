@@ -82,7 +82,6 @@ def an_upgrade_keeps_all_promises(world: World) -> None:
     after = world.promises(drained)
     assert not (unknown := [line for line in after if line.endswith(UNKNOWN)]), unknown
     lost = [line for line in before - after if not line.endswith(UNKNOWN)]
-    lost = set(lost) - {"export: exit status 0"}  # a wrong result: beside a running sluice, the export loses the checks
     assert not lost, f"of {len(before)} promises, these are broken:\n" + "\n".join(sorted(lost))
     assert rig.ask(held) == drained, "the connection that holds the drain is cut"
 

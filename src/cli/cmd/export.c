@@ -32,6 +32,12 @@ struct configuration {
 	bool of_keepalived, of_ldirectord;
 };
 
+/* The export cannot tell whether anything is lost. Scripts rely on the exit code 0 of the long form. */
+static enum note_kind possible_loss(bool is_short)
+{
+	return is_short ? NOTE_LOSS : NOTE_ADVICE;
+}
+
 static int print_vrrp(const char *path)
 {
 	CLEANUP(free_p) char *text = NULL, *rest = NULL;
@@ -90,7 +96,7 @@ static void read_keepalived_files(struct configuration *old, struct notes *notes
 	}
 }
 
-static void read_configuration(const char *from, struct configuration *old, struct notes *notes)
+static void read_configuration(const char *from, enum note_kind if_empty, struct configuration *old, struct notes *notes)
 {
 	static const char *const usual[] = { "/etc/ha.d/ldirectord.cf", "/etc/ha.d/conf/ldirectord.cf", "/etc/ldirectord.cf" };
 
@@ -106,7 +112,7 @@ static void read_configuration(const char *from, struct configuration *old, stru
 	if (!old->of_keepalived)
 		note_unread("keepalived", notes);
 	else if (!from || strcmp(from, "/dev/null") != 0)
-		notes_add(notes, NOTE_LOSS, "the configuration has no virtual server, so any checks and sorry servers are lost. "
+		notes_add(notes, if_empty, "the configuration has no virtual server, so any checks and sorry servers are lost. "
 			"Name the right file with --from, or /dev/null if ipvsadm has made the table");
 	if (!old->of_ldirectord)
 		note_unread("ldirectord", notes);
@@ -193,7 +199,7 @@ static int print_director(const struct old_director *director, bool options_only
 	if (instance_held() || host.foreign.own_filter) {
 		if (options_only)
 			return say_failed(&(struct err){ MOVED });
-		notes_add(notes, NOTE_LOSS, MOVED);
+		notes_add(notes, possible_loss(director->as_short_file), MOVED);
 	}
 	if (options_only) {
 		run_options_write(director, &text);
@@ -225,7 +231,7 @@ static int export_table(struct survey *table, const char *from, const struct exp
 		return say_failed(&err);
 	machine_addresses(&own);
 	lvs_conf_init(&old.conf);
-	read_configuration(from, &old, &notes);
+	read_configuration(from, possible_loss(o->is_short), &old, &notes);
 	code = print_director(&director, o->options_only, &notes);
 	lvs_conf_fini(&old.conf);
 	return code;

@@ -342,14 +342,18 @@ static void an_export_after_the_move_fails(void)
 	restore(w, "-A -t 203.0.113.10:53 -s rr\n-a -t 203.0.113.10:53 -r 192.0.2.11:80 -m\n");
 	for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
 		write_text(path, files[i]);
-		need(export_from_conf(w) == 1, "the export with file %zu counts as complete", i);
+		need(world_run(w, NODE, "%s export --short --from %s >/dev/null 2>&1", sluice_path(), path) == 1,
+		     "the export with file %zu counts as complete", i);
 	}
+	write_text(path, files[0]);
+	need(export_from_conf(w) == 0, "the plain export of ipvsadm's table fails");
 	world_must(w, NODE, "%s export --from /dev/null >%s/lvs.yaml", sluice_path(), w->manifests);
 	daemon = daemon_start(w, "");
 	await(START_MS, log_count(w, " serve "), "sluice does not take over");
 	world_must(w, NODE, "line=$(%s export --options); [ $? = 1 ] && [ -z \"$line\" ]", sluice_path());
 	daemon_end(daemon, SIGTERM);
-	need(world_run(w, NODE, "%s export --from /dev/null >/dev/null", sluice_path()) == 1, "sluice's table is exported");
+	need(world_run(w, NODE, "%s export --short >/dev/null", sluice_path()) == 1, "sluice's table is exported");
+	world_must(w, NODE, "notes=$(%s export 2>&1 >/dev/null) && echo $notes | grep -q 'has taken over'", sluice_path());
 }
 
 int main(int argc, char **argv)
