@@ -3,7 +3,6 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "options/config.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -44,18 +43,18 @@ int process_oom_score(const char *proc, int score, struct err *err)
 	return 0;
 }
 
-static uint32_t needed_capabilities(const struct config *config)
+/* The same as in the systemd unit, whatever the options: there the process cannot drop any. */
+static uint32_t needed_capabilities(void)
 {
 	uint32_t mask = CAP_TO_MASK(CAP_NET_ADMIN) | CAP_TO_MASK(CAP_NET_RAW);
 
 	mask |= CAP_TO_MASK(CAP_NET_BIND_SERVICE); /* any Service may bring a health check port below 1024 */
 	mask |= CAP_TO_MASK(CAP_DAC_OVERRIDE);     /* credentials and manifests are read again, and may be another user's */
-	if (config->manifests)
-		mask |= CAP_TO_MASK(CAP_LEASE); /* shows whether such a file is still being written */
+	mask |= CAP_TO_MASK(CAP_LEASE);            /* shows whether such a file is still being written */
 	return mask;
 }
 
-int process_drop_capabilities(const struct config *config, struct err *err)
+int process_drop_capabilities(struct err *err)
 {
 	struct __user_cap_header_struct head = { .version = _LINUX_CAPABILITY_VERSION_3 };
 	struct __user_cap_data_struct has[2] = { 0 }, keeps[2] = { 0 };
@@ -63,8 +62,8 @@ int process_drop_capabilities(const struct config *config, struct err *err)
 	/* Without this, root gets all of them back by starting a program. */
 	if (prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) < 0 || syscall(SYS_capget, &head, has) < 0)
 		return err_set(err, -errno, "drop capabilities: %m");
-	keeps[0].permitted = has[0].permitted & needed_capabilities(config);
-	keeps[0].effective = has[0].effective & needed_capabilities(config);
+	keeps[0].permitted = has[0].permitted & needed_capabilities();
+	keeps[0].effective = has[0].effective & needed_capabilities();
 	if (keeps[0].permitted == has[0].permitted && !has[1].permitted)
 		return 0; /* the systemd unit forbids capset(2) */
 	return syscall(SYS_capset, &head, keeps) < 0 ? err_set(err, -errno, "drop capabilities: %m") : 0;

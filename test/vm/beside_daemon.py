@@ -138,7 +138,21 @@ def a_warning_fails_only_a_strict_plan(world: World) -> None:
     assert world.sluice.log().count("has no effect") == 1, world.sluice.log()
 
 
+def the_unit_has_no_capability_to_drop(world: World) -> None:
+    """The unit forbids capset(2), so the daemon would warn."""
+    with open(os.path.dirname(os.path.realpath(__file__)) + "/../../deploy/sluice.service") as unit:
+        names = re.search(r"^CapabilityBoundingSet=(.*)", unit.read(), re.MULTILINE)[1].split()
+    bounds = "--bounding-set=-all" + "".join(",+" + name.removeprefix("CAP_").lower() for name in names)
+    for source in "--manifests .", "--master http://127.0.0.1:1":
+        process = world.sluice.start(source, before=["setpriv", bounds])
+        rig.until(lambda: world.sluice.request("GET /v1/status"), "it does not start", pause_s=0.2)
+        with open(f"/proc/{process.pid}/status") as status:
+            sets = dict(re.findall(r"Cap(\w+):\s+(\w+)", status.read()))
+        assert sets["Prm"] == sets["Bnd"], f"{source}: {sets}"
+        world.sluice.stop()
+
+
 CASES = rig.by_name(plan_takes_the_options_of_the_daemon, config_names_the_options_of_the_daemon, history_shows_all_services,
                     flags_of_a_plan_override_the_file_of_the_daemon, plan_takes_the_options_of_a_watcher,
-                    advice_fails_nothing, a_warning_fails_only_a_strict_plan)
+                    advice_fails_nothing, a_warning_fails_only_a_strict_plan, the_unit_has_no_capability_to_drop)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name])))

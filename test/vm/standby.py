@@ -475,7 +475,7 @@ def drops_capabilities(w):
     w.becomes(state="serving")
     for thread in os.listdir(f"/proc/{sluice.pid}/task"):
         status = run(f"cat /proc/{sluice.pid}/task/{thread}/status")
-        assert "CapPrm:\t0000000000003402" in status and "NoNewPrivs:\t1" in status, status
+        assert "CapPrm:\t0000000010003402" in status and "NoNewPrivs:\t1" in status, status
     assert run(f"cat /proc/{sluice.pid}/oom_score_adj") == "-999\n" and w.passes() == "s"
 
 

@@ -15,7 +15,7 @@ static int start(const struct config *config, struct err *err)
 	if (config->init_only)
 		return daemon_run(config, err);
 	(void)!process_oom_score("/proc", config->oom_score_adj, &warning); /* while it still can; the daemon reports a failure */
-	if (process_drop_capabilities(config, &warning) < 0)
+	if (process_drop_capabilities(&warning) < 0)
 		log_warn("%s: sluice keeps those that it was started with", warning.text);
 	return daemon_run(config, err);
 }
