@@ -65,6 +65,7 @@ page use the same words. A server's name follows its address in brackets, except
 
 *in maintenance*
 	It has a name, and the files give it weight 0 or list it as not ready. While it still drains, these words are in the cause.
+	After its drain, *-o json* and *--no-headers* list it only if it is from a short file.
 
 *standby*, *backup*
 	Its EndpointSlice has *sluice/backup*. With *standby* another backend serves, with *backup* none does. This has

@@ -7,6 +7,7 @@
 struct maintenance_search {
 	const struct server_names *names;
 	const struct wanted_vs *w;
+	enum audience audience;
 	VEC(struct rs_key) found;
 };
 
@@ -26,6 +27,8 @@ static void search_slice(void *ctx, const struct slice *slice)
 {
 	struct maintenance_search *s = ctx;
 
+	if (s->audience == FOR_SCRIPTS && !slice->is_short)
+		return;
 	for (size_t i = 0; slice->family == s->w->key.ip.family && i < slice->n_ports; i++)
 		if (slice->ports[i].proto == s->w->key.proto && strcmp(slice->ports[i].name, s->w->port_name) == 0)
 			search_port(s, slice, slice->ports[i].port);
@@ -37,12 +40,14 @@ static int by_key(const void *a, const void *b)
 }
 
 struct maintenance maintenance_of(const struct reconcile *r, const struct server_names *names, const struct vs_key *vs,
-				  struct arena *arena)
+				  enum audience audience, struct arena *arena)
 {
 	const char *service = NULL;
-	struct maintenance_search s = { .names = names, .w = names->n ? wanted_find(r->wanted, vs, &service) : NULL };
+	struct maintenance_search s = { .names = names, .audience = audience };
 	struct maintenance list = { 0 };
 
+	if (names->n)
+		s.w = wanted_find(r->wanted, vs, &service);
 	if (s.w)
 		model_each_slice(r->model, service, search_slice, &s);
 	if (!s.found.v)
@@ -70,7 +75,7 @@ size_t maintenance_count(const struct reconcile *r, const struct backend *backen
 
 	if (names.n) {
 		MAP_EACH(&r->observed.vss, vs) {
-			const struct maintenance list = maintenance_of(r, &names, &vs->key, arena);
+			const struct maintenance list = maintenance_of(r, &names, &vs->key, FOR_PEOPLE, arena);
 
 			for (size_t i = 0; i < list.n; i++)
 				n += backend_is(backend, vs->service, &list.v[i]);

@@ -341,7 +341,7 @@ struct maintenance {
 	size_t n;
 };
 struct maintenance maintenance_of(const struct reconcile *r, const struct server_names *names, const struct vs_key *vs,
-				  struct arena *arena);
+				  enum audience audience, struct arena *arena);
 bool maintenance_has(struct maintenance list, const struct rs_key *rs);
 size_t maintenance_count(const struct reconcile *r, const struct backend *backend); /* in all virtual servers */
 

@@ -127,6 +127,7 @@ static enum MHD_Result show_status(const struct control_callbacks *daemon, struc
 	const unsigned long most = problems ? strtoul(problems, NULL, 10) : ULONG_MAX;
 	const struct status_query query = {
 		.scope = argument(connection, BRIEF_KEY) ? STATUS_PROBLEMS : STATUS_WHOLE,
+		.audience = argument(connection, FOR_PEOPLE_KEY) ? FOR_PEOPLE : FOR_SCRIPTS,
 		.service = argument(connection, SERVICE_KEY),
 		.thorough = true,
 	};

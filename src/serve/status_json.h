@@ -40,6 +40,7 @@ struct view_traces;
 #define FORCE_KEY "force"
 #define HOLDERS_KEY "holders"
 #define BRIEF_KEY "brief" /* of STATUS_PATH: without virtual servers and addresses */
+#define FOR_PEOPLE_KEY "forPeople" /* of STATUS_PATH: see enum audience */
 #define PROBLEMS_KEY "problems" /* of STATUS_PATH: only this many of them; "problemsLeftOut" counts the others */
 #define BRIEF_PATH STATUS_PATH "?" BRIEF_KEY "=1&" PROBLEMS_KEY "=100"
 #define SERVICE_KEY "service"

@@ -418,6 +418,7 @@ static int show_head_early(struct screen_options *options)
 static int run(void *target, const char *const *args, size_t n)
 {
 	struct screen_options *options = target;
+	const bool for_people = !options->no_headers && strcmp(options->output, "json") != 0;
 	CLEANUP(free_p) char *service = NULL, *path = NULL;
 	int code;
 
@@ -428,9 +429,9 @@ static int run(void *target, const char *const *args, size_t n)
 		return explain(options->run_dir, code);
 	if (options->brief)
 		return explain(options->run_dir, run_brief(options, service));
-	if (!service && !options->watch && !options->no_headers && strcmp(options->output, "json") != 0 && show_head_early(options) != EXIT_DONE)
+	if (!service && !options->watch && for_people && show_head_early(options) != EXIT_DONE)
 		return explain(options->run_dir, EXIT_FAILED);
-	path = screen_path(STATUS_PATH, service);
+	path = screen_path(for_people ? STATUS_PATH "?" FOR_PEOPLE_KEY "=1" : STATUS_PATH, service);
 	return explain(options->run_dir, screen_run(&(struct screen){ path, draw, filter, SERVERS_KEY }, options, service));
 }
 

@@ -238,8 +238,13 @@ struct view_sync {
 	uint32_t id;
 	bool sends, receives;
 };
+enum audience {
+	FOR_PEOPLE,
+	FOR_SCRIPTS, /* they wait until an unready endpoint of a long file has gone, so it has no row after its drain */
+};
 /* The answer to a struct status_query or a struct drains_query. */
 struct view {
+	enum audience audience;
 	struct arena *arena; /* holds all of it */
 	struct view_source source;
 	struct view_sync sync;
@@ -288,6 +293,7 @@ enum status_scope {
 };
 struct status_query {
 	enum status_scope scope;
+	enum audience audience;
 	const char *service; /* only of this Service; NULL: of all */
 	bool thorough;       /* an operator asks: the daemon first checks the node again, however large its packet filters are */
 };

@@ -53,17 +53,18 @@ static void add_rows(const struct reconcile *r, const struct seen_vs *vs, const 
 		     struct view *view, struct view_vs *out)
 {
 	const struct weights weights = weights_of(&r->overrides, service, w);
-	const struct maintenance maintenance = maintenance_of(r, &view->names, &vs->key, view->arena);
+	const struct maintenance maintenance = maintenance_of(r, &view->names, &vs->key, FOR_PEOPLE, view->arena);
+	const struct maintenance listed = maintenance_of(r, &view->names, &vs->key, view->audience, view->arena);
 	const struct mono now = pass_now(r);
 
-	out->rs = arena_alloc(view->arena, (vs->n_rs + (w ? w->n_rs : 0) + maintenance.n) * sizeof(*out->rs));
+	out->rs = arena_alloc(view->arena, (vs->n_rs + (w ? w->n_rs : 0) + listed.n) * sizeof(*out->rs));
 	for (size_t i = 0; i < vs->n_rs; i++) {
 		out->rs[out->n_rs++] = standing_row(&weights, vs, &vs->rs[i], w ? wanted_vs_find(w, &vs->rs[i].key) : NULL, now);
 		out->rs[i].standing.maintenance = maintenance_has(maintenance, &vs->rs[i].key);
 	}
-	for (size_t i = 0; i < maintenance.n; i++)
-		if (!seen_rs_find(vs, &maintenance.v[i]))
-			out->rs[out->n_rs++] = maintenance_row(r, &vs->key, &maintenance.v[i]);
+	for (size_t i = 0; i < listed.n; i++)
+		if (!seen_rs_find(vs, &listed.v[i]))
+			out->rs[out->n_rs++] = maintenance_row(r, &vs->key, &listed.v[i]);
 	for (size_t i = 0; w && i < w->n_rs; i++)
 		if (!seen_rs_find(vs, &w->rs[i].key))
 			out->rs[out->n_rs++] = standing_row(&weights, vs, NULL, &w->rs[i], now);
@@ -286,7 +287,7 @@ static void name_drains(const struct reconcile *r, struct view *view)
 		struct view_drain *drain = &view->drains[i];
 
 		if (!i || vs_cmp(&view->drains[i - 1].vs, &drain->vs) != 0)
-			maintenance = maintenance_of(r, &view->names, &drain->vs, view->arena);
+			maintenance = maintenance_of(r, &view->names, &drain->vs, FOR_PEOPLE, view->arena);
 		drain->maintenance = maintenance_has(maintenance, &drain->rs);
 		drain->is_short = pass_is_short(r, drain->service);
 		drain->name = server_names_find(&view->names, &drain->rs.ip);
@@ -321,6 +322,7 @@ struct view *reconcile_status(const struct reconcile *r, const struct status_que
 {
 	struct view *view = view_new(r);
 
+	view->audience = query->audience;
 	if (query->scope != STATUS_PROBLEMS)
 		view->names = pass_server_names(r, view->arena);
 	switch (query->scope) {

@@ -1,6 +1,7 @@
 #!/usr/bin/python3 -B
 """`drain`, `undrain` and `wait` with named servers: their probes, and the scope of what they say.
 $SLUICE is the program. SHOW=1 prints what it says."""
+import json
 import sys
 import time
 
@@ -131,7 +132,20 @@ def a_later_undrain_wins(world):
     assert not world.drains() and weights()[FIRST]
 
 
-QUICK = rig.by_name(a_name_stands_for_both_addresses)
+def scripts_see_an_unready_endpoint_go(world):
+    objects = site()
+    world.serve(objects)
+    objects[1]["endpoints"][0]["conditions"] = {"ready": False}
+    world.reload(objects)
+    rig.until(lambda: FIRST not in weights(), "the drain does not end", pause_s=1)
+    rows = json.loads(world.expect("status -o json", 0))["virtualServers"][0]["realServers"]
+    assert [row["name"] for row in rows] == NAMES[1:], rows
+    assert FIRST not in world.expect("status --no-headers", 0)
+    world.expect("status", 0, "web1.*in maintenance")
+    world.expect("status web", 0, "web1.*in maintenance")
+
+
+QUICK = rig.by_name(a_name_stands_for_both_addresses, scripts_see_an_unready_endpoint_go)
 CASES = QUICK | rig.by_name(
     a_name_takes_a_port, wrong_names_are_refused, drains_selects_a_server, one_address_leaves_the_other_family,
     the_guard_uses_an_https_check, the_guard_uses_the_text_of_a_check, undrain_checks_at_once,
