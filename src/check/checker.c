@@ -18,7 +18,6 @@
 #define BEGIN_MS (WHEEL_STEP_MS / 2)
 #define BEGIN_TLS 20       /* checks by libcurl in one step: 1,000 a second */
 #define CLOCK_EVERY 8      /* checks that begin */
-#define HURRIED_MS 1000    /* between two checks that are hurried or awaited; ICMP_GAP_MS allows no less */
 #define AWAITED_MS 300000  /* for a late link, and for servers that boot later than their director */
 #define RESEND_MS 2000     /* the kernel's pauses between SYNs would double; this leaves time for the first repetition */
 #define ICMP_GAP_MS 1000   /* Linux sends one address one error in this time (icmp_ratelimit) */
@@ -45,7 +44,7 @@ static void plan_next(struct target *t)
 	struct mono next = rise_fall_next(&t->verdict, &t->check, t->phase, t->began, t->checker->now);
 
 	if (is_awaited(t) && mono_set(t->began))
-		next = mono_min(next, mono_after(t->began, HURRIED_MS));
+		next = mono_min(next, rise_fall_early(t->began, t->answers_since));
 	wheel_set(&t->checker->wheel, &t->timer, next);
 }
 
@@ -79,6 +78,8 @@ static void take_answer(struct target *t, enum probe_end end, const char *answer
 			t->failed = now;
 		changed = rise_fall_add(&t->verdict, &t->check, end == PROBE_PASSED, now);
 	}
+	if (end != PROBE_NOT_RUN && end != PROBE_UNANSWERED && !mono_set(t->answers_since))
+		t->answers_since = now;
 	if (state_of(t) == CHECKED_PASSING)
 		t->awaited_until = MONO_NEVER;
 	if (end == PROBE_REFUSED && check_silence_passes(&t->check))
@@ -199,6 +200,13 @@ static void run(struct target *t)
 	watch_until(t, t->plain && plain_probe_can_renew(t->plain) ? quick_end(t) : mono_after(t->began, t->check.timeout_ms));
 }
 
+static bool is_connected(const struct target *t)
+{
+	if (check_is_datagram(&t->check))
+		return false;
+	return t->plain ? plain_probe_connected(t->plain) : tls_probe_connected(t->tls);
+}
+
 /* The network may have come up since the first packet was lost. A backend that has accepted the connection keeps its time. */
 static void resend(struct target *t)
 {
@@ -209,7 +217,7 @@ static void resend(struct target *t)
 			plain_probe_resend(t->plain);
 		return;
 	}
-	if (t->plain ? plain_probe_connected(t->plain) : tls_probe_connected(t->tls))
+	if (is_connected(t))
 		return;
 	cancel_probe(t);
 	if (!begin(t, &err))
@@ -240,11 +248,13 @@ static void on_late(struct target *t)
 		watch_until(t, end);
 		if (t->plain && plain_probe_can_renew(t->plain))
 			plain_probe_renew(t->plain);
-		else if (is_awaited(t))
+		else if (is_awaited(t) && !mono_set(t->answers_since))
 			resend(t);
 		return;
 	}
 	how = probe_timed_out(&t->check, t->plain, answer, sizeof(answer));
+	if (how == PROBE_FAILED && !is_connected(t))
+		how = PROBE_UNANSWERED;
 	cancel_probe(t);
 	if (check_silence_passes(&t->check) && client_was_refused(t))
 		share_answer(t, PROBE_REFUSED, PROBE_REFUSED_TEXT);
@@ -409,7 +419,7 @@ void checker_put(struct checker *checker, const char *service, const struct chec
 	t->checker = checker;
 	t->key = checked_key(service, rs);
 	t->key.service = xstrdup(service);
-	t->began = t->passed = t->failed = t->not_run = t->refused_at = t->awaited_until = MONO_NEVER;
+	t->began = t->passed = t->failed = t->not_run = t->refused_at = t->awaited_until = t->answers_since = MONO_NEVER;
 	t->verdict = (struct rise_fall){ .failing = failing, .since = checker->now };
 	set_check(t, check);
 	queue_join(&checker->queue, &t->queued, service);
@@ -425,7 +435,7 @@ void checker_ask(struct checker *checker, const char *service, const struct rs_k
 		return;
 	cancel(t); /* it may have reached another pod */
 	t->verdict = (struct rise_fall){ .first = true, .since = checker->now };
-	t->began = MONO_NEVER;
+	t->began = t->answers_since = MONO_NEVER;
 	plan_next(t);
 }
 
@@ -438,14 +448,18 @@ void checker_await(struct checker *checker, const char *service, const struct rs
 		t->awaited_until = mono_after(checker->now, AWAITED_MS);
 }
 
-void checker_hurry(struct checker *checker, const char *service, const struct rs_key *rs)
+void checker_hurry(struct checker *checker, const char *service, const struct rs_key *rs, struct mono since)
 {
 	struct target *t = find(checker, service, rs);
 	struct mono soon;
 
-	if (!t || t->queued.waits || t->queued.open || t->sender)
+	if (!t)
 		return;
-	soon = mono_set(t->began) ? mono_after(t->began, HURRIED_MS) : mono_now();
+	if (t->answers_since.ms < since.ms)
+		t->answers_since = MONO_NEVER;
+	if (t->queued.waits || t->queued.open || t->sender)
+		return;
+	soon = mono_set(t->began) ? rise_fall_early(t->began, t->answers_since) : mono_now();
 	if (soon.ms < t->timer.step * WHEEL_STEP_MS)
 		wheel_set(&checker->wheel, &t->timer, soon);
 }

@@ -29,11 +29,11 @@ void checker_widen(struct checker *checker, size_t descriptors);
 void checker_put(struct checker *checker, const char *service, const struct check *check, const struct rs_key *rs, bool failing);
 /* After checker_put(): check it at once. The next answer alone decides, and is told even if it changes nothing. */
 void checker_ask(struct checker *checker, const char *service, const struct rs_key *rs);
-/* The same for a new backend, which this machine may not reach yet. For some minutes, it is checked each second
- * until it passes. */
+/* The same for a new backend, which this machine may not reach yet. For some minutes, it gets early checks
+ * (rise_fall_early()) until it passes. */
 void checker_await(struct checker *checker, const char *service, const struct rs_key *rs);
-/* Brings its next check forward to now, or to a second after the last one began. The result counts as usual. */
-void checker_hurry(struct checker *checker, const char *service, const struct rs_key *rs);
+/* Makes its next check an early one. Only answers after `since` slow that down. The result counts as usual. */
+void checker_hurry(struct checker *checker, const char *service, const struct rs_key *rs, struct mono since);
 void checker_drop(struct checker *checker, const char *service, const struct rs_key *rs); /* an unknown one is fine */
 void checker_wake(struct checker *checker); /* call it after any number of these five */
 /* A masqueraded client got "port unreachable" from it. A check then gets none, because the backend limits its errors. */

@@ -34,6 +34,7 @@ struct target {
 	struct mono not_run;                  /* since when its checks cannot run; MONO_NEVER: they can */
 	struct mono refused_at;               /* a client from this node's address got "port unreachable"; MONO_NEVER */
 	struct mono awaited_until;            /* see checker_await(); MONO_NEVER: it is not awaited */
+	struct mono answers_since;            /* for rise_fall_early() */
 	uint64_t phase;                       /* of the interval: sharing_hash() */
 	struct target *sender;                /* it waits for the result of that one's check; NULL: it does not */
 	struct target *sharers, *prev, *next; /* those that wait for its own result */

@@ -9,8 +9,9 @@ struct uv_loop_s;
 enum probe_end {
 	PROBE_PASSED,
 	PROBE_FAILED,
-	PROBE_REFUSED, /* it has failed too: by a reset, or "port unreachable" */
-	PROBE_NOT_RUN, /* this machine could not make the check, which says nothing about the backend */
+	PROBE_REFUSED,    /* it has failed too: by a reset, or "port unreachable" */
+	PROBE_UNANSWERED, /* it has failed too, and may not have reached the backend */
+	PROBE_NOT_RUN,    /* this machine could not make the check, which says nothing about the backend */
 };
 #define PROBE_REFUSED_TEXT "connection refused"
 /* answer: "connected", "status 503", PROBE_REFUSED_TEXT; borrowed for the call. */
@@ -19,6 +20,7 @@ typedef void probe_ended_fn(void *ctx, enum probe_end end, const char *answer);
 /* What a time-out means for this check. probe: the one that is late, before it is cancelled; NULL for one of libcurl. */
 enum probe_end probe_timed_out(const struct check *check, const struct plain_probe *probe, char *ret_answer, size_t size);
 bool probe_needs_curl(const struct check *check); /* it is for tls_probe_new(), not for plain_probe_new() */
+bool probe_is_unreachable(int error);             /* this errno of a socket means PROBE_UNANSWERED */
 bool probe_can_send(const struct rs_key *to);     /* this machine has a route there; sends nothing */
 
 /* tcp: sends a SYN, and resets the connection in place of the handshake's last ACK. With a payload or a text, it connects,

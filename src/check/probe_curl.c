@@ -82,7 +82,10 @@ static void on_ended(CURL *easy, CURLcode code)
 	} else if (code == CURLE_OUT_OF_MEMORY || (int)code == TOO_LARGE) { /* libcurl's words for a line beyond CURL_MAX_HTTP_HEADER */
 		answer = xstrdup("no end of a header line in 100 kB");
 	} else if (code == CURLE_COULDNT_CONNECT && cause) {
-		end = cause == ECONNREFUSED || probe_can_send(&probe->to) ? PROBE_FAILED : PROBE_NOT_RUN;
+		if (cause != ECONNREFUSED && !probe_can_send(&probe->to))
+			end = PROBE_NOT_RUN;
+		else if (probe_is_unreachable((int)cause))
+			end = PROBE_UNANSWERED;
 		answer = xstrdup(cause == ECONNREFUSED ? "connection refused" : strerror((int)cause));
 	} else {
 		end = code != CURLE_COULDNT_CONNECT || probe_can_send(&probe->to) ? PROBE_FAILED : PROBE_NOT_RUN;

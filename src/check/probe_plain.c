@@ -67,6 +67,11 @@ enum probe_end probe_timed_out(const struct check *check, const struct plain_pro
 	return check_silence_passes(check) ? PROBE_PASSED : PROBE_FAILED;
 }
 
+bool probe_is_unreachable(int error)
+{
+	return error == EHOSTUNREACH || error == ENETUNREACH || error == EHOSTDOWN || error == ETIMEDOUT;
+}
+
 int plain_probes_new(size_t spare, struct plain_probes **ret, struct err *err)
 {
 	int epoll = epoll_create1(EPOLL_CLOEXEC);
@@ -354,6 +359,8 @@ static void fail(struct plain_probe *probe, int error)
 {
 	if (error == ECONNREFUSED)
 		end(probe, PROBE_REFUSED, PROBE_REFUSED_TEXT);
+	else if (probe_is_unreachable(error))
+		end(probe, PROBE_UNANSWERED, strerror(error));
 	else
 		end(probe, PROBE_FAILED, strerror(error));
 }

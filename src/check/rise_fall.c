@@ -1,6 +1,9 @@
 /* The schedule of one backend's checks, and the verdict. */
 #include "check/rise_fall.h"
 
+#define SILENT_MS 1000 /* Linux sends one address no more than one ICMP error in this time */
+#define ANSWERED_MS 3000
+
 bool rise_fall_add(struct rise_fall *verdict, const struct check *check, bool passed, struct mono now)
 {
 	verdict->known = true;
@@ -34,4 +37,15 @@ struct mono rise_fall_next(const struct rise_fall *verdict, const struct check *
 	next = verdict->against ? mono_after(began, check->interval_ms < AGAIN_MS ? check->interval_ms : AGAIN_MS)
 				: slot(check, phase, mono_after(began, (check->interval_ms + 1) / 2));
 	return next.ms > now.ms ? next : now;
+}
+
+/* 3, 12 and 39 seconds after the first answer. With pauses that only double, these checks and the regular ones would often
+ * reach the six in 30 seconds that `ufw limit` bans. */
+struct mono rise_fall_early(struct mono began, struct mono answers_since)
+{
+	if (!mono_set(answers_since))
+		return mono_after(began, SILENT_MS);
+	if (began.ms < answers_since.ms)
+		return mono_after(began, ANSWERED_MS);
+	return mono_after(began, ANSWERED_MS + 2 * (began.ms - answers_since.ms));
 }

@@ -20,3 +20,8 @@ bool rise_fall_add(struct rise_fall *verdict, const struct check *check, bool pa
  * their checks evenly over the interval, and keeps them so. After a check, now is its end.
  * check->retry_ms replaces AGAIN_MS for failures, and counts from that end. */
 struct mono rise_fall_next(const struct rise_fall *verdict, const struct check *check, uint64_t phase, struct mono began, struct mono now);
+
+/* When the next check may begin ahead of its interval, while something waits for the backend. answers_since: its first answer
+ * of any kind in this wait, or MONO_NEVER. From then on the pause triples, even if the backend falls silent: it may limit
+ * the rate of each client, and each check would renew the ban. */
+struct mono rise_fall_early(struct mono began, struct mono answers_since);

@@ -104,10 +104,8 @@ static void on_ended(void *ctx, enum probe_end end, const char *text)
 {
 	struct open_probe *open = ctx;
 	static const enum answer answers[] = {
-		[PROBE_PASSED] = ANSWER_ACCEPTED,
-		[PROBE_FAILED] = ANSWER_UNREACHABLE,
-		[PROBE_REFUSED] = ANSWER_REFUSED,
-		[PROBE_NOT_RUN] = ANSWER_NOT_RUN,
+		[PROBE_PASSED] = ANSWER_ACCEPTED,        [PROBE_FAILED] = ANSWER_UNREACHABLE, [PROBE_REFUSED] = ANSWER_REFUSED,
+		[PROBE_UNANSWERED] = ANSWER_UNREACHABLE, [PROBE_NOT_RUN] = ANSWER_NOT_RUN,
 	};
 
 	ejections_probed(open->owner->health->detectors, &open->to, answers[end]);

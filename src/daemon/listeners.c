@@ -159,8 +159,10 @@ static const struct view_drain *on_holders(void *ctx, const struct holders_query
 }
 
 /* A server limits its "port unreachable" for all ports together, so frequent checks that pass by silence would pass wrongly. */
-static bool may_hurry(const struct comeback_rs *server)
+static bool may_hurry(const struct comeback_rs *server, int64_t waited_ms)
 {
+	if (server->passed_ms >= 0 && server->passed_ms < waited_ms)
+		return false;
 	if (server->test == TEST_WEAK_CHECK && server->answer)
 		return false;
 	return server->state == COMEBACK_DRAINED;
@@ -175,8 +177,9 @@ static struct comeback on_comeback(void *ctx, const struct comeback_query *query
 	if (!query->check_now)
 		return comeback;
 	for (size_t i = 0; i < comeback.n_servers; i++)
-		if (may_hurry(&comeback.servers[i]))
-			checker_hurry(o->checker, comeback.servers[i].service, &comeback.servers[i].rs);
+		if (may_hurry(&comeback.servers[i], query->waited_ms))
+			checker_hurry(o->checker, comeback.servers[i].service, &comeback.servers[i].rs,
+				      mono_after(mono_now(), -query->waited_ms));
 	checker_wake(o->checker);
 	return comeback;
 }

@@ -82,13 +82,13 @@ static int parse_backends(struct MHD_Connection *connection, size_t most, struct
 	return 0;
 }
 
-/* "?holders=N" */
-static size_t parse_holders(struct MHD_Connection *connection)
+/* 0 if it is missing. */
+static size_t parse_number(struct MHD_Connection *connection, const char *key, size_t most)
 {
-	const char *text = argument(connection, HOLDERS_KEY);
+	const char *text = argument(connection, key);
 	const unsigned long n = text ? strtoul(text, NULL, 10) : 0;
 
-	return n < HOLDERS_MAX ? n : HOLDERS_MAX;
+	return n < most ? n : most;
 }
 
 /* An answer that is being sent. */
@@ -140,7 +140,7 @@ static enum MHD_Result show_status(const struct control_callbacks *daemon, struc
 
 static enum MHD_Result show_drains(const struct control_callbacks *daemon, struct MHD_Connection *connection)
 {
-	struct drains_query query = { .service = argument(connection, SERVICE_KEY), .holders = parse_holders(connection) };
+	struct drains_query query = { .service = argument(connection, SERVICE_KEY), .holders = parse_number(connection, HOLDERS_KEY, HOLDERS_MAX) };
 	struct backend_list backends = { 0 };
 	struct view *view;
 	struct err err;
@@ -155,7 +155,7 @@ static enum MHD_Result show_drains(const struct control_callbacks *daemon, struc
 static enum MHD_Result show_backend(const struct control_callbacks *daemon, struct MHD_Connection *connection)
 {
 	const char *until = argument(connection, UNTIL_KEY);
-	struct backend_query query = { .holders = parse_holders(connection), .relied_on = argument(connection, RELIED_ON_KEY) };
+	struct backend_query query = { .holders = parse_number(connection, HOLDERS_KEY, HOLDERS_MAX), .relied_on = argument(connection, RELIED_ON_KEY) };
 	struct backend_list backends = { 0 };
 	struct view_backend view;
 	struct arena *arena;
@@ -174,7 +174,10 @@ static enum MHD_Result show_backend(const struct control_callbacks *daemon, stru
 static enum MHD_Result show_comeback(const struct control_callbacks *daemon, struct MHD_Connection *connection)
 {
 	const char *service = argument(connection, SERVICE_KEY);
-	struct comeback_query query = { .check_now = argument(connection, CHECK_NOW_KEY) };
+	struct comeback_query query = {
+		.check_now = argument(connection, CHECK_NOW_KEY),
+		.waited_ms = (int64_t)parse_number(connection, WAITED_KEY, INT32_MAX),
+	};
 	struct backend_list backends = { 0 };
 	struct text body = { 0 };
 	struct comeback comeback;

@@ -31,6 +31,7 @@ struct view_traces;
 #define ADDRESS_KEY "address"
 #define TWIN_MARK "~" /* in ADDRESS_KEY, before the second address of a server: "10.1.0.5:80~fd00::5" */
 #define CHECK_NOW_KEY "checkNow"
+#define WAITED_KEY "waitedMs"      /* beside CHECK_NOW_KEY: comeback_query.waited_ms */
 #define DRAINED_AT_KEY "drainedAt" /* as COMEBACK_PATH gave it: refuse if a drain is newer */
 #define RELIED_ON_KEY "reliedOn"   /* of BACKEND_PATH: backend_query.relied_on */
 #define UNTIL_KEY "until"

@@ -26,6 +26,8 @@ foreach name : ['probe_events', 'probe_kernel', 'probe_open']
   executable(name, 'probes' / name + '.c', include_directories: test_inc, link_with: [vm_frame, kernel, core, base], dependencies: [threads, libmnl])
 endforeach
 executable('vm_firewall', 'cases/vm_firewall.c', include_directories: test_inc, link_with: [vm_frame, kernel, core, base], dependencies: [threads, libmnl])
+executable('vm_saved_rules', 'cases/vm_saved_rules.c', include_directories: test_inc, link_with: [vm_frame, kernel, core, base],
+  dependencies: [threads, libmnl], c_args: '-DNFT_OF="' + meson.project_source_root() / 'tools/nft-of' + '"')
 demo = executable('demo', 'demo.c', include_directories: test_inc, link_with: [vm_frame, core, base], dependencies: threads)
 executable('cost_bind', 'cost_bind.c', include_directories: test_inc, link_with: [kernel, core, base], dependencies: libmnl)
 executable('vm_drain_cuts', 'cases/vm_drain_cuts.c', include_directories: test_inc, link_with: [vm_frame, core, base], dependencies: [threads, jansson])
@@ -54,6 +56,7 @@ foreach name, script : {
   'vm_flush_twice': 'flush_twice.py',
   'vm_ftp': 'ftp.py',
   'vm_keepalived': 'differential/keepalived.py',
+  'vm_nfs': 'waits/nfs.py',
   'vm_not_local': 'not_local.py',
   'vm_oracle': 'differential/oracle.py',
   'vm_other_nodes': 'other_nodes.py',
@@ -63,6 +66,7 @@ foreach name, script : {
   'vm_comeback': 'waits/comeback.py',
   'vm_promise': 'waits/promise.py',
   'vm_promises_kept': 'promises_kept.py',
+  'vm_rate_limits': 'waits/rate_limits.py',
   'vm_recipes': 'waits/recipes.py',
   'vm_crashes': 'waits/crashes.py',
   'vm_roll': 'waits/roll.py',

@@ -308,6 +308,7 @@ static bool show(struct awaited *a)
 	return true;
 }
 
+/* The daemon checks each second. A reboot may be short, and it ends any ban that these checks have caused. */
 static char *path(const struct awaited *a, int64_t within_ms)
 {
 	CLEANUP(free_p) char *plain = backends_path(COMEBACK_PATH, a->backend, 1);
@@ -317,12 +318,25 @@ static char *path(const struct awaited *a, int64_t within_ms)
 	return xfmt("%s&" CHECK_NOW_KEY "=1", plain);
 }
 
+/* The daemon checks ever more slowly until a check passes, and again when the backend has worked for long enough. */
+static char *paced_path(const struct awaited *a, int64_t within_ms)
+{
+	CLEANUP(free_p) char *unpaced = path(a, within_ms);
+	const struct notes *notes = a->notes;
+	const struct mono steady_at = mono_after(notes->works_since, a->options->steady_ms);
+	struct mono since = a->began;
+
+	if (notes->works && mono_reached(steady_at, notes->asked_at))
+		since = steady_at;
+	return xfmt("%s&" WAITED_KEY "=%lld", unpaced, (long long)(notes->asked_at.ms - since.ms));
+}
+
 const struct wait_kind wait_until_it_fails = {
 	BACKEND_LIST_MAX, sizeof(struct notes), path, take_fails, show, print_fails, print_stays_drained,
 };
 const struct wait_kind wait_until_it_works = {
-	BACKEND_LIST_MAX, sizeof(struct notes), path, take_works, show, print_works, print_stays_drained,
+	BACKEND_LIST_MAX, sizeof(struct notes), paced_path, take_works, show, print_works, print_stays_drained,
 };
 const struct wait_kind wait_until_it_serves = {
-	BACKEND_LIST_MAX, sizeof(struct notes), path, take_serves, show, print_serves, print_not_in_service,
+	BACKEND_LIST_MAX, sizeof(struct notes), paced_path, take_serves, show, print_serves, print_not_in_service,
 };

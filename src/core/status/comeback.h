@@ -50,4 +50,5 @@ struct comeback {
 struct comeback_query {
 	struct backend backend; /* without an address: all backends of its Service, and comeback_rs.last is not set */
 	bool check_now;         /* where it is drained, do not wait for the next regular health check */
+	int64_t waited_ms;      /* with check_now: the command has waited this long for a check that passes */
 };

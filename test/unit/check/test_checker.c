@@ -360,10 +360,10 @@ static void hurried_checks_come_once_a_second_and_count_as_usual(void **state)
 	check.interval_ms = 3600000;
 	check.rise = 3;
 	begin(&b);
-	checker_hurry(b.checker, "default/web", &server.at); /* an unknown one is fine */
+	checker_hurry(b.checker, "default/web", &server.at, mono_now()); /* an unknown one is fine */
 	list_one(&b, &check, &server.at, true);
 	while (!b.changes) {
-		checker_hurry(b.checker, "default/web", &server.at);
+		checker_hurry(b.checker, "default/web", &server.at, mono_now());
 		checker_wake(b.checker);
 		serve(&server);
 		turn(&b.loop);
@@ -386,7 +386,7 @@ static void a_failed_first_check_is_repeated_soon(void **state)
 	checker_put(b.checker, "default/web", &check, &server.at, false);
 	checker_await(b.checker, "default/web", &server.at);
 	checker_wake(b.checker);
-	run_until(&b, &server, server.accepted == 3);
+	run_until(&b, &server, server.accepted == 2);
 	assert_int_equal(b.changes, 1);
 	assert_true(b.failing);
 	end(&b);
