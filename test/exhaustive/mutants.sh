@@ -1,5 +1,6 @@
 #!/bin/sh
 # mutants.sh BUILD: runs the explorer on copies of src/core with one bug each. The invariant that is named for a bug must find it.
+# mutants.sh --apply-only: only checks that each edit still changes its file.
 set -u
 tree=$(cd "$(dirname "$0")/../.." && pwd) build=$1
 w=$(mktemp -d)
@@ -15,13 +16,14 @@ mutant() { # NAME FILES SED INVARIANT WORLD; FILES: names below src/core
 	sources='' explorer="$build/test/exhaustive/exhaustive.p/*.o"
 	for file in $2; do
 		file=$(cd "$tree" && find src/core -name "$file")
-		sed -i "$expression" "$w/$file"
+		sed -i "$expression" "$w/$file" || { no "$name: cannot edit $2"; return; }
 		if cmp -s "$tree/$file" "$w/$file"; then no "$name: nothing was changed in $file"; return; fi
 		case $file in
 		*.h) explorer=$(find "$w/src/core" "$tree/test/exhaustive" -name '*.c' ! -name two_nodes.c ! -name node_address.c) ;;
 		*) sources="$sources $w/$file" ;; # its definitions come before those of the library
 		esac
 	done
+	if [ "$build" = --apply-only ]; then passed=$((passed + 1)); return; fi
 	# shellcheck disable=SC2086
 	${CC:-cc} -std=gnu11 -D_GNU_SOURCE -w -I"$tree/test" -I"$w/src" -o "$w/mutant" $sources $explorer \
 		"$build/src/core/libcore.a" "$build/src/base/libbase.a" || { no "$name: does not build"; return; }

@@ -1,5 +1,6 @@
 #!/bin/sh
 # mutants.sh BUILD: puts one bug at a time into a copy of the code that judges backends. A scenario has to find it.
+# mutants.sh --apply-only: only checks that each edit still changes its file.
 set -u
 tree=$(cd "$(dirname "$0")/../.." && pwd) build=$1
 w=$(mktemp -d)
@@ -24,7 +25,8 @@ play() { # FILE: its definitions come before those of the libraries
 mutant() { # NAME FILE SED
 	file=$(find "$tree/src" -path "*/$2")
 	sed "$3" "$file" >"$w/mutant.c"
-	if cmp -s "$file" "$w/mutant.c"; then no "$1: nothing was changed in $2"; return; fi
+	if [ ! -s "$w/mutant.c" ] || cmp -s "$file" "$w/mutant.c"; then no "$1: nothing was changed in $2"; return; fi
+	if [ "$build" = --apply-only ]; then passed=$((passed + 1)); return; fi
 	play "$w/mutant.c"
 	case $? in
 	0) no "$1: lives" ;;
@@ -33,7 +35,11 @@ mutant() { # NAME FILE SED
 	esac
 }
 
-play "$tree/src/core/health/tcp_health.c" || { cat "$w/said"; echo "0 passed, 1 failed"; exit 1; }
+if [ "$build" != --apply-only ] && ! play "$tree/src/core/health/tcp_health.c"; then
+	cat "$w/said"
+	echo "0 passed, 1 failed"
+	exit 1
+fi
 mutant "needs no proof" outage.c 's/PROOF_IGNORED : PROOF_NONE/PROOF_IGNORED : PROOF_FULL/'
 mutant "needs no failed probe" tcp_health.c 's/if (!probes_fail(o, &b->probes, SILENT_PROBES))/if (0)/'
 mutant "gives other clients no time" tcp_health.c 's/ || b->outage.sign == SIGN_RESET ||$/ || 1 ||/'

@@ -309,7 +309,7 @@ static void connections_that_begin_during_a_flush_are_served(void)
 }
 
 static const struct check_test tests[] = {
-	{ "rules-are-as-written-down", rules_are_as_written_down, 0, true },
+	{ "rules-are-as-written-down", rules_are_as_written_down, 0, false },
 	{ "a-saved-ruleset-loads", a_saved_ruleset_loads, 0, true },
 	{ "a-flow-that-began-too-early-is-served", a_flow_that_began_too_early_is_served, 0, false },
 	{ "a-flush-of-others-passes-by", a_flush_of_others_passes_by, 0, true },

@@ -301,6 +301,22 @@ def changes_during_the_drain_stop_it(world):
         roll.ends(FAILED, "last working")
 
 
+def a_changed_server_is_left_alone(world):
+    world.serve(site())
+    with world.connection_to("web1"):
+        roll = Roll(world).waits_for("web1")
+        world.reload(site(hostnames=["web2", "web1", "web3"]))
+    roll.ends(FAILED, "the files have changed web1")
+
+
+def a_removed_server_is_not_waited_for(world):
+    world.serve(site())
+    roll = Roll(world, "web --timeout 5s")
+    with roll.at("web1"):
+        world.reload(site(marks={"web1": MAINTENANCE}))
+    roll.ends(FAILED, "does not use web1", drained=["web1"])
+
+
 def a_backup_does_not_replace_the_last_server(world):
     world.serve(site(marks={"web2": MAINTENANCE, "web3": BACKUP}))
     Roll(world).ends(FAILED, "last working")
@@ -427,15 +443,16 @@ def a_udp_server_has_to_fall_silent_too(world):
     roll.ends(STOPPED, "timed out: it has not gone down", drained=["web1"])
 
 
-QUICK = rig.by_name(a_failed_command_stops_it)
+# Each guard has a quick case that fails without it.
+QUICK = rig.by_name(
+    a_failed_command_stops_it, a_removed_server_is_not_waited_for, only_the_active_director_rolls, the_others_are_probed_first,
+    a_changed_server_is_left_alone, a_relapse_stops_it, a_failed_login_is_no_reboot)
 CASES = QUICK | rig.by_name(
     both_families_are_waited_for, a_server_must_work_without_a_break, mistakes_touch_no_server, a_bad_release_breaks_one_server,
-    a_relapse_stops_it, failing_servers_can_be_repaired, a_late_reboot_is_waited_for, a_prompt_reboot_needs_no_option,
-    a_failed_login_is_no_reboot, the_timeout_is_only_for_waits, a_signal_returns_only_an_untouched_server,
-    a_second_roll_is_refused, it_outlasts_the_daemon, the_drain_of_a_colleague_stays, changes_during_the_drain_stop_it,
-    a_backup_does_not_replace_the_last_server, the_others_are_probed_first, replicas_roll_without_the_primary,
-    servers_must_be_identifiable_and_testable, a_kept_session_holds_it, only_the_active_director_rolls, a_cluster_is_refused,
-    direct_routing_gets_advice, a_closed_port_is_no_reboot,
-    a_closed_port_of_another_service_is_excused, two_names_can_share_an_address, an_earlier_limit_stays,
-    a_udp_server_has_to_fall_silent_too)
+    failing_servers_can_be_repaired, a_late_reboot_is_waited_for, a_prompt_reboot_needs_no_option, the_timeout_is_only_for_waits,
+    a_signal_returns_only_an_untouched_server, a_second_roll_is_refused, it_outlasts_the_daemon, the_drain_of_a_colleague_stays,
+    changes_during_the_drain_stop_it, a_backup_does_not_replace_the_last_server, replicas_roll_without_the_primary,
+    servers_must_be_identifiable_and_testable, a_kept_session_holds_it, a_cluster_is_refused, direct_routing_gets_advice,
+    a_closed_port_is_no_reboot, a_closed_port_of_another_service_is_excused, two_names_can_share_an_address,
+    an_earlier_limit_stays, a_udp_server_has_to_fall_silent_too)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
