@@ -33,6 +33,7 @@ deb:           ; @tools/build-deb
 packages:      ; @tools/build-packages
 image:         ; @tools/build-image
 version:       ; @tools/check-version --rewrite && tools/render-chart
+release-check: ; @tools/release-check $(STEPS)
 release:       ; @tools/build-release
 install: build ; @meson install --no-rebuild -C $(BUILD)
 clean:         ; @rm -rf build build-san build-san-long build-fuzz build-arm64 build-image-* out
@@ -42,6 +43,6 @@ golden:
 		test/golden/golden_problems test/golden/golden_schema
 	@test/golden/run $(BUILD) --rewrite
 
-.PHONY: packages test-packages
+.PHONY: release-check packages test-packages
 .PHONY: all build run test test-quick test-long test-kernels test-arm64 test-upgrade test-cluster
 .PHONY: test-native test-switch test-moves test-first-run lint format fuzz golden bench deb image release version install clean
