@@ -1,4 +1,5 @@
 """The rules that the run with the second try has to keep, beside the one without. Each yields its complaints."""
+import bisect
 import collections
 import math
 
@@ -10,8 +11,9 @@ PRECAUTION_S = 7  # a client notices the silence, and makes its next two tries
 BLIND_S = 10  # the first two ejections of a pod that refuses both the probes and a client, and their trials
 NOTICED_S = 10  # from the loss of a node to the last connection that fails
 MOVED_S = 16  # from an outage until clients with affinity avoid it: they notice it, and it lasts for ten seconds
-IGNORED_S = 4  # an ejection for an ignored connection, in looks
+IGNORED_S = 4  # an ejection for an ignored connection or a reset by a policy, in looks: 3 seconds, and the next look
 RESET_S, ICMP_S = 0.1, 2.2  # by which the second try may delay a failure
+COUNTING = ("lc", "wlc", "sed", "nq", "twos")  # these schedulers prefer the pod with fewer connections
 
 
 def between(attempts, begin, end):
@@ -57,19 +59,35 @@ def arp_decides(world, begin, end):
     return any(f.how == "arp" and f.begin <= begin and end <= f.end < f.begin + SHORT_S for f in world.faults)
 
 
+def steered_to_closed_pods(world, service, clients, on, attempts):
+    """A pool that fills during a brief ejection makes least connections prefer the ejected pod afterwards, although that resets
+    these clients. The admitted client shows the scheduler's choice: between two of its connections that open pods have served,
+    an attempt has no such excuse."""
+    if service.scheduler not in COUNTING or not is_kept_out(world, service, clients) or not any(c.pool for c in service.clients):
+        return []
+    closed = {address for _, name, address, _ in on.diverted if name == service.name and resets_of_stuck_clients(world, address)}
+    if not closed:
+        return []
+    admitted = on.attempts[service.name, 0]
+    times = [attempt.began for attempt in admitted]
+
+    def neighbours(attempt):
+        after = bisect.bisect(times, attempt.began)
+        return admitted[max(after - 1, 0):after + 1]
+
+    return [attempt for attempt in attempts if any(other.pod in (*closed, None) for other in neighbours(attempt))]
+
+
 def no_more_failures(world, on, off, peer="without the second try"):
     """In all, and between each two changes: a gain in an outage does not excuse a loss afterwards. Members and pools are judged
     only in all, because one that has rightly moved meets other faults from then on."""
     for name, service, clients, with_it, without in streams(world, on, off):
-        # Pools that fill during a brief ejection decide which pod least connections prefers, and it may be the closed one.
-        if (is_kept_out(world, service, clients) and any(c.pool for c in service.clients) and
-                any(resets_of_stuck_clients(world, address) for address in service.pods)):
-            continue
+        steered = steered_to_closed_pods(world, service, clients, on, with_it)
         times = sorted({0, world.end()} | {t for fault in world.faults_of(service) for t in (fault.begin, fault.end)} - {ALWAYS})
         periods = () if clients.members or clients.pool else (p for p in zip(times, times[1:]) if not arp_decides(world, *p))
         for begin, end in sorted({(0, world.end()), *periods}):
             ours, theirs = failed(with_it, begin, end), failed(without, begin, end)
-            if ours > theirs + noise(service, theirs):
+            if ours > max(theirs + noise(service, theirs), len(between(steered, begin, end))):
                 yield "%s: %d fail from %g to %g s, and %d %s" % (name, ours, begin, end, theirs, peer)
 
 
@@ -206,17 +224,21 @@ def resets_of_stuck_clients(world, address):
     return [f for f in world.faults if f.kind in kinds and f.how == "reset" and address in f.pods]
 
 
+def is_doubted(world, address, when):
+    """It seems to ignore a connection, or a policy resets a client that is stuck with it."""
+    return (any(f.kind == "forgotten" and address in f.pods and f.begin <= when for f in world.faults) or
+            any(f.begin <= when <= f.end + 2 * IGNORED_S for f in resets_of_stuck_clients(world, address)))
+
+
 def only_the_faulty_are_ejected(world, on, off):
-    """Each Service has a client that no policy keeps out. So a pod without a fault serves somebody. One that seems to ignore a
-    connection may lose its weight for a moment, and is then on trial until its next client."""
-    doubted = {(when, service, address) for when, service, address, _ in on.ejected
-               if any(f.kind == "forgotten" and address in f.pods and f.begin <= when for f in world.faults)}
+    """Each Service has a client that no policy keeps out. So a pod without a fault serves somebody. One that is doubted may lose
+    its weight for 3 seconds at a time (docs/pod-failures.md), and is then on trial until its next client. After a reset, that
+    client shows that a policy is the cause, so the ejections have to end."""
+    doubted = {(when, service, address) for when, service, address, _ in on.ejected if is_doubted(world, address, when)}
     wrong = collections.defaultdict(list)
     for when, service, address, cause in on.ejected:
         if (when, service, address) in doubted and (when, service, address, cause) not in on.diverted:
             continue
-        if any(f.begin <= when <= f.end + 2 * IGNORED_S for f in resets_of_stuck_clients(world, address)):
-            continue  # each reset may eject it for a moment
         faulty = any(fault.hits(address) and fault.begin <= when <= fault.end + RETURN_S for fault in world.faults)
         if not faulty and not is_precaution(world, service, address, when):
             wrong[service, address, cause].append(when)
@@ -224,7 +246,8 @@ def only_the_faulty_are_ejected(world, on, off):
         if len(times) <= BLIND_S and looks_crashed(world, service, address):
             continue
         brief = all(last - first < IGNORED_S for first, last in ranges(times))
-        if brief and all((when, service, address) in doubted for when in times):
+        endless = len(times) > BLIND_S and resets_of_stuck_clients(world, address)
+        if brief and not endless and all((when, service, address) in doubted for when in times):
             continue
         yield "%s: %s works, and is ejected (%s) at %d looks from %.0f to %.0f s" % (
             service, address, cause, len(times), times[0], times[-1])
