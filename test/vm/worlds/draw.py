@@ -103,7 +103,13 @@ class Draw(random.Random):
             faults.append(Fault("no-node", pods=pods, how=self.choice(VERDICTS)))
         return World(world.nodes, world.services + services, (*world.faults, *faults))
 
+    def with_other_scheduler(self, service):
+        if not service.name.startswith("web") or service.scheduler != "rr" or self.chance(0.5):
+            return service
+        return service._replace(scheduler=self.choice(("sed", "lc")))
+
     def world(self):
+        """Add new draws at the end, so that each seed keeps the rest of its world."""
         services = []
         for n in range(self.randint(1, 3)):
             services.append(self.service(str(n), services))
@@ -114,4 +120,5 @@ class Draw(random.Random):
         world = World(self.nodes, tuple(map(self.with_keep_alive, services)), tuple(faults))
         if self.chance(0.4):
             world = self.with_forgotten_connection(world)
+        world = world._replace(services=tuple(map(self.with_other_scheduler, world.services)))
         return world._replace(faults=tuple(sorted(world.faults, key=lambda fault: fault.begin)))
