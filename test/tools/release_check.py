@@ -65,7 +65,7 @@ def ctrl_c_ends_the_step_and_loses_no_other():
 
 def a_change_of_the_product_repeats_all():
     expect(0)
-    commit("docs/page.md", "new")
+    commit("notes.txt", "new")
     assert expect(0) == ["lint", "test"]
     commit("src/main.c", "new")
     assert len(expect(0)) == 10
