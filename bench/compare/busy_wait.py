@@ -56,9 +56,10 @@ def wait(sluice: rig.Daemon, port: int) -> None:
             sluice.request("GET /v1/live")
             slowest = max(slowest, time.monotonic() - asked)
             time.sleep(0.2)
+    assert command.returncode == 0, "the wait has failed, so its time means nothing"
     print(f"== the {CLOSES_FIRST[port]} closes first: {time.monotonic() - began:.1f} s, {cpu_s(sluice) - cpu:.1f} s of CPU; "
           f"the daemon answered within {slowest * 1000:.0f} ms", flush=True)
-    sluice.command(f"undrain {SERVER}:{port}")
+    sluice.command(f"undrain {SERVER}:{port}").check_returncode()
     time.sleep(1)
 
 

@@ -239,7 +239,8 @@ def it_is_not_recorded_as_the_old_value(w: World) -> None:
     rig.run("ipvsadm --set 100 0 0")
     rig.until(lambda: "ipvs-timeouts tcp=" in w.sluice.log(), w.sluice.log, pause_s=0.5)
     w.sluice.stop()
-    w.sluice.says("cleanup")
+    cleanup = w.sluice.command("cleanup")
+    assert cleanup.returncode == 0, cleanup.stderr
     assert timeout() == DEFAULT
 
 

@@ -115,11 +115,12 @@ static void check_upload(const struct conn *c)
 	}
 }
 
-/* The node sees no answer: its real servers have sent nothing. */
+/* The node sees no answer: its real servers have got packets, and sent none. The kernel adds them up every two seconds. */
 static void check_answers_pass_by(const struct scene *s)
 {
-	need(world_run(s->w, NODE, "ipvsadm -Ln --stats | awk '$1 == \"->\" && $2 ~ /:8080/ && $5 > 0 { bad = 1 } END { exit bad }'") == 0,
-	     "answers pass the node");
+	await(5000, world_run(s->w, NODE, "ipvsadm -Ln --stats | "
+					  "awk '$1 == \"->\" { got += $4; sent += $5 } END { exit !got || sent }'") == 0,
+	      "answers pass the node, or it counts no requests:\n%s", world_output(s->w, NODE, "ipvsadm -Ln --stats"));
 }
 
 static void serves_and_drains(const struct way *way)

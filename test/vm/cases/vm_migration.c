@@ -119,7 +119,7 @@ static void the_rules_of_iptables_mode_go_too(void)
 	struct world *w = world_new();
 
 	world_must(w, NODE, "%s", iptables_mode);
-	world_must(w, NODE, "iptables-nft -t mangle -N KUBE-PROXY-CANARY; nft 'table ip6 kube-proxy { chain services {}; }'");
+	world_must(w, NODE, "iptables-nft -t mangle -N KUBE-PROXY-CANARY && nft 'table ip6 kube-proxy { chain services {}; }'");
 	need(removes_leftovers(w) == 0, "it says:\n%s", said(w));
 	need(strcmp(left(w), "") == 0, "remaining:\n%s\nthe script prints:\n%s", left(w), said(w));
 	need(world_run(w, NODE, "nft list ruleset | grep -i kube-") == 1, "a table or chain remains:\n%s", said(w));

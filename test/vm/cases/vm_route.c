@@ -356,7 +356,7 @@ static void routes_that_others_delete_come_back(void)
 	s->daemon = daemon_start(s->w, BY_RANGES PODS);
 	scene_await_served(s);
 	for (int i = 0; i < 2; i++) {
-		world_must(s->w, NODE, "ip -4 route flush table local proto 83; ip -6 route flush table local proto 83");
+		world_must(s->w, NODE, "ip -4 route flush table local proto 83 && ip -6 route flush table local proto 83");
 		await(CHANGE_MS, holds(s->w, ways[1 - i].addresses, ways[1 - i].routes, ways[1 - i].ranges), "the routes do not come back");
 		need_served(s);
 		if (!i)

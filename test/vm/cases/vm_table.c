@@ -367,7 +367,8 @@ static void live_connections_survive_a_repair(void)
 	world_must(s->w, NODE, "nft flush ruleset");
 	await(3000, filter_is_whole(s->w), "the filter does not come back");
 	stream_check(stream, "after the filter was flushed");
-	world_must(s->w, NODE, "ipvsadm -e -t 203.0.113.10:80 -r 192.0.2.11:8080 -m -w 4; ipvsadm -e -t 203.0.113.10:80 -r 192.0.2.12:8080 -m -w 4; "
+	world_must(s->w, NODE, "ipvsadm -e -t 203.0.113.10:80 -r 192.0.2.11:8080 -m -w 4 && "
+			       "ipvsadm -e -t 203.0.113.10:80 -r 192.0.2.12:8080 -m -w 4 && "
 			       "ipvsadm -e -t 203.0.113.10:80 -r 192.0.2.13:8080 -m -w 4");
 	stream_check(stream, "after ipvsadm changed the weights");
 }

@@ -72,10 +72,11 @@ class Comparison:
         """Where nothing is lost, no command may fail."""
         commands = ["doctor " + net.common_options(self.exported)]
         if net.runs_sluice():
-            commands += ["status", *(f"why {address(method, 4)}:{PORT} --from {OUTSIDE[4]}2" for method in self.setup.methods
-                                     if method in net.holds)]
+            commands += ["status", "status --brief"]  # only the second fails for a problem
+            commands += [f"why {address(method, 4)}:{PORT} --from {OUTSIDE[4]}2" for method in self.setup.methods
+                         if method in net.holds]
         for command in commands if all(CHANGES[title].is_general for title in self.setup.changes) else []:
-            if (said := net.sluice.command(command)).returncode or "changed it back" in said.stdout:
+            if (said := net.sluice.command(command)).returncode or "changed it back" in " ".join(said.stdout.split()):
                 yield f"{when}: {command} fails: {said.stdout}{said.stderr}"
 
     def open_lines(self, net):
