@@ -4,19 +4,15 @@
 #include "base/text.h"
 #include "decode/yaml/document.h"
 #include "decode/yaml/utf16.h"
+#include "source/files/lease.h"
 #include "source/files/parse.h"
 #include "source/files/walk.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/magic.h>
 #include <malloc.h>
-#include <signal.h>
 #include <string.h>
-#include <sys/vfs.h>
 
-#define CIFS_MAGIC 0xff534d42 /* linux/magic.h has these two only since 5.17 */
-#define SMB2_MAGIC 0xfe534d42
 #define TORN_TRIES 3
 #define LARGE_BYTES (1 << 20)
 #define BUSY_MS 5000 /* report a file that is open for writing for longer than this */
@@ -105,31 +101,6 @@ static int read_all(int fd, struct text *text)
 	return 0;
 }
 
-/* NFSv4 and SMB also refuse a lease with EAGAIN if their server has granted no delegation or oplock (nfs4_add_lease(),
- * cifs_setlease()). Other file systems have the kernel's own leases, as FUSE does, or fail with EINVAL, as CephFS does. */
-static bool leases_depend_on_server(int fd)
-{
-	struct statfs fs;
-	uint32_t type;
-
-	if (fstatfs(fd, &fs) < 0)
-		return false;
-	type = (uint32_t)fs.f_type;
-	return type == NFS_SUPER_MAGIC || type == CIFS_MAGIC || type == SMB2_MAGIC;
-}
-
-/* The kernel refuses a read lease on a file that is open for writing. For files of other users, it tells only with CAP_LEASE.
- * A process that opens the file meanwhile waits, and the kernel sends us a signal: SIGIO would end the process, SIGURG is ignored. */
-static bool is_being_written(int fd)
-{
-	if (fcntl(fd, F_SETSIG, SIGURG) < 0)
-		return false;
-	if (fcntl(fd, F_SETLEASE, F_RDLCK) < 0)
-		return errno == EAGAIN && !leases_depend_on_server(fd);
-	(void)fcntl(fd, F_SETLEASE, F_UNLCK);
-	return false;
-}
-
 /* Reads the file once. -EAGAIN: it was written meanwhile; -ETXTBSY: another process has it open for writing. Sets ret_st also on most errors. */
 static int read_once(const struct manifest_found *found, struct text *text, struct stat *ret_st)
 {
@@ -141,7 +112,7 @@ static int read_once(const struct manifest_found *found, struct text *text, stru
 		return -errno;
 	if (!S_ISREG(ret_st->st_mode))
 		return -ENOENT; /* replaced since the walk found it; treat it as missing */
-	if (is_being_written(fd))
+	if (lease_shows_writer(fd))
 		return -ETXTBSY;
 	if (ret_st->st_size > (off_t)DOCUMENT_BYTES_MAX)
 		return -EFBIG;

@@ -5,6 +5,7 @@
 #include "base/map.h"
 #include "base/mono.h"
 #include "base/text.h"
+#include "source/files/lease.h"
 #include "source/files/name.h"
 
 #include <errno.h>
@@ -18,6 +19,7 @@
 #define SELF_EVENTS (IN_DELETE_SELF | IN_MOVE_SELF)
 #define TOUCHED_MAX 100000 /* after events for more names than this, everything is read again */
 #define WRITTEN_MS 5000    /* a writer that has written nothing for this long counts as done, even if the file is still open */
+#define BLIND_MS 300000    /* the same where no lease would show it. Not for ever: truncate(2) is followed by no close */
 #define READS_MAX 64       /* per call, so that a flood of events does not block the loop */
 
 struct watched {
@@ -25,11 +27,12 @@ struct watched {
 	unsigned round; /* the last scan that renewed it */
 	char *rel;      /* watch all manifests in it; NULL: only the names in manifest_watch.names */
 	bool twice;     /* it can be reached by several paths */
+	int written_ms; /* WRITTEN_MS or BLIND_MS; 0: not known yet */
 };
 
 /* An entry of a watched directory. */
 struct watched_name {
-	struct mono written; /* the last write, if the file was not closed since */
+	struct mono written; /* until when its last write counts, if the file was not closed since */
 	unsigned round;      /* the last scan that gave it to manifest_watch_name(); 0: none */
 	bool touched;
 	int wd;              /* the directory's number */
@@ -195,7 +198,7 @@ static bool take_event(struct manifest_watch *watch, const struct inotify_event 
 	name = get_name(watch, event->wd, event->name);
 	name->touched = true;
 	if (event->mask & (IN_MODIFY | IN_CLOSE_WRITE | NAME_EVENTS))
-		name->written = event->mask & IN_MODIFY ? mono_now() : MONO_NEVER;
+		name->written = event->mask & IN_MODIFY ? mono_after(mono_now(), dir->written_ms) : MONO_NEVER;
 	return true;
 }
 
@@ -254,6 +257,8 @@ int manifest_watch_dir(struct manifest_watch *watch, int fd, const char *rel)
 		dir->rel = NULL;
 		dir->twice = false;
 	}
+	if (!dir->written_ms)
+		dir->written_ms = lease_is_blind(path) ? BLIND_MS : WRITTEN_MS;
 	dir->twice |= rel && dir->rel;
 	if (rel && !dir->rel)
 		dir->rel = xstrdup(rel);
@@ -273,7 +278,7 @@ bool manifest_watch_touched(const struct manifest_watch *watch, int dir, const c
 
 static bool is_written(const struct watched_name *entry)
 {
-	return mono_set(entry->written) && mono_now().ms - entry->written.ms < WRITTEN_MS;
+	return mono_set(entry->written) && !mono_reached(entry->written, mono_now());
 }
 
 bool manifest_watch_written(const struct manifest_watch *watch, int dir, const char *name)

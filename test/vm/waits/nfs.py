@@ -1,6 +1,7 @@
 #!/usr/bin/python3 -B
 """The Services' files are on a real NFSv4 server that grants no delegations. $SLUICE is the program."""
 import contextlib
+import json
 import os
 import sys
 import time
@@ -31,7 +32,7 @@ def shared_folder(world):
         rig.run("tee " + LEASES, "0")
         with world.router.entered():
             mount("nfsd", "/proc/fs/nfsd", "")
-            rig.run(f"exportfs -i -o rw,fsid=0,no_subtree_check 10.1.0.0/24:{exported}")
+            rig.run(f"exportfs -i -o rw,no_root_squash,fsid=0,no_subtree_check 10.1.0.0/24:{exported}")
             world.launch("rpc.mountd -F -N 2 -N 3".split())
             rig.run("rpc.nfsd -N 3 --grace-time 10 --lease-time 10 2")
         undo.callback(world.router.run, "rpc.nfsd 0")
@@ -53,5 +54,21 @@ def files_without_a_delegation_are_read(world):
         rig.until(lambda: len(weights()) == 3, "root's file is not read", 20, 1)
 
 
-CASES = rig.by_name(files_without_a_delegation_are_read)
+def a_slow_local_writer_is_waited_for(world):
+    def documents(objects):
+        return "".join(f"---\n{json.dumps(one)}\n" for one in objects)
+
+    with shared_folder(world) as (exported, mounted):
+        world.write(mounted + "/web.yaml", documents(site({})))
+        world.sluice.start("--manifests " + mounted)
+        world.sluice.await_ready()
+        with open(mounted + "/web.yaml", "w", buffering=1) as f:
+            f.write(documents(site({})[:2]))
+            time.sleep(40)
+            assert sum(weights().values()) == 3, "half a file is in use"
+            f.write(documents(site({})[2:3]))
+        rig.until(lambda: sum(weights().values()) == 2, "the closed file is not read", 5, 1)
+
+
+CASES = rig.by_name(files_without_a_delegation_are_read, a_slow_local_writer_is_waited_for)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name])))
