@@ -16,12 +16,15 @@
 
 #define SUDO_ARGUMENTS_MAX 4096 /* SUDO_COMMAND lacks the rest */
 
-/* Shells differ about brackets, so here they match anything. */
+/* Shells differ about brackets, so here one pair matches any character, and several match any text. */
 static bool may_match_roll(const char *pattern)
 {
 	const char *first = strchr(pattern, '['), *last = first ? strrchr(first, ']') : NULL;
-	CLEANUP(free_p) char *wider = last ? xfmt("%.*s*%s", (int)(first - pattern), pattern, last + 1) : xstrdup(pattern);
+	CLEANUP(free_p) char *wider = NULL;
 
+	if (!last)
+		return fnmatch(pattern, "roll", 0) == 0;
+	wider = xfmt("%.*s%c%s", (int)(first - pattern), pattern, strchr(first, ']') == last ? '?' : '*', last + 1);
 	return fnmatch(wider, "roll", 0) == 0;
 }
 
@@ -90,19 +93,20 @@ static bool runs_under_doas(pid_t pid)
 	return !(program.st_mode & S_ISUID) && (program.st_mode & S_IXUSR);
 }
 
-/* The text of `sh -c` is a script, and no argument that a wrapper splits. */
+/* The text of `sh -c` or `bash -l -ec` is a script, and no argument that a wrapper splits. */
 static bool has_roll_argument(pid_t pid)
 {
 	CLEANUP(free_p) char *path = xfmt("/proc/%d/cmdline", (int)pid), *word = NULL;
 	FILE *file = fopen(path, "re");
-	bool found = false, is_script = false;
+	bool found = false, in_options = true, is_script = false;
 	size_t size = 0;
 
 	if (!file)
 		return true;
 	for (int i = 0; !found && getdelim(&word, &size, '\0', file) > 0; i++) {
 		found = is_script ? strcmp(word, "roll") == 0 : may_become_roll(word);
-		is_script = i == 1 && strcmp(word, "-c") == 0;
+		in_options = i == 0 || (in_options && word[0] == '-');
+		is_script = i > 0 && in_options && fnmatch("-*c", word, 0) == 0;
 	}
 	(void)fclose(file);
 	return found;

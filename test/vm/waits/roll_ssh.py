@@ -186,8 +186,8 @@ def a_root_shell_stays_root(world):
     for shell in "sudo -i", "sudo -s", "doas -s":
         world.expect_user("root", f"echo 'sluice {IDENTIFY}' | {shell}")
     world.write("/run/alice/script", f"#!/bin/sh\nsluice {IDENTIFY}\n", 0o755)
-    world.expect_user("root", f"sudo -i sluice {IDENTIFY}", "sudo ./script", f"doas sh -c 'sluice {IDENTIFY}; exit'")
-    world.expect_user("root", *(f"{tool} ./script payroll 'web*' '[fd00::5]:80'" for tool in ("sudo", "doas")))
+    world.expect_user("root", f"sudo -i sluice {IDENTIFY}", "sudo ./script", f"doas sh -ec 'sluice {IDENTIFY}; exit'")
+    world.expect_user("root", *(f"{tool} ./script payroll 'web*' '[fd00::5]'" for tool in ("sudo", "doas")))
 
 
 def the_printed_command_resumes(world):
