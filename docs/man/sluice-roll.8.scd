@@ -14,8 +14,7 @@ Takes each server through four steps:
 
 . Drains all its addresses, in all Services, and waits until its connections have closed.
 . Runs the command.
-. Waits until the server has passed the tests of *sluice-undrain*(8) for 10 seconds without a break. A health check runs at the
-  beginning and the end of that time, and at its own interval.
+. Waits until the server has passed the tests of *sluice-undrain*(8) for 10 seconds without a break.
 . Puts it back into service.
 
 In the command, *{}* is the server's name, or its address if it has none. *{address}* is its address, IPv4 if it has both. One of the

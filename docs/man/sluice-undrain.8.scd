@@ -21,7 +21,7 @@ each Service that would use it:
 
 - If the Service has a health check, the backend has to be passing, and one check has to begin and pass after the start of the
   command. The daemon checks at once, and then each second. Once the backend answers in any way, the pause triples with each check, up
-  to the interval. A failing plain *udp* check keeps its interval.
+  to the interval, except in the last 6 seconds of *--timeout*. A failing plain *udp* check keeps its interval.
 - Otherwise, or if a setting of the check is wrong, each TCP port has to answer a SYN from this node, at the backend's own address.
 - UDP and SCTP without a check cannot be tested, and a plain *udp* check also passes a machine that is down. In both cases the
   command warns, and goes on.

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #define OBSTACLE_TEXT 512
+#define LAST_CHANCE_MS 6000 /* before the timeout: enough for the passes that a failing backend usually needs */
 #define NOT_READY "sluice is still reading the Services or the kernel"
 #define NOT_LISTED "no Service lists it as ready, with a weight above 0"
 #define WITHOUT_TEST "If it works for clients although it fails this test, run `sluice undrain` without --wait."
@@ -318,17 +319,24 @@ static char *path(const struct awaited *a, int64_t within_ms)
 	return xfmt("%s&" CHECK_NOW_KEY "=1", plain);
 }
 
-/* The daemon checks ever more slowly until a check passes, and again when the backend has worked for long enough. */
+static bool is_last_chance(const struct awaited *a, int64_t waited_ms)
+{
+	const struct waiting *o = a->options;
+
+	return o->timeout_ms != LIMIT_NONE && o->timeout_ms - waited_ms <= o->steady_ms + LAST_CHANCE_MS;
+}
+
+/* The daemon checks ever more slowly until a check passes. Only checks each second show a server that crashes in a loop,
+ * and no wait may time out because of an old result. */
 static char *paced_path(const struct awaited *a, int64_t within_ms)
 {
 	CLEANUP(free_p) char *unpaced = path(a, within_ms);
 	const struct notes *notes = a->notes;
-	const struct mono steady_at = mono_after(notes->works_since, a->options->steady_ms);
-	struct mono since = a->began;
+	const int64_t waited_ms = notes->asked_at.ms - a->began.ms;
 
-	if (notes->works && mono_reached(steady_at, notes->asked_at))
-		since = steady_at;
-	return xfmt("%s&" WAITED_KEY "=%lld", unpaced, (long long)(notes->asked_at.ms - since.ms));
+	if (notes->works || is_last_chance(a, waited_ms))
+		return TAKE(unpaced);
+	return xfmt("%s&" WAITED_KEY "=%lld", unpaced, (long long)waited_ms);
 }
 
 const struct wait_kind wait_until_it_fails = {

@@ -59,13 +59,34 @@ def a_wait_needs_no_whole_interval(world):
     for _ in range(2):
         world.expect("drain web1", 0)
         world.stop_nginx(IPV4["web1"])
-        roll = world.launch([*world.sluice.words("roll web web1 --timeout 15s"), "--", "true", "{}"])
+        roll = world.launch([*world.sluice.words("roll web web1"), "--", "true", "{}"])
         time.sleep(5)
         world.start_nginx(IPV4["web1"])
-        roll.expect(0)
+        roll.expect(0, limit_s=40)
         time.sleep(100)
 
 
-QUICK = rig.by_name(late_servers_serve_after_a_boot, a_late_server_can_be_undrained)
-CASES = QUICK | rig.by_name(any_status_slows_checks_down, a_wait_needs_no_whole_interval)
+def no_old_result_causes_a_timeout(world):
+    world.serve(site(RARE_CHECK | {"sluice/health-check-interval": "1h"}))
+    world.expect("drain web1", 0)
+    world.spoil("web1")
+    undrain = world.begin("undrain web1 --wait --timeout 30s")
+    time.sleep(20)
+    world.repair("web1")
+    undrain.expect(0)
+
+
+def a_crash_loop_stops_a_roll(world):
+    world.serve(site(RARE_CHECK))
+    roll = world.launch([*world.sluice.words("roll web"), "--", "true", "{}"])
+    for _ in range(3):
+        time.sleep(6)
+        world.spoil("web1")
+        time.sleep(3)
+        world.repair("web1")
+    assert roll.is_running() and "back in service" not in roll.said, roll.said
+
+
+QUICK = rig.by_name(late_servers_serve_after_a_boot, a_late_server_can_be_undrained, a_crash_loop_stops_a_roll)
+CASES = QUICK | rig.by_name(any_status_slows_checks_down, a_wait_needs_no_whole_interval, no_old_result_causes_a_timeout)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
