@@ -66,7 +66,9 @@ def ctrl_c_ends_the_step_and_loses_no_other():
 def a_change_of_the_product_repeats_all():
     expect(0)
     commit("notes.txt", "new")
-    assert expect(0) == ["lint", "test"]
+    assert expect(0) == ["lint", "test", "test-upgrade", "test-switch", "test-long", "test-kernels"]
+    commit("tools/build-deb", "new")
+    assert "test-packages" in expect(0)
     commit("src/main.c", "new")
     assert len(expect(0)) == 10
 
