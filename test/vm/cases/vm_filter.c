@@ -237,7 +237,7 @@ static void a_flush_of_others_passes_by(void)
 
 	for (int i = 0; i < 2; i++) {
 		world_must(s->w, NODE, "%s probe ready --timeout 1m --run-dir %s", sluice_path(), s->w->run_dir);
-		world_must(s->w, NODE, "nft add table inet other; nft flush ruleset");
+		world_must(s->w, NODE, "nft add table inet other && nft flush ruleset");
 		need(world_run(s->w, NODE, "nft list tables | grep -q other") != 0, "the other table still exists");
 		await(3000, world_run(s->w, NODE, "nft list set inet sluice cluster-ip 2>/dev/null | grep -q 203.0.113.10") == 0, "the filter does not come back");
 		need(!own == (log_count(s->w, "drift what=filter") > 0), "the filter was %s", own ? "flushed, although sluice owns it" : "not flushed");
