@@ -46,8 +46,8 @@ static bool can_wait_for(const char *run_dir, const struct backend *backend, int
 	CLEANUP(free_p) char *path = backends_path(COMEBACK_PATH, backend, 1);
 	struct err err = { "" };
 	char at[BACKEND_TEXT];
-	json_t *answer;
-	bool undrainable;
+	CLEANUP(rows_fini) struct comeback rows = { 0 };
+	json_auto_t *answer = NULL;
 	const int r = client_get(run_dir, path, NULL, &answer, &err);
 
 	if (r == -EREMOTEIO)
@@ -56,13 +56,12 @@ static bool can_wait_for(const char *run_dir, const struct backend *backend, int
 		(void)say_failed(&err);
 		return false;
 	}
-	undrainable = json_is_true(json_object_get(answer, "undrainable"));
-	*ret_drained_at_ms = comeback_drained_at(answer);
-	json_decref(answer);
-	if (!undrainable)
+	rows = rows_read(answer);
+	*ret_drained_at_ms = rows_drained_at(&rows);
+	if (!rows.undrainable)
 		say("%s was not drained with `sluice drain`, or is part of a wider drain: %s", backend_title(backend, at),
 		    is_in_maintenance(run_dir, backend) ? MAINTENANCE : "see `sluice drains`");
-	return undrainable;
+	return rows.undrainable;
 }
 
 /* The addresses of a dual-stack server return together, or not at all. */

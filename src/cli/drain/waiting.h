@@ -22,9 +22,9 @@ struct waiting {
 	bool in_roll;         /* `sluice roll` has other remedies, and says itself what becomes of the drain */
 	enum condition until; /* for wait_on_node and wait_on_cluster */
 	/* For the other kinds. */
-	const int64_t *drained_at_ms; /* comeback_drained_at() of each backend: a newer drain ends the wait */
-	int64_t steady_ms;            /* a backend has to work this long without a break */
-	const struct json_t *excused; /* virtual servers that do not count, as for row_is_in() */
+	const int64_t *drained_at_ms;  /* rows_drained_at() of each backend: a newer drain ends the wait */
+	int64_t steady_ms;             /* a backend has to work this long without a break */
+	const struct vs_keys *excused; /* virtual servers that do not count, as for row_is_in() */
 	/* Called after each round; may be NULL. Returns an enum exit_code, and has said why unless that is EXIT_DONE. */
 	int (*guard)(void *ctx);
 	void *ctx;

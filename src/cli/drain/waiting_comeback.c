@@ -27,25 +27,41 @@ struct notes {
 	bool was_silent, has_failed;  /* at some time during the wait */
 };
 
-/* The first such row of the last answer; NULL: none. */
-static const json_t *find_state(const struct awaited *a, enum comeback_state state)
+static bool counts(const struct comeback_rs *row, const void *excused)
 {
-	const json_t *row;
-
-	ROWS_EACH(a->answer, row)
-		if (row_is(row, state) && !row_is_in(row, a->options->excused))
-			break;
-	return row;
+	return !row_is_in(row, excused);
 }
 
-static const json_t *find_test(const struct awaited *a, enum comeback_test test)
+static bool is_drained(const struct comeback_rs *row, const void *ctx)
 {
-	const json_t *row;
+	return row->state == COMEBACK_DRAINED;
+}
 
-	ROWS_EACH(a->answer, row)
-		if (row_has_test(row, test))
-			break;
-	return row;
+/* Without the excused rows. owned: rows_fini() */
+static struct comeback read_answer(const struct awaited *a)
+{
+	struct comeback rows = rows_read(a->answer);
+
+	rows_keep(&rows, counts, a->options->excused);
+	return rows;
+}
+
+/* The first such row; NULL: none. */
+static const struct comeback_rs *find_state(const struct comeback *rows, enum comeback_state state)
+{
+	ROWS_EACH(rows, row)
+		if (row->state == state)
+			return row;
+	return NULL;
+}
+
+/* The same among the drained rows. */
+static const struct comeback_rs *find_test(const struct comeback *rows, enum comeback_test test)
+{
+	ROWS_EACH(rows, row)
+		if (row->state == COMEBACK_DRAINED && row->test == test)
+			return row;
+	return NULL;
 }
 
 static enum awaited_state wait_because(const struct awaited *a, const char *fmt, ...) PRINTF(2, 3);
@@ -67,13 +83,12 @@ static const char *obstacle_of(const struct awaited *a)
 	return *notes->obstacle ? notes->obstacle : "sluice does not answer";
 }
 
-/* key: "passedMsAgo" or "failedMsAgo". */
-static bool is_after(const struct awaited *a, const json_t *row, const char *key, struct mono time)
+/* ago_ms: passed_ms or failed_ms of a row. */
+static bool is_after(const struct awaited *a, int64_t ago_ms, struct mono time)
 {
-	const json_t *ago = json_object_get(row, key);
 	const struct notes *notes = a->notes;
 
-	return json_is_integer(ago) && json_integer_value(ago) < notes->asked_at.ms - time.ms;
+	return ago_ms >= 0 && ago_ms < notes->asked_at.ms - time.ms;
 }
 
 /* Of two commands, the later one wins. */
@@ -84,23 +99,17 @@ static enum awaited_state yield_to_later_command(const struct awaited *a)
 	return AWAITED_FAILED;
 }
 
-/* Leaves only the rows that count in the answer. AWAITED_REACHED: there are some. */
-static enum awaited_state keep_drained_rows(const struct awaited *a)
+/* AWAITED_REACHED: there are some. */
+static enum awaited_state keep_drained_rows(const struct awaited *a, struct comeback *rows)
 {
 	const int64_t drained_at_ms = a->options->drained_at_ms[a->backend - a->options->backends->v];
-	json_t *rows = json_object_get(a->answer, "servers");
 
-	if (!member_is_true(a->answer, "ready"))
+	if (!rows->ready)
 		return wait_because(a, NOT_READY);
-	if (!member_is_true(a->answer, "undrainable") || (drained_at_ms && comeback_drained_at(a->answer) > drained_at_ms))
+	if (!rows->undrainable || (drained_at_ms && rows_drained_at(rows) > drained_at_ms))
 		return yield_to_later_command(a);
-	for (size_t i = json_array_size(rows); i-- > 0;) {
-		const json_t *row = json_array_get(rows, i);
-
-		if (!row_is(row, COMEBACK_DRAINED) || row_is_in(row, a->options->excused))
-			(void)json_array_remove(rows, i);
-	}
-	if (!json_array_size(rows)) {
+	rows_keep(rows, is_drained, NULL);
+	if (!rows->n_servers) {
 		struct notes *notes = a->notes;
 
 		if (a->backend->name && !a->options->in_roll) /* an address may be a pod's, which has no file */
@@ -129,16 +138,16 @@ static void print_stays_drained(const struct awaited *a, const char *why)
  * may let only the health check through. */
 static enum awaited_state take_fails(struct awaited *a)
 {
-	const enum awaited_state state = keep_drained_rows(a);
+	CLEANUP(rows_fini) struct comeback rows = read_answer(a);
+	const enum awaited_state state = keep_drained_rows(a, &rows);
 	struct notes *notes = a->notes;
-	const json_t *row;
 
 	if (state != AWAITED_REACHED)
 		return state;
-	if (rows_are_silent(a->answer))
+	if (rows_are_silent(&rows))
 		notes->was_silent = true;
-	ROWS_EACH(a->answer, row)
-		if (row_has_test(row, TEST_PROBE) ? notes->was_silent : is_after(a, row, "failedMsAgo", a->began))
+	ROWS_EACH(&rows, row)
+		if (row->test == TEST_PROBE ? notes->was_silent : is_after(a, row->failed_ms, a->began))
 			notes->has_failed = true;
 	if (notes->was_silent && notes->has_failed)
 		return AWAITED_REACHED;
@@ -154,96 +163,94 @@ static int print_fails(const struct awaited *a)
 /* ---- until it works ---- */
 
 /* In a roll, a server that fails everywhere is still restarting. */
-static const char *hint_at_failure(const struct awaited *a)
+static const char *hint_at_failure(const struct awaited *a, const struct comeback *rows)
 {
-	const json_t *row;
-
 	if (!a->options->in_roll)
 		return WITHOUT_TEST;
-	ROWS_EACH(a->answer, row)
-		if (!row_fails(row) && (row_has_test(row, TEST_CHECK) || row_has_test(row, TEST_PROBE)))
+	ROWS_EACH(rows, row)
+		if (!row_fails(row) && (row->test == TEST_CHECK || row->test == TEST_PROBE))
 			return WITHOUT_ROLL;
 	return NULL;
 }
 
 /* A check counts only if it began after `since`: an earlier one may have reached the server before it stopped. */
-static enum awaited_state judge_tests(const struct awaited *a, struct mono since)
+static enum awaited_state judge_tests(const struct awaited *a, const struct comeback *rows, struct mono since)
 {
 	struct notes *notes = a->notes;
-	const json_t *row;
 
-	ROWS_EACH(a->answer, row) {
+	ROWS_EACH(rows, row) {
 		if (row_fails(row)) {
 			CLEANUP(free_p) char *failure = row_failure(row);
 
-			notes->hint = hint_at_failure(a);
+			notes->hint = hint_at_failure(a, rows);
 			return wait_because(a, "%s", failure);
 		}
 	}
-	ROWS_EACH(a->answer, row)
-		if (row_is_checked(row) && !is_after(a, row, "passedMsAgo", since))
-			return wait_because(a, "the next health check of %s has to pass", member_text(row, "service"));
+	ROWS_EACH(rows, row)
+		if (row_is_checked(row) && !is_after(a, row->passed_ms, since))
+			return wait_because(a, "the next health check of %s has to pass", row->service);
 	return AWAITED_REACHED;
 }
 
 /* Between two answers, a check may have failed, or the daemon may have been away. */
-static bool had_break(const struct awaited *a, struct mono since)
+static bool had_break(const struct awaited *a, const struct comeback *rows, struct mono since)
 {
-	const json_t *row;
-
-	ROWS_EACH(a->answer, row)
-		if (is_after(a, row, "failedMsAgo", since))
+	ROWS_EACH(rows, row)
+		if (is_after(a, row->failed_ms, since))
 			return true;
 	return a->lost_at.ms >= since.ms;
 }
 
-static enum awaited_state judge_steadiness(const struct awaited *a)
+static enum awaited_state judge_steadiness(const struct awaited *a, const struct comeback *rows)
 {
 	struct notes *notes = a->notes;
 	char span[SPAN_TEXT];
 	struct mono end;
 
-	if (!notes->works || had_break(a, notes->works_since))
+	if (!notes->works || had_break(a, rows, notes->works_since))
 		notes->works_since = notes->asked_at;
 	notes->works = true;
 	end = mono_after(notes->works_since, a->options->steady_ms);
-	if (mono_reached(end, notes->asked_at) && judge_tests(a, end) == AWAITED_REACHED)
+	if (mono_reached(end, notes->asked_at) && judge_tests(a, rows, end) == AWAITED_REACHED)
 		return AWAITED_REACHED;
 	return wait_because(a, "it works, and has to keep working for %s", span_format(a->options->steady_ms, span));
 }
 
 static enum awaited_state take_works(struct awaited *a)
 {
+	CLEANUP(rows_fini) struct comeback rows = read_answer(a);
 	struct notes *notes = a->notes;
 	enum awaited_state state;
 
 	notes->hint = NULL;
-	state = keep_drained_rows(a);
+	state = keep_drained_rows(a, &rows);
 	if (state == AWAITED_REACHED) {
-		rows_probe(a->answer);
-		state = judge_tests(a, a->began);
+		rows_probe(&rows);
+		state = judge_tests(a, &rows, a->began);
 	}
 	if (state != AWAITED_REACHED) {
 		notes->works = false;
 		return state;
 	}
-	return a->options->steady_ms ? judge_steadiness(a) : AWAITED_REACHED;
+	return a->options->steady_ms ? judge_steadiness(a, &rows) : AWAITED_REACHED;
 }
 
 static int print_works(const struct awaited *a)
 {
-	const json_t *untested = find_test(a, TEST_NONE), *weak = find_test(a, TEST_WEAK_CHECK);
+	CLEANUP(rows_fini) struct comeback rows = read_answer(a);
+	const struct comeback_rs *untested = find_test(&rows, TEST_NONE), *weak = find_test(&rows, TEST_WEAK_CHECK);
+	char vs[VS_TEXT];
 
 	if (untested)
 		say("warning: cannot test %s for %s (%s), so it returns there untested: give that Service a health check",
-		    a->name, member_text(untested, "virtualServer"), member_text(untested, "service"));
+		    a->name, vs_format(&untested->vs, vs), untested->service);
 	if (weak)
 		say("warning: cannot tell whether %s is up, because the udp check of %s also passes without a reply: "
 		    "give it a payload and a health-check-text",
-		    a->name, member_text(weak, "service"));
-	if (find_test(a, TEST_CHECK))
+		    a->name, weak->service);
+	if (find_test(&rows, TEST_CHECK))
 		return print_waited(a, "has passed its health check");
-	if (find_test(a, TEST_PROBE))
+	if (find_test(&rows, TEST_PROBE))
 		return print_waited(a, "accepts connections");
 	return EXIT_DONE;
 }
@@ -261,27 +268,29 @@ static enum awaited_state take_serves(struct awaited *a)
 		{ COMEBACK_EJECTED, "it is still ejected from" },
 		{ COMEBACK_RETURNING, "the kernel does not have its weight yet for" },
 	};
+	CLEANUP(rows_fini) struct comeback rows = read_answer(a);
 
-	if (!member_is_true(a->answer, "ready"))
+	if (!rows.ready)
 		return wait_because(a, NOT_READY);
-	if (comeback_drained_at(a->answer))
+	if (rows_drained_at(&rows))
 		return yield_to_later_command(a);
-	if (!json_array_size(json_object_get(a->answer, "servers")))
+	if (!rows.n_servers)
 		return wait_because(a, NOT_LISTED);
 	for (size_t i = 0; i < ARRAY_SIZE(obstacles); i++) {
-		const json_t *row = find_state(a, obstacles[i].state);
+		const struct comeback_rs *row = find_state(&rows, obstacles[i].state);
 
 		if (row)
-			return wait_because(a, "%s %s", obstacles[i].text, member_text(row, "service"));
+			return wait_because(a, "%s %s", obstacles[i].text, row->service);
 	}
 	return AWAITED_REACHED;
 }
 
 static int print_serves(const struct awaited *a)
 {
+	CLEANUP(rows_fini) struct comeback rows = read_answer(a);
 	CLEANUP(free_p) char *line = NULL;
 
-	if (find_state(a, COMEBACK_SERVING))
+	if (find_state(&rows, COMEBACK_SERVING))
 		line = xfmt("%s is back in service", a->name);
 	else
 		line = xfmt("%s is no longer drained, but this node does not use it now: `sluice status` says why", a->name);

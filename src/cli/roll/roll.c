@@ -24,10 +24,10 @@ struct turn {
 	struct roll_server *server;
 	const char *name;
 	enum stage stage;
-	struct backend taken;  /* those of its addresses that had no drain before; family 0: none */
-	int64_t drained_at_ms; /* comeback_drained_at() of this roll's drain; 0: unknown */
-	json_t *reliant;       /* roll_reliant() */
-	json_t *excused;       /* virtual servers of other Services whose test it already failed, as a replica does */
+	struct backend taken;   /* those of its addresses that had no drain before; family 0: none */
+	int64_t drained_at_ms;  /* rows_drained_at() of this roll's drain; 0: unknown */
+	struct vs_keys reliant; /* roll_reliant() */
+	struct vs_keys excused; /* virtual servers of other Services whose test it already failed, as a replica does */
 	struct mono probed_at;
 };
 
@@ -36,13 +36,12 @@ static int check_signals(void)
 	return screen_interrupted() ? roll_stop(EXIT_NOT_REACHED, "interrupted") : EXIT_DONE;
 }
 
-static int check_own_drain(const struct turn *t, const json_t *rows)
+static int check_own_drain(const struct turn *t, const struct comeback *rows)
 {
-	bool intact = comeback_drained_at(rows) == t->drained_at_ms;
-	const json_t *row;
+	bool intact = rows_drained_at(rows) == t->drained_at_ms;
 
 	ROWS_EACH(rows, row)
-		if (!row_is(row, COMEBACK_DRAINED))
+		if (row->state != COMEBACK_DRAINED)
 			intact = false;
 	if (!intact)
 		return roll_stop(EXIT_FAILED, "%s: another command has changed its drain: see `sluice drains`", t->name);
@@ -66,7 +65,7 @@ static int check_surroundings(struct turn *t)
 static int guard_wait(void *ctx)
 {
 	struct turn *t = ctx;
-	json_auto_t *rows = NULL;
+	CLEANUP(rows_fini) struct comeback rows = { 0 };
 	int code = EXIT_DONE;
 
 	if (t->stage == STAGE_DRAINED && mono_now().ms - t->probed_at.ms >= PROBE_EVERY_MS)
@@ -74,12 +73,12 @@ static int guard_wait(void *ctx)
 	if (code == EXIT_DONE)
 		code = roll_fetch_rows(t->roll, &t->server->backend, &rows);
 	if (code == EXIT_DONE)
-		code = check_own_drain(t, rows);
+		code = check_own_drain(t, &rows);
 	if (code != EXIT_DONE)
 		return code;
 	if (t->stage == STAGE_TOUCHED)
-		return guard_listed(t->roll, t->server, rows);
-	return guard_may_leave(t->roll, t->server, rows, t->reliant);
+		return guard_listed(t->roll, t->server, &rows);
+	return guard_may_leave(t->roll, t->server, &rows, &t->reliant);
 }
 
 /* extra_ms: the wait needs that long at best, so it does not count against --timeout. */
@@ -97,28 +96,26 @@ static int await(struct turn *t, const struct wait_kind *kind, int64_t extra_ms)
 		.until = roll->graceful ? CONDITION_QUIET : CONDITION_DRAINED,
 		.drained_at_ms = &t->drained_at_ms,
 		.steady_ms = STEADY_MS,
-		.excused = t->excused,
+		.excused = &t->excused,
 		.guard = t->stage == STAGE_UNDRAINED ? NULL : guard_wait,
 		.ctx = t,
 	});
 }
 
-static bool has_undrained_row(const json_t *rows, const struct backend *address)
+static bool has_undrained_row(const struct comeback *rows, const struct backend *address)
 {
-	const json_t *row;
-
 	ROWS_EACH(rows, row)
-		if (row_is_of(row, address) && !row_is(row, COMEBACK_DRAINED))
+		if (row_is_of(row, address) && row->state != COMEBACK_DRAINED)
 			return true;
 	return false;
 }
 
-static struct backend addresses_without_drain(const struct backend *server, const json_t *rows)
+static struct backend addresses_without_drain(const struct backend *server, const struct comeback *rows)
 {
 	struct backend each[2];
 	const size_t n = backend_split(server, each);
 
-	if (!comeback_drained_at(rows))
+	if (!rows_drained_at(rows))
 		return *server;
 	for (size_t i = 0; i < n; i++)
 		if (has_undrained_row(rows, &each[i]))
@@ -126,28 +123,25 @@ static struct backend addresses_without_drain(const struct backend *server, cons
 	return (struct backend){ 0 };
 }
 
-static bool works_in_own_service(const struct turn *t, const json_t *rows)
+static bool works_in_own_service(const struct turn *t, const struct comeback *rows)
 {
-	const json_t *row;
-
 	ROWS_EACH(rows, row)
-		if (is_of_service(row, t->roll->service) && row_fails(row))
+		if (row_is_for(row, t->roll->service) && row_fails(row))
 			return false;
 	return true;
 }
 
 /* A server that is down fails everywhere. If it returned too early then, only a health check would protect clients. */
-static json_t *find_excused(const struct turn *t, const json_t *rows)
+static struct vs_keys find_excused(const struct turn *t, const struct comeback *rows)
 {
 	const bool is_up = works_in_own_service(t, rows);
-	json_t *excused = json_object();
-	const json_t *row;
+	struct vs_keys excused = { 0 };
 
 	ROWS_EACH(rows, row) {
-		if (is_of_service(row, t->roll->service) || !row_fails(row))
+		if (row_is_for(row, t->roll->service) || !row_fails(row))
 			continue;
 		if (is_up || row_is_checked(row))
-			row_add_to(row, excused);
+			row_add_to(row, &excused);
 	}
 	return excused;
 }
@@ -155,28 +149,29 @@ static json_t *find_excused(const struct turn *t, const json_t *rows)
 /* Notes what the server does now, and checks that it may leave. */
 static int prepare(struct turn *t)
 {
-	json_auto_t *rows = NULL;
+	CLEANUP(rows_fini) struct comeback rows = { 0 };
 	int code = roll_fetch_rows(t->roll, &t->server->backend, &rows);
 
 	if (code != EXIT_DONE)
 		return code;
-	if (comeback_drained_at(rows) > t->server->drained_at_ms)
+	if (rows_drained_at(&rows) > t->server->drained_at_ms)
 		return roll_stop(EXIT_FAILED, "another command has drained %s since the roll began: see `sluice drains`",
 				 t->name);
-	rows_probe(rows);
-	t->taken = addresses_without_drain(&t->server->backend, rows);
-	t->reliant = roll_reliant(t->roll, t->server, rows);
-	t->excused = find_excused(t, rows);
+	rows_probe(&rows);
+	t->taken = addresses_without_drain(&t->server->backend, &rows);
+	t->reliant = roll_reliant(t->roll, t->server, &rows);
+	t->excused = find_excused(t, &rows);
 	code = check_surroundings(t);
 	if (code == EXIT_DONE)
-		code = guard_may_leave(t->roll, t->server, rows, t->reliant);
+		code = guard_may_leave(t->roll, t->server, &rows, &t->reliant);
 	return code;
 }
 
 static int drain(struct turn *t)
 {
 	struct drain_order order = t->roll->order;
-	json_auto_t *answer = NULL, *rows = NULL;
+	CLEANUP(rows_fini) struct comeback rows = { 0 };
+	json_auto_t *answer = NULL;
 	struct err err;
 	int code;
 
@@ -186,7 +181,7 @@ static int drain(struct turn *t)
 		return roll_stop(EXIT_FAILED, "`sluice drain %s` fails: %s", t->name, err.text);
 	t->stage = STAGE_DRAINED;
 	code = roll_fetch_rows(t->roll, &t->server->backend, &rows);
-	t->drained_at_ms = comeback_drained_at(rows);
+	t->drained_at_ms = rows_drained_at(&rows);
 	if (code == EXIT_DONE)
 		code = await(t, &wait_on_node, 0);
 	if (code == EXIT_DONE) /* the last chance to turn back */
@@ -239,12 +234,12 @@ static int undrain(struct turn *t)
 static void leave_after_stop(const struct turn *t)
 {
 	const char *fate = t->stage == STAGE_TOUCHED ? "got the command" : "is untouched";
-	json_auto_t *rows = NULL;
+	CLEANUP(rows_fini) struct comeback rows = { 0 };
 	struct err err;
 
 	if (roll_fetch_rows(t->roll, &t->server->backend, &rows) != EXIT_DONE)
 		say("%s %s, and may still be drained: see `sluice drains`", t->name, fate);
-	else if (!comeback_drained_at(rows))
+	else if (!rows_drained_at(&rows))
 		say("%s %s, and is not drained", t->name, fate);
 	else if (t->stage == STAGE_TOUCHED || !t->taken.at.ip.family)
 		say("%s %s, and stays drained: `sluice undrain %s --wait` puts it back", t->name, fate, t->name);
@@ -270,8 +265,8 @@ static int take_turn(struct roll *roll, struct roll_server *server)
 	if (t.stage == STAGE_DRAINED || t.stage == STAGE_TOUCHED)
 		leave_after_stop(&t);
 	server->done = code == EXIT_DONE;
-	json_decref(t.reliant);
-	json_decref(t.excused);
+	free(t.reliant.list.v);
+	free(t.excused.list.v);
 	return code;
 }
 

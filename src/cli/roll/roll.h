@@ -5,11 +5,13 @@
 #include "cli/drain/comeback_rows.h"
 #include "cli/roll/roll_command.h"
 
+#include <jansson.h>
+
 struct roll_server {
 	struct backend backend; /* its name is always set: without one, to its address */
 	const json_t *listed;   /* its part of roll.list */
 	bool was_out;           /* drained or failing, when the roll began */
-	int64_t drained_at_ms;  /* comeback_drained_at() at that time */
+	int64_t drained_at_ms;  /* rows_drained_at() at that time */
 	bool done;
 };
 
@@ -38,17 +40,17 @@ MUST_CHECK int roll_run(struct roll *roll);
 /* ---- roll_guard.c ---- */
 
 int roll_stop(int code, const char *fmt, ...) PRINTF(2, 3); /* says why, and returns code */
-/* The rows of a backend, or with NULL those of the Service. Waits while the daemon restarts. owned: json_decref(*ret) */
-MUST_CHECK int roll_fetch_rows(const struct roll *roll, const struct backend *backend, json_t **ret);
+/* The rows of a backend, or with NULL those of the Service. Waits while the daemon restarts. owned: rows_fini() */
+MUST_CHECK int roll_fetch_rows(const struct roll *roll, const struct backend *backend, struct comeback *ret);
 /* Why the server is not in service; NULL: it is. service_rows: after rows_probe(). owned: free() */
-char *roll_outage(const struct roll_server *server, const json_t *service_rows);
-/* The virtual servers that rely on the server, as for row_is_in(). rows: before its drain. owned: json_decref() */
-json_t *roll_reliant(const struct roll *roll, const struct roll_server *server, const json_t *rows);
+char *roll_outage(const struct roll_server *server, const struct comeback *service_rows);
+/* The virtual servers that rely on the server, as for row_is_in(). rows: before its drain. owned: free(list.v) */
+struct vs_keys roll_reliant(const struct roll *roll, const struct roll_server *server, const struct comeback *rows);
 
-MUST_CHECK int guard_listed(const struct roll *roll, const struct roll_server *server, const json_t *rows);
+MUST_CHECK int guard_listed(const struct roll *roll, const struct roll_server *server, const struct comeback *rows);
 /* Also: this director is the active one, and as far as the daemon knows, each reliant virtual server has another server. */
-MUST_CHECK int guard_may_leave(const struct roll *roll, const struct roll_server *server, const json_t *rows,
-			       const json_t *reliant);
+MUST_CHECK int guard_may_leave(const struct roll *roll, const struct roll_server *server, const struct comeback *rows,
+			       const struct vs_keys *reliant);
 MUST_CHECK int guard_others_work(const struct roll *roll, const struct backend *leaving);  /* by probes */
 MUST_CHECK int guard_unchanged(const struct roll *roll, const struct roll_server *server); /* in the files */
 /* One that does not is no longer done. current: its addresses do not count, as a done server may share them; may be NULL. */

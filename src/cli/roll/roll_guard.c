@@ -52,31 +52,34 @@ static int fetch(const struct roll *roll, const char *path, json_t **ret)
 	}
 }
 
-int roll_fetch_rows(const struct roll *roll, const struct backend *backend, json_t **ret)
+int roll_fetch_rows(const struct roll *roll, const struct backend *backend, struct comeback *ret)
 {
 	CLEANUP(free_p) char *path = NULL;
+	json_auto_t *answer = NULL;
+	int code;
 
 	if (backend)
 		path = backends_path(COMEBACK_PATH, backend, 1);
 	else
 		path = screen_path(COMEBACK_PATH, roll->service);
-	return fetch(roll, path, ret);
+	code = fetch(roll, path, &answer);
+	if (code == EXIT_DONE)
+		*ret = rows_read(answer);
+	return code;
 }
 
-char *roll_outage(const struct roll_server *server, const json_t *service_rows)
+char *roll_outage(const struct roll_server *server, const struct comeback *service_rows)
 {
-	const json_t *row;
-
 	ROWS_EACH(service_rows, row) {
 		if (!row_is_of(row, &server->backend))
 			continue;
-		if (row_is(row, COMEBACK_DRAINED))
+		if (row->state == COMEBACK_DRAINED)
 			return xstrdup("it is drained");
 		if (row_fails(row))
 			return row_failure(row);
-		if (row_is(row, COMEBACK_FAILING))
+		if (row->state == COMEBACK_FAILING)
 			return xstrdup("it has yet to pass its health check");
-		if (row_is(row, COMEBACK_EJECTED))
+		if (row->state == COMEBACK_EJECTED)
 			return xstrdup("it is ejected");
 	}
 	return NULL;
@@ -84,49 +87,46 @@ char *roll_outage(const struct roll_server *server, const json_t *service_rows)
 
 /* A failing server stays in service if all fail, and then has to be restarted all the same. But if the Service of this roll
  * has worked at the start, one failed check is no reason to take its last server. */
-json_t *roll_reliant(const struct roll *roll, const struct roll_server *server, const json_t *rows)
+struct vs_keys roll_reliant(const struct roll *roll, const struct roll_server *server, const struct comeback *rows)
 {
-	json_t *reliant = json_object();
-	const json_t *row;
+	struct vs_keys reliant = { 0 };
 
 	ROWS_EACH(rows, row) {
-		const bool has_worked = !server->was_out && is_of_service(row, roll->service);
+		const bool has_worked = !server->was_out && row_is_for(row, roll->service);
 
-		if (!row_is(row, COMEBACK_SERVING) && !row_is(row, COMEBACK_RETURNING))
+		if (row->state != COMEBACK_SERVING && row->state != COMEBACK_RETURNING)
 			continue;
 		if (has_worked || !row_fails(row))
-			row_add_to(row, reliant);
+			row_add_to(row, &reliant);
 	}
 	return reliant;
 }
 
-int guard_listed(const struct roll *roll, const struct roll_server *server, const json_t *rows)
+int guard_listed(const struct roll *roll, const struct roll_server *server, const struct comeback *rows)
 {
-	const json_t *row;
-
 	ROWS_EACH(rows, row)
-		if (is_of_service(row, roll->service))
+		if (row_is_for(row, roll->service))
 			return EXIT_DONE;
 	return roll_stop(EXIT_FAILED, "%s does not use %s now: see `sluice status`, or name the other servers", roll->service,
 			 server->backend.name);
 }
 
-int guard_may_leave(const struct roll *roll, const struct roll_server *server, const json_t *rows, const json_t *reliant)
+int guard_may_leave(const struct roll *roll, const struct roll_server *server, const struct comeback *rows,
+		    const struct vs_keys *reliant)
 {
 	const char *name = server->backend.name;
-	const json_t *row;
 
 	ROWS_EACH(rows, row) {
-		const char *vs = member_text(row, "virtualServer"), *service = member_text(row, "service");
+		char vs[VS_TEXT];
 
-		if (member_is_true(row, "standby"))
+		if (row->standby)
 			return roll_stop(EXIT_FAILED,
 					 "this director is the standby for %s (%s), which uses %s: roll on the active one. "
 					 "If both are active, use `sluice drain` on each",
-					 vs, service, name);
-		if (member_is_true(row, "last") && row_is_in(row, reliant))
-			return roll_stop(EXIT_FAILED, "%s is the last working server of %s (%s). " TO_INSIST, name, vs, service,
-					 name);
+					 vs_format(&row->vs, vs), row->service, name);
+		if (row->last && row_is_in(row, reliant))
+			return roll_stop(EXIT_FAILED, "%s is the last working server of %s (%s). " TO_INSIST, name,
+					 vs_format(&row->vs, vs), row->service, name);
 	}
 	return guard_listed(roll, server, rows);
 }
@@ -164,30 +164,35 @@ int guard_unchanged(const struct roll *roll, const struct roll_server *server)
 	return EXIT_DONE;
 }
 
-/* Probes of the other servers would only cost time. */
-static void keep_done_ones(const struct roll *roll, const struct backend *current, json_t *service_rows)
+static bool is_of_done_one(const struct comeback_rs *row, const void *ctx)
 {
-	json_t *kept = json_array(), *row;
+	const struct roll *roll = ctx;
 
 	for (size_t i = 0; i < roll->servers.n && roll->servers.v[i].done; i++)
-		ROWS_EACH(service_rows, row)
-			if (row_is_of(row, &roll->servers.v[i].backend) && !(current && row_is_of(row, current)))
-				(void)json_array_append(kept, row);
-	(void)json_object_set_new(service_rows, "servers", kept);
+		if (row_is_of(row, &roll->servers.v[i].backend))
+			return true;
+	return false;
+}
+
+static bool is_of_another(const struct comeback_rs *row, const void *backend)
+{
+	return !row_is_of(row, backend);
 }
 
 int guard_done_ones_work(struct roll *roll, const struct backend *current)
 {
-	json_auto_t *rows = NULL;
+	CLEANUP(rows_fini) struct comeback rows = { 0 };
 	int code = roll_fetch_rows(roll, NULL, &rows);
 
 	if (code != EXIT_DONE)
 		return code;
-	keep_done_ones(roll, current, rows);
-	rows_probe(rows);
+	rows_keep(&rows, is_of_done_one, roll); /* probes of the others would only cost time */
+	if (current)
+		rows_keep(&rows, is_of_another, current);
+	rows_probe(&rows);
 	for (size_t i = 0; i < roll->servers.n && roll->servers.v[i].done; i++) {
 		struct roll_server *server = &roll->servers.v[i];
-		CLEANUP(free_p) char *outage = roll_outage(server, rows);
+		CLEANUP(free_p) char *outage = roll_outage(server, &rows);
 
 		if (!outage)
 			continue;

@@ -97,15 +97,15 @@ static int say_must_be_named(const struct roll *roll, const struct roll_server *
 static int order_servers(struct roll *roll, bool named)
 {
 	struct roll_server *servers = roll->servers.v;
-	json_auto_t *rows = NULL;
+	CLEANUP(rows_fini) struct comeback rows = { 0 };
 	const int code = roll_fetch_rows(roll, NULL, &rows);
 
 	if (code != EXIT_DONE)
 		return code;
-	rows_probe(rows);
+	rows_probe(&rows);
 	for (size_t i = 0, n_out = 0; i < roll->servers.n; i++) {
 		struct roll_server server = servers[i];
-		CLEANUP(free_p) char *outage = roll_outage(&server, rows);
+		CLEANUP(free_p) char *outage = roll_outage(&server, &rows);
 
 		if (!outage)
 			continue;
@@ -118,22 +118,18 @@ static int order_servers(struct roll *roll, bool named)
 	return EXIT_DONE;
 }
 
-static bool is_testable(const struct roll *roll, const json_t *rows)
+static bool is_testable(const struct roll *roll, const struct comeback *rows)
 {
-	const json_t *row;
-
 	ROWS_EACH(rows, row)
-		if (is_of_service(row, roll->service) && (row_has_test(row, TEST_CHECK) || row_has_test(row, TEST_PROBE)))
+		if (row_is_for(row, roll->service) && (row->test == TEST_CHECK || row->test == TEST_PROBE))
 			return true;
 	return false;
 }
 
-static bool answers_directly(const json_t *rows)
+static bool answers_directly(const struct comeback *rows)
 {
-	const json_t *row;
-
 	ROWS_EACH(rows, row)
-		if (member_is_true(row, "direct"))
+		if (row->direct)
 			return true;
 	return false;
 }
@@ -142,26 +138,28 @@ static bool answers_directly(const json_t *rows)
 static int check_server(const struct roll *roll, struct roll_server *server, bool *any_direct)
 {
 	const char *name = server->backend.name;
-	json_auto_t *rows = NULL, *reliant = NULL;
+	CLEANUP(rows_fini) struct comeback rows = { 0 };
+	struct vs_keys reliant = { 0 };
 	int code = roll_fetch_rows(roll, &server->backend, &rows);
 
 	if (code != EXIT_DONE)
 		return code;
 	if (!roll->servers.v[0].was_out) /* otherwise more servers will work when its turn comes */
-		reliant = roll_reliant(roll, server, rows);
-	code = guard_may_leave(roll, server, rows, reliant);
+		reliant = roll_reliant(roll, server, &rows);
+	code = guard_may_leave(roll, server, &rows, &reliant);
+	free(reliant.list.v);
 	if (code != EXIT_DONE)
 		return code;
-	server->drained_at_ms = comeback_drained_at(rows);
-	if (member_is_true(rows, "partlyDrained") || (server->drained_at_ms && !server->was_out))
+	server->drained_at_ms = rows_drained_at(&rows);
+	if (rows.partly_drained || (server->drained_at_ms && !server->was_out))
 		return roll_stop(EXIT_FAILED,
 				 "%s is drained for only one address, port or Service, and a roll would end that drain: "
 				 "undrain it, or name the other servers",
 				 name);
-	if (!is_testable(roll, rows))
+	if (!is_testable(roll, &rows))
 		return roll_stop(EXIT_FAILED, "nothing would show that %s works again: give %s a health check that gets a reply",
 				 name, roll->service);
-	*any_direct |= answers_directly(rows);
+	*any_direct |= answers_directly(&rows);
 	return EXIT_DONE;
 }
 

@@ -21,6 +21,8 @@ enum comeback_test { COMEBACK_TESTS(AS_ID) };
 
 const char *comeback_state_word(enum comeback_state state);
 const char *comeback_test_word(enum comeback_test test);
+enum comeback_state comeback_state_of(const char *word); /* an unknown word is COMEBACK_SPARE */
+enum comeback_test comeback_test_of(const char *word);   /* an unknown word is TEST_NONE */
 
 /* A real server that a Service wants. */
 struct comeback_rs {
@@ -39,6 +41,7 @@ struct comeback_rs {
 };
 
 struct comeback {
+	struct arena *arena;    /* holds a command's copy; NULL in the daemon */
 	bool ready;             /* otherwise the rest may be wrong */
 	bool undrainable;       /* `sluice undrain` would succeed */
 	bool partly_drained;    /* operator_drains_have_part() */
