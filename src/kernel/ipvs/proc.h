@@ -4,6 +4,9 @@
 
 #include <stdio.h>
 
+#define IPVS_SERVERS_FILE "/proc/net/ip_vs"
+#define IPVS_LINE_BYTES 512
+
 /* A connection, as `ipvsadm -Lnc` shows it. */
 struct ipvs_connection {
 	struct ip client;
@@ -18,11 +21,28 @@ struct ipvs_table { /* {0}: closed. Do not move it while it is open */
 	FILE *file;
 	char page[4096];
 };
-/* path: /proc/net/ip_vs_conn. Returns 0 or a negative errno. */
+/* Returns 0 or a negative errno. */
 MUST_CHECK int ipvs_table_open(struct ipvs_table *ret, const char *path);
 void ipvs_table_close(struct ipvs_table *table);
 
+/* False: the title, or the record of a persistent client, which is no connection and has no port. */
+bool ipvs_connection_parse(const char *line, struct ipvs_connection *ret);
 /* Reads the next connection from /proc/net/ip_vs_conn; false: there is no other. */
 bool ipvs_connection_next(FILE *file, struct ipvs_connection *ret);
 /* The address of the next real server in /proc/net/ip_vs; false: there is no other. */
 bool ipvs_backend_next(FILE *file, struct ip *ret);
+
+/* A real server of any program. */
+struct ipvs_server {
+	struct vs_key vs; /* all 0 with a mark */
+	uint32_t mark;    /* of the firewall; 0: none */
+	struct rs_key rs;
+	enum forwarding_method method; /* FORWARD_IPIP stands for any tunnel */
+	uint32_t weight, active, inactive;
+};
+struct ipvs_servers {
+	VEC(struct ipvs_server) list;
+	bool is_whole; /* false: the file cannot be read, or has over 20,000 lines. Their cost grows with their square */
+};
+struct ipvs_servers ipvs_servers_read(const char *path); /* needs no privilege. owned: ipvs_servers_fini() */
+void ipvs_servers_fini(struct ipvs_servers *servers);
