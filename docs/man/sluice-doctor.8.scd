@@ -39,7 +39,7 @@ Each line begins with its level:
 	As for *sluice run* (default *on*); not needed while sluice runs. *off*: also name the tables of other programs that switch connection tracking on.
 
 *--bind-mode* *address*|*route*|*vrrp*
-	As for *sluice run*; not needed while sluice runs. With *vrrp*, ARP is not checked.
+	As for *sluice run*; not needed while sluice runs. With *vrrp*, this node's ARP settings are not checked.
 
 *-o*, *--output* _FORMAT_
 	*table*, or *json* for scripts.
@@ -65,6 +65,11 @@ A director before the move
 Network
 	Bridges, hairpin mode, IPv6 forwarding, ARP, route_localnet, early demux, network managers that remove addresses, and local
 	ports that overlap the node ports. Also policy routing and IPsec, except for rules by mark and policies with a mark or a device.
+
+Servers that answer ARP
+	Outside a cluster, the doctor sends one ARP request for each IPv4 address with direct routing or a tunnel in a network of this
+	machine, up to 256. Its sender is 0.0.0.0, so no cache changes. If a machine answers besides the active director, further requests
+	find out which server it is (_id_ *ServerAnswersArp*). This misses a server that only lacks *arp_announce*.
 
 Other programs' rules
 	Firewalls, nat rules, _notrack_, drops of invalid packets, and flowtables. A flowtable's rule is a problem if it is that of

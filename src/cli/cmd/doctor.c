@@ -5,10 +5,12 @@
 #include "cli/daemon_options.h"
 #include "cli/doctor_text.h"
 #include "cli/screen.h"
+#include "cli/servers.h"
 #include "core/doctor/network_policy.h"
 #include "core/model/policy.h"
 #include "daemon/process.h"
 #include "store/journal.h"
+#include "kernel/inspect/arp_claims.h"
 #include "kernel/inspect/director.h"
 #include "kernel/inspect/host_info.h"
 #include "kernel/inspect/unannounced.h"
@@ -160,6 +162,36 @@ static void judge_other_nodes(const char *run_dir, struct findings *ret)
 	json_decref(answer);
 }
 
+/* servers: the daemon's list; NULL: none. */
+static void add_arp_claim(const struct arp_claim *claim, const json_t *servers, struct findings *ret)
+{
+	char address[IP_TEXT], server[IP_TEXT];
+	const char *name = member_text(servers_find(servers, ip_format(&claim->server, server)), "name");
+	const uint8_t *mac = claim->mac;
+
+	(void)ip_format(&claim->address, address);
+	findings_add(ret, DOCTOR_WARNING, xfmt("server %s", *name ? name : server),
+		     xfmt("answers ARP for %s (on %s, from %02x:%02x:%02x:%02x:%02x:%02x), so it can take all clients from "
+			  "the director, and no drain would see them",
+			  address, claim->device, mac[0], mac[1], mac[2], mac[3], mac[4], mac[5]),
+		     xfmt("on %s, keep %s only on lo or its tunnel, and run: sysctl -w net.ipv4.conf.all.arp_ignore=1 "
+			  "net.ipv4.conf.all.arp_announce=2", server, address));
+	findings_name(ret, "ServerAnswersArp");
+}
+
+static void judge_arp_claims(const char *run_dir, bool answers_itself, struct findings *ret)
+{
+	struct arp_claims claims = arp_claims_find(answers_itself);
+	json_auto_t *servers = NULL;
+	struct err err;
+
+	if (claims.list.n && client_get(run_dir, SERVERS_PATH, NULL, &servers, &err) < 0)
+		servers = NULL;
+	for (size_t i = 0; i < claims.list.n; i++)
+		add_arp_claim(&claims.list.v[i], servers, ret);
+	free(claims.list.v);
+}
+
 /* status: the daemon's answer; NULL: none. */
 static bool is_in_cluster(const json_t *status)
 {
@@ -224,6 +256,7 @@ static int run(void *target, const char *const *args, size_t n)
 	struct text text = { 0 };
 	struct host_info host_info;
 	json_t *status;
+	bool announces;
 	int code;
 
 	if (!sched_valid(options->sched))
@@ -236,9 +269,12 @@ static int run(void *target, const char *const *args, size_t n)
 	host_info.vrrp = strcmp(options->bind_mode, "vrrp") == 0 || json_is_true(json_object_get(status, "vrrp"));
 	if (host_info.no_cluster && !host_info.sluice_runs)
 		director_read(&host_info);
-	if (status && host_info.no_cluster && !host_info.vrrp && !has_strict_arp(options->run_dir))
+	announces = status && host_info.no_cluster && !host_info.vrrp && !has_strict_arp(options->run_dir);
+	if (announces)
 		unannounced_find(&host_info);
 	doctor_judge(&host_info, device, &findings);
+	if (host_info.no_cluster)
+		judge_arp_claims(options->run_dir, announces, &findings);
 	judge_reported(status, &findings);
 	if (status)
 		judge_policy_gaps(options->run_dir, policy_plugin_find(&host_info.foreign), &findings);

@@ -1,0 +1,19 @@
+/* Finds directly routed servers that answer ARP for their service address. They can take all its clients from the director. */
+#pragma once
+#include "base/ip.h"
+
+#include <net/ethernet.h>
+#include <net/if.h>
+
+struct arp_claim {
+	struct ip address, server;
+	uint8_t mac[ETH_ALEN];
+	char device[IFNAMSIZ];
+};
+struct arp_claims {
+	VEC(struct arp_claim) list;
+};
+
+/* Sends ARP requests, and takes up to a second for each device. Lists each server once, and none without CAP_NET_RAW.
+ * answers_itself: this machine answers also for service addresses that are on no real device. owned: free(list.v) */
+struct arp_claims arp_claims_find(bool answers_itself);
