@@ -22,7 +22,9 @@ bool status_verdict(const json_t *answer, struct text *ret)
 {
 	const json_t *summary = json_object_get(answer, "summary");
 	bool ok = json_is_true(json_object_get(summary, "ok"));
-	CLEANUP(free_p) char *line = xfmt("%s: %s", ok ? SCREEN_OK : SCREEN_PROBLEM, member_text(summary, "text"));
+	const char *drained = member_text(answer, "drainedByOperator");
+	CLEANUP(free_p) char *line = xfmt("%s: %s%s%s", ok ? SCREEN_OK : SCREEN_PROBLEM, member_text(summary, "text"),
+					  *drained ? "; drained by an operator: " : "", drained);
 
 	if (summary)
 		status_add_line(ret, line);

@@ -365,6 +365,10 @@ static void add_head(const void *of, size_t i, struct text *ret)
 					   "id", (int)view->sync.id, "sends", (int)view->sync.sends,
 					   "receives", (int)view->sync.receives));
 	}
+	if (view->drained) {
+		text_add(ret, ",\"drainedByOperator\":");
+		json_add_string(ret, view->drained);
+	}
 	if (view->vrrp)
 		text_add(ret, ",\"vrrp\":true");
 	if (view->masquerade_all)

@@ -267,6 +267,7 @@ struct view {
 	size_t n_outcomes;
 	struct view_operator_drain *operator_drains; /* oldest first */
 	size_t n_operator_drains;
+	const char *drained; /* "web1, 10.1.0.6": their servers. Only with STATUS_PROBLEMS; NULL: none */
 	struct view_wait *waits;
 	size_t n_waits;
 	struct view_problem *problems;

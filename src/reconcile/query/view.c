@@ -218,6 +218,7 @@ static void add_addresses(const struct reconcile *r, struct view *view, bool all
 	sort_rows(view->addresses, view->n_addresses, sizeof(*view->addresses), view_addr_cmp);
 }
 
+#define DRAINED_NAMED 5
 #define BACKENDS_SURVEYED 20000 /* beyond them, one of each virtual server */
 
 static enum forwarding_method method_of(const struct seen_vs *vs)
@@ -318,6 +319,51 @@ static void add_problems(const struct reconcile *r, struct view *view, const cha
 		view->n_unclaimed = start_unclaimed(r, view->unclaimed, UNCLAIMED_SHOWN);
 }
 
+static bool belongs_to(const struct reconcile *r, const struct backend *backend, const char *service)
+{
+	const struct seen_vs *vs;
+
+	MAP_EACH(&r->observed.vss, vs)
+		if (service_is_asked(service, vs->service) && operator_concerns(r, vs, backend))
+			return true;
+	return false;
+}
+
+static bool has_word(const char *const *words, size_t n, const char *word)
+{
+	for (size_t i = 0; i < n; i++)
+		if (strcmp(words[i], word) == 0)
+			return true;
+	return false;
+}
+
+/* A server may have several drains, for its addresses and ports. */
+static void add_drained(const struct reconcile *r, struct view *view, const char *service)
+{
+	const struct server_names names = pass_server_names(r, view->arena);
+	CLEANUP(text_fini) struct text list = { 0 };
+	const char *named[DRAINED_NAMED];
+	size_t n = 0;
+
+	for (size_t i = 0; i < r->overrides.drains.list.n; i++) {
+		const struct backend *backend = &r->overrides.drains.list.v[i].backend;
+		const char *name = server_names_find(&names, &backend->at.ip);
+		char ip[IP_TEXT];
+
+		if (!name)
+			name = arena_strdup(view->arena, ip_format(&backend->at.ip, ip));
+		if (has_word(named, n, name) || (service && !belongs_to(r, backend, service)))
+			continue;
+		if (n == ARRAY_SIZE(named)) {
+			text_add(&list, " and more");
+			break;
+		}
+		text_add(&list, "%s%s", n ? ", " : "", name);
+		named[n++] = name;
+	}
+	view->drained = arena_strdup(view->arena, list.s);
+}
+
 struct view *reconcile_status(const struct reconcile *r, const struct status_query *query)
 {
 	struct view *view = view_new(r);
@@ -333,6 +379,8 @@ struct view *reconcile_status(const struct reconcile *r, const struct status_que
 		add_problems(r, view, query->service);
 		break;
 	case STATUS_PROBLEMS:
+		if (query->thorough && r->overrides.drains.list.n)
+			add_drained(r, view, query->service);
 		add_problems(r, view, query->service);
 		break;
 	case STATUS_SERVERS:

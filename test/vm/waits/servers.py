@@ -145,7 +145,16 @@ def scripts_see_an_unready_endpoint_go(world):
     world.expect("status web", 0, "web1.*in maintenance")
 
 
-QUICK = rig.by_name(a_name_stands_for_both_addresses, scripts_see_an_unready_endpoint_go)
+def the_brief_status_names_drained_servers(world):
+    world.serve(site(families=rig.FAMILIES) + site(name="admin", port=81, servers=NAMES[1:], hostnames=NAMES[1:]))
+    world.expect("drain web1 web3", 0)
+    world.expect("status --brief", 0, "^OK: .*; drained by an operator: web1, web3$")
+    world.expect("status admin --brief", 0, "operator: web3$")
+    world.expect("undrain web1 web3", 0)
+    assert "drained" not in world.expect("status --brief", 0)
+
+
+QUICK = rig.by_name(a_name_stands_for_both_addresses, scripts_see_an_unready_endpoint_go, the_brief_status_names_drained_servers)
 CASES = QUICK | rig.by_name(
     a_name_takes_a_port, wrong_names_are_refused, drains_selects_a_server, one_address_leaves_the_other_family,
     the_guard_uses_an_https_check, the_guard_uses_the_text_of_a_check, undrain_checks_at_once,
