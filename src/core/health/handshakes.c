@@ -1,0 +1,137 @@
+/* Tells a server whose clients hang from one that only gets scans and floods. */
+#include "core/health/handshakes.h"
+
+#include <sys/socket.h>
+
+#define KNOWN_MIN 3           /* connections */
+#define STRANGERS_MIN 5       /* addresses ... */
+#define STRANGERS_PER_NOISE 2 /* ... and this many more for each address that is stuck elsewhere */
+
+enum scope { ALL_CLIENTS, DISTANT_CLIENTS };
+
+/* The entries of one address. "Here" counts only those since the server's return. */
+struct client {
+	bool has_connected, has_connected_here;
+	bool waits_elsewhere, is_stuck_elsewhere;
+	size_t waiting_here;
+};
+
+static int by_connection(const void *left, const void *right)
+{
+	const struct handshake *a = left, *b = right;
+	int order = vs_cmp(&a->vs, &b->vs);
+
+	if (!order)
+		order = ip_cmp(&a->client, &b->client);
+	if (!order)
+		order = a->port - b->port;
+	return order ? order : rs_cmp(&a->rs, &b->rs);
+}
+
+void handshakes_sort(struct handshakes *sample)
+{
+	struct handshake *v = sample->list.v;
+	size_t n = 0;
+
+	sort_rows(v, sample->list.n, sizeof(*v), by_connection);
+	for (size_t i = 0; i < sample->list.n; i++)
+		if (!n || by_connection(&v[n - 1], &v[i]) != 0)
+			v[n++] = v[i];
+	sample->list.n = n;
+}
+
+void handshakes_fini(struct handshakes *sample)
+{
+	free(sample->list.v);
+}
+
+static bool is_in(const struct handshakes *sample, const struct handshake *entry)
+{
+	const size_t at = sorted_place(entry, sample->list.v, sample->list.n, sizeof(*entry), by_connection);
+
+	return at < sample->list.n && by_connection(&sample->list.v[at], entry) == 0;
+}
+
+/* The entries of the virtual server. IPVS forgets a SYN after a minute, but a long watch still has to know who was stuck. */
+static struct handshakes gather(const struct handshake_query *q)
+{
+	struct handshakes entries = { 0 };
+
+	for (size_t i = 0; i < q->now->list.n; i++)
+		if (vs_cmp(&q->now->list.v[i].vs, &q->vs) == 0)
+			*vec_push(&entries.list) = q->now->list.v[i];
+	for (size_t i = 0; i < q->before->list.n; i++) {
+		const struct handshake *old = &q->before->list.v[i];
+
+		if (old->stage == HANDSHAKE_STUCK && vs_cmp(&old->vs, &q->vs) == 0 && !is_in(q->now, old))
+			*vec_push(&entries.list) = *old;
+	}
+	handshakes_sort(&entries);
+	return entries;
+}
+
+/* A guess: the same /24 or /64. */
+static bool is_neighbour(const struct ip *client, const struct ip *server)
+{
+	return memcmp(client->bytes, server->bytes, client->family == AF_INET ? 3 : 8) == 0;
+}
+
+static void add_entry(const struct handshake_query *q, const struct handshake *entry, struct client *client)
+{
+	const bool waits = entry->stage == HANDSHAKE_BEGUN || entry->stage == HANDSHAKE_STUCK;
+
+	client->has_connected |= !waits;
+	if (!rs_same(&entry->rs, &q->rs)) {
+		client->waits_elsewhere |= waits;
+		client->is_stuck_elsewhere |= entry->stage == HANDSHAKE_STUCK;
+		return;
+	}
+	if (is_in(q->before, entry))
+		return;
+	if (waits)
+		client->waiting_here++;
+	else if (entry->stage == HANDSHAKE_COMPLETE || q->direct)
+		client->has_connected_here = true;
+}
+
+static enum clients_verdict judge_scope(const struct handshake_query *q, const struct handshakes *entries, enum scope scope)
+{
+	size_t known = 0;     /* connections that wait here, of clients that connect and abandon no SYN elsewhere */
+	size_t strangers = 0; /* addresses that wait only here */
+	size_t noise = 0;     /* addresses that wait elsewhere */
+	bool has_clients = false;
+
+	for (size_t i = 0; i < entries->list.n;) {
+		const struct ip *address = &entries->list.v[i].client;
+		struct client client = { 0 };
+
+		for (; i < entries->list.n && ip_equal(&entries->list.v[i].client, address); i++)
+			add_entry(q, &entries->list.v[i], &client);
+		if (scope == DISTANT_CLIENTS && is_neighbour(address, &q->rs.ip))
+			continue;
+		if (client.has_connected_here)
+			return CLIENTS_CONNECT;
+		has_clients |= client.has_connected;
+		if (client.has_connected && !client.is_stuck_elsewhere)
+			known += client.waiting_here;
+		if (client.waits_elsewhere)
+			noise++;
+		else if (client.waiting_here)
+			strangers++;
+	}
+	if (!has_clients)
+		return CLIENTS_NONE;
+	if (known >= KNOWN_MIN || strangers >= STRANGERS_MIN + STRANGERS_PER_NOISE * noise)
+		return CLIENTS_HANG;
+	return known ? CLIENTS_MAY_HANG : CLIENTS_ELSEWHERE;
+}
+
+/* A neighbour connects even to a server without a default route, so it does not outweigh distant clients that hang. */
+enum clients_verdict handshakes_judge(const struct handshake_query *query)
+{
+	CLEANUP(handshakes_fini) struct handshakes entries = gather(query);
+	const enum clients_verdict all = judge_scope(query, &entries, ALL_CLIENTS);
+	const enum clients_verdict distant = judge_scope(query, &entries, DISTANT_CLIENTS);
+
+	return all == CLIENTS_CONNECT && distant >= CLIENTS_MAY_HANG ? distant : all;
+}
