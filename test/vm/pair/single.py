@@ -279,5 +279,16 @@ def from_ldirectord():
         time.sleep(5)
 
 
+def a_server_keeps_its_address():
+    """Starts the units of a boot, on a machine that has lost all that the recipe did at once."""
+    server = Director(Network(), 1)
+    server.sh(block("After a reboot", "sh", HERE + "/../../../docs/forwarding.md"))
+    server.sh("systemctl stop service-address; ip address flush dev lo scope global; sysctl -w net.ipv4.conf.all.arp_ignore=0")
+    server.sh("systemctl start multi-user.target")
+    assert "203.0.113.10/32" in server.sh("ip address show dev lo")
+    assert server.sh("sysctl -n net.ipv4.conf.all.arp_ignore") == "1\n"
+
+
 CASES = (slips_do_no_harm, a_firewall_mark_is_left, an_api_server_with_tls, the_last_working_backend_stays,
-         scripts_and_includes, a_script_checks_its_server, from_ldirectord, a_file_of_a_deploy_user_is_read)
+         scripts_and_includes, a_script_checks_its_server, from_ldirectord, a_file_of_a_deploy_user_is_read,
+         a_server_keeps_its_address)
