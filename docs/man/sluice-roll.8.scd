@@ -10,12 +10,13 @@ sluice-roll - restart the servers of a Service, one at a time
 
 # DESCRIPTION
 
-Takes each server through four steps:
+Takes each server through five steps:
 
 . Drains all its addresses, in all Services, and waits until its connections have closed.
 . Runs the command.
 . Waits until the server has passed the tests of *sluice-undrain*(8) for 10 seconds without a break.
 . Puts it back into service.
+. Watches whether its clients can connect.
 
 In the command, *{}* is the server's name, or its address if it has none. *{address}* is its address, IPv4 if it has both. One of the
 two is required. No shell runs, so use *sh -c* for pipes. Names come from the files: see *docs/manifests.md*.
@@ -27,6 +28,25 @@ So you can restart a database's replicas through their read Service.
 The roll does not wait for a slow start to end.
 
 It affects this node only. After a fail-over, the server is not drained on the other director, so only its health checks protect clients.
+
+# THE WATCH
+
+Each second, the roll reads the first 5,000 entries of the IPVS connection table, and judges each TCP virtual server of that
+server. One new complete handshake proves it, but one from the server's own /24 or /64 does not outweigh other clients that hang.
+Without a proof, the server fails if two looks in a row find one of these waiting for it:
+
+- three connections of clients that have connected before, and hang at no other server
+- five addresses that hang only at this server, plus two for each address that hangs at another, as scanners do
+
+The roll then drains it again, unless it is the last server, and stops. In any other case the server is *unproven*, and the roll goes on.
+
+The first server is watched for the whole time of *--watch*. A later one is left at its proof, or at once if the table shows no
+client. A known client that hangs extends the watch to 40 seconds. If there are clients but none came, as with persistence, the
+server is watched again once the next one gets no new connections. The last server then stays unproven.
+
+The watch does not see UDP, wrong responses, or a health check that fails only afterwards. It may miss a small Service in a huge
+table. With NAT, a connection that has ended with a reset counts neither way. A SYN flood that begins during the watch can stop a
+sound roll, if no real client connects.
 
 # REFUSALS
 
@@ -57,18 +77,23 @@ After a signal, the roll waits for a running command to end. It passes SIGTERM o
 	down after the command: it neither accepts nor refuses TCP connections for about two seconds, and its test fails.
 	A container's quicker restart is missed, and a network outage looks the same.
 	Without this option, a server that needs over 10 seconds to begin its shutdown is put back, and then reboots with clients on it. Leave it out if
-	the command itself waits for the reboot. With direct routing, no test shows whether the server has its service address again.
+	the command itself waits for the reboot. With direct routing, only clients show whether the server has its service address again.
 
 *--graceful*
-	The command lets open connections finish, so run it as soon as the server gets no new ones. Use this with direct routing and
-	with keep-alive clients. With *--drain-sessions=keep*, clients with affinity still hold the wait.
+	The command lets open connections finish, so run it as soon as the server gets no new ones, and print how many are
+	open. A stop that is not patient enough cuts long responses, and busy connection pools can lose requests.
+	With *--drain-sessions=keep*, clients with affinity still hold the wait.
 	A drain limit also cuts connections while the command runs; *sluice-drains*(8) counts those.
 
 *--limit* _TIME_|*none*
-	Cut a server's remaining connections after this time, as in *sluice-drain*(8).
+	Cut a server's remaining connections after this time, as in *sluice-drain*(8). With keep-alive clients, give connections a
+	maximum age on the server, and choose at least that age plus the slowest response.
 
 *--timeout* _TIME_
-	Stop if one wait takes longer than this, not counting the 10 seconds. The command has no timeout. By default, no wait has one.
+	Stop if one wait takes longer than this, not counting the 10 seconds or the watch. The command has no timeout. By default, no wait has one.
+
+*--watch* _TIME_
+	How long to watch clients (default 10s). Make it longer than the interval of the health check. *0* skips step 5.
 
 # SUDO, DOAS AND OTHER USERS
 
@@ -87,7 +112,7 @@ ExecStartPost=chmod 660 /run/sluice/sluice.sock /run/sluice/roll.lock
 
 # EXIT STATUS
 
-*0*  all servers got the command, and are back++
+*0*  all servers got the command, and are back; some may be unproven++
 *1*  refused, or stopped by a failure++
 *2*  wrong usage++
 *3*  a wait timed out, or a signal stopped the roll

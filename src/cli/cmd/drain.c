@@ -2,6 +2,7 @@
 #include "cli/client.h"
 #include "cli/cmd/commands.h"
 #include "cli/screen.h"
+#include "cli/drain/bypass.h"
 #include "cli/drain/orders.h"
 #include "cli/drain/protocol_text.h"
 #include "cli/drain/remaining.h"
@@ -129,6 +130,16 @@ static void warn_of_backups(const json_t *answer)
 		say("warning: only a backup is left in %s, and gets all its new connections", service);
 }
 
+static void warn_of_bypass(const struct backend *backend, const json_t *answer)
+{
+	CLEANUP(text_fini) struct text bypass = { 0 };
+	char at[BACKEND_TEXT];
+
+	bypass_describe(backend, answer, &bypass);
+	if (bypass.n)
+		say("warning: %s is still in use: %s", backend_title(backend, at), text_str(&bypass));
+}
+
 static bool has_both_families(const struct backend_list *backends)
 {
 	for (size_t i = 1; i < backends->n; i++)
@@ -168,6 +179,8 @@ static int print_results(const struct drain_options *o, const struct backend_lis
 		}
 		result = await_result(o, backend, end);
 		code = is_unconfirmed(o, &result) ? print_unconfirmed(backend) : print_result(backend, &result);
+		if (result.out && !o->wait) /* the wait has it in its verdict */
+			warn_of_bypass(backend, result.answer);
 		warn_of_backups(result.answer);
 		warn_of_other_family(backend, backends, result.answer);
 		json_decref(result.answer);

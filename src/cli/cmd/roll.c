@@ -6,6 +6,7 @@
 #include "cli/servers.h"
 #include "cli/drain/orders.h"
 #include "cli/drain/waiting.h"
+#include "decode/object/typed.h"
 #include "serve/control.h"
 
 #include <errno.h>
@@ -15,10 +16,11 @@
 #include <sys/file.h>
 
 #define STANDARD_RUN_DIR "/run/sluice"
+#define STANDARD_WATCH "10s"
 #define EXAMPLE "sluice roll web -- ssh {} systemctl restart nginx"
 
 struct roll_options {
-	const char *run_dir, *limit, *timeout;
+	const char *run_dir, *limit, *timeout, *watch;
 	bool reboot, graceful;
 	char **command; /* after "--" */
 	size_t n_command;
@@ -39,6 +41,16 @@ static int parse(const struct options *options, void *target, int argc, char **a
 	return options_parse(options, target, own, argv, args, ret_n_args, ret_help, err);
 }
 
+/* A roll of 0.8.0, or one in another PID namespace, shows no process. */
+static int name_holder(int fd, const char *path, struct err *err)
+{
+	struct flock holder = { .l_type = F_WRLCK };
+
+	if (fcntl(fd, F_GETLK, &holder) < 0 || holder.l_pid <= 0)
+		return err_set(err, -EBUSY, "another roll is running, and holds %s: wait for its end", path);
+	return err_set(err, -EBUSY, "another roll is running as process %d: wait for its end", (int)holder.l_pid);
+}
+
 /* Two rolls could each count on the server that the other is about to take, also across Services. */
 static int take_lock(const char *run_dir, int *ret_fd, struct err *err)
 {
@@ -49,9 +61,10 @@ static int take_lock(const char *run_dir, int *ret_fd, struct err *err)
 		return err_set(err, -errno, "open %s: %m; sluice-roll(8) says how to roll without root", path);
 	if (flock(fd, LOCK_EX | LOCK_NB) < 0) {
 		if (errno == EWOULDBLOCK)
-			return err_set(err, -EBUSY, "another roll is running, and holds %s: wait for its end", path);
+			return name_holder(fd, path, err);
 		return err_set(err, -errno, "lock %s: %m", path);
 	}
+	(void)fcntl(fd, F_SETLK, &(struct flock){ .l_type = F_RDLCK }); /* only this kind of lock names its holder */
 	*ret_fd = TAKE_FD(fd);
 	return 0;
 }
@@ -86,6 +99,8 @@ static void print_resume(const struct roll_options *o, const struct roll *roll, 
 	text_add(&line, "%s%s", o->reboot ? " --reboot" : "", o->graceful ? " --graceful" : "");
 	add_option(&line, "--limit", o->limit);
 	add_option(&line, "--timeout", o->timeout);
+	if (strcmp(o->watch, STANDARD_WATCH) != 0)
+		add_option(&line, "--watch", o->watch);
 	if (strcmp(o->run_dir, STANDARD_RUN_DIR) != 0)
 		add_option(&line, "--run-dir", o->run_dir);
 	text_add(&line, " --");
@@ -100,10 +115,13 @@ static void roll_fini(struct roll *roll)
 	invoker_fini(&roll->command.invoker);
 	json_decref(roll->list);
 	free(roll->servers.v);
+	handshakes_fini(&roll->before_return);
 }
 
 static int take_options(const struct roll_options *o, size_t n_args, struct roll *ret)
 {
+	bool bare;
+
 	if (!n_args || !o->n_command)
 		return say_usage("roll", "give a Service and, after --, a command: `" EXAMPLE "`");
 	ret->run_dir = o->run_dir;
@@ -114,6 +132,8 @@ static int take_options(const struct roll_options *o, size_t n_args, struct roll
 		return say_usage("roll", "the command has neither {} nor {address}, so it would be the same for each server");
 	if (!limit_take("roll", o->limit, &ret->order) || !timeout_take("roll", o->timeout, &ret->timeout_ms))
 		return EXIT_USAGE;
+	if (!typed_span(o->watch, &ret->watch_ms, &bare))
+		return say_usage("roll", "option --watch: \"%s\" is not a duration like 30s or 1m30s", o->watch);
 	return EXIT_DONE;
 }
 
@@ -154,6 +174,8 @@ static const struct option_row rows[] = {
 	  "cut a server's remaining connections after this time; default: the limit of the Service or the node" },
 	{ "timeout", 0, OPTION_TEXT, 0, offsetof(struct roll_options, timeout), "TIME", NULL, NULL,
 	  "stop if a wait takes longer, with exit code 3; the command has no timeout" },
+	{ "watch", 0, OPTION_TEXT, 0, offsetof(struct roll_options, watch), "TIME", STANDARD_WATCH, NULL,
+	  "how long to watch whether clients can connect to a server that is back; 0: skip that" },
 	{ "run-dir", 0, OPTION_TEXT, 0, offsetof(struct roll_options, run_dir), "DIR", STANDARD_RUN_DIR, NULL,
 	  "run directory of the daemon to talk to" },
 	{ 0 },
@@ -164,8 +186,9 @@ const struct command command_roll = {
 	.args = "SERVICE [SERVER...] -- COMMAND...",
 	.max_args = SIZE_MAX,
 	.brief = "restart the servers of a Service, one at a time",
-	.text = "Drains a server, runs the command, waits until the server has worked for 10 seconds, and puts it back. Then it\n"
-		"takes the next one. In the command, {} is the server's name, and {address} its address: `" EXAMPLE "`.\n"
+	.text = "Drains a server, runs the command, waits until the server has worked for 10 seconds, and puts it back. Unless\n"
+		"its clients then hang, it takes the next one.\n"
+		"In the command, {} is the server's name, and {address} its address: `" EXAMPLE "`.\n"
 		"No shell runs. Under sudo or doas, the command runs as the invoking user.\n"
 		"The roll stops at the first failure, and prints the command that resumes it. It affects this node only.",
 	.options.rows = rows,

@@ -49,21 +49,26 @@ void waiting_clear(void)
 		(void)put("\r\033[K");
 }
 
-static void remember(struct awaited *a, const char *news)
+void progress_line_fini(struct progress_line *progress)
 {
-	free(a->news);
-	a->news = xstrdup(news);
-	a->printed_at = mono_now();
+	free(progress->news);
 }
 
-static bool is_due(const struct awaited *a, const char *news)
+static void remember(struct progress_line *progress, const char *news)
 {
-	if (!a->news)
+	free(progress->news);
+	progress->news = xstrdup(news);
+	progress->printed_at = mono_now();
+}
+
+static bool is_due(const struct progress_line *progress, const char *news)
+{
+	if (!progress->news)
 		return true;
-	return strcmp(news, a->news) != 0 && mono_now().ms - a->printed_at.ms >= LINE_MS;
+	return strcmp(news, progress->news) != 0 && mono_now().ms - progress->printed_at.ms >= LINE_MS;
 }
 
-void waiting_show(struct awaited *a, const char *news, const char *line)
+void waiting_show(struct progress_line *progress, const char *news, const char *line)
 {
 	struct text text = { 0 };
 
@@ -71,8 +76,8 @@ void waiting_show(struct awaited *a, const char *news, const char *line)
 		const size_t columns = terminal_columns(), room = columns > 1 ? columns - 1 : 79;
 
 		text_add(&text, "\r%.*s\033[K", (int)MIN(strcspn(line, "\n"), room), line);
-	} else if (is_due(a, news)) {
-		remember(a, news);
+	} else if (is_due(progress, news)) {
+		remember(progress, news);
 		text_add(&text, "%s\n", line);
 	} else {
 		return;
@@ -80,9 +85,9 @@ void waiting_show(struct awaited *a, const char *news, const char *line)
 	(void)put_text(&text);
 }
 
-void waiting_note(struct awaited *a, const char *news, const char *sentence)
+void waiting_note(struct progress_line *progress, const char *news, const char *sentence)
 {
-	remember(a, news);
+	remember(progress, news);
 	waiting_clear();
 	(void)put_sentence(sentence);
 }
@@ -257,7 +262,7 @@ int waiting_run(const struct waiting *options)
 	}
 	for (size_t i = 0; i < n; i++) {
 		free(each[i].notes);
-		free(each[i].news);
+		progress_line_fini(&each[i].progress);
 		json_decref(each[i].answer);
 	}
 	return code;

@@ -48,6 +48,12 @@ enum awaited_state {
 	AWAITED_FAILED,  /* take() has said why: the wait ends with EXIT_FAILED */
 };
 
+struct progress_line {
+	char *news; /* that was printed last; NULL: none */
+	struct mono printed_at;
+};
+void progress_line_fini(struct progress_line *progress);
+
 /* One backend of a wait. */
 struct awaited {
 	const struct waiting *options;
@@ -60,8 +66,7 @@ struct awaited {
 	/* Only for the loop. */
 	char address[BACKEND_TEXT];
 	enum awaited_state state;
-	char *news; /* that was printed last; NULL: none */
-	struct mono printed_at;
+	struct progress_line progress;
 };
 
 struct wait_kind {
@@ -75,7 +80,8 @@ struct wait_kind {
 };
 
 /* Shows a line of progress. A terminal replaces the last one. Elsewhere it is printed if news has changed, but not too often. */
-void waiting_show(struct awaited *a, const char *news, const char *line);
-void waiting_note(struct awaited *a, const char *news, const char *sentence); /* the same, but at once, and it stays */
+void waiting_show(struct progress_line *progress, const char *news, const char *line);
+/* The same, but at once, and it stays. */
+void waiting_note(struct progress_line *progress, const char *news, const char *sentence);
 void waiting_clear(void); /* removes a terminal's line: call it before any other output */
 void waiting_hint(struct mono stalled_since, const char *sentence); /* a literal; printed once, after a long stall */

@@ -43,7 +43,7 @@ static bool show(struct awaited *a)
 	if (a->options->until == CONDITION_DRAINED)
 		waiting_hint(notes->changed_at,
 			     "If open connections hold this wait, see \"When a wait takes longer\" in docs/drain.md.");
-	waiting_show(a, line, line);
+	waiting_show(&a->progress, line, line);
 	return true;
 }
 

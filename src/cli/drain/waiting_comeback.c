@@ -14,8 +14,9 @@
 #define NOT_LISTED "no Service lists it as ready, with a weight above 0"
 #define WITHOUT_TEST "If it works for clients although it fails this test, run `sluice undrain` without --wait."
 #define WITHOUT_SERVICE "If it is in maintenance, only its file can bring it back. To end just the drain, leave out --wait."
-#define WITHOUT_REBOOT \
-	"Did the command reach the server? If it does not reboot it, or returns only afterwards, leave out --reboot."
+#define WITHOUT_REBOOT                                                                     \
+	"Did the command reach the server? A roll with `-- ssh {} true` tests the login. " \
+	"If the command does not reboot the server, or returns only afterwards, leave out --reboot."
 #define WITHOUT_ROLL "If this failure is expected, `sluice undrain` puts the server back, and stops the roll."
 
 struct notes {
@@ -314,7 +315,7 @@ static bool show(struct awaited *a)
 	if (notes->hint)
 		waiting_hint(a->began, notes->hint);
 	line = xfmt("%s: %s (%s)", a->name, notes->obstacle, span_format(waited_s * 1000, span));
-	waiting_show(a, notes->obstacle, line);
+	waiting_show(&a->progress, notes->obstacle, line);
 	return true;
 }
 

@@ -2,6 +2,7 @@
 #include "cli/drain/waiting.h"
 
 #include "base/hash.h"
+#include "cli/drain/bypass.h"
 #include "cli/drain/protocol_text.h"
 #include "cli/screen.h"
 #include "core/drain/drain.h"
@@ -11,8 +12,11 @@
 #include <sys/param.h>
 
 #define BAR 20
-#define KEEP_ALIVE "Keep-alive clients may never close their connections. "
-#define OR_MAXIMUM_AGE ", or give its connections a maximum age: see docs/restarts.md."
+#define SOON_S 60 /* a drain whose limit is this near needs no advice */
+#define KEEP_ALIVE                                                                                                       \
+	"Keep-alive clients may never close their connections. Give these a maximum age on the server, such as nginx's " \
+	"`keepalive_time 10s`, and end the idle ones with "
+#define SEE_MANUAL ". docs/restarts.md says how to choose that limit."
 
 /* All drains of one backend together, in the last answer. */
 struct drains {
@@ -199,7 +203,7 @@ static bool show(struct awaited *a)
 	else
 		text_add(&line, ":");
 	text_add(&line, " %s%s", text_str(&state), text_str(&times));
-	waiting_show(a, text_str(&state), text_str(&line));
+	waiting_show(&a->progress, text_str(&state), text_str(&line));
 	return true;
 }
 
@@ -214,15 +218,16 @@ static void explain_delay(struct awaited *a)
 		CLEANUP(free_p) char *line = xfmt("%s: %s: %s.", a->name, text, obstacle);
 
 		notes->obstacle = hash;
-		waiting_note(a, text, line);
+		waiting_note(&a->progress, text, line);
 	}
 	if (*obstacle || notes->now.open <= 0 || !notes->now.only_tcp)
 		return;
+	if (notes->now.limit_s >= 0 && notes->now.limit_s < SOON_S)
+		return;
 	if (a->options->in_roll)
-		waiting_hint(notes->changed_at,
-			     KEEP_ALIVE "Use --graceful with a command that stops the server gracefully" OR_MAXIMUM_AGE);
+		waiting_hint(notes->changed_at, KEEP_ALIVE "--limit 30s" SEE_MANUAL);
 	else
-		waiting_hint(notes->changed_at, KEEP_ALIVE "Stop the server gracefully" OR_MAXIMUM_AGE);
+		waiting_hint(notes->changed_at, KEEP_ALIVE "`sluice drain --limit 30s`" SEE_MANUAL);
 }
 
 static void warn_of_health(const struct awaited *a)
@@ -288,20 +293,24 @@ static void add_scope(const struct backend *backend, struct text *ret)
 
 static int print_reached(const struct awaited *a)
 {
-	CLEANUP(text_fini) struct text line = { 0 }, scope = { 0 };
+	CLEANUP(text_fini) struct text line = { 0 }, scope = { 0 }, bypass = { 0 };
 	const struct notes *notes = a->notes;
 	char span[SPAN_TEXT];
 
 	add_scope(a->backend, &scope);
+	bypass_describe(a->backend, a->answer, &bypass);
+	if (bypass.n)
+		text_add(&scope, " through sluice");
 	if (a->options->until == CONDITION_QUIET) {
-		text_add(&line, "%s is quiet: this node gives it no new connections%s\n", a->name, text_str(&scope));
+		text_add(&line, "%s is quiet: this node gives it no new connections%s", a->name, text_str(&scope));
+		text_add(&line, "%s%s\n", bypass.n ? ", but " : "", text_str(&bypass));
 		return put(text_str(&line));
 	}
 	text_add(&line, "%s is drained: ", a->name);
 	protocols_add_end(&notes->fates, text_str(&scope), &line);
 	text_add(&line, " (waited %s", span_format(mono_now().ms - a->began.ms, span));
 	add_cuts(notes, &line);
-	text_add(&line, ")");
+	text_add(&line, ")%s%s", bypass.n ? ", but " : "", text_str(&bypass));
 	return put_sentence(text_str(&line));
 }
 

@@ -1,4 +1,4 @@
-/* Takes each server through the four steps of a roll: drain it, run the command, wait until it works, undrain it.
+/* Takes each server through the steps of a roll: drain it, run the command, wait until it works, undrain it, watch its clients.
  *
  * After a stop, a server that the command has not touched returns, and a touched one stays drained. */
 #include "cli/roll/roll.h"
@@ -6,6 +6,7 @@
 #include "cli/screen.h"
 #include "cli/drain/orders.h"
 #include "cli/drain/waiting.h"
+#include "kernel/ipvs/proc.h"
 
 #define STEADY_MS 10000 /* `ssh reboot` returns while the old process still answers */
 #define PROBE_EVERY_MS 5000
@@ -14,7 +15,8 @@
 enum stage {
 	STAGE_UNCHANGED,
 	STAGE_DRAINED, /* by this roll */
-	STAGE_TOUCHED, /* the command has started */
+	STAGE_TRIED,   /* the command has started, but may not have reached the server */
+	STAGE_TOUCHED, /* it has */
 	STAGE_UNDRAINED,
 };
 
@@ -76,7 +78,7 @@ static int guard_wait(void *ctx)
 		code = check_own_drain(t, &rows);
 	if (code != EXIT_DONE)
 		return code;
-	if (t->stage == STAGE_TOUCHED)
+	if (t->stage != STAGE_DRAINED)
 		return guard_listed(t->roll, t->server, &rows);
 	return guard_may_leave(t->roll, t->server, &rows, &t->reliant);
 }
@@ -167,6 +169,14 @@ static int prepare(struct turn *t)
 	return code;
 }
 
+/* With persistence, the previous server gets clients only now that this one gives up its own. */
+static int watch_previous(struct turn *t)
+{
+	if (t->server == t->roll->servers.v || t->server[-1].clients < CLIENTS_ELSEWHERE)
+		return EXIT_DONE;
+	return roll_watch_run(t->roll, &(struct roll_watch){ .server = t->server - 1, .guard = guard_wait, .ctx = t });
+}
+
 static int drain(struct turn *t)
 {
 	struct drain_order order = t->roll->order;
@@ -183,6 +193,8 @@ static int drain(struct turn *t)
 	code = roll_fetch_rows(t->roll, &t->server->backend, &rows);
 	t->drained_at_ms = rows_drained_at(&rows);
 	if (code == EXIT_DONE)
+		code = watch_previous(t);
+	if (code == EXIT_DONE)
 		code = await(t, &wait_on_node, 0);
 	if (code == EXIT_DONE) /* the last chance to turn back */
 		code = check_surroundings(t);
@@ -191,13 +203,39 @@ static int drain(struct turn *t)
 	return code;
 }
 
+/* Without --graceful, the drain's verdict has said that. The daemon's count may be a second old, or from before the drain. */
+static int count_connections(struct turn *t)
+{
+	CLEANUP(ipvs_servers_fini) struct ipvs_servers table = { 0 };
+	CLEANUP(free_p) char *line = NULL;
+	size_t open = 0;
+
+	if (!t->roll->graceful)
+		return EXIT_DONE;
+	table = ipvs_servers_read(IPVS_SERVERS_FILE);
+	for (size_t i = 0; i < table.list.n; i++)
+		if (backend_is(&t->server->backend, NULL, &table.list.v[i].rs))
+			open += table.list.v[i].active;
+	line = xfmt("%s: %s%zu connection%s still open%s", t->name, table.is_whole ? "" : "at least ", open,
+		    open == 1 ? " is" : "s are", open ? ", which the command may cut" : "");
+	return put_sentence(line);
+}
+
+static int stop_at_ssh_error(const struct turn *t, const char *why)
+{
+	return roll_stop(EXIT_FAILED,
+			 "%s: %s, which ssh gives if it cannot log in, or loses its connection. "
+			 "Rehearse the roll with `-- ssh {} true`%s",
+			 t->name, why, roll_command_may_reboot(&t->roll->command) ? ". A reboot needs --reboot" : "");
+}
+
 static int run_command(struct turn *t)
 {
 	struct err why;
 	const enum command_end end = roll_command_run(&t->roll->command, &t->server->backend, &why);
 
 	if (end != COMMAND_NOT_STARTED)
-		t->stage = STAGE_TOUCHED;
+		t->stage = end == COMMAND_SUCCEEDED ? STAGE_TOUCHED : STAGE_TRIED;
 	if (check_signals() != EXIT_DONE)
 		return EXIT_NOT_REACHED;
 	switch (end) {
@@ -205,7 +243,7 @@ static int run_command(struct turn *t)
 		break;
 	case COMMAND_DISCONNECTED:
 		if (!t->roll->reboot)
-			return roll_stop(EXIT_FAILED, "%s: %s. If it reboots the server, use --reboot", t->name, why.text);
+			return stop_at_ssh_error(t, why.text);
 		break;
 	case COMMAND_FAILED:
 	case COMMAND_NOT_STARTED:
@@ -218,22 +256,60 @@ static int await_recovery(struct turn *t)
 {
 	const int code = t->roll->reboot ? await(t, &wait_until_it_fails, 0) : EXIT_DONE;
 
-	return code == EXIT_DONE ? await(t, &wait_until_it_works, STEADY_MS) : code;
+	if (code != EXIT_DONE)
+		return code;
+	t->stage = STAGE_TOUCHED;
+	return await(t, &wait_until_it_works, STEADY_MS);
 }
 
 static int undrain(struct turn *t)
 {
 	struct err err;
 
+	roll_watch_prepare(t->roll);
 	if (order_undrain(t->roll->run_dir, &t->server->backend, t->drained_at_ms, &err) < 0)
 		return say_failed(&err);
 	t->stage = STAGE_UNDRAINED;
 	return await(t, &wait_until_it_serves, RETURN_MS);
 }
 
+/* Some releases break only under traffic, so the first server is watched for the whole time. The next turn, or the end of
+ * the roll, then sees whether it still passes its test. */
+static int watch_clients(struct turn *t)
+{
+	struct roll_watch watch = { .server = t->server };
+
+	t->server->done = true; /* an interrupted watch is no reason for another restart */
+	if (!t->roll->watch_ms)
+		return EXIT_DONE;
+	if (t->server == t->roll->servers.v)
+		watch.least_ms = t->roll->watch_ms;
+	return roll_watch_run(t->roll, &watch);
+}
+
+/* Without force, so the last server stays. Without --limit, because it may serve other ports well. */
+static void drain_again(const struct roll *roll, struct roll_server *server)
+{
+	const struct drain_order order = { .backends = { .v = { server->backend }, .n = 1 } };
+	const char *name = server->backend.name;
+	json_auto_t *answer = NULL;
+	struct err err;
+
+	server->done = false;
+	if (order_drain(roll->run_dir, &order, &answer, &err) < 0)
+		say("%s is still in service: %s", name, err.text);
+	else
+		say("%s is drained again. If it does serve clients, run `sluice undrain %s`, and resume without it", name, name);
+}
+
 static void leave_after_stop(const struct turn *t)
 {
-	const char *fate = t->stage == STAGE_TOUCHED ? "got the command" : "is untouched";
+	static const char *const fates[] = {
+		[STAGE_DRAINED] = "is untouched",
+		[STAGE_TRIED] = "may have been changed",
+		[STAGE_TOUCHED] = "got the command",
+	};
+	const char *fate = fates[t->stage];
 	CLEANUP(rows_fini) struct comeback rows = { 0 };
 	struct err err;
 
@@ -241,7 +317,7 @@ static void leave_after_stop(const struct turn *t)
 		say("%s %s, and may still be drained: see `sluice drains`", t->name, fate);
 	else if (!rows_drained_at(&rows))
 		say("%s %s, and is not drained", t->name, fate);
-	else if (t->stage == STAGE_TOUCHED || !t->taken.at.ip.family)
+	else if (t->stage != STAGE_DRAINED || !t->taken.at.ip.family)
 		say("%s %s, and stays drained: `sluice undrain %s --wait` puts it back", t->name, fate, t->name);
 	else if (order_undrain(t->roll->run_dir, &t->taken, t->drained_at_ms, &err) < 0)
 		say("%s %s; %s", t->name, fate, err.text);
@@ -251,7 +327,9 @@ static void leave_after_stop(const struct turn *t)
 
 static int take_turn(struct roll *roll, struct roll_server *server)
 {
-	static int (*const steps[])(struct turn * t) = { prepare, drain, run_command, await_recovery, undrain };
+	static int (*const steps[])(struct turn * t) = {
+		prepare, drain, count_connections, run_command, await_recovery, undrain, watch_clients,
+	};
 	struct turn t = { .roll = roll, .server = server, .name = server->backend.name };
 	int code = EXIT_DONE;
 
@@ -262,9 +340,8 @@ static int take_turn(struct roll *roll, struct roll_server *server)
 		if (code == EXIT_DONE)
 			code = steps[i](&t);
 	}
-	if (t.stage == STAGE_DRAINED || t.stage == STAGE_TOUCHED)
+	if (t.stage != STAGE_UNCHANGED && t.stage != STAGE_UNDRAINED)
 		leave_after_stop(&t);
-	server->done = code == EXIT_DONE;
 	free(t.reliant.list.v);
 	free(t.excused.list.v);
 	return code;
@@ -277,6 +354,18 @@ static void block_signals(void)
 
 	(void)sigaddset(&signals, SIGPIPE);
 	(void)sigprocmask(SIG_BLOCK, &signals, NULL);
+}
+
+static void add_unproven(const struct roll *roll, struct text *line)
+{
+	CLEANUP(text_fini) struct text names = { 0 };
+	size_t n = 0;
+
+	for (size_t i = 0; roll->watch_ms && i < roll->servers.n; i++)
+		if (roll->servers.v[i].clients != CLIENTS_CONNECT)
+			text_add(&names, "%s%s", n++ ? ", " : "", roll->servers.v[i].backend.name);
+	if (n)
+		text_add(line, "; %zu of %zu unproven (%s): try the Service from a client", n, roll->servers.n, text_str(&names));
 }
 
 int roll_run(struct roll *roll)
@@ -294,11 +383,16 @@ int roll_run(struct roll *roll)
 		if (code == EXIT_DONE)
 			code = take_turn(roll, &roll->servers.v[i]);
 	}
+	for (size_t i = 0; i < n; i++) /* only now is an untouched server back, which may be the only other one */
+		if (roll->servers.v[i].clients == CLIENTS_HANG)
+			drain_again(roll, &roll->servers.v[i]);
 	if (code == EXIT_DONE)
 		code = guard_done_ones_work(roll, NULL);
 	if (code != EXIT_DONE)
 		return code;
-	text_add(&line, "rolled %zu server%s of %s in %s\n", n, n == 1 ? "" : "s", roll->service,
+	text_add(&line, "rolled %zu server%s of %s in %s", n, n == 1 ? "" : "s", roll->service,
 		 span_format(mono_now().ms - began.ms, span));
+	add_unproven(roll, &line);
+	text_add(&line, "\n");
 	return put_text(&line);
 }

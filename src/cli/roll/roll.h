@@ -4,6 +4,7 @@
 #pragma once
 #include "cli/drain/comeback_rows.h"
 #include "cli/roll/roll_command.h"
+#include "core/health/handshakes.h"
 
 #include <jansson.h>
 
@@ -13,6 +14,7 @@ struct roll_server {
 	bool was_out;           /* drained or failing, when the roll began */
 	int64_t drained_at_ms;  /* rows_drained_at() at that time */
 	bool done;
+	enum clients_verdict clients; /* since its return */
 };
 
 struct roll {
@@ -21,10 +23,13 @@ struct roll {
 	struct roll_command command;
 	bool reboot, graceful;
 	int64_t timeout_ms;       /* of each wait; LIMIT_NONE */
+	int64_t watch_ms;         /* 0: do not watch clients */
 	struct drain_order order; /* with --limit; its only backend is the current server */
 	/* Set by roll_plan(). */
 	json_t *list;                    /* the answer of SERVERS_PATH. owned */
 	VEC(struct roll_server) servers; /* in their order. owned */
+	/* Set by roll_watch_prepare(). */
+	struct handshakes before_return; /* of the server that returned last. owned */
 };
 
 /* ---- roll_plan.c ---- */
@@ -36,6 +41,18 @@ MUST_CHECK int roll_plan(struct roll *roll, const char *const *names, size_t n);
 
 /* Stops at the first failure. The servers that are not done then remain for the next try. */
 MUST_CHECK int roll_run(struct roll *roll);
+
+/* ---- roll_watch.c ---- */
+
+struct roll_watch {
+	struct roll_server *server; /* the one that returned last */
+	int64_t least_ms;           /* watch this long even after its proof, and without clients */
+	int (*guard)(void *ctx);    /* as in struct waiting */
+	void *ctx;
+};
+void roll_watch_prepare(struct roll *roll); /* just before a server returns */
+/* Sets server->clients, and fails if they hang. Changes no drain. */
+MUST_CHECK int roll_watch_run(const struct roll *roll, const struct roll_watch *watch);
 
 /* ---- roll_guard.c ---- */
 

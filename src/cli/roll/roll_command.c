@@ -28,6 +28,14 @@ bool roll_command_has_placeholder(const struct roll_command *command)
 	return false;
 }
 
+bool roll_command_may_reboot(const struct roll_command *command)
+{
+	for (size_t i = 0; i < command->n; i++)
+		if (strstr(command->words[i], "reboot") || strstr(command->words[i], "shutdown"))
+			return true;
+	return false;
+}
+
 /* The invoker may reach a file that root cannot, as on NFS. */
 static bool may_exist(const char *path)
 {

@@ -16,6 +16,7 @@ struct roll_command {
 	struct rlimit files;
 };
 bool roll_command_has_placeholder(const struct roll_command *command);
+bool roll_command_may_reboot(const struct roll_command *command); /* a guess from its words, only for advice */
 /* Sets the members after n; call it before any wait or probe. Free with invoker_fini(), also after an error. */
 MUST_CHECK int roll_command_prepare(struct roll_command *command, struct err *err);
 

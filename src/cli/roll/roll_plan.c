@@ -166,8 +166,8 @@ static int check_server(const struct roll *roll, struct roll_server *server, boo
 static void advise_on_direct_routing(const struct roll *roll)
 {
 	if (roll->reboot)
-		say("warning: with direct routing, a server needs its service address after the reboot, "
-		    "and no check shows whether it has that address");
+		say("warning: with direct routing, a server needs its service address after the reboot, and %s",
+		    roll->watch_ms ? "only its clients can show whether it has that address" : "--watch 0 leaves that untested");
 	if (!roll->graceful)
 		(void)put_sentence("With direct routing, replies bypass this node, so each drain can take two minutes, "
 				   "or fifteen after a reset by the server. If the command lets open connections finish, "

@@ -21,6 +21,7 @@ IPV4 = dict(zip(NAMES, SERVERS))
 IPV6 = dict(zip(NAMES, ["fd00::5", "fd00::6", "fd00::7"]))
 CHECK = {"sluice/health-check": "http", "sluice/health-check-interval": "2s"}
 RARE_CHECK = {**CHECK, "sluice/health-check-interval": "60s"}
+DIRECT = {**CHECK, "sluice/forwarding": "route"}
 NO_SECOND_TRY = {"sluice/second-try": "off"}  # it would hide a connection to a stopped server
 NGINX = """pid {name}.pid; user root; events {{}}
 http {{

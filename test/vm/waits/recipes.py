@@ -2,12 +2,14 @@
 """Runs each block of code in docs/restarts.md in each set-up that the manual recommends, and the roll of the README.
 ssh, nginx and Ansible are real. Scripts stand in for systemctl and reboot. $SLUICE is the program. SHOW=1 prints what it says."""
 import collections
+import concurrent.futures
 import contextlib
 import functools
 import http.client
 import itertools
 import os
 import re
+import signal
 import sys
 import threading
 import time
@@ -69,8 +71,8 @@ class World(roll_ssh.World):
         self.write(BIN + "/reboot", REBOOT, 0o755)
         self.stop_servers_with("stop")
 
-    def stop_servers_with(self, signal):
-        self.write(BIN + "/systemctl", f'#!/bin/sh\n[ "$*" = "restart nginx" ] && restart-nginx {signal}\n', 0o755)
+    def stop_servers_with(self, verb):
+        self.write(BIN + "/systemctl", f'#!/bin/sh\n[ "$*" = "restart nginx" ] && restart-nginx {verb}\n', 0o755)
 
     def set_up(self, text, options):
         self.options = f"--manifests {self.folder}/web.yaml {options}"
@@ -166,11 +168,39 @@ def graceful(world, code):
 
 
 def limit(world, code):
-    """An idle keep-alive client would hold the roll."""
-    with contextlib.closing(http.client.HTTPConnection(SERVICE, timeout=10)) as idle:
-        with world.client.entered():
-            lan.get(idle)
-        roll(world, code)
+    """Each server has a busy and an idle keep-alive client, which would hold the roll."""
+    def keep_asking():
+        world.client.enter()
+        while not over.wait(1):
+            for connection in busy:
+                lan.get(connection)
+
+    with open(ROOT + "/docs/restarts.md", encoding="utf-8") as f:
+        setting = re.search("`(keepalive_time .*?)`", f.read())[1]
+    for ip in lan.SERVERS:
+        world.write(ip, world.read(ip).replace("access_log", setting + " access_log"))
+        os.kill(world.nginx_pid(ip), signal.SIGHUP)
+    time.sleep(2)
+    idle, busy = ([http.client.HTTPConnection(SERVICE, timeout=10) for _ in BOTH] for _ in range(2))
+    if "sessions" in world.options:  # the limit moves such a client at any moment
+        busy = []
+    with world.client.entered():
+        for connection in idle:
+            lan.get(connection)
+    over = threading.Event()
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        asking = pool.submit(keep_asking)
+        try:
+            roll(world, code)
+        finally:
+            over.set()
+    asking.result()
+
+
+def on_the_server(world, code):
+    """The restart cuts what is open."""
+    said = world.restart(BOTH, code)
+    assert "sessions" in world.options or "may cut" in said, said
 
 
 def single(world, code):
@@ -215,7 +245,10 @@ def the_readme_shows_a_real_roll(world):
     world.set_up(file, "")
     with world.connection_to("web1") as held:
         threading.Timer(3, held.close).start()
-        said = world.shell("root", command.removeprefix("$ ")).expect(0)
+        running = world.shell("root", command.removeprefix("$ "))
+        running.await_text("running")
+        with world.traffic([SERVICE]):
+            said = running.expect(0)
     assert re.fullmatch("".join(r"(.*\n)*" if line == "…\n" else re.escape(line) for line in shown), steady(said)), said
 
 
@@ -231,8 +264,9 @@ def a_reset_holds_a_direct_wait_for_fifteen_minutes(world):
 
 
 # By the heading on the page. A block under another heading is an error.
-RECIPES = {"Restart a server": ("roll", roll), "Reboot": ("reboot", roll), "A graceful stop": ("graceful", graceful),
-           "A limit": ("limit", limit), "With single commands": ("single", single), "Before a graceful stop": ("quiet", quiet),
+RECIPES = {"Restart a server": ("roll", roll), "Reboot": ("reboot", roll), "A maximum age and a limit": ("limit", limit),
+           "A graceful stop": ("graceful", graceful), "Wait on the server": ("on-the-server", on_the_server),
+           "With single commands": ("single", single), "Before a graceful stop": ("quiet", quiet),
            "Several active machines": ("several", several), "Ansible": ("ansible", ansible),
            "Longer work": ("maintenance", maintenance)}
 

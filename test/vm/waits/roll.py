@@ -197,8 +197,12 @@ def a_prompt_reboot_needs_no_option(world):
 
 def a_failed_login_is_no_reboot(world):
     world.serve(site())
-    Roll(world, "web --reboot --timeout 15s").runs("web1", code=255).ends(STOPPED, "down", drained=["web1"])
-    Roll(world, "web web1 web2").runs("web1", code=255).ends(FAILED, "255", drained=["web1"])
+    waiting = Roll(world, "web --reboot --timeout 15s").runs("web1", code=255).ends(STOPPED, "down", drained=["web1"])
+    plain = Roll(world, "web web1 web2").runs("web1", code=255).ends(FAILED, "255", drained=["web1"])
+    for said in waiting.command.said, plain.command.said:
+        assert "-- ssh {} true" in said and "got the command" not in said, said
+    assert "--reboot" not in plain.command.said
+    Roll(world, "web web1", "restart {} reboot").runs("web1 reboot", code=255).ends(FAILED, "--reboot", drained=["web1"])
 
 
 def a_closed_port_is_no_reboot(world):
@@ -215,7 +219,7 @@ def a_closed_port_is_no_reboot(world):
 def the_timeout_is_only_for_waits(world):
     world.serve(site())
     with world.connection_to("web1") as held:
-        Roll(world, "web --timeout 15s").ends(STOPPED, "timed out", "1 connection")
+        Roll(world, "web --timeout 15s").ends(STOPPED, "timed out", "1 connection", "keepalive_time.*--limit 30s")
         assert get(held) == IPV4["web1"]
     roll = Roll(world, "web web1 --timeout 20s")
     with roll.at("web1"):
@@ -246,7 +250,7 @@ def a_second_roll_is_refused(world):
     world.serve(site())
     with world.connection_to("web1"):
         first = Roll(world, "web web1").waits_for("web1")
-        Roll(world, "web web3").ends(FAILED, "another .*roll", drained=["web1"])
+        Roll(world, "web web3").ends(FAILED, f"another roll .* process {first.command.process.pid}:", drained=["web1"])
     first.runs("web1").ends(DONE)
 
 
@@ -455,4 +459,5 @@ CASES = QUICK | rig.by_name(
     servers_must_be_identifiable_and_testable, a_kept_session_holds_it, a_cluster_is_refused, direct_routing_gets_advice,
     a_closed_port_is_no_reboot, a_closed_port_of_another_service_is_excused, two_names_can_share_an_address,
     an_earlier_limit_stays, a_udp_server_has_to_fall_silent_too)
-sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
+if __name__ == "__main__":
+    sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))

@@ -1,0 +1,84 @@
+/* Finds the virtual servers that still use a drained backend. The daemon reads no real servers of other programs, so this
+ * asks the kernel. */
+#include "cli/drain/bypass.h"
+
+#include "cli/screen.h"
+#include "kernel/ipvs/proc.h"
+
+#include <jansson.h>
+
+#define NAMED_MAX 3
+
+static bool has_virtual_server(const json_t *list, const char *vs)
+{
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (strcmp(member_text(json_array_get(list, i), "virtualServer"), vs) == 0)
+			return true;
+	return false;
+}
+
+/* Where sluice's own real server is still in use, it has a drain, or has just had one. */
+static bool is_ours(const struct ipvs_server *server, const json_t *answer)
+{
+	struct vs_key key = server->vs;
+	char vs[VS_TEXT];
+
+	if (server->mark)
+		return vs_of_mark(server->mark, &key);
+	(void)vs_format(&key, vs);
+	if (has_virtual_server(json_object_get(answer, "drains"), vs))
+		return true;
+	return !server->weight && has_virtual_server(json_object_get(answer, "outcomes"), vs);
+}
+
+static bool is_backend(const struct ipvs_server *server, const struct backend *backend)
+{
+	struct rs_key rs = server->rs;
+
+	if (!rs.port) /* it takes all ports */
+		rs.port = backend->at.port;
+	return backend_is(backend, NULL, &rs);
+}
+
+static uint32_t count_open(const struct ipvs_server *server)
+{
+	return server->vs.proto == PROTO_UDP ? server->inactive : server->active;
+}
+
+static void describe(const struct ipvs_server *server, struct text *ret)
+{
+	const char *unit = server->vs.proto == PROTO_UDP ? "flow" : "open connection";
+	const uint32_t open = count_open(server);
+	char vs[VS_TEXT];
+
+	if (server->mark)
+		text_add(ret, "FWM:%u", server->mark);
+	else
+		text_add(ret, "%s", vs_format(&server->vs, vs));
+	text_add(ret, " has %u %s%s to it", open, unit, open == 1 ? "" : "s");
+	if (server->weight)
+		text_add(ret, ", and sends it new ones");
+}
+
+void bypass_describe(const struct backend *backend, const json_t *answer, struct text *ret)
+{
+	CLEANUP(ipvs_servers_fini) struct ipvs_servers table = { 0 };
+	size_t n = 0;
+
+	if (*backend->service) /* the verdict is only about that Service */
+		return;
+	table = ipvs_servers_read(IPVS_SERVERS_FILE);
+	for (size_t i = 0; i < table.list.n; i++) {
+		const struct ipvs_server *server = &table.list.v[i];
+		const bool in_use = server->weight || count_open(server);
+
+		if (!in_use || !is_backend(server, backend) || is_ours(server, answer))
+			continue;
+		if (++n > NAMED_MAX)
+			continue;
+		text_add(ret, "%s", n == 1 ? "another program's virtual server " : "; ");
+		describe(server, ret);
+	}
+	if (n > NAMED_MAX)
+		text_add(ret, "; `ipvsadm -Ln` shows %zu more", n - NAMED_MAX);
+}

@@ -1,0 +1,194 @@
+/* Watches whether real clients can connect to a server that is back in service. Its test goes to its own address, so that
+ * passes without the service address, and without a route to the clients. core/health/handshakes.h has the rule. */
+#include "cli/roll/roll.h"
+
+#include "cli/drain/waiting.h"
+#include "cli/screen.h"
+#include "kernel/ipvs/proc.h"
+
+#include <sys/param.h>
+
+#define CONNECTIONS_FILE "/proc/net/ip_vs_conn"
+#define SAMPLE_LINES ((size_t)5000) /* in the order of a hash. The cost of reading grows with their square */
+#define DOUBT_MS 40000              /* a watch takes this long while clients may hang */
+#define JUST_SENT_S 59              /* left of the 60 seconds of SYN_RECV */
+
+struct look {
+	enum clients_verdict verdict;
+	const struct comeback_rs *row; /* that has it; NULL with CLIENTS_NONE */
+};
+
+static enum handshake_stage stage_of(const struct ipvs_connection *entry)
+{
+	if (strcmp(entry->state, "SYN_RECV") == 0)
+		return entry->left_s < JUST_SENT_S ? HANDSHAKE_STUCK : HANDSHAKE_BEGUN;
+	return strcmp(entry->state, "CLOSE") == 0 ? HANDSHAKE_RESET : HANDSHAKE_COMPLETE;
+}
+
+/* Counts lines, not connections: a table may consist of persistence records. */
+static int read_sample(size_t lines, struct handshakes *ret)
+{
+	CLEANUP(ipvs_table_close) struct ipvs_table table = { 0 };
+	const int r = ipvs_table_open(&table, CONNECTIONS_FILE);
+	char line[IPVS_LINE_BYTES];
+	struct ipvs_connection c;
+
+	ret->list.n = 0;
+	if (r < 0)
+		return r;
+	for (size_t i = 0; i < lines && fgets(line, sizeof(line), table.file); i++)
+		if (ipvs_connection_parse(line, &c) && c.vs.proto == PROTO_TCP)
+			*vec_push(&ret->list) = (struct handshake){ c.vs, c.client, c.port, c.rs, stage_of(&c) };
+	handshakes_sort(ret);
+	return 0;
+}
+
+/* A larger sample, because old entries move up when others expire. */
+void roll_watch_prepare(struct roll *roll)
+{
+	const int r = roll->watch_ms ? read_sample(2 * SAMPLE_LINES, &roll->before_return) : 0;
+
+	if (r < 0)
+		say("warning: cannot see any client: " CONNECTIONS_FILE ": %s", strerror(-r));
+}
+
+/* Clients that hang may have caused an ejection already. */
+static bool is_watched(const struct comeback_rs *row, const void *ctx)
+{
+	return row->state == COMEBACK_SERVING || row->state == COMEBACK_EJECTED;
+}
+
+static struct look take_look(const struct roll *roll, const struct comeback *rows)
+{
+	CLEANUP(handshakes_fini) struct handshakes now = { 0 };
+	struct look worst = { CLIENTS_NONE, NULL };
+
+	(void)read_sample(SAMPLE_LINES, &now);
+	ROWS_EACH(rows, row) {
+		const struct handshake_query query = { &roll->before_return, &now, row->vs, row->rs, row->direct };
+		const enum clients_verdict verdict = handshakes_judge(&query);
+
+		if (verdict > worst.verdict)
+			worst = (struct look){ verdict, row };
+	}
+	return worst;
+}
+
+static int64_t duration_ms(const struct roll *roll, const struct roll_watch *watch, enum clients_verdict verdict)
+{
+	switch (verdict) {
+	case CLIENTS_NONE:
+	case CLIENTS_CONNECT:
+		return watch->least_ms;
+	case CLIENTS_ELSEWHERE:
+		return roll->watch_ms;
+	case CLIENTS_MAY_HANG:
+	case CLIENTS_HANG:
+		break;
+	}
+	return MAX(roll->watch_ms, DOUBT_MS);
+}
+
+static void show(struct progress_line *progress, const char *name, enum clients_verdict verdict, int64_t left_ms)
+{
+	const char *news = verdict >= CLIENTS_MAY_HANG ? "a client hangs; waiting for more" : "watching its clients";
+	char span[SPAN_TEXT];
+	CLEANUP(free_p) char *line = xfmt("%s: %s (up to %s)", name, news, span_format(roundup(left_ms, 1000), span));
+
+	waiting_show(progress, news, line);
+}
+
+static bool is_tunnelled(const struct comeback_rs *row)
+{
+	CLEANUP(ipvs_servers_fini) struct ipvs_servers table = ipvs_servers_read(IPVS_SERVERS_FILE);
+
+	for (size_t i = 0; i < table.list.n; i++)
+		if (vs_cmp(&table.list.v[i].vs, &row->vs) == 0)
+			return table.list.v[i].method == FORWARD_IPIP;
+	return false;
+}
+
+static const char *likely_cause(const struct comeback_rs *row)
+{
+	if (!row->direct)
+		return "With NAT, it has probably lost its route to the clients through this director. Also check its firewall";
+	if (is_tunnelled(row))
+		return "With a tunnel, it has probably lost its tunnel device, the service address there, or rp_filter=2. "
+		       "Also check its default route and its firewall";
+	return "With direct routing, it has probably lost the service address, or does not listen on it. "
+	       "Also check its default route and its firewall";
+}
+
+static int report(const char *name, struct look look)
+{
+	CLEANUP(free_p) char *line = NULL;
+	char vs[VS_TEXT] = "";
+
+	if (look.row)
+		(void)vs_format(&look.row->vs, vs);
+	switch (look.verdict) {
+	case CLIENTS_NONE:
+		line = xfmt("%s is unproven: no TCP client was seen", name);
+		break;
+	case CLIENTS_CONNECT:
+		line = xfmt("%s serves clients", name);
+		break;
+	case CLIENTS_ELSEWHERE:
+		line = xfmt("%s is unproven: no client of %s was seen to connect to it", name, vs);
+		break;
+	case CLIENTS_MAY_HANG:
+		line = xfmt("%s is unproven: a client of %s could not connect to it, but too few have tried", name, vs);
+		break;
+	case CLIENTS_HANG:
+		return roll_stop(EXIT_FAILED, "%s passes its test, but clients of %s cannot connect to it. %s", name, vs,
+				 likely_cause(look.row));
+	}
+	waiting_clear();
+	return put_sentence(line);
+}
+
+static int watch_rows(const struct roll *roll, const struct roll_watch *watch, const struct comeback *rows, struct look *ret)
+{
+	CLEANUP(progress_line_fini) struct progress_line progress = { 0 };
+	const char *name = watch->server->backend.name;
+	const struct mono began = mono_now();
+	enum clients_verdict last = CLIENTS_NONE;
+	int code = EXIT_DONE;
+
+	while (code == EXIT_DONE) {
+		int64_t left_ms;
+
+		(void)sleep(1);
+		if (screen_interrupted())
+			return roll_stop(EXIT_NOT_REACHED, "interrupted; %s is in service, but unproven", name);
+		*ret = take_look(roll, rows);
+		if (ret->verdict == CLIENTS_HANG && last == CLIENTS_HANG)
+			break;
+		last = ret->verdict;
+		if (last == CLIENTS_HANG)
+			continue; /* the next look decides, however late it is */
+		left_ms = duration_ms(roll, watch, last) - (mono_now().ms - began.ms);
+		if (left_ms <= 0)
+			break;
+		show(&progress, name, last, left_ms);
+		if (watch->guard)
+			code = watch->guard(watch->ctx);
+	}
+	return code;
+}
+
+int roll_watch_run(const struct roll *roll, const struct roll_watch *watch)
+{
+	CLEANUP(rows_fini) struct comeback rows = { 0 };
+	struct look look = { CLIENTS_NONE, NULL };
+	int code = roll_fetch_rows(roll, &watch->server->backend, &rows);
+
+	if (code != EXIT_DONE)
+		return code;
+	rows_keep(&rows, is_watched, NULL);
+	code = watch_rows(roll, watch, &rows, &look);
+	if (code != EXIT_DONE)
+		return code;
+	watch->server->clients = look.verdict;
+	return report(watch->server->backend.name, look);
+}
