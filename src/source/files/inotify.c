@@ -33,6 +33,7 @@ struct watched {
 /* An entry of a watched directory. */
 struct watched_name {
 	struct mono written; /* until when its last write counts, if the file was not closed since */
+	struct mono paused;  /* the same with WRITTEN_MS */
 	unsigned round;      /* the last scan that gave it to manifest_watch_name(); 0: none */
 	bool touched;
 	int wd;              /* the directory's number */
@@ -149,7 +150,7 @@ static struct watched_name *get_name(struct manifest_watch *watch, int wd, const
 	n = make_key(&key, wd, name);
 	entry = xzalloc(sizeof(*entry) + strlen(key.name) + 1);
 	entry->wd = wd;
-	entry->written = MONO_NEVER;
+	entry->written = entry->paused = MONO_NEVER;
 	strcpy(entry->name, key.name);
 	map_add(&watch->names, &key, n, entry);
 	return entry;
@@ -197,8 +198,12 @@ static bool take_event(struct manifest_watch *watch, const struct inotify_event 
 	}
 	name = get_name(watch, event->wd, event->name);
 	name->touched = true;
-	if (event->mask & (IN_MODIFY | IN_CLOSE_WRITE | NAME_EVENTS))
-		name->written = event->mask & IN_MODIFY ? mono_after(mono_now(), dir->written_ms) : MONO_NEVER;
+	if (event->mask & IN_MODIFY) {
+		name->written = mono_after(mono_now(), dir->written_ms);
+		name->paused = mono_after(mono_now(), WRITTEN_MS);
+	} else if (event->mask & (IN_CLOSE_WRITE | NAME_EVENTS)) {
+		name->written = name->paused = MONO_NEVER;
+	}
 	return true;
 }
 
@@ -286,6 +291,14 @@ bool manifest_watch_written(const struct manifest_watch *watch, int dir, const c
 	const struct watched_name *entry = watch && dir >= 0 ? find_name(watch, dir, name) : NULL;
 
 	return entry && is_written(entry);
+}
+
+void manifest_watch_hurry(struct manifest_watch *watch)
+{
+	struct watched_name *name;
+
+	MAP_EACH(&watch->names, name)
+		name->written = name->paused;
 }
 
 bool manifest_watch_name(struct manifest_watch *watch, int dir, const char *name)

@@ -14,8 +14,10 @@ int manifest_watch_fd(const struct manifest_watch *watch); /* non-blocking, read
 bool manifest_watch_read(struct manifest_watch *watch);
 
 /* Another process is writing this file and has not closed it, so its content may be incomplete.
- * False again 5 s after the last write. */
+ * False again 5 s after the last write, or later on a network file system. */
 bool manifest_watch_written(const struct manifest_watch *watch, int dir, const char *name);
+/* Ends the long wait for writers on a network file system: setting only a file's time looks like a write without a close. */
+void manifest_watch_hurry(struct manifest_watch *watch);
 
 void manifest_watch_begin(struct manifest_watch *watch);
 /* Watches the folder that is open at fd; call it before reading the folder. rel: its path below the

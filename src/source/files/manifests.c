@@ -271,6 +271,7 @@ static void m_rescan(struct source *source)
 
 	if (!m->running)
 		return;
+	manifest_watch_hurry(m->watch);
 	manifest_set_confirm(m->set);
 	m->confirmed = m->sync != SYNC_NONE;
 	m->all = m->pending = true;

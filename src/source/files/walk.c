@@ -189,7 +189,7 @@ static int visit(struct walker *w, int dirfd, int dir, const struct dirent *entr
 		const struct place place = follow(w, dirfd, entry->d_name);
 
 		found.touched |= place.touched;
-		found.written |= place.written;
+		found.written = place.written; /* a link is never written, although a new time looks like that */
 		if (fstatat(dirfd, entry->d_name, &st, 0) < 0) {
 			found.error = errno;
 			visit_failed(w, &found, true);

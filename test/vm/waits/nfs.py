@@ -70,5 +70,20 @@ def a_slow_local_writer_is_waited_for(world):
         rig.until(lambda: sum(weights().values()) == 2, "the closed file is not read", 5, 1)
 
 
-CASES = rig.by_name(files_without_a_delegation_are_read, a_slow_local_writer_is_waited_for)
+def a_new_time_hides_no_edit(world):
+    with shared_folder(world) as (exported, mounted):
+        rig.write_manifest(exported + "/web.v1", site({}))
+        os.symlink("web.v1", mounted + "/web.json")
+        world.sluice.start("--manifests " + mounted)
+        world.sluice.await_ready()
+        rig.run(f"touch -h -m {mounted}/web.json")  # as tar does
+        rig.write_manifest(mounted + "/web.v1", site({}, servers=NAMES[:2]))
+        rig.until(lambda: sum(weights().values()) == 2, "the link's time hides the edit", 4, 1)
+        rig.run(f"touch -c -m {mounted}/web.v1")
+        rig.write_manifest(exported + "/web.v1", site({}))
+        world.expect("reload", 0)
+        rig.until(lambda: sum(weights().values()) == 3, "the file's time hides the edit", 10, 1)
+
+
+CASES = rig.by_name(files_without_a_delegation_are_read, a_slow_local_writer_is_waited_for, a_new_time_hides_no_edit)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name])))
