@@ -39,6 +39,7 @@ Without a proof, the server fails if two looks in a row find one of these waitin
 - five addresses that hang only at this server, plus two for each address that hangs at another, as scanners do
 
 The roll then drains it again, unless it is the last server, and stops. In any other case the server is *unproven*, and the roll goes on.
+The server's other Services can only stop the roll, and not if it failed their test before.
 
 The first server is watched for the whole time of *--watch*. A later one is left at its proof, or at once if the table shows no
 client. A known client that hangs extends the watch to 40 seconds. If there are clients but none came, as with persistence, the

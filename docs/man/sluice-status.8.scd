@@ -99,7 +99,7 @@ page use the same words. A server's name follows its address in brackets, except
 	scripts.
 
 *--brief*
-	Print only the first line, for scripts and probes. The exit code is 0 for *OK* and 1 for *PROBLEM*. The line also names up to five
+	Print only the first line, for scripts and probes. The exit code is 0 for *OK* and 1 for *PROBLEM*. This option adds up to five
 	servers that an operator has drained, which is no problem. With *-o json*: the member *summary*.
 
 *--no-headers*

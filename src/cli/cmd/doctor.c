@@ -174,8 +174,8 @@ static void add_arp_claim(const struct arp_claim *claim, const json_t *servers, 
 		     xfmt("answers ARP for %s (on %s, from %02x:%02x:%02x:%02x:%02x:%02x), so it can take all clients from "
 			  "the director, and no drain would see them",
 			  address, claim->device, mac[0], mac[1], mac[2], mac[3], mac[4], mac[5]),
-		     xfmt("on %s, keep %s only on lo or its tunnel, and run: sysctl -w net.ipv4.conf.all.arp_ignore=1 "
-			  "net.ipv4.conf.all.arp_announce=2", server, address));
+		     xfmt("on %s, unless it is the active director, keep %s only on lo or its tunnel, and run: "
+			  "sysctl -w net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2", server, address));
 	findings_name(ret, "ServerAnswersArp");
 }
 

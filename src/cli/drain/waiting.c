@@ -238,14 +238,14 @@ sigset_t waiting_block_signals(void)
 
 int waiting_run(const struct waiting *options)
 {
-	const struct mono began = mono_now();
+	const struct mono began = { mono_now().ms - options->waited_ms };
 	const size_t n = options->backends->n;
 	struct wait w = { .options = options, .deadline = MONO_NEVER };
 	struct awaited each[BACKEND_LIST_MAX];
 	int code = EXIT_DONE;
 
 	if (options->timeout_ms != LIMIT_NONE)
-		w.deadline = mono_after(began, options->timeout_ms);
+		w.deadline = mono_after(mono_now(), options->timeout_ms);
 	if (options->after_order)
 		w.contact = CONTACT_MADE;
 	for (size_t i = 0; i < n; i++) {

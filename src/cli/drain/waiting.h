@@ -18,6 +18,7 @@ struct waiting {
 	const char *run_dir;
 	const struct backend_list *backends;
 	int64_t timeout_ms;   /* LIMIT_NONE: none; 0: check once */
+	int64_t waited_ms;    /* before this call: it counts in the verdict, but not against the timeout */
 	bool after_order;     /* the command has just given the daemon an order: it runs, and the order may be taken back */
 	bool in_roll;         /* `sluice roll` has other remedies, and says itself what becomes of the drain */
 	enum condition until; /* for wait_on_node and wait_on_cluster */

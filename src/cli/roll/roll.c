@@ -29,7 +29,7 @@ struct turn {
 	struct backend taken;   /* those of its addresses that had no drain before; family 0: none */
 	int64_t drained_at_ms;  /* rows_drained_at() of this roll's drain; 0: unknown */
 	struct vs_keys reliant; /* roll_reliant() */
-	struct vs_keys excused; /* virtual servers of other Services whose test it already failed, as a replica does */
+	struct mono ordered_at; /* just before this roll's drain */
 	struct mono probed_at;
 };
 
@@ -93,12 +93,13 @@ static int await(struct turn *t, const struct wait_kind *kind, int64_t extra_ms)
 		.run_dir = roll->run_dir,
 		.backends = &roll->order.backends,
 		.timeout_ms = roll->timeout_ms == LIMIT_NONE ? LIMIT_NONE : roll->timeout_ms + extra_ms,
+		.waited_ms = t->stage == STAGE_DRAINED ? mono_now().ms - t->ordered_at.ms : 0,
 		.after_order = true,
 		.in_roll = true,
 		.until = roll->graceful ? CONDITION_QUIET : CONDITION_DRAINED,
 		.drained_at_ms = &t->drained_at_ms,
 		.steady_ms = STEADY_MS,
-		.excused = &t->excused,
+		.excused = &t->server->excused,
 		.guard = t->stage == STAGE_UNDRAINED ? NULL : guard_wait,
 		.ctx = t,
 	});
@@ -162,7 +163,7 @@ static int prepare(struct turn *t)
 	rows_probe(&rows);
 	t->taken = addresses_without_drain(&t->server->backend, &rows);
 	t->reliant = roll_reliant(t->roll, t->server, &rows);
-	t->excused = find_excused(t, &rows);
+	t->server->excused = find_excused(t, &rows);
 	code = check_surroundings(t);
 	if (code == EXIT_DONE)
 		code = guard_may_leave(t->roll, t->server, &rows, &t->reliant);
@@ -185,6 +186,7 @@ static int drain(struct turn *t)
 	struct err err;
 	int code;
 
+	t->ordered_at = mono_now();
 	if (!order.limited) /* an earlier drain keeps its limit */
 		order.backends.v[0] = t->taken;
 	if (order.backends.v[0].at.ip.family && order_drain(t->roll->run_dir, &order, &answer, &err) < 0)
@@ -217,7 +219,7 @@ static int count_connections(struct turn *t)
 		if (backend_is(&t->server->backend, NULL, &table.list.v[i].rs))
 			open += table.list.v[i].active;
 	line = xfmt("%s: %s%zu connection%s still open%s", t->name, table.is_whole ? "" : "at least ", open,
-		    open == 1 ? " is" : "s are", open ? ", which the command may cut" : "");
+		    open == 1 ? " is" : "s are", open ? " in IPVS, which the command may cut" : "");
 	return put_sentence(line);
 }
 
@@ -343,7 +345,6 @@ static int take_turn(struct roll *roll, struct roll_server *server)
 	if (t.stage != STAGE_UNCHANGED && t.stage != STAGE_UNDRAINED)
 		leave_after_stop(&t);
 	free(t.reliant.list.v);
-	free(t.excused.list.v);
 	return code;
 }
 
@@ -383,9 +384,11 @@ int roll_run(struct roll *roll)
 		if (code == EXIT_DONE)
 			code = take_turn(roll, &roll->servers.v[i]);
 	}
-	for (size_t i = 0; i < n; i++) /* only now is an untouched server back, which may be the only other one */
+	for (size_t i = 0; i < n; i++) { /* only now is an untouched server back, which may be the only other one */
 		if (roll->servers.v[i].clients == CLIENTS_HANG)
 			drain_again(roll, &roll->servers.v[i]);
+		free(roll->servers.v[i].excused.list.v);
+	}
 	if (code == EXIT_DONE)
 		code = guard_done_ones_work(roll, NULL);
 	if (code != EXIT_DONE)

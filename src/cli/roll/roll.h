@@ -13,6 +13,7 @@ struct roll_server {
 	const json_t *listed;   /* its part of roll.list */
 	bool was_out;           /* drained or failing, when the roll began */
 	int64_t drained_at_ms;  /* rows_drained_at() at that time */
+	struct vs_keys excused; /* virtual servers of other Services whose test it already failed. roll_run() owns it */
 	bool done;
 	enum clients_verdict clients; /* since its return */
 };

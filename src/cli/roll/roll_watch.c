@@ -53,8 +53,10 @@ void roll_watch_prepare(struct roll *roll)
 }
 
 /* Clients that hang may have caused an ejection already. */
-static bool is_watched(const struct comeback_rs *row, const void *ctx)
+static bool is_watched(const struct comeback_rs *row, const void *excused)
 {
+	if (row_is_in(row, excused))
+		return false;
 	return row->state == COMEBACK_SERVING || row->state == COMEBACK_EJECTED;
 }
 
@@ -68,6 +70,8 @@ static struct look take_look(const struct roll *roll, const struct comeback *row
 		const struct handshake_query query = { &roll->before_return, &now, row->vs, row->rs, row->direct };
 		const enum clients_verdict verdict = handshakes_judge(&query);
 
+		if (verdict < CLIENTS_MAY_HANG && !row_is_for(row, roll->service))
+			continue; /* another Service proves nothing, and needs no proof */
 		if (verdict > worst.verdict)
 			worst = (struct look){ verdict, row };
 	}
@@ -185,7 +189,7 @@ int roll_watch_run(const struct roll *roll, const struct roll_watch *watch)
 
 	if (code != EXIT_DONE)
 		return code;
-	rows_keep(&rows, is_watched, NULL);
+	rows_keep(&rows, is_watched, &watch->server->excused);
 	code = watch_rows(roll, watch, &rows, &look);
 	if (code != EXIT_DONE)
 		return code;

@@ -9,10 +9,10 @@
 
 enum scope { ALL_CLIENTS, DISTANT_CLIENTS };
 
-/* The entries of one address. "Here" counts only those since the server's return. */
+/* The entries of one address. "Here" and "anew" count only those since the server's return. */
 struct client {
-	bool has_connected, has_connected_here;
-	bool waits_elsewhere, is_stuck_elsewhere;
+	bool has_connected, has_connected_anew, has_connected_here;
+	bool waits_elsewhere, is_stuck_elsewhere, is_stuck_elsewhere_anew;
 	size_t waiting_here;
 };
 
@@ -79,19 +79,28 @@ static bool is_neighbour(const struct ip *client, const struct ip *server)
 static void add_entry(const struct handshake_query *q, const struct handshake *entry, struct client *client)
 {
 	const bool waits = entry->stage == HANDSHAKE_BEGUN || entry->stage == HANDSHAKE_STUCK;
+	const bool is_new = !is_in(q->before, entry);
 
 	client->has_connected |= !waits;
+	client->has_connected_anew |= is_new && entry->stage == HANDSHAKE_COMPLETE;
 	if (!rs_same(&entry->rs, &q->rs)) {
 		client->waits_elsewhere |= waits;
 		client->is_stuck_elsewhere |= entry->stage == HANDSHAKE_STUCK;
+		client->is_stuck_elsewhere_anew |= is_new && entry->stage == HANDSHAKE_STUCK;
 		return;
 	}
-	if (is_in(q->before, entry))
+	if (!is_new)
 		return;
 	if (waits)
 		client->waiting_here++;
 	else if (entry->stage == HANDSHAKE_COMPLETE || q->direct)
 		client->has_connected_here = true;
+}
+
+/* If it connects again, and none of its new SYNs is stuck elsewhere, the old ones are from an outage that is over. */
+static bool abandons_syns(const struct client *client)
+{
+	return client->has_connected_anew ? client->is_stuck_elsewhere_anew : client->is_stuck_elsewhere;
 }
 
 static enum clients_verdict judge_scope(const struct handshake_query *q, const struct handshakes *entries, enum scope scope)
@@ -112,7 +121,7 @@ static enum clients_verdict judge_scope(const struct handshake_query *q, const s
 		if (client.has_connected_here)
 			return CLIENTS_CONNECT;
 		has_clients |= client.has_connected;
-		if (client.has_connected && !client.is_stuck_elsewhere)
+		if (client.has_connected && !abandons_syns(&client))
 			known += client.waiting_here;
 		if (client.waits_elsewhere)
 			noise++;

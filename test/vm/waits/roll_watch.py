@@ -12,10 +12,10 @@ from lan import CHECK, DIRECT, IPV4, NAMES, SERVICE, World, site
 from roll import DONE, FAILED, STOPPED, USAGE, Roll
 
 
-def connects(world):
+def connects(world, port=80):
     with world.client.socket() as client:
         client.settimeout(0.5)
-        return client.connect_ex((SERVICE, 80)) == 0
+        return client.connect_ex((SERVICE, port)) == 0
 
 
 @contextlib.contextmanager
@@ -139,9 +139,31 @@ def the_guards_work_during_the_second_watch(world):
         roll.command.expect(FAILED, "changed its drain", limit_s=5)
 
 
+def cuts_during_the_second_watch_are_reported(world):
+    world.serve(site())
+    with world.connection_to("web2"), world.connection_to("web3"):
+        Roll(world, "web web1 web2 --limit 5s").runs("web1", "web2").ends(DONE, "web2 is drained.*cut 1 connection")
+
+
+def another_service_proves_nothing(world):
+    world.serve(site(DIRECT) + site(name="metrics", port=81))
+    with clients(world, lambda world: connects(world, 81)):
+        roll_and_lose_address(world, "web web1 --graceful").ends(DONE, "1 of 1 unproven")
+
+
+def a_port_that_was_closed_before_stops_nothing(world):
+    for name in NAMES:
+        world.start_nginx(IPV4[name], "" if name == "web1" else "listen 81;")
+    world.start_with(site(DIRECT) + site({"sluice/forwarding": "route"}, name="write", port=81, target_port=81))
+    with clients(world), clients(world, lambda world: connects(world, 81)):
+        time.sleep(20)
+        Roll(world, "web web1 --graceful").runs("web1").ends(DONE, "web1 serves clients")
+
+
 QUICK = rig.by_name(a_lost_address_stops_it, a_lost_route_stops_it, sticky_clients_test_it_before_the_next_command,
                     a_release_that_breaks_under_traffic_stops_it)
 CASES = QUICK | rig.by_name(
     a_lost_tunnel_stops_it, a_half_open_monitor_stops_nothing, without_clients_it_says_what_is_unproven, the_watch_can_be_skipped,
-    an_interrupted_watch_needs_no_second_restart, the_guards_work_during_the_second_watch)
+    an_interrupted_watch_needs_no_second_restart, the_guards_work_during_the_second_watch,
+    cuts_during_the_second_watch_are_reported, another_service_proves_nothing, a_port_that_was_closed_before_stops_nothing)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
