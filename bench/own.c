@@ -102,7 +102,7 @@ static double follow_manifests(struct own *o, const char *dir)
 	struct err why = { "" };
 
 	(void)uv_loop_init(&o->loop);
-	o->source = manifests_new(dir, MANIFESTS_BRAKE_MS, MANIFESTS_WALK_MS);
+	o->source = manifests_new(dir, NULL, MANIFESTS_BRAKE_MS, MANIFESTS_WALK_MS);
 	if (o->source->v->start(o->source, &o->loop, &sink, &why) < 0)
 		errx(1, "%s", why.text);
 	while (!o->synced)

@@ -270,7 +270,7 @@ int main(int argc, char **argv)
 	table_write(&w.table, w.all);
 	open_all(&w);
 	sink.model = reconcile_model(w.reconcile);
-	source = manifests_new(w.all, MANIFESTS_BRAKE_MS, MANIFESTS_WALK_MS);
+	source = manifests_new(w.all, NULL, MANIFESTS_BRAKE_MS, MANIFESTS_WALK_MS);
 	if (source->v->start(source, &w.loop, &sink, &why) < 0)
 		errx(1, "%s", why.text);
 	printf("%zu Services of %zu endpoints, %u us for each operation\n", w.table.services, w.table.endpoints, w.kernel.price_us);

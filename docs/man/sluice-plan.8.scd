@@ -25,8 +25,8 @@ them on standard error. Options that you give replace those of the same name, an
 In a pod, any option of *sluice-run*(8) except *--run-dir* turns this off, and the command reads the cluster with the pod's
 ServiceAccount.
 
-The command also names the mistakes in manifests; *docs/reference/problems.md* lists them. The plan is for a new start: a sluice that is already
-running keeps the earlier version of what cannot be read, until the file is fixed.
+The command also names the mistakes in manifests; *docs/reference/problems.md* lists them. The plan is for a first start: a sluice that is already
+running keeps the last good version of what cannot be read, until the file is fixed.
 
 A backend that leaves its Service is shown as *drain backend* only. Its later deletion is not shown.
 

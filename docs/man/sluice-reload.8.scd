@@ -11,7 +11,7 @@ sluice-reload - read the files again, and fail if one has a mistake
 # DESCRIPTION
 
 Does what SIGHUP does to *sluice run*, waits until all manifests are read, and names their mistakes. *docs/manifests.md* says
-what a mistake does. A warning does not fail the command: *sluice plan --strict* finds those. With a
+what a mistake does. A warning does not fail the command: *sluice check* finds those. With a
 cluster, the command does not wait for the new lists.
 
 sluice notices changed files by itself. Use this command to learn the result in a script, or to confirm that files which

@@ -337,6 +337,10 @@ written, sluice reports it and goes on: some of them cannot be changed from insi
 *SLUICE_SYSCTL_ROOT*
 	Where *run* and *cleanup* write sysctls, instead of _/proc/sys_. The chart mounts _net/ipv4_ and _net/netfilter_ there.
 
+*STATE_DIRECTORY*
+	An existing directory for the last good versions of files with a mistake. The systemd unit sets _/var/lib/sluice_.
+	Without it, those versions end with the process.
+
 # SEE ALSO
 
 *sluice*(8), *sluice-config*(8), *sluice-drains*(8), *sluice-plan*(8), *sluice-status*(8), *ipvsadm*(8), *nft*(8)

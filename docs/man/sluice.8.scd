@@ -19,6 +19,9 @@ On a Kubernetes node, it reads them from the cluster, and replaces kube-proxy: s
 *sluice-run*(8)
 	run the service proxy in the foreground
 
+*sluice-check*(8)
+	find the mistakes in files, which *sluice.yaml*(5) describes
+
 *sluice-plan*(8)
 	show what *run* would change in the kernel, and change nothing
 
@@ -121,6 +124,10 @@ _/run/sluice/roll.lock_
 
 _/run/sluice/sluice.sock_
 	The control socket for the other commands. Only root can use it.
+
+_/var/lib/sluice/last-good-HASH_
+	The last good Services and EndpointSlices of files with a mistake, only while that lasts. A damaged one is ignored.
+	Purging the package removes it.
 
 _/usr/share/sluice/sluice.schema.json_
 	A JSON Schema of the short file, for editors. Without the package, it is under _/usr/local_.

@@ -6,6 +6,7 @@
 #include "core/problem/problems.h"
 #include "core/wanted/wanted.h"
 #include "reconcile/reconcile.h"
+#include "source/source.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -25,13 +26,15 @@ static const struct problem *find_obstacle(const struct problems *problems)
 	return NULL;
 }
 
-static int check_now(struct reconcile *reconcile, struct err *err)
+static int check_now(struct reconcile *reconcile, const struct source *source, struct err *err)
 {
 	const struct problem *obstacle = find_obstacle(reconcile_problems(reconcile));
+	struct view_source state;
 
+	source->v->state(source, &state);
 	if (obstacle)
 		return err_set(err, -EAGAIN, "not complete: %s: %s", obstacle->object, obstacle->text);
-	if (reconcile_in_doubt(reconcile))
+	if (state.uses_saved || reconcile_in_doubt(reconcile))
 		return err_set(err, -EAGAIN, "not complete: some Services cannot be read; `sluice status` says why");
 	if (!mono_set(reconcile_done_at(reconcile)) || reconcile_problems_lag(reconcile))
 		return err_set(err, -EAGAIN, "not complete: sluice is still applying the Services");
@@ -40,14 +43,14 @@ static int check_now(struct reconcile *reconcile, struct err *err)
 	return 0;
 }
 
-int complete_check(struct reconcile *reconcile, const char *run_dir, struct err *err)
+int complete_check(struct reconcile *reconcile, const struct source *source, const char *run_dir, struct err *err)
 {
 	CLEANUP(free_p) char *path = xfmt("%s/" COMPLETE_FILE, run_dir);
 	CLEANUP(close_p) int fd = -1;
 
 	if (access(path, F_OK) == 0)
 		return 0;
-	if (check_now(reconcile, err) < 0)
+	if (check_now(reconcile, source, err) < 0)
 		return -EAGAIN;
 	fd = open(path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
 	if (fd < 0)

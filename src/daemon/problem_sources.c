@@ -4,6 +4,7 @@
 #include "check/checker.h"
 #include "core/doctor/doctor.h"
 #include "core/status/trace.h"
+#include "daemon/file_problems.h"
 #include "kernel/inspect/flowtables.h"
 #include "kernel/inspect/host_info.h"
 #include "kernel/sockets.h"
@@ -30,32 +31,6 @@ static struct problem_check check_of(const struct problem_sources *s, const char
 	return problems_check(reconcile_problems(s->reconcile), area, mono_now());
 }
 
-static void raise_mistake(void *check, const struct source_mistake *m)
-{
-	struct problem *problem;
-
-	if (m->service)
-		problem = problem_raise(check, m->kind, m->service, m->place, "%s: %s", m->place, m->what);
-	else
-		problem = problem_raise(check, m->kind, m->place, m->what, "%s", m->what);
-	problem->logged = true;
-}
-
-static void raise_double(void *check, const char *object, const char *unused, const char *used)
-{
-	(void)problem_raise(check, PROBLEM_DEFINED_TWICE, object, unused,
-			    "%s and %s both define it: delete one of them; %s is used", used, unused, used);
-}
-
-static void check_files(struct problem_sources *s)
-{
-	struct problem_check check = check_of(s, "files");
-
-	s->source->v->mistakes(s->source, raise_mistake, &check);
-	model_each_double(reconcile_model(s->reconcile), raise_double, &check);
-	problems_commit(&check);
-}
-
 static void check_parts(struct problem_sources *s)
 {
 	const struct problem_check check = check_of(s, "daemon");
@@ -69,9 +44,10 @@ static void check_parts(struct problem_sources *s)
 	if (s->service_health)
 		service_health_problems(s->service_health, &check);
 	problems_commit(&check);
-	if (s->scans != source.scans)
-		check_files(s);
+	if (s->scans != source.scans || (s->mistakes_need_kernel && s->passes != reconcile_passes(s->reconcile)))
+		s->mistakes_need_kernel = file_problems_raise(s->source, s->reconcile);
 	s->scans = source.scans;
+	s->passes = reconcile_passes(s->reconcile);
 }
 
 void problem_sources_fini(struct problem_sources *s)

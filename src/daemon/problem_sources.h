@@ -24,6 +24,8 @@ struct problem_sources { /* borrows its parts */
 	bool announces; /* no other program is known to announce the service addresses */
 	struct failed_inserts inserts;
 	uint64_t scans;    /* of the source, when its mistakes were raised */
+	uint64_t passes;   /* of the reconciler, at that time */
+	bool mistakes_need_kernel; /* as file_problems_raise() has returned */
 	bool all_rules;    /* a problem was found, or is suspected, that the usual look at the node might miss */
 	uint64_t flowtables; /* their digest at the last look */
 	struct mono polled, node_looked, next_thorough;

@@ -12,6 +12,7 @@ struct run_dir { /* borrows its parts */
 	struct journal *journal;
 	struct listeners *listeners;
 	struct reconcile *reconcile;
+	const struct source *source;
 	uv_timer_t timer;
 	bool started;
 };

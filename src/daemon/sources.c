@@ -26,13 +26,24 @@ int sources_check(const struct config *config, struct err *err)
 	return err_set(err, -EINVAL, "no source of Services: use --kubeconfig FILE for a cluster, or --manifests DIR");
 }
 
+/* systemd separates several state directories with colons. */
+static struct source *open_files(const struct config *config)
+{
+	const int64_t brake_ms = strcmp(config->removal_brake, "off") == 0 ? 0 : MANIFESTS_BRAKE_MS;
+	CLEANUP(free_p) char *state_dir = xstrdup(getenv("STATE_DIRECTORY"));
+
+	if (state_dir)
+		state_dir[strcspn(state_dir, ":")] = 0;
+	return manifests_new(config->manifests, state_dir, brake_ms, config->sync_period_ms);
+}
+
 struct source *sources_new(const struct config *config, const char *node, bool only_node)
 {
 	struct kube_api_options options = kube_api_defaults;
 	const char *service = config->kubeconfig || config->master ? NULL : kube_access_pod_service();
 
 	if (config->manifests)
-		return manifests_new(config->manifests, strcmp(config->removal_brake, "off") == 0 ? 0 : MANIFESTS_BRAKE_MS, config->sync_period_ms);
+		return open_files(config);
 	if (service)
 		log_warn("the API server's address is %s, the cluster IP of a Service that sluice itself serves. After a reboot of this node it cannot be "
 			 "reached: give the API server's own address, like --master https://192.0.2.10:6443", service);

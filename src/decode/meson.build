@@ -3,7 +3,7 @@ kube_proto = custom_target('kube_proto', input: 'kube.proto', output: ['kube.pb-
   command: [find_program('protoc-c'), '--proto_path=' + meson.project_source_root() / 'src',
     '--c_out=' + meson.project_build_root() / 'src', meson.current_source_dir() / 'kube.proto'])
 decode = static_library('decode', kube_proto,
-  'object/annotation.c', 'object/dns_name.c', 'object/endpoints.c', 'object/external.c', 'object/field.c',
+  'object/annotation.c', 'object/dns_name.c', 'object/encode.c', 'object/endpoints.c', 'object/external.c', 'object/field.c',
   'object/node.c', 'object/object.c', 'object/parts.c', 'object/rfc3339.c', 'object/service.c',
   'object/slice.c', 'object/no_effect.c', 'object/syntax.c', 'object/typed.c', 'object/unknown_fields.c',
   'short/claims.c', 'short/document.c', 'short/objects.c', 'short/servers.c', 'short/service.c', 'short/words.c',

@@ -35,8 +35,9 @@ struct source_note {
 struct source_mistake {
 	const char *service; /* "default/web"; NULL: it may concern any Service */
 	const char *place;   /* "/etc/sluice/web.yaml:9:3" */
-	const char *what;    /* "spec.ports[0].port must be …; its earlier version stays in use" */
+	const char *what;    /* "spec.ports[0].port must be …; its last good version stays in use" */
 	enum problem_kind kind; /* PROBLEM_FILE, or PROBLEM_NO_EFFECT, which has a service */
+	bool hides;             /* its file may define Services of which no version is known */
 };
 
 struct source;

@@ -14,7 +14,7 @@ unit_tests = {
   'decode/yaml': ['document'],
   'decode/object': ['annotation', 'no_effect', 'object', 'slice', 'unknown_fields', 'values'],
   'decode/stream': ['formats', 'stream'],
-  'source/files': ['hostile', 'inotify', 'manifests', 'mistakes', 'named_file', 'short', 'slips'],
+  'source/files': ['hostile', 'inotify', 'last_good', 'manifests', 'mistakes', 'named_file', 'short', 'slips'],
   'source/kube': ['claims_read', 'kubeconfig', 'list_watch'],
   'kernel': ['netlink', 'netlink_batch', 'sysctl'],
   'kernel/address': ['address', 'route'],

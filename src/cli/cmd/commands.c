@@ -6,7 +6,7 @@
 #include <string.h>
 
 const struct command *const commands[] = {
-	&command_run, &command_plan, &command_reload, &command_cleanup,
+	&command_run, &command_check, &command_plan, &command_reload, &command_cleanup,
 	&command_status, &command_drains, &command_traffic, &command_history,
 	&command_roll, &command_drain, &command_undrain, &command_wait,
 	&command_why, &command_doctor, &command_probe,
@@ -88,7 +88,7 @@ static int run_one(const struct command *command, int argc, char **argv)
 static const char *near_command(const char *word)
 {
 	static const char *const habits[][2] = {
-		{ "check", "plan --strict" }, { "validate", "plan --strict" }, { "test", "plan --strict" }, { "diff", "plan" },
+		{ "configtest", "check" }, { "validate", "check" }, { "test", "check" }, { "diff", "plan" },
 		{ "list", "status" }, { "get", "status" }, { "show", "status" }, { "start", "run" }, { "apply", "reload" },
 		{ "save", "export" }, { "import", "export" }, { "stats", "traffic" }, { "top", "traffic" },
 		{ "restart", "roll" },

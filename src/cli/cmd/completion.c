@@ -105,6 +105,7 @@ static void bash(struct text *ret)
 	add_names(ret);
 	text_add(ret, "' ;;\n\tesac\n\tCOMPREPLY=($(compgen -W \"$words\" -- \"$cur\"))\n"
 		      "\tcase $cur in -*) return ;; esac\n"
+		      "\tif [ \"${COMP_WORDS[1]}\" = check ]; then COMPREPLY=(); compopt -o default 2>/dev/null; return 0; fi\n"
 		      "\t# bash takes a colon for the end of a word\n"
 		      "\tlocal word=${line##* } name\n"
 		      "\tfor name in $(sluice completion names \"${COMP_WORDS[1]}\" \"$word\" \"${line%% *}\" "
@@ -180,7 +181,7 @@ static void zsh(struct text *ret)
 		      "\tif (( CURRENT == 2 )); then _describe command commands; return; fi\n"
 		      "\tshift words\n\t(( CURRENT-- ))\n"
 		      "\tlocal typed=\"${words[1,CURRENT-1]} \"\n"
-		      "\tif [[ $typed = roll*' -- '* ]]; then _files; return; fi\n"
+		      "\tif [[ $typed = roll*' -- '* || ( $words[1] = check && $PREFIX != -* ) ]]; then _files; return; fi\n"
 		      "\tcase $words[1] in\n");
 	for (const struct command *const *c = commands; *c; c++)
 		zsh_options(*c, ret);
@@ -227,6 +228,7 @@ static void fish_command(const struct command *command, struct text *ret)
 static void fish(struct text *ret)
 {
 	text_add(ret, "# fish completion of sluice; made by `sluice completion fish`\ncomplete -c sluice -f\n"
+		      "complete -c sluice -n '__fish_seen_subcommand_from check' -F\n"
 		      "complete -c sluice -n 'not __fish_use_subcommand' -a '(sluice completion names (commandline -opc)[2] "
 		      "(commandline -ct) (commandline -opc | string join \" \") 2>/dev/null)'\n");
 	for (const struct command *const *c = commands; *c; c++)

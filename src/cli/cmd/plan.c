@@ -3,126 +3,28 @@
 
 #include "cli/client.h"
 #include "cli/daemon_options.h"
+#include "cli/gathered.h"
 #include "cli/plan_text.h"
 #include "core/doctor/doctor.h"
 #include "core/status/refusal.h"
 #include "daemon/host/node_settings.h"
 #include "kernel/sysctl.h"
 #include "options/configz.h"
-#include "store/journal.h"
 #include "daemon/sources.h"
-#include "kernel/empty.h"
 #include "kernel/inspect/host_info.h"
 #include "kernel/inspect/ways.h"
 #include "kernel/linux/linux.h"
 #include "kernel/module.h"
 #include "serve/control.h"
 #include "serve/status_json.h"
-#include "source/files/name.h"
 
 #include <errno.h>
-#include <ftw.h>
 #include <jansson.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/utsname.h>
 
 #define IPVS_FILE "/proc/net/ip_vs"
-
-/* What the sources have. */
-struct gathered {
-	struct model *model;
-	size_t n_services;
-	bool partial;
-	bool wrong;     /* an annotation cannot be understood */
-	bool no_kernel; /* it cannot be read, so only the Services are checked */
-	bool no_scheduler;
-	size_t n_warnings;
-};
-
-static void on_object(void *ctx, const struct change *object)
-{
-	struct gathered *gathered = ctx;
-
-	gathered->n_services += object->kind == CHANGE_SERVICE;
-	gathered->wrong = gathered->wrong || change_wrong(object);
-}
-
-static void on_synced(void *ctx, bool partial)
-{
-	((struct gathered *)ctx)->partial = partial;
-}
-
-/* Prints a remark, and counts it for --strict unless it is advice. */
-static void report(struct gathered *gathered, enum problem_kind kind, const char *text)
-{
-	const bool counts = problem_reaches(kind, SEVERITY_WARNING);
-
-	say("%s%s", counts ? "" : "advice: ", text);
-	gathered->n_warnings += counts;
-}
-
-/* Shows warnings and errors as messages of the command. */
-static void on_log(void *ctx, enum log_level level, const char *line)
-{
-	if (level > LOG_WARN)
-		return;
-	say("%s", line);
-	((struct gathered *)ctx)->n_warnings++;
-}
-
-static int make(const struct config *config, struct gathered *gathered, struct dry_run_result *ret, struct err *err)
-{
-	struct kernel_options options = { .device = config->device, .read_only = true };
-	CLEANUP(free_p) char *node = NULL;
-	struct reconcile_options reconcile;
-	struct journal *journal = NULL;
-	struct kernel *kernel = NULL;
-	int r;
-
-	r = config_node(config, &node, err);
-	if (r < 0)
-		return r;
-	reconcile = config_reconcile(config, node);
-	if (gathered->no_kernel)
-		kernel = kernel_empty();
-	else
-		r = kernel_linux_open(&options, &kernel, err);
-	if (r == 0)
-		r = journal_peek(gathered->no_kernel ? NULL : config->run_dir, &journal, err);
-	if (r == 0)
-		r = config_check_device(config, journal, err);
-	if (r == 0)
-		r = dry_run_make(&reconcile, kernel, journal, TAKE(gathered->model), gathered->partial, ret, err);
-	journal_close(journal);
-	if (kernel)
-		kernel->v->free(kernel);
-	return r;
-}
-
-static size_t n_others; /* nftw() takes no context */
-
-static int on_file(const char *path, const struct stat *st, int type, struct FTW *place)
-{
-	if (!place->level) /* the operator has named it, so its name does not matter */
-		return FTW_CONTINUE;
-	if (manifest_name_hidden(path + place->base))
-		return FTW_SKIP_SUBTREE;
-	n_others += type == FTW_F && !manifest_name_matches(path + place->base);
-	return FTW_CONTINUE;
-}
-
-/* Says that there is no Service, and why that may be. Returns an enum exit_code. */
-static int say_empty(const char *dir)
-{
-	n_others = 0;
-	(void)nftw(dir, on_file, 16, FTW_ACTIONRETVAL);
-	if (!n_others) {
-		say("no Service in %s", dir);
-		return EXIT_DONE;
-	}
-	say("no Service in %s; %zu file%s there end%s in neither .yaml, .yml nor .json", dir, n_others, n_others == 1 ? "" : "s", n_others == 1 ? "s" : "");
-	return EXIT_FAILED;
-}
 
 /* Does a sluice run on this node that reads the same directory? */
 static bool is_read_already(const struct config *config)
@@ -300,11 +202,11 @@ static void put_json(void *ctx, const struct text *text)
 		*code = put(text_str(text));
 }
 
-static int print(const struct config *config, struct gathered *gathered, const struct dry_run_result *plan)
+static int print(const struct config *config, struct gathered *gathered, const struct dry_run_result *plan, bool no_scheduler)
 {
 	bool empty = config->manifests && !gathered->n_services && !plan->incomplete;
 	const bool unread = plan->incomplete || (config->manifests && gathered->wrong);
-	int code = unread || gathered->no_scheduler ? EXIT_FAILED : EXIT_DONE, put_code, json_code = EXIT_DONE;
+	int code = unread || no_scheduler ? EXIT_FAILED : EXIT_DONE, put_code, json_code = EXIT_DONE;
 	struct text text = { 0 };
 
 	if (strcmp(config->output, "json") == 0) {
@@ -315,15 +217,15 @@ static int print(const struct config *config, struct gathered *gathered, const s
 	for (size_t i = 0; i < plan->n_problems; i++) {
 		CLEANUP(free_p) char *line = xfmt("%s: %s", plan->problems[i].object, plan->problems[i].text);
 
-		report(gathered, plan->problems[i].kind, line);
+		gathered_report(gathered, plan->problems[i].kind, line);
 	}
 	gathered->n_warnings += empty;
 	if (unread && config->manifests && is_read_already(config))
-		say("this plan is for a new start. The running sluice keeps the earlier version of what cannot be read, "
+		say("this plan is for a first start. The running sluice keeps the last good version of what cannot be read, "
 		    "until the file is fixed; it withdraws only a Service that is too large");
 	if (may_undo_ejection(config, plan))
 		say("this plan is for a new start, which tries any ejected backend again. The running sluice keeps those out");
-	if (empty && say_empty(config->manifests) != EXIT_DONE)
+	if (empty && gathered_say_empty(config->manifests) != EXIT_DONE)
 		code = EXIT_FAILED;
 	put_code = put_text(&text);
 	put_code = put_code ? put_code : json_code;
@@ -351,10 +253,9 @@ static int take_daemon_options(struct config *config, struct err *err)
 static int run(void *target, const char *const *args, size_t n)
 {
 	CLEANUP(config_fini_p) struct config *config = target;
-	struct gathered gathered = { .partial = false };
-	struct source_sink sink = { &gathered, NULL, NULL, on_synced, on_log };
+	CLEANUP(gathered_fini) struct gathered gathered = { 0 };
 	struct dry_run_result plan = { 0 };
-	CLEANUP(free_p) char *unknown = NULL;
+	bool no_scheduler = false;
 	struct err err = { "" };
 	const int taken = has_own_source(config) ? 0 : take_daemon_options(config, &err);
 	int r, code;
@@ -366,39 +267,31 @@ static int run(void *target, const char *const *args, size_t n)
 	if (config->brief && strcmp(config->output, "json") != 0)
 		return say_usage("plan", "--brief needs -o json: the last line of the table says the same");
 	for (size_t i = 0; i < config->problems.n; i++)
-		report(&gathered, config->problems.v[i].kind, config->problems.v[i].text);
+		gathered_report(&gathered, config->problems.v[i].kind, config->problems.v[i].text);
 	if (taken)
 		gathered.n_warnings = 0; /* the caller has not chosen these options, and in a pod such a plan always passed */
-	unknown = sched_unknown(config->sched);
-	if (unknown)
-		say("option --ipvs-scheduler %s", unknown);
-	gathered.n_warnings += unknown != NULL;
+	gathered_check_scheduler(config, &gathered);
 	if (sources_check(config, &err) < 0)
 		return say_usage("plan", "%s", err.text);
-	log_sink(on_log, &gathered);
 	gathered.no_kernel = config->strict && !kernel_linux_net_admin();
 	if (gathered.no_kernel)
 		say("without root, the kernel is not read: only the Services are checked");
 	else if (access(IPVS_FILE, F_OK) < 0)
 		say("IPVS is not loaded yet; `sluice run` loads it");
-	sink.model = gathered.model = model_new();
-	model_listen(gathered.model, on_object, &gathered);
-	r = sources_read_once(config, &sink, &err);
+	r = gathered_read(config, &gathered, &err);
 	if (r == 0 && gathered.partial)
 		say("a mistake may hide Services, so `run` would not remove anything from the kernel");
 	if (r == 0 && config->master)
 		r = dry_run_check_master(gathered.model, &err);
 	if (r == 0)
-		r = make(config, &gathered, &plan, &err);
+		r = gathered_plan(config, &gathered, &plan, &err);
 	if (r == 0 && !gathered.no_kernel) {
-		gathered.no_scheduler = !check_schedulers(config, &plan);
+		no_scheduler = !check_schedulers(config, &plan);
 		check_node(config, &plan);
 		node_settings_preview(config, on_sysctl, &plan);
 	}
-	code = r < 0 ? say_failed(&err) : print(config, &gathered, &plan);
+	code = r < 0 ? say_failed(&err) : print(config, &gathered, &plan, no_scheduler);
 	dry_run_result_fini(&plan);
-	model_free(gathered.model);
-	log_sink(NULL, NULL);
 	return code;
 }
 

@@ -92,7 +92,7 @@ const struct command command_reload = {
 	.name = "reload",
 	.brief = "read the files again, and fail if one has a mistake",
 	.text = "Does what SIGHUP does, waits until all files are read, and names their mistakes. Exit code 1 if there is one;\n"
-		"what cannot be read keeps its earlier version. sluice notices changed files by itself, so you need this only\n"
+		"what cannot be read keeps its last good version. sluice notices changed files by itself, so you need this only\n"
 		"to learn the result, or to confirm that all files are deleted. `systemctl reload sluice` runs it.",
 	.options.rows = rows,
 	.size = sizeof(struct reload_options),

@@ -55,6 +55,10 @@ void model_list_end(struct model *model, struct model_list *list, struct mono no
  * it is back. */
 void model_list_lose(struct model *model, struct model_list *list, bool lost);
 size_t model_list_alone(const struct model_list *list); /* the number of its objects that only lost lists have */
+/* Is one of its objects used in place of another list's? */
+bool model_list_wins(const struct model *model, const struct model_list *list);
+/* object: borrowed, and empty if no Service needs it. used: as of model_update(). */
+void model_list_each(const struct model_list *list, void (*each)(void *ctx, const struct change *object, bool used), void *ctx);
 
 enum told {
 	TOLD_KNOWN, /* this version was told before */

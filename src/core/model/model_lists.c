@@ -188,3 +188,26 @@ size_t model_list_alone(const struct model_list *list)
 	}
 	return n;
 }
+
+bool model_list_wins(const struct model *model, const struct model_list *list)
+{
+	const struct definition *def;
+
+	if (!model->n_doubles)
+		return false;
+	DL_FOREACH2(list->definitions, def, next_in_list)
+		if (def->used && def->object->definitions->next)
+			return true;
+	return false;
+}
+
+void model_list_each(const struct model_list *list, void (*each)(void *ctx, const struct change *object, bool used), void *ctx)
+{
+	const struct definition *def;
+
+	DL_FOREACH2(list->definitions, def, next_in_list) {
+		const struct change object = change_of(def->object->kind, def->content);
+
+		each(ctx, &object, def->used);
+	}
+}

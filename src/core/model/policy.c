@@ -139,10 +139,27 @@ bool sched_ignores_udp(const char *sched)
 	return strcmp(sched, "sed") == 0 || strcmp(sched, "nq") == 0;
 }
 
+static const char *const known[] = { "rr", "wrr", "lc", "wlc", "sh", "mh", "sed", "nq", "fo", "ovf", "twos", "lblc",
+				     "lblcr", "dh" };
+#define SCHED_OF_NODE UINT8_MAX
+
+uint8_t sched_number(const char *name)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(known); i++)
+		if (strcmp(name, known[i]) == 0)
+			return (uint8_t)(i + 1);
+	return *name ? 0 : SCHED_OF_NODE;
+}
+
+const char *sched_name(uint8_t number)
+{
+	if (number == SCHED_OF_NODE)
+		return "";
+	return number ? known[number - 1] : NULL;
+}
+
 char *sched_unknown(const char *name)
 {
-	static const char *const known[] = { "rr", "wrr", "lc", "wlc", "sh", "mh", "sed", "nq", "fo", "ovf", "twos", "lblc",
-					     "lblcr", "dh" };
 	const char *near = NULL;
 
 	for (size_t i = 0; i < ARRAY_SIZE(known); i++) {

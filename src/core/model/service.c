@@ -80,5 +80,6 @@ bool service_equal(const struct service *a, const struct service *b)
 	       drain_annotations_equal(&a->drain, &b->drain) &&
 	       check_equal(&a->check, &b->check) &&
 	       a->checks_suspended == b->checks_suspended &&
+	       a->earlier_sched == b->earlier_sched &&
 	       wrong_values_equal(a->wrong, b->wrong);
 }

@@ -55,6 +55,7 @@ struct service {
 	struct drain_annotations drain; /* annotations sluice/drain-limit and the like */
 	struct check check;    /* annotations sluice/health-check and the like */
 	bool checks_suspended; /* check is only a guess, because of a wrong value */
+	uint8_t earlier_sched; /* if a file names no scheduler of Linux: sched_number() of the last one that was; else 0 */
 	struct wrong_value *wrong; /* NULL: none */
 };
 

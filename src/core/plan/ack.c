@@ -51,6 +51,7 @@ static void fall_back(struct seen_vs *vs, const char *sched, struct mono now)
 {
 	if (!vs->no_sched || !vs->no_sched->fallback)
 		sched_missing(vs, sched, now);
+	vs->no_sched->fallback_failed = vs->no_sched->fallback != NULL;
 	vs->no_sched->fallback = sched_fallback(sched);
 	if (!vs->no_sched->fallback)
 		vs->lacks_sched = true;

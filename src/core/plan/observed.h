@@ -71,6 +71,7 @@ struct seen_elements {
 struct no_sched {
 	char name[SCHED_MAX];
 	const char *fallback; /* for the next OP_VS_ADD; NULL: try the wanted one */
+	bool fallback_failed; /* one was refused too */
 	struct retry retry;
 };
 struct seen_vs {

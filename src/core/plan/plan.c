@@ -319,14 +319,17 @@ static struct vs_attrs attrs_without_sched(const struct seen_vs *vs, const struc
 	return attrs;
 }
 
-static struct vs_attrs attrs_with_fallback(const struct wanted_vs *w, const char *sched)
+static struct vs_attrs attrs_with_fallback(const struct wanted_vs *w, const struct no_sched *missing)
 {
+	const char *sched = w->earlier_sched && !missing->fallback_failed ? sched_name(w->earlier_sched) : missing->fallback;
 	struct vs_attrs attrs = w->attrs;
 
 	memset(attrs.sched, 0, sizeof(attrs.sched));
 	memcpy(attrs.sched, sched, strlen(sched) + 1);
 	if (!sched_hashes(sched))
 		attrs.flags &= VS_FLAG_PERSISTENT;
+	else if (w->earlier_sched)
+		attrs.flags |= sched_flags(sched, w->hash_port);
 	return attrs;
 }
 
@@ -339,7 +342,7 @@ static void plan_attrs(struct planner *p, struct seen_vs *vs, const struct wante
 		free(TAKE(vs->no_sched));
 	if (!vs->present) {
 		if (vs->no_sched && vs->no_sched->fallback)
-			attrs = attrs_with_fallback(w, vs->no_sched->fallback);
+			attrs = attrs_with_fallback(w, vs->no_sched);
 		emit(p, OP_VS_ADD, vs, CAUSE_NONE)->attrs = attrs;
 		return;
 	}

@@ -53,6 +53,7 @@ enum problem_kind {
 	/* Of the source, the kernel and the node */
 	PROBLEM_SOURCE,
 	PROBLEM_FILE,
+	PROBLEM_UNSAVED,
 	PROBLEM_OPTION,
 	PROBLEM_LOCALHOST_PORTS,
 	PROBLEM_UNANNOUNCED,

@@ -87,9 +87,7 @@ static void add_object(struct view *view, struct view_problem *list, size_t n)
 		unread = first[i].kind == PROBLEM_UNREAD || first[i].kind == PROBLEM_PARTLY_UNREAD ? &first[i] : unread;
 	}
 	if (mistake && unread) {
-		CLEANUP(free_p) char *text = xfmt("%s; what the Service had before this start stays until it can be read", mistake->text);
-
-		unread->text = arena_strdup(view->arena, text);
+		unread->text = mistake->text;
 		unread->file = true;
 		*mistake = first[--kept];
 	}

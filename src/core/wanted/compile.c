@@ -32,12 +32,23 @@ static int is_v6(const struct ip *ip)
 	return ip->family == AF_INET6;
 }
 
+static const char *sched_in_effect(const char *written, const struct service *service, const struct node_facts *facts)
+{
+	const char *sched = *written ? written : facts->sched;
+
+	return service->slow_start_ms ? sched_weighted(sched) : sched;
+}
+
+static uint8_t earlier_sched_of(const struct service *service, const struct node_facts *facts)
+{
+	return service->earlier_sched ? sched_number(sched_in_effect(sched_name(service->earlier_sched), service, facts)) : 0;
+}
+
 static struct vs_attrs attrs_of(const struct service *service, const struct node_facts *facts)
 {
-	const char *sched = *service->sched ? service->sched : facts->sched;
 	struct vs_attrs attrs = { .timeout_s = service->affinity_s };
 
-	strncpy(attrs.sched, service->slow_start_ms ? sched_weighted(sched) : sched, SCHED_MAX - 1);
+	strncpy(attrs.sched, sched_in_effect(service->sched, service, facts), SCHED_MAX - 1);
 	attrs.flags = sched_flags(attrs.sched, service->hash_port) | (service->affinity_s ? VS_FLAG_PERSISTENT : 0);
 	return attrs;
 }
@@ -115,6 +126,8 @@ static struct wanted_vs *add_vs(struct layout *l, const struct claimed_ip *at, u
 	*vs = (struct wanted_vs){
 		.key = { .ip = *ip, .proto = l->port->proto, .port = port },
 		.attrs = attrs_of(l->service, l->facts),
+		.earlier_sched = earlier_sched_of(l->service, l->facts),
+		.hash_port = l->service->hash_port,
 		.exposure = forwarding_is_direct(&l->service->forwarding) ? EXPOSURE_DIRECT : exposure,
 		.is_cluster_ip = exposure == EXPOSURE_CLUSTER,
 		.claim = claim,

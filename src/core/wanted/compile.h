@@ -34,6 +34,8 @@ struct wanted_vs {
 	enum director_role role : 2;
 	enum address_claim claim : 3;
 	uint16_t service_port;      /* spec.ports[].port, even where the key has the node port */
+	uint8_t earlier_sched;      /* sched_number() of the first fallback, if the kernel lacks its scheduler; 0: none */
+	enum hash_port hash_port : 2; /* for that one */
 	const char *port_name;      /* "" if unnamed */
 	struct forwarding forwarding;
 	uint32_t slow_start_ms;     /* 0: none */

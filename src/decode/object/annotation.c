@@ -372,6 +372,42 @@ static bool knows(const struct change *object, uint8_t row)
 	return true;
 }
 
+/* The inverse of join_way(). */
+static struct way split_way(const struct forwarding *f)
+{
+	_Static_assert(IP_VS_TUNNEL_ENCAP_FLAG_CSUM == 1 && IP_VS_TUNNEL_ENCAP_FLAG_REMCSUM == 2, "the words of a_checksum");
+	if (f->method < FORWARD_IPIP)
+		return (struct way){ .method = f->method };
+	return (struct way){ FORWARD_IPIP, (uint8_t)(f->method - FORWARD_IPIP), f->checksum, f->port };
+}
+
+static void encode_value(const struct annotation *a, const void *object, const void *blank, json_t *ret)
+{
+	CLEANUP(free_p) char *value = syntax_format(a->syntax, (const char *)object + a->member);
+	CLEANUP(free_p) char *standard = syntax_format(a->syntax, (const char *)blank + a->member);
+
+	if (value && (!standard || strcmp(value, standard) != 0))
+		(void)json_object_set_new(ret, a->name, json_string(value));
+}
+
+json_t *annotations_encode(const struct change *object)
+{
+	struct service *blank = service_new();
+	const struct way way = split_way(object->service ? &object->service->forwarding : &blank->forwarding);
+	const void *const objects[TARGETS] = { object->service, &way, object->slice };
+	const void *const blanks[TARGETS] = { blank, &(struct way){ 0 }, &(struct slice){ 0 } };
+	json_t *ret = json_object();
+
+	for (const struct annotation *a = table; a < table + ARRAY_SIZE(table); a++)
+		if (objects[a->on] && knows(object, (uint8_t)(a - table)))
+			encode_value(a, objects[a->on], blanks[a->on], ret);
+	for (const struct wrong_value *w = change_wrong(object); w; w = w->next)
+		if (!w->kept)
+			(void)json_object_set_new(ret, w->name, json_null()); /* wrong again, with the same effect */
+	service_free(blank);
+	return ret;
+}
+
 static void copy_value(const struct annotation *a, const struct change *from, struct change *to)
 {
 	char *member = (to->service ? (char *)to->service : (char *)to->slice) + a->member;

@@ -6,6 +6,14 @@
 
 struct json_t;
 
+/* What an unknown field was probably meant to be. */
+enum field_meant {
+	MEANT_NOTHING,
+	MEANT_FIELD,    /* one that its kind has, other than these: */
+	MEANT_ADDRESS,  /* the cluster IP of a Service */
+	MEANT_BACKENDS, /* one without which a slice has none */
+};
+
 /* What is wrong with an object, and where. */
 #define OBJECT_PATH_MAX 256
 struct object_error {
@@ -13,6 +21,7 @@ struct object_error {
 	char kind[32];              /* "Service"; "": unknown */
 	char name[320];             /* "namespace/name"; "": unknown */
 	char reason[320];           /* "must be a number from 1 to 65535, is 70000" */
+	enum field_meant meant;     /* set by kube_object_unknown() */
 };
 enum object_result {
 	OBJECT_OK,      /* ret_change is set. If error has a reason, it names a part that was ignored */
@@ -43,7 +52,6 @@ enum object_result kube_object_unread(const struct json_t *json, struct change *
 
 /* Calls each() for fields that a Service or EndpointSlice does not have, with the nearest name that it has. object: as the
  * functions above have set it; for other kinds, nothing happens. */
-#define KUBE_NO_BACKENDS "backends are missing" /* in the reason, if the right field is what makes backends of a slice */
 typedef void object_remark_fn(void *ctx, const struct object_error *remark);
 void kube_object_unknown(const struct json_t *json, const struct object_error *object, object_remark_fn *each, void *ctx);
 /* The same for valid settings that have no effect, or another one than it seems. change: what json was decoded to. */

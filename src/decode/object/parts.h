@@ -70,3 +70,4 @@ void kube_service_no_effect(const struct field *root, const struct service *serv
 bool kube_service_annotations(const struct kube_meta *meta, struct service *service, struct object_error *error,
 			      struct object_error *mistake);
 void kube_slice_annotations(const struct field *annotations, struct slice *slice, struct object_error *mistake);
+json_t *annotations_encode(const struct change *object); /* the inverse of both. owned: json_decref() */

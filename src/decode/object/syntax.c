@@ -93,17 +93,20 @@ static bool parse_udp_drain(const char *text, void *member, struct arena *arena)
 	return true;
 }
 
+static const char *const last_resorts[] = {
+	[ALL_FAIL_KEEP] = "keep",
+	[ALL_FAIL_REFUSE] = "refuse",
+	[ALL_FAIL_BACKUP_OR_REFUSE] = "backup-or-refuse",
+};
+
 static bool parse_if_all_fail(const char *text, void *member, struct arena *arena)
 {
-	if (typed_is(text, "keep"))
-		*(uint8_t *)member = ALL_FAIL_KEEP;
-	else if (typed_is(text, "refuse"))
-		*(uint8_t *)member = ALL_FAIL_REFUSE;
-	else if (typed_is(text, "backup-or-refuse"))
-		*(uint8_t *)member = ALL_FAIL_BACKUP_OR_REFUSE;
-	else
-		return false;
-	return true;
+	for (size_t i = ALL_FAIL_KEEP; i < ARRAY_SIZE(last_resorts); i++)
+		if (typed_is(text, last_resorts[i])) {
+			*(uint8_t *)member = (uint8_t)i;
+			return true;
+		}
+	return false;
 }
 
 static bool parse_check(const char *text, void *member, struct arena *arena)
@@ -175,25 +178,89 @@ static bool parse_flags(const char *text, void *member, struct arena *arena)
 	return sched_flags_parse(lower, member) == 0;
 }
 
+static char *format_text(const void *member)
+{
+	return xstrdup(*(const char *const *)member);
+}
+
+static char *format_flags(const void *member)
+{
+	static const char *const words[] = { [HASH_PORT_OFF] = "none", [HASH_PORT_ON] = "sh-port" };
+
+	return xstrdup(words[*(const enum hash_port *)member]);
+}
+
+static char *format_span(const void *member)
+{
+	const int64_t ms = *(const int64_t *)member;
+	struct text text = { 0 };
+
+	if (ms == LIMIT_NONE)
+		return xstrdup("none");
+	if (ms != LIMIT_NODE)
+		text_add_span(&text, ms);
+	return text.s;
+}
+
+static char *format_slow_start(const void *member)
+{
+	return format_span(&(int64_t){ *(const uint32_t *)member });
+}
+
+static char *format_check(const void *member)
+{
+	return check_format(member);
+}
+
+static char *format_times(const void *member)
+{
+	return xfmt("%u", *(const uint32_t *)member);
+}
+
+static char *format_port(const void *member)
+{
+	return xfmt("%u", *(const uint16_t *)member);
+}
+
+static char *format_weight(const void *member)
+{
+	const struct slice *slice = member;
+
+	return slice->weight || slice->no_weight ? xfmt("%u", slice->weight) : NULL;
+}
+
+static char *format_udp_drain(const void *member)
+{
+	static const char *const words[] = { [DRAIN_UDP_OFF] = "false", [DRAIN_UDP_ON] = "true" };
+
+	return xstrdup(words[*(const uint8_t *)member]);
+}
+
+static char *format_if_all_fail(const void *member)
+{
+	return xstrdup(last_resorts[*(const uint8_t *)member]);
+}
+
 const struct syntax
-	a_scheduler = { "the name of a scheduler", parse_scheduler, .copy = copy_text },
-	a_flags = { "sh-port, mh-port or none", parse_flags, .list = true },
-	a_ramp = { "a duration from 1s to 24h, or none", .parse = parse_slow_start },
-	a_limit = { "a duration like 30s or 1m30s, or none", .parse = parse_limit },
-	a_span = { "a duration like 5s or 500ms", .parse = parse_span },
+	a_scheduler = { "the name of a scheduler", parse_scheduler, .copy = copy_text, .format = format_text },
+	a_flags = { "sh-port, mh-port or none", parse_flags, .format = format_flags, .list = true },
+	a_ramp = { "a duration from 1s to 24h, or none", parse_slow_start, .format = format_slow_start },
+	a_limit = { "a duration like 30s or 1m30s, or none", parse_limit, .format = format_span },
+	a_span = { "a duration like 5s or 500ms", parse_span, .format = format_span },
 	a_check = { "tcp, http, udp, dns, a path like /healthz, or a URL like http://:8080/healthz or dns://example.org",
-		    parse_check, .copy = copy_check },
-	a_status = { "statuses from 200 to 599, like 200,300-399", parse_statuses, .copy = copy_text, .list = true },
-	a_host = { "a host name, with or without a port", parse_host, .copy = copy_text },
-	a_text = { "a text of 1 to 1024 bytes", parse_text, .copy = copy_text, .exact = true },
-	a_count = { "a number from 1 to 100", .parse = parse_times },
-	a_weight = { "a number from 0 to 65535", parse_weight, .copy = copy_weight },
-	a_port = { "a port from 1 to 65535", .parse = parse_port },
+		    parse_check, .copy = copy_check, .format = format_check },
+	a_status = { "statuses from 200 to 599, like 200,300-399", parse_statuses, .copy = copy_text, .format = format_text,
+		     .list = true },
+	a_host = { "a host name, with or without a port", parse_host, .copy = copy_text, .format = format_text },
+	a_text = { "a text of 1 to 1024 bytes", parse_text, .copy = copy_text, .format = format_text, .exact = true },
+	a_count = { "a number from 1 to 100", parse_times, .format = format_times },
+	a_weight = { "a number from 0 to 65535", parse_weight, .copy = copy_weight, .format = format_weight },
+	a_port = { "a port from 1 to 65535", parse_port, .format = format_port },
 	an_end = { "\"closed\", \"empty\" or \"ignore-time-wait\"", .words = { "closed", "ignore-time-wait", "empty" } },
 	a_switch = { "\"on\" or \"off\"", .words = { TYPED_YES, TYPED_NO } },
 	a_truth = { "\"true\" or \"false\"", .words = { TYPED_NO, TYPED_YES } },
-	a_udp_drain = { "\"true\" or \"false\"", .parse = parse_udp_drain },
-	a_last_resort = { "keep, refuse or backup-or-refuse", .parse = parse_if_all_fail },
+	a_udp_drain = { "\"true\" or \"false\"", parse_udp_drain, .format = format_udp_drain },
+	a_last_resort = { "keep, refuse or backup-or-refuse", parse_if_all_fail, .format = format_if_all_fail },
 	a_method = { "masquerade, route or tunnel", .words = { "masquerade masq nat", "route dr", "tunnel tun" } },
 	a_tunnel = { "ipip, gue or gre", .words = { "ipip", "gue", "gre" } },
 	a_checksum = { "nocsum, csum or remcsum", .words = { "nocsum", "csum", "remcsum" } };
@@ -210,6 +277,16 @@ bool syntax_parse(const struct syntax *syntax, const char *text, void *member, s
 			return true;
 		}
 	return syntax->parse && syntax->parse(syntax->exact ? text : bare, member, arena);
+}
+
+char *syntax_format(const struct syntax *syntax, const void *member)
+{
+	const char *words;
+
+	if (syntax->format)
+		return syntax->format(member);
+	words = syntax->words[*(const uint8_t *)member];
+	return xfmt("%.*s", (int)strcspn(words, " "), words);
 }
 
 /* YAML gives each scalar as typed (decode/yaml/tree.c). JSON and aliases have types; a fraction has lost its digits. */

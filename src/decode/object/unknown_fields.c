@@ -12,11 +12,13 @@ struct known {
 	const char *name;
 	const struct known *below; /* of the mapping, or of each mapping in the list; the last has no name */
 	const char *without;       /* what follows if the field is missing, because its name is misspelt */
+	enum field_meant meant;    /* 0 stands for MEANT_FIELD */
 };
 
 #define F(field) { .name = (field) }
 #define IN(field, fields) { .name = (field), .below = (fields) }
-#define NEEDED(field, fields) { .name = (field), .below = (fields), .without = KUBE_NO_BACKENDS }
+#define NEEDED(field, fields) { .name = (field), .below = (fields), .without = "backends are missing", .meant = MEANT_BACKENDS }
+#define ADDRESS(field) { .name = (field), .meant = MEANT_ADDRESS }
 
 static const struct known metadata[] = {
 	F("name"), F("generateName"), F("namespace"), F("selfLink"), F("uid"), F("resourceVersion"), F("generation"), F("creationTimestamp"),
@@ -32,7 +34,8 @@ static const struct known service_port[] = {
 static const struct known client_ip[] = { F("timeoutSeconds"), { 0 } };
 static const struct known affinity_config[] = { IN("clientIP", client_ip), { 0 } };
 static const struct known spec[] = {
-	IN("ports", service_port), F("selector"), F("clusterIP"), F("clusterIPs"), F("type"), F("externalIPs"), F("sessionAffinity"),
+	IN("ports", service_port), F("selector"), ADDRESS("clusterIP"), ADDRESS("clusterIPs"), F("type"), F("externalIPs"),
+	F("sessionAffinity"),
 	F("loadBalancerIP"), { .name = "loadBalancerSourceRanges", .without = "every client can connect" }, F("externalName"),
 	F("externalTrafficPolicy"), F("healthCheckNodePort"), F("publishNotReadyAddresses"), IN("sessionAffinityConfig", affinity_config),
 	F("ipFamily"), F("ipFamilies"), F("ipFamilyPolicy"), F("topologyKeys"), F("allocateLoadBalancerNodePorts"), F("loadBalancerClass"),
@@ -96,19 +99,32 @@ static const struct known *find_near(const struct known *level, const char *key)
 	return best;
 }
 
-/* The path of a field with this name anywhere below level, without list indexes. Returns false if there is none. */
-static bool find_elsewhere(const struct known *level, const char *key, const char *path, char *ret, size_t size)
+/* A field with this name anywhere below level; NULL: none. ret: its path, without list indexes. */
+static const struct known *find_elsewhere(const struct known *level, const char *key, const char *path, char *ret, size_t size)
 {
-	for (; level->name; level++) {
+	const struct known *found = NULL;
+
+	for (; level->name && !found; level++) {
 		char below[OBJECT_PATH_MAX];
 
 		(void)snprintf(below, sizeof(below), "%s%s%s", path, *path ? "." : "", level->name);
-		if (strcmp(level->name, key) == 0)
-			return (void)snprintf(ret, size, "%s", below), true;
-		if (level->below && level->below != metadata && find_elsewhere(level->below, key, below, ret, size))
-			return true;
+		if (strcmp(level->name, key) == 0) {
+			(void)snprintf(ret, size, "%s", below);
+			return level;
+		}
+		if (level->below && level->below != metadata)
+			found = find_elsewhere(level->below, key, below, ret, size);
 	}
-	return false;
+	return found;
+}
+
+static enum field_meant meant_by(const struct known *near, const struct known *elsewhere)
+{
+	if (near)
+		return near->meant ? near->meant : MEANT_FIELD;
+	if (elsewhere)
+		return elsewhere->meant == MEANT_ADDRESS ? MEANT_ADDRESS : MEANT_FIELD;
+	return MEANT_NOTHING;
 }
 
 static bool is_said(struct search *s, const struct known *level, const char *key)
@@ -127,10 +143,12 @@ static void say_unknown(struct search *s, const struct field *f, const struct kn
 {
 	const struct known *near = find_near(level, f->key);
 	const char *slash = strchr(f->key, '/'), *annotation = annotation_meant(slash ? slash + 1 : f->key);
+	const struct known *elsewhere;
 	char place[OBJECT_PATH_MAX];
 
 	if (is_said(s, level, f->key))
 		return;
+	elsewhere = annotation ? NULL : find_elsewhere(s->kind, f->key, "", place, sizeof(place));
 	if (near)
 		(void)field_bad(f, s->remark, "is ignored, there is no such field: did you mean %s?%s%s", near->name,
 				near->without ? " Without it, " : "",
@@ -138,10 +156,11 @@ static void say_unknown(struct search *s, const struct field *f, const struct kn
 	else if (annotation)
 		(void)field_bad(f, s->remark, "is ignored, there is no such field: write %s under metadata.annotations",
 				annotation);
-	else if (find_elsewhere(s->kind, f->key, "", place, sizeof(place)))
+	else if (elsewhere)
 		(void)field_bad(f, s->remark, "is ignored, there is no such field here: did you mean %s?", place);
 	else
 		(void)field_bad(f, s->remark, "is ignored, there is no such field");
+	s->remark->meant = meant_by(near, elsewhere);
 	s->each(s->ctx, s->remark);
 }
 

@@ -24,6 +24,27 @@ bool short_is_meant(const json_t *json)
 	return is_only_maintenance(json);
 }
 
+static bool is_setting(const char *key)
+{
+	struct service_setting setting;
+
+	for (size_t i = 0; service_setting_at(i, &setting); i++)
+		if (strcmp(key, setting.name) == 0)
+			return true;
+	return strcmp(key, "persistence") == 0;
+}
+
+const char *short_cut_off_key(const json_t *json)
+{
+	const json_t *value;
+	const char *key;
+
+	json_object_foreach((json_t *)json, key, value)
+		if (is_setting(key) || (json_object_get(value, "address") && json_object_get(value, "servers")))
+			return key;
+	return NULL;
+}
+
 /* Keys with "x-" are free, as in Compose files: they hold anchors for `<<`. */
 static bool check_key(struct short_document *d, const struct field *f)
 {

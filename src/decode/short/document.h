@@ -4,12 +4,15 @@
 
 /* Also true if only its apiVersion is missing or wrong. */
 bool short_is_meant(const struct json_t *json);
+/* For a document without a head: its first key that looks like a Service or a setting of one. NULL: none. Borrowed */
+const char *short_cut_off_key(const struct json_t *json);
 
 enum short_remark {
 	SHORT_DOCUMENT_MISTAKE, /* none of its Services is read */
 	SHORT_SERVICE_MISTAKE,  /* this Service is not read */
 	SHORT_WRONG_SETTING,    /* the Service is read without it */
 	SHORT_NO_EFFECT,
+	SHORT_NOTE, /* it may be meant, so nothing fails */
 };
 
 struct short_sink {

@@ -78,6 +78,24 @@ static void report_wrong(void *ctx, const struct object_error *remark)
 	report(ctx, SHORT_WRONG_SETTING, remark);
 }
 
+/* Other empty settings are mistakes. Templates may rely on these. */
+static void note_empty_values(const struct short_service *s)
+{
+	static const char *const keys[] = { "forwarding", "tunnel-type", "tunnel-port", "tunnel-checksum", "persistence" };
+	const struct short_sink *sink = s->document->sink;
+
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+		const struct field f = field_key(s->field, keys[i]);
+		const json_t *value = json_object_get(s->field->json, keys[i]);
+		const bool is_empty = json_is_null(value) || (json_is_string(value) && !json_string_length(value));
+
+		if (!is_empty)
+			continue;
+		(void)short_bad_key(s->document, &f, "has no value, so the default applies");
+		sink->remark(sink->ctx, SHORT_NOTE, &s->document->error);
+	}
+}
+
 static bool make_service(struct short_service *s)
 {
 	json_auto_t *json = json_pack("{s:s, s:s, s:{s:s, s:s, s:o}, s:o}", "apiVersion", "v1", "kind", "Service", "metadata",
@@ -90,6 +108,7 @@ static bool make_service(struct short_service *s)
 		reword(s, &error);
 		return false;
 	}
+	note_empty_values(s);
 	kube_object_no_effect(json, &change, &error, report_no_effect, s);
 	kube_object_keep(&change, sink->model);
 	kube_object_wrong(&change, &error, report_wrong, s);

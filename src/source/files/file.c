@@ -1,6 +1,7 @@
 /* Reads manifest files if they may have changed. */
 #include "source/files/file.h"
 
+#include "base/hash.h"
 #include "base/text.h"
 #include "decode/yaml/document.h"
 #include "decode/yaml/utf16.h"
@@ -52,6 +53,19 @@ void manifest_file_add_mistake(struct manifest_file *file, const char *service, 
 		};
 }
 
+bool manifest_file_has_mistake(const struct manifest_file *file)
+{
+	for (size_t i = 0; i < file->mistakes.n; i++)
+		if (file->mistakes.v[i].kind != PROBLEM_NO_EFFECT)
+			return true;
+	return false;
+}
+
+bool manifest_file_holds_back(const struct manifest_file *file)
+{
+	return file->bad ? file->list.n > 0 : file->keeps_earlier;
+}
+
 void manifest_file_free(struct manifest_file *file)
 {
 	manifest_file_await_none(file);
@@ -77,10 +91,8 @@ static bool same_stat(const struct stat *a, const struct stat *b)
 
 static uint64_t hash_of(const char *text, size_t n)
 {
-	uint64_t hash = 14695981039346656037u; /* FNV-1a; only used to report each content once */
+	const uint64_t hash = hash_bytes(HASH_START, text, n);
 
-	for (size_t i = 0; i < n; i++)
-		hash = (hash ^ (unsigned char)text[i]) * 1099511628211u;
 	return hash ? hash : 1;
 }
 
@@ -135,6 +147,15 @@ static int read_text(const struct manifest_found *found, struct text *text, stru
 	return r == -EAGAIN ? 0 : r; /* the next write causes another scan */
 }
 
+uint64_t manifest_file_seal(const char *dir, const char *rel)
+{
+	CLEANUP(free_p) char *path = xfmt("%s/%s", dir, rel);
+	CLEANUP(close_p) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+	CLEANUP(text_fini) struct text text = { 0 };
+
+	return fd < 0 || read_all(fd, &text) < 0 ? 0 : hash_of(text_str(&text), text.n);
+}
+
 /* The file as a whole cannot be used. Takes what. */
 static void tell(struct manifest_file *file, const char *path, char *what, bool quiet, const struct source_sink *sink)
 {
@@ -149,7 +170,7 @@ static void tell(struct manifest_file *file, const char *path, char *what, bool 
 
 static void unreadable(struct manifest_file *file, int error, const char *path, const struct source_sink *sink)
 {
-	const char *kept = file->list.complete ? "; its earlier definitions stay in use" : "";
+	const char *kept = file->list.complete ? "; its last good version stays in use" : "";
 
 	file->bad = true;
 	if (file->error == error && (error != EFBIG || file->hash == (uint64_t)file->st.st_size))
@@ -174,14 +195,14 @@ static void busy(struct manifest_file *file, const struct manifest_found *found,
 		return;
 	file->busy_until = MONO_NEVER;
 	tell(file, path, xfmt("another process has it open for writing: it is read when that process closes it%s",
-			      file->list.complete ? "; its earlier definitions stay in use" : ""), false, sink);
+			      file->list.complete ? "; its last good version stays in use" : ""), false, sink);
 }
 
 /* A full disk or an editor leaves a file without a byte; a person who wants to withdraw a Service deletes the file or its text. */
 static void emptied(struct manifest_file *file, const char *path, bool quiet, const struct source_sink *sink)
 {
 	file->bad = true;
-	tell(file, path, xstrdup(file->list.n ? "has 0 bytes, which may be an accident; its earlier definitions stay in use. To remove them, delete the file" :
+	tell(file, path, xstrdup(file->list.n ? "has 0 bytes, which may be an accident; its last good version stays in use. To remove that, delete the file" :
 						"has 0 bytes: if it had Services before, they stay until it has text again or is deleted"), quiet, sink);
 }
 
@@ -220,7 +241,7 @@ bool manifest_file_update(struct manifest_file *file, const struct manifest_foun
 	hash = hash_of(text_str(&text), text.n);
 	quiet = file->hash == hash && (!file->error || file->error == ETXTBSY);
 	file->error = 0;
-	file->hash = hash;
+	file->hash = file->seal = hash;
 	if (text.n == 0 && (file->list.n || !file->list.complete)) {
 		emptied(file, path, quiet, sink);
 		return true;

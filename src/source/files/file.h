@@ -28,6 +28,9 @@ struct manifest_file {
 	bool flawed;               /* one of its documents does not parse */
 	bool seen;                 /* the current walk has found it */
 	bool missed;               /* the last walk did not find it, although it exists */
+	bool keeps_earlier;        /* its list has objects from before its last usable text */
+	bool has_earlier_sched;    /* one of its Services has */
+	bool recalled;             /* the start took its list from last_good.h */
 	unsigned born;             /* the scan that found it first */
 	struct manifest_file *next_waiting; /* for manifest_set: to be read in one of the next steps … */
 	int dir;                   /* … in the folder with this number */
@@ -39,12 +42,16 @@ struct manifest_file {
 	int error;                 /* errno of the read, or 0; ETXTBSY: another process has it open for writing … */
 	struct mono busy_until;    /* … to be reported at this time; MONO_NEVER: it was */
 	uint64_t hash;             /* of the content; 0: none */
+	uint64_t seal;             /* the same, but it stays while the file cannot be read */
 };
 struct manifest_file *manifest_file_new(const char *rel); /* owned: manifest_file_free() */
 void manifest_file_free(struct manifest_file *file);
 void manifest_file_await_none(struct manifest_file *file); /* clears file->awaited */
 void manifest_file_clear_mistakes(struct manifest_file *file);
 void manifest_file_add_mistake(struct manifest_file *file, const char *service, const char *place, const char *what); /* copies all */
+bool manifest_file_has_mistake(const struct manifest_file *file); /* warnings do not count */
+bool manifest_file_holds_back(const struct manifest_file *file);  /* an earlier version of some object is in use */
+uint64_t manifest_file_seal(const char *dir, const char *rel);    /* reads the file; 0: that fails */
 
 /* Reads the file that the walk found if it may have changed, or if always is set. Reports its errors, once
  * for each content. dir is for the reports. Returns false if the file has disappeared since the walk. */

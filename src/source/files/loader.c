@@ -74,3 +74,14 @@ void loader_no_effect(struct loader *l, const struct spot *spot, const struct ob
 	if (!l->quiet)
 		l->sink->report(l->sink->ctx, LOG_WARN, line);
 }
+
+void loader_note(struct loader *l, const struct spot *spot, const struct object_error *note)
+{
+	CLEANUP(free_p) char *place = NULL, *line = NULL;
+
+	if (l->quiet || l->n_notes++ >= NOTES_MAX)
+		return;
+	place = place_of(l, spot, note->path);
+	line = xfmt("%s: %s %s: %s", place, note->kind, note->name, note->reason);
+	l->sink->report(l->sink->ctx, LOG_INFO, line);
+}

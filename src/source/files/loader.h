@@ -6,6 +6,7 @@
 
 #define REPORTS_MAX 20   /* per text, because each report has to search the text for the line */
 #define NO_EFFECT_MAX 10 /* the same for settings without effect, which must leave room for errors */
+#define NOTES_MAX 3      /* and for notes, which a sound file has too */
 
 /* The place of an object in the text: a part of it, a document, and a path in it if the object is in a list. */
 struct spot {
@@ -31,7 +32,8 @@ struct loader {
 	bool nameless;       /* an invalid object has no readable name */
 	VEC(struct candidate) strays;
 	struct manifest_others others; /* for file->others */
-	size_t n_reported, n_unreported, n_no_effect;
+	size_t n_reported, n_unreported, n_no_effect, n_notes;
+	bool has_short; /* a short document came before */
 	struct short_size short_size;
 	size_t n_parsed; /* documents */
 };
@@ -43,6 +45,7 @@ void loader_report(struct loader *l, const struct spot *spot, const char *path, 
 /* object: has the kind, the name and the path. service may be NULL. */
 void loader_no_effect(struct loader *l, const struct spot *spot, const struct object_error *object, const char *what,
 		      const char *service);
+void loader_note(struct loader *l, const struct spot *spot, const struct object_error *note); /* only a line of LOG_INFO */
 
 /* object: as change_object() gives it. */
 struct change *loader_find(const struct loader *l, const char *object);       /* NULL: the file has not defined it so far */

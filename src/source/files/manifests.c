@@ -30,6 +30,8 @@ struct manifests {
 	struct source source;
 	char *path;           /* as the operator gave it */
 	char *dir, *name;
+	char *state_dir;      /* NULL: none */
+	bool uses_saved;      /* as of the last scan */
 	struct manifest_set *set;
 	struct manifest_watch *watch; /* NULL if the directory is only read once */
 	struct source_sink sink;
@@ -71,7 +73,7 @@ static void open_set(struct manifests *m)
 		n--;
 	m->dir = n || !only ? xfmt("%.*s", (int)n, m->path) : xstrdup(".");
 	m->name = only ? xfmt("file %s", m->path) : xfmt("directory %s", m->dir);
-	m->set = manifest_set_new(m->dir, only, m->brake_ms, &m->sink);
+	m->set = manifest_set_new(m->dir, only, m->state_dir, m->brake_ms, &m->sink);
 }
 
 static void close_set(struct manifests *m)
@@ -140,6 +142,7 @@ static int scan(struct manifests *m, struct err *err)
 	if (r < 0 || manifest_set_unfinished(m->set))
 		return r;
 	manifest_set_tell(m->set);
+	m->uses_saved = manifest_set_uses_saved(m->set);
 	if (m->running || !m->loop) /* the sink may have stopped us */
 		tell_synced(m);
 	return 0;
@@ -279,6 +282,18 @@ static void m_rescan(struct source *source)
 	timer_once(&m->burst, on_burst, 0);
 }
 
+/* A last good version counts only for a text that was read, and `cp FILE …; systemctl restart sluice` leaves no time for that. */
+static void read_last_edits(struct manifests *m)
+{
+	struct err err;
+
+	m->sink.changed = NULL;
+	m->wide = true;
+	(void)manifest_watch_read(m->watch);
+	while (scan(m, &err) == 0 && manifest_set_unfinished(m->set))
+		continue;
+}
+
 static void m_stop(struct source *source)
 {
 	struct manifests *m = (struct manifests *)source;
@@ -286,6 +301,8 @@ static void m_stop(struct source *source)
 	if (!m->running)
 		return;
 	m->running = false;
+	if (m->state_dir && m->sync != SYNC_NONE)
+		read_last_edits(m);
 	uv_close((uv_handle_t *)&m->poll, NULL);
 	uv_close((uv_handle_t *)&m->burst, NULL);
 	uv_close((uv_handle_t *)&m->look, NULL);
@@ -300,6 +317,7 @@ static void m_free(struct source *source)
 		return;
 	manifest_watch_free(m->watch);
 	close_set(m);
+	free(m->state_dir);
 	free(m->path);
 	free(m);
 }
@@ -309,6 +327,7 @@ static void m_state(const struct source *source, struct view_source *ret)
 	const struct manifests *m = (const struct manifests *)source;
 
 	*ret = (struct view_source){ .name = m->name, .scans = m->scans,
+				     .uses_saved = m->uses_saved, .unsaved = manifest_set_unsaved(m->set),
 				     .reading = m->pending && (m->all || manifest_set_unfinished(m->set)),
 				     .trouble_ms = m->lost ? mono_now().ms - m->lost_since.ms : -1,
 				     .advice = "see that the directory exists and can be read" };
@@ -319,26 +338,27 @@ static void m_mistakes(const struct source *source, void (*each)(void *ctx, cons
 	const struct manifests *m = (const struct manifests *)source;
 
 	if (m->sync == SYNC_PARTIAL && is_empty_at_start(m))
-		each(ctx, &(struct source_mistake){ NULL, m->dir, EMPTY_AT_START, false });
+		each(ctx, &(struct source_mistake){ NULL, m->dir, EMPTY_AT_START, .kind = PROBLEM_NO_SLICE });
 	manifest_set_mistakes(m->set, each, ctx);
 }
 
 static const struct source_vtbl manifests_vtbl = { .start = m_start, .rescan = m_rescan, .state = m_state, .mistakes = m_mistakes, .stop = m_stop, .free = m_free };
 
-static struct manifests *make(const char *path, int64_t brake_ms)
+static struct manifests *make(const char *path, const char *state_dir, int64_t brake_ms)
 {
 	struct manifests *m = xzalloc(sizeof(*m));
 
 	m->source.v = &manifests_vtbl;
 	m->path = xstrdup(path);
+	m->state_dir = xstrdup(state_dir);
 	m->brake_ms = brake_ms;
 	open_set(m);
 	return m;
 }
 
-struct source *manifests_new(const char *dir, int64_t brake_ms, int64_t walk_ms)
+struct source *manifests_new(const char *dir, const char *state_dir, int64_t brake_ms, int64_t walk_ms)
 {
-	struct manifests *m = make(dir, brake_ms);
+	struct manifests *m = make(dir, state_dir, brake_ms);
 
 	m->walk_ms = walk_ms;
 	return &m->source;
@@ -346,7 +366,7 @@ struct source *manifests_new(const char *dir, int64_t brake_ms, int64_t walk_ms)
 
 int manifests_read_once(const char *dir, const struct source_sink *sink, struct err *err)
 {
-	struct manifests *m = make(dir, 0);
+	struct manifests *m = make(dir, NULL, 0);
 	int r;
 
 	m->sink = *sink;

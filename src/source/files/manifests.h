@@ -6,8 +6,9 @@
 #define MANIFESTS_WALK_MS 30000
 
 /* The directory is first read after start(). brake_ms: how long to keep objects if most of them vanish at once; if all do, they are
- * kept until rescan() confirms it. 0: not at all. walk_ms: how often to look for changes without events, as on network file systems. owned: v->free(). */
-struct source *manifests_new(const char *dir, int64_t brake_ms, int64_t walk_ms);
+ * kept until rescan() confirms it. 0: not at all. walk_ms: how often to look for changes without events,
+ * as on network file systems. state_dir: for last_good.h; may be NULL. owned: v->free(). */
+struct source *manifests_new(const char *dir, const char *state_dir, int64_t brake_ms, int64_t walk_ms);
 
 /* For `sluice plan`: reads the directory once, without a loop, and calls the sink before it
  * returns. -ENOENT, … if the directory itself cannot be read. */

@@ -30,7 +30,7 @@ static void report_invalid(struct loader *l, const struct spot *spot, const stru
 	char who[400];
 
 	what = xfmt("%s: %s%s%s%s", entry(error, who, sizeof(who)), error->path, *error->path ? " " : "", error->reason,
-		    kept ? "; its earlier version stays in use" : "");
+		    kept ? "; its last good version stays in use" : "");
 	loader_report(l, spot, error->path, what, service);
 }
 
@@ -106,7 +106,7 @@ static void report_unknown(void *ctx, const struct object_error *warning)
 {
 	struct unknown *unknown = ctx;
 
-	report_invalid(unknown->loader, unknown->spot, warning, false, strstr(warning->reason, "did you mean") ? unknown->service : NULL);
+	report_invalid(unknown->loader, unknown->spot, warning, false, warning->meant == MEANT_NOTHING ? NULL : unknown->service);
 }
 
 static void report_wrong(void *ctx, const struct object_error *warning)
@@ -128,16 +128,15 @@ static void note_misspelt(void *ctx, const struct object_error *warning)
 {
 	struct object_error *first = ctx;
 
-	if (!*first->reason && strstr(warning->reason, KUBE_NO_BACKENDS))
+	if (!*first->reason && warning->meant == MEANT_BACKENDS)
 		*first = *warning;
 }
 
 static void note_misspelt_address(void *ctx, const struct object_error *warning)
 {
 	struct object_error *first = ctx;
-	const char *hint = strstr(warning->reason, "did you mean");
 
-	if (!*first->reason && hint && strstr(hint, "clusterIP"))
+	if (!*first->reason && warning->meant == MEANT_ADDRESS)
 		*first = *warning;
 }
 
@@ -346,6 +345,8 @@ static void take_document(void *ctx, json_t *tree, unsigned index)
 		manifest_take_short(l, tree, &(struct spot){ l->part, index, "" });
 		return;
 	}
+	if (manifest_other_program(tree) && manifest_take_cut_off(l, tree, &(struct spot){ l->part, index, "" }))
+		return;
 	if (manifest_other_program(tree) && !l->file->list.n) {
 		report_skipped(l, &(struct object_error){ .reason = "it has neither kind, apiVersion, metadata nor spec" });
 		return;
@@ -370,7 +371,7 @@ static void keep_strays(struct loader *l)
 		struct change *def = loader_find(l, stray->object);
 
 		if (!l->file->bad && is_stray(l, stray, def)) {
-			CLEANUP(free_p) char *what = xfmt("%s: %s; its earlier version stays in use. To remove it, delete it from the file", stray->object,
+			CLEANUP(free_p) char *what = xfmt("%s: %s; its last good version stays in use. To remove it, delete it from the file", stray->object,
 							  stray->reason);
 
 			loader_report(l, &c->spot, stray->path, what, strncmp(stray->object, "Service ", 8) == 0 ? stray->object + 8 : "");
@@ -391,33 +392,58 @@ static void keep_strays(struct loader *l)
 	free(l->strays.v);
 }
 
-/* Tells the model what is in the file now; not if it does not parse. */
+/* An unknown scheduler may be another module's, so only the kernel can refuse it. After a boot, it has no earlier one. */
+static void keep_scheduler(struct loader *l, struct change *def)
+{
+	CLEANUP(free_p) char *object = change_object(def);
+	struct change earlier;
+	uint8_t number;
+
+	if (!model_has_readable(l->sink->model, NULL, object, &earlier))
+		return;
+	number = sched_number(earlier.service->sched);
+	def->service->earlier_sched = number ? number : earlier.service->earlier_sched;
+	l->file->has_earlier_sched |= def->service->earlier_sched != 0;
+}
+
+/* Tells the model what is in the file now. */
 static void tell(struct loader *l)
 {
 	struct model_list *list = &l->file->list;
 	struct change *def;
+	size_t n_current = 0;
 
-	if (!l->file->bad)
-		model_list_begin(list, false);
+	l->file->has_earlier_sched = false;
+	model_list_begin(list, false);
 	MAP_EACH(&l->defs, def) {
-		if (!l->file->bad)
-			(void)model_tell(l->sink->model, list, def);
-		change_fini(def);
+		const bool gone = def->gone;
+
+		if (def->service && !sched_number(def->service->sched))
+			keep_scheduler(l, def);
+		if (model_tell(l->sink->model, list, def) != TOLD_KEPT && !gone)
+			n_current++;
 	}
-	map_fini(&l->defs);
-	arena_free(l->arena);
-	if (l->file->bad)
-		return;
 	if (l->nameless)
 		(void)model_tell(l->sink->model, list, &(struct change){ 0 });
 	model_list_end(l->sink->model, list, MONO_NEVER);
+	l->file->keeps_earlier = list->n > n_current;
+}
+
+static void free_definitions(struct loader *l)
+{
+	struct change *def;
+
+	MAP_EACH(&l->defs, def)
+		change_fini(def);
+	map_fini(&l->defs);
+	arena_free(l->arena);
 }
 
 static void report_parse(struct loader *l, const struct document_error *error, bool other)
 {
 	CLEANUP(free_p) char *place = xfmt("%s:%u:%u", l->path, error->line + l->part->line, error->column);
 	CLEANUP(free_p) char *what = xfmt("%s%s", error->reason, other ? ", in an object that sluice does not read" :
-							       l->file->list.complete ? "; its earlier definitions stay in use" : "");
+							       l->file->list.complete ? "; its last good version stays in use" : "");
 	CLEANUP(free_p) char *line = xfmt("%s: %s", place, what);
 
 	if (!other)
@@ -504,13 +530,14 @@ void manifest_text_load(struct manifest_file *file, const char *path, const char
 	manifest_hold_removals(&l);
 	if (l.nameless)
 		manifest_drop_replaced_slices(&l);
-	tell(&l);
 	if (!file->bad) {
+		tell(&l);
 		free(file->others.v);
 		file->others = l.others;
 	} else {
 		free(l.others.v);
 	}
+	free_definitions(&l);
 	if (r < 0 && file->bad &&
 	    file->mistakes.n == (l.n_no_effect < NO_EFFECT_MAX ? l.n_no_effect : NO_EFFECT_MAX)) /* no error yet */
 		report_parse(&l, &error, false);

@@ -24,9 +24,9 @@ static bool take(void *ctx, struct change *change)
 static const char *consequence(const struct loader *l, enum short_remark kind, const char *object)
 {
 	if (kind == SHORT_DOCUMENT_MISTAKE && l->file->list.n)
-		return "; the earlier Services stay in use until a reboot";
+		return "; the last good version of its Services stays in use";
 	if (kind == SHORT_SERVICE_MISTAKE && model_has_readable(l->sink->model, &l->file->list, object, NULL))
-		return "; its earlier version stays in use until a reboot";
+		return "; its last good version stays in use";
 	return "";
 }
 
@@ -42,6 +42,10 @@ static void remark(void *ctx, enum short_remark kind, const struct object_error 
 		loader_no_effect(l, load->spot, error, error->reason, *error->name ? error->name : NULL);
 		return;
 	}
+	if (kind == SHORT_NOTE) {
+		loader_note(l, load->spot, error);
+		return;
+	}
 	if (*error->name)
 		text_add(&what, "%s: ", object);
 	text_add(&what, "%s%s", error->reason, consequence(l, kind, object));
@@ -54,7 +58,23 @@ void manifest_take_short(struct loader *l, const struct json_t *json, const stru
 {
 	struct short_load load = { l, spot };
 
+	l->has_short = true;
 	short_decode(json, &l->short_size, &(struct short_sink){ &load, l->sink->model, take, remark });
+}
+
+/* A file that is read for the first time holds nothing back for this: releases have started with such files. */
+bool manifest_take_cut_off(struct loader *l, const struct json_t *json, const struct spot *spot)
+{
+	const char *key = l->has_short ? short_cut_off_key(json) : NULL;
+	CLEANUP(free_p) char *what = NULL;
+
+	if (!key)
+		return false;
+	what = xfmt("`%.60s` is not read, because a line `---` cuts it off from the text above: delete that line", key);
+	loader_report(l, spot, "", what, "");
+	if (l->file->list.n)
+		l->nameless = true;
+	return true;
 }
 
 static void drop_slices_of(struct loader *l, const struct change *service)
@@ -89,25 +109,18 @@ void manifest_drop_replaced_slices(struct loader *l)
 	free((void *)services.v);
 }
 
-static bool has_mistake(const struct manifest_file *file)
+static void hold_if_removed(void *ctx, const struct change *earlier, bool used)
 {
-	for (size_t i = 0; i < file->mistakes.n; i++)
-		if (file->mistakes.v[i].kind != PROBLEM_NO_EFFECT)
-			return true;
-	return false;
-}
-
-static void hold_if_removed(void *ctx, const struct service *service)
-{
+	const struct service *service = earlier->service;
 	struct loader *l = ctx;
 	CLEANUP(free_p) char *object = NULL, *what = NULL;
 	const struct change *def;
 
-	if (l->file->bad || !service->is_short)
+	if (l->file->bad || !service || !service->is_short || service->unread)
 		return;
-	object = xfmt("Service %s/%s", service->ns, service->name);
+	object = change_object(earlier);
 	def = loader_find(l, object);
-	if ((def && def->service && def->service->is_short) || !model_has_readable(l->sink->model, &l->file->list, object, NULL))
+	if (def && def->service && def->service->is_short)
 		return;
 	l->file->bad = true;
 	what = xfmt("no edit of this file applies while it has a mistake, because %s could be lost", object);
@@ -117,6 +130,6 @@ static void hold_if_removed(void *ctx, const struct service *service)
 
 void manifest_hold_removals(struct loader *l)
 {
-	if (l->file->list.n && has_mistake(l->file))
-		model_each_service(l->sink->model, hold_if_removed, l);
+	if (manifest_file_has_mistake(l->file))
+		model_list_each(&l->file->list, hold_if_removed, l);
 }

@@ -3,6 +3,8 @@
 #include "source/files/loader.h"
 
 void manifest_take_short(struct loader *l, const struct json_t *json, const struct spot *spot);
+/* Reports a document that is the rest of a short one, after a stray `---`. False: it is something else. */
+bool manifest_take_cut_off(struct loader *l, const struct json_t *json, const struct spot *spot);
 
 /* Call it at the end of a file that is nameless, and so keeps all its earlier objects. A short Service that was read lists all
  * its servers, so its earlier slices have to go all the same: they would keep a server in maintenance in service. */

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "source/files/file.h"
+#include "source/files/last_good.h"
 #include "source/files/name.h"
 #include "source/files/walk.h"
 #include "source/files/inotify.h"
@@ -29,6 +30,7 @@ struct manifest_set {
 	struct map files;              /* struct manifest_file by rel */
 	struct manifest_file *waiting; /* found, but not read yet */
 	VEC(struct unread) unread;
+	struct last_good saved;
 	/* The current or last scan. */
 	bool all, unsettled, unfinished; /* see set.h */
 	bool written;                  /* it skipped a file that another process is writing */
@@ -46,13 +48,15 @@ struct manifest_set {
 	ino_t ino;                     /* … as the model knows it */
 };
 
-struct manifest_set *manifest_set_new(const char *dir, const char *only, int64_t brake_ms, const struct source_sink *sink)
+struct manifest_set *manifest_set_new(const char *dir, const char *only, const char *state_dir, int64_t brake_ms,
+				      const struct source_sink *sink)
 {
 	struct manifest_set *set = xzalloc(sizeof(*set));
 
 	set->dir = xstrdup(dir);
 	set->only = xstrdup(only);
 	set->sink = sink;
+	set->saved = last_good_of(state_dir, dir, only);
 	set->brake_ms = brake_ms;
 	set->doubt_until = MONO_NEVER;
 	return set;
@@ -85,6 +89,7 @@ void manifest_set_free(struct manifest_set *set)
 	for (size_t i = 0; i < set->unread.n; i++)
 		unread_fini(&set->unread.v[i]);
 	free(set->unread.v);
+	free(set->saved.path);
 	free(set->doubt);
 	free(set->only);
 	free(set->dir);
@@ -111,8 +116,11 @@ static struct manifest_file *find_file(const struct manifest_set *set, const cha
 static void on_file(void *ctx, const struct manifest_found *found)
 {
 	struct manifest_set *set = ctx;
-	struct manifest_file *file = find_file(set, found->rel);
+	struct manifest_file *file;
 
+	if (!set->saved.recalled && (!found->written || found->error))
+		last_good_recall(&set->saved, set->dir, &set->files, set->sink);
+	file = find_file(set, found->rel);
 	if (file)
 		model_list_lose(set->sink->model, &file->list, false);
 	if (found->written && !found->error) {
@@ -443,20 +451,27 @@ static int by_place(const void *a, const void *b)
 	return strcmp(x->place, y->place);
 }
 
+/* It may define objects of which not even the names are known. */
+static bool hides_objects(const struct manifest_file *file)
+{
+	return ((file->bad || file->error) && !file->list.complete) || file->list.unnamed;
+}
+
 void manifest_set_mistakes(const struct manifest_set *set, void (*each)(void *ctx, const struct source_mistake *mistake), void *ctx)
 {
 	VEC(struct source_mistake) list = { 0 };
 	const struct manifest_file *file;
 
 	if (set->doubts)
-		each(ctx, &(struct source_mistake){ NULL, set->dir, set->doubt, PROBLEM_FILE });
+		each(ctx, &(struct source_mistake){ NULL, set->dir, set->doubt, .kind = PROBLEM_FILE });
 	for (size_t i = 0; i < set->unread.n; i++)
-		*vec_push(&list) = (struct source_mistake){ NULL, set->unread.v[i].place, set->unread.v[i].what, PROBLEM_FILE };
+		*vec_push(&list) = (struct source_mistake){ NULL, set->unread.v[i].place, set->unread.v[i].what, PROBLEM_FILE,
+							    !has_files(set, set->unread.v[i].rel) };
 	MAP_EACH(&set->files, file)
 		for (size_t i = 0; i < file->mistakes.n && !file->list.lost; i++) {
 			const struct manifest_mistake *m = &file->mistakes.v[i];
 
-			*vec_push(&list) = (struct source_mistake){ m->service, m->place, m->what, m->kind };
+			*vec_push(&list) = (struct source_mistake){ m->service, m->place, m->what, m->kind, hides_objects(file) };
 		}
 	if (list.n)
 		qsort(list.v, list.n, sizeof(*list.v), by_place);
@@ -470,10 +485,25 @@ bool manifest_set_partial(const struct manifest_set *set)
 	const struct manifest_file *file;
 
 	MAP_EACH(&set->files, file)
-		if (((file->bad || file->error) && !file->list.complete) || file->list.unnamed)
+		if (hides_objects(file))
 			return true;
 	for (size_t i = 0; i < set->unread.n; i++)
 		if (!has_files(set, set->unread.v[i].rel))
+			return true;
+	return false;
+}
+
+const char *manifest_set_unsaved(const struct manifest_set *set)
+{
+	return *set->saved.failure.text ? set->saved.failure.text : NULL;
+}
+
+bool manifest_set_uses_saved(const struct manifest_set *set)
+{
+	const struct manifest_file *file;
+
+	MAP_EACH(&set->files, file)
+		if (file->recalled && manifest_file_holds_back(file))
 			return true;
 	return false;
 }
@@ -515,4 +545,5 @@ void manifest_set_tell(struct manifest_set *set)
 	set->told = set->scans;
 	if (model_update(set->sink->model, report_shadowed, set) && set->sink->changed)
 		set->sink->changed(set->sink->ctx);
+	last_good_save(&set->saved, &set->files, set->sink->model);
 }

@@ -7,7 +7,8 @@ struct manifest_watch;
 
 /* Borrows sink, which may be empty until the first of the calls below. brake_ms: how long to keep what most files had defined if they
  * vanish at once; 0: not at all. only: the one file in dir to read; NULL: all. owned: manifest_set_free() */
-struct manifest_set *manifest_set_new(const char *dir, const char *only, int64_t brake_ms, const struct source_sink *sink);
+struct manifest_set *manifest_set_new(const char *dir, const char *only, const char *state_dir, int64_t brake_ms,
+				      const struct source_sink *sink);
 void manifest_set_free(struct manifest_set *set);
 
 /* Walks the directory and reads the files that may have changed; all: every file. Reports errors of files
@@ -42,3 +43,6 @@ void manifest_set_tell(struct manifest_set *set);
 void manifest_set_mistakes(const struct manifest_set *set, void (*each)(void *ctx, const struct source_mistake *mistake), void *ctx);
 /* Some file or object cannot be read, and there is no earlier version of it. */
 bool manifest_set_partial(const struct manifest_set *set);
+/* As in struct view_source. */
+const char *manifest_set_unsaved(const struct manifest_set *set);
+bool manifest_set_uses_saved(const struct manifest_set *set);

@@ -1,5 +1,5 @@
 /* Finds objects that a manifest file had, and that it now has with another kind, apiVersion or label. Nobody deletes
- * an object like that, so it is a mistake: the earlier version stays in use. */
+ * an object like that, so it is a mistake: the last good version stays in use. */
 #pragma once
 #include "decode/object/object.h"
 #include "source/files/file.h"

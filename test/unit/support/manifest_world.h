@@ -35,6 +35,7 @@ struct world {
 	size_t n_bursts, n_changes, n_gone;
 	int n_synced, partial;   /* partial: of the last sync, -1 = none yet */
 	int64_t walk_ms;         /* for manifests_new(); 0: the default */
+	const char *state_dir;   /* the same; may be NULL */
 	uint64_t burst_at;       /* time of the last burst, ms */
 };
 
@@ -232,7 +233,7 @@ static inline void world_start(struct world *w)
 	struct source_sink sink = world_sink(w);
 	struct err err = { 0 };
 
-	w->source = manifests_new(w->dir, MANIFESTS_BRAKE_MS, w->walk_ms ? w->walk_ms : MANIFESTS_WALK_MS);
+	w->source = manifests_new(w->dir, w->state_dir, MANIFESTS_BRAKE_MS, w->walk_ms ? w->walk_ms : MANIFESTS_WALK_MS);
 	if (w->source->v->start(w->source, &w->loop, &sink, &err) < 0)
 		fail_msg("%s", err.text);
 	assert_int_equal(w->n_synced, 0); /* start() calls none of the callbacks */

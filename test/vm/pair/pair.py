@@ -11,6 +11,7 @@ import traceback
 
 sys.dont_write_bytecode = True
 import single  # noqa: E402
+import slips  # noqa: E402
 import users  # noqa: E402
 from guide import CONF, block, patched  # noqa: E402
 from machines import (DNS, NAT, WEB, WEB6, Director, Held, Machine, Network, Server, call, calls, load, reset,  # noqa: E402
@@ -274,6 +275,17 @@ def a_boot_with_an_empty_file():
     Booting().boot_empty_then_repair()
 
 
+def a_boot_with_a_last_good_version():
+    p = Booting()
+    for director in p.both:
+        p.boot(director)
+    p.d1.write(single.FILE, "services: [")
+    p.boot(p.d1)
+    p.settles_on(p.d2)
+    p.d2.sh("systemctl stop keepalived")
+    p.settles_on(p.d1)
+
+
 def the_same_typo_on_both():
     p = Booting()
     for director in p.both:
@@ -419,9 +431,9 @@ def the_daemons():
 
 CASES = {case.__name__.replace("_", "-"): case
          for case in (the_guide, a_sorry_page_on_the_directors, direct_routing_and_persistence_behind_firewalld,
-                      a_boot_with_an_empty_file, the_same_typo_on_both, a_sync_group,
+                      a_boot_with_an_empty_file, a_boot_with_a_last_good_version, the_same_typo_on_both, a_sync_group,
                       both_are_servers, nat_and_drains, a_reset_by_the_backend, quiet_connections, the_daemons,
-                      *single.CASES, *users.CASES)}
+                      *single.CASES, *slips.CASES, *users.CASES)}
 
 
 def passes(name):

@@ -54,6 +54,8 @@ def slips_do_no_harm():
     s.director.write(FILE, manifests("healthz", "ys"))
     assert_unchanged("the earlier value stays in use")
     s.director.sh("systemctl restart sluice")
+    assert_unchanged("the earlier value stays in use")
+    s.director.sh("systemctl stop sluice; rm /var/lib/sluice/*; systemctl start sluice")
     assert_unchanged("backends keep their last verdict")
     first.well = True
     s.director.write(FILE, manifests("http", "True"))

@@ -87,7 +87,7 @@ static void a_mistake_in_a_file_is_always_named(void **state)
 	add(PROBLEM_PARTLY_UNREAD, "b/web", "the Service or one of its EndpointSlices cannot be read", NULL, 0);
 	add(PROBLEM_OLD_SCHEDULER, "c/web", "z", NULL, 0);
 	add(PROBLEM_FILE, "b/web", "/m/b.yaml:1:2: y", NULL, 0);
-	check(show(NULL), false, "a/web: it has no endpoints; b/web: /m/b.yaml:1:2: y; what the Service had before this start stays until it can be read; 2 other problems");
+	check(show(NULL), false, "a/web: it has no endpoints; b/web: /m/b.yaml:1:2: y; 2 other problems");
 	assert_int_equal(shown.n_problems, 4); /* the mistake in b/web is why it cannot be read */
 	assert_string_equal(shown.problems[2].text, "/m/d.yaml:1:2: x; its earlier version stays in use");
 	assert_string_equal(shown.problems[3].object, "c/web");

@@ -287,7 +287,7 @@ static void a_bad_file_keeps_what_it_defined(void **state)
 	put(w, "c.yaml", SVC("c", "10.0.0.4"));
 	await(w, "a=10.0.0.7 b=10.0.0.2 c=10.0.0.4 "); /* complete */
 	await_said(w, "/m/a.yaml:3:1: ");
-	assert_true(said(w, "; its earlier definitions stay in use\n"));
+	assert_true(said(w, "; its last good version stays in use\n"));
 	assert_int_equal(times_said(w, "a.yaml:"), 1);
 	w->source->v->rescan(w->source); /* the same content is not reported again */
 	(void)run_until(w, never, NULL, 100);
@@ -311,7 +311,7 @@ static void a_bad_object_keeps_what_it_was(void **state)
 	await(w, "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 ");
 	put(w, "a.yaml", BAD_SVC("a") "---\n" SVC("b", "10.0.0.4") "---\n" BAD_SVC("new"));
 	await(w, "a=10.0.0.1 b=10.0.0.4 new? "); /* c is certainly deleted */
-	assert_true(said(w, "is 70000; its earlier version stays in use\n"));
+	assert_true(said(w, "is 70000; its last good version stays in use\n"));
 	assert_true(said(w, "Service default/new: spec.ports[0].port must be a whole number from 1 to 65535, is 70000\n"));
 	put(w, "a.yaml", BAD_SVC("a") "---\n" SVC("b", "10.0.0.5")); /* still unreadable */
 	await(w, "a=10.0.0.1 b=10.0.0.5 ");
@@ -362,7 +362,7 @@ static void a_bad_object_of_the_first_list_is_told_by_name(void **state)
 	await(w, "b=10.0.0.2 ");
 	del(w, "d.yaml");
 	await(w, "b? ");
-	assert_false(said(w, "its earlier version"));
+	assert_false(said(w, "its last good version"));
 	del(w, "a.yaml");
 	await(w, "");
 }
@@ -424,7 +424,7 @@ static void unreadable_files_and_folders_keep_what_they_defined(void **state)
 	start(w);
 	await(w, "a=10.0.0.1 b=10.0.0.2 ");
 	assert_int_equal(chmod(file, 0), 0);
-	await_said(w, "/m/a.yaml: cannot be read: Permission denied; its earlier definitions stay in use\n");
+	await_said(w, "/m/a.yaml: cannot be read: Permission denied; its last good version stays in use\n");
 	assert_int_equal(chmod(sub, 0), 0);
 	await_said(w, "/m/sub: cannot be read: Permission denied; the earlier definitions in its files stay in use\n");
 	w->source->v->rescan(w->source);

@@ -1,0 +1,172 @@
+sluice.yaml(5)
+
+# NAME
+
+sluice.yaml - the Services of a machine without a cluster
+
+# SYNOPSIS
+
+_/etc/sluice/NAME.yaml_
+
+# DESCRIPTION
+
+This page describes the short file. *docs/manifests.md* also has the long form. Edits apply at once, so test a copy with
+*sluice-check*(8). If the running sluice sees a mistake, that Service keeps its last good version, also after a boot.
+
+```
+apiVersion: sluice/v1
+servers:
+  web1: 10.1.0.5
+  web2: 10.1.0.6
+maintenance: [web2]
+services:
+  web:
+    address: 192.0.2.10
+    ports: [80, 443:8443]
+    servers: [web1=3, web2, 10.1.0.9=backup]
+    health-check: http://:80/healthz
+```
+
+# TOP-LEVEL KEYS
+
+*apiVersion*
+	Always sluice/v1.
+
+*servers*
+	Gives each name one address, or one of each IP family. Services must then use the name.
+
+*maintenance*
+	These servers have weight 0 in all Services of the file.
+
+*services*
+	The Services, each under _NAME_ or _NAMESPACE/NAME_.
+
+*x-*_NAME_
+	Free, for YAML anchors.
+
+# KEYS OF A SERVICE
+
+The first three are required. A single value needs no brackets.
+
+*address*
+	Where clients connect: at most one IPv4 and one IPv6 address.
+
+*ports*
+	80, or 443:8443 to send port 443 to the servers' port 8443. Add /udp or /sctp if it is not TCP.
+
+*servers*
+	Names or addresses. web1=3 has a weight, which makes wrr the default scheduler. web3=backup serves only while no other
+	server does. If the Service has one port number, web1:8080 has its own.
+
+*persistence*
+	Keep each client at one server for this time, at most 24h.
+
+# SETTINGS OF A SERVICE
+
+*scheduler*
+	The IPVS scheduler, which chooses the backend for a new connection.
+	Value: the name of a scheduler. Default: the daemon's *--ipvs-scheduler*.
+
+*scheduler-flags*
+	Whether *sh* or *mh* hashes the client's port too. By default, *mh* does and *sh* does not.
+	Value: sh-port, mh-port or none.
+
+*slow-start*
+	The weight of a new or returning backend rises over this time. *rr* becomes *wrr*, and *lc* becomes *wlc*.
+	Value: a duration from 1s to 24h, or none. Default: *none*.
+
+*drain-limit*
+	Delete a draining backend after this time, and reset its connections.
+	Value: a duration like 30s or 1m30s, or none. Default: the daemon's *--drain-limit*.
+
+*failed-drain-limit*
+	The limit for a backend that fails its check, and for a backup that is no longer needed. It does not apply during *sluice drain*.
+	Value: a duration like 30s or 1m30s, or none.
+
+*service-drain-limit*
+	The limit for all backends once the Service or its port is deleted.
+	Value: a duration like 30s or 1m30s, or none. Default: the daemon's *--service-drain-limit*.
+
+*dead-drain-limit*
+	Delete a draining backend that has answered no client for this long.
+	Value: a duration like 30s or 1m30s, or none. Default: the daemon's *--dead-drain-limit*.
+
+*silence-limit*
+	The same for an ejected backend, even while it is still an endpoint: its connections are reset.
+	Value: a duration like 30s or 1m30s, or none. Default: *none*.
+
+*drain-until*
+	IPVS counts a closed connection for two more minutes. With *closed*, that delays only the backend's deletion. With *empty*, it also delays waits and hooks. With *ignore-time-wait*, it delays neither.
+	Value: "closed", "empty" or "ignore-time-wait". Default: *closed*.
+
+*drain-udp*
+	Drain UDP backends: flows stay while the endpoint is listed and serving.
+	Value: "true" or "false". Default: the daemon's *--drain-protocols*.
+
+*second-try*
+	With *off*, clients get each refusal at once, and no backend is probed or ejected.
+	Value: "on" or "off". Default: *on*.
+
+*health-check*
+	Check each backend, and give it weight 0 while it fails.
+	Value: tcp, http, udp, dns, a path like /healthz, or a URL like http://:8080/healthz or dns://example.org.
+
+*health-check-status*
+	The statuses with which an *http* or *https* check passes.
+	Value: statuses from 200 to 599, like 200,300-399. Default: *200-399*.
+
+*health-check-text*
+	The page, or the response to a *tcp* or *udp* check, has to contain this text.
+	Value: a text of 1 to 1024 bytes.
+
+*health-check-host*
+	The *Host* header of an *http* or *https* check, sent as it is written.
+	Value: a host name, with or without a port.
+
+*health-check-interval*
+	The time between two checks of one backend.
+	Value: a duration like 5s or 500ms. Default: *5s*.
+
+*health-check-timeout*
+	A check that takes longer has failed.
+	Value: a duration like 5s or 500ms. Default: *2s*.
+
+*health-check-rise*
+	Successes in a row that bring a backend back into service.
+	Value: a number from 1 to 100. Default: *2*.
+
+*health-check-fall*
+	Failures in a row that take a backend out of service.
+	Value: a number from 1 to 100. Default: *3*.
+
+*health-check-retry*
+	The pause after a failed check, until the backend is out of service. Without it, the next check is due within 1 s.
+	Value: a duration like 5s or 500ms.
+
+*health-check-first*
+	A new backend gets no connections before it has passed a check.
+	Value: "true" or "false". Default: *false*.
+
+*if-all-fail*
+	What serves while all backends fail their checks: all of them, none, or only backups.
+	Value: keep, refuse or backup-or-refuse. Default: the daemon's *--if-all-fail*.
+
+*forwarding*
+	How packets reach the backends: by NAT, by direct routing or in a tunnel.
+	Value: masquerade, route or tunnel. Default: *masquerade*.
+
+*tunnel-type*
+	The encapsulation for *forwarding: tunnel*.
+	Value: ipip, gue or gre. Default: *ipip*.
+
+*tunnel-port*
+	The UDP port of a *gue* tunnel, which needs one.
+	Value: a port from 1 to 65535.
+
+*tunnel-checksum*
+	The tunnel's checksum: *csum* needs *gue* or *gre*, and *remcsum* needs *gue*.
+	Value: nocsum, csum or remcsum. Default: *nocsum*.
+
+# SEE ALSO
+
+*sluice*(8), *sluice-check*(8), *sluice-example*(8), *sluice-run*(8)

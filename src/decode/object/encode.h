@@ -1,0 +1,11 @@
+/* Writes a Service or an EndpointSlice of a file as JSON, and reads that back.
+ *
+ * It is the long form, with a member "sluice" for what no long file can say. source/files/last_good stores it, so later
+ * versions have to read it. Only the uids of pods and the time for one metric are left out. */
+#pragma once
+#include "core/model/change.h"
+
+struct json_t;
+
+struct json_t *object_encode(const struct change *object);                    /* owned: json_decref() */
+MUST_CHECK bool object_restore(const struct json_t *json, struct change *ret); /* owned: change_fini() */

@@ -1,0 +1,241 @@
+/* Format 1 has one JSON object on each line. A line for a file is followed by one for each of its objects:
+ *
+ *	{"file": [bytes of its path], "seal": hash of its text, "complete": …, "unnamed": …, "others": […]}
+ *	{"used": no other file's definition wins, "object": see decode/object/encode.h} */
+#include "source/files/last_good.h"
+
+#include "base/hash.h"
+#include "decode/object/encode.h"
+#include "source/files/state_file.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <jansson.h>
+
+#define FORMAT 1
+
+/* Two daemons may share the state directory. */
+struct last_good last_good_of(const char *state_dir, const char *dir, const char *only)
+{
+	CLEANUP(free_p) char *source = xfmt("%s/%s", dir, only ? only : "");
+	struct last_good saved = { 0 };
+
+	if (state_dir && *state_dir)
+		saved.path = xfmt("%s/last-good-%016" PRIx64, state_dir, hash_bytes(HASH_START, source, strlen(source)));
+	return saved;
+}
+
+/* ---- saving ---- */
+
+/* Otherwise its text alone gives the same again. */
+static bool depends_on_the_past(const struct manifest_file *file, const struct model *model)
+{
+	return manifest_file_has_mistake(file) || file->has_earlier_sched || model_list_wins(model, &file->list);
+}
+
+/* Takes json. */
+static void add_line(struct text *body, json_t *json)
+{
+	const size_t n = json_dumpb(json, NULL, 0, JSON_COMPACT);
+	CLEANUP(free_p) char *line = xzalloc(n + 1);
+
+	(void)json_dumpb(json, line, n, JSON_COMPACT);
+	text_add(body, "%s\n", line);
+	json_decref(json);
+}
+
+static void add_object(void *body, const struct change *object, bool used)
+{
+	if (object->service || object->slice)
+		add_line(body, json_pack("{s:b, s:o}", "used", used, "object", object_encode(object)));
+}
+
+static void add_file(struct text *body, const struct manifest_file *file)
+{
+	json_t *name = json_array(), *others = json_array();
+
+	for (const char *at = file->rel; *at; at++) /* it may not be UTF-8 */
+		(void)json_array_append_new(name, json_integer((unsigned char)*at));
+	for (size_t i = 0; i < file->others.n; i++)
+		(void)json_array_append_new(others, json_integer((json_int_t)file->others.v[i]));
+	add_line(body, json_pack("{s:o, s:I, s:b, s:b, s:o}", "file", name, "seal", (json_int_t)file->seal, "complete",
+				 file->list.complete, "unnamed", file->list.unnamed, "others", others));
+	model_list_each(&file->list, add_object, body);
+}
+
+/* Objects never change, so their addresses stand for them. */
+static void digest_object(void *ctx, const struct change *object, bool used)
+{
+	const uintptr_t words[] = { (uintptr_t)object->service, (uintptr_t)object->slice, used };
+	uint64_t *digest = ctx;
+
+	*digest = hash_bytes(*digest, words, sizeof(words));
+}
+
+/* 0: there is nothing to save. */
+static uint64_t digest_of(const struct map *files, const struct model *model)
+{
+	const struct manifest_file *file;
+	uint64_t sum = 0;
+
+	MAP_EACH(files, file) {
+		uint64_t digest;
+
+		if (!depends_on_the_past(file, model))
+			continue;
+		digest = hash_bytes(file->seal, file->rel, strlen(file->rel));
+		model_list_each(&file->list, digest_object, &digest);
+		sum += digest;
+	}
+	return sum;
+}
+
+static void note_unsaved(struct last_good *saved, const struct map *files)
+{
+	const struct manifest_file *file;
+
+	MAP_EACH(files, file)
+		if (manifest_file_holds_back(file))
+			(void)err_set(&saved->failure, -ENOENT, "the variable STATE_DIRECTORY is not set");
+}
+
+void last_good_save(struct last_good *saved, const struct map *files, const struct model *model)
+{
+	CLEANUP(text_fini) struct text body = { 0 };
+	const struct manifest_file *file;
+	uint64_t digest;
+
+	*saved->failure.text = 0;
+	if (!saved->path)
+		note_unsaved(saved, files);
+	if (!saved->path || !saved->recalled)
+		return;
+	digest = digest_of(files, model);
+	if (!digest) {
+		state_file_remove(saved->path);
+		return;
+	}
+	if (digest == saved->digest && access(saved->path, F_OK) == 0)
+		return;
+	MAP_EACH(files, file)
+		if (depends_on_the_past(file, model))
+			add_file(&body, file);
+	saved->digest = state_file_write(saved->path, FORMAT, &body, &saved->failure) == 0 ? digest : 0;
+}
+
+/* ---- recalling ---- */
+
+struct saved_object {
+	struct manifest_file *file;
+	struct change change;
+	bool used;
+};
+
+struct recall {
+	const char *dir;
+	struct manifest_file *current; /* NULL: its text has changed, so skip its objects */
+	VEC(struct manifest_file *) files;
+	VEC(struct saved_object) objects;
+};
+
+static char *path_of(const json_t *bytes)
+{
+	char *path = xzalloc(json_array_size(bytes) + 1);
+
+	for (size_t i = 0; i < json_array_size(bytes); i++)
+		path[i] = (char)json_integer_value(json_array_get(bytes, i));
+	return path;
+}
+
+static void take_file(struct recall *recall, const json_t *name, const json_t *line)
+{
+	const uint64_t seal = (uint64_t)json_integer_value(json_object_get(line, "seal"));
+	const json_t *others = json_object_get(line, "others");
+	CLEANUP(free_p) char *rel = path_of(name);
+	struct manifest_file *file = seal && manifest_file_seal(recall->dir, rel) == seal ? manifest_file_new(rel) : NULL;
+
+	recall->current = file;
+	if (!file)
+		return;
+	file->seal = seal;
+	file->recalled = true;
+	file->list.complete = json_is_true(json_object_get(line, "complete"));
+	file->list.unnamed = json_is_true(json_object_get(line, "unnamed"));
+	for (size_t i = 0; i < json_array_size(others); i++)
+		*vec_push(&file->others) = (uint64_t)json_integer_value(json_array_get(others, i));
+	*vec_push(&recall->files) = file;
+}
+
+static bool take_line(struct recall *recall, const char *text, size_t n)
+{
+	json_auto_t *line = json_loadb(text, n, 0, NULL);
+	const json_t *name = json_object_get(line, "file");
+	struct saved_object object = { recall->current, .used = json_is_true(json_object_get(line, "used")) };
+
+	if (name) {
+		take_file(recall, name, line);
+	} else if (recall->current) {
+		if (!object_restore(json_object_get(line, "object"), &object.change))
+			return false;
+		*vec_push(&recall->objects) = object;
+	}
+	return line;
+}
+
+static int read_saved(const char *path, struct recall *recall, struct err *err)
+{
+	CLEANUP(text_fini) struct text body = { 0 };
+	const int r = state_file_read(path, FORMAT, &body, err);
+
+	for (size_t at = 0; r == 0 && at < body.n;) {
+		const size_t n = strcspn(body.s + at, "\n");
+
+		if (!take_line(recall, body.s + at, n))
+			return err_set(err, -EINVAL, "has an entry that this version cannot read");
+		at += n + 1;
+	}
+	return r;
+}
+
+static void tell_objects(struct recall *recall, struct model *model, bool used)
+{
+	for (size_t i = 0; i < recall->objects.n; i++)
+		if (recall->objects.v[i].used == used)
+			(void)model_tell(model, &recall->objects.v[i].file->list, &recall->objects.v[i].change);
+}
+
+static void recall_fini(struct recall *recall)
+{
+	for (size_t i = 0; i < recall->objects.n; i++)
+		change_fini(&recall->objects.v[i].change);
+	for (size_t i = 0; i < recall->files.n; i++)
+		manifest_file_free(recall->files.v[i]);
+	free(recall->objects.v);
+	free((void *)recall->files.v);
+}
+
+void last_good_recall(struct last_good *saved, const char *dir, struct map *files, const struct source_sink *sink)
+{
+	CLEANUP(recall_fini) struct recall recall = { .dir = dir };
+	struct err err;
+	const int r = saved->path ? read_saved(saved->path, &recall, &err) : -ENOENT;
+
+	saved->recalled = true;
+	if (r == -ENOENT)
+		return;
+	if (r < 0) {
+		CLEANUP(free_p) char *line = xfmt("%s %s; starting without the last good versions", saved->path, err.text);
+
+		sink->report(sink->ctx, LOG_WARN, line);
+		return;
+	}
+	while (recall.files.n) {
+		struct manifest_file *file = recall.files.v[--recall.files.n];
+
+		map_add(files, file->rel, strlen(file->rel), file);
+	}
+	tell_objects(&recall, sink->model, true); /* the list that has an object first keeps it */
+	if (model_update(sink->model, NULL, NULL) && sink->changed)
+		sink->changed(sink->ctx);
+	tell_objects(&recall, sink->model, false);
+}

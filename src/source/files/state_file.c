@@ -1,0 +1,79 @@
+/* Writes to a second name, syncs, and renames. */
+#include "source/files/state_file.h"
+
+#include "base/file.h"
+#include "base/hash.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <libgen.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define NEW_ENDING ".new"
+
+static char *first_line(unsigned format, const struct text *body)
+{
+	return xfmt("sluice format %u checksum %016" PRIx64 "\n", format, hash_bytes(HASH_START, text_str(body), body->n));
+}
+
+static void sync_folder(const char *path)
+{
+	CLEANUP(free_p) char *copy = xstrdup(path);
+	CLEANUP(close_p) int fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	if (fd >= 0)
+		(void)fsync(fd);
+}
+
+int state_file_write(const char *path, unsigned format, const struct text *body, struct err *err)
+{
+	CLEANUP(free_p) char *temporary = xfmt("%s" NEW_ENDING, path), *head = first_line(format, body);
+	CLEANUP(close_p) int fd = -1;
+
+	(void)unlink(temporary);
+	fd = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	if (fd < 0 || file_write(fd, head, strlen(head)) < 0 || file_write(fd, text_str(body), body->n) < 0 || fsync(fd) < 0 ||
+	    rename(temporary, path) < 0) {
+		const int r = err_set(err, -errno, "cannot write %s: %m", path);
+
+		(void)unlink(temporary);
+		return r;
+	}
+	sync_folder(path);
+	return 0;
+}
+
+int state_file_read(const char *path, unsigned format, struct text *ret_body, struct err *err)
+{
+	CLEANUP(close_p) int fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	CLEANUP(free_p) char *found = first_line(format, ret_body), *expected = NULL;
+	const size_t head_size = strlen(found);
+	char part[65536];
+	struct stat st;
+	ssize_t n;
+
+	if (fd < 0 || fstat(fd, &st) < 0)
+		return err_set(err, -errno, "cannot be read: %m");
+	if (!S_ISREG(st.st_mode) || st.st_uid != geteuid())
+		return err_set(err, -EPERM, "is no file of this user");
+	if (read(fd, found, head_size) != (ssize_t)head_size)
+		return err_set(err, -EINVAL, "is damaged");
+	while ((n = read(fd, part, sizeof(part))) > 0)
+		text_add_bytes(ret_body, part, (size_t)n);
+	expected = first_line(format, ret_body);
+	if (strcmp(found, expected) != 0)
+		return err_set(err, -EINVAL, "is damaged, or is not of format %u", format);
+	return 0;
+}
+
+void state_file_remove(const char *path)
+{
+	CLEANUP(free_p) char *temporary = xfmt("%s" NEW_ENDING, path);
+
+	(void)unlink(temporary);
+	if (unlink(path) == 0)
+		sync_folder(path);
+}

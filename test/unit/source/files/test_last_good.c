@@ -1,0 +1,393 @@
+/* After any edits that the daemon has seen, a start changes nothing. */
+#include "test/unit/support/manifest_world.h"
+
+#include "base/file.h"
+#include "decode/object/encode.h"
+#include "decode/object/object.h"
+
+#include <glob.h>
+#include <jansson.h>
+
+#define SEEDS 40
+#define STEPS 25
+#define SHORT(keys) "apiVersion: sluice/v1\nservices:\n  web: {address: 10.0.0.1, ports: 80, " keys "}\n"
+#define GOOD SHORT("servers: [10.1.0.5, 10.1.0.6]")
+#define SLIP SHORT("severs: [10.1.0.5]")
+#define SERVED "web=10.0.0.1 web#1/2 "
+#define ONE_OF(...) one_of((const char *const[]){ __VA_ARGS__, NULL })
+
+static struct view_source state_of(const struct world *w)
+{
+	struct view_source state;
+
+	w->source->v->state(w->source, &state);
+	return state;
+}
+
+static bool has_read(const struct world *w, const char *arg)
+{
+	return !state_of(w).reading;
+}
+
+static void reload(struct world *w)
+{
+	(void)uv_run(&w->loop, UV_RUN_NOWAIT); /* otherwise the events delay the scan */
+	w->source->v->rescan(w->source);
+	assert_true(run_until(w, has_read, NULL, LIMIT_MS));
+}
+
+static void stop(struct world *w)
+{
+	w->source->v->stop(w->source);
+	(void)uv_run(&w->loop, UV_RUN_DEFAULT);
+	w->source->v->free(w->source);
+	w->source = NULL;
+	while (w->n_known)
+		change_fini(&w->known[--w->n_known]);
+	w->n_bursts = w->n_synced = 0;
+	text_fini(&w->reports);
+	world_model(w);
+}
+
+/* NULL: there is none. owned: free() */
+static char *saved_path(const struct world *w)
+{
+	CLEANUP(free_p) char *pattern = xfmt("%s/last-good-*", w->top);
+	CLEANUP(globfree) glob_t found = { 0 };
+
+	return glob(pattern, 0, NULL, &found) == 0 ? xstrdup(found.gl_pathv[0]) : NULL;
+}
+
+/* The list of wrong values is only for messages. */
+static bool serves_alike(const struct change *a, const struct change *b)
+{
+	if (a->service && b->service) {
+		struct service copy = *b->service;
+
+		copy.wrong = a->service->wrong;
+		return service_equal(a->service, &copy);
+	}
+	if (a->slice && b->slice) {
+		struct slice copy = *b->slice;
+
+		copy.wrong = a->slice->wrong;
+		return slice_equal(a->slice, &copy);
+	}
+	return false;
+}
+
+static void print_object(const struct change *object)
+{
+	json_auto_t *json = object_encode(object);
+
+	(void)json_dumpf(json, stderr, 0);
+	(void)fputc('\n', stderr);
+}
+
+static bool survives_a_start(struct world *w)
+{
+	struct change before[ARRAY_SIZE(w->known)];
+	const size_t n = w->n_known;
+	bool same;
+
+	for (size_t i = 0; i < n; i++)
+		before[i] = change_share(&w->known[i]);
+	stop(w);
+	start(w);
+	same = w->n_known == n;
+	for (size_t i = 0; i < n; i++) {
+		if (i < w->n_known && !serves_alike(&before[i], &w->known[i])) {
+			print_object(&before[i]);
+			print_object(&w->known[i]);
+			same = false;
+		}
+		change_fini(&before[i]);
+	}
+	return same;
+}
+
+static struct world *start_with(void **state, const char *text)
+{
+	struct world *w = *state;
+
+	w->state_dir = w->top;
+	put(w, "a.yaml", text);
+	start(w);
+	return w;
+}
+
+/* The stop has to see the slip: nothing else has the time. */
+static struct world *stop_after_a_slip(void **state)
+{
+	struct world *w = start_with(state, GOOD);
+
+	assert_null(saved_path(w));
+	put(w, "a.yaml", SLIP);
+	stop(w);
+	return w;
+}
+
+static void it_is_saved_only_while_the_mistake_stands(void **state)
+{
+	struct world *w = stop_after_a_slip(state);
+	CLEANUP(free_p) char *path = saved_path(w);
+	struct stat st;
+
+	assert_int_equal(stat(path, &st), 0);
+	assert_int_equal(st.st_mode & 0777, 0600);
+	start(w);
+	assert_true(shows(w, SERVED) && !w->partial && state_of(w).uses_saved);
+	put(w, "a.yaml", GOOD);
+	reload(w);
+	assert_false(state_of(w).uses_saved);
+	assert_null(saved_path(w));
+}
+
+static void it_counts_only_for_the_same_text(void **state)
+{
+	struct world *w = stop_after_a_slip(state);
+
+	put(w, "a.yaml", SLIP "\n");
+	start(w);
+	assert_true(shows(w, "web? ") && w->partial);
+	assert_true(survives_a_start(w) && w->partial);
+}
+
+static void files_may_arrive_late(void **state)
+{
+	struct world *w = stop_after_a_slip(state);
+
+	del(w, "a.yaml");
+	start(w);
+	put(w, "a.yaml", SLIP);
+	await(w, SERVED);
+}
+
+static void any_damage_is_reported_once(void **state)
+{
+	struct world *w = stop_after_a_slip(state);
+	CLEANUP(free_p) char *path = saved_path(w), *rel = xfmt("..%s", strrchr(path, '/'));
+	char whole[4096];
+	const ssize_t n = file_read(whole, sizeof(whole), "%s", path);
+
+	assert_true(n > 0);
+	for (ssize_t i = 0; i < n; i += 7) {
+		whole[i] ^= 3;
+		write_bytes(w, rel, whole, (size_t)(i % 2 ? i : n));
+		whole[i] ^= 3;
+		start(w);
+		assert_true(shows(w, "web? "));
+		assert_int_equal(times_said(w, "is damaged"), 1);
+		stop(w);
+	}
+}
+
+static void a_failed_write_is_reported_and_repeated(void **state)
+{
+	struct world *w = *state;
+	CLEANUP(free_p) char *missing = at(w, "../later");
+
+	w->state_dir = missing;
+	put(w, "a.yaml", GOOD);
+	start(w);
+	assert_null(state_of(w).unsaved);
+	put(w, "a.yaml", SLIP);
+	reload(w);
+	assert_non_null(state_of(w).unsaved);
+	folder(w, "../later");
+	reload(w);
+	assert_null(state_of(w).unsaved);
+	assert_true(survives_a_start(w));
+}
+
+/* Later versions have to read this. Never change it. */
+static void format_1_is_read(void **state)
+{
+	static const char saved[] =
+		"sluice format 1 checksum 33e5d64f1763993b\n"
+		"{\"file\":[97,46,121,97,109,108],\"seal\":8881362093763644231,\"complete\":true,\"unnamed\":false,"
+		"\"others\":[]}\n"
+		"{\"used\":true,\"object\":{\"apiVersion\":\"v1\",\"kind\":\"Service\","
+		"\"metadata\":{\"namespace\":\"default\",\"name\":\"web\",\"uid\":\"\",\"annotations\":{}},"
+		"\"spec\":{\"type\":\"LoadBalancer\",\"ports\":[{\"name\":\"\",\"protocol\":\"tcp\",\"port\":80,"
+		"\"nodePort\":0,\"targetPort\":0}],\"loadBalancerSourceRanges\":[],\"clusterIPs\":[\"10.0.0.1\"],"
+		"\"externalIPs\":[]},\"status\":{\"loadBalancer\":{\"ingress\":[]}},\"sluice\":{\"short\":true,"
+		"\"unread\":false}}}\n"
+		"{\"used\":true,\"object\":{\"apiVersion\":\"discovery.k8s.io/v1\",\"kind\":\"EndpointSlice\","
+		"\"metadata\":{\"namespace\":\"default\",\"name\":\"web\","
+		"\"labels\":{\"kubernetes.io/service-name\":\"web\"},\"annotations\":{\"sluice/weight\":\"1\"}},"
+		"\"addressType\":\"IPv4\",\"ports\":[{\"name\":\"\",\"protocol\":\"tcp\",\"port\":80}],"
+		"\"endpoints\":[{\"addresses\":[\"10.1.0.5\"],\"hostname\":\"\",\"conditions\":{\"ready\":true,"
+		"\"serving\":true,\"terminating\":false}},{\"addresses\":[\"10.1.0.6\"],\"hostname\":\"\","
+		"\"conditions\":{\"ready\":true,\"serving\":true,\"terminating\":false}}],"
+		"\"sluice\":{\"shortName\":\"web#1\",\"unread\":false}}}\n";
+	struct world *w = stop_after_a_slip(state);
+	CLEANUP(free_p) char *path = saved_path(w), *rel = xfmt("..%s", strrchr(path, '/'));
+
+	put(w, rel, saved);
+	start(w);
+	assert_true(shows(w, SERVED));
+}
+
+static void every_field_and_setting_is_saved(void **state)
+{
+	static const char all[] =
+		"{apiVersion: v1, kind: Service, metadata: {name: web, uid: u, creationTimestamp: '2026-01-02T03:04:05Z',\n"
+		" annotations: {sluice/scheduler: mh, sluice/scheduler-flags: none, sluice/slow-start: 1500ms,\n"
+		" sluice/drain-limit: 0, sluice/failed-drain-limit: none, sluice/service-drain-limit: 3d,\n"
+		" sluice/dead-drain-limit: 1m, sluice/silence-limit: 9s, sluice/drain-until: empty, sluice/drain-udp: false,\n"
+		" sluice/second-try: off, sluice/health-check: 'https://a:8/b?c', sluice/health-check-status: 2xx,\n"
+		" sluice/health-check-text: \" \xc3\xa4\\n\", sluice/health-check-host: h, sluice/health-check-interval: 5m,\n"
+		" sluice/health-check-timeout: 1s, sluice/health-check-rise: 7, sluice/health-check-fall: 8,\n"
+		" sluice/health-check-retry: 3s, sluice/health-check-first: true, sluice/if-all-fail: refuse,\n"
+		" sluice/forwarding: tunnel, sluice/tunnel-type: gue, sluice/tunnel-port: 60, sluice/tunnel-checksum: remcsum}},\n"
+		" spec: {type: LoadBalancer, clusterIPs: [10.0.0.1, 'fd00::1'], externalIPs: [192.0.2.1],\n"
+		" ports: [{name: p, port: 53, protocol: UDP, nodePort: 30053, targetPort: 5}], sessionAffinity: ClientIP,\n"
+		" externalTrafficPolicy: Local, internalTrafficPolicy: Local, healthCheckNodePort: 30000,\n"
+		" loadBalancerSourceRanges: [10.0.0.0/8]}, status: {loadBalancer: {ingress: [{ip: 192.0.2.2}]}}}\n---\n"
+		"{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, addressType: IPv6, ports: [{port: 5, protocol: SCTP}],\n"
+		" metadata: {name: web-1, labels: {kubernetes.io/service-name: web},\n"
+		" annotations: {sluice/weight: 3, sluice/backup: true}}, endpoints: [{addresses: ['fd00::4']},\n"
+		" {addresses: ['fd00::5'], hostname: a, nodeName: n1, hints: {forZones: [{name: z}], forNodes: [{name: n1}]},\n"
+		" conditions: {ready: false, serving: false, terminating: true}}]}\n---\n"
+		"{apiVersion: v1, kind: Endpoints, metadata: {name: web}, subsets: [{addresses: [{ip: 10.1.0.5}]}]}\n";
+	struct world *w = start_with(state, all);
+	struct service_setting setting;
+
+	for (size_t i = 0; service_setting_at(i, &setting); i++)
+		assert_non_null(strstr(all, setting.name));
+	assert_true(shows(w, "web=10.0.0.1 web-1/2 web-endpoints-1/1 "));
+	assert_null(saved_path(w));
+	put(w, "a.yaml", "{");
+	assert_true(survives_a_start(w));
+}
+
+static void an_unknown_scheduler_remembers_the_earlier_one(void **state)
+{
+	struct world *w = start_with(state, SHORT("servers: 10.1.0.5, scheduler: sh"));
+
+	put(w, "a.yaml", SHORT("servers: 10.1.0.5, scheduler: leastconn"));
+	stop(w);
+	start(w);
+	assert_string_equal(sched_name(w->known[0].service->earlier_sched), "sh");
+}
+
+static unsigned random_state;
+
+static unsigned below(unsigned n)
+{
+	return (unsigned)rand_r(&random_state) % n;
+}
+
+static const char *one_of(const char *const *words)
+{
+	unsigned n = 1;
+
+	while (words[n])
+		n++;
+	return words[below(n)];
+}
+
+static const char *mostly(const char *right, const char *slip)
+{
+	return below(12) ? right : slip;
+}
+
+static const char *any_setting(void)
+{
+	return ONE_OF("scheduler: lc", "scheduler: sh", "scheduler: leastconn", "scheduler: l c", "health-check: /up",
+		      "health-check: up", "helth-check: tcp", "drain-limit: 5s", "drain-limit: soon", "forwarding: route",
+		      "forwarding: rout", "second-try: on", "second-try: maybe");
+}
+
+static void add_short_service(struct text *text, unsigned number)
+{
+	text_add(text, "%s  s%u:\n    address: 10.0.0.%u\n", mostly("", ONE_OF("---\n", "\t", " ")), number, number);
+	text_add(text, "    ports: %s\n", mostly(ONE_OF("80", "[80, 443:8443]"), "80000"));
+	text_add(text, "    servers: %s\n", mostly(ONE_OF("a", "[a, b]", "[a=2, b=backup]"), ONE_OF("[a, c]", "[a, b")));
+	text_add(text, "    %s\n", any_setting());
+}
+
+static void add_long_service(struct text *text, unsigned number)
+{
+	text_add(text, "---\n{apiVersion: v1, kind: %s, ", mostly("Service", ONE_OF("Servce", "Pod", "[")));
+	text_add(text, "metadata: {name: s%u, annotations: {sluice/%s}}, ", number, any_setting());
+	text_add(text, "spec: {%s: 10.0.0.%u, ports: [{port: 80}]}}\n", mostly("clusterIP", "clusterIp"), number);
+	text_add(text, "---\n{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, addressType: IPv4, ports: [{port: 80}], ");
+	text_add(text, "metadata: {name: s%u-1, labels: {kubernetes.io/service-name: %s%u}, ", number, mostly("s", "z"), number);
+	text_add(text, "annotations: {sluice/weight: %s}}, ", ONE_OF("0", "1", "2", "two"));
+	text_add(text, "%s: ", mostly("endpoints", "endpoint"));
+	text_add(text, "[{addresses: [%s]}]}\n", mostly(ONE_OF("10.1.0.5", "10.1.0.6"), "10.1.0"));
+}
+
+/* A file usually keeps its form and its two Services. Sometimes it loses one, or gets another file's. */
+static void edit_at_random(struct world *w, struct text *story)
+{
+	const unsigned file = below(3);
+	const bool is_short = below(8) ? file < 2 : below(2);
+	CLEANUP(free_p) char *name = xfmt("%u.yaml", file);
+	CLEANUP(text_fini) struct text text = { 0 };
+
+	if (is_short)
+		text_add(&text, "apiVersion: sluice/v1\nservers: {a: 10.1.0.5, b: 10.1.0.6}\nmaintenance: %s\nservices:\n",
+			 mostly(ONE_OF("[]", "[b]"), "[c]"));
+	for (unsigned number = 1; number <= 6; number++)
+		if ((number % 3 == file) == (below(10) > 0))
+			(is_short ? add_short_service : add_long_service)(&text, number);
+	if (!below(25))
+		text_fini(&text);
+	put(w, name, text_str(&text));
+	text_add(story, "== %s\n%s", name, text_str(&text));
+	if (!below(25)) {
+		del(w, name);
+		text_add(story, "== deleted\n");
+	}
+}
+
+static void play(unsigned seed)
+{
+	CLEANUP(text_fini) struct text story = { 0 };
+	void *state;
+	struct world *w;
+
+	(void)world_setup(&state);
+	w = start_with(&state, GOOD);
+	random_state = seed;
+	for (int step = 0; step < STEPS; step++) {
+		edit_at_random(w, &story);
+		reload(w);
+		if (below(3))
+			continue;
+		text_add(&story, "== start\n");
+		if (!survives_a_start(w)) {
+			(void)fputs(text_str(&story), stderr);
+			fail_msg("seed %u: the last start has changed something", seed);
+		}
+	}
+	(void)world_teardown(&state);
+}
+
+static void no_start_changes_anything(void **state)
+{
+	const char *seeds = getenv("SEEDS");
+
+	for (unsigned seed = 1; seed <= (seeds ? strtoul(seeds, NULL, 10) : SEEDS); seed++)
+		play(seed);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		world_test(it_is_saved_only_while_the_mistake_stands),
+		world_test(it_counts_only_for_the_same_text),
+		world_test(files_may_arrive_late),
+		world_test(any_damage_is_reported_once),
+		world_test(a_failed_write_is_reported_and_repeated),
+		world_test(format_1_is_read),
+		world_test(every_field_and_setting_is_saved),
+		world_test(an_unknown_scheduler_remembers_the_earlier_one),
+		cmocka_unit_test(no_start_changes_anything),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
