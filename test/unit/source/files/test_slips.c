@@ -15,7 +15,7 @@ static void an_object_with_another_kind_version_or_label_stays(void **state)
 	} cases[] = {
 		{ KIND("v1", "service", "web"), "Service default/web: kind must be Service, is \"service\"; its last good version stays in use" },
 		{ KIND("v1", "LoadBalancer", "web"), "Service default/web: its kind is \"LoadBalancer\" now, not Service; its last good version stays in use" },
-		{ KIND("v2", "Service", "web"), "Service default/web: apiVersion must be v1, is \"v2\"; its earlier" },
+		{ KIND("v2", "Service", "web"), "Service default/web: apiVersion must be v1, is \"v2\"; its last good" },
 		{ "{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {clusterIp: 10.0.0.9, ports: [{port: 80}]}}\n",
 		  "Service default/web: spec.clusterIp is ignored, there is no such field: did you mean clusterIP?" },
 		{ "{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {ports: [{port: 80}]}}\n",
