@@ -21,7 +21,8 @@ _kubernetes.default.svc.cluster.local_. NXDOMAIN counts as an answer; SERVFAIL a
 *complete* succeeds if sluice has applied all its files at some time since the boot. It fails while there is no Service, while a file
 is empty or unreadable, while a mistake holds back a Service, while a Service has no EndpointSlice for a port, or while its
 address is refused, or the kernel or the journal fails for it.
-A last good version from before the boot does not make it succeed, so VRRP prefers a director without the mistake.
+A Service counts as held back even if its last good version serves, so VRRP prefers a director without the mistake.
+A single wrong setting, or a Service that is defined twice, does not count.
 Failed health checks do not count. After one success, it fails only if sluice does not answer, because the kernel keeps
 what a later mistake hides. It cannot notice that one of several files is missing, or that a file was cut between two Services.
 Give its VRRP script a weight: otherwise the same mistake on both directors leaves the addresses without a holder.

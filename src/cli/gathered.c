@@ -123,7 +123,7 @@ int gathered_say_empty(const char *path)
 		say("no Service in %s", path);
 		return EXIT_DONE;
 	}
-	say("no Service in %s; %zu file%s there end%s in neither .yaml, .yml nor .json", path, n_others,
-	    n_others == 1 ? "" : "s", n_others == 1 ? "s" : "");
+	say("no Service in %s; %zu file%s there end%s in neither .yaml, .yml nor .json", path, n_others, n_others == 1 ? "" : "s",
+	    n_others == 1 ? "s" : "");
 	return EXIT_FAILED;
 }

@@ -102,8 +102,9 @@ static json_t *endpoints_of(const struct slice *s)
 					 e->serving, "terminating", e->terminating);
 
 		if (e->hints)
-			(void)json_object_set_new(item, "hints", json_pack("{s:o, s:o}", "forZones", hint_of(e->hints->zones),
-									   "forNodes", hint_of(e->hints->nodes)));
+			(void)json_object_set_new(item, "hints",
+						  json_pack("{s:o, s:o}", "forZones", hint_of(e->hints->zones), "forNodes",
+							    hint_of(e->hints->nodes)));
 		(void)json_array_append_new(list, item);
 		if (node)
 			node += strlen(node) + 1;

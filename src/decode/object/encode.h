@@ -7,5 +7,5 @@
 
 struct json_t;
 
-struct json_t *object_encode(const struct change *object);                    /* owned: json_decref() */
+struct json_t *object_encode(const struct change *object);                     /* owned: json_decref() */
 MUST_CHECK bool object_restore(const struct json_t *json, struct change *ret); /* owned: change_fini() */

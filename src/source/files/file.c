@@ -61,9 +61,23 @@ bool manifest_file_has_mistake(const struct manifest_file *file)
 	return false;
 }
 
+static void note_readable(void *found, const struct change *object, bool used)
+{
+	if ((object->service || object->slice || object->node) && !change_unread(object))
+		*(bool *)found = true;
+}
+
+bool manifest_file_has_good_version(const struct manifest_file *file)
+{
+	bool found = false;
+
+	model_list_each(&file->list, note_readable, &found);
+	return found;
+}
+
 bool manifest_file_holds_back(const struct manifest_file *file)
 {
-	return file->bad ? file->list.n > 0 : file->keeps_earlier;
+	return (file->bad || file->keeps_earlier) && manifest_file_has_good_version(file);
 }
 
 void manifest_file_free(struct manifest_file *file)
@@ -170,7 +184,7 @@ static void tell(struct manifest_file *file, const char *path, char *what, bool 
 
 static void unreadable(struct manifest_file *file, int error, const char *path, const struct source_sink *sink)
 {
-	const char *kept = file->list.complete ? "; its last good version stays in use" : "";
+	const char *kept = manifest_file_has_good_version(file) ? "; until a restart, its last good version stays in use" : "";
 
 	file->bad = true;
 	if (file->error == error && (error != EFBIG || file->hash == (uint64_t)file->st.st_size))
@@ -195,14 +209,15 @@ static void busy(struct manifest_file *file, const struct manifest_found *found,
 		return;
 	file->busy_until = MONO_NEVER;
 	tell(file, path, xfmt("another process has it open for writing: it is read when that process closes it%s",
-			      file->list.complete ? "; its last good version stays in use" : ""), false, sink);
+			      manifest_file_has_good_version(file) ? "; its last good version stays in use" : ""), false, sink);
 }
 
 /* A full disk or an editor leaves a file without a byte; a person who wants to withdraw a Service deletes the file or its text. */
 static void emptied(struct manifest_file *file, const char *path, bool quiet, const struct source_sink *sink)
 {
 	file->bad = true;
-	tell(file, path, xstrdup(file->list.n ? "has 0 bytes, which may be an accident; its last good version stays in use. To remove that, delete the file" :
+	tell(file, path, xstrdup(manifest_file_has_good_version(file) ?
+						"has 0 bytes, which may be an accident; its last good version stays in use. To remove that, delete the file" :
 						"has 0 bytes: if it had Services before, they stay until it has text again or is deleted"), quiet, sink);
 }
 

@@ -50,6 +50,7 @@ void manifest_file_await_none(struct manifest_file *file); /* clears file->await
 void manifest_file_clear_mistakes(struct manifest_file *file);
 void manifest_file_add_mistake(struct manifest_file *file, const char *service, const char *place, const char *what); /* copies all */
 bool manifest_file_has_mistake(const struct manifest_file *file); /* warnings do not count */
+bool manifest_file_has_good_version(const struct manifest_file *file); /* of any object */
 bool manifest_file_holds_back(const struct manifest_file *file);  /* an earlier version of some object is in use */
 uint64_t manifest_file_seal(const char *dir, const char *rel);    /* reads the file; 0: that fails */
 

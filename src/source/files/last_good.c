@@ -90,13 +90,25 @@ static uint64_t digest_of(const struct map *files, const struct model *model)
 	return sum;
 }
 
+static void note_kept_value(void *found, const struct change *object, bool used)
+{
+	for (const struct wrong_value *w = change_wrong(object); w; w = w->next)
+		*(bool *)found |= w->kept;
+}
+
 static void note_unsaved(struct last_good *saved, const struct map *files)
 {
 	const struct manifest_file *file;
+	bool at_risk = false;
 
-	MAP_EACH(files, file)
-		if (manifest_file_holds_back(file))
-			(void)err_set(&saved->failure, -ENOENT, "the variable STATE_DIRECTORY is not set");
+	MAP_EACH(files, file) {
+		if (!manifest_file_has_mistake(file))
+			continue;
+		at_risk |= manifest_file_holds_back(file);
+		model_list_each(&file->list, note_kept_value, &at_risk);
+	}
+	if (at_risk)
+		(void)err_set(&saved->failure, -ENOENT, "the variable STATE_DIRECTORY is not set");
 }
 
 void last_good_save(struct last_good *saved, const struct map *files, const struct model *model)

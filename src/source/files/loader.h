@@ -27,9 +27,10 @@ struct loader {
 	const struct source_sink *sink;
 	const struct manifest_part *part; /* what is parsed now: all of the text, or one document */
 	bool quiet;
-	struct arena *arena; /* has defs */
-	struct map defs;     /* struct change by change_object() */
-	bool nameless;       /* an invalid object has no readable name */
+	bool has_good_version; /* of the file, before this text */
+	struct arena *arena;   /* has defs */
+	struct map defs;       /* struct change by change_object() */
+	bool nameless;         /* an invalid object has no readable name */
 	VEC(struct candidate) strays;
 	struct manifest_others others; /* for file->others */
 	size_t n_reported, n_unreported, n_no_effect, n_notes;

@@ -442,8 +442,8 @@ static void free_definitions(struct loader *l)
 static void report_parse(struct loader *l, const struct document_error *error, bool other)
 {
 	CLEANUP(free_p) char *place = xfmt("%s:%u:%u", l->path, error->line + l->part->line, error->column);
-	CLEANUP(free_p) char *what = xfmt("%s%s", error->reason, other ? ", in an object that sluice does not read" :
-							       l->file->list.complete ? "; its last good version stays in use" : "");
+	const char *kept = l->has_good_version ? "; its last good version stays in use" : "";
+	CLEANUP(free_p) char *what = xfmt("%s%s", error->reason, other ? ", in an object that sluice does not read" : kept);
 	CLEANUP(free_p) char *line = xfmt("%s: %s", place, what);
 
 	if (!other)
@@ -518,6 +518,7 @@ void manifest_text_load(struct manifest_file *file, const char *path, const char
 	struct document_error error;
 	int r;
 
+	l.has_good_version = manifest_file_has_good_version(file);
 	manifest_file_clear_mistakes(file);
 	r = parse_by_name(&l, text, n, &error);
 

@@ -23,7 +23,7 @@ static bool take(void *ctx, struct change *change)
 
 static const char *consequence(const struct loader *l, enum short_remark kind, const char *object)
 {
-	if (kind == SHORT_DOCUMENT_MISTAKE && l->file->list.n)
+	if (kind == SHORT_DOCUMENT_MISTAKE && l->has_good_version)
 		return "; the last good version of its Services stays in use";
 	if (kind == SHORT_SERVICE_MISTAKE && model_has_readable(l->sink->model, &l->file->list, object, NULL))
 		return "; its last good version stays in use";

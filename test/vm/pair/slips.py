@@ -27,7 +27,7 @@ class Serving(Site):
         until(lambda: words in " ".join(self.director.attempt("sluice status").stdout.split()), self.problems)
 
     def assert_unchanged(self):
-        assert self.director.table() == self.table, self.director.table()
+        until(lambda: self.director.table() == self.table, self.director.table)
 
 
 def a_slip_survives_a_boot():
@@ -79,7 +79,7 @@ def status_tells_what_an_unseen_slip_does():
         site.await_status(part + " is not served")
         assert not site.director.table()
         site.director.write(FILE, GOOD)
-        until(lambda: site.director.table() == site.table, site.problems)
+        site.assert_unchanged()
 
 
 def a_bad_disk_blocks_no_start():

@@ -200,6 +200,27 @@ static void a_failed_write_is_reported_and_repeated(void **state)
 	assert_true(survives_a_start(w));
 }
 
+static void no_good_version_is_made_up(void **state)
+{
+	struct world *w = start_with(state, SLIP);
+
+	put(w, "a.yaml", "{");
+	reload(w);
+	assert_false(said(w, "last good version"));
+}
+
+static void a_missing_state_directory_is_reported(void **state)
+{
+	struct world *w = *state;
+
+	put(w, "a.yaml", GOOD);
+	start(w);
+	assert_null(state_of(w).unsaved);
+	put(w, "a.yaml", SHORT("servers: 10.1.0.5, health-check: tcpp"));
+	reload(w);
+	assert_non_null(state_of(w).unsaved);
+}
+
 /* Later versions have to read this. Never change it. */
 static void format_1_is_read(void **state)
 {
@@ -383,6 +404,8 @@ int main(void)
 		world_test(files_may_arrive_late),
 		world_test(any_damage_is_reported_once),
 		world_test(a_failed_write_is_reported_and_repeated),
+		world_test(no_good_version_is_made_up),
+		world_test(a_missing_state_directory_is_reported),
 		world_test(format_1_is_read),
 		world_test(every_field_and_setting_is_saved),
 		world_test(an_unknown_scheduler_remembers_the_earlier_one),
