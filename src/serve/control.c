@@ -140,7 +140,8 @@ static enum MHD_Result show_status(const struct control_callbacks *daemon, struc
 
 static enum MHD_Result show_drains(const struct control_callbacks *daemon, struct MHD_Connection *connection)
 {
-	struct drains_query query = { .service = argument(connection, SERVICE_KEY), .holders = parse_number(connection, HOLDERS_KEY, HOLDERS_MAX) };
+	struct drains_query query = { .service = argument(connection, SERVICE_KEY),
+				      .holders = parse_number(connection, HOLDERS_KEY, HOLDERS_MAX) };
 	struct backend_list backends = { 0 };
 	struct view *view;
 	struct err err;
@@ -155,7 +156,8 @@ static enum MHD_Result show_drains(const struct control_callbacks *daemon, struc
 static enum MHD_Result show_backend(const struct control_callbacks *daemon, struct MHD_Connection *connection)
 {
 	const char *until = argument(connection, UNTIL_KEY);
-	struct backend_query query = { .holders = parse_number(connection, HOLDERS_KEY, HOLDERS_MAX), .relied_on = argument(connection, RELIED_ON_KEY) };
+	struct backend_query query = { .holders = parse_number(connection, HOLDERS_KEY, HOLDERS_MAX),
+				       .relied_on = argument(connection, RELIED_ON_KEY) };
 	struct backend_list backends = { 0 };
 	struct view_backend view;
 	struct arena *arena;

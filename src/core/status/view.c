@@ -116,12 +116,16 @@ static void add_remark(struct view *view, const struct problem *p)
 void view_set_problems(struct view *view, const struct problems *problems, const char *service, struct mono now)
 {
 	VEC(struct view_problem) all = { 0 };
+	const struct problem *unsaved = NULL;
 
 	for (const struct problem *p = problems->open; p; p = p->next) {
 		if (p->kind == PROBLEM_SOURCE || (service && service_valid(p->object) && strcmp(p->object, service) != 0))
 			continue; /* the source has its own place in the view */
 		if (!problem_reaches(p->kind, SEVERITY_ERROR) && !view->lists_all) {
-			add_remark(view, p);
+			if (p->kind == PROBLEM_UNSAVED)
+				unsaved = p;
+			else
+				add_remark(view, p);
 			continue;
 		}
 		*vec_push(&all) = (struct view_problem){
@@ -129,6 +133,8 @@ void view_set_problems(struct view *view, const struct problems *problems, const
 			arena_strdup(view->arena, p->advice), now.ms - p->since.ms, p->kind == PROBLEM_FILE, p->cause, false,
 		};
 	}
+	if (unsaved) /* no other warning may hide it: neither `doctor` nor `plan` knows it */
+		view_warn(view, "%s: %s; to fix it: %s", unsaved->object, unsaved->text, unsaved->advice);
 	if (!all.n)
 		return;
 	qsort(all.v, all.n, sizeof(*all.v), by_sentence);

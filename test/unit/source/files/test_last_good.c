@@ -261,7 +261,7 @@ static void every_field_and_setting_is_saved(void **state)
 		" sluice/health-check-text: \" \xc3\xa4\\n\", sluice/health-check-host: h, sluice/health-check-interval: 5m,\n"
 		" sluice/health-check-timeout: 1s, sluice/health-check-rise: 7, sluice/health-check-fall: 8,\n"
 		" sluice/health-check-retry: 3s, sluice/health-check-first: true, sluice/if-all-fail: refuse,\n"
-		" sluice/forwarding: tunnel, sluice/tunnel-type: gue, sluice/tunnel-port: 60, sluice/tunnel-checksum: remcsum}},\n"
+		" sluice/forwarding: tunnel, sluice/tunnel-type: gue, sluice/tunnel-port: 6, sluice/tunnel-checksum: remcsum}},\n"
 		" spec: {type: LoadBalancer, clusterIPs: [10.0.0.1, 'fd00::1'], externalIPs: [192.0.2.1],\n"
 		" ports: [{name: p, port: 53, protocol: UDP, nodePort: 30053, targetPort: 5}], sessionAffinity: ClientIP,\n"
 		" externalTrafficPolicy: Local, internalTrafficPolicy: Local, healthCheckNodePort: 30000,\n"
