@@ -336,6 +336,18 @@ static void take(struct loader *l, json_t *json, const struct spot *spot, unsign
 	}
 }
 
+/* Returns false if it is new in a file with objects: then it may be the rest of one. */
+static bool take_headless(struct loader *l, const json_t *tree, const struct spot *spot)
+{
+	if (manifest_take_cut_off(l, tree, spot))
+		return true;
+	if (l->file->list.n && !manifest_had_other(l->file, manifest_other(tree)))
+		return false;
+	*vec_push(&l->others) = manifest_other(tree);
+	report_skipped(l, &(struct object_error){ .reason = "it has neither kind, apiVersion, metadata nor spec" });
+	return true;
+}
+
 static void take_document(void *ctx, json_t *tree, unsigned index)
 {
 	struct loader *l = ctx;
@@ -345,12 +357,8 @@ static void take_document(void *ctx, json_t *tree, unsigned index)
 		manifest_take_short(l, tree, &(struct spot){ l->part, index, "" });
 		return;
 	}
-	if (manifest_other_program(tree) && manifest_take_cut_off(l, tree, &(struct spot){ l->part, index, "" }))
+	if (manifest_other_program(tree) && take_headless(l, tree, &(struct spot){ l->part, index, "" }))
 		return;
-	if (manifest_other_program(tree) && !l->file->list.n) {
-		report_skipped(l, &(struct object_error){ .reason = "it has neither kind, apiVersion, metadata nor spec" });
-		return;
-	}
 	take(l, tree, &(struct spot){ l->part, index, "" }, 0);
 }
 

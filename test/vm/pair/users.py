@@ -15,7 +15,7 @@ DEPLOYER = "setpriv --reuid 4242 --regid deploy --clear-groups "
 def give_up_root(director):
     director.sh("mount -t tmpfs none /usr/share/doc; mkdir -p /usr/share/doc/sluice/examples")
     director.write("/usr/share/doc/sluice/examples/non-root.conf", (ROOT / "deploy/non-root.conf").read_text())
-    director.sh(block("Run without root", "sh", ROOT / "SECURITY.md"))
+    director.sh("set +e\n" + block("Run without root", "sh", ROOT / "SECURITY.md"))  # another case may have added the user
     status = director.sh("cat /proc/$(systemctl show --value -p MainPID sluice)/status")
     assert "Uid:\t0" not in status and "CapEff:\t0000000010003400" in status, status
 
