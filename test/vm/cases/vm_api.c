@@ -25,7 +25,7 @@ static void api_become(const struct world *w, int in, int out)
 {
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
 	if (dup2(in, STDIN_FILENO) >= 0 && dup2(out, STDOUT_FILENO) >= 0 && setns(w->ns[NODE], CLONE_NEWNET) == 0)
-		(void)execl("/usr/bin/python3", "python3", API_SERVER, (char *)NULL);
+		(void)execl("/usr/bin/python3", "/usr/bin/python3", API_SERVER, (char *)NULL);
 	_exit(127);
 }
 
