@@ -217,7 +217,8 @@ static void emptied(struct manifest_file *file, const char *path, bool quiet, co
 {
 	file->bad = true;
 	tell(file, path, xstrdup(manifest_file_has_good_version(file) ?
-						"has 0 bytes, which may be an accident; its last good version stays in use. To remove that, delete the file" :
+						"has 0 bytes, which may be an accident; its last good version stays in use. "
+						"To remove that, delete the file" :
 						"has 0 bytes: if it had Services before, they stay until it has text again or is deleted"), quiet, sink);
 }
 

@@ -30,6 +30,7 @@ struct manifest_file {
 	bool missed;               /* the last walk did not find it, although it exists */
 	bool keeps_earlier;        /* its list has objects from before its last usable text */
 	bool has_earlier_sched;    /* one of its Services has */
+	bool parsed;               /* this process has parsed a text of it before */
 	bool recalled;             /* the start took its list from last_good.h */
 	unsigned born;             /* the scan that found it first */
 	struct manifest_file *next_waiting; /* for manifest_set: to be read in one of the next steps … */

@@ -336,18 +336,6 @@ static void take(struct loader *l, json_t *json, const struct spot *spot, unsign
 	}
 }
 
-/* Returns false if it is new in a file with objects: then it may be the rest of one. */
-static bool take_headless(struct loader *l, const json_t *tree, const struct spot *spot)
-{
-	if (manifest_take_cut_off(l, tree, spot))
-		return true;
-	if (l->file->list.n && !manifest_had_other(l->file, manifest_other(tree)))
-		return false;
-	*vec_push(&l->others) = manifest_other(tree);
-	report_skipped(l, &(struct object_error){ .reason = "it has neither kind, apiVersion, metadata nor spec" });
-	return true;
-}
-
 static void take_document(void *ctx, json_t *tree, unsigned index)
 {
 	struct loader *l = ctx;
@@ -357,8 +345,13 @@ static void take_document(void *ctx, json_t *tree, unsigned index)
 		manifest_take_short(l, tree, &(struct spot){ l->part, index, "" });
 		return;
 	}
-	if (manifest_other_program(tree) && take_headless(l, tree, &(struct spot){ l->part, index, "" }))
+	if (manifest_other_program(tree) && manifest_take_cut_off(l, tree, &(struct spot){ l->part, index, "" }))
 		return;
+	/* In an edit, it may be the rest of an object. A start skips it, as `sluice check` does. */
+	if (manifest_other_program(tree) && (!l->file->list.n || !l->file->parsed)) {
+		report_skipped(l, &(struct object_error){ .reason = "it has neither kind, apiVersion, metadata nor spec" });
+		return;
+	}
 	take(l, tree, &(struct spot){ l->part, index, "" }, 0);
 }
 
@@ -379,7 +372,8 @@ static void keep_strays(struct loader *l)
 		struct change *def = loader_find(l, stray->object);
 
 		if (!l->file->bad && is_stray(l, stray, def)) {
-			CLEANUP(free_p) char *what = xfmt("%s: %s; its last good version stays in use. To remove it, delete it from the file", stray->object,
+			CLEANUP(free_p) char *what = xfmt("%s: %s; its last good version stays in use. To remove it, "
+				"delete it from the file", stray->object,
 							  stray->reason);
 
 			loader_report(l, &c->spot, stray->path, what, strncmp(stray->object, "Service ", 8) == 0 ? stray->object + 8 : "");
@@ -532,6 +526,7 @@ void manifest_text_load(struct manifest_file *file, const char *path, const char
 
 	file->bad = r < 0 && (json || r == -E2BIG || !take_parts(&l, text, n));
 	file->flawed = r < 0;
+	file->parsed = true;
 	l.part = &whole;
 	if (!file->bad)
 		manifest_file_await_none(file);

@@ -26,15 +26,10 @@ uint64_t manifest_other(const json_t *json)
 
 	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
 		hash = hash_bytes(hash, words[i], strlen(words[i]) + 1);
-	if (!*words[0] && json_object_size(json)) { /* without a kind, its first key stands for it */
-		const char *key = json_object_iter_key(json_object_iter((json_t *)json));
-
-		hash = hash_bytes(hash, key, strlen(key));
-	}
 	return hash;
 }
 
-bool manifest_had_other(const struct manifest_file *file, uint64_t other)
+static bool had_other(const struct manifest_file *file, uint64_t other)
 {
 	for (size_t i = 0; i < file->others.n; i++)
 		if (file->others.v[i] == other)
@@ -64,7 +59,7 @@ static bool had_as_other_kind(const struct model *model, const struct manifest_f
 	const char *kind = text_of(json, "kind");
 	uint64_t other = manifest_other(json);
 
-	if (manifest_had_other(file, other))
+	if (had_other(file, other))
 		return false; /* the file had both, and now one of them is gone */
 	for (unsigned i = 0; i < 2 * ARRAY_SIZE(kinds); i++) {
 		enum change_kind k = (enum change_kind)(i % ARRAY_SIZE(kinds));

@@ -24,4 +24,3 @@ void manifest_stray_fini(struct manifest_stray *stray);
 
 /* Hash of the kind and names of an object that sluice does not read. */
 uint64_t manifest_other(const struct json_t *json);
-bool manifest_had_other(const struct manifest_file *file, uint64_t other);

@@ -31,10 +31,12 @@ static void a_mistake_in_a_file(void)
 	await_line(w, "OK: no problem is known");
 	world_must(w, NODE, "sed -i 's/port: 80,/port: 80000,/' %s", file);
 	await_line(w, "PROBLEM: default/web: ");
-	need(says(w, "web.yaml:") && says(w, "spec.ports[0].port must be a whole number from 1 to 65535, is 80000; its last good version stays in use"),
+	need(says(w, "web.yaml:") && says(w, "spec.ports[0].port must be a whole number from 1 to 65535, is 80000; "
+		"its last good version stays in use"),
 	     "the first line is: %s", first_line(w));
 	json = sluice_says(w, "status -o json");
-	need(strstr(json, "\"reason\": \"FileMistake\"") && strstr(json, "is 80000; its last good version stays in use"), "JSON has no such problem: %s", json);
+	need(strstr(json, "\"reason\": \"FileMistake\"") && strstr(json, "is 80000; its last good version stays in use"),
+		"JSON has no such problem: %s", json);
 	plan = world_output(w, NODE, "%s plan --manifests %s --run-dir %s 2>&1 || true", sluice_path(), w->manifests, w->run_dir);
 	need(strstr(plan, "The running sluice keeps the last good version"), "plan says: %s", plan);
 	table = web_table(10, "111", "111");

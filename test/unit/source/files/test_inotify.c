@@ -170,7 +170,8 @@ static void half_a_file_is_not_believed(void **state)
 	assert_int_equal(close(fd), 0);
 	await(w, "a=10.0.0.9 c=10.0.0.3 ");
 	fd = open(path, O_WRONLY | O_TRUNC | O_CLOEXEC); /* and is never closed */
-	await_said(w, "/m/a.yaml: another process has it open for writing: it is read when that process closes it; its last good version stays in use\n");
+	await_said(w, "/m/a.yaml: another process has it open for writing: it is read when that process closes it; "
+		"its last good version stays in use\n");
 	assert_true(shows(w, "a=10.0.0.9 c=10.0.0.3 "));
 	assert_true(write(fd, SVC("a", "10.0.0.8"), strlen(SVC("a", "10.0.0.8"))) > 0);
 	(void)close(fd);
@@ -289,7 +290,8 @@ static void a_link_outside_is_watched(void **state)
 	move(w, "../y.yaml", "../x.yaml");
 	await(w, "a=10.0.0.3 ");
 	unlink(target); /* a link to nowhere: this does not say that the object was deleted */
-	await_said(w, "/m/a.yaml: cannot be read: No such file or directory; until a restart, its last good version stays in use");
+	await_said(w, "/m/a.yaml: cannot be read: No such file or directory; until a restart, "
+		"its last good version stays in use");
 	assert_true(shows(w, "a=10.0.0.3 "));
 	put(w, "../x.yaml", SVC("a", "10.0.0.4"));
 	await(w, "a=10.0.0.4 ");

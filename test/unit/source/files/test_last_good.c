@@ -221,13 +221,17 @@ static void a_missing_state_directory_is_reported(void **state)
 	assert_non_null(state_of(w).unsaved);
 }
 
-static void a_known_foreign_document_holds_nothing_back(void **state)
+static void a_foreign_document_holds_back_only_until_a_start(void **state)
 {
 	struct world *w = start_with(state, GOOD "---\nowner: a\n");
 
-	put(w, "a.yaml", "rest: b\n---\nowner: a\n");
-	assert_true(survives_a_start(w));
-	put(w, "a.yaml", SVC("api", "10.0.0.2") "---\nowner: b\n");
+	put(w, "a.yaml", "owner: a\n");
+	reload(w);
+	assert_int_not_equal(w->n_known, 0);
+	put(w, "a.yaml", SVC("api", "10.0.0.2") "---\ncontact: b\n");
+	reload(w);
+	stop(w);
+	start(w);
 	await(w, "api=10.0.0.2 ");
 	assert_null(saved_path(w));
 }
@@ -417,7 +421,7 @@ int main(void)
 		world_test(a_failed_write_is_reported_and_repeated),
 		world_test(no_good_version_is_made_up),
 		world_test(a_missing_state_directory_is_reported),
-		world_test(a_known_foreign_document_holds_nothing_back),
+		world_test(a_foreign_document_holds_back_only_until_a_start),
 		world_test(format_1_is_read),
 		world_test(every_field_and_setting_is_saved),
 		world_test(an_unknown_scheduler_remembers_the_earlier_one),

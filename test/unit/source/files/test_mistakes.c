@@ -38,13 +38,16 @@ static void a_wrong_value_is_named_until_it_is_mended(void **state)
 	await(w, "a=10.0.0.1 ");
 	await_mistakes(w, "");
 	put(w, "a.yaml", "# x\n" PORT("a", "80000", "TCP"));
-	await_mistakes(w, "default/a /m/a.yaml:2:97: spec.ports[0].port must be a whole number from 1 to 65535, is 80000; its last good version stays in use\n");
+	await_mistakes(w, "default/a /m/a.yaml:2:97: spec.ports[0].port must be a whole number from 1 to 65535, is 80000; "
+		"its last good version stays in use\n");
 	w->source->v->rescan(w->source); /* read again, but not logged again */
 	(void)run_until(w, never, NULL, 100);
 	assert_int_equal(times_said(w, "80000"), 1);
-	await_mistakes(w, "default/a /m/a.yaml:2:97: spec.ports[0].port must be a whole number from 1 to 65535, is 80000; its last good version stays in use\n");
+	await_mistakes(w, "default/a /m/a.yaml:2:97: spec.ports[0].port must be a whole number from 1 to 65535, is 80000; "
+		"its last good version stays in use\n");
 	put(w, "a.yaml", PORT("a", "80", "TPC"));
-	await_mistakes(w, "default/a /m/a.yaml:1:111: spec.ports[0].protocol must be TCP, UDP or SCTP, is \"TPC\"; its last good version stays in use\n");
+	await_mistakes(w, "default/a /m/a.yaml:1:111: spec.ports[0].protocol must be TCP, UDP or SCTP, is \"TPC\"; "
+		"its last good version stays in use\n");
 	assert_true(shows(w, "a=10.0.0.1 "));
 	put(w, "a.yaml", PORT("a", "80", "TCP"));
 	await_mistakes(w, "");
@@ -167,10 +170,12 @@ static void files_that_cannot_be_read(void **state)
 	put(w, "b.yaml", "apiVersion: v1\nkind Service\n");
 	await_mistakes(w, "- /m/b.yaml:2:1: a colon is missing after the field's name; its last good version stays in use\n");
 	put(w, "a.yaml", "");
-	await_mistakes(w, "- /m/a.yaml: has 0 bytes, which may be an accident; its last good version stays in use. To remove that, delete the file\n"
+	await_mistakes(w, "- /m/a.yaml: has 0 bytes, which may be an accident; its last good version stays in use. "
+		"To remove that, delete the file\n"
 			  "- /m/b.yaml:2:1: a colon is missing after the field's name; its last good version stays in use\n");
 	del(w, "b.yaml");
-	await_mistakes(w, "- /m/a.yaml: has 0 bytes, which may be an accident; its last good version stays in use. To remove that, delete the file\n");
+	await_mistakes(w, "- /m/a.yaml: has 0 bytes, which may be an accident; its last good version stays in use. "
+		"To remove that, delete the file\n");
 	put(w, "a.yaml", SVC("a", "10.0.0.1"));
 	await_mistakes(w, "");
 }
@@ -184,7 +189,8 @@ static void a_service_that_is_not_there_after_all(void **state)
 	start(w);
 	await(w, "a=10.0.0.1 b-1/1 ");
 	put(w, "a.yaml", "{apiVersion: v1, kind: Service, metadata: {name: a}, spec: {ports: [{port: 80}]}}\n");
-	await_mistakes(w, "default/a /m/a.yaml:1:60: it has no clusterIP, and there is no API server to assign one; its last good version stays in use. To remove "
+	await_mistakes(w, "default/a /m/a.yaml:1:60: it has no clusterIP, and there is no API server to assign one; "
+		"its last good version stays in use. To remove "
 			  "it, delete it from the file\n");
 }
 

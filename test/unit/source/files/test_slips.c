@@ -13,8 +13,10 @@ static void an_object_with_another_kind_version_or_label_stays(void **state)
 	static const struct {
 		const char *text, *said;
 	} cases[] = {
-		{ KIND("v1", "service", "web"), "Service default/web: kind must be Service, is \"service\"; its last good version stays in use" },
-		{ KIND("v1", "LoadBalancer", "web"), "Service default/web: its kind is \"LoadBalancer\" now, not Service; its last good version stays in use" },
+		{ KIND("v1", "service", "web"), "Service default/web: kind must be Service, is \"service\"; "
+			"its last good version stays in use" },
+		{ KIND("v1", "LoadBalancer", "web"), "Service default/web: its kind is \"LoadBalancer\" now, not Service; "
+			"its last good version stays in use" },
 		{ KIND("v2", "Service", "web"), "Service default/web: apiVersion must be v1, is \"v2\"; its last good" },
 		{ "{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {clusterIp: 10.0.0.9, ports: [{port: 80}]}}\n",
 		  "Service default/web: spec.clusterIp is ignored, there is no such field: did you mean clusterIP?" },
@@ -55,9 +57,13 @@ static void a_slice_that_loses_its_backends_by_a_misspelt_field_stays(void **sta
 	static const struct {
 		const char *text, *said;
 	} cases[] = {
-		{ SLICE_WITH("endpoint", "addresses", "port"), "endpoint is ignored, there is no such field: did you mean endpoints? Without it, backends are missing; its last good version stays in use\n" },
-		{ SLICE_WITH("endpoints", "address", "port"), "did you mean addresses? Without it, backends are missing; its last good version stays in use\n" },
-		{ SLICE_WITH("endpoints", "addresses", "prot"), "did you mean port? Without it, backends are missing; its last good version stays in use\n" },
+		{ SLICE_WITH("endpoint", "addresses", "port"), "endpoint is ignored, "
+			"there is no such field: did you mean endpoints? Without it, backends are missing; "
+			"its last good version stays in use\n" },
+		{ SLICE_WITH("endpoints", "address", "port"), "did you mean addresses? Without it, backends are missing; "
+			"its last good version stays in use\n" },
+		{ SLICE_WITH("endpoints", "addresses", "prot"), "did you mean port? Without it, backends are missing; "
+			"its last good version stays in use\n" },
 	};
 	struct world *w = *state;
 
@@ -120,7 +126,8 @@ static void a_file_without_a_byte_is_doubted(void **state)
 	start(w);
 	await(w, "b=10.0.0.2 web=10.0.0.1 web-1/2 ");
 	put(w, "a.yaml", "");
-	await_said(w, "/m/a.yaml: has 0 bytes, which may be an accident; its last good version stays in use. To remove that, delete the file\n");
+	await_said(w, "/m/a.yaml: has 0 bytes, which may be an accident; its last good version stays in use. To remove that, "
+		"delete the file\n");
 	put(w, "b.yaml", SVC("b", "10.0.0.3"));
 	await(w, "b=10.0.0.3 web=10.0.0.1 web-1/2 ");
 	w->source->v->rescan(w->source);
