@@ -14,7 +14,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define SUDO_ARGUMENTS_MAX 4096 /* SUDO_COMMAND lacks the rest */
+#define SUDO_ARGUMENTS_MAX 4096 /* sudo cuts SUDO_COMMAND off there */
 
 /* Shells differ about brackets, so here one pair matches any character, and several match any text. */
 static bool may_match_roll(const char *pattern)

@@ -11,8 +11,8 @@ enum scope { ALL_CLIENTS, DISTANT_CLIENTS };
 
 /* The entries of one address. "Here" and "anew" count only those since the server's return. */
 struct client {
-	bool has_connected, has_connected_anew, has_connected_here;
-	bool waits_elsewhere, is_stuck_elsewhere, is_stuck_elsewhere_anew;
+	bool has_connected, has_connected_recently, has_connected_here;
+	bool waits_elsewhere, is_stuck_elsewhere, is_stuck_elsewhere_recently;
 	size_t waiting_here;
 };
 
@@ -82,11 +82,11 @@ static void add_entry(const struct handshake_query *q, const struct handshake *e
 	const bool is_new = !is_in(q->before, entry);
 
 	client->has_connected |= !waits;
-	client->has_connected_anew |= is_new && entry->stage == HANDSHAKE_COMPLETE;
+	client->has_connected_recently |= is_new && entry->stage == HANDSHAKE_COMPLETE;
 	if (!rs_same(&entry->rs, &q->rs)) {
 		client->waits_elsewhere |= waits;
 		client->is_stuck_elsewhere |= entry->stage == HANDSHAKE_STUCK;
-		client->is_stuck_elsewhere_anew |= is_new && entry->stage == HANDSHAKE_STUCK;
+		client->is_stuck_elsewhere_recently |= is_new && entry->stage == HANDSHAKE_STUCK;
 		return;
 	}
 	if (!is_new)
@@ -100,7 +100,7 @@ static void add_entry(const struct handshake_query *q, const struct handshake *e
 /* If it connects again, and none of its new SYNs is stuck elsewhere, the old ones are from an outage that is over. */
 static bool abandons_syns(const struct client *client)
 {
-	return client->has_connected_anew ? client->is_stuck_elsewhere_anew : client->is_stuck_elsewhere;
+	return client->has_connected_recently ? client->is_stuck_elsewhere_recently : client->is_stuck_elsewhere;
 }
 
 static enum clients_verdict judge_scope(const struct handshake_query *q, const struct handshakes *entries, enum scope scope)
