@@ -2,7 +2,8 @@
 scdoc = find_program('scdoc')
 pages = ['sluice.8', 'sluice.yaml.5']
 foreach command : ['check', 'cleanup', 'completion', 'config', 'doctor', 'drain', 'drains', 'example', 'export', 'history',
-  'plan', 'prepare', 'probe', 'reload', 'roll', 'run', 'status', 'traffic', 'undrain', 'version', 'wait', 'why']
+  'plan', 'prepare', 'probe', 'reload', 'roll', 'run', 'status', 'traffic', 'undrain', 'version', 'wait', 'why',
+  'hand-back', 'take-over']
   pages += 'sluice-' + command + '.8'
 endforeach
 manual = []

@@ -36,7 +36,7 @@ and run the command again.
 
 *--hand-over*
 	Return to kube-proxy, which takes over the virtual servers and addresses. See below. If sluice has bound no address,
-	as with *--bind-mode=vrrp*, it does not wait for kube-proxy: that is the way back to keepalived (*docs/directors.md*).
+	as with *--bind-mode=vrrp*, it does not wait for kube-proxy: that is the way back to keepalived (*docs/switch-by-hand.md*).
 	It then also restores the sysctls of IPVS, because _conntrack_ would break direct routing behind a firewall.
 
 *--wait*

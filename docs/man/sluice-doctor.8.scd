@@ -57,9 +57,10 @@ Other nodes
 Other proxies
 	Whether kube-proxy runs or has left rules, and whether a file in _/etc/cni/net.d_ needs its chain KUBE-MARK-MASQ. Also virtual
 	servers that no Service needs, and those with a firewall mark or port 0 that can take a Service's connections.
+	Whether keepalived has loaded a virtual server that sluice serves (_id_ *KeepalivedBalancesToo*).
 
 A director before the move
-	While another program serves IPVS outside a cluster: all that will change with sluice, as listed in *docs/directors.md*.
+	While another program serves IPVS outside a cluster: all that will change with sluice, as listed in *docs/keepalived.md*.
 	A masquerade rule does not count if it needs a mark, or is only for the servers' own network or this machine's containers.
 
 Network
@@ -69,7 +70,7 @@ Network
 Servers that answer ARP
 	Outside a cluster, the doctor sends one ARP request for each IPv4 address with direct routing or a tunnel in a network of this
 	machine, up to 256. Its sender is 0.0.0.0, so no cache changes. If a machine answers besides the active director, further requests
-	find out which server it is (_id_ *ServerAnswersArp*). This misses a server that only lacks *arp_announce*.
+	find out which server it is (_id_ *ServerAnswersArp*). This misses a server on which only *arp_announce* is missing.
 
 Other programs' rules
 	Firewalls, nat rules, _notrack_, drops of invalid packets, and flowtables. A flowtable's rule is a problem if it is that of

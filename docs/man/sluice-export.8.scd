@@ -15,7 +15,7 @@ made it: address, port, scheduler, persistence, forwarding, servers and weights.
 the servers that fail them now, and the sorry servers. It *sends these checks* to the servers. Changes nothing,
 loads no module, and needs root.
 
-With these manifests, *sluice run* takes the virtual servers over as they are. *docs/directors.md* has the steps, and the few
+With these manifests, *sluice run* takes the virtual servers over as they are. *sluice-take-over*(8) does all steps. *docs/keepalived.md* has the few
 exceptions, for which the export writes notes.
 
 UDP Services get *sluice/drain-udp*, except on port 53. *--options* prints the options of *sluice run* that keep other behaviour.

@@ -58,6 +58,9 @@ On a Kubernetes node, it reads them from the cluster, and replaces kube-proxy: s
 *sluice-example*(8)
 	print a file for an address and its backends
 
+*sluice-take-over*(8), *sluice-hand-back*(8)
+	move this director's virtual servers from keepalived to sluice, and back
+
 *sluice-export*(8)
 	print the kernel's IPVS table as a file, with the checks of keepalived or ldirectord
 

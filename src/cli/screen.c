@@ -341,7 +341,12 @@ int screen_put(const struct text *text)
 
 static int fetch(const struct screen *screen, const struct screen_options *options, bool (*interrupted)(void), json_t **ret, struct err *err)
 {
-	return client_get_deferred(options->run_dir, screen->path, options->watch && is_json(options) ? NULL : screen->deferred, interrupted, ret, err);
+	const char *deferred = options->watch && is_json(options) ? NULL : screen->deferred;
+	const int r = client_get_deferred(options->run_dir, screen->path, deferred, interrupted, ret, err);
+
+	if (r == 0 && screen->amend)
+		screen->amend(options->run_dir, *ret);
+	return r;
 }
 
 static int show_once(const struct screen *screen, const struct screen_options *options, const char *service)

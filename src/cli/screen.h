@@ -39,6 +39,7 @@ struct screen {
 	/* Removes everything from the answer that does not belong to service. */
 	void (*filter)(struct json_t *answer, const char *service);
 	const char *deferred; /* the arrays that draw() reads with deferred_get(); NULL: none */
+	void (*amend)(const char *run_dir, struct json_t *answer); /* adds what the daemon cannot know; may be NULL */
 };
 
 /* A line may begin with one of these words and a colon, to be coloured on a terminal. */

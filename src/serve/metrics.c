@@ -146,7 +146,8 @@ WRITE(problems)
 		if (problem_reaches(kind, SEVERITY_WARNING))
 			sums[problem_first_of_reason(kind)] += m->problems[kind];
 	for (enum problem_kind kind = 0; kind < PROBLEM_KINDS; kind++)
-		if (problem_first_of_reason(kind) == kind && problem_info(kind)->severity != SEVERITY_NORMAL)
+		if (problem_first_of_reason(kind) == kind && problem_info(kind)->severity != SEVERITY_NORMAL &&
+		    !problem_is(kind, TRAIT_OF_COMMAND))
 			labelled(s, "reason", problem_info(kind)->reason, (double)sums[kind]);
 }
 

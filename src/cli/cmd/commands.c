@@ -10,7 +10,8 @@ const struct command *const commands[] = {
 	&command_status, &command_drains, &command_traffic, &command_history,
 	&command_roll, &command_drain, &command_undrain, &command_wait,
 	&command_why, &command_doctor, &command_probe,
-	&command_example, &command_export, &command_config, &command_prepare,
+	&command_example, &command_config, &command_prepare,
+	&command_take_over, &command_hand_back, &command_export,
 	&command_completion, &command_version, NULL,
 };
 
@@ -23,6 +24,7 @@ static const struct {
 	{ &command_roll, "Take a backend out" },
 	{ &command_why, "Find a fault" },
 	{ &command_example, "Configure" },
+	{ &command_take_over, "Move from keepalived" },
 	{ &command_completion, "Other" },
 };
 
@@ -119,6 +121,8 @@ int command_main(int argc, char **argv)
 		word = "version";
 	if (strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0 || (help && argc == 2))
 		return help_all();
+	if (strcmp(word, command_switch_step.name) == 0) /* neither help nor completion lists it */
+		return run_one(&command_switch_step, argc - 1, argv + 1);
 	if (help)
 		word = argv[2];
 	if (word[0] == '-')

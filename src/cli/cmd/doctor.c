@@ -4,8 +4,10 @@
 #include "cli/cmd/commands.h"
 #include "cli/daemon_options.h"
 #include "cli/doctor_text.h"
+#include "cli/export/machine.h"
 #include "cli/screen.h"
 #include "cli/servers.h"
+#include "cli/switch/overlap.h"
 #include "core/doctor/network_policy.h"
 #include "core/model/policy.h"
 #include "daemon/process.h"
@@ -197,7 +199,7 @@ static bool is_in_cluster(const json_t *status)
 {
 	if (status)
 		return strncmp(member_text(json_object_get(status, "source"), "name"), "API server", strlen("API server")) == 0;
-	return getenv("KUBERNETES_SERVICE_HOST") || access("/var/lib/kubelet", F_OK) == 0;
+	return machine_is_kubernetes_node();
 }
 
 /* Returns whether sluice runs on this node. ret_status: its answer; NULL: none. owned: json_decref() */
@@ -276,8 +278,10 @@ static int run(void *target, const char *const *args, size_t n)
 	if (host_info.no_cluster)
 		judge_arp_claims(options->run_dir, announces, &findings);
 	judge_reported(status, &findings);
-	if (status)
+	if (status) {
 		judge_policy_gaps(options->run_dir, policy_plugin_find(&host_info.foreign), &findings);
+		overlap_add_finding(options->run_dir, &findings);
+	}
 	mention_other_problems(status, &findings);
 	json_decref(status);
 	if (strcmp(options->output, "json") == 0)

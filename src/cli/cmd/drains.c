@@ -521,7 +521,7 @@ static int show(struct screen_options options, const struct backend *server, con
 	if (options.holders || screen_wide(&options)) /* wide shows only their states */
 		text_add(&all, "%c" HOLDERS_KEY "=%s", strchr(path, '?') ? '&' : '?', options.holders ? HOLDERS_TEXT : "1");
 	options.server = server;
-	return screen_run(&(struct screen){ all.s, draw, filter, NULL }, &options, service);
+	return screen_run(&(struct screen){ all.s, draw, filter, NULL, NULL }, &options, service);
 }
 
 static int run(void *target, const char *const *args, size_t n)

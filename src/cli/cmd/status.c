@@ -5,6 +5,7 @@
 #include "cli/doctor_text.h"
 #include "cli/screen.h"
 #include "cli/status_head.h"
+#include "cli/switch/overlap.h"
 #include "cli/table.h"
 #include "daemon/process.h"
 #include "serve/status_json.h"
@@ -377,6 +378,7 @@ static int run_brief(const struct screen_options *options, const char *service)
 
 	if (client_get(options->run_dir, path, NULL, &answer, &err) < 0)
 		return say_failed(&err);
+	overlap_add_problem(options->run_dir, answer);
 	summary = json_object_get(answer, "summary");
 	ok = json_is_true(json_object_get(summary, "ok"));
 	if (summary && strcmp(options->output, "json") == 0) {
@@ -405,6 +407,7 @@ static int show_head_early(struct screen_options *options)
 		return say_failed(&err);
 	options->head_shown = json_is_true(json_object_get(answer, "large"));
 	if (options->head_shown) {
+		overlap_add_problem(options->run_dir, answer);
 		status_head(answer, NULL, screen_wide(options), &text);
 		if (terminal_columns())
 			text_add(&text, "Reading a large table. For one Service: sluice status NAMESPACE/NAME\n\n");
@@ -432,7 +435,8 @@ static int run(void *target, const char *const *args, size_t n)
 	if (!service && !options->watch && for_people && show_head_early(options) != EXIT_DONE)
 		return explain(options->run_dir, EXIT_FAILED);
 	path = screen_path(for_people ? STATUS_PATH "?" FOR_PEOPLE_KEY "=1" : STATUS_PATH, service);
-	return explain(options->run_dir, screen_run(&(struct screen){ path, draw, filter, SERVERS_KEY }, options, service));
+	code = screen_run(&(struct screen){ path, draw, filter, SERVERS_KEY, overlap_add_problem }, options, service);
+	return explain(options->run_dir, code);
 }
 
 static const struct option_row rows[] = {

@@ -17,6 +17,20 @@ static int vs_order(const void *a, const void *b)
 	return entry_cmp(&((const struct survey_vs *)a)->entry, &((const struct survey_vs *)b)->entry);
 }
 
+void sorted_table_make(struct survey *table)
+{
+	sort_rows(table->list.v, table->list.n, sizeof(*table->list.v), vs_order);
+}
+
+const struct survey_vs *sorted_table_find(const struct survey *table, const struct vs_entry *entry)
+{
+	const struct survey_vs wanted = { .entry = *entry };
+
+	if (!table->list.n)
+		return NULL;
+	return bsearch(&wanted, table->list.v, table->list.n, sizeof(wanted), vs_order);
+}
+
 /* A block without a protocol gets only the virtual servers that no block with one has. */
 static bool may_join(const struct definitions *definitions, const struct lvs_virtual *virtual)
 {
@@ -65,7 +79,7 @@ struct definitions *old_director_match(const struct old_director *director, stru
 	struct definitions *all = xzalloc((table->list.n + 1) * sizeof(*all));
 	const struct lvs_conf *conf = director->conf;
 
-	sort_rows(table->list.v, table->list.n, sizeof(*table->list.v), vs_order);
+	sorted_table_make(table);
 	for (size_t i = 0; i < conf->virtuals.n; i++)
 		if (conf->virtuals.v[i].proto)
 			match_virtual(table, &conf->virtuals.v[i], all, notes);
@@ -73,6 +87,29 @@ struct definitions *old_director_match(const struct old_director *director, stru
 		if (!conf->virtuals.v[i].proto)
 			match_virtual(table, &conf->virtuals.v[i], all, notes);
 	return all;
+}
+
+struct definitions *definitions_find(struct survey *table, const struct lvs_conf *conf)
+{
+	CLEANUP(notes_fini) struct notes ignored = { 0 };
+
+	return old_director_match(&(struct old_director){ .table = table, .conf = conf }, &ignored);
+}
+
+const struct lvs_server *definitions_server(const struct definitions *definitions, const struct vs_key *vs,
+					    const struct rs_key *key)
+{
+	for (size_t d = 0; d < definitions->list.n; d++) {
+		const struct lvs_virtual *virtual = definitions->list.v[d];
+
+		for (size_t i = 0; i < virtual->n_servers; i++) {
+			const struct rs_key its_key = lvs_key_in_table(&virtual->servers[i], vs);
+
+			if (rs_equal(&its_key, key))
+				return &virtual->servers[i];
+		}
+	}
+	return NULL;
 }
 
 void definitions_free(struct definitions *all, size_t n)

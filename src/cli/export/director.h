@@ -19,10 +19,17 @@ struct definitions {
 	VEC(const struct lvs_virtual *) list;
 };
 
-/* Sorts the table by mark, port, protocol and address, and returns the definitions of each of its virtual servers.
+void sorted_table_make(struct survey *table); /* by mark, port, protocol and address */
+const struct survey_vs *sorted_table_find(const struct survey *table, const struct vs_entry *entry); /* NULL: none */
+
+/* Sorts the table, and returns the definitions of each of its virtual servers.
  * Notes the blocks that have none in the table. owned: definitions_free() */
 struct definitions *old_director_match(const struct old_director *director, struct notes *notes);
+struct definitions *definitions_find(struct survey *table, const struct lvs_conf *conf); /* the same, without notes */
 void definitions_free(struct definitions *all, size_t n);
+/* The real server that has this key in the table of vs; NULL: none. */
+const struct lvs_server *definitions_server(const struct definitions *definitions, const struct vs_key *vs,
+					    const struct rs_key *key);
 
 /* Is it an address of the director itself? */
 bool old_director_has(const struct old_director *director, const struct ip *ip);

@@ -4,6 +4,7 @@
 #include "base/cidr.h"
 #include "base/map.h"
 #include "cli/export/keepalived_check.h"
+#include "cli/export/lvs_file.h"
 
 #include <sys/socket.h>
 
@@ -299,6 +300,15 @@ int keepalived_read(const char *path, const char *text, const struct lvs_lookups
 	text_fini(&file.rest);
 	arena_free(settings);
 	return r;
+}
+
+int keepalived_read_file(const char *path, const struct lvs_lookups *lookups, struct lvs_conf *conf, struct err *err)
+{
+	CLEANUP(notes_fini) struct notes ignored = { 0 };
+	CLEANUP(free_p) char *text = NULL;
+	const int r = lvs_file_read(path, &text, err);
+
+	return r < 0 ? r : keepalived_read(path, text, lookups, conf, &ignored, err);
 }
 
 int keepalived_vrrp_only(const char *path, const char *text, const struct lvs_lookups *lookups, char **ret, struct err *err)

@@ -24,6 +24,16 @@ static int64_t retry_delay_ms(struct keepalived_reading *r, const struct setting
 	return keepalived_timer_ms(r, s, usual_ms);
 }
 
+/* In a virtual server, the word counts even with "off". */
+static bool has_alpha(const struct setting *block, bool inherited)
+{
+	const struct setting *s = setting_find(block, "alpha");
+
+	if (!s)
+		return inherited;
+	return setting_is(block, "virtual_server") || !lvs_listed(" off false no ", setting_word(s, 0));
+}
+
 struct keepalived_defaults keepalived_inherit(struct keepalived_reading *r, const struct setting *block,
 					      struct keepalived_defaults outer)
 {
@@ -40,6 +50,7 @@ struct keepalived_defaults keepalived_inherit(struct keepalived_reading *r, cons
 	}
 	if (virtualhost)
 		outer.virtualhost = setting_word(virtualhost, 0);
+	outer.alpha = has_alpha(block, outer.alpha);
 	return outer;
 }
 
@@ -304,6 +315,9 @@ void keepalived_check_read(struct keepalived_reading *r, const struct setting *r
 	const struct setting *s = only_of(r, real, KEEPALIVED_CHECKS);
 	const bool has_others = first_of(real, KEEPALIVED_OTHER_CHECKS);
 
+	SETTING_EACH(check, real)
+		if (lvs_listed(KEEPALIVED_CHECKS KEEPALIVED_OTHER_CHECKS, check->keyword) && has_alpha(check, defaults.alpha))
+			server->starts_out = true;
 	server->check = CHECK_STANDARD;
 	if (!s)
 		server->checking = has_others ? LVS_LOST : LVS_UNCHECKED;

@@ -24,7 +24,7 @@ struct parameter {
 };
 
 struct reader {
-	const struct lvs_lookups *lookups;
+	const struct lvs_lookups *lookups; /* NULL: the text is a loaded copy */
 	struct arena *arena;
 	struct map parameters;
 	unsigned depth;
@@ -284,6 +284,8 @@ static int read_include(struct file *f, const struct setting *s, struct block *u
 	bool balances = false;
 	int r = 0;
 
+	if (!f->reader->lookups)
+		return 0;
 	f->reader->lookups->files(pattern, &found);
 	for (size_t i = 0; r == 0 && i < found.gl_pathc; i++) {
 		const char *path = arena_strdup(f->reader->arena, found.gl_pathv[i]);
@@ -329,7 +331,7 @@ static int read_block(struct file *f, struct block *block, bool open) /* NOLINT(
 		if (r < 0)
 			return r;
 	}
-	return open ? fail(f, block->setting, "has no closing brace") : 0;
+	return open && f->reader->lookups ? fail(f, block->setting, "has no closing brace") : 0;
 }
 
 /* Moves into the block that follows, if there is one. */
@@ -358,7 +360,7 @@ static int read_setting(struct file *f, struct block *up) /* NOLINT(misc-no-recu
 		f->at += word_length(from, false);
 	take_words(f, s);
 	s->balances = inside || lvs_listed(BALANCING, s->keyword);
-	if ((*s->keyword == '$' || *s->keyword == '~') && (up->is_top || inside))
+	if ((*s->keyword == '$' || *s->keyword == '~') && (up->is_top || inside) && reader->lookups)
 		return fail(f, s, "is a macro, which sluice does not expand");
 	for (const struct file *outer = f->outer; reader->depth == DEPTH_MAX && outer; outer = outer->outer)
 		if (strcmp(outer->text, f->text) == 0) /* a file has many paths */

@@ -18,6 +18,15 @@ void lvs_conf_fini(struct lvs_conf *conf)
 	free(conf->moving.v);
 }
 
+struct rs_key lvs_key_in_table(const struct lvs_server *server, const struct vs_key *vs)
+{
+	struct rs_key key = server->key;
+
+	if (!key.port || forwarding_is_direct(&server->forwarding))
+		key.port = vs->port;
+	return key;
+}
+
 bool lvs_listed(const char *list, const char *word)
 {
 	const size_t n = strlen(word);

@@ -22,9 +22,12 @@ struct lvs_server {
 	bool limited;        /* it has a threshold of connections */
 	bool stays_in_table; /* with weight 0, while it fails; a sorry server: while it is not needed */
 	bool suspends;       /* it is not checked while the director does not have the service address */
+	bool starts_out;     /* keepalived adds it only after its first passed check: `alpha` */
 	enum lvs_checking checking;
 	struct check check; /* port 0: that of key */
 };
+/* With direct routing or a tunnel, both programs give the kernel the port of the virtual server. */
+struct rs_key lvs_key_in_table(const struct lvs_server *server, const struct vs_key *vs);
 
 /* The virtual servers at a range of addresses. */
 struct lvs_range {

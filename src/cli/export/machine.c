@@ -12,7 +12,8 @@
 #include <netdb.h>
 #include <sys/stat.h>
 
-#define KEEPALIVED_SWITCHES "aBCdDeGIlLmnPRVxX" /* its short options without a value */
+#define KEEPALIVED_SWITCHES "aBCdDeGIlLmnPRVxX"                     /* its short options without a value */
+#define LOADED_COPY "/memfd:/keepalived/consolidated_configuration" /* lib/parser.c, since 2.2.0 */
 #define USE_FILE "--use-file"
 
 static void find_files(const char *pattern, glob_t *ret)
@@ -133,6 +134,11 @@ bool machine_runs(const char *name)
 	return found;
 }
 
+bool machine_is_kubernetes_node(void)
+{
+	return getenv("KUBERNETES_SERVICE_HOST") || access("/var/lib/kubelet", F_OK) == 0;
+}
+
 void file_names_fini(struct file_names *names)
 {
 	for (size_t i = 0; i < names->list.n; i++)
@@ -161,16 +167,27 @@ static const char *file_argument(const char *words, const char *end)
 	return file;
 }
 
-/* NULL: the process has ended, or it is another user's, who must not choose what root reads. owned: free() */
-static char *keepalived_file(const char *pid, const char *usual)
+/* Returns their size; 0: the process has ended, or it is another user's, who must not choose what root reads. */
+static size_t read_arguments(const char *pid, char *words, size_t size)
 {
-	CLEANUP(free_p) char *folder = xfmt("/proc/%s", pid), *cwd = xfmt("/proc/%s/cwd", pid), *base = NULL, *path = NULL;
-	char words[4096];
-	const ssize_t n = file_read(words, sizeof(words), "%s/cmdline", folder);
+	CLEANUP(free_p) char *folder = xfmt("/proc/%s", pid);
+	const ssize_t n = file_read(words, size, "%s/cmdline", folder);
 	struct stat owner;
-	const char *file;
 
 	if (n <= 0 || stat(folder, &owner) < 0 || owner.st_uid != 0)
+		return 0;
+	return (size_t)n;
+}
+
+/* NULL: unknown. owned: free() */
+static char *keepalived_file(const char *pid, const char *usual)
+{
+	CLEANUP(free_p) char *cwd = xfmt("/proc/%s/cwd", pid), *base = NULL, *path = NULL;
+	char words[4096];
+	const size_t n = read_arguments(pid, words, sizeof(words));
+	const char *file;
+
+	if (!n)
 		return NULL;
 	file = file_argument(words, words + n);
 	if (!file)
@@ -197,6 +214,48 @@ void machine_keepalived_files(const char *usual, struct file_names *ret)
 			is_new = strcmp(ret->list.v[i], file) != 0;
 		if (is_new)
 			*vec_push(&ret->list) = TAKE(file);
+	}
+	(void)closedir(proc);
+}
+
+static bool may_balance(const char *pid)
+{
+	char words[4096];
+	const size_t n = read_arguments(pid, words, sizeof(words));
+
+	for (const char *word = words; word < words + n; word += strlen(word) + 1)
+		if (strcmp(word, "--vrrp") == 0 || (*word == '-' && memchr(word + 1, 'P', strspn(word + 1, KEEPALIVED_SWITCHES))))
+			return false;
+	return n;
+}
+
+/* Its children have the copy too, but only for reading. */
+static bool is_written_copy(const char *link)
+{
+	char target[sizeof(LOADED_COPY)] = "";
+	struct stat st;
+
+	if (readlink(link, target, sizeof(target) - 1) < 0 || strcmp(target, LOADED_COPY) != 0)
+		return false;
+	return lstat(link, &st) == 0 && (st.st_mode & S_IWUSR);
+}
+
+void machine_keepalived_copies(struct file_names *ret)
+{
+	DIR *proc = opendir("/proc");
+
+	if (!proc)
+		return;
+	for (const char *pid; (pid = next_process(proc, "keepalived"));) {
+		CLEANUP(free_p) char *pattern = xfmt("/proc/%s/fd/*", pid);
+		glob_t links = { 0 };
+
+		if (may_balance(pid))
+			(void)glob(pattern, GLOB_NOSORT, NULL, &links);
+		for (size_t i = 0; i < links.gl_pathc; i++)
+			if (is_written_copy(links.gl_pathv[i]))
+				*vec_push(&ret->list) = xstrdup(links.gl_pathv[i]);
+		globfree(&links);
 	}
 	(void)closedir(proc);
 }

@@ -30,6 +30,7 @@ MUST_CHECK int machine_ipvs_settings(struct ipvs_settings *ret, struct err *err)
 
 /* Does a process of this name run in our network namespace? */
 bool machine_runs(const char *name);
+bool machine_is_kubernetes_node(void); /* or a pod */
 
 struct file_names {
 	VEC(char *) list;
@@ -37,3 +38,5 @@ struct file_names {
 void file_names_fini(struct file_names *names);
 /* Adds the files that root's keepalived processes in our network namespace have as -f, each once; usual for one without it. */
 void machine_keepalived_files(const char *usual, struct file_names *ret);
+/* Adds a path to the text that each such keepalived has loaded, unless it runs only VRRP. */
+void machine_keepalived_copies(struct file_names *ret);

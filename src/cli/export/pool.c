@@ -3,16 +3,6 @@
 
 #include "cli/export/trial_notes.h"
 
-/* With direct routing or a tunnel, both programs give the kernel the port of the virtual server. */
-static struct rs_key key_in_table(const struct lvs_server *server, const struct vs_key *vs)
-{
-	struct rs_key key = server->key;
-
-	if (!key.port || forwarding_is_direct(&server->forwarding))
-		key.port = vs->port;
-	return key;
-}
-
 /* The entry in the table comes first, and then the configured ones in the order in which they were added. */
 static int member_order(const void *pa, const void *pb)
 {
@@ -30,7 +20,7 @@ static void add_configured(struct pool *pool, const struct lvs_server *server, c
 {
 	struct member member = { .configured = server, .rank = pool->members.n };
 
-	member.entry.row.key = key_in_table(server, vs);
+	member.entry.row.key = lvs_key_in_table(server, vs);
 	member.entry.row.attrs.forwarding = server->forwarding;
 	member.entry.limited = server->limited;
 	*vec_push(&pool->members) = member;
@@ -65,7 +55,7 @@ static void merge_members(struct pool *pool)
 /* Takes the sorry server's entry out of the members. Returns false if it is a real server too. */
 static bool separate_sorry(struct pool *pool, const struct lvs_server *sorry, const struct vs_key *vs, struct translation *t)
 {
-	const struct rs_key key = key_in_table(sorry, vs);
+	const struct rs_key key = lvs_key_in_table(sorry, vs);
 	size_t n = 0;
 	bool is_real = false;
 
@@ -111,7 +101,7 @@ static void take_sorry(const struct old_director *director, const struct lvs_ser
 		       struct translation *t, struct pool *pool)
 {
 	const struct ip *near = pool->members.n ? &pool->members.v[0].entry.row.key.ip : &vs->ip;
-	struct rs_key key = key_in_table(sorry, vs);
+	struct rs_key key = lvs_key_in_table(sorry, vs);
 	char name[RS_TEXT], own[FORWARDING_TEXT], ip[IP_TEXT];
 	const bool same_port = key.port == vs->port || !forwarding_is_direct(&pool->way);
 

@@ -1,5 +1,5 @@
 /* Names what will change on a director when sluice replaces keepalived or ldirectord: one function for each row under "What
- * changes" in docs/directors.md. test/vm/differential/keepalived.py compares them with the kernel. */
+ * changes" in docs/keepalived.md. test/vm/differential/keepalived.py compares them with the kernel. */
 #include "core/doctor/doctor.h"
 
 #include "base/text.h"

@@ -68,6 +68,7 @@ enum problem_kind {
 	PROBLEM_HOOK_NODE,
 	PROBLEM_CHECKS_LATE,
 	PROBLEM_NO_SYNC,
+	PROBLEM_KEEPALIVED,
 	PROBLEM_POLICY_GAP,
 	PROBLEM_LONG_CHAINS,
 	PROBLEM_INSERTS_FAIL,
@@ -93,6 +94,7 @@ enum problem_trait {
 	TRAIT_NOTED = 16,  /* … and writes them to the history */
 	TRAIT_BARE = 32,   /* its text names its object */
 	TRAIT_OBSERVED = 64, /* one node may have it, or all that have clients: more post an Event if it lasts, but never all */
+	TRAIT_OF_COMMAND = 128, /* only a command can find it, so no metric has it */
 };
 struct problem_info {
 	const char *reason; /* in JSON, Events and metrics */

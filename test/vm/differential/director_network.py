@@ -1,4 +1,4 @@
-"""A director with keepalived and its neighbours, and the steps of docs/directors.md that move it to sluice and back.
+"""A director with keepalived and its neighbours, and the steps of docs/switch-by-hand.md that move it to sluice and back.
 
     outside ── router ── 192.0.2.0/24 ─┬─ eth0 director eth1 ── inside (10.8.0.2)
     198.51.100.2                       ├─ n1, n2: their gateway is the director, for NAT

@@ -1,4 +1,4 @@
-"""Set-ups of a director, the conversations that keepalived.py has in each, and the exceptions of docs/directors.md.
+"""Set-ups of a director, the conversations that keepalived.py has in each, and the exceptions of docs/keepalived.md.
 
 A new set-up is a function that changes the director before keepalived starts, below a line that lists its conversations.
 Each sysctl and rule that sluice has, and keepalived has not, needs a set-up in which it could matter:

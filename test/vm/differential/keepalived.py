@@ -1,7 +1,7 @@
 #!/usr/bin/python3 -B
 """What works on a director with keepalived works after the move to sluice, after the way back, and after a reboot.
 Servers see the same source address, and open connections go on. The only exceptions are the rows under "What changes" in
-docs/directors.md, and `sluice doctor` names each before the move.
+docs/keepalived.md, and `sluice doctor` names each before the move.
 director_table.py has the set-ups and conversations.
 
     keepalived.py [-l | -q | -m] [SET-UP…]    as root on a kernel with IPVS; SLUICE names the program"""
@@ -16,7 +16,7 @@ import rig
 from director_network import OUTSIDE, PORT, Network, address, virtual_servers
 from director_table import CHANGES, SETUPS, UNTRIED
 
-DOCS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../../docs/directors.md")
+DOCS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../../docs/keepalived.md")
 
 
 @contextlib.contextmanager
@@ -112,7 +112,7 @@ class Comparison:
 
 def wrong_docs():
     with open(DOCS) as f:
-        rows = set(re.findall(r"^\| \*\*(.*?)\.\*\*", f.read().partition("\n### What changes\n")[2].split("\n#")[0], re.M))
+        rows = set(re.findall(r"^\| \*\*(.*?)\.\*\*", f.read().partition("\n## What changes\n")[2].split("\n#")[0], re.M))
     shown = {title for setup in SETUPS.values() for title in setup.changes}
     if rows != shown | UNTRIED:
         yield "the docs and this test differ in %s" % sorted(rows ^ (shown | UNTRIED))

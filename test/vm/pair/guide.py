@@ -1,10 +1,14 @@
-"""The commands and files that docs/directors.md prints."""
+"""The commands and files that the manual prints."""
 import os
 import re
+from pathlib import Path
 
 from machines import HERE
 
 GUIDE = os.path.join(HERE, "../../../docs/directors.md")
+BY_HAND = os.path.join(HERE, "../../../docs/switch-by-hand.md")
+DIFFERENCES = os.path.join(HERE, "../../../docs/keepalived.md")
+SITE = Path(HERE, "keepalived.conf").read_text()  # of the active director
 CONF = "/etc/keepalived/keepalived.conf"
 
 

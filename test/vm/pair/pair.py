@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """pair.py [-l] [CASE...]: two directors with the real keepalived and systemd, as docs/directors.md describes them.
 
-$SLUICE is the program, or $SYSTEM a folder with a system that has it installed.
+$SLUICE is the program, or $SYSTEM a folder with a system that has it installed. $KEEPALIVED: see boot.
 Only for a virtual machine: it leaves control groups behind."""
 import os
 import re
@@ -12,8 +12,9 @@ import traceback
 sys.dont_write_bytecode = True
 import single  # noqa: E402
 import slips  # noqa: E402
+import switch  # noqa: E402
 import users  # noqa: E402
-from guide import CONF, block, patched  # noqa: E402
+from guide import BY_HAND, CONF, SITE, block, patched  # noqa: E402
 from machines import (DNS, NAT, WEB, WEB6, Director, Held, Machine, Network, Server, call, calls, load, reset,  # noqa: E402
                       service, until)
 
@@ -74,27 +75,24 @@ def tracked(director, conf):
 
 def the_guide():
     """The move, a fail-over in each direction, and the way back, with the commands of the guide."""
-    p, conf = Pair(), block("From a keepalived pair", "text")
-    export, compare, change, back = (block(heading, "sh") for heading in
-                                     ("1. Export the table", "2. Compare", "3. Switch over", "Switch back"))
+    p, conf = Pair(), SITE
     r1, r2, sorry = (Server(direct_server(p.network.plug(Machine(name), "lan", n)), (DNS, "203.0.113.%d" % n))
                      for name, n in (("r1", 21), ("r2", 22), ("sorry", 29)))
     p.start_keepalived(conf, WEB)
     until(lambda: len(p.d1.table()) == len(p.d2.table()) == 6, "keepalived does not fill the table")
     busy, idle = Held(p.client, [WEB] * 4), Held(p.client, [WEB] * 4)
-    table = p.d1.table()
+    table, files = p.d1.table(), {director: director.sh("cat " + CONF) for director in p.both}
 
     with load(p.client, (WEB, DNS), busy, "the move"):
         for director in p.both:
-            director.sh(export)
+            said = director.sh(block("2. Make a dry run", "sh"))
+            assert not re.search(r"\b[rv]s-(add|del|set|zero|raise)", said), said
+        for director in reversed(p.both):
+            director.sh(block("3. Take over", "sh"))
             # The servers will fail for longer than the exported limit, and their connections are needed afterwards.
             director.sh("grep 'drain-limit: 30s' /etc/sluice/lvs.yaml; sed -i 's/limit: 30s/limit: 9m/' /etc/sluice/*.yaml")
-            plan = director.sh(compare)
-            assert not re.search(r"\b[rv]s-[a-z]+", plan), plan
         for director in reversed(p.both):
-            director.sh(change)
-        for director in reversed(p.both):
-            director.write(CONF, tracked(director, director.sh("cat " + CONF)))
+            director.write(CONF, tracked(director, files[director]))
             director.sh(block(STEP_4, "sh"))
             assert director.sh("systemctl is-active keepalived") == "active\n"
             until(lambda: "VRRP_Script(sluice) succeeded" in director.log("keepalived"), "VRRP does not follow sluice")
@@ -147,8 +145,11 @@ def the_guide():
 
     with load(p.client, (WEB, DNS), busy, "the way back"):
         for director in reversed(p.both):
+            director.write(CONF, files[director])
+            director.sh(block(STEP_4, "sh"))
+        for director in reversed(p.both):
             gained = director.log("keepalived").count("Gained quorum")
-            director.sh(back)
+            director.sh(block("Hand back", "sh"))
             until(lambda: director.log("keepalived").count("Gained quorum") >= gained + 2, "keepalived does not reload")
     for director in p.both:
         assert "sluice" not in director.sh("nft list tables") and set(table) <= set(director.table())
@@ -166,13 +167,13 @@ def a_sorry_page_on_the_directors():
     r2.well = False
     servers = "".join("real_server 203.0.113.%d 80 {\nweight %d\nHTTP_GET {\nurl {\npath /\nregex ok\n}\n}\n}\n" % row
                       for row in ((21, 5), (22, 2)))
-    p.start_keepalived(block("From a keepalived pair", "text").split("virtual_server")[0] +
+    p.start_keepalived(SITE.split("virtual_server")[0] +
                        f"virtual_server {WEB} 80 {{\ndelay_loop 2\nlb_algo rr\nlb_kind DR\nprotocol TCP\ninhibit_on_failure\n"
                        f"sorry_server 127.0.0.1 80\n{servers}}}\n", WEB)
     until(lambda: all([row.split()[-1] for row in d.table()] == ["rr", "5", "0"] for d in p.both), lambda: str(p.d1.table()))
     held = Held(p.client, [WEB] * 2)
     with load(p.client, [WEB], held, "the move") as answers:
-        for heading in ("1. Export the table", "2. Compare", "3. Switch over"):
+        for heading in ("2. Make a dry run", "3. Take over"):
             for director in reversed(p.both):
                 director.sh(block(heading, "sh"))
     assert set(answers) == {"r1"}, answers
@@ -186,14 +187,14 @@ def a_sorry_page_on_the_directors():
 
 
 def direct_routing_and_persistence_behind_firewalld():
-    """The move under traffic, maintenance, a fail-over and the way back. No client may fail or change its server."""
+    """The move by hand under traffic, maintenance, a fail-over and the way back. No client may fail or change its server."""
     p = Pair()
     for name, n in ("r1", 21), ("r2", 22):
         Server(direct_server(p.network.plug(Machine(name), "lan", n)))
     clients = [p.client, *(p.network.plug(Machine("c%d" % n), "lan", n) for n in (3, 4, 5))]
     for director in p.both:
         director.start_firewalld('<service name="http"/><protocol value="vrrp"/><port protocol="udp" port="8848"/><masquerade/>')
-    conf = block("From a keepalived pair", "text").split("virtual_server " + DNS)[0]
+    conf = SITE.split("virtual_server " + DNS)[0]
     p.start_keepalived(conf.replace("sorry_server 203.0.113.29 80", "persistence_timeout 600").replace("weight 3", ""), WEB)
     until(lambda: len(p.d1.table()) == len(p.d2.table()) == 3, "keepalived does not fill the table")
     servers = [call(client, WEB) for client in clients]
@@ -207,7 +208,7 @@ def direct_routing_and_persistence_behind_firewalld():
     with load(p.client, [WEB], held, "the move"):
         for heading in ("1. Export the table", "2. Compare", "3. Switch over"):
             for director in reversed(p.both):
-                director.sh(block(heading, "sh"))
+                director.sh(block(heading, "sh", BY_HAND))
         p.await_roles(p.d1, p.d2)
     all_stay("after the move")
     assert_well(*p.both)
@@ -225,7 +226,7 @@ def direct_routing_and_persistence_behind_firewalld():
     for director in p.both:
         director.sh("sluice undrain 203.0.113.21")
     with load(p.client, [WEB], held, "the way back"):
-        p.d2.sh(block("Switch back", "sh"))
+        p.d2.sh(f"cp {CONF}.lvs {CONF}\n" + block("Switch back", "sh", BY_HAND))
         time.sleep(3)
     all_stay("after the way back")
 
@@ -237,7 +238,7 @@ class Booting(Pair):
     def __init__(self, change=lambda conf: conf):
         super().__init__()
         Server(direct_server(self.network.plug(Machine("r1"), "lan", 21)))
-        conf = change(tracked(self.d1, block("From a keepalived pair", "text").split("virtual_server")[0]))
+        conf = change(tracked(self.d1, SITE.split("virtual_server")[0]))
         for director, priority in zip(self.both, ("150", "100")):
             director.write(CONF, conf.replace("priority 150", "advert_int 2\n priority " + priority))
             director.write("/etc/default/sluice", 'SLUICE_OPTIONS="--manifests /etc/sluice --bind-mode=vrrp"')
@@ -433,7 +434,7 @@ CASES = {case.__name__.replace("_", "-"): case
          for case in (the_guide, a_sorry_page_on_the_directors, direct_routing_and_persistence_behind_firewalld,
                       a_boot_with_an_empty_file, a_boot_with_a_last_good_version, the_same_typo_on_both, a_sync_group,
                       both_are_servers, nat_and_drains, a_reset_by_the_backend, quiet_connections, the_daemons,
-                      *single.CASES, *slips.CASES, *users.CASES)}
+                      *single.CASES, *slips.CASES, *switch.CASES, *users.CASES)}
 
 
 def passes(name):

@@ -7,7 +7,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from guide import CONF, block
+from guide import BY_HAND, CONF, DIFFERENCES, block
 from machines import HERE, NAT, Director, Held, Machine, Network, Server, call, calls, load, service, thread, until
 
 FILE = "/etc/sluice/all.yaml"
@@ -195,21 +195,21 @@ def scripts_and_includes():
     d.sh("systemctl start keepalived")
     until(lambda: d.has(NAT) and s.weights() == [1, 1], "keepalived does not serve")
     held = Held(s.client, [NAT] * 2)
-    export = d.attempt(block("1. Export the table", "sh"))
+    export = d.attempt(block("1. Export the table", "sh", BY_HAND))
     assert export.returncode == 1 and "web.vs:6: quorum_down is lost" in export.stdout, export.stdout
     d.sh("cd /etc/sluice; test ! -e lvs.yaml; mv lvs.new lvs.yaml")
     with load(s.client, [NAT], held, "the move"):
-        d.sh(block("2. Compare", "sh"))
-        d.sh(block("3. Switch over", "sh"))
+        d.sh(block("2. Compare", "sh", BY_HAND))
+        d.sh(block("3. Switch over", "sh", BY_HAND))
     d.sh("keepalived --config-test")
     assert "virtual_server" not in d.sh("cat " + CONF) and d.log("keepalived").count("Entering MASTER") == 1
 
     d.sh("echo '# edited' | tee -a /etc/sluice/lvs.yaml /etc/default/sluice")
-    assert d.attempt(block("1. Export the table", "sh")).returncode == 1
-    d.attempt(block("2. Compare", "sh"))
+    assert d.attempt(block("1. Export the table", "sh", BY_HAND)).returncode == 1
+    d.attempt(block("2. Compare", "sh", BY_HAND))
     d.sh("grep edited /etc/sluice/lvs.yaml; grep edited /etc/default/sluice; systemctl reload sluice; sluice status --brief")
 
-    script = block("Scripts", "text").replace("203.0.113.10", NAT).replace("/usr/bin", "/usr/local/bin")
+    script = block("Scripts", "text", DIFFERENCES).replace("203.0.113.10", NAT).replace("/usr/bin", "/usr/local/bin")
     d.write(CONF, script + d.sh("cat " + CONF).replace("priority", "track_script {\nweb\n}\npriority"))
     d.sh("systemctl reload keepalived")
     for well in (True, False, True):
@@ -266,9 +266,9 @@ def from_ldirectord():
           lambda: "ldirectord does not serve:\n" + d.sh("cat /var/log/ldirectord.log"))
     held = Held(s.client, [NAT] * 4)
     with load(s.client, [NAT], held, "the move") as answers:
-        d.sh(block("1. Export the table", "sh"))
-        d.sh(block("2. Compare", "sh"))
-        d.sh(block("From ldirectord", "sh"))
+        d.sh(block("1. Export the table", "sh", BY_HAND))
+        d.sh(block("2. Compare", "sh", BY_HAND))
+        d.sh(block("From ldirectord", "sh", BY_HAND))
         until(lambda: d.attempt("pgrep ldirectord").returncode == 1, "ldirectord still runs")  # systemd runs its ExecStop
     assert set(answers) == {"n1"}, answers
     first.well = False

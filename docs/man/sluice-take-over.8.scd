@@ -1,0 +1,85 @@
+sluice-take-over(8)
+
+# NAME
+
+sluice-take-over - move this director's virtual servers from keepalived to sluice
+
+# SYNOPSIS
+
+*sluice take-over* [*--dry-run*] [*--connection-sync* _DEVICE_[:_ID_]] [*--force*]
+
+# DESCRIPTION
+
+Switches one director without cutting a connection. keepalived still does VRRP, and keeps its state. _keepalived.conf_ is not edited.
+It needs root, and keepalived 2.2.0 or later as _keepalived.service_. *docs/directors.md* is the guide. For a cluster, use
+*kubectl sluice take-over*.
+
+. It exports the table to _/etc/sluice/lvs.yaml_, as *sluice-export*(8) does. If that directory has files, it uses those.
+. It writes the exported options to _/etc/default/sluice_, unless you have edited them.
+. It enables and starts sluice, and waits until all Services are applied.
+. It adds a drop-in to _keepalived.service_, and reloads that. keepalived logs that its checker died.
+
+If a step fails, the switch is undone, and the files stay. From the first change on, it ignores Ctrl-C. If it is killed, run it again.
+
+Also run it if *sluice status* reports *KeepalivedBalancesToo*, even if you once switched by hand.
+
+# ACCEPTING A LOSS
+
+If the export loses something, the command saves it as _/etc/sluice/lvs.new_, unless that exists, and stops. Edit the file, rename it
+to _lvs.yaml_, and run the command again.
+
+# THE DROP-IN
+
+For the moment of each start and reload of keepalived, _/etc/systemd/system/keepalived.service.d/sluice.conf_ mounts the output of
+*sluice export --vrrp-only* over _keepalived.conf_. Edits of VRRP work as before, also in included files. Edits of virtual servers do nothing.
+
+- In that moment, a program that writes the file gets an error, and one that reads it sees no virtual servers.
+- A bare *kill -HUP* loads the whole file. *sluice status* reports that, and *systemctl reload keepalived* repairs it.
+- If sluice cannot filter the file, as with a macro or a missing brace, a reload fails and changes nothing. A start loads the whole file.
+- While sluice is both stopped and disabled, or deleted, keepalived loads the whole file.
+
+Once the file has neither virtual servers nor *lvs_sync_daemon*, this command removes the drop-in. Removing the package runs
+*sluice hand-back*, and removes the drop-in even if that refuses.
+
+# REFUSALS
+
+In these cases it changes nothing. *docs/switch-by-hand.md* has another way.
+
+- keepalived runs with *--dont-respawn* or *--vrrp*, without root, or in another network namespace. Or its checker has no PID file in _/run_.
+- Its file has a relative path, macros like *~SEQ*, *reload_time_file*, *net_namespace* or *config_directory*.
+- It has *reload_check_config*, and the file fails that check or has no VRRP.
+- Its unit has its own *ExecReload*, or a *Type* other than *notify* and *forking*.
+- The machine forbids mounts, as some containers do.
+- The plan fails, or another take-over or hand-back runs.
+
+It also refuses these risks, unless you add *--force*:
+
+- _keepalived.conf_ differs from what keepalived has loaded. The reload would apply that edit. An *include* with a condition (*@*) can look like one.
+- Files in _/etc/sluice_ have other servers than keepalived, or a check that a server in service fails.
+- One of keepalived's virtual servers is missing there. It would stay without checks until the next boot.
+- An exported option is missing from your _/etc/default/sluice_.
+- The doctor finds a problem, or the plan has a warning.
+- SELinux is enforcing, which has not been tested, or the machine is a Kubernetes node.
+
+# OPTIONS
+
+*--dry-run*
+	Change nothing. Show the file, the options, the doctor's findings, the plan, and any loss.
+
+*--connection-sync* _DEVICE_[:_ID_]
+	Add this option of *sluice-run*(8). If keepalived syncs already, its device and ID stay, because the other director uses them.
+
+*--force*
+	Accept the risks above.
+
+# FILES
+
+_/usr/share/sluice/director-switch_ is the script behind this command, and _keepalived-cover_ beside it runs in keepalived's unit.
+
+# EXIT STATUS
+
+*0*: sluice has the virtual servers, or the dry run has found no obstacle. *1*: refused or failed. *2*: wrong usage.
+
+# SEE ALSO
+
+*sluice*(8), *sluice-hand-back*(8), *sluice-export*(8)

@@ -1,0 +1,189 @@
+/* `sluice switch-step STEP FILE`: the parts of deploy/director-switch that need a parser or netlink. It is not for users,
+ * and may change with that script. Each step prints one line for each thing that it finds or does. */
+#include "cli/cmd/commands.h"
+
+#include "check/once.h"
+#include "cli/export/keepalived.h"
+#include "cli/export/keepalived_syntax.h"
+#include "cli/export/lvs_file.h"
+#include "cli/gathered.h"
+#include "cli/switch/differences.h"
+#include "cli/switch/restore.h"
+
+struct step_input {
+	const char *path;
+	const struct lvs_lookups *lookups;
+	const struct config *config;
+	struct lvs_conf conf;
+	struct survey table;
+	struct gathered files;
+	struct both_sides sides;
+};
+
+static void add_settings(const struct setting *block, struct text *ret) /* NOLINT(misc-no-recursion) */
+{
+	SETTING_EACH(s, block) {
+		text_add(ret, "%s", s->keyword);
+		for (size_t i = 0; i < s->n_words; i++)
+			text_add(ret, " %s", s->words[i]);
+		text_add(ret, "\n");
+		add_settings(s, ret);
+	}
+}
+
+static int list_settings(struct step_input *in, struct text *ret, struct err *err)
+{
+	CLEANUP(free_p) char *text = NULL;
+	struct keepalived_file file;
+	int r = lvs_file_read(in->path, &text, err);
+
+	if (r < 0)
+		return r;
+	r = keepalived_parse(in->path, text, in->lookups, in->conf.arena, &file, err);
+	if (r == 0)
+		add_settings(&file.top, ret);
+	text_fini(&file.rest);
+	return r;
+}
+
+static int read_keepalived(struct step_input *in, struct err *err)
+{
+	const int r = keepalived_read_file(in->path, in->lookups, &in->conf, err);
+
+	return r < 0 ? r : survey_read(&in->table, err);
+}
+
+static int read_both_sides(struct step_input *in, struct err *err)
+{
+	int r = read_keepalived(in, err);
+
+	if (r == 0)
+		r = gathered_read(in->config, &in->files, err);
+	in->sides = (struct both_sides){ &in->conf, in->files.model, &in->table };
+	return r;
+}
+
+static int list_unserved(struct step_input *in, struct text *ret, struct err *err)
+{
+	const int r = read_both_sides(in, err);
+
+	if (r == 0)
+		differences_unserved(&in->sides, ret);
+	return r;
+}
+
+static int compare_for_take_over(struct step_input *in, struct text *ret, struct err *err)
+{
+	CLEANUP(trials_fini) struct trials trials = { 0 };
+	int r = list_unserved(in, ret, err);
+	char name[RS_TEXT];
+
+	if (r < 0)
+		return r;
+	differences_of_servers(&in->sides, ret);
+	differences_list_trials(&in->sides, &trials);
+	r = check_once(&trials, NULL, NULL, err);
+	for (size_t i = 0; r == 0 && i < trials.list.n; i++)
+		if (trials.list.v[i]->result != TRIAL_PASSED)
+			text_add(ret, "server %s is in service, but does not pass sluice's check: %s\n",
+				 rs_format(&trials.list.v[i]->server, name), trials.list.v[i]->answer);
+	return r;
+}
+
+static int compare_for_hand_back(struct step_input *in, struct text *ret, struct err *err)
+{
+	const int r = read_both_sides(in, err);
+	struct survey empty = { 0 };
+
+	if (r == 0)
+		differences_of_servers(&(struct both_sides){ &in->conf, in->files.model, &empty }, ret);
+	return r;
+}
+
+static int apply_op(struct ipvs *ipvs, const struct op *op, struct text *ret, struct err *err)
+{
+	char vs[VS_TEXT], rs[RS_TEXT];
+	CLEANUP(free_p) char *name = xfmt("server %s of %s", rs_format(&op->rs, rs), vs_format(&op->vs, vs));
+	struct op_result result;
+
+	ipvs_apply(ipvs, op, 1, &result);
+	if (result.code)
+		return err_set(err, result.code, "%s: %s: %s", name, op_word(op->kind), strerror(-result.code));
+	if (op->kind == OP_RS_DEL)
+		text_add(ret, "%s is out until keepalived adds it\n", name);
+	else
+		text_add(ret, "%s gets weight %u\n", name, op->rs_attrs.weight);
+	return 0;
+}
+
+static int restore_table(struct step_input *in, struct text *ret, struct err *err)
+{
+	struct restore_ops ops = { 0 };
+	struct ipvs ipvs = { 0 };
+	int r = read_keepalived(in, err);
+
+	if (r == 0)
+		r = ipvs_open(&ipvs, err);
+	if (r < 0)
+		return r;
+	restore_plan(&in->table, &in->conf, in->lookups ? CHECKER_STARTS : CHECKER_RUNS, &ops);
+	for (size_t i = 0; r == 0 && i < ops.list.n; i++)
+		r = apply_op(&ipvs, &ops.list.v[i], ret, err);
+	free(ops.list.v);
+	ipvs_close(&ipvs);
+	return r;
+}
+
+static const struct step {
+	const char *name;
+	const struct lvs_lookups *lookups; /* NULL: FILE is the copy that keepalived has loaded */
+	int (*run)(struct step_input *in, struct text *ret, struct err *err);
+} steps[] = {
+	{ "settings", &machine_lookups, list_settings },
+	{ "settings-loaded", NULL, list_settings },
+	{ "compare", &machine_lookups, compare_for_hand_back },
+	{ "compare-loaded", NULL, compare_for_take_over },
+	{ "unserved-loaded", NULL, list_unserved },
+	{ "restore", &machine_lookups, restore_table },
+	{ "restore-loaded", NULL, restore_table },
+};
+
+static int run_step(const struct step *step, const char *path, const struct config *config)
+{
+	struct step_input in = { .path = path, .lookups = step->lookups, .config = config };
+	struct text lines = { 0 };
+	struct err err = { "" };
+	int r, code;
+
+	lvs_conf_init(&in.conf);
+	r = step->run(&in, &lines, &err);
+	code = put_text(&lines);
+	gathered_fini(&in.files);
+	survey_fini(&in.table);
+	lvs_conf_fini(&in.conf);
+	return r < 0 ? say_failed(&err) : code;
+}
+
+static int run(void *target, const char *const *args, size_t n)
+{
+	CLEANUP(config_fini_p) struct config *config = target;
+	struct err err = { "" };
+
+	if (config->manifests && config_check(config, CONFIG_PLAN, &err) < 0)
+		return say_failed(&err);
+	for (size_t i = 0; n == 2 && i < ARRAY_SIZE(steps); i++)
+		if (strcmp(args[0], steps[i].name) == 0)
+			return run_step(&steps[i], args[1], config);
+	return say_usage("take-over", "switch-step is only for take-over and hand-back");
+}
+
+const struct command command_switch_step = {
+	.name = "switch-step",
+	.args = "STEP FILE",
+	.max_args = 2,
+	.text = "A part of `sluice take-over` and `sluice hand-back`. Do not use it: it changes without notice.",
+	.options = { .rows = config_rows, .groups = config_groups, .only = CONFIG_PLAN },
+	.parse = config_parse,
+	.size = sizeof(struct config),
+	.run = run,
+};

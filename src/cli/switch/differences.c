@@ -1,0 +1,149 @@
+/* Turns the Services into a table, which the export's matching then joins with keepalived's blocks. */
+#include "cli/switch/differences.h"
+
+struct listing {
+	const struct both_sides *sides;
+	struct survey *table;
+	struct trials *trials; /* NULL: none are wanted */
+};
+
+static const struct rs_entry *find_server(const struct survey_vs *vs, const struct rs_key *key)
+{
+	for (size_t i = 0; vs && i < vs->servers.n; i++)
+		if (rs_same(&vs->servers.v[i].row.key, key))
+			return &vs->servers.v[i];
+	return NULL;
+}
+
+static void add_servers(const struct slice *slice, const struct service_port *port, struct survey_vs *vs)
+{
+	if (slice->backup || slice->family != vs->entry.key.ip.family)
+		return;
+	for (size_t p = 0; p < slice->n_ports; p++) {
+		if (slice->ports[p].proto != port->proto || strcmp(slice->ports[p].name, port->name) != 0)
+			continue;
+		for (size_t i = 0; i < slice->n_endpoints; i++) {
+			const struct rs_key key = { .ip = slice->endpoints[i].ip, .port = slice->ports[p].port };
+
+			*vec_push(&vs->servers) = (struct rs_entry){ .row.key = key };
+		}
+	}
+}
+
+static void add_trials(const struct listing *listing, const struct check *check, const struct survey_vs *vs)
+{
+	const struct survey_vs *in_kernel = sorted_table_find(listing->sides->table, &vs->entry);
+	const uint8_t checked_proto = check_is_datagram(check) ? PROTO_UDP : PROTO_TCP;
+
+	if (check_transport(check) == TRANSPORT_NONE || (!check->port && vs->entry.key.proto != checked_proto))
+		return;
+	for (size_t i = 0; i < vs->servers.n; i++) {
+		const struct rs_key *key = &vs->servers.v[i].row.key;
+		const struct rs_entry *now = find_server(in_kernel, key);
+
+		if (now && now->weight)
+			trials_get(listing->trials, check, key)->in_service = true;
+	}
+}
+
+static void add_addresses(const struct listing *listing, const struct service_entry *entry, const struct ip *ips, size_t n)
+{
+	const struct service *service = entry->service;
+
+	for (size_t i = 0; i < n; i++) {
+		for (size_t p = 0; p < service->n_ports; p++) {
+			struct survey_vs vs = { .entry.key = { ips[i], service->ports[p].proto, service->ports[p].port } };
+
+			for (size_t s = 0; s < entry->slices.n; s++)
+				add_servers(entry->slices.v[s], &service->ports[p], &vs);
+			if (listing->trials)
+				add_trials(listing, &service->check, &vs);
+			*vec_push(&listing->table->list) = vs;
+		}
+	}
+}
+
+static void add_service(void *ctx, const struct service *service)
+{
+	const struct listing *listing = ctx;
+	CLEANUP(free_p) char *name = xfmt("%s/%s", service->ns, service->name);
+	const struct service_entry *entry = model_entry(listing->sides->model, name);
+
+	add_addresses(listing, entry, service->cluster_ips, service->n_cluster_ips);
+	add_addresses(listing, entry, service->external_ips, service->n_external_ips);
+	add_addresses(listing, entry, service->lb_ips, service->n_lb_ips);
+}
+
+static void list_services(const struct both_sides *sides, struct trials *trials, struct survey *ret)
+{
+	sorted_table_make(sides->table);
+	model_each_service(sides->model, add_service, &(struct listing){ sides, ret, trials });
+	sorted_table_make(ret);
+}
+
+void differences_list_trials(const struct both_sides *sides, struct trials *ret)
+{
+	CLEANUP(survey_fini) struct survey ours = { 0 };
+
+	list_services(sides, ret, &ours);
+}
+
+void differences_unserved(const struct both_sides *sides, struct text *ret)
+{
+	CLEANUP(survey_fini) struct survey ours = { 0 };
+	struct definitions *all;
+	char name[VS_TEXT];
+
+	list_services(sides, NULL, &ours);
+	all = definitions_find(sides->table, sides->conf);
+	for (size_t i = 0; i < sides->table->list.n; i++) {
+		const struct vs_entry *vs = &sides->table->list.v[i].entry;
+
+		if (all[i].list.n && !sorted_table_find(&ours, vs))
+			text_add(ret, "only keepalived has %s\n", vs_format(&vs->key, name));
+	}
+	definitions_free(all, sides->table->list.n);
+	for (size_t i = 0; i < sides->conf->virtuals.n; i++)
+		if (!sides->conf->virtuals.v[i].n_ranges && sides->conf->virtuals.v[i].n_servers)
+			text_add(ret, "only keepalived has a virtual server with a firewall mark\n");
+}
+
+static void compare_servers(const struct survey_vs *ours, const struct survey_vs *in_kernel, const struct definitions *theirs,
+			    struct text *ret)
+{
+	const struct vs_key *vs = &ours->entry.key;
+	char name[VS_TEXT], server[RS_TEXT];
+
+	(void)vs_format(vs, name);
+	if (!theirs->list.n && !in_kernel) {
+		text_add(ret, "only sluice has %s\n", name);
+		return;
+	}
+	for (size_t i = 0; i < ours->servers.n; i++) {
+		const struct rs_key *key = &ours->servers.v[i].row.key;
+
+		if (!definitions_server(theirs, vs, key) && !find_server(in_kernel, key))
+			text_add(ret, "only sluice has server %s of %s\n", rs_format(key, server), name);
+	}
+	for (size_t d = 0; d < theirs->list.n; d++) {
+		for (size_t i = 0; i < theirs->list.v[d]->n_servers; i++) {
+			const struct lvs_server *configured = &theirs->list.v[d]->servers[i];
+			const struct rs_key key = lvs_key_in_table(configured, vs);
+
+			if (configured->weight && !find_server(ours, &key))
+				text_add(ret, "only keepalived has server %s of %s\n", rs_format(&key, server), name);
+		}
+	}
+}
+
+void differences_of_servers(const struct both_sides *sides, struct text *ret)
+{
+	CLEANUP(survey_fini) struct survey ours = { 0 };
+	struct definitions *all;
+
+	list_services(sides, NULL, &ours);
+	all = definitions_find(&ours, sides->conf);
+	for (size_t i = 0; i < ours.list.n; i++)
+		compare_servers(&ours.list.v[i], sorted_table_find(sides->table, &ours.list.v[i].entry), &all[i], ret);
+	definitions_free(all, ours.list.n);
+}

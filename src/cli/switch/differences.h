@@ -1,0 +1,16 @@
+/* Compares sluice's files with keepalived's configuration, so that a switch to an outdated one is noticed. Pure. */
+#pragma once
+#include "cli/export/director.h"
+#include "core/model/model.h"
+
+struct both_sides { /* the members are borrowed */
+	const struct lvs_conf *conf;
+	const struct model *model;
+	struct survey *table; /* the kernel's. What it has is no difference: keepalived has made it, or it is empty */
+};
+
+/* Each adds one line to ret for each difference. They sort the table. */
+void differences_unserved(const struct both_sides *sides, struct text *ret);   /* in the table, and only keepalived has it */
+void differences_of_servers(const struct both_sides *sides, struct text *ret); /* backups and sorry servers do not count */
+/* Adds sluice's check of each server that is in service now. */
+void differences_list_trials(const struct both_sides *sides, struct trials *ret);
