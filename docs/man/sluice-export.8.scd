@@ -56,8 +56,8 @@ Includes, groups and parameters of one line (*$NAME=*) are followed. Host names 
 
 These are *lost*, and a note names the file and line or the virtual server:
 
-- scripts, a quorum, and other settings that sluice does not have. For a script that checks a server, see
-  _/usr/share/doc/sluice/examples/script-check_
+- scripts that notify, a quorum above 1, and other settings that sluice does not have
+- the command of a *MISC_CHECK*. The Service gets *script://*_NAME_, but only *sluice-take-over*(8) writes that script. The export runs none
 - other checks, a login, a *digest*, and the address that ldirectord's *dns* expects
 - a *regex* or *receive* that is a pattern. A dot makes it one, unless it follows a backslash
 - several checks of one server, and different checks in one virtual server

@@ -23,7 +23,7 @@ is empty or unreadable, while a mistake holds back a Service, while a Service ha
 address is refused, or the kernel or the journal fails for it.
 A Service counts as held back even if its last good version serves, so VRRP prefers a director without the mistake.
 A single wrong setting, or a Service that is defined twice, does not count.
-Failed health checks do not count. After one success, it fails only if sluice does not answer, because the kernel keeps
+Failed health checks do not count, but each script check needs one result, good or bad. After one success, it fails only if sluice does not answer, because the kernel keeps
 what a later mistake hides. It cannot notice that one of several files is missing, or that a file was cut between two Services.
 Give its VRRP script a weight: otherwise the same mistake on both directors leaves the addresses without a holder.
 

@@ -19,7 +19,7 @@ It needs root, and keepalived 2.2.0 or later as _keepalived.service_. *docs/dire
 . It enables and starts sluice, and waits until all Services are applied.
 . It adds a drop-in to _keepalived.service_, and reloads that. keepalived logs that its checker died.
 
-If a step fails, the switch is undone, and the files stay. From the first change on, it ignores Ctrl-C. If it is killed, run it again.
+If a step fails, the switch is undone, and the files stay. From these steps on, it ignores Ctrl-C. If it is killed, run it again.
 
 Also run it if *sluice status* reports *KeepalivedBalancesToo*, even if you once switched by hand.
 
@@ -27,6 +27,19 @@ Also run it if *sluice status* reports *KeepalivedBalancesToo*, even if you once
 
 If the export loses something, the command saves it as _/etc/sluice/lvs.new_, unless that exists, and stops. Edit the file, rename it
 to _lvs.yaml_, and run the command again.
+
+# SCRIPTS
+
+For each virtual server with *MISC_CHECK*, it writes a wrapper _/etc/sluice-checks/ADDRESS-PORT-PROTOCOL.root_, with mode 700.
+That runs the old program with the old arguments and user, but without the variables of keepalived's unit. Before the switch, it runs the
+wrappers, and compares their verdicts with keepalived's. A dry run only names them. No wrapper is ever overwritten or removed.
+
+If the commands differ only by the server's address or port, servers that you add later work too. Otherwise add a line for each.
+With *misc_dynamic*, the statuses 1, 2 and 128 to 159 fail, and none sets a weight. These are losses:
+
+- a program that is missing or has no *#!* line, or one that root would run and another user can replace
+- a backslash in *misc_path*, which versions of keepalived read differently
+- a second check of the same server, and a weight that the script has set
 
 # THE DROP-IN
 
@@ -50,6 +63,7 @@ In these cases it changes nothing. *docs/switch-by-hand.md* has another way.
 - It has *reload_check_config*, and the file fails that check or has no VRRP.
 - Its unit has its own *ExecReload*, or a *Type* other than *notify* and *forking*.
 - The machine forbids mounts, as some containers do.
+- sudo or doas has started it for a user who can write keepalived's files. Use a login of root.
 - The plan fails, or another take-over or hand-back runs.
 
 It also refuses these risks, unless you add *--force*:

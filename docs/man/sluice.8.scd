@@ -19,6 +19,9 @@ On a Kubernetes node, it reads them from the cluster, and replaces kube-proxy: s
 *sluice-run*(8)
 	run the service proxy in the foreground
 
+*sluice-run-checks*(8)
+	run the scripts of health checks for the daemon
+
 *sluice-check*(8)
 	find the mistakes in files, which *sluice.yaml*(5) describes
 

@@ -20,6 +20,7 @@
 #define CLOCK_EVERY 8      /* checks that begin */
 #define AWAITED_MS 300000  /* for a late link, and for servers that boot later than their director */
 #define RESEND_MS 2000     /* the kernel's pauses between SYNs would double; this leaves time for the first repetition */
+#define SCRIPT_GAP_MS 100  /* scripts that start together starve each other, and would all time out */
 #define ICMP_GAP_MS 1000   /* Linux sends one address one error in this time (icmp_ratelimit) */
 
 const char *checked_state_word(enum checked_state state)
@@ -39,11 +40,32 @@ static bool is_awaited(const struct target *t)
 	return mono_set(t->awaited_until) && !mono_reached(t->awaited_until, t->checker->now);
 }
 
+/* A first check, and the repetition of one that could not run, come before their turn, but one after the other. */
+static struct mono next_script_check(const struct target *t)
+{
+	struct checker *checker = t->checker;
+	struct mono turn, early = mono_after(checker->now, mono_set(t->began) ? AGAIN_MS : 0);
+	struct rise_fall regular = t->verdict;
+
+	regular.first = false;
+	turn = rise_fall_next(&regular, &t->check, t->phase, t->began, checker->now);
+	if (mono_set(t->began) && !mono_set(t->not_run))
+		return turn;
+	if (early.ms < checker->next_script.ms)
+		early = checker->next_script;
+	if (turn.ms < early.ms)
+		return turn;
+	checker->next_script = mono_after(early, SCRIPT_GAP_MS);
+	return early;
+}
+
 static void plan_next(struct target *t)
 {
 	struct mono next = rise_fall_next(&t->verdict, &t->check, t->phase, t->began, t->checker->now);
 
-	if (is_awaited(t) && mono_set(t->began))
+	if (t->check.kind == CHECK_SCRIPT)
+		next = next_script_check(t);
+	else if (is_awaited(t) && mono_set(t->began))
 		next = mono_min(next, rise_fall_early(t->began, t->answers_since));
 	wheel_set(&t->checker->wheel, &t->timer, next);
 }
@@ -115,10 +137,11 @@ static void on_ended(void *ctx, enum probe_end end, const char *answer)
 		plain_probe_drop(t->kept); /* the next answer would be too late for an old connection, too */
 	t->plain = NULL;
 	t->tls = NULL;
+	t->script = NULL;
 	share_answer(t, end, answer);
 }
 
-static void on_tls_ended(void *ctx, enum probe_end end, const char *answer)
+static void on_ended_between_steps(void *ctx, enum probe_end end, const char *answer)
 {
 	struct target *t = ctx;
 
@@ -132,6 +155,8 @@ static void cancel_probe(struct target *t)
 		plain_probe_cancel(TAKE(t->plain));
 	else if (t->tls)
 		tls_probe_cancel(TAKE(t->tls));
+	else if (t->script)
+		script_probe_cancel(TAKE(t->script));
 }
 
 /* Gives up the check that it runs or waits for. */
@@ -168,10 +193,12 @@ static bool begin(struct target *t, struct err *err)
 		(void)err_set(err, -EINVAL, "a setting of the check is wrong");
 		return false;
 	}
+	if (t->check.kind == CHECK_SCRIPT)
+		return (t->script = script_probe_new(checker->loop, &t->check, &to, on_ended_between_steps, t, err));
 	if (probe_needs_curl(&t->check)) {
 		if (!checker->tls && tls_probes_new(checker->loop, &checker->tls, err) < 0)
 			return false;
-		return (t->tls = tls_probe_new(checker->tls, &t->check, &to, on_tls_ended, t));
+		return (t->tls = tls_probe_new(checker->tls, &t->check, &to, on_ended_between_steps, t));
 	}
 	if (!checker->plain && plain_probes_new(checker->spare, &checker->plain, err) < 0)
 		return false;
@@ -235,12 +262,36 @@ static bool client_was_refused(const struct target *sender)
 	return mono_set(sender->refused_at) && sender->refused_at.ms >= since.ms;
 }
 
+/* Time in which sluice stood still does not count. */
+static struct mono timeout_from(const struct target *t, struct mono start)
+{
+	return mono_after(start, t->check.timeout_ms + t->checker->awake.lost_ms - t->lost_ms);
+}
+
+/* A wait for the runner is not the backend's fault, so the time-out counts from the start of the script. */
+static void on_script_late(struct target *t)
+{
+	const struct mono started = script_probe_started(t->script);
+	const struct mono end = timeout_from(t, mono_set(started) ? started : t->began);
+	char answer[ANSWER_TEXT] = RUNNER_SILENT_TEXT;
+	enum probe_end how = PROBE_NOT_RUN;
+
+	if (!mono_reached(end, t->checker->now)) {
+		watch_until(t, end);
+		return;
+	}
+	if (mono_set(started))
+		how = probe_timed_out(&t->check, NULL, answer, sizeof(answer));
+	cancel_probe(t);
+	share_answer(t, how, answer);
+}
+
 /* An old connection may be dead although the backend is well, so it gets only the time of a quick answer. A new one gets the
  * rest of the time-out: a backend that hangs is noticed as soon as without the old one. The two queries of a plain dns check
- * share the time in the same way. Time in which sluice stood still does not count. */
+ * share the time in the same way. */
 static void on_late(struct target *t)
 {
-	struct mono end = mono_after(t->began, t->check.timeout_ms + t->checker->awake.lost_ms - t->lost_ms);
+	const struct mono end = timeout_from(t, t->began);
 	char answer[ANSWER_TEXT];
 	enum probe_end how;
 
@@ -293,7 +344,9 @@ static void on_step(uv_timer_t *timer)
 	while ((ended = wheel_take(&checker->wheel, checker->now))) {
 		struct target *t = (struct target *)ended;
 
-		if (t->plain || t->tls)
+		if (t->script)
+			on_script_late(t);
+		else if (t->plain || t->tls)
 			on_late(t);
 		else
 			sharing_enqueue(t);
@@ -433,8 +486,10 @@ void checker_ask(struct checker *checker, const char *service, const struct rs_k
 
 	if (!t || t->verdict.first)
 		return;
-	cancel(t); /* it may have reached another pod */
 	t->verdict = (struct rise_fall){ .first = true, .since = checker->now };
+	if (t->check.kind == CHECK_SCRIPT && !mono_set(t->began))
+		return; /* its first check is planned already */
+	cancel(t); /* it may have reached another pod */
 	t->began = t->answers_since = MONO_NEVER;
 	plan_next(t);
 }

@@ -46,6 +46,7 @@ void checker_view_trace(const struct checker *checker, struct trace *trace, stru
 void checker_comeback(const struct checker *checker, struct comeback *comeback, struct arena *arena);
 
 void checker_problems(struct checker *checker, const struct problem_check *check); /* raises checks that are late or cannot run */
+const char *checker_awaited_script(const struct checker *checker); /* one without a result for some backend; NULL: none */
 
 enum checked_state { CHECKED_PASSING, CHECKED_FAILING, CHECKED_UNKNOWN /* no answer yet */, CHECKED_STATES };
 const char *checked_state_word(enum checked_state state);

@@ -38,8 +38,9 @@ struct target {
 	uint64_t phase;                       /* of the interval: sharing_hash() */
 	struct target *sender;                /* it waits for the result of that one's check; NULL: it does not */
 	struct target *sharers, *prev, *next; /* those that wait for its own result */
-	struct plain_probe *plain;            /* the running check; both NULL: none */
+	struct plain_probe *plain;            /* the running check; all three NULL: none */
 	struct tls_probe *tls;
+	struct script_probe *script;
 	struct plain_probe *kept; /* its connection, until the next check; NULL: none */
 	char answer[ANSWER_TEXT];
 };
@@ -64,6 +65,7 @@ struct checker {
 	struct mono now;            /* read once in each step: reading the clock for each check takes some percent of its cost */
 	struct plain_probes *plain; /* NULL until it is needed */
 	struct tls_probes *tls;     /* the same */
+	struct mono next_script;    /* the earliest start of the next script that is out of turn */
 	bool any_not_run;           /* false: all checks can run */
 };
 

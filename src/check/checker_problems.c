@@ -52,6 +52,27 @@ static void raise_late(struct checker *checker, const struct problem_check *chec
 				    checker->queue.places);
 }
 
+const char *checker_awaited_script(const struct checker *checker)
+{
+	const struct target *t;
+
+	MAP_EACH(&checker->targets, t)
+		if (t->check.kind == CHECK_SCRIPT && !t->verdict.known)
+			return t->check.host;
+	return NULL;
+}
+
+/* n: the backends of its Service that cannot be checked. */
+static void raise_not_run(const struct target *t, size_t n, const struct problem_check *check)
+{
+	const bool is_script = t->check.kind == CHECK_SCRIPT;
+	CLEANUP(free_p) char *means = is_script ? xfmt(" with " SCRIPT_FOLDER "/%s", t->check.host) : xstrdup("");
+
+	(void)problem_raise(check, is_script ? PROBLEM_SCRIPT_CANNOT_RUN : PROBLEM_CHECKS_CANNOT_RUN, t->key.service, NULL,
+			    "this node cannot check %zu backend%s%s: %s; until it can, backends stay as they are", n,
+			    n == 1 ? "" : "s", means, t->answer + strlen(NOT_RUN));
+}
+
 void checker_problems(struct checker *checker, const struct problem_check *check)
 {
 	VEC(const struct target *) list = { 0 };
@@ -71,9 +92,7 @@ void checker_problems(struct checker *checker, const struct problem_check *check
 		t = list.v[i];
 		for (n = 1; i + n < list.n && strcmp(list.v[i + n]->key.service, t->key.service) == 0;)
 			n++;
-		(void)problem_raise(check, PROBLEM_CHECKS_CANNOT_RUN, t->key.service, NULL,
-				    "this node cannot check %zu backend%s: %s; until it can, backends stay as they are", n,
-				    n == 1 ? "" : "s", t->answer + strlen(NOT_RUN));
+		raise_not_run(t, n, check);
 	}
 	free(list.v);
 }

@@ -1,5 +1,6 @@
 /* One check of one backend. src/check/checker decides when, and ends those that take too long. */
 #pragma once
+#include "base/mono.h"
 #include "core/model/check_spec.h"
 #include "core/model/types.h"
 
@@ -59,3 +60,12 @@ void tls_probes_free(struct tls_probes *probes); /* after the loop has closed it
 struct tls_probe *tls_probe_new(struct tls_probes *probes, const struct check *check, const struct rs_key *to, probe_ended_fn *ended, void *ctx);
 void tls_probe_cancel(struct tls_probe *probe);
 bool tls_probe_connected(const struct tls_probe *probe); /* by TCP */
+
+/* script, by `sluice run-checks`. ended() is called from the loop; the rest as above. */
+struct script_probe;
+#define RUNNER_SILENT_TEXT "`sluice run-checks` does not respond"
+struct script_probe *script_probe_new(struct uv_loop_s *loop, const struct check *check, const struct rs_key *to,
+				      probe_ended_fn *ended, void *ctx, struct err *err);
+void script_probe_cancel(struct script_probe *probe); /* the runner then ends the script. Run the loop afterwards */
+struct mono script_probe_started(const struct script_probe *probe); /* MONO_NEVER: the script has not started yet */
+bool script_runner_is_reachable(void); /* it runs, and this user may use it */

@@ -3,6 +3,7 @@
 #include "daemon/complete.h"
 
 #include "base/text.h"
+#include "check/checker.h"
 #include "core/problem/problems.h"
 #include "core/wanted/wanted.h"
 #include "reconcile/reconcile.h"
@@ -43,14 +44,25 @@ static int check_now(struct reconcile *reconcile, const struct source *source, s
 	return 0;
 }
 
-int complete_check(struct reconcile *reconcile, const struct source *source, const char *run_dir, struct err *err)
+/* Unlike the other checks, a script can be missing on one director only. */
+static int check_scripts(const struct checker *checker, struct err *err)
+{
+	const char *name = checker_awaited_script(checker);
+
+	if (name)
+		return err_set(err, -EAGAIN, "not complete: " SCRIPT_FOLDER "/%s has not checked all of its servers yet", name);
+	return 0;
+}
+
+int complete_check(struct reconcile *reconcile, const struct source *source, const struct checker *checker, const char *run_dir,
+		   struct err *err)
 {
 	CLEANUP(free_p) char *path = xfmt("%s/" COMPLETE_FILE, run_dir);
 	CLEANUP(close_p) int fd = -1;
 
 	if (access(path, F_OK) == 0)
 		return 0;
-	if (check_now(reconcile, source, err) < 0)
+	if (check_now(reconcile, source, err) < 0 || check_scripts(checker, err) < 0)
 		return -EAGAIN;
 	fd = open(path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
 	if (fd < 0)

@@ -71,7 +71,7 @@ static int on_probe(void *ctx, enum control_probe what, struct err *err)
 
 	if (what == CONTROL_COMPLETE) {
 		problem_sources_refresh(o->problem_sources, REFRESH_PARTS);
-		return complete_check(o->reconcile, o->source, o->config->run_dir, err);
+		return complete_check(o->reconcile, o->source, o->checker, o->config->run_dir, err);
 	}
 	if (!reconcile_healthy(o->reconcile))
 		return err_set(err, -EAGAIN, "changes have not reached the kernel for over a minute: `sluice status` says why");

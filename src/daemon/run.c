@@ -520,7 +520,7 @@ static int start_serving(struct run *run, struct err *err)
 	if (r == 0) {
 		history_saver_open(&run->records, run->config->run_dir, reconcile_history(run->reconcile));
 		run->dir = (struct run_dir){ .path = run->config->run_dir, .journal = run->journal, .listeners = run->listeners,
-					     .reconcile = run->reconcile, .source = run->source };
+					     .reconcile = run->reconcile, .source = run->source, .checker = run->health.checker };
 		run_dir_start(&run->dir, &run->loop);
 		problem_sources_check_node(&run->problem_sources);
 		start_handles(run);

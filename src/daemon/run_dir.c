@@ -49,7 +49,8 @@ static void on_look(uv_timer_t *timer)
 		(void)problem_raise(&check, PROBLEM_JOURNAL, "journal", "restore", "%s", socket_err.text);
 	raise_losses(dir, &check);
 	problems_commit(&check);
-	(void)!complete_check(dir->reconcile, dir->source, dir->path, NULL); /* a probe may come only after a mistake */
+	/* A probe may come only after a mistake. */
+	(void)!complete_check(dir->reconcile, dir->source, dir->checker, dir->path, NULL);
 	timer_once(timer, on_look, journal < 0 ? RETRY_MS : timer_step_ms(LOOK_MS));
 }
 

@@ -13,9 +13,10 @@ struct run_dir { /* borrows its parts */
 	struct listeners *listeners;
 	struct reconcile *reconcile;
 	const struct source *source;
+	const struct checker *checker;
 	uv_timer_t timer;
 	bool started;
 };
-void run_dir_start(struct run_dir *dir, uv_loop_t *loop); /* set the first four members before */
+void run_dir_start(struct run_dir *dir, uv_loop_t *loop); /* set the members above timer before */
 /* Saves what the journal lacks. Fine without run_dir_start(). Run the loop afterwards for its closing callback. */
 void run_dir_stop(struct run_dir *dir);

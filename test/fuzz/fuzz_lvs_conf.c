@@ -25,6 +25,12 @@ static bool no_port(const char *name, uint16_t *ret)
 	return false;
 }
 
+static const char *any_command(struct lvs_command *command, struct arena *arena)
+{
+	command->group = command->user = command->user ? command->user : "root";
+	return NULL;
+}
+
 static void add_virtual(struct survey *table, const struct lvs_virtual *virtual)
 {
 	struct survey_vs vs = { .entry.attrs.sched = "wrr" };
@@ -50,6 +56,7 @@ static void export_conf(struct lvs_conf *conf, bool is_short, struct notes *note
 	CLEANUP(survey_fini) struct survey table = { 0 };
 	CLEANUP(text_fini) struct text manifests = { 0 };
 	CLEANUP(trials_fini) struct trials trials = { 0 };
+	CLEANUP(wrappers_fini) struct wrappers wrappers = { 0 };
 	const struct own_addresses own = { 0 };
 	struct document_error error;
 
@@ -61,7 +68,7 @@ static void export_conf(struct lvs_conf *conf, bool is_short, struct notes *note
 		if (virtual->n_ranges && table.list.n < VIRTUALS_MAX)
 			add_virtual(&table, virtual);
 	}
-	export_print(&(struct old_director){ &table, conf, &own, &trials, is_short, { 0 } }, notes, &manifests);
+	export_print(&(struct old_director){ &table, conf, &own, &trials, is_short, .wrappers = &wrappers }, notes, &manifests);
 	notes_write(notes, &manifests);
 	for (size_t i = 0; i < manifests.n; i++)
 		assert(manifests.s[i] == '\n' || (manifests.s[i] >= ' ' && manifests.s[i] <= '~'));
@@ -70,7 +77,7 @@ static void export_conf(struct lvs_conf *conf, bool is_short, struct notes *note
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
-	static const struct lvs_lookups lookups = { no_files, no_host, no_port };
+	static const struct lvs_lookups lookups = { no_files, no_host, no_port, any_command };
 	CLEANUP(free_p) char *text = memcpy(xzalloc(n + 1), data, n);
 	CLEANUP(notes_fini) struct notes notes = { 0 };
 	CLEANUP(lvs_conf_fini) struct lvs_conf conf;

@@ -13,6 +13,7 @@ fuzz_targets = {
   'manifest_text': [source, decode, http, core, base],
   'netlink': [kernel, core, base],
   'record_lines': [reconcile, store, core, base],
+  'script_request': [check, core, base],
   'segment': [kernel, base],
   'short_file': [source, decode, http, core, base],
 }
@@ -24,7 +25,7 @@ foreach name, libs : fuzz_targets
   test('replay_' + name, exe, args: meson.current_source_dir() / 'corpus' / name, suite: 'fuzz', timeout: 60)
   if fuzz_clang.found()
     sources = run_command('sh', '-c', 'cd "$0"/src && find "$PWD"/base "$PWD"/core "$PWD"/decode "$PWD"/source/files "$PWD"/kernel ' +
-      '"$PWD"/store "$PWD"/options "$PWD"/http/response.c "$PWD"/http/line_parser.c ' +
+      '"$PWD"/store "$PWD"/options "$PWD"/http/response.c "$PWD"/http/line_parser.c "$PWD"/check/script_request.c ' +
       '"$PWD"/cli/export "$PWD"/cli/draft.c "$PWD"/check/datagram.c "$PWD"/check/trials.c -name "*.c"',
       meson.project_source_root(), check: true).stdout().strip().split('\n')
     custom_target('fuzz_' + name, output: 'fuzz_' + name, build_by_default: false, depend_files: sources, depends: kube_proto,

@@ -24,7 +24,8 @@ unit_tests = {
   'kernel/ipvs': ['message', 'proc', 'sync', 'table_size'],
   'kernel/inspect': ['host_info', 'iptables_legacy', 'nft', 'nft_matches'],
   'store': ['history_file', 'journal'],
-  'check': ['checker', 'datagram', 'overload', 'probe_tcp', 'queue', 'reuse', 'rise_fall', 'sharing', 'tcp_text', 'wheel'],
+  'check': ['checker', 'datagram', 'overload', 'probe_tcp', 'queue', 'reuse', 'rise_fall', 'sharing', 'tcp_text', 'wheel',
+            'script_request'],
   'serve': ['control', 'metrics', 'routes', 'service_health', 'status_json'],
   'rollout': ['hooks', 'nodes', 'rollout'],
   'reconcile': ['addresses', 'audit', 'ejections', 'healthz', 'large_table', 'observer', 'rebind', 'sums', 'too_large',
@@ -35,7 +36,7 @@ unit_tests = {
   'ownership': ['machine'],
   'cli': ['deferred', 'doctor_text', 'names', 'plan_text', 'saved_history', 'table', 'traffic_text'],
   'cli/export': ['keepalived', 'keepalived_syntax', 'ldirectord', 'pool', 'random', 'run_options', 'short', 'translate',
-                 'trial_notes'],
+                 'trial_notes', 'wrapper'],
 }
 # A test links the library of its folder, and these.
 unit_libraries = {
@@ -46,7 +47,7 @@ unit_libraries = {
   'decode': [decode, core, base],
   'source': [source, decode, http, core, base],
   'kernel': [kernel, core, base],
-  'check': [check, http, core, base],
+  'check': [check, decode, http, core, base],
   'serve': [serve, kernel, http, core, base],
   'rollout': [rollout, serve, http, core, base],
   'reconcile': [fake, reconcile, kernel, store, core, base],

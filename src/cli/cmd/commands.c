@@ -6,7 +6,7 @@
 #include <string.h>
 
 const struct command *const commands[] = {
-	&command_run, &command_check, &command_plan, &command_reload, &command_cleanup,
+	&command_run, &command_run_checks, &command_check, &command_plan, &command_reload, &command_cleanup,
 	&command_status, &command_drains, &command_traffic, &command_history,
 	&command_roll, &command_drain, &command_undrain, &command_wait,
 	&command_why, &command_doctor, &command_probe,

@@ -1,7 +1,8 @@
 /* `sluice export`: prints the kernel's IPVS table as manifests, whichever program has made it. */
+#include "cli/cmd/export.h"
+
 #include "check/once.h"
 #include "cli/cmd/commands.h"
-
 #include "cli/export/keepalived.h"
 #include "cli/export/ldirectord.h"
 #include "cli/export/lvs_file.h"
@@ -24,6 +25,9 @@
 struct export_options {
 	const char *from;
 	bool vrrp_only, options_only, is_short;
+	/* No flags set these. */
+	bool wrappers_only;
+	enum wrapper_stage wrapper_stage;
 };
 
 /* The old configuration, and whose files it is from. */
@@ -217,13 +221,28 @@ static int print_director(const struct old_director *director, bool options_only
 	return print_all(&text, notes);
 }
 
+static int print_wrappers(const struct old_director *director)
+{
+	struct text text = { 0 };
+
+	export_list_trials(director);
+	for (size_t i = 0; i < director->wrappers->list.n; i++) {
+		const struct wrapper *wrapper = &director->wrappers->list.v[i];
+
+		for (const char *line = wrapper->text; *line; line += strcspn(line, "\n") + 1)
+			text_add(&text, "%s %.*s\n", wrapper->name, (int)strcspn(line, "\n"), line);
+	}
+	return put_text(&text);
+}
+
 static int export_table(struct survey *table, const char *from, const struct export_options *o)
 {
 	CLEANUP(notes_fini) struct notes notes = { 0 };
 	CLEANUP(trials_fini) struct trials trials = { 0 };
 	CLEANUP(own_addresses_fini) struct own_addresses own = { 0 };
+	CLEANUP(wrappers_fini) struct wrappers wrappers = { 0 };
 	struct configuration old = { 0 };
-	struct old_director director = { table, &old.conf, &own, &trials, o->is_short, { 0 } };
+	struct old_director director = { table, &old.conf, &own, &trials, o->is_short, { 0 }, &wrappers, o->wrapper_stage };
 	struct err err;
 	int code;
 
@@ -232,7 +251,7 @@ static int export_table(struct survey *table, const char *from, const struct exp
 	machine_addresses(&own);
 	lvs_conf_init(&old.conf);
 	read_configuration(from, possible_loss(o->is_short), &old, &notes);
-	code = print_director(&director, o->options_only, &notes);
+	code = o->wrappers_only ? print_wrappers(&director) : print_director(&director, o->options_only, &notes);
 	lvs_conf_fini(&old.conf);
 	return code;
 }
@@ -261,6 +280,16 @@ static int run(void *target, const char *const *args, size_t n)
 		return EXIT_FAILED;
 	}
 	return export_table(&table, from, o);
+}
+
+int export_short_file(const char *from, enum wrapper_stage stage)
+{
+	return run(&(struct export_options){ .from = from, .is_short = true, .wrapper_stage = stage }, NULL, 0);
+}
+
+int export_wrappers(const char *from)
+{
+	return run(&(struct export_options){ .from = from, .wrappers_only = true }, NULL, 0);
 }
 
 static const struct option_row rows[] = {

@@ -3,6 +3,7 @@
 #include "cli/cmd/commands.h"
 
 #include "check/once.h"
+#include "cli/cmd/export.h"
 #include "cli/export/keepalived.h"
 #include "cli/export/keepalived_syntax.h"
 #include "cli/export/lvs_file.h"
@@ -72,22 +73,36 @@ static int list_unserved(struct step_input *in, struct text *ret, struct err *er
 	return r;
 }
 
-static int compare_for_take_over(struct step_input *in, struct text *ret, struct err *err)
+static int try_checks(const struct both_sides *sides, enum tried_checks tried, struct text *ret, struct err *err)
 {
 	CLEANUP(trials_fini) struct trials trials = { 0 };
-	int r = list_unserved(in, ret, err);
 	char name[RS_TEXT];
+	int r;
 
-	if (r < 0)
-		return r;
-	differences_of_servers(&in->sides, ret);
-	differences_list_trials(&in->sides, &trials);
+	differences_list_trials(sides, tried, &trials);
 	r = check_once(&trials, NULL, NULL, err);
 	for (size_t i = 0; r == 0 && i < trials.list.n; i++)
 		if (trials.list.v[i]->result != TRIAL_PASSED)
 			text_add(ret, "server %s is in service, but does not pass sluice's check: %s\n",
 				 rs_format(&trials.list.v[i]->server, name), trials.list.v[i]->answer);
 	return r;
+}
+
+static int try_scripts(struct step_input *in, struct text *ret, struct err *err)
+{
+	const int r = read_both_sides(in, err);
+
+	return r < 0 ? r : try_checks(&in->sides, TRY_SCRIPTS, ret, err);
+}
+
+static int compare_for_take_over(struct step_input *in, struct text *ret, struct err *err)
+{
+	const int r = list_unserved(in, ret, err);
+
+	if (r < 0)
+		return r;
+	differences_of_servers(&in->sides, ret);
+	return try_checks(&in->sides, TRY_BUILT_IN, ret, err);
 }
 
 static int compare_for_hand_back(struct step_input *in, struct text *ret, struct err *err)
@@ -144,6 +159,7 @@ static const struct step {
 	{ "compare", &machine_lookups, compare_for_hand_back },
 	{ "compare-loaded", NULL, compare_for_take_over },
 	{ "unserved-loaded", NULL, list_unserved },
+	{ "scripts-loaded", NULL, try_scripts },
 	{ "restore", &machine_lookups, restore_table },
 	{ "restore-loaded", NULL, restore_table },
 };
@@ -169,12 +185,20 @@ static int run(void *target, const char *const *args, size_t n)
 	CLEANUP(config_fini_p) struct config *config = target;
 	struct err err = { "" };
 
+	if (n != 2 || getenv("SUDO_USER") || getenv("DOAS_USER")) /* the script has neither variable */
+		return say_usage("take-over", "switch-step is only for take-over and hand-back");
+	if (strcmp(args[0], "wrappers") == 0)
+		return export_wrappers(args[1]);
+	if (strcmp(args[0], "export") == 0)
+		return export_short_file(args[1], WRAPPERS_PLANNED);
+	if (strcmp(args[0], "export-with-scripts") == 0)
+		return export_short_file(args[1], WRAPPERS_INSTALLED);
 	if (config->manifests && config_check(config, CONFIG_PLAN, &err) < 0)
 		return say_failed(&err);
-	for (size_t i = 0; n == 2 && i < ARRAY_SIZE(steps); i++)
+	for (size_t i = 0; i < ARRAY_SIZE(steps); i++)
 		if (strcmp(args[0], steps[i].name) == 0)
 			return run_step(&steps[i], args[1], config);
-	return say_usage("take-over", "switch-step is only for take-over and hand-back");
+	return say_usage("take-over", "switch-step has no step %s", args[0]);
 }
 
 const struct command command_switch_step = {

@@ -20,7 +20,10 @@ static int become_script(const char *command, const struct switch_options *o)
 {
 	CLEANUP(free_p) char *program = realpath("/proc/self/exe", NULL), *script = NULL;
 	CLEANUP(free_p) char *sync = xfmt("CONNECTION_SYNC=%s", o->sync ? o->sync : "");
-	const char *const variables[] = { sync, o->dry_run ? "DRY_RUN=1" : "DRY_RUN=", o->force ? "FORCE=1" : "FORCE=", NULL };
+	const char *user = getenv("SUDO_USER") ? getenv("SUDO_USER") : getenv("DOAS_USER");
+	CLEANUP(free_p) char *invoker = xfmt("INVOKER=%s", user ? user : "root");
+	const char *const variables[] = { sync, invoker,
+					  o->dry_run ? "DRY_RUN=1" : "DRY_RUN=", o->force ? "FORCE=1" : "FORCE=", NULL };
 
 	if (machine_is_kubernetes_node() && !o->force) {
 		say("this is a Kubernetes node: use `kubectl sluice %s`. If it is a director with keepalived, add --force",

@@ -58,11 +58,15 @@ static void choose_check(struct group *g, struct arena *arena)
 {
 	const json_t *json = json_object_get(g->json, "check");
 
-	g->check = CHECK_OF_KIND(CHECK_TCP);
-	g->check.timeout_ms = SYN_MS;
+	g->check = CHECK_STANDARD;
 	g->checked = json && check_parse(member_text(json, "url"), arena, &g->check) == 0;
-	if (!g->checked)
+	if (g->checked && g->check.kind == CHECK_SCRIPT)
+		g->checked = script_runner_is_reachable();
+	if (!g->checked) {
+		g->check = CHECK_OF_KIND(CHECK_TCP);
+		g->check.timeout_ms = SYN_MS;
 		return;
+	}
 	g->check.statuses = json_string_value(json_object_get(json, "statuses"));
 	g->check.host_header = json_string_value(json_object_get(json, "host"));
 	g->check.text = json_string_value(json_object_get(json, "text"));

@@ -2,8 +2,16 @@
 #pragma once
 #include "cli/export/machine.h"
 #include "cli/export/notes.h"
+#include "cli/export/wrapper.h"
 #include "check/trials.h"
 #include "kernel/ipvs/survey.h"
+
+/* Where the wrappers for MISC_CHECK are. Only `sluice take-over` installs them. */
+enum wrapper_stage {
+	WRAPPERS_MISSING,   /* so the manifests alone are incomplete */
+	WRAPPERS_PLANNED,   /* no loss, but they cannot be tried yet */
+	WRAPPERS_INSTALLED, /* they are tried like other checks */
+};
 
 struct old_director { /* the members are borrowed */
 	struct survey *table;
@@ -12,6 +20,8 @@ struct old_director { /* the members are borrowed */
 	struct trials *trials; /* the export adds those that it needs; open ones change nothing */
 	bool as_short_file;
 	struct ipvs_settings ipvs;
+	struct wrappers *wrappers; /* the export adds those that it names */
+	enum wrapper_stage wrapper_stage;
 };
 
 /* The blocks that define one virtual server of the table. keepalived joins the servers of several. */

@@ -276,6 +276,8 @@ static void read_top(struct keepalived_reading *r, const struct setting *top, st
 		if (setting_is(s, "virtual_server_group"))
 			read_group(r, s, &groups);
 	SETTING_EACH(s, top) {
+		if (setting_is(s, "global_defs") && setting_find(s, "script_user"))
+			r->script_user = setting_find(s, "script_user");
 		if (setting_is(s, "virtual_server"))
 			read_virtual(r, s, &groups, conf);
 		else if (setting_is(s, "vrrp_instance"))
@@ -290,7 +292,7 @@ static void read_top(struct keepalived_reading *r, const struct setting *top, st
 int keepalived_read(const char *path, const char *text, const struct lvs_lookups *lookups, struct lvs_conf *conf,
 		    struct notes *notes, struct err *err)
 {
-	struct keepalived_reading reading = { .arena = conf->arena, .notes = notes };
+	struct keepalived_reading reading = { .arena = conf->arena, .notes = notes, .lookups = lookups };
 	struct arena *settings = arena_new();
 	struct keepalived_file file;
 	const int r = keepalived_parse(path, text, lookups, settings, &file, err);

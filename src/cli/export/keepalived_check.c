@@ -2,12 +2,15 @@
  * It ignores a keyword in another block, such as nb_get_retry in a TCP_CHECK, and so does this file. */
 #include "cli/export/keepalived_check.h"
 
+#include "cli/export/keepalived_command.h"
+
 #include <ctype.h>
 
 #define RETRY 1
 #define RETRY_DNS 3
 #define RETRY_MS 1000
 #define RETRY_HTTP_MS 3000
+#define SCRIPT_TIMEOUT_MAX_S 4294
 #define STATUSES "200-299"
 #define SMTP_GREETING "220"
 #define ANY_PAYLOAD "ping" /* keepalived sends random bytes */
@@ -43,13 +46,15 @@ struct keepalived_defaults keepalived_inherit(struct keepalived_reading *r, cons
 	outer.timeout_ms = keepalived_timer_ms(r, setting_find(block, "connect_timeout"), outer.timeout_ms);
 	outer.retry_ms = retry_delay_ms(r, setting_find(block, "delay_before_retry"), outer.retry_ms);
 	SETTING_EACH(s, block) {
-		if (strcmp(s->text, "0") == 0 && !lvs_listed(KEEPALIVED_CHECKS, block->keyword))
+		if (strcmp(setting_word(s, 0), "0") == 0 && !lvs_listed(KEEPALIVED_CHECKS, block->keyword))
 			continue; /* only a check accepts "retry 0" */
 		if (setting_is(s, "retry") || (setting_is(s, "nb_get_retry") && lvs_listed(" HTTP_GET SSL_GET ", block->keyword)))
 			outer.retry = keepalived_number(r, s, INT32_MAX, outer.retry);
 	}
 	if (virtualhost)
 		outer.virtualhost = setting_word(virtualhost, 0);
+	if (setting_is(block, "virtual_server"))
+		outer.script_timeout_ms = outer.interval_ms;
 	outer.alpha = has_alpha(block, outer.alpha);
 	return outer;
 }
@@ -274,17 +279,35 @@ static int64_t usual_retry_ms(const struct setting *s, int64_t interval_ms)
 	return setting_is(s, "DNS_CHECK") ? interval_ms : RETRY_MS;
 }
 
+static uint32_t usual_retry(const struct setting *s)
+{
+	if (setting_is(s, "MISC_CHECK"))
+		return 0;
+	return setting_is(s, "DNS_CHECK") ? RETRY_DNS : RETRY;
+}
+
 /* The first failure is no retry. One success brings a server back. */
 static void take_timing(const struct setting *s, struct keepalived_defaults own, struct check *check)
 {
 	if (own.retry == KEEPALIVED_NO_RETRY)
-		own.retry = setting_is(s, "DNS_CHECK") ? RETRY_DNS : RETRY;
+		own.retry = usual_retry(s);
 	check->interval_ms = own.interval_ms;
 	check->timeout_ms = own.timeout_ms;
 	check->fall = own.retry < CHECK_TIMES_MAX ? own.retry + 1 : CHECK_TIMES_MAX;
 	check->rise = 1;
 	if (check->fall > 1)
 		check->retry_ms = own.retry_ms ? own.retry_ms : usual_retry_ms(s, own.interval_ms);
+}
+
+static bool take_script(struct keepalived_reading *r, const struct setting *s, int64_t usual_timeout_ms,
+			struct lvs_server *server)
+{
+	const int64_t timeout_s = keepalived_number(r, setting_find(s, "misc_timeout"), SCRIPT_TIMEOUT_MAX_S, 0);
+
+	server->check.kind = CHECK_SCRIPT;
+	server->check.timeout_ms = timeout_s ? timeout_s * 1000 : usual_timeout_ms;
+	server->command = keepalived_command_read(r, s);
+	return server->command;
 }
 
 static bool take_check(struct keepalived_reading *r, const struct setting *s, struct keepalived_defaults defaults,
@@ -298,6 +321,8 @@ static bool take_check(struct keepalived_reading *r, const struct setting *s, st
 	}
 	keepalived_note_block(r, s);
 	take_timing(s, own, &server->check);
+	if (setting_is(s, "MISC_CHECK"))
+		return take_script(r, s, own.script_timeout_ms, server);
 	if (!take_request(r, s, own.virtualhost, &server->check))
 		return false;
 	server->check.port = server->key.port;
@@ -308,11 +333,21 @@ static bool take_check(struct keepalived_reading *r, const struct setting *s, st
 	return server->check.port;
 }
 
+/* Of several, a built-in one stays: it works without a wrapper. */
+static const struct setting *choose_check(struct keepalived_reading *r, const struct setting *real)
+{
+	const struct setting *built_in = only_of(r, real, KEEPALIVED_BUILT_IN), *script = only_of(r, real, " MISC_CHECK ");
+
+	if (built_in && script)
+		keepalived_lose(r, script, SECOND_CHECK);
+	return built_in ? built_in : script;
+}
+
 void keepalived_check_read(struct keepalived_reading *r, const struct setting *real, struct keepalived_defaults defaults,
 			   struct lvs_server *server)
 {
 	const size_t losses = r->n_losses;
-	const struct setting *s = only_of(r, real, KEEPALIVED_CHECKS);
+	const struct setting *s = choose_check(r, real);
 	const bool has_others = first_of(real, KEEPALIVED_OTHER_CHECKS);
 
 	SETTING_EACH(check, real)

@@ -13,7 +13,7 @@
 	" ha_suspend warmup inhibit_on_failure log_all_failures url path status_code virtualhost connect_ip connect_port"  \
 	" connect_timeout delay_loop retry nb_get_retry delay_before_retry http_protocol enable_sni fast_recovery regex"   \
 	" regex_stack name type payload require_reply helo_name host snmp_name sorry_server sorry_server_inhibit"          \
-	" sorry_server_lvs_method net_mask "
+	" sorry_server_lvs_method net_mask misc_path misc_timeout misc_dynamic user "
 
 /* Outside of virtual servers, but only they use them. */
 #define GLOBAL " smtp_server notify_fifo lvs_notify_fifo SSL "
@@ -52,9 +52,9 @@ void keepalived_advise(struct keepalived_reading *r, const struct setting *s, co
 static bool says_the_default(const struct setting *s)
 {
 	if (setting_is(s, "quorum"))
-		return strcmp(s->text, "1") == 0;
+		return lvs_listed(" 0 1 ", setting_word(s, 0)); /* keepalived takes 0 for 1 */
 	if (setting_is(s, "hysteresis"))
-		return strcmp(s->text, "0") == 0;
+		return strcmp(setting_word(s, 0), "0") == 0;
 	return setting_is(s, "") && !s->has_block; /* an empty parameter */
 }
 

@@ -3,13 +3,16 @@
 #include "cli/export/keepalived_syntax.h"
 #include "cli/export/notes.h"
 
-#define KEEPALIVED_CHECKS " TCP_CHECK HTTP_GET SSL_GET DNS_CHECK UDP_CHECK SMTP_CHECK "
-#define KEEPALIVED_OTHER_CHECKS " MISC_CHECK BFD_CHECK FILE_CHECK PING_CHECK "
+#define KEEPALIVED_BUILT_IN " TCP_CHECK HTTP_GET SSL_GET DNS_CHECK UDP_CHECK SMTP_CHECK "
+#define KEEPALIVED_CHECKS KEEPALIVED_BUILT_IN "MISC_CHECK "
+#define KEEPALIVED_OTHER_CHECKS " BFD_CHECK FILE_CHECK PING_CHECK "
 
 struct keepalived_reading {
 	struct arena *arena; /* of the result */
 	struct notes *notes;
-	size_t n_losses; /* so far */
+	size_t n_losses;                   /* so far */
+	const struct lvs_lookups *lookups; /* may be NULL */
+	const struct setting *script_user; /* the last one so far; NULL: none */
 };
 
 /* "FILE:LINE: KEYWORD is lost: ADVICE" */

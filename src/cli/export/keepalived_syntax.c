@@ -7,6 +7,7 @@
 #include <errno.h>
 
 #define BLANKS " \t\r\f\v"
+#define WIDE_SPACE "\xe3\x80\x80" /* U+3000, from Chinese and Japanese keyboards */
 #define NAME_CHARS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
 #define DEPTH_MAX 32        /* of blocks and includes together; real files have under 10 */
 #define REPLACEMENTS_MAX 64 /* of parameters in one setting, which may refer to each other */
@@ -122,6 +123,14 @@ static bool skip_word(const char **at, bool with_braces)
 	return n;
 }
 
+/* keepalived only warns of what follows a number. */
+static size_t without_wide_space(const char *word, size_t n)
+{
+	const size_t digits = strspn(word, "0123456789");
+
+	return digits && strncmp(word + digits, WIDE_SPACE, strlen(WIDE_SPACE)) == 0 ? digits : n;
+}
+
 /* The next word of this setting, without its quotes; "": there is none. */
 static const char *take_word(const char **at, struct arena *arena)
 {
@@ -133,7 +142,7 @@ static const char *take_word(const char **at, struct arena *arena)
 	n = (size_t)(*at - word);
 	if (n >= 2 && is_quote(*word) && word[n - 1] == *word)
 		return copy_of(arena, word + 1, n - 2);
-	return copy_of(arena, word, n);
+	return copy_of(arena, word, without_wide_space(word, n));
 }
 
 static bool has_name(const void *parameter, const void *name)

@@ -15,6 +15,13 @@ enum lvs_checking {
 	LVS_LOST,      /* sluice has no such check. A note has the loss */
 };
 
+struct lvs_command {
+	const char **words; /* the first is the program */
+	size_t n_words;
+	const char *user, *group;
+	bool sets_weight; /* by its exit status */
+};
+
 struct lvs_server {
 	struct rs_key key; /* port 0: that of the virtual server */
 	uint32_t weight;
@@ -24,7 +31,8 @@ struct lvs_server {
 	bool suspends;       /* it is not checked while the director does not have the service address */
 	bool starts_out;     /* keepalived adds it only after its first passed check: `alpha` */
 	enum lvs_checking checking;
-	struct check check; /* port 0: that of key */
+	struct check check;                /* port 0: that of key */
+	const struct lvs_command *command; /* of a script check, which has no name yet; otherwise NULL */
 };
 /* With direct routing or a tunnel, both programs give the kernel the port of the virtual server. */
 struct rs_key lvs_key_in_table(const struct lvs_server *server, const struct vs_key *vs);
@@ -59,15 +67,15 @@ struct lvs_lookups {
 	void (*files)(const char *pattern, glob_t *ret); /* names of folders end with a slash. owned: globfree() */
 	bool (*host)(const char *name, uint8_t family, struct ip *ret);
 	bool (*port)(const char *name, uint16_t *ret);
+	/* Gives the program its whole path, and sets a user and a group that are NULL. Returns why it must not run, or NULL. */
+	const char *(*command)(struct lvs_command *command, struct arena *arena);
 };
 
 /* Advice that both readers give. */
-#define LVS_NO_SCRIPTS                                                                                        \
-	"sluice runs no scripts. To give up an address when no server is left, let VRRP track `sluice why`; " \
+#define LVS_NO_SCRIPTS                                                                                                    \
+	"sluice runs scripts only as checks. To give up an address when no server is left, let VRRP track `sluice why`; " \
 	"for alerts, use its metrics or `sluice status --brief`"
-#define LVS_NO_CHECK                                                                                         \
-	"sluice checks with tcp, http, https, dns or udp. Let the servers offer the result on such a port: " \
-	"/usr/share/doc/sluice/examples/script-check does that for a script"
+#define LVS_NO_CHECK "sluice checks with tcp, http, https, dns, udp or a script. Write a script: see sluice-run-checks(8)"
 #define LVS_NO_MAIL "sluice sends no mail about servers: use its metrics or `sluice status --brief`"
 #define LVS_NO_PATTERN \
 	"sluice/health-check-text is a plain text of 1 to 1024 bytes, not a pattern: choose one that the response has"

@@ -1,7 +1,8 @@
-/* The only file of the export that asks the system, apart from reading files and the table. It decides nothing. */
+/* Asks the system for its addresses, settings and processes. It decides nothing. */
 #include "cli/export/machine.h"
 
 #include "base/file.h"
+#include "cli/export/machine_command.h"
 #include "kernel/inspect/director.h"
 #include "kernel/ipvs/ipvs.h"
 
@@ -42,7 +43,7 @@ static bool find_port(const char *name, uint16_t *ret)
 	return found;
 }
 
-const struct lvs_lookups machine_lookups = { find_files, find_host, find_port };
+const struct lvs_lookups machine_lookups = { find_files, find_host, find_port, machine_resolve_command };
 
 static struct own_address own_address_of(const struct ifaddrs *a)
 {

@@ -217,9 +217,43 @@ static bool take_check(struct pool *pool, const struct vs_key *vs, struct transl
 	pool->check = c.first->configured->check;
 	pool->check.port = c.own_ports ? 0 : check_port(c.first);
 	/* A TCP check without a port counts as a mistake in a Service without a TCP port, unless the servers' ports differ. */
-	if (vs->proto != PROTO_TCP && !check_is_datagram(&pool->check) && !c.other_port)
+	if (vs->proto != PROTO_TCP && check_connects(&pool->check) && !c.other_port)
 		pool->check.port = check_port(c.first);
 	return !c.any_weaker;
+}
+
+static void note_dynamic_weight(const struct member *m, struct translation *t)
+{
+	const bool has_failed = !m->in_table || (!m->in_service && m->configured->stays_in_table);
+
+	if (has_failed || m->entry.weight == m->configured->weight)
+		notes_tally(t->general, NOTE_ADVICE, t->subject, "its script no longer sets weights (misc_dynamic)");
+	else
+		notes_tally(t->general, NOTE_LOSS, t->subject,
+			    "its script has set a weight (misc_dynamic), and sluice keeps that one for good");
+}
+
+static void take_wrapper(const struct old_director *director, const struct vs_key *vs, struct translation *t, struct pool *pool)
+{
+	CLEANUP(free_p) struct wrapped_server *servers = xzalloc((pool->members.n + 1) * sizeof(*servers));
+	size_t n = 0;
+
+	for (size_t i = 0; i < pool->members.n; i++) {
+		const struct member *m = &pool->members.v[i];
+
+		if (!m->configured || !m->configured->command)
+			continue;
+		servers[n++] = (struct wrapped_server){ m->entry.row.key, m->configured->command };
+		if (m->configured->command->sets_weight)
+			note_dynamic_weight(m, t);
+	}
+	if (pool->has_backup)
+		servers[n++] = (struct wrapped_server){ .key = pool->backup };
+	pool->check.host = wrappers_add(director->wrappers, vs, servers, n);
+	if (director->wrapper_stage == WRAPPERS_MISSING)
+		notes_tally(t->general, NOTE_LOSS, t->subject,
+			    "its MISC_CHECK needs a script in " SCRIPT_FOLDER ", which `sluice take-over` writes. "
+			    "Without that script, no server serves after a boot");
 }
 
 /* Then the table does not show whether it works. */
@@ -307,6 +341,9 @@ void pool_join(const struct old_director *director, const struct survey_vs *vs, 
 {
 	const struct vs_key *key = &vs->entry.key;
 	const struct lvs_server *sorry = NULL;
+	CLEANUP(trials_fini) struct trials never_sent = { 0 };
+	struct trials *trials = director->trials;
+	bool exact_check;
 
 	*ret = (struct pool){ .check = CHECK_STANDARD, .is_standby = !old_director_has(director, &key->ip) };
 	for (size_t i = 0; i < vs->servers.n; i++)
@@ -330,8 +367,14 @@ void pool_join(const struct old_director *director, const struct survey_vs *vs, 
 		ret->way = sorry->forwarding;
 	if (sorry)
 		take_sorry(director, sorry, key, t, ret);
-	take_weights(ret, take_check(ret, key, t), director->trials, t);
-	try_in_service(ret, director->trials, t);
+	exact_check = take_check(ret, key, t);
+	if (ret->check.kind == CHECK_SCRIPT) {
+		take_wrapper(director, key, t, ret);
+		if (director->wrapper_stage != WRAPPERS_INSTALLED)
+			trials = &never_sent;
+	}
+	take_weights(ret, exact_check, trials, t);
+	try_in_service(ret, trials, t);
 }
 
 void pool_fini(struct pool *pool)

@@ -5,6 +5,7 @@ struct listing {
 	const struct both_sides *sides;
 	struct survey *table;
 	struct trials *trials; /* NULL: none are wanted */
+	enum tried_checks tried;
 };
 
 static const struct rs_entry *find_server(const struct survey_vs *vs, const struct rs_key *key)
@@ -33,9 +34,8 @@ static void add_servers(const struct slice *slice, const struct service_port *po
 static void add_trials(const struct listing *listing, const struct check *check, const struct survey_vs *vs)
 {
 	const struct survey_vs *in_kernel = sorted_table_find(listing->sides->table, &vs->entry);
-	const uint8_t checked_proto = check_is_datagram(check) ? PROTO_UDP : PROTO_TCP;
 
-	if (check_transport(check) == TRANSPORT_NONE || (!check->port && vs->entry.key.proto != checked_proto))
+	if (check_transport(check) == TRANSPORT_NONE || (check->kind == CHECK_SCRIPT) != (listing->tried == TRY_SCRIPTS))
 		return;
 	for (size_t i = 0; i < vs->servers.n; i++) {
 		const struct rs_key *key = &vs->servers.v[i].row.key;
@@ -74,18 +74,19 @@ static void add_service(void *ctx, const struct service *service)
 	add_addresses(listing, entry, service->lb_ips, service->n_lb_ips);
 }
 
-static void list_services(const struct both_sides *sides, struct trials *trials, struct survey *ret)
+static void list_services(const struct both_sides *sides, struct survey *ret)
 {
 	sorted_table_make(sides->table);
-	model_each_service(sides->model, add_service, &(struct listing){ sides, ret, trials });
+	model_each_service(sides->model, add_service, &(struct listing){ .sides = sides, .table = ret });
 	sorted_table_make(ret);
 }
 
-void differences_list_trials(const struct both_sides *sides, struct trials *ret)
+void differences_list_trials(const struct both_sides *sides, enum tried_checks tried, struct trials *ret)
 {
 	CLEANUP(survey_fini) struct survey ours = { 0 };
 
-	list_services(sides, ret, &ours);
+	sorted_table_make(sides->table);
+	model_each_service(sides->model, add_service, &(struct listing){ sides, &ours, ret, tried });
 }
 
 void differences_unserved(const struct both_sides *sides, struct text *ret)
@@ -94,7 +95,7 @@ void differences_unserved(const struct both_sides *sides, struct text *ret)
 	struct definitions *all;
 	char name[VS_TEXT];
 
-	list_services(sides, NULL, &ours);
+	list_services(sides, &ours);
 	all = definitions_find(sides->table, sides->conf);
 	for (size_t i = 0; i < sides->table->list.n; i++) {
 		const struct vs_entry *vs = &sides->table->list.v[i].entry;
@@ -141,7 +142,7 @@ void differences_of_servers(const struct both_sides *sides, struct text *ret)
 	CLEANUP(survey_fini) struct survey ours = { 0 };
 	struct definitions *all;
 
-	list_services(sides, NULL, &ours);
+	list_services(sides, &ours);
 	all = definitions_find(&ours, sides->conf);
 	for (size_t i = 0; i < ours.list.n; i++)
 		compare_servers(&ours.list.v[i], sorted_table_find(sides->table, &ours.list.v[i].entry), &all[i], ret);

@@ -12,5 +12,7 @@ struct both_sides { /* the members are borrowed */
 /* Each adds one line to ret for each difference. They sort the table. */
 void differences_unserved(const struct both_sides *sides, struct text *ret);   /* in the table, and only keepalived has it */
 void differences_of_servers(const struct both_sides *sides, struct text *ret); /* backups and sorry servers do not count */
+
+enum tried_checks { TRY_BUILT_IN, TRY_SCRIPTS };
 /* Adds sluice's check of each server that is in service now. */
-void differences_list_trials(const struct both_sides *sides, struct trials *ret);
+void differences_list_trials(const struct both_sides *sides, enum tried_checks tried, struct trials *ret);

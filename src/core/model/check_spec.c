@@ -24,6 +24,7 @@ static const struct {
 	[CHECK_HTTPS] = { "https", TRANSPORT_TLS, REQUEST_HTTP, true },
 	[CHECK_DNS] = { "dns", TRANSPORT_UDP, REQUEST_DNS, false },
 	[CHECK_UDP] = { "udp", TRANSPORT_UDP, REQUEST_PAYLOAD, true },
+	[CHECK_SCRIPT] = { "script", TRANSPORT_RUNNER, REQUEST_NONE, false },
 	[CHECK_SUSPENDED] = { "suspended", TRANSPORT_NONE, REQUEST_NONE, false },
 };
 
@@ -156,6 +157,11 @@ static uint16_t dns_type_of(const char *text)
 	return 0;
 }
 
+bool script_name_valid(const char *text, size_t n)
+{
+	return n && n <= SCRIPT_NAME_MAX && *text != '.' && strspn(text, NAME_CHARS) >= n;
+}
+
 static int parse_url(const char *text, struct arena *arena, struct check *ret)
 {
 	const char *host, *path;
@@ -172,6 +178,8 @@ static int parse_url(const char *text, struct arena *arena, struct check *ret)
 	n_port = strcspn(host + n_host, dns ? "/?" : "/");
 	path = host + n_host + n_port;
 	if ((n_port && host[n_host] != ':') || !take_port(host + n_host, n_port, &port) || !is_path(path))
+		return -EINVAL;
+	if (kind == CHECK_SCRIPT && (*path || !script_name_valid(host, n_host)))
 		return -EINVAL;
 	if (!http)
 		path += *path == '/';
@@ -312,6 +320,11 @@ bool check_host_header_valid(const char *text)
 bool check_is_http(const struct check *check)
 {
 	return check_request(check) == REQUEST_HTTP;
+}
+
+bool check_connects(const struct check *check)
+{
+	return check_transport(check) == TRANSPORT_TCP || check_transport(check) == TRANSPORT_TLS;
 }
 
 bool check_is_datagram(const struct check *check)

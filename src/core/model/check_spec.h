@@ -7,13 +7,17 @@
 #define CHECK_PAYLOAD_MAX 1024 /* bytes that a tcp or udp check sends */
 #define CHECK_TEXT_MAX 1024
 #define CHECK_STATUSES "200-399"
+#define SCRIPT_FOLDER "/etc/sluice-checks"
+#define SCRIPT_NAME_MAX 63
+#define SCRIPT_ROOT_ENDING ".root" /* of the names of scripts that run as root */
+#define SCRIPT_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 enum check_kind {
-	CHECK_NONE, CHECK_TCP, CHECK_HTTP, CHECK_HTTPS, CHECK_DNS, CHECK_UDP,
+	CHECK_NONE, CHECK_TCP, CHECK_HTTP, CHECK_HTTPS, CHECK_DNS, CHECK_UDP, CHECK_SCRIPT,
 	CHECK_SUSPENDED, /* its annotations cannot be understood, so no check is made, and no verdict changes */
 };
 /* Each kind is a row of these in check_spec.c. */
-enum check_transport { TRANSPORT_NONE, TRANSPORT_TCP, TRANSPORT_TLS, TRANSPORT_UDP };
+enum check_transport { TRANSPORT_NONE, TRANSPORT_TCP, TRANSPORT_TLS, TRANSPORT_UDP, TRANSPORT_RUNNER };
 enum check_request { REQUEST_NONE, REQUEST_PAYLOAD /* the user's, if any */, REQUEST_HTTP, REQUEST_DNS };
 
 struct check {
@@ -23,7 +27,7 @@ struct check {
 	uint32_t rise, fall; /* how many answers in a row put a backend back into service, or out of it */
 	int64_t interval_ms, timeout_ms;
 	int64_t retry_ms;    /* the pause after a failed check of a backend in service; 0: see check/rise_fall.h */
-	const char *host;    /* http: goes into the Host header, with the port; dns: the name to ask for; "": none */
+	const char *host;    /* http: goes into the Host header, with the port; dns: the name to ask for; script: its name; "": none */
 	const char *path;    /* http: "/healthz"; tcp, udp: what to send, with escapes like %00; else "" */
 	const char *host_header; /* sent as it is, in place of host; NULL: none */
 	const char *statuses;    /* those that pass: "200,300-399"; NULL: CHECK_STATUSES */
@@ -38,6 +42,7 @@ struct check {
 MUST_CHECK int check_parse(const char *text, struct arena *arena, struct check *ret);
 char *check_format(const struct check *check); /* the inverse; owned: free() */
 bool check_payload_is_wrong(const char *text); /* of a text that check_parse() refuses */
+bool script_name_valid(const char *text, size_t n); /* of a file in SCRIPT_FOLDER: the first n bytes of text */
 bool check_statuses_valid(const char *text);
 bool check_host_header_valid(const char *text); /* a name or an address, with or without a port */
 struct check check_copy(const struct check *check, struct arena *arena);
@@ -47,6 +52,7 @@ const char *check_word(enum check_kind kind); /* "tcp" */
 enum check_transport check_transport(const struct check *check);
 enum check_request check_request(const struct check *check);
 bool check_is_http(const struct check *check);     /* or https */
+bool check_connects(const struct check *check);    /* by TCP */
 bool check_is_datagram(const struct check *check); /* dns or udp */
 bool check_is_half_open(const struct check *check); /* tcp without a payload or a text: it sends only a SYN */
 bool check_takes_text(const struct check *check);   /* its kind has a use for sluice/health-check-text */

@@ -54,9 +54,8 @@ static bool has_tcp(const struct service *service)
 static char *check_without_port(const struct service *service, const struct offer *offers, size_t n)
 {
 	const struct check *check = &service->check;
-	const bool connects = check_transport(check) == TRANSPORT_TCP || check_transport(check) == TRANSPORT_TLS;
 
-	if (!connects || check->port || has_tcp(service))
+	if (!check_connects(check) || check->port || has_tcp(service))
 		return NULL;
 	for (size_t i = 1; i < n; i++)
 		if (offers[i].port->port != offers->port->port)

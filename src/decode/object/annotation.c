@@ -199,6 +199,7 @@ const char *annotation_translate(const char *word)
 		{ "persistence", "spec.sessionAffinity" },
 		{ "persistence-timeout", "spec.sessionAffinity" },
 		{ "tcp-check", PREFIX "health-check" },
+		{ "misc-check", PREFIX "health-check" },
 		{ "http-get", PREFIX "health-check" },
 		{ "delay-loop", PREFIX "health-check-interval" },
 		{ "delay-before-retry", PREFIX "health-check-retry" },
@@ -326,6 +327,16 @@ static void suspend_checks(struct service *service)
 	}
 }
 
+/* Many may write a cluster's Services, and only root decides what runs on a node. */
+static void refuse_script(const struct reading *r, struct check *check)
+{
+	const struct annotation *a = find(PREFIX "health-check");
+
+	assert(a);
+	a_check.copy(check, &CHECK_STANDARD, r->arena);
+	take_wrong(r, a, a->name, xstrdup("cannot name a script in a cluster, only in a file"));
+}
+
 bool kube_service_annotations(const struct kube_meta *meta, struct service *service, struct object_error *error,
 			      struct object_error *mistake)
 {
@@ -336,6 +347,8 @@ bool kube_service_annotations(const struct kube_meta *meta, struct service *serv
 	struct field f;
 
 	take_all(&r);
+	if (meta->accepted && service->check.kind == CHECK_SCRIPT)
+		refuse_script(&r, &service->check);
 	if (service->sched[0] && sched_flaw(service->sched)) {
 		f = field_key(r.annotations, PREFIX "scheduler");
 		object_mistake(&f, mistake, "should be sh or mh", sched_flaw(service->sched));

@@ -247,7 +247,7 @@ const struct syntax
 	a_ramp = { "a duration from 1s to 24h, or none", parse_slow_start, .format = format_slow_start },
 	a_limit = { "a duration like 30s or 1m30s, or none", parse_limit, .format = format_span },
 	a_span = { "a duration like 5s or 500ms", parse_span, .format = format_span },
-	a_check = { "tcp, http, udp, dns, a path like /healthz, or a URL like http://:8080/healthz or dns://example.org",
+	a_check = { "tcp, http, udp, dns, a path like /healthz, or a URL like http://:8080/healthz, dns://example.org or script://db",
 		    parse_check, .copy = copy_check, .format = format_check },
 	a_status = { "statuses from 200 to 599, like 200,300-399", parse_statuses, .copy = copy_text, .format = format_text,
 		     .list = true },
@@ -328,6 +328,8 @@ char *syntax_complaint(const struct syntax *syntax, const json_t *value)
 	if (syntax == &a_check && text && check_payload_is_wrong(text))
 		return xfmt("needs a percent-encoded payload of at most %d bytes (a space is %%20, CR LF is %%0d%%0a), is %s",
 			    CHECK_PAYLOAD_MAX, field_show(value, shown));
+	if (syntax == &a_check && text && strncmp(text, "script", strlen("script")) == 0) /* arguments may hold a password */
+		return xstrdup("must be script://NAME, for the file " SCRIPT_FOLDER "/NAME: no path and no arguments");
 	if (syntax->exact && !text)
 		hint = " (put it in single quotes)";
 	else if (syntax == &a_span && (json_is_number(value) || (text && typed_span(text, &ms, &bare) && bare)))

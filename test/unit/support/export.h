@@ -28,6 +28,15 @@ static inline bool test_port(const char *name, uint16_t *ret)
 	return strcmp(name, "http") == 0;
 }
 
+static inline const char *test_command(struct lvs_command *command, struct arena *arena)
+{
+	if (!command->user)
+		command->user = "root";
+	if (!command->group)
+		command->group = command->user;
+	return NULL;
+}
+
 /* A line is a virtual server, or after a blank one of its servers:
  *
  *   192.0.2.1:80/tcp wrr [PERSISTENCE]
@@ -55,7 +64,7 @@ static inline void table_add_line(struct survey *table, const char *line)
 }
 
 struct exported {
-	struct text manifests, notes, options;
+	struct text manifests, notes, options, wrappers;
 	/* A line for each Service, and one for each of its backends:
 	 *
 	 *   192.0.2.1:80 [route] [drain-udp] [keep] CHECK [host=H] [status=S] [text=T] INTERVAL/TIMEOUT/FALL
@@ -72,6 +81,7 @@ static inline void exported_fini(struct exported *e)
 	text_fini(&e->manifests);
 	text_fini(&e->notes);
 	text_fini(&e->options);
+	text_fini(&e->wrappers);
 	text_fini(&e->summary);
 }
 
@@ -161,14 +171,15 @@ static inline void add_own_addresses(struct own_addresses *own)
 static inline struct exported export_in_form(bool is_short, const char *table_text, const char *conf_text,
 					     void (*respond)(struct check_trial *trial))
 {
-	const struct lvs_lookups lookups = { machine_lookups.files, test_host, test_port };
+	const struct lvs_lookups lookups = { machine_lookups.files, test_host, test_port, test_command };
 	CLEANUP(free_p) char *lines = xstrdup(table_text);
 	CLEANUP(survey_fini) struct survey table = { 0 };
 	CLEANUP(notes_fini) struct notes notes = { 0 };
 	CLEANUP(lvs_conf_fini) struct lvs_conf conf;
 	CLEANUP(trials_fini) struct trials trials = { 0 };
+	CLEANUP(wrappers_fini) struct wrappers wrappers = { 0 };
 	struct own_addresses own = { 0 };
-	const struct old_director director = { &table, &conf, &own, &trials, is_short, test_ipvs };
+	const struct old_director director = { &table, &conf, &own, &trials, is_short, test_ipvs, &wrappers, WRAPPERS_MISSING };
 	struct exported e = { 0 };
 	struct err err;
 
@@ -187,6 +198,8 @@ static inline struct exported export_in_form(bool is_short, const char *table_te
 		respond(trials.list.v[i]);
 	export_print(&director, &notes, &e.manifests);
 	run_options_write(&director, &e.options);
+	for (size_t i = 0; i < wrappers.list.n; i++)
+		text_add(&e.wrappers, "%s", wrappers.list.v[i].text);
 	own_addresses_fini(&own);
 	for (size_t i = 0; i < notes.list.n; i++) {
 		CLEANUP(free_p) char *sentence = note_sentence(&notes.list.v[i]);

@@ -10,6 +10,7 @@ import time
 import traceback
 
 sys.dont_write_bytecode = True
+import scripts  # noqa: E402
 import single  # noqa: E402
 import slips  # noqa: E402
 import switch  # noqa: E402
@@ -338,6 +339,38 @@ def both_are_servers():
             p.d1.sh("systemctl %s keepalived" % command)
 
 
+def a_misc_check_moves_boots_and_fails_over():
+    """A boot is a new machine with the old one's files."""
+    p = Pair()
+    p.nat_servers()
+    for director in p.both:
+        scripts.install(director, scripts.PROGRAM, scripts.FLAG)
+        director.sh("sysctl -w net.ipv4.ip_forward=1; systemctl enable keepalived")
+    conf = switch.vrrp(NAT + ";192.0.2.254/24 dev eth1", "priority 150") + switch.virtual(check=scripts.MISC)
+    p.start_keepalived(conf.replace(";", "\n"), NAT)
+    held = Held(p.client, [NAT] * 4)
+    with load(p.client, [NAT], held, "the move"):
+        for director in reversed(p.both):
+            director.sh(block("3. Take over", "sh"))
+            director.write(CONF, tracked(director, director.sh("cat " + CONF)))
+            director.sh(block(STEP_4, "sh"))
+    await_sync(p.d2, held)
+    files = p.d1.sh(f"tar -Pcz /etc/keepalived /etc/sluice* /etc/default /etc/systemd/system {scripts.PROGRAM} | base64")
+    p.network.sh("ip link del d1lan; ip link del d1back")
+    p.d1.end()
+    until(lambda: p.d2.has(NAT), "no fail-over")
+    held.use("after the fail-over")
+    p.d2.sh("touch /run/sick-192.0.2.11")
+    until(lambda: calls(p.client, NAT, 4) == {"n2": 4}, "the standby does not run the script")
+    booted = Director(p.network, 1)
+    booted.write("/run/files", files)
+    booted.sh("base64 -d /run/files | tar -Pxz; touch /run/sick-192.0.2.12; systemctl daemon-reload")
+    booted.sh("systemctl start multi-user.target")
+    until(lambda: booted.has(NAT) and not p.d2.has(NAT), "the first director does not return")
+    assert (got := calls(p.client, NAT, 4)) == {"n1": 4}, got
+    assert "Misc check" not in booted.log("keepalived")
+
+
 def drain_ended(director, backend):
     return not any(backend in row for row in director.table())
 
@@ -434,7 +467,8 @@ CASES = {case.__name__.replace("_", "-"): case
          for case in (the_guide, a_sorry_page_on_the_directors, direct_routing_and_persistence_behind_firewalld,
                       a_boot_with_an_empty_file, a_boot_with_a_last_good_version, the_same_typo_on_both, a_sync_group,
                       both_are_servers, nat_and_drains, a_reset_by_the_backend, quiet_connections, the_daemons,
-                      *single.CASES, *slips.CASES, *switch.CASES, *users.CASES)}
+                      a_misc_check_moves_boots_and_fails_over, *scripts.CASES, *single.CASES, *slips.CASES,
+                      *switch.CASES, *users.CASES)}
 
 
 def passes(name):

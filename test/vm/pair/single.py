@@ -218,39 +218,6 @@ def scripts_and_includes():
         until(lambda: "VRRP_Script(web) succeeded" in d.log("keepalived") and d.has(NAT) == well, "VRRP does not follow")
 
 
-def a_script_checks_its_server():
-    """examples/script-check, as its README installs it."""
-    network, folder = Network(), Path(HERE, "../../../examples/script-check")
-    d, server, readme = Director(network, 1), Director(network, 2), folder / "README.md"
-
-    def set_script(text):
-        server.write("/usr/local/bin/check-server", "#!/bin/sh\n" + text)
-        server.sh("chmod 755 /usr/local/bin/check-server")
-
-    def await_failure(reason):
-        until(lambda: d.states() != {"serving"} and reason in json.dumps(d.status()), lambda: d.attempt("sluice status").stdout)
-
-    for file in folder.glob("script-check*"):
-        server.write("/run/" + file.name, file.read_text())
-    server.sh("rm /etc/systemd/system/service.d/log.conf")  # it would take the response
-    set_script("exit 3")
-    server.sh("cd /run\n" + block("On each server", "sh", readme))
-    d.write(FILE, block("On the directors", "yaml", readme).replace("192.0.2.11, 192.0.2.12", "192.0.2.2"))
-    d.write("/etc/default/sluice", 'SLUICE_OPTIONS="--manifests /etc/sluice"')
-    d.sh("systemctl start sluice")
-    await_failure("status 503")
-    set_script('echo noise; echo noise >&2; test "$(id -u)" != 0')
-    until(lambda: d.states() == {"serving"}, lambda: d.attempt("sluice status").stdout)
-    set_script("sleep 1000")
-    await_failure("status 503")
-    d.sh("systemctl stop sluice")
-    with d.socket() as silent:
-        silent.settimeout(60)
-        silent.connect(("192.0.2.2", 9200))
-        assert silent.recv(1) == b""
-    until(lambda: "script-check@" not in server.sh("systemctl list-units --all"), "units pile up")
-
-
 def from_ldirectord():
     """One server fails during the move. The fallback is that of Debian's sample file."""
     s = Site()
@@ -292,5 +259,5 @@ def a_server_keeps_its_address():
 
 
 CASES = (slips_do_no_harm, a_firewall_mark_is_left, an_api_server_with_tls, the_last_working_backend_stays,
-         scripts_and_includes, a_script_checks_its_server, from_ldirectord, a_file_of_a_deploy_user_is_read,
+         scripts_and_includes, from_ldirectord, a_file_of_a_deploy_user_is_read,
          a_server_keeps_its_address)

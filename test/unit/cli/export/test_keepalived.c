@@ -27,6 +27,8 @@ static void checks_are_translated(void **state)
 {
 	static const struct row rows[] = {
 		{ "weight 1", "unchecked", NULL },
+		{ "quorum 0", "unchecked", NULL },
+		{ "TCP_CHECK {\n connect_port 81\u3000\u3000# a\n connect_timeout 3\u3000\n}", "tcp://:81 60000/3000/2", NULL },
 		{ "net_mask 255.255.255.0", "unchecked", NULL },
 		{ "TCP_CHECK {\n connect_ip 10.0.0.1\n connect_port 80\n}", "tcp" USUAL, NULL },
 		{ "TCP_CHECK { connect_port 81 }", "tcp://:81" USUAL, NULL },
@@ -68,7 +70,8 @@ static void checks_are_translated(void **state)
 static void each_loss_is_named(void **state)
 {
 	static const struct row rows[] = {
-		{ "MISC_CHECK {\n misc_path /a\n}", "unchecked", "/conf:4: MISC_CHECK is lost" },
+		{ "MISC_CHECK {\n misc_path /a\\b\n}", "unchecked", "/conf:4: MISC_CHECK is lost" },
+		{ "MISC_CHECK {\n misc_path /a\n}\nTCP_CHECK {\n}", "tcp" USUAL, "/conf:4: MISC_CHECK is lost" },
 		{ "PING_CHECK {\n}\nTCP_CHECK {\n}", "tcp" USUAL, "PING_CHECK is lost" },
 		{ "not_invented_yet {\n}", "unchecked", "not_invented_yet is lost" },
 		{ "TCP_CHECK {\n bindto 10.0.0.100\n}", "tcp" USUAL, "bindto is lost" },
@@ -98,7 +101,7 @@ static void each_loss_is_named(void **state)
 		{ "UDP_CHECK {\n payload 01\n require_reply 4fxx\n}", "udp:///%01" USUAL, "require_reply is lost" },
 		{ "SMTP_CHECK {\n connect_timeout 5\n host {\n connect_port 25\n}\n}", "tcp://:25 text=220" USUAL,
 		  "host is lost" },
-		{ "MISC_CHECK {\n}", "unchecked", "examples/script-check" },
+		{ "MISC_CHECK {\n}", "unchecked", "no misc_path" },
 		{ "UDP_CHECK {\n min_reply_length 4\n}", "udp" USUAL, "min_reply_length is lost" },
 	};
 
