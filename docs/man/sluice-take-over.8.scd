@@ -72,7 +72,7 @@ It also refuses these risks, unless you add *--force*:
 - Files in _/etc/sluice_ have other servers than keepalived, or a check that a server in service fails.
 - One of keepalived's virtual servers is missing there. It would stay without checks until the next boot.
 - An exported option is missing from your _/etc/default/sluice_.
-- The doctor finds a problem, or the plan has a warning.
+- The doctor finds a problem, the files have a warning, or the plan cuts connections.
 - SELinux is enforcing, which has not been tested, or the machine is a Kubernetes node.
 
 # OPTIONS
