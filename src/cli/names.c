@@ -20,7 +20,8 @@ static const struct {
 	const char *command;
 	unsigned takes;
 } commands_with_names[] = {
-	{ "status", SERVICES | ADDRESSES }, { "drains", SERVICES | ADDRESSES | SERVERS }, { "history", SERVICES | ADDRESSES },
+	{ "status", SERVICES | ADDRESSES | SERVERS }, { "drains", SERVICES | ADDRESSES | SERVERS },
+	{ "history", SERVICES | ADDRESSES },
 	{ "traffic", SERVICES | ADDRESSES }, { "why", SERVICES | ADDRESSES }, { "roll", SERVICES },
 	{ "drain", BACKENDS | SERVERS }, { "undrain", BACKENDS | SERVERS }, { "wait", BACKENDS | SERVERS },
 	{ NAMES_SERVICE, SERVICES },

@@ -248,25 +248,24 @@ static bool is_json(const struct screen_options *options)
 
 static bool is_of_server(const json_t *object, const struct backend *server)
 {
+	static const char *const keys[] = { "realServer", "backend", "address" };
+	const char *text = "";
 	struct rs_key at;
 
-	if (backend_parse(member_text(object, json_object_get(object, "realServer") ? "realServer" : "backend"), &at) < 0)
+	for (size_t i = 0; i < ARRAY_SIZE(keys) && !*text; i++)
+		text = member_text(object, keys[i]);
+	if (backend_parse(text, &at) < 0)
 		return false;
 	if (!at.port) /* all ports */
 		at.port = server->at.port;
 	return backend_is(server, NULL, &at);
 }
 
-/* Removes other servers from all lists. */
-static void keep_server(json_t *answer, const struct backend *server)
+void keep_server(json_t *list, const struct backend *server)
 {
-	const char *key;
-	json_t *list;
-
-	json_object_foreach(answer, key, list)
-		for (size_t i = json_array_size(list); i-- > 0;)
-			if (!is_of_server(json_array_get(list, i), server))
-				(void)json_array_remove(list, i);
+	for (size_t i = json_array_size(list); i-- > 0;)
+		if (!is_of_server(json_array_get(list, i), server))
+			(void)json_array_remove(list, i);
 }
 
 /* Formats the answer as text or JSON. JSON with deferred arrays may be very large, so that is printed here. Returns an enum exit_code. */
@@ -277,8 +276,6 @@ static int picture(const struct screen *screen, const struct screen_options *opt
 
 	if (ns)
 		screen->filter(answer, ns);
-	if (options->server)
-		keep_server(answer, options->server);
 	if (!is_json(options)) {
 		if (screen->draw(answer, service, options, ret) || options->watch)
 			return EXIT_DONE;
@@ -344,8 +341,8 @@ static int fetch(const struct screen *screen, const struct screen_options *optio
 	const char *deferred = options->watch && is_json(options) ? NULL : screen->deferred;
 	const int r = client_get_deferred(options->run_dir, screen->path, deferred, interrupted, ret, err);
 
-	if (r == 0 && screen->amend)
-		screen->amend(options->run_dir, *ret);
+	if (r == 0)
+		screen->amend(options, *ret);
 	return r;
 }
 

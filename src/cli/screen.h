@@ -14,7 +14,7 @@ struct screen_options {
 	const char *output; /* "table", "wide" or "json" */
 	bool watch, no_headers;
 	bool holders; /* of `drains` only: show the clients of each drain */
-	const struct backend *server; /* of `drains` only: show only this one. Its name is as typed. NULL: all */
+	const struct backend *server; /* show only this one. Its name is as typed. NULL: all */
 	bool brief;   /* of `status` only: the first line */
 	bool head_shown; /* of `status` only: what is wrong has been printed already */
 };
@@ -39,7 +39,8 @@ struct screen {
 	/* Removes everything from the answer that does not belong to service. */
 	void (*filter)(struct json_t *answer, const char *service);
 	const char *deferred; /* the arrays that draw() reads with deferred_get(); NULL: none */
-	void (*amend)(const char *run_dir, struct json_t *answer); /* adds what the daemon cannot know; may be NULL */
+	/* Adds what the daemon cannot know, and applies options->server. */
+	void (*amend)(const struct screen_options *options, struct json_t *answer);
 };
 
 /* A line may begin with one of these words and a colon, to be coloured on a terminal. */
@@ -77,6 +78,7 @@ bool member_is_true(const struct json_t *object, const char *key);
 bool is_of_service(const struct json_t *object, const char *service);
 /* Removes the other objects from array. */
 void keep_service(struct json_t *array, const char *service);
+void keep_server(struct json_t *list, const struct backend *server);
 void add_waits(const struct json_t *answer, struct text *ret); /* the pods that wait to end, under a title; nothing if there is none */
 /* The state of a real server or drain with its cause, as core/status/standing words it. Nothing if there is none. */
 void add_standing(const struct json_t *object, struct text *ret);

@@ -34,7 +34,7 @@ unit_tests = {
   'options': ['config', 'config_file', 'option'],
   'daemon': ['history_saver', 'kube_events', 'process', 'systemd'],
   'ownership': ['machine'],
-  'cli': ['deferred', 'doctor_text', 'names', 'plan_text', 'saved_history', 'table', 'traffic_text'],
+  'cli': ['deferred', 'doctor_text', 'named_text', 'names', 'plan_text', 'saved_history', 'table', 'traffic_text'],
   'cli/export': ['keepalived', 'keepalived_syntax', 'ldirectord', 'pool', 'random', 'run_options', 'short', 'translate',
                  'trial_notes', 'wrapper'],
 }

@@ -465,6 +465,17 @@ static void filter(json_t *answer, const char *service)
 			(void)json_array_remove(operator_drains, i);
 }
 
+static void amend(const struct screen_options *options, json_t *answer)
+{
+	const char *key;
+	json_t *list;
+
+	if (!options->server)
+		return;
+	json_object_foreach(answer, key, list)
+		keep_server(list, options->server);
+}
+
 /* The answer to path with value at its end; NULL: none. owned: json_decref() */
 static json_t *try_get(const struct screen_options *options, const char *path, const char *value)
 {
@@ -521,7 +532,7 @@ static int show(struct screen_options options, const struct backend *server, con
 	if (options.holders || screen_wide(&options)) /* wide shows only their states */
 		text_add(&all, "%c" HOLDERS_KEY "=%s", strchr(path, '?') ? '&' : '?', options.holders ? HOLDERS_TEXT : "1");
 	options.server = server;
-	return screen_run(&(struct screen){ all.s, draw, filter, NULL, NULL }, &options, service);
+	return screen_run(&(struct screen){ all.s, draw, filter, NULL, amend }, &options, service);
 }
 
 static int run(void *target, const char *const *args, size_t n)

@@ -3,10 +3,14 @@
 #include "cli/cmd/commands.h"
 #include "cli/deferred.h"
 #include "cli/doctor_text.h"
+#include "cli/named_text.h"
+#include "cli/names.h"
 #include "cli/screen.h"
+#include "cli/servers.h"
 #include "cli/status_head.h"
 #include "cli/switch/overlap.h"
 #include "cli/table.h"
+#include "core/model/server_names.h"
 #include "daemon/process.h"
 #include "serve/status_json.h"
 
@@ -345,6 +349,25 @@ static void filter(json_t *answer, const char *service)
 	keep_service(json_object_get(answer, "drains"), service);
 }
 
+static void amend(const struct screen_options *options, json_t *answer)
+{
+	json_t *virtuals = json_object_get(answer, "virtualServers");
+
+	overlap_add_problem(options->run_dir, answer);
+	if (strcmp(options->output, "json") != 0)
+		named_text_amend(options->run_dir, answer);
+	if (!options->server)
+		return;
+	keep_server(json_object_get(answer, "drains"), options->server);
+	for (size_t i = json_array_size(virtuals); i-- > 0;) {
+		json_t *servers = json_object_get(json_array_get(virtuals, i), SERVERS_KEY);
+
+		keep_server(servers, options->server);
+		if (!json_array_size(servers))
+			(void)json_array_remove(virtuals, i);
+	}
+}
+
 /* If no sluice runs, says what would prevent its start. Returns code. */
 static int explain(const char *run_dir, int code)
 {
@@ -378,7 +401,7 @@ static int run_brief(const struct screen_options *options, const char *service)
 
 	if (client_get(options->run_dir, path, NULL, &answer, &err) < 0)
 		return say_failed(&err);
-	overlap_add_problem(options->run_dir, answer);
+	amend(options, answer);
 	summary = json_object_get(answer, "summary");
 	ok = json_is_true(json_object_get(summary, "ok"));
 	if (summary && strcmp(options->output, "json") == 0) {
@@ -407,7 +430,7 @@ static int show_head_early(struct screen_options *options)
 		return say_failed(&err);
 	options->head_shown = json_is_true(json_object_get(answer, "large"));
 	if (options->head_shown) {
-		overlap_add_problem(options->run_dir, answer);
+		amend(options, answer);
 		status_head(answer, NULL, screen_wide(options), &text);
 		if (terminal_columns())
 			text_add(&text, "Reading a large table. For one Service: sluice status NAMESPACE/NAME\n\n");
@@ -418,16 +441,16 @@ static int show_head_early(struct screen_options *options)
 	return code;
 }
 
-static int run(void *target, const char *const *args, size_t n)
+/* word: means a Service; NULL: all. */
+static int show(struct screen_options *options, const char *word)
 {
-	struct screen_options *options = target;
 	const bool for_people = !options->no_headers && strcmp(options->output, "json") != 0;
 	CLEANUP(free_p) char *service = NULL, *path = NULL;
 	int code;
 
 	if (options->brief && options->watch)
 		return say_usage("status", "--brief and --watch do not go together");
-	code = screen_service("status", options->run_dir, screen_namespace(options), n ? args[0] : NULL, &service);
+	code = screen_service("status", options->run_dir, screen_namespace(options), word, &service);
 	if (code)
 		return explain(options->run_dir, code);
 	if (options->brief)
@@ -435,8 +458,35 @@ static int run(void *target, const char *const *args, size_t n)
 	if (!service && !options->watch && for_people && show_head_early(options) != EXIT_DONE)
 		return explain(options->run_dir, EXIT_FAILED);
 	path = screen_path(for_people ? STATUS_PATH "?" FOR_PEOPLE_KEY "=1" : STATUS_PATH, service);
-	code = screen_run(&(struct screen){ path, draw, filter, SERVERS_KEY, overlap_add_problem }, options, service);
+	code = screen_run(&(struct screen){ path, draw, filter, options->server ? NULL : SERVERS_KEY, amend }, options, service);
 	return explain(options->run_dir, code);
+}
+
+/* A Service of the same name wins. */
+static bool may_be_server_name(const struct screen_options *options, const char *word)
+{
+	CLEANUP(text_fini) struct text services = { 0 };
+
+	return word && !options->brief && server_name_valid(word) && !names_with_namespace(word, options->run_dir, &services);
+}
+
+static int run(void *target, const char *const *args, size_t n)
+{
+	struct screen_options options = *(struct screen_options *)target;
+	const char *word = n ? args[0] : NULL;
+	json_auto_t *servers = NULL;
+	const json_t *named = NULL;
+	struct backend server;
+	struct err err;
+
+	if (may_be_server_name(&options, word) && client_get(options.run_dir, SERVERS_PATH, NULL, &servers, &err) == 0)
+		named = servers_find(servers, word);
+	if (!named)
+		return show(&options, word);
+	if (server_to_backend(named, &server, &err) < 0)
+		return say_failed(&err);
+	options.server = &server;
+	return show(&options, NULL);
 }
 
 static const struct option_row rows[] = {
@@ -448,12 +498,12 @@ static const struct option_row rows[] = {
 
 const struct command command_status = {
 	.name = "status",
-	.args = SCREEN_SERVICE_ARGS,
+	.args = "[[NAMESPACE/]NAME|ADDR[:PORT]|SERVER]",
 	.max_args = 1,
 	.brief = "show Services, their backends and connections, and any problem",
 	.text = "Shows sluice's virtual servers on this node, and their backends, like ipvsadm: weight, active and\n"
-		"inactive connections. With a name or an address: only those of that Service. The first line says whether something\n"
-		"is wrong, and what.",
+		"inactive connections. With a name or an address: only those of that Service. With a server's name: only\n"
+		"that server. The first line says whether something is wrong, and what.",
 	.options.rows = rows,
 	.size = sizeof(struct screen_options),
 	.run = run,

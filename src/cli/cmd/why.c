@@ -2,6 +2,7 @@
 #include "cli/client.h"
 #include "cli/cmd/commands.h"
 #include "cli/doctor_text.h"
+#include "cli/named_text.h"
 #include "cli/screen.h"
 #include "cli/table.h"
 #include "cli/wrap.h"
@@ -184,6 +185,8 @@ static int run(void *target, const char *const *args, size_t n)
 	if (client_get(o->run_dir, path, NULL, &answer, &err) < 0)
 		return say_failed(&err);
 	find_node_problems(o->run_dir, &trace.client, answer, &found);
+	if (strcmp(o->output, "json") != 0)
+		named_text_amend(o->run_dir, answer);
 	served = draw(answer, &found, &text) && !doctor_count(&found, DOCTOR_PROBLEM);
 	if (strcmp(o->output, "json") == 0) {
 		text.n = 0;

@@ -63,6 +63,23 @@ def slips_do_no_harm():
     assert (got := calls(s.client, NAT, 6)) == {"n1": 3, "n2": 3}, got
 
 
+def people_read_the_names_of_servers():
+    s = Site()
+    d = s.director
+    Server(s.machines[1])
+    d.start_sluice("", "apiVersion: sluice/v1\nservers: {web1: 192.0.2.11, web2: 192.0.2.12}\n"
+                   f"services:\n  web: {{address: {NAT}, ports: 80, servers: [web1, web2], health-check: tcp}}")
+    until(lambda: "ChecksFail" in s.problems(), s.problems)
+    for command in ("status --brief", "why web", "history"):
+        said = d.attempt("sluice " + command).stdout
+        print(said)
+        assert "192.0.2.11:80 (web1)" in said and "(web1)" not in d.attempt(f"sluice {command} -o json").stdout, said
+    assert "web2" not in (said := d.sh("sluice status web1")) and "1 backend, 1 failing" in said, said
+    print(said)
+    vs, = json.loads(d.sh("sluice status web2 -o json"))["virtualServers"]
+    assert [server["name"] for server in vs["realServers"]] == ["web2"]
+
+
 def a_file_of_a_deploy_user_is_read():
     s = Site()
     Server(s.machines[0])
@@ -260,4 +277,4 @@ def a_server_keeps_its_address():
 
 CASES = (slips_do_no_harm, a_firewall_mark_is_left, an_api_server_with_tls, the_last_working_backend_stays,
          scripts_and_includes, from_ldirectord, a_file_of_a_deploy_user_is_read,
-         a_server_keeps_its_address)
+         a_server_keeps_its_address, people_read_the_names_of_servers)
