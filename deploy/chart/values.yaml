@@ -19,7 +19,8 @@ apiServer: ""
 
 kubeProxy:
   # The ConfigMap with kube-proxy's configuration and, without apiServer, the kubeconfig that it names.
-  # It has to be in the namespace of the release. Any `mode` will do.
+  # It has to be in the namespace of the release. Any `mode` will do, but before you change it from ipvs, add
+  # --proxy-mode=ipvs to `options`: otherwise the next restart can close node ports at floating addresses.
   configMap: kube-proxy
   # Empty: config.conf.
   configKey: ""

@@ -1,5 +1,6 @@
 core = static_library('core',
-  'doctor/doctor.c', 'doctor/doctor_firewall.c', 'doctor/doctor_neighbours.c', 'doctor/firewall_eval.c',
+  'doctor/doctor.c', 'doctor/doctor_modules.c',
+  'doctor/doctor_firewall.c', 'doctor/doctor_neighbours.c', 'doctor/firewall_eval.c',
   'doctor/doctor_masquerade.c', 'doctor/doctor_move.c', 'doctor/doctor_nat.c', 'doctor/doctor_ways.c', 'doctor/host_info.c',
   'doctor/ack_walk.c', 'doctor/flags_choice.c', 'doctor/pickups.c',
   'doctor/catch_all.c', 'doctor/findings.c', 'doctor/doctor_ports.c', 'doctor/network_policy.c',

@@ -13,6 +13,7 @@
 #include "kernel/ipvs/table_size.h"
 #include "kernel/ipvs/totals.h"
 #include "kernel/linux/linux.h"
+#include "options/config.h"
 #include "reconcile/reconcile.h"
 #include "serve/routes.h"
 #include "serve/service_health.h"
@@ -161,6 +162,17 @@ void problem_sources_check_node(struct problem_sources *s)
 	see_flowtables(s);
 	if (!s->all_rules || mono_reached(s->next_thorough, mono_now()))
 		check_node(s, s->all_rules);
+}
+
+/* The other remarks on options are only logged. */
+void problem_sources_check_options(const struct problem_sources *s, const struct config *config)
+{
+	const struct problem_check check = check_of(s, "options");
+
+	for (size_t i = 0; i < config->problems.n; i++)
+		if (config->problems.v[i].kind == PROBLEM_HEALTH_PORT_LOCAL)
+			(void)problem_raise(&check, PROBLEM_HEALTH_PORT_LOCAL, "node", NULL, "%s", config->problems.v[i].text);
+	problems_commit(&check);
 }
 
 void problem_sources_refresh(struct problem_sources *s, enum refresh depth)

@@ -6,6 +6,7 @@
 #include "kernel/inspect/proxy_rules.h"
 
 struct checker;
+struct config;
 struct kernel;
 struct reconcile;
 struct service_health;
@@ -37,6 +38,7 @@ void problem_sources_fini(struct problem_sources *s);
 
 void problem_sources_poll(struct problem_sources *s, struct mono now); /* all but the node. Cheap: call it after each turn */
 void problem_sources_check_node(struct problem_sources *s);
+void problem_sources_check_options(const struct problem_sources *s, const struct config *config); /* once */
 /* A person may just have changed something, so look now. Call it before a view of the problems is made. */
 enum refresh {
 	REFRESH_PARTS,     /* not the node */

@@ -522,6 +522,7 @@ static int start_serving(struct run *run, struct err *err)
 		run->dir = (struct run_dir){ .path = run->config->run_dir, .journal = run->journal, .listeners = run->listeners,
 					     .reconcile = run->reconcile, .source = run->source, .checker = run->health.checker };
 		run_dir_start(&run->dir, &run->loop);
+		problem_sources_check_options(&run->problem_sources, run->config);
 		problem_sources_check_node(&run->problem_sources);
 		start_handles(run);
 	}

@@ -137,3 +137,10 @@ enum module_state module_find(const char *root, const char *release, const char 
 		return MODULE_BUILT_IN;
 	return access(list, F_OK) == 0 ? MODULE_MISSING : MODULE_UNKNOWN;
 }
+
+bool module_loads_on_demand(const char *root)
+{
+	char program[2];
+
+	return file_read(program, sizeof(program), "%s/proc/sys/kernel/modprobe", root) <= 0 || *program != '\n';
+}

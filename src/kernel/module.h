@@ -19,3 +19,4 @@ int64_t module_refs_to_users(const char *name);
 
 /* The same in more detail. root: "" for this machine, or another tree. release: of the kernel. */
 enum module_state module_find(const char *root, const char *release, const char *name, const char *symbol);
+bool module_loads_on_demand(const char *root); /* false if kernel.modprobe is empty, as on Talos */

@@ -318,6 +318,19 @@ static void check_scheduler(struct config *config)
 	config_report(config, PROBLEM_OPTION, remark.text);
 }
 
+/* K3s and RKE2 give kube-proxy such an address. */
+static void check_health_address(struct config *config)
+{
+	struct err remark;
+
+	if (config->manifests || !config->hook_port || !ip_is_loopback(&config->healthz_at.ip))
+		return;
+	(void)config_refuse(config, &remark, "healthz-bind-address",
+			    "other nodes cannot reach a loopback address, so their pods' hooks do not wait for this node's "
+			    "clients: remove it");
+	config_report(config, PROBLEM_HEALTH_PORT_LOCAL, remark.text);
+}
+
 int config_check(struct config *config, enum config_command command, struct err *err)
 {
 	int r = 0;
@@ -332,8 +345,10 @@ int config_check(struct config *config, enum config_command command, struct err 
 	config_report_names(config, "ignored, without a meaning for sluice: ", &config->ignored);
 	if (r == 0)
 		r = check_values(config, command, err);
-	if (r == 0)
+	if (r == 0) {
 		check_scheduler(config);
+		check_health_address(config);
+	}
 	return r;
 }
 

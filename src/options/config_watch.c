@@ -67,6 +67,10 @@ static void take(struct config_watch *watch, const struct config *now)
 	add_differences(watch->running, now, &names);
 	if (names.n)
 		log_warn("config file=%s has changed: a restart is needed for %s", now->file, text_str(&names));
+	if (strcmp(watch->running->proxy_mode, now->proxy_mode) != 0)
+		log_warn("config file=%s now has the mode %s, so the next start can close node ports or load balancer addresses: "
+			 "--proxy-mode=%s with --prefer-flags keeps them",
+			 now->file, now->proxy_mode, watch->running->proxy_mode);
 	text_fini(&names);
 }
 

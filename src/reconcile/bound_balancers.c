@@ -29,7 +29,7 @@ static bool warn_of_steering(const struct reconcile *r, const struct seen_vs *vs
 		return false;
 	log_warn("load balancer addresses such as %s are no longer bound but steered, because kube-proxy's mode is not ipvs: "
 		 "this node stops answering ARP for them, and rules that need a local address stop matching. "
-		 "--bind-load-balancers keeps binding them",
+		 "--proxy-mode=ipvs keeps binding them, and keeps node ports at all addresses",
 		 ip_format(&vs->key.ip, ip));
 	return true;
 }

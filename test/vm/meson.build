@@ -60,6 +60,7 @@ foreach name, script : {
   'vm_nfs': 'waits/nfs.py',
   'vm_not_local': 'not_local.py',
   'vm_oracle': 'differential/oracle.py',
+  'vm_no_modprobe': 'no_modprobe.py',
   'vm_other_nodes': 'other_nodes.py',
   'vm_pair': 'pair/pair.py',
   'vm_plugins': 'plugins/matrix.py',

@@ -77,6 +77,8 @@ static enum module_state find_scheduler(json_t *cache, const char *sched)
 /* A machine without IPVS is only used to check files, so it lacks none. */
 static bool lacks_scheduler(json_t *cache, const char *sched)
 {
+	if (find_scheduler(cache, sched) == MODULE_LOADABLE)
+		return !module_loads_on_demand("");
 	return find_scheduler(cache, sched) == MODULE_MISSING && find_scheduler(cache, "rr") != MODULE_MISSING;
 }
 
@@ -95,7 +97,9 @@ static bool check_schedulers(const struct config *config, struct dry_run_result 
 	const bool starts = !is_no_scheduler(cache, config->sched) && !lacks_scheduler(cache, config->sched);
 	bool misspelt = false;
 
-	if (!starts)
+	if (!starts && find_scheduler(cache, config->sched) == MODULE_LOADABLE)
+		say("`sluice run` would not start: load the module ip_vs_%s, because kernel.modprobe is empty", config->sched);
+	else if (!starts)
 		say("`sluice run` would not start: this kernel has no scheduler %s (--ipvs-scheduler)", config->sched);
 	for (size_t i = 0; i < plan->n_problems; i++)
 		*vec_push(&all) = plan->problems[i];

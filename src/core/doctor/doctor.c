@@ -76,74 +76,6 @@ static void judge_privileges(const struct host_info *host_info, struct findings 
 		add(ret, DOCTOR_PROBLEM, "privileges", "CAP_NET_ADMIN is missing", "run sluice as root, or add this capability to the container");
 }
 
-static const char *state_word(enum module_state state)
-{
-	switch (state) {
-	case MODULE_LOADED:
-		return "loaded";
-	case MODULE_BUILT_IN:
-		return "built in";
-	case MODULE_LOADABLE:
-		return "loaded when needed";
-	case MODULE_MISSING:
-	case MODULE_UNKNOWN:
-		break;
-	}
-	return "missing";
-}
-
-/* One line for all modules that are fine: "ip_vs, dummy loaded; nf_tables built in". */
-static void add_modules_there(const struct host_info *host_info, struct findings *ret)
-{
-	struct text text = { 0 };
-
-	for (int state = MODULE_LOADED; state <= MODULE_LOADABLE; state++) {
-		size_t n = 0;
-
-		for (size_t i = 0; i < MODULE_COUNT; i++)
-			if (host_info->modules[i].state == (enum module_state)state)
-				text_add(&text, "%s%s", n++ ? ", " : text.n ? "; " : "", host_info->modules[i].name);
-		if (n)
-			text_add(&text, " %s", state_word((enum module_state)state));
-	}
-	if (text.n)
-		add(ret, DOCTOR_OK, "modules", text_str(&text), NULL);
-	text_fini(&text);
-}
-
-static void judge_module(const struct host_info *host_info, const struct host_info_module *module, struct findings *ret)
-{
-	const char *release = host_info->texts[TEXT_RELEASE] ? host_info->texts[TEXT_RELEASE] : "?";
-	bool optional = strcmp(module->name, "nf_conntrack_netlink") == 0;
-	char *entry = xfmt("module %s", module->name);
-
-	if (module->state == MODULE_MISSING && optional)
-		findings_add(ret, DOCTOR_WARNING, entry, xstrdup("this kernel does not have it"),
-			     xstrdup("without it, connections get no second try, `sluice drains --holders` lists no clients, "
-				     "and UDP clients that are older than their Service may not reach it"));
-	else if (module->state == MODULE_MISSING)
-		findings_add(ret, DOCTOR_PROBLEM, entry, xstrdup("this kernel does not have it"),
-			     xstrdup("install the package with this kernel's modules, or boot a kernel that has it"));
-	else if (module->state == MODULE_UNKNOWN)
-		findings_add(ret, DOCTOR_WARNING, entry, xfmt("not loaded, and /lib/modules/%s is missing, so it may not be available", release),
-			     xfmt("on the node itself, outside any container: modprobe %s", module->name));
-	else if (module->state == MODULE_LOADABLE && host_info_number(host_info, TEXT_MODULES_DISABLED))
-		findings_add(ret, DOCTOR_PROBLEM, entry, xstrdup("not loaded, and cannot be: kernel.modules_disabled is 1"),
-			     xfmt("add the line \"%s\" to /etc/modules-load.d/sluice.conf and reboot", module->name));
-	else
-		free(entry); /* add_modules_there() lists it */
-}
-
-static void judge_modules(const struct host_info *host_info, struct findings *ret)
-{
-	add_modules_there(host_info, ret);
-	for (size_t i = 0; i < MODULE_COUNT; i++)
-		judge_module(host_info, &host_info->modules[i], ret);
-	if (host_info->lacks_ftp_helper)
-		add(ret, DOCTOR_NOTE, "FTP", "a Service has port 21, but ip_vs_ftp is not loaded: passive transfers may fail",
-		    "give the Service persistence (session affinity by ClientIP), or: modprobe ip_vs_ftp");
-}
-
 static void judge_scheduler(const struct host_info *host_info, struct findings *ret)
 {
 	const char *sched = host_info->modules[MODULE_COUNT - 1].name + strlen("ip_vs_"), *flaw = sched_flaw(sched);
@@ -519,7 +451,7 @@ void doctor_judge(const struct host_info *host_info, const char *device, struct 
 {
 	judge_release(host_info, ret);
 	judge_privileges(host_info, ret);
-	judge_modules(host_info, ret);
+	doctor_judge_modules(host_info, ret);
 	judge_second_try(&host_info->features, ret);
 	judge_scheduler(host_info, ret);
 	judge_sysctls(host_info, ret);

@@ -239,6 +239,9 @@ struct host_info {
 	bool no_cluster, vrrp;   /* sluice needs no API server; it has --bind-mode=vrrp. Set by the caller */
 	bool lacks_ftp_helper;   /* a Service has FTP's port, and ip_vs_ftp is not loaded */
 	struct host_info_module modules[MODULE_COUNT];
+	bool no_modprobe; /* the kernel loads no module on demand */
+	/* In that case, the modules of the packet filter that it has, but has not loaded: "nft_ct, nft_masq" */
+	char unloaded_for_start[96], unloaded_for_features[96];
 	struct host_info_features features;
 	VEC(struct host_info_sysctl) sysctls;
 	uint64_t ipvs_rows, ipvs_connections; /* of the kernel's hash table; rows 0: no IPVS, or no virtual server */

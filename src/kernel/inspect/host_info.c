@@ -63,6 +63,26 @@ static void read_texts(const char *root, struct host_info *ret)
 		ret->texts[i] = read_text(root, paths[i]);
 }
 
+/* names: ends with NULL. */
+static void list_unloaded(const char *root, const char *release, const char *const *names, char *ret, size_t size)
+{
+	for (; *names; names++) {
+		const size_t n = strlen(ret);
+
+		if (module_find(root, release, *names, *names) == MODULE_LOADABLE)
+			(void)snprintf(ret + n, size - n, "%s%s", n ? ", " : "", *names);
+	}
+}
+
+static void find_filter_modules(const char *root, const char *release, struct host_info *ret)
+{
+	static const char *const start[] = { "nft_chain_nat", "nft_counter", "nft_ct", "nft_masq", "nft_nat", "nft_reject_inet", NULL };
+	static const char *const features[] = { "nfnetlink_log", "nft_fib_inet", "nft_limit", "nft_log", "nft_redir", NULL };
+
+	list_unloaded(root, release, start, ret->unloaded_for_start, sizeof(ret->unloaded_for_start));
+	list_unloaded(root, release, features, ret->unloaded_for_features, sizeof(ret->unloaded_for_features));
+}
+
 static void find_modules(const struct host_info_options *options, struct host_info *ret)
 {
 	static const char *const modules[][2] = {
@@ -81,6 +101,9 @@ static void find_modules(const struct host_info_options *options, struct host_in
 	}
 	(void)snprintf(last->name, sizeof(last->name), "ip_vs_%s", options->sched);
 	last->state = module_find(options->root, release, last->name, symbol);
+	ret->no_modprobe = !module_loads_on_demand(options->root);
+	if (ret->no_modprobe)
+		find_filter_modules(options->root, release, ret);
 }
 
 struct sysctl_reading {
