@@ -21,6 +21,9 @@
 #define READ_MS 4000 /* pauses for the reader */
 #define CLOSE_MS 3000
 #define START_MS 3000
+#define CALL_EVERY_MS 200
+#define PATIENCE_MS 700 /* of the client during the roll */
+#define BROKEN 1 /* the index of the server at which the roll stops */
 
 static int64_t began_us;
 
@@ -76,7 +79,7 @@ static void *copy_output(void *terminal)
 }
 
 /* The command gets a terminal, so that it fits its tables. */
-static void show(const struct world *w, const char *command)
+static void show_with_exit(const struct world *w, const char *command, int exit_code)
 {
 	const struct winsize size = { .ws_col = COLUMNS };
 	CLEANUP(close_p) int terminal = posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC);
@@ -87,9 +90,14 @@ static void show(const struct world *w, const char *command)
 	     "terminal: %s", strerror(errno));
 	(void)printf("\n$ sluice %s\n", command);
 	need(pthread_create(&copier, NULL, copy_output, &terminal) == 0, "no thread can be started");
-	world_must(w, NODE, "NO_COLOR=1 %s %.*s --run-dir %s%s >%s", sluice_path(), verb, command, w->run_dir, command + verb,
-		   ptsname(terminal));
+	world_must(w, NODE, "NO_COLOR=1 %s %.*s --run-dir %s%s >%s 2>&1; test $? = %d", sluice_path(), verb, command, w->run_dir,
+		   command + verb, ptsname(terminal), exit_code);
 	(void)pthread_join(copier, NULL);
+}
+
+static void show(const struct world *w, const char *command)
+{
+	show_with_exit(w, command, 0);
 }
 
 static void install_example(const struct world *w)
@@ -101,9 +109,9 @@ static void install_example(const struct world *w)
 	(void)printf("\n%s", strstr(text, "apiVersion"));
 }
 
-static void begin_maintenance(const struct world *w)
+static void set_maintenance(const struct world *w, const char *names)
 {
-	world_must(w, NODE, "sed -i 's/^maintenance:.*/maintenance: [web2]/' %s/web.yaml", w->manifests);
+	world_must(w, NODE, "sed -i 's/^maintenance:.*/maintenance: [%s]/' %s/web.yaml", names, w->manifests);
 }
 
 static void count_new(const struct world *w, bool second_too)
@@ -167,7 +175,7 @@ static void watch_it_drain(const struct world *w)
 	pthread_t client;
 
 	step("web2 needs a repair, so the file gets `maintenance: [web2]`. The client still has an open connection to it.");
-	begin_maintenance(w);
+	set_maintenance(w, "web2");
 	await(5000, weight_of(w, 2) == 0, "web2 did not get weight 0 within 5 s");
 	count_new(w, false);
 	need(conn_echo(&held, 5000) == 0, "an open connection was cut by the drain");
@@ -178,9 +186,12 @@ static void watch_it_drain(const struct world *w)
 	need(pthread_create(&client, NULL, finish_later, &held) == 0, "no thread can be started");
 	show(w, "wait drained web2");
 	need(pthread_tryjoin_np(client, NULL) == 0, "the wait ended while the connection was open");
+	set_maintenance(w, "");
+	await(5000, weight_of(w, 2) == 1, "web2 did not return within 5 s");
 }
 
 struct restarts {
+	const struct world *w;
 	struct server **servers;
 	int requests; /* a FIFO, to which the command `restart` writes a name */
 };
@@ -204,37 +215,68 @@ static void *restart_each(void *data)
 {
 	struct restarts *restarts = data;
 
-	for (int i = 0; i < BACKENDS; i++) {
+	for (int i = 0; i <= BROKEN; i++) {
 		CLEANUP(free_p) char *expected = xfmt("web%d", i + 1);
 		char name[16] = "";
 
 		need(read(restarts->requests, name, sizeof(name) - 1) > 0 && strcmp(name, expected) == 0,
 		     "the command ran for '%s', not for %s", name, expected);
 		server_close(restarts->servers[i]);
+		if (i == BROKEN)
+			world_must(restarts->w, BACKEND2, "ip route add blackhole 198.51.100.0/24");
 		pause_ms(START_MS);
 		server_listen(restarts->servers[i]);
 	}
 	return NULL;
 }
 
-static void watch_it_roll(const struct world *w, struct server *servers[BACKENDS])
+struct caller {
+	const struct world *w;
+	atomic_bool stop;
+	unsigned served, hung;
+};
+
+static void *keep_calling(void *data)
 {
 	const struct target web = target_vip(AF_INET, 10, 80);
-	CLEANUP(close_p) int requests = install_restart();
-	struct restarts restarts = { .servers = servers, .requests = requests };
-	struct prober *traffic;
-	pthread_t restarter;
+	struct caller *caller = data;
 
-	step("One command restarts all three servers, while the client keeps connecting.");
+	while (!atomic_load(&caller->stop)) {
+		struct conn c;
+		const int r = conn_open(caller->w, CLIENT, &web, 0, PATIENCE_MS, &c);
+
+		need(r == 0 || r == -ETIMEDOUT, "a connection failed: %s", strerror(-r));
+		if (r == 0) {
+			caller->served++;
+			conn_close(&c);
+		} else {
+			caller->hung++;
+		}
+		pause_ms(CALL_EVERY_MS);
+	}
+	return NULL;
+}
+
+static void watch_it_roll(const struct world *w, struct server *servers[BACKENDS])
+{
+	CLEANUP(close_p) int requests = install_restart();
+	struct restarts restarts = { .w = w, .servers = servers, .requests = requests };
+	struct caller caller = { .w = w };
+	pthread_t restarter, client;
+
+	step("The repair is over. One command restarts the servers in turn, while the client keeps connecting. "
+	     "web2 will come back without its route to the client.");
 	say("`restart {}` stands for `ssh {} systemctl restart nginx`.");
-	traffic = prober_start(w, CLIENT, &web, 200);
+	need(pthread_create(&client, NULL, keep_calling, &caller) == 0, "no thread can be started");
 	need(pthread_create(&restarter, NULL, restart_each, &restarts) == 0, "no thread can be started");
-	show(w, "roll web --timeout 1m -- restart {}");
-	prober_stop(traffic);
-	need(pthread_tryjoin_np(restarter, NULL) == 0, "the roll ended before all servers had restarted");
-	need(!traffic->refused && !traffic->failed, "%u connections failed", traffic->refused + traffic->failed);
+	show_with_exit(w, "roll web --timeout 1m -- restart {}", 1);
+	atomic_store(&caller.stop, true);
+	(void)pthread_join(client, NULL);
+	need(pthread_tryjoin_np(restarter, NULL) == 0, "the roll ended before web2 had restarted");
+	need(weight_of(w, 2) <= 0, "web2 is still in service");
 	(void)putchar('\n');
-	say("The client made %u connections, and none failed.", prober_served(traffic));
+	say("Of %u connections, %u hung before the roll stopped. web3 was left alone.",
+	    caller.served + caller.hung, caller.hung);
 }
 
 static void watch_it_crash(const struct world *w, struct server *first)
@@ -286,13 +328,13 @@ int main(void)
 	count_new(w, true);
 
 	watch_it_crash(w, servers[0]);
-	watch_it_roll(w, servers);
 	watch_it_drain(w);
+	watch_it_roll(w, servers);
 
 	if (getenv("STAY") && *getenv("STAY"))
 		stay(w);
 	daemon_end(daemon, SIGTERM);
-	(void)puts("\nOne server crashed, all were restarted, and one was drained.\nNo connection failed or was cut.");
+	(void)puts("\nNo connection failed or was cut in the crash or the drain.\nThe roll stopped at the broken server.");
 	(void)world_run(w, NODE, "rm -rf %s", dir);
 	return 0;
 }

@@ -17,6 +17,7 @@ import time
 import lan
 import rig
 import roll_ssh
+import roll_watch
 from lan import IPV4, ROOT, SERVICE
 from roll_ssh import BIN
 
@@ -247,9 +248,11 @@ def the_readme_shows_a_real_roll(world):
         threading.Timer(3, held.close).start()
         running = world.shell("root", command.removeprefix("$ "))
         running.await_text("running")
-        with world.traffic([SERVICE]):
-            said = running.expect(0)
-    assert re.fullmatch("".join(r"(.*\n)*" if line == "…\n" else re.escape(line) for line in shown), steady(said)), said
+        with roll_watch.clients(world):
+            running.await_text("web2: running", 120)
+            world.servers[IPV4["web2"]].ip(["route delete default"])
+            said = running.expect(1)
+    assert re.fullmatch(re.escape("".join(shown)).replace("…", ".*"), steady(said), re.S), said
 
 
 def a_reset_holds_a_direct_wait_for_fifteen_minutes(world):
