@@ -99,6 +99,8 @@ On a Kubernetes node, it reads them from the cluster, and replaces kube-proxy: s
 *-h*, *--help*
 	Show a summary of the command, as *sluice help* _COMMAND_ does.
 
+*--timeout* and *--limit* read a plain number as seconds.
+
 # EXIT STATUS
 
 *0*  done++
