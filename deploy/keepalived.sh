@@ -18,7 +18,7 @@ say() {
 	if [ -t 1 ]; then
 		printf '%s\n' "$*" | fold -s -w 79 || true
 	else
-		printf '%s\n' "$*" || true
+		printf '%s\n' "$*" 2>/dev/null || true
 	fi
 }
 

@@ -62,14 +62,15 @@ In these cases it changes nothing. *docs/switch-by-hand.md* has another way.
 - Its file has a relative path, macros like *~SEQ*, *reload_time_file*, *net_namespace* or *config_directory*.
 - It has *reload_check_config*, and the file fails that check or has no VRRP.
 - Its unit has its own *ExecReload*, or a *Type* other than *notify* and *forking*.
-- The machine forbids mounts, as some containers do.
+- The machine forbids mounts, or does not share them with a unit that has *PrivateTmp* or the like. Both occur in containers.
 - sudo or doas has started it for a user who can write keepalived's files. Use a login of root.
 - The plan fails, or another take-over or hand-back runs.
 
 It also refuses these risks, unless you add *--force*:
 
 - _keepalived.conf_ differs from what keepalived has loaded. The reload would apply that edit. An *include* with a condition (*@*) can look like one.
-- Files in _/etc/sluice_ have other servers than keepalived, or a check that a server in service fails.
+- Files in _/etc/sluice_ have other servers than keepalived, or a check that a server in service fails. Or keepalived's virtual servers
+  have changed since this command exported them. In a file of your own, it compares no other settings.
 - One of keepalived's virtual servers is missing there. It would stay without checks until the next boot.
 - An exported option is missing from your _/etc/default/sluice_.
 - The doctor finds a problem, the files have a warning, or the plan cuts connections.

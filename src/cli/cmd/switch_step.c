@@ -32,7 +32,18 @@ static void add_settings(const struct setting *block, struct text *ret) /* NOLIN
 	}
 }
 
-static int list_settings(struct step_input *in, struct text *ret, struct err *err)
+static void add_balancing(const struct setting *top, struct text *ret)
+{
+	SETTING_EACH(s, top) {
+		if (!s->balances)
+			continue;
+		text_add(ret, "%s\n", s->text);
+		add_settings(s, ret);
+	}
+}
+
+static int list_parsed(struct step_input *in, void (*add)(const struct setting *top, struct text *ret), struct text *ret,
+		       struct err *err)
 {
 	CLEANUP(free_p) char *text = NULL;
 	struct keepalived_file file;
@@ -42,9 +53,19 @@ static int list_settings(struct step_input *in, struct text *ret, struct err *er
 		return r;
 	r = keepalived_parse(in->path, text, in->lookups, in->conf.arena, &file, err);
 	if (r == 0)
-		add_settings(&file.top, ret);
+		add(&file.top, ret);
 	text_fini(&file.rest);
 	return r;
+}
+
+static int list_settings(struct step_input *in, struct text *ret, struct err *err)
+{
+	return list_parsed(in, add_settings, ret, err);
+}
+
+static int list_balancing(struct step_input *in, struct text *ret, struct err *err)
+{
+	return list_parsed(in, add_balancing, ret, err);
 }
 
 static int read_keepalived(struct step_input *in, struct err *err)
@@ -154,13 +175,10 @@ static const struct step {
 	const struct lvs_lookups *lookups; /* NULL: FILE is the copy that keepalived has loaded */
 	int (*run)(struct step_input *in, struct text *ret, struct err *err);
 } steps[] = {
-	{ "settings", &machine_lookups, list_settings },
-	{ "settings-loaded", NULL, list_settings },
-	{ "compare", &machine_lookups, compare_for_hand_back },
-	{ "compare-loaded", NULL, compare_for_take_over },
-	{ "unserved-loaded", NULL, list_unserved },
-	{ "scripts-loaded", NULL, try_scripts },
-	{ "restore", &machine_lookups, restore_table },
+	{ "settings", &machine_lookups, list_settings },   { "settings-loaded", NULL, list_settings },
+	{ "balancing-loaded", NULL, list_balancing },      { "compare", &machine_lookups, compare_for_hand_back },
+	{ "compare-loaded", NULL, compare_for_take_over }, { "unserved-loaded", NULL, list_unserved },
+	{ "scripts-loaded", NULL, try_scripts },           { "restore", &machine_lookups, restore_table },
 	{ "restore-loaded", NULL, restore_table },
 };
 

@@ -74,7 +74,7 @@ def a_trial_from_dry_run_to_its_end():
     s = Keepalived("include *.inc", lambda site: site.write(vrrp(more=secret) + virtual(), included))
     s.sh("chmod 600 " + included)
     before, said = s.state(), s.sh(TAKE + " --dry-run --connection-sync eth1:7")
-    assert all(part in said for part in ("health-check:", "--connection-sync=eth1:7", "0 problems")), said
+    assert all(part in said for part in ("health-check:", "--connection-sync=eth1:7", "0 problems", "0 live connections cut")), said
     assert s.state() == before
     assert "step 4" in s.harmless(TAKE)
     assert s.sh("grep -rls hunter2 /etc/keepalived /etc/sluice /etc/default /run/sluice* || true") == included + "\n"
@@ -191,6 +191,23 @@ def an_interrupted_hand_back():
     s.harmless(BACK)
     s.is_checked_by("keepalived")
     assert s.director.has(NEW)
+    s.sh(TAKE + " --dry-run")
+    s.write(vrrp() + virtual(more="protocol TCP;persistence_timeout 600"))
+    s.sh(RELOAD + "; sleep 3")
+    s.refuses(TAKE, "have changed since the export")
+    s.sh("sed -i 's/ --bind-mode=vrrp//' /etc/default/sluice; systemctl start sluice")
+    s.refuses(TAKE, "add --bind-mode=vrrp")
+
+
+def a_hardened_unit():
+    """systemd shares the mounts of a machine, but not those of a container."""
+    own = os.path.dirname(DROP_IN)
+    s = Keepalived(prepare=lambda site: site.sh(
+        f"mkdir {own}; printf '[Service]\\nProtectSystem=full\\nPrivateTmp=yes' >{own}/own.conf; systemctl daemon-reload"))
+    s.refuses(TAKE + " --dry-run", "mounts of its own")
+    s.sh(f"mount --make-rshared /; systemctl restart keepalived; {TAKE}; systemctl restart keepalived; {RELOAD}")
+    s.sh("sluice status --brief; " + BACK)
+    s.is_checked_by("keepalived")
 
 
 def keepalived_serves_without_sluice():
@@ -220,5 +237,5 @@ def packages_are_upgraded_and_removed():
 
 CASES = (a_trial_from_dry_run_to_its_end, a_template_returns_after_a_switch_by_hand, ipv6_udp_vmac_and_alpha,
          a_template_is_written_during_a_reload, take_over_refuses, a_loss_is_accepted_and_failures_are_undone,
-         an_interrupted_hand_back,
+         an_interrupted_hand_back, a_hardened_unit,
          packages_are_upgraded_and_removed if "SYSTEM" in os.environ else keepalived_serves_without_sluice)
