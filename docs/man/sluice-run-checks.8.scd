@@ -36,7 +36,8 @@ exec /usr/lib/nagios/plugins/check_pgsql -H "$1" -P "$2"
 
 # LIMITS
 
-- First checks begin 100 ms apart, so those of 200 servers take up to 20 s. A server that then fails waits for its interval.
+- First checks begin 100 ms apart, so those of 200 servers take up to 20 s. With *health-check-first*, a server that
+  fails its first one is checked again after pauses of 5, 15 and 45 s, or its interval if that is shorter.
 - Scripts that need more CPU time than the machine has time out, and fail their servers.
 - A script that ignores SIGTERM can overlap its next run by 2 s.
 - Before *sluice drain* and *roll* take a server out, they run the script for the others. For a user outside the group root, they send

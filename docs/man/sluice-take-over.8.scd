@@ -34,7 +34,8 @@ For each virtual server with *MISC_CHECK*, it writes a wrapper _/etc/sluice-chec
 That runs the old program with the old arguments and user, but without the variables of keepalived's unit. Before the switch, it runs the
 wrappers, and compares their verdicts with keepalived's. A dry run only names them. No wrapper is ever overwritten or removed.
 
-If the commands differ only by the server's address or port, servers that you add later work too. Otherwise add a line for each.
+If the commands differ only by the server's address or port, servers that you add later work too. If all had the same port,
+a new one needs that port. Otherwise add a line for each. *Unlike with keepalived, the statuses 126 and 127 fail no server.*
 With *misc_dynamic*, the statuses 1, 2 and 128 to 159 fail, and none sets a weight. These are losses:
 
 - a program that is missing or has no *#!* line, or one that root would run and another user can replace
@@ -69,7 +70,7 @@ In these cases it changes nothing. *docs/switch-by-hand.md* has another way.
 It also refuses these risks, unless you add *--force*:
 
 - _keepalived.conf_ differs from what keepalived has loaded. The reload would apply that edit. An *include* with a condition (*@*) can look like one.
-- Files in _/etc/sluice_ have other servers than keepalived, or a check that a server in service fails. Or keepalived's virtual servers
+- Files in _/etc/sluice_ have other servers than keepalived, or a check that disagrees with the table. Or keepalived's virtual servers
   have changed since this command exported them. In a file of your own, it compares no other settings.
 - One of keepalived's virtual servers is missing there. It would stay without checks until the next boot.
 - An exported option is missing from your _/etc/default/sluice_.

@@ -109,7 +109,7 @@ The first three are required. A single value needs no brackets.
 
 *health-check*
 	Check each backend, and give it weight 0 while it fails.
-	Value: tcp, http, udp, dns, a path like /healthz, or a URL like http://:8080/healthz or dns://example.org.
+	Value: tcp, http, udp, dns, a path like /healthz, or a URL like http://:8080/healthz, dns://example.org or script://db.
 
 *health-check-status*
 	The statuses with which an *http* or *https* check passes.

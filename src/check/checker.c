@@ -21,6 +21,7 @@
 #define AWAITED_MS 300000  /* for a late link, and for servers that boot later than their director */
 #define RESEND_MS 2000     /* the kernel's pauses between SYNs would double; this leaves time for the first repetition */
 #define SCRIPT_GAP_MS 100  /* scripts that start together starve each other, and would all time out */
+#define SCRIPT_CALM_MS 2000 /* added to the early pauses of an awaited backend: 5, 15, 45 s */
 #define ICMP_GAP_MS 1000   /* Linux sends one address one error in this time (icmp_ratelimit) */
 
 const char *checked_state_word(enum checked_state state)
@@ -49,8 +50,10 @@ static struct mono next_script_check(const struct target *t)
 
 	regular.first = false;
 	turn = rise_fall_next(&regular, &t->check, t->phase, t->began, checker->now);
-	if (mono_set(t->began) && !mono_set(t->not_run))
-		return turn;
+	if (mono_set(t->began) && !mono_set(t->not_run)) {
+		early = mono_after(rise_fall_early(t->began, t->answers_since), SCRIPT_CALM_MS);
+		return is_awaited(t) ? mono_min(turn, early) : turn;
+	}
 	if (early.ms < checker->next_script.ms)
 		early = checker->next_script;
 	if (turn.ms < early.ms)

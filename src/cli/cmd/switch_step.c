@@ -102,10 +102,17 @@ static int try_checks(const struct both_sides *sides, enum tried_checks tried, s
 
 	differences_list_trials(sides, tried, &trials);
 	r = check_once(&trials, NULL, NULL, err);
-	for (size_t i = 0; r == 0 && i < trials.list.n; i++)
-		if (trials.list.v[i]->result != TRIAL_PASSED)
-			text_add(ret, "server %s is in service, but does not pass sluice's check: %s\n",
-				 rs_format(&trials.list.v[i]->server, name), trials.list.v[i]->answer);
+	for (size_t i = 0; r == 0 && i < trials.list.n; i++) {
+		const struct check_trial *trial = trials.list.v[i];
+
+		(void)rs_format(&trial->server, name);
+		if (trial->result == TRIAL_NOT_RUN)
+			text_add(ret, "server %s: %s\n", name, trial->answer);
+		else if (trial->in_service && trial->result == TRIAL_FAILED)
+			text_add(ret, "server %s is in service, but does not pass sluice's check: %s\n", name, trial->answer);
+		else if (!trial->in_service && trial->result == TRIAL_PASSED)
+			text_add(ret, "server %s is out of service, but passes sluice's check\n", name);
+	}
 	return r;
 }
 

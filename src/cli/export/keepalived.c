@@ -278,6 +278,8 @@ static void read_top(struct keepalived_reading *r, const struct setting *top, st
 	SETTING_EACH(s, top) {
 		if (setting_is(s, "global_defs") && setting_find(s, "script_user"))
 			r->script_user = setting_find(s, "script_user");
+		if (setting_is(s, "global_defs") && setting_find(s, "enable_script_security"))
+			r->script_security = true;
 		if (setting_is(s, "virtual_server"))
 			read_virtual(r, s, &groups, conf);
 		else if (setting_is(s, "vrrp_instance"))

@@ -339,7 +339,7 @@ static const struct setting *choose_check(struct keepalived_reading *r, const st
 	const struct setting *built_in = only_of(r, real, KEEPALIVED_BUILT_IN), *script = only_of(r, real, " MISC_CHECK ");
 
 	if (built_in && script)
-		keepalived_lose(r, script, SECOND_CHECK);
+		keepalived_lose(r, script, SECOND_CHECK ". To keep the script, delete the other check, and reload keepalived");
 	return built_in ? built_in : script;
 }
 

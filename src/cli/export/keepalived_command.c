@@ -1,6 +1,7 @@
 /* keepalived takes the first word of misc_path, and splits that again. It uses no shell. */
 #include "cli/export/keepalived_command.h"
 
+#define OWN_FOLDER "${_PWD}"
 #define BLANKS " \t\r\f\v"
 
 /* The next word without its quotes, which may begin anywhere in it. NULL: a quote is not closed. */
@@ -37,19 +38,34 @@ static bool take_words(const char *text, struct arena *arena, struct lvs_command
 	return command->n_words;
 }
 
+/* ${_PWD} is the folder of the setting's file. */
+static const char *with_folder(const struct setting *s, struct arena *arena)
+{
+	CLEANUP(text_fini) struct text text = { 0 };
+	const char *from = s->text;
+
+	for (const char *at; (at = strstr(from, OWN_FOLDER)); from = at + strlen(OWN_FOLDER))
+		text_add(&text, "%.*s%.*s", (int)(at - from), from, (int)(strrchr(s->file, '/') - s->file), s->file);
+	text_add(&text, "%s", from);
+	return arena_strdup(arena, text_str(&text));
+}
+
 /* Returns why it is lost; NULL: it is not. */
 static const char *read_command(struct keepalived_reading *r, const struct setting *check, struct lvs_command *ret)
 {
 	const struct setting *path = setting_find(check, "misc_path"), *user = setting_find(check, "user");
+	const char *text = path ? with_folder(path, r->arena) : "";
 
-	if (path && (strchr(path->text, '\\') || strstr(path->text, "${")))
+	if (strchr(text, '\\') || strstr(text, "${"))
 		return "its misc_path has an unknown parameter, or a backslash, which versions of keepalived read differently";
-	if (!path || !take_words(path->text, r->arena, ret))
+	if (!take_words(text, r->arena, ret))
 		return "it has no misc_path, or a quote is not closed, so keepalived does not run it";
 	if (!user || !user->n_words)
 		user = r->script_user;
 	if (user && user->n_words)
 		ret->user = arena_strdup(r->arena, user->words[0]);
+	else if (r->script_security) /* then root is no substitute */
+		ret->user = LVS_SCRIPT_USER;
 	if (user && user->n_words > 1)
 		ret->group = arena_strdup(r->arena, user->words[1]);
 	ret->sets_weight = setting_find(check, "misc_dynamic");

@@ -13,6 +13,7 @@ struct keepalived_reading {
 	size_t n_losses;                   /* so far */
 	const struct lvs_lookups *lookups; /* may be NULL */
 	const struct setting *script_user; /* the last one so far; NULL: none */
+	bool script_security;              /* enable_script_security has come */
 };
 
 /* "FILE:LINE: KEYWORD is lost: ADVICE" */

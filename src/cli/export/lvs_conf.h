@@ -15,6 +15,7 @@ enum lvs_checking {
 	LVS_LOST,      /* sluice has no such check. A note has the loss */
 };
 
+#define LVS_SCRIPT_USER "keepalived_script" /* the default, if it exists */
 struct lvs_command {
 	const char **words; /* the first is the program */
 	size_t n_words;

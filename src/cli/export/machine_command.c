@@ -9,8 +9,6 @@
 #include <pwd.h>
 #include <sys/stat.h>
 
-#define USUAL_USER "keepalived_script"
-
 static bool is_program(const char *path)
 {
 	struct stat st;
@@ -34,32 +32,38 @@ static char *find_program(const char *word)
 	return NULL;
 }
 
-static bool kernel_can_start(const char *path)
+static bool begins_with(const char *path, const char *magic)
 {
 	char head[SELFMAG + 1];
 
-	return file_read(head, sizeof(head), "%s", path) > 0 && (strncmp(head, "#!", 2) == 0 || strcmp(head, ELFMAG) == 0);
+	return file_read(head, sizeof(head), "%s", path) > 0 && strncmp(head, magic, strlen(magic)) == 0;
 }
 
-/* With all folders above it. path: absolute; NULL is not. */
-static bool is_only_roots(const char *path)
+/* Says which part of an absolute path another user than root can write; NULL: none. owned: free() */
+static char *find_open_part(const char *path)
 {
-	CLEANUP(free_p) char *copy = path ? xstrdup(path) : NULL;
+	CLEANUP(free_p) char *copy = xstrdup(path);
 	struct stat st;
 
-	for (char *at = copy; at && stat(at, &st) == 0; at = dirname(at)) {
-		if (st.st_uid != 0 || (st.st_mode & S_IWOTH) || (st.st_gid != 0 && (st.st_mode & S_IWGRP)))
-			return false;
-		if (!at[strspn(at, "/")])
-			return true;
-	}
-	return false;
+	for (char *at = copy; at[strspn(at, "/")]; at = dirname(at))
+		if (stat(at, &st) < 0 || st.st_uid != 0 || (st.st_mode & S_IWOTH) || (st.st_gid != 0 && (st.st_mode & S_IWGRP)))
+			return xfmt("root would run a program that another user can replace, by writing to %s", at);
+	return NULL;
+}
+
+/* keepalived follows a link into another folder, and a script may look for its files there. */
+static const char *path_to_run(const char *program, const char *target)
+{
+	CLEANUP(free_p) char *copy = xstrdup(program), *other = xstrdup(target), *folder = realpath(dirname(copy), NULL);
+
+	return begins_with(target, "#!") && folder && strcmp(folder, dirname(other)) != 0 ? target : program;
 }
 
 const char *machine_resolve_command(struct lvs_command *command, struct arena *arena)
 {
-	CLEANUP(free_p) char *program = find_program(command->words[0]), *target = NULL;
-	const struct passwd *user = getpwnam(command->user ? command->user : USUAL_USER);
+	CLEANUP(free_p) char *program = find_program(command->words[0]), *target = program ? realpath(program, NULL) : NULL;
+	CLEANUP(free_p) char *flaw = NULL;
+	const struct passwd *user = getpwnam(command->user ? command->user : LVS_SCRIPT_USER);
 	const struct group *group = NULL;
 
 	if (!user && !command->user)
@@ -67,15 +71,17 @@ const char *machine_resolve_command(struct lvs_command *command, struct arena *a
 	if (user)
 		group = command->group ? getgrnam(command->group) : getgrgid(user->pw_gid);
 	if (!group)
-		return "its user or group does not exist";
-	if (!program)
+		return "its user or group does not exist, so keepalived does not run it: see script_user";
+	if (!target)
 		return "its program is missing, is not executable, or has a relative path";
-	if (!kernel_can_start(program))
+	if (!begins_with(target, "#!") && !begins_with(target, ELFMAG))
 		return "its program has no #! line, so keepalived may never have run it";
-	target = realpath(program, NULL);
-	if ((user->pw_uid == 0 || group->gr_gid == 0) && !(is_only_roots(program) && is_only_roots(target)))
-		return "root would run a program that another user can replace";
-	command->words[0] = arena_strdup(arena, program);
+	flaw = find_open_part(program);
+	if (!flaw)
+		flaw = find_open_part(target);
+	if (flaw && (user->pw_uid == 0 || group->gr_gid == 0))
+		return arena_strdup(arena, flaw);
+	command->words[0] = arena_strdup(arena, path_to_run(program, target));
 	command->user = arena_strdup(arena, user->pw_name);
 	command->group = arena_strdup(arena, group->gr_name);
 	return NULL;

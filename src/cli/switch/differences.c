@@ -26,7 +26,7 @@ static void add_servers(const struct slice *slice, const struct service_port *po
 		for (size_t i = 0; i < slice->n_endpoints; i++) {
 			const struct rs_key key = { .ip = slice->endpoints[i].ip, .port = slice->ports[p].port };
 
-			*vec_push(&vs->servers) = (struct rs_entry){ .row.key = key };
+			*vec_push(&vs->servers) = (struct rs_entry){ .row.key = key, .weight = slice->endpoints[i].ready };
 		}
 	}
 }
@@ -41,8 +41,12 @@ static void add_trials(const struct listing *listing, const struct check *check,
 		const struct rs_key *key = &vs->servers.v[i].row.key;
 		const struct rs_entry *now = find_server(in_kernel, key);
 
+		if (!in_kernel || !vs->servers.v[i].weight)
+			continue;
 		if (now && now->weight)
 			trials_get(listing->trials, check, key)->in_service = true;
+		else if (!check_silence_passes(check))
+			(void)trials_get(listing->trials, check, key);
 	}
 }
 

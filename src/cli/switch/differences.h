@@ -14,5 +14,5 @@ void differences_unserved(const struct both_sides *sides, struct text *ret);   /
 void differences_of_servers(const struct both_sides *sides, struct text *ret); /* backups and sorry servers do not count */
 
 enum tried_checks { TRY_BUILT_IN, TRY_SCRIPTS };
-/* Adds sluice's check of each server that is in service now. */
+/* Adds sluice's check of each server that it would use, and notes whether that is in service now. */
 void differences_list_trials(const struct both_sides *sides, enum tried_checks tried, struct trials *ret);

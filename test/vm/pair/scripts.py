@@ -134,6 +134,25 @@ def take_over_tries_the_wrappers():
         assert reason in s.director.attempt(f"{command} {PROGRAM}; sluice export").stdout
 
 
+def a_linked_script_with_files_of_the_operator():
+    def prepare(site):
+        install(site.director, "/etc/keepalived/bin/check", '. "${0%/*}/rest"')
+        site.sh(f"echo '{FLAG}' >/etc/keepalived/bin/rest; ln -s /etc/keepalived/bin/check {PROGRAM}")
+
+    s = Keepalived(vrrp() + virtual(check=MISC), prepare)
+    s.sh(f"sluice export --short >{FILE} || touch /run/sick-192.0.2.12")
+    s.await_serving("n1")
+    install(s.director, f"{CHECKS}/{NAT}-80-tcp.root", "true")
+    assert "192.0.2.12:80 is out of service, but passes" in (said := s.sh("! " + TAKE)), said
+    s.sh(f"rm {CHECKS}/*; sluice export --options >/etc/default/sluice; systemctl start sluice; {TAKE}")
+    assert s.director.log("sluice").count("check-fails") == 1, s.director.log("sluice")
+    s.write("global_defs {;enable_script_security;};" + virtual(check=MISC.replace("user daemon", "")))
+    assert "user or group does not exist" in s.director.attempt("sluice export").stdout
+    s.sh(f"systemctl stop sluice; sluice cleanup; sed -i 's/interval: 2s/interval: 1h/' {FILE}; systemctl start sluice")
+    s.sh("sluice probe complete --timeout 30s; rm /run/sick*")
+    s.await_serving("n1", "n2")  # a fault during a boot does not cost an interval
+
+
 def the_wrapper_for_ldirectord():
     s = Site()
     d = s.director
@@ -174,4 +193,5 @@ def the_cost_of_a_script():
 
 
 CASES = (a_script_that_cannot_run_fails_no_server, hanging_scripts_leave_no_process, redis_fails_over,
-         take_over_tries_the_wrappers, the_wrapper_for_ldirectord, the_cost_of_a_script)
+         take_over_tries_the_wrappers, a_linked_script_with_files_of_the_operator, the_wrapper_for_ldirectord,
+         the_cost_of_a_script)

@@ -30,6 +30,7 @@ static void later_servers_work_if_only_the_server_varies(void **state)
 	const char *other = VIRTUAL(REAL("10.0.0.1 80", SHOW "db1", "") REAL("10.0.0.2 80", SHOW "db2 ''", ""));
 
 	assert_run(address, "10.0.0.3 80", "<-h10.0.0.3><10.0.0.11><80>0");
+	assert_run(VIRTUAL(REAL("10.0.0.1 80", SHOW "${_PWD}/a", "")), "10.0.0.1 80", "</a>0");
 	assert_run(address, "10.0.0.3 81", "127");
 	assert_run(address, "10.0.0.9 80", "0");
 	assert_run(port, "10.0.0.3 82", "<10.0.0.3:82>0");

@@ -90,7 +90,7 @@ static void wrong_annotations_are_warnings(void **state)
 {
 	static const struct refusal cases[] = {
 		{ ANNOTATED("sluice/health-check: ping"), "metadata.annotations.sluice/health-check must be tcp, http, udp, dns, a path like "
-		  "/healthz, or a URL like http://:8080/healthz or dns://example.org, is \"ping\": " SUSPENDED },
+		  "/healthz, or a URL like http://:8080/healthz, dns://example.org or script://db, is \"ping\": " SUSPENDED },
 		{ ANNOTATED("sluice/health-check-timeout: 1ms"), "metadata.annotations.sluice/health-check-timeout must be a duration like 5s or 500ms, is "
 								 "\"1ms\": using 2s" },
 		{ ANNOTATED("sluice/health-check: 'http:///', sluice/health-check-status: 2x"),
