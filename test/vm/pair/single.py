@@ -72,10 +72,8 @@ def people_read_the_names_of_servers():
     until(lambda: "ChecksFail" in s.problems(), s.problems)
     for command in ("status --brief", "why web", "history"):
         said = d.attempt("sluice " + command).stdout
-        print(said)
         assert "192.0.2.11:80 (web1)" in said and "(web1)" not in d.attempt(f"sluice {command} -o json").stdout, said
     assert "web2" not in (said := d.sh("sluice status web1")) and "1 backend, 1 failing" in said, said
-    print(said)
     vs, = json.loads(d.sh("sluice status web2 -o json"))["virtualServers"]
     assert [server["name"] for server in vs["realServers"]] == ["web2"]
 

@@ -166,4 +166,5 @@ CASES = QUICK | rig.by_name(
     a_lost_tunnel_stops_it, a_half_open_monitor_stops_nothing, without_clients_it_says_what_is_unproven, the_watch_can_be_skipped,
     an_interrupted_watch_needs_no_second_restart, the_guards_work_during_the_second_watch,
     cuts_during_the_second_watch_are_reported, another_service_proves_nothing, a_port_that_was_closed_before_stops_nothing)
-sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
+if __name__ == "__main__":
+    sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
