@@ -1,5 +1,6 @@
 /* The loop of all commands that wait: it asks the daemon at intervals, until each backend has reached its goal.
- * A struct wait_kind says what to ask, and judges the responses. The daemon decides only whether a backend is quiet or drained. */
+ * A struct wait_kind says what to ask, and judges the responses.
+ * The daemon decides only whether a backend is quiet or drained. */
 #pragma once
 #include "cli/drain/backends.h"
 #include "cli/command.h"

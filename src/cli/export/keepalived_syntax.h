@@ -38,6 +38,7 @@ struct keepalived_file {
 };
 
 /* text: the content of path. The settings are in arena. Fails if it cannot be sure of the blocks.
- * lookups NULL: it is the copy that keepalived has loaded. That has the included files already, and is read as far as possible. */
+ * lookups NULL: it is the copy that keepalived has loaded. That has the included files already,
+ * and is read as far as possible. */
 MUST_CHECK int keepalived_parse(const char *path, const char *text, const struct lvs_lookups *lookups, struct arena *arena,
 				struct keepalived_file *ret, struct err *err);

@@ -247,7 +247,8 @@ const struct syntax
 	a_ramp = { "a duration from 1s to 24h, or none", parse_slow_start, .format = format_slow_start },
 	a_limit = { "a duration like 30s or 1m30s, or none", parse_limit, .format = format_span },
 	a_span = { "a duration like 5s or 500ms", parse_span, .format = format_span },
-	a_check = { "tcp, http, udp, dns, a path like /healthz, or a URL like http://:8080/healthz, dns://example.org or script://db",
+	a_check = { "tcp, http, udp, dns, a path like /healthz, "
+		    "or a URL like http://:8080/healthz, dns://example.org or script://db",
 		    parse_check, .copy = copy_check, .format = format_check },
 	a_status = { "statuses from 200 to 599, like 200,300-399", parse_statuses, .copy = copy_text, .format = format_text,
 		     .list = true },

@@ -74,7 +74,8 @@ def a_trial_from_dry_run_to_its_end():
     s = Keepalived("include *.inc", lambda site: site.write(vrrp(more=secret) + virtual(), included))
     s.sh("chmod 600 " + included)
     before, said = s.state(), s.sh(TAKE + " --dry-run --connection-sync eth1:7")
-    assert all(part in said for part in ("health-check:", "--connection-sync=eth1:7", "0 problems", "0 live connections cut")), said
+    for part in "health-check:", "--connection-sync=eth1:7", "0 problems", "0 live connections cut":
+        assert part in said, said
     assert s.state() == before
     assert "step 4" in s.harmless(TAKE)
     assert s.sh("grep -rls hunter2 /etc/keepalived /etc/sluice /etc/default /run/sluice* || true") == included + "\n"
