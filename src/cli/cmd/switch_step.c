@@ -21,29 +21,19 @@ struct step_input {
 	struct both_sides sides;
 };
 
-static void add_settings(const struct setting *block, struct text *ret) /* NOLINT(misc-no-recursion) */
+static void add_setting(const struct setting *s, struct text *ret) /* NOLINT(misc-no-recursion) */
 {
-	SETTING_EACH(s, block) {
-		text_add(ret, "%s", s->keyword);
-		for (size_t i = 0; i < s->n_words; i++)
-			text_add(ret, " %s", s->words[i]);
-		text_add(ret, "\n");
-		add_settings(s, ret);
-	}
+	text_add(ret, "%s", s->keyword);
+	for (size_t i = 0; i < s->n_words; i++)
+		text_add(ret, " %s", s->words[i]);
+	text_add(ret, "\n");
+	SETTING_EACH(inner, s)
+		add_setting(inner, ret);
 }
 
-static void add_balancing(const struct setting *top, struct text *ret)
-{
-	SETTING_EACH(s, top) {
-		if (!s->balances)
-			continue;
-		text_add(ret, "%s\n", s->text);
-		add_settings(s, ret);
-	}
-}
+enum listed_settings { ALL_SETTINGS, BALANCING_BLOCKS };
 
-static int list_parsed(struct step_input *in, void (*add)(const struct setting *top, struct text *ret), struct text *ret,
-		       struct err *err)
+static int list_parsed(struct step_input *in, enum listed_settings listed, struct text *ret, struct err *err)
 {
 	CLEANUP(free_p) char *text = NULL;
 	struct keepalived_file file;
@@ -52,20 +42,21 @@ static int list_parsed(struct step_input *in, void (*add)(const struct setting *
 	if (r < 0)
 		return r;
 	r = keepalived_parse(in->path, text, in->lookups, in->conf.arena, &file, err);
-	if (r == 0)
-		add(&file.top, ret);
+	SETTING_EACH(s, &file.top)
+		if (r == 0 && (listed == ALL_SETTINGS || s->balances))
+			add_setting(s, ret);
 	text_fini(&file.rest);
 	return r;
 }
 
 static int list_settings(struct step_input *in, struct text *ret, struct err *err)
 {
-	return list_parsed(in, add_settings, ret, err);
+	return list_parsed(in, ALL_SETTINGS, ret, err);
 }
 
 static int list_balancing(struct step_input *in, struct text *ret, struct err *err)
 {
-	return list_parsed(in, add_balancing, ret, err);
+	return list_parsed(in, BALANCING_BLOCKS, ret, err);
 }
 
 static int read_keepalived(struct step_input *in, struct err *err)
@@ -111,7 +102,7 @@ static int try_checks(const struct both_sides *sides, enum tried_checks tried, s
 		else if (trial->in_service && trial->result == TRIAL_FAILED)
 			text_add(ret, "server %s is in service, but does not pass sluice's check: %s\n", name, trial->answer);
 		else if (!trial->in_service && trial->result == TRIAL_PASSED)
-			text_add(ret, "server %s is out of service, but passes sluice's check\n", name);
+			text_add(ret, "server %s is out of service, but passes sluice's check: put it in maintenance\n", name);
 	}
 	return r;
 }

@@ -20,7 +20,8 @@ struct lvs_command {
 	const char **words; /* the first is the program */
 	size_t n_words;
 	const char *user, *group;
-	bool sets_weight; /* by its exit status */
+	bool follows_link; /* the program is a link, and has to run under the path of its target */
+	bool sets_weight;  /* by its exit status */
 };
 
 struct lvs_server {

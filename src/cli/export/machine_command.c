@@ -52,11 +52,11 @@ static char *find_open_part(const char *path)
 }
 
 /* keepalived follows a link into another folder, and a script may look for its files there. */
-static const char *path_to_run(const char *program, const char *target)
+static bool needs_target(const char *program, const char *target)
 {
 	CLEANUP(free_p) char *copy = xstrdup(program), *other = xstrdup(target), *folder = realpath(dirname(copy), NULL);
 
-	return begins_with(target, "#!") && folder && strcmp(folder, dirname(other)) != 0 ? target : program;
+	return begins_with(target, "#!") && folder && strcmp(folder, dirname(other)) != 0;
 }
 
 const char *machine_resolve_command(struct lvs_command *command, struct arena *arena)
@@ -81,7 +81,8 @@ const char *machine_resolve_command(struct lvs_command *command, struct arena *a
 		flaw = find_open_part(target);
 	if (flaw && (user->pw_uid == 0 || group->gr_gid == 0))
 		return arena_strdup(arena, flaw);
-	command->words[0] = arena_strdup(arena, path_to_run(program, target));
+	command->words[0] = arena_strdup(arena, program);
+	command->follows_link = needs_target(program, target);
 	command->user = arena_strdup(arena, user->pw_name);
 	command->group = arena_strdup(arena, group->gr_name);
 	return NULL;

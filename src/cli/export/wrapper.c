@@ -83,8 +83,11 @@ static char *format_command(const struct wrapped_server *server, enum variables 
 		text_add(&line, " exec");
 	for (size_t i = 0; !is_root && i < ARRAY_SIZE(change_user); i++)
 		add_word(change_user[i], &server->key, VARY_NOTHING, &line);
-	for (size_t i = 0; i < command->n_words; i++)
-		add_word(command->words[i], &server->key, i ? variables : VARY_NOTHING, &line);
+	text_add(&line, "%s", command->follows_link ? " \"$(realpath" : "");
+	add_word(command->words[0], &server->key, VARY_NOTHING, &line);
+	text_add(&line, "%s", command->follows_link ? ")\"" : "");
+	for (size_t i = 1; i < command->n_words; i++)
+		add_word(command->words[i], &server->key, variables, &line);
 	return line.s;
 }
 

@@ -5,7 +5,7 @@ import time
 from pathlib import Path
 
 from guide import BY_HAND, block
-from machines import HERE, NAT, Server, until
+from machines import HERE, NAT, Held, Server, until
 from single import FILE, Site
 from switch import BACK, TAKE, Keepalived, virtual, vrrp
 
@@ -142,10 +142,14 @@ def a_linked_script_with_files_of_the_operator():
     s = Keepalived(vrrp() + virtual(check=MISC), prepare)
     s.sh(f"sluice export --short >{FILE} || touch /run/sick-192.0.2.12")
     s.await_serving("n1")
+    s.held = Held(s.client, [NAT] * 2)
     install(s.director, f"{CHECKS}/{NAT}-80-tcp.root", "true")
     assert "192.0.2.12:80 is out of service, but passes" in (said := s.sh("! " + TAKE)), said
-    s.sh(f"rm {CHECKS}/*; sluice export --options >/etc/default/sluice; systemctl start sluice; {TAKE}")
+    s.sh(f"rm {CHECKS}/*; sluice export --options >/etc/default/sluice; systemctl start sluice")
+    s.refuses(TAKE, "untried")
+    s.harmless("systemctl stop sluice; sluice cleanup --hand-over; " + TAKE)
     assert s.director.log("sluice").count("check-fails") == 1, s.director.log("sluice")
+    s.sh(f"cd /etc/keepalived; cp -a bin new; ln -sf $PWD/new/check {PROGRAM}; rm -r bin")
     s.write("global_defs {;enable_script_security;};" + virtual(check=MISC.replace("user daemon", "")))
     assert "user or group does not exist" in s.director.attempt("sluice export").stdout
     s.sh(f"systemctl stop sluice; sluice cleanup; sed -i 's/interval: 2s/interval: 1h/' {FILE}; systemctl start sluice")
