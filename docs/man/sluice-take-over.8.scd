@@ -77,7 +77,8 @@ It also refuses these risks, unless you add *--force*:
 - The doctor finds a problem, the files have a warning, or the plan cuts connections.
 - SELinux is enforcing, which has not been tested, or the machine is a Kubernetes node.
 
-If sluice runs already, its files count as right. The command then looks only for missing virtual servers, options and wrappers.
+If sluice runs already, its files count as right. The command then writes no wrapper, and looks only for missing virtual servers
+and options, and for checks that cannot run.
 
 # OPTIONS
 

@@ -102,7 +102,10 @@ static int try_checks(const struct both_sides *sides, enum tried_checks tried, s
 		else if (trial->in_service && trial->result == TRIAL_FAILED)
 			text_add(ret, "server %s is in service, but does not pass sluice's check: %s\n", name, trial->answer);
 		else if (!trial->in_service && trial->result == TRIAL_PASSED)
-			text_add(ret, "server %s is out of service, but passes sluice's check: put it in maintenance\n", name);
+			text_add(ret,
+				 "server %s is out of service, but passes sluice's check: "
+				 "correct the check, or put the server in maintenance\n",
+				 name);
 	}
 	return r;
 }

@@ -146,7 +146,8 @@ def a_linked_script_with_files_of_the_operator():
     install(s.director, f"{CHECKS}/{NAT}-80-tcp.root", "true")
     assert "192.0.2.12:80 is out of service, but passes" in (said := s.sh("! " + TAKE)), said
     s.sh(f"rm {CHECKS}/*; sluice export --options >/etc/default/sluice; systemctl start sluice")
-    s.refuses(TAKE, "untried")
+    until(lambda: "ChecksCannotRun" in s.problems(), s.problems)
+    s.refuses(TAKE, "cannot run all checks")
     s.harmless("systemctl stop sluice; sluice cleanup --hand-over; " + TAKE)
     assert s.director.log("sluice").count("check-fails") == 1, s.director.log("sluice")
     s.sh(f"cd /etc/keepalived; cp -a bin new; ln -sf $PWD/new/check {PROGRAM}; rm -r bin")
