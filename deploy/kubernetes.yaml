@@ -236,4 +236,4 @@ spec:
       - name: modprobe
         hostPath:
           path: /run/modprobe.d
-# Checksum of the chart and the lines above: 1ffceaadf1a5768652879066d084cb6416bf8a7e4a8ae0431ed49836a9aea76f
+# Checksum of the chart and the lines above: f9eb5eb7a9b980e6d759dec77f1dda9b76d851f70916058f482a25e9665650aa
