@@ -5,6 +5,7 @@
 #include "base/hash.h"
 #include "base/mono.h"
 #include "base/timer.h"
+#include "core/status/named_text.h"
 #include "http/port.h"
 #include "serve/page_json.h"
 #include "serve/status_json.h"
@@ -219,7 +220,7 @@ static enum MHD_Result show_holders(struct page *page, struct MHD_Connection *co
 	return http_answer(connection, MHD_HTTP_OK, "application/json", &body, here_only);
 }
 
-/* ?service=NAMESPACE/NAME: as on the control socket. */
+/* ?service=NAMESPACE/NAME: as on the control socket, but with the names of servers. */
 static enum MHD_Result show_history(struct page *page, struct MHD_Connection *connection)
 {
 	const char *service = argument(connection, SERVICE_KEY);
@@ -231,6 +232,8 @@ static enum MHD_Result show_history(struct page *page, struct MHD_Connection *co
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, SERVICE_KEY " is not NAMESPACE/NAME");
 	arena = arena_new();
 	view = page->callbacks.history(page->callbacks.ctx, service, arena);
+	for (size_t i = 0; i < view.n_records; i++)
+		view.records[i].text = named_text(view.records[i].text, &whole_view(page)->names, arena);
 	history_text(&view, &body);
 	arena_free(arena);
 	return http_answer(connection, MHD_HTTP_OK, "application/json", &body, here_only);

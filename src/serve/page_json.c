@@ -1,6 +1,7 @@
 /* Writes views as JSON for the status page. Every list has a limit, and the number that is left out. */
 #include "serve/page_json.h"
 
+#include "core/status/named_text.h"
 #include "core/status/standing.h"
 #include "core/status/summary.h"
 #include "serve/status_json.h"
@@ -204,15 +205,24 @@ static json_t *ended_json(const struct view *view, int64_t now_ms)
 	return list;
 }
 
+static json_t *problem_json(const struct view *view, const struct view_problem *problem, int64_t now_ms)
+{
+	json_t *since = json_null();
+
+	if (problem->age_ms >= PROBLEM_OLD_MS)
+		since = json_integer((now_ms - problem->age_ms + 500) / 1000 * 1000);
+	return json_pack("{s:o, s:o, s:o, s:b, s:o}", "object", status_word(problem->object),
+			 "text", status_word(named_text(problem->text, &view->names, view->arena)),
+			 "advice", status_word(problem->advice), "refuses", (int)problem_is(problem->kind, TRAIT_REFUSES),
+			 "since", since);
+}
+
 static json_t *problems_json(const struct view *view, int64_t now_ms)
 {
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < view->n_problems - view->n_repeats && i < PROBLEMS_MAX; i++)
-		(void)json_array_append_new(list, json_pack("{s:o, s:o, s:o, s:b, s:o}", "object", status_word(view->problems[i].object), "text",
-							    status_word(view->problems[i].text), "advice", status_word(view->problems[i].advice), "refuses",
-							    (int)problem_is(view->problems[i].kind, TRAIT_REFUSES), "since", view->problems[i].age_ms >= PROBLEM_OLD_MS ?
-							    json_integer((now_ms - view->problems[i].age_ms + 500) / 1000 * 1000) : json_null()));
+		(void)json_array_append_new(list, problem_json(view, &view->problems[i], now_ms));
 	return list;
 }
 
@@ -324,8 +334,12 @@ static json_t *server_json(const struct view_vs *vs, const struct server_names *
 			 "real", real_json(vs, names, most, unix_ms));
 	if (vs->weight_factor)
 		(void)json_object_set_new(object, "weightFactor", number(vs->weight_factor));
-	if (vs->text)
-		(void)json_object_set_new(object, "why", status_word(vs->text));
+	if (vs->text) {
+		struct arena *arena = arena_new(); /* not the view's, which serves many requests */
+
+		(void)json_object_set_new(object, "why", status_word(named_text(vs->text, names, arena)));
+		arena_free(arena);
+	}
 	return object;
 }
 

@@ -90,7 +90,10 @@ static struct server_list on_servers(void *ctx, const char *service, struct aren
 
 static struct view_history on_history(void *ctx, const char *service, struct arena *arena)
 {
-	return scene_history(ctx);
+	struct view_history history = scene_history(ctx);
+
+	history.records = arena_dup(arena, history.records, history.n_records * sizeof(*history.records));
+	return history;
 }
 
 static struct policy_gaps on_policy_gaps(void *ctx, struct arena *arena)

@@ -443,6 +443,10 @@ static struct view *named(void)
 			(struct view_operator_drain){ { .ip = by_name[i].ip }, "", 60000, .limit_left_ms = -1, .name = "web1" };
 	view->outcomes[view->n_outcomes++] =
 		(struct view_outcome){ v4->key, rs("10.1.0.3:80"), "default/web", "empty", 5000, 2000, .name = "web3" };
+	v4->reason = "BackendEjected";
+	v4->text = "10.96.0.10:80/tcp: 1 of 2 backends fails; 10.1.0.4:80 refuses connections";
+	view->problems[view->n_problems++] =
+		(struct view_problem){ .kind = PROBLEM_EJECTED, .object = v4->service, .text = v4->text };
 	follow_drains(view);
 	return view;
 }
@@ -500,11 +504,14 @@ struct view_history scene_history(const char *name)
 		{ .age_ms = 7200000, .text = "an operator ran `sluice drain 192.0.2.14`" },
 	};
 	static struct view_record markup_record = { .age_ms = 1000, .text = "EndpointSlice <img src=x onerror=alert(1)> was deleted" };
+	static struct view_record named_record = { .age_ms = 1000, .text = "backend 10.1.0.2:80 gets no new connections" };
 
 	if (strcmp(name, "busy") == 0)
 		return (struct view_history){ busy_records, ARRAY_SIZE(busy_records) };
 	if (strcmp(name, "markup") == 0)
 		return (struct view_history){ &markup_record, 1 };
+	if (strcmp(name, "named") == 0)
+		return (struct view_history){ &named_record, 1 };
 	return (struct view_history){ 0 };
 }
 

@@ -9,7 +9,7 @@ unit_tests = {
   'core/weight': ['weight'],
   'core/plan': ['ack', 'observed'],
   'core/doctor': ['catch_all', 'doctor', 'features', 'firewall_eval', 'foreign_rules', 'move', 'take_over'],
-  'core/status': ['drain_samples', 'history', 'search', 'summary', 'traffic'],
+  'core/status': ['drain_samples', 'history', 'named_text', 'search', 'summary', 'traffic'],
   'http': ['line_parser', 'port', 'response'],
   'decode/yaml': ['document'],
   'decode/object': ['annotation', 'no_effect', 'object', 'slice', 'unknown_fields', 'values'],
@@ -34,7 +34,7 @@ unit_tests = {
   'options': ['config', 'config_file', 'option'],
   'daemon': ['history_saver', 'kube_events', 'process', 'systemd'],
   'ownership': ['machine'],
-  'cli': ['deferred', 'doctor_text', 'named_text', 'names', 'plan_text', 'saved_history', 'table', 'traffic_text'],
+  'cli': ['deferred', 'doctor_text', 'names', 'plan_text', 'saved_history', 'table', 'traffic_text'],
   'cli/export': ['keepalived', 'keepalived_syntax', 'ldirectord', 'pool', 'random', 'run_options', 'short', 'translate',
                  'trial_notes', 'wrapper'],
 }

@@ -1,7 +1,7 @@
 /* `sluice history`: the last changes of one Service or of all, with their causes. */
 #include "cli/client.h"
 #include "cli/cmd/commands.h"
-#include "cli/named_text.h"
+#include "cli/named_response.h"
 #include "cli/saved_history.h"
 #include "cli/screen.h"
 #include "cli/table.h"
@@ -90,7 +90,7 @@ static int run(void *target, const char *const *args, size_t n)
 		text_add(&text, "\n");
 	} else if (json_array_size(records)) {
 		if (code == 0) /* a daemon has responded */
-			named_text_amend(o->run_dir, answer);
+			named_response_amend(o->run_dir, answer);
 		draw(records, !n, &text);
 	} else if (!unknown) {
 		text_add(&text, "no change%s%s is known\n", n ? " of " : "", n ? service : "");

@@ -3,7 +3,7 @@
 #include "cli/cmd/commands.h"
 #include "cli/deferred.h"
 #include "cli/doctor_text.h"
-#include "cli/named_text.h"
+#include "cli/named_response.h"
 #include "cli/names.h"
 #include "cli/screen.h"
 #include "cli/servers.h"
@@ -355,7 +355,7 @@ static void amend(const struct screen_options *options, json_t *answer)
 
 	overlap_add_problem(options->run_dir, answer);
 	if (strcmp(options->output, "json") != 0)
-		named_text_amend(options->run_dir, answer);
+		named_response_amend(options->run_dir, answer);
 	if (!options->server)
 		return;
 	keep_server(json_object_get(answer, "drains"), options->server);

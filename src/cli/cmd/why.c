@@ -2,7 +2,7 @@
 #include "cli/client.h"
 #include "cli/cmd/commands.h"
 #include "cli/doctor_text.h"
-#include "cli/named_text.h"
+#include "cli/named_response.h"
 #include "cli/screen.h"
 #include "cli/table.h"
 #include "cli/wrap.h"
@@ -186,7 +186,7 @@ static int run(void *target, const char *const *args, size_t n)
 		return say_failed(&err);
 	find_node_problems(o->run_dir, &trace.client, answer, &found);
 	if (strcmp(o->output, "json") != 0)
-		named_text_amend(o->run_dir, answer);
+		named_response_amend(o->run_dir, answer);
 	served = draw(answer, &found, &text) && !doctor_count(&found, DOCTOR_PROBLEM);
 	if (strcmp(o->output, "json") == 0) {
 		text.n = 0;

@@ -68,27 +68,30 @@ static void collect_slice(void *ctx, const struct slice *slice)
 			collect_pair(ctx, (struct named_address){ slice->endpoints[i].ip, slice->hostnames[i] });
 }
 
-static const struct named_address *sorted(const struct collection *c, int (*order)(const void *a, const void *b))
+struct server_names server_names_from(struct named_address *pairs, size_t n, struct arena *arena)
 {
-	struct named_address *rows = arena_alloc(c->arena, c->pairs.n * sizeof(*rows));
-	const struct named_address *pair;
-	size_t n = 0;
+	struct server_names names = { .n = n };
 
-	MAP_EACH(&c->pairs, pair)
-		rows[n++] = *pair;
-	sort_rows(rows, n, sizeof(*rows), order);
-	return rows;
+	sort_rows(pairs, n, sizeof(*pairs), by_address);
+	names.by_address = arena_dup(arena, pairs, n * sizeof(*pairs));
+	sort_rows(pairs, n, sizeof(*pairs), by_name);
+	names.by_name = arena_dup(arena, pairs, n * sizeof(*pairs));
+	return names;
 }
 
 struct server_names server_names_of(const struct model *model, struct arena *arena)
 {
+	CLEANUP(free_p) struct named_address *pairs = NULL;
 	struct collection c = { .arena = arena };
-	struct server_names names;
+	const struct named_address *pair;
+	size_t n = 0;
 
 	model_each_slice(model, NULL, collect_slice, &c);
-	names = (struct server_names){ sorted(&c, by_address), sorted(&c, by_name), c.pairs.n };
+	pairs = xreallocarray(NULL, c.pairs.n + 1, sizeof(*pairs));
+	MAP_EACH(&c.pairs, pair)
+		pairs[n++] = *pair;
 	map_fini(&c.pairs);
-	return names;
+	return server_names_from(pairs, n, arena);
 }
 
 const char *server_names_find(const struct server_names *names, const struct ip *ip)

@@ -21,6 +21,8 @@ struct server_names { /* {0} is empty */
 	size_t n;
 };
 struct server_names server_names_of(const struct model *model, struct arena *arena); /* linear in the named endpoints */
+/* Reorders the pairs, which have to be distinct, and borrows their names. */
+struct server_names server_names_from(struct named_address *pairs, size_t n, struct arena *arena);
 
 /* NULL: it has no name, or several, of which any one could mislead. */
 const char *server_names_find(const struct server_names *names, const struct ip *ip);

@@ -1,7 +1,6 @@
-#include "cli/named_text.h"
+#include "core/model/server_names.h"
+#include "core/status/named_text.h"
 #include "test/unit/support/objects.h"
-
-#include <jansson.h>
 
 static void only_whole_addresses_of_servers_get_a_name(void **state)
 {
@@ -10,15 +9,19 @@ static void only_whole_addresses_of_servers_get_a_name(void **state)
 		{ "[fd00::1]:80: down; fd00::1.", "[fd00::1]:80 (b): down; fd00::1 (b)." },
 		{ "10.0.0.1:80/tcp 10.0.0.1/32 `sluice undrain 10.0.0.1 x`", NULL },
 		{ "10.0.0.1:80 (a) ` . :", NULL },
+		{ "10.0.0.2:80 has two names", NULL },
 		{ "", NULL },
 	};
-	json_auto_t *names = json_pack("{s:s, s:s}", "10.0.0.1", "a", "fd00::1", "b");
+	struct named_address pairs[] = {
+		{ ip_of("fd00::1"), "b" }, { ip_of("10.0.0.2"), "c" }, { ip_of("10.0.0.1"), "a" }, { ip_of("10.0.0.2"), "d" },
+	};
+	struct arena *arena = arena_new();
+	const struct server_names names = server_names_from(pairs, ARRAY_SIZE(pairs), arena);
 
-	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		CLEANUP(free_p) char *got = named_text(rows[i][0], names);
-
-		assert_string_equal(got, rows[i][1] ? rows[i][1] : rows[i][0]);
-	}
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		assert_string_equal(named_text(rows[i][0], &names, arena), rows[i][1] ? rows[i][1] : rows[i][0]);
+	assert_null(named_text(NULL, &names, arena));
+	arena_free(arena);
 }
 
 int main(void)
