@@ -251,13 +251,18 @@ static bool is_given(const struct config *config, const char *option)
 	return config->origins[config_row_of(option) - config_rows].from != FROM_STANDARD;
 }
 
+const char *config_effective_mode(const struct config *config)
+{
+	return is_given(config, "proxy-mode") ? config->proxy_mode : "iptables";
+}
+
 /* What worked with kube-proxy's mode must go on working, and nothing more may open. */
 static void follow_proxy_mode(struct config *config)
 {
 	if (strcmp(config->proxy_mode, "nftables") == 0)
 		config->node_port_addresses = or_standard(config->node_port_addresses, "primary");
 	if (!is_given(config, "bind-load-balancers")) /* ARP, firewalls and routing rules may rely on a local address */
-		config->binds_balancers = is_given(config, "proxy-mode") && strcmp(config->proxy_mode, "ipvs") == 0;
+		config->binds_balancers = strcmp(config_effective_mode(config), "ipvs") == 0;
 }
 
 static int check_values(struct config *config, enum config_command command, struct err *err)

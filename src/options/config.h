@@ -126,6 +126,9 @@ MUST_CHECK int config_check(struct config *config, enum config_command command, 
 /* The same command line with the file's current version. Borrows the texts of running. Free ret with config_fini(), also on failure. */
 MUST_CHECK int config_again(const struct config *running, struct config *ret, struct err *err);
 
+/* The mode whose behaviour sluice keeps. If none is given, that is kube-proxy's default, although proxy_mode is "ipvs". */
+const char *config_effective_mode(const struct config *config);
+
 /* config_file.c: set members from the file, or from its text. On an error, err has file, line, column and key. */
 MUST_CHECK int config_read_file(struct config *config, struct err *err);
 MUST_CHECK int config_read_text(struct config *config, const char *text, size_t n, struct err *err);

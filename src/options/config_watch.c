@@ -58,6 +58,7 @@ static void add_differences(const struct config *running, const struct config *n
 
 static void take(struct config_watch *watch, const struct config *now)
 {
+	const char *running_mode = config_effective_mode(watch->running), *next_mode = config_effective_mode(now);
 	struct text names = { 0 };
 
 	if (now->verbosity != watch->verbosity || config_logs_json(now) != watch->json) {
@@ -67,10 +68,10 @@ static void take(struct config_watch *watch, const struct config *now)
 	add_differences(watch->running, now, &names);
 	if (names.n)
 		log_warn("config file=%s has changed: a restart is needed for %s", now->file, text_str(&names));
-	if (strcmp(watch->running->proxy_mode, now->proxy_mode) != 0)
+	if (strcmp(running_mode, next_mode) != 0)
 		log_warn("config file=%s now has the mode %s, so the next start can close node ports or load balancer addresses: "
 			 "--proxy-mode=%s with --prefer-flags keeps them",
-			 now->file, now->proxy_mode, watch->running->proxy_mode);
+			 now->file, next_mode, running_mode);
 	text_fini(&names);
 }
 

@@ -508,6 +508,39 @@ static void a_change_is_taken_or_named(void **state)
 	config_fini(&config);
 }
 
+/* With --proxy-mode=ipvs in place of no mode, nodes would begin to answer ARP for load balancer addresses. */
+static void the_advice_on_a_new_mode_changes_nothing(void **state)
+{
+	static const struct {
+		const char *before, *after, *advice;
+	} rows[] = {
+		{ "mode: ipvs\n", "mode: nftables\n", "--proxy-mode=ipvs " },
+		{ "mode: ipvs\n", "mode: \"\"\n", "--proxy-mode=ipvs " },
+		{ "mode: \"\"\n", "mode: nftables\n", "--proxy-mode=iptables " },
+		{ "mode: iptables\n", "mode: \"\"\n", NULL },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		CLEANUP(text_fini) struct text log = { 0 };
+		struct config_watch watch;
+		struct config config;
+		char none[] = "";
+
+		put_file(HEAD, rows[i].before);
+		assert_int_equal(configure(none, &config, NULL), 0);
+		config_watch_init(&watch, &config);
+		put_file(HEAD, rows[i].after);
+		log_sink(on_line, &log);
+		config_watch_look(&watch);
+		log_sink(NULL, NULL);
+		if (rows[i].advice)
+			assert_non_null(strstr(text_str(&log), rows[i].advice));
+		else
+			assert_null(strstr(text_str(&log), "--proxy-mode"));
+		config_fini(&config);
+	}
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -528,6 +561,7 @@ int main(void)
 		cmocka_unit_test(preferred_flags_override_the_file),
 		cmocka_unit_test(flags_that_are_nobodys_are_refused),
 		cmocka_unit_test(a_change_is_taken_or_named),
+		cmocka_unit_test(the_advice_on_a_new_mode_changes_nothing),
 	};
 
 	return cmocka_run_group_tests(tests, make_dir, remove_dir);
