@@ -462,12 +462,30 @@ static int show(struct screen_options *options, const char *word)
 	return explain(options->run_dir, code);
 }
 
-/* A Service of the same name wins. */
-static bool may_be_server_name(const struct screen_options *options, const char *word)
+static bool has_problem(const char *run_dir, const char *service)
 {
-	CLEANUP(text_fini) struct text services = { 0 };
+	CLEANUP(free_p) char *path = screen_path(BRIEF_PATH, service);
+	json_auto_t *response = NULL;
+	const json_t *problem;
+	struct err err;
+	size_t i;
 
-	return word && !options->brief && server_name_valid(word) && !names_with_namespace(word, options->run_dir, &services);
+	if (client_get(run_dir, path, NULL, &response, &err) < 0)
+		return false;
+	json_array_foreach(json_object_get(response, "problems"), i, problem)
+		if (strcmp(member_text(problem, "object"), service) == 0)
+			return true;
+	return false;
+}
+
+/* The journal has only the Services that were served. One that a mistake keeps out has a problem. */
+static bool is_service_name(const struct screen_options *options, const char *word)
+{
+	const char *ns = screen_namespace(options);
+	CLEANUP(free_p) char *service = xfmt("%s/%s", ns ? ns : "default", word);
+	CLEANUP(text_fini) struct text served = { 0 };
+
+	return names_with_namespace(word, options->run_dir, &served) || has_problem(options->run_dir, service);
 }
 
 static int run(void *target, const char *const *args, size_t n)
@@ -479,7 +497,8 @@ static int run(void *target, const char *const *args, size_t n)
 	struct backend server;
 	struct err err;
 
-	if (may_be_server_name(&options, word) && client_get(options.run_dir, SERVERS_PATH, NULL, &servers, &err) == 0)
+	if (word && server_name_valid(word) && !is_service_name(&options, word) &&
+	    client_get(options.run_dir, SERVERS_PATH, NULL, &servers, &err) == 0)
 		named = servers_find(servers, word);
 	if (!named)
 		return show(&options, word);

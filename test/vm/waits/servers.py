@@ -154,7 +154,21 @@ def the_brief_status_names_drained_servers(world):
     assert "drained" not in world.expect("status --brief", 0)
 
 
-QUICK = rig.by_name(a_name_stands_for_both_addresses, scripts_see_an_unready_endpoint_go, the_brief_status_names_drained_servers)
+def status_of_a_name_hides_no_problem(world):
+    """The broken Service was never served, and has the name of a server."""
+    world.serve(site())
+    world.expect("status --brief web2", 0, "^OK")
+    rig.write_manifest(world.folder + "/web.json", site() + rig.service("web1", "10.96.0.311", [FIRST]))
+    world.expect("reload", 1)
+    world.expect("status web1", 1, "default/web1 cannot be read")
+    world.reload(site())
+    world.spoil("web2")
+    rig.until(lambda: not weights()[IPV4["web2"]], "web2 does not fail", pause_s=2)
+    world.expect("status --brief web2", 1, "^PROBLEM.*web2")
+
+
+QUICK = rig.by_name(a_name_stands_for_both_addresses, scripts_see_an_unready_endpoint_go, the_brief_status_names_drained_servers,
+                    status_of_a_name_hides_no_problem)
 CASES = QUICK | rig.by_name(
     a_name_takes_a_port, wrong_names_are_refused, drains_selects_a_server, one_address_leaves_the_other_family,
     the_guard_uses_an_https_check, the_guard_uses_the_text_of_a_check, undrain_checks_at_once,
