@@ -211,7 +211,7 @@ static void read_virtual(struct keepalived_reading *r, const struct setting *blo
 {
 	CLEANUP(free_p) char *place = xfmt("%s:%u", block->file, block->line);
 	const struct setting *protocol = setting_find(block, "protocol");
-	struct lvs_virtual virtual = { .place = arena_strdup(r->arena, place) };
+	struct lvs_virtual virtual = { .place = arena_strdup(r->arena, place), .conditional = block->conditional };
 
 	if (protocol && proto_parse(setting_word(protocol, 0), &virtual.proto) < 0)
 		keepalived_lose(r, protocol, LVS_UNREADABLE);

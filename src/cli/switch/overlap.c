@@ -8,9 +8,13 @@
 #include "store/journal.h"
 
 #include <jansson.h>
+#include <sys/param.h>
 
 #define OBJECT "keepalived"
 #define NAMED_MAX 3
+
+/* Only a certain one fails `status`. The doctor also warns of a possible one. */
+enum overlap { OVERLAP_NONE, OVERLAP_POSSIBLE, OVERLAP_CERTAIN };
 
 static void read_loaded(struct lvs_conf *conf)
 {
@@ -35,17 +39,28 @@ static void read_journal(const char *run_dir, struct survey *ret)
 	free(keys.list.v);
 }
 
-/* keepalived ignores a virtual server without any. */
-static bool has_servers(const struct definitions *definitions)
+static enum overlap judge(const struct lvs_virtual *virtual, uint8_t proto)
 {
-	for (size_t i = 0; i < definitions->list.n; i++)
-		if (definitions->list.v[i]->n_servers)
-			return true;
-	return false;
+	if (!virtual->n_servers) /* keepalived ignores it */
+		return OVERLAP_NONE;
+	if (virtual->conditional)
+		return OVERLAP_POSSIBLE;
+	if (!virtual->proto && proto != PROTO_UDP) /* the default of keepalived 2.2.7 */
+		return OVERLAP_POSSIBLE;
+	return OVERLAP_CERTAIN;
 }
 
-/* NULL: there is none. owned: free() */
-static char *describe_overlap(const char *run_dir)
+static enum overlap judge_all(const struct definitions *definitions, uint8_t proto)
+{
+	enum overlap worst = OVERLAP_NONE;
+
+	for (size_t i = 0; i < definitions->list.n; i++)
+		worst = MAX(worst, judge(definitions->list.v[i], proto));
+	return worst;
+}
+
+/* Names the virtual servers with this kind of overlap. NULL: there is none. owned: free() */
+static char *describe_overlap(const char *run_dir, enum overlap kind)
 {
 	CLEANUP(survey_fini) struct survey ours = { 0 };
 	CLEANUP(text_fini) struct text names = { 0 };
@@ -61,20 +76,20 @@ static char *describe_overlap(const char *run_dir)
 	read_journal(run_dir, &ours);
 	all = definitions_find(&ours, &conf);
 	for (size_t i = 0; i < ours.list.n; i++)
-		if (has_servers(&all[i]) && ++n <= NAMED_MAX)
+		if (judge_all(&all[i], ours.list.v[i].entry.key.proto) == kind && ++n <= NAMED_MAX)
 			text_add(&names, "%s%s", names.n ? ", " : "", vs_format(&ours.list.v[i].entry.key, name));
 	definitions_free(all, ours.list.n);
 	if (!n)
 		return NULL;
 	if (n > NAMED_MAX)
 		text_add(&names, " and %zu more", n - NAMED_MAX);
-	return xfmt("it has loaded %s, which sluice serves. Stopping or reloading keepalived can cut all connections there",
-		    names.s);
+	return xfmt("it %s loaded %s, which sluice serves. Stopping or reloading keepalived can cut all connections there",
+		    kind == OVERLAP_CERTAIN ? "has" : "may have", names.s);
 }
 
 void overlap_add_problem(const char *run_dir, json_t *status)
 {
-	CLEANUP(free_p) char *text = describe_overlap(run_dir);
+	CLEANUP(free_p) char *text = describe_overlap(run_dir, OVERLAP_CERTAIN);
 	const struct view_problem problem = {
 		.kind = PROBLEM_KEEPALIVED, .object = OBJECT, .text = text, .advice = problem_info(PROBLEM_KEEPALIVED)->advice
 	};
@@ -94,8 +109,10 @@ void overlap_add_problem(const char *run_dir, json_t *status)
 void overlap_add_finding(const char *run_dir, struct findings *ret)
 {
 	const struct problem_info *info = problem_info(PROBLEM_KEEPALIVED);
-	char *text = describe_overlap(run_dir);
+	char *text = describe_overlap(run_dir, OVERLAP_CERTAIN);
 
+	if (!text)
+		text = describe_overlap(run_dir, OVERLAP_POSSIBLE);
 	if (!text)
 		return;
 	findings_add(ret, DOCTOR_WARNING, xstrdup(OBJECT), text, xstrdup(info->advice));

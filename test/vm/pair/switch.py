@@ -108,6 +108,22 @@ def a_template_returns_after_a_switch_by_hand():
     s.sh("sed -i 's/--no-syslog/& --vrrp/' /etc/default/keepalived; systemctl restart keepalived; sluice status --brief")
 
 
+def a_possible_overlap_is_only_advice():
+    """keepalived skips another director's lines, and takes a virtual server without a protocol for UDP."""
+    s = Keepalived()
+    s.sh(TAKE)
+    s.write(vrrp())
+    s.sh(f"{TAKE}; test ! -e {DROP_IN}")
+    for prefix, lines in ("@other ", virtual()), ("", virtual(more="")):
+        s.write(vrrp() + "".join(f"{prefix}{line};" for line in lines.split(";") if line))
+        s.sh(RELOAD)
+        until(lambda: f"it may have loaded {NAT}:80/tcp," in s.director.attempt("sluice doctor -o json").stdout, "no advice")
+        s.sh("sluice status --brief")
+        s.write(vrrp())
+        s.harmless(RELOAD + "; sleep 3")
+        assert "KeepalivedBalancesToo" not in s.director.attempt("sluice doctor -o json").stdout
+
+
 def ipv6_udp_vmac_and_alpha():
     addresses = (NAT, WEB6, DNS)
     s = Keepalived("global_defs {;lvs_flush;};" + vrrp(f"{NAT}/24;{DNS}/24", "use_vmac") +
@@ -239,5 +255,5 @@ def packages_are_upgraded_and_removed():
 
 CASES = (a_trial_from_dry_run_to_its_end, a_template_returns_after_a_switch_by_hand, ipv6_udp_vmac_and_alpha,
          a_template_is_written_during_a_reload, take_over_refuses, a_loss_is_accepted_and_failures_are_undone,
-         an_interrupted_hand_back, a_hardened_unit,
+         an_interrupted_hand_back, a_hardened_unit, a_possible_overlap_is_only_advice,
          packages_are_upgraded_and_removed if "SYSTEM" in os.environ else keepalived_serves_without_sluice)
