@@ -69,8 +69,8 @@ static void take(struct config_watch *watch, const struct config *now)
 	if (names.n)
 		log_warn("config file=%s has changed: a restart is needed for %s", now->file, text_str(&names));
 	if (strcmp(running_mode, next_mode) != 0)
-		log_warn("config file=%s now has the mode %s, so the next start can close node ports or load balancer addresses: "
-			 "--proxy-mode=%s with --prefer-flags keeps them",
+		log_warn("config file=%s now has the mode %s, so the next start can open or close node ports "
+			 "and load balancer addresses: --proxy-mode=%s with --prefer-flags keeps them",
 			 now->file, next_mode, running_mode);
 	text_fini(&names);
 }
