@@ -49,7 +49,7 @@ struct lvs_virtual {
 	const char *place;              /* "FILE:LINE" */
 	const struct lvs_range *ranges; /* none for a firewall mark */
 	size_t n_ranges;
-	uint8_t proto; /* 0: not set; the versions of keepalived differ in their default */
+	uint8_t proto;    /* 0: not set; the versions of keepalived differ in their default */
 	bool conditional; /* it depends on keepalived's --config-id */
 	const struct lvs_server *servers;
 	size_t n_servers;

@@ -128,7 +128,7 @@ static int report(const char *name, struct look look)
 	CLEANUP(free_p) char *line = NULL;
 	char vs[VS_TEXT] = "";
 
-	if (look.row)
+	if (look.verdict != CLIENTS_NONE)
 		(void)vs_format(&look.row->vs, vs);
 	switch (look.verdict) {
 	case CLIENTS_NONE:

@@ -13,7 +13,10 @@ static void only_whole_addresses_of_servers_get_a_name(void **state)
 		{ "", NULL },
 	};
 	struct named_address pairs[] = {
-		{ ip_of("fd00::1"), "b" }, { ip_of("10.0.0.2"), "c" }, { ip_of("10.0.0.1"), "a" }, { ip_of("10.0.0.2"), "d" },
+		{ ip_of("fd00::1"), "b" },
+		{ ip_of("10.0.0.2"), "c" },
+		{ ip_of("10.0.0.1"), "a" },
+		{ ip_of("10.0.0.2"), "d" },
 	};
 	struct arena *arena = arena_new();
 	const struct server_names names = server_names_from(pairs, ARRAY_SIZE(pairs), arena);
