@@ -77,6 +77,8 @@ static void is_all_kept(const struct answers *was, const struct answers *is)
 	}
 }
 
+#define FIRST_IS_KEPT "verdict=keep vs=203.0.113.10:80/tcp rs=192.0.2.11:8080"
+
 static void an_upgrade_is_not_noticed(void)
 {
 	const char *released = getenv("RELEASED");
@@ -85,6 +87,7 @@ static void an_upgrade_is_not_noticed(void)
 	struct answers was, is;
 	struct watch *first;
 	struct scene *s;
+	size_t verdicts;
 
 	need(released, "RELEASED is not set: it names the program of a released version");
 	need(setenv("SLUICE", released, 1) == 0, "setenv");
@@ -98,10 +101,11 @@ static void an_upgrade_is_not_noticed(void)
 	scene_others(s, AF_INET, 5, '2');
 	was = ask(s->w);
 	daemon_end(s->daemon, SIGTERM);
+	verdicts = log_count(s->w, FIRST_IS_KEPT); /* both versions write to one log */
 
 	need(setenv("SLUICE", current, 1) == 0, "setenv");
 	daemon_restart(s->daemon);
-	await(START_MS, log_count(s->w, " start version") == 2 && log_count(s->w, "verdict=keep vs=203.0.113.10:80/tcp rs=192.0.2.11:8080") > 1, "the drain does not continue");
+	await(START_MS, log_count(s->w, FIRST_IS_KEPT) > verdicts, "the drain does not continue");
 	scene_others(s, AF_INET, 10, '1');
 	scene_others(s, AF_INET, 10, '2');
 	is = ask(s->w);
