@@ -20,6 +20,8 @@ COMMANDS = ["status", "status --brief", "drains", "doctor", "export", "plan --st
             "history default/web -o json", "why 10.96.0.1:80 -o json", "probe up -o json", "plan {files} -o json",
             "config {files} -o json"]
 UNKNOWN = ": exit status 2"  # wrong usage: the version does not have that command or option
+# Wrong results of a release, and the right ones, which all other releases give. docs/releases.md names each.
+CORRECTED = {"0.8.0": {"export: exit status 1": "export: exit status 0"}}
 
 
 def fields(value: object, path: str) -> Iterator[str]:
@@ -77,7 +79,8 @@ def an_upgrade_keeps_all_promises(world: World) -> None:
     drained = rig.ask(held)
     assert world.sluice.command(f"drain --limit 1h {drained}").returncode == 0
     time.sleep(SETTLE_S)
-    before = world.promises(drained)
+    corrected = CORRECTED.get(json.loads(rig.run(os.environ["RELEASED"] + " version -o json"))["version"], {})
+    before = {corrected.get(line, line) for line in world.promises(drained)}
     world.start(current)
     after = world.promises(drained)
     assert not (unknown := [line for line in after if line.endswith(UNKNOWN)]), unknown
