@@ -58,7 +58,8 @@ Other proxies
 	Whether kube-proxy runs or has left rules, and whether a file in _/etc/cni/net.d_ needs its chain KUBE-MARK-MASQ. Also virtual
 	servers that no Service needs, and those with a firewall mark or port 0 that can take a Service's connections.
 	Whether keepalived has loaded a virtual server that sluice serves (_id_ *KeepalivedBalancesToo*).
-	If its block has a condition (*@*), or lacks the *protocol* of a TCP or SCTP Service, it only may have, and *sluice status* omits it.
+	sluice cannot be sure if the block has a condition (*@*), or names no *protocol* while the Service uses TCP or SCTP.
+	The doctor then warns, but *sluice status* does not.
 
 A director before the move
 	While another program serves IPVS outside a cluster: all that will change with sluice, as listed in *docs/keepalived.md*.
