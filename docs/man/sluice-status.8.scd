@@ -12,7 +12,8 @@ sluice-status - show virtual servers, real servers, weights, connections and dra
 
 Shows the virtual servers that sluice has in this node's kernel, and their real servers, like *ipvsadm*(8), with the names of the
 Services. With _NAMESPACE/NAME_ or an address: only those of that Service. With the name of a server in the files: only
-that server, but the first line and the exit code of *--brief* cover all Services. A Service of the same name wins. Connections are counted now.
+that server, but the first line and the exit code of *--brief* cover all Services. If a Service has the same name, that
+Service is shown. Connections are counted now.
 With more than 256 virtual servers they are as last counted: each second for draining servers, once in a sync period for others.
 
 The first line is *OK* or *PROBLEM*, and may end with a warning or advice. Problems of nodes come first, then Services that refuse
