@@ -47,6 +47,7 @@ void kernel_node_fini(struct kernel_node *p)
 	free(p->ips.v);
 	free(p->announced.v);
 	free(p->strays.v);
+	free(p->locals.v);
 	free(p->gateways.v);
 	*p = (struct kernel_node){ 0 };
 }

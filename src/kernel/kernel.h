@@ -58,11 +58,18 @@ struct kernel_use {
 	enum address_use use;
 };
 
+/* An address at which the node takes packets. IPv6 does so only after duplicate address detection. */
+struct kernel_local {
+	struct ip ip;
+	uint32_t stamp; /* changes if the address is deleted and added again */
+};
+
 /* Addresses and routes of the node itself. */
 struct kernel_node {
 	VEC(struct ip) ips;       /* of all devices except ours, without loopback and link-local addresses */
 	VEC(struct ip) announced; /* those of ips on devices with ARP: not on lo, tunl0 or a dummy */
 	VEC(struct ip) strays;    /* those of ips on a proxy's device: kube-proxy's, or ours after it was renamed */
+	VEC(struct kernel_local) locals; /* those of ips that take packets */
 	VEC(struct ip) gateways;  /* next hops of the routes */
 	bool no_ipv6;             /* IPv6 is disabled: no IPv6 address can be bound */
 	bool needs_routes;        /* Calico is here, and would take addresses on our device for the node's own */
@@ -109,6 +116,12 @@ bool kernel_traffic_equal(const struct kernel_traffic *a, const struct kernel_tr
 struct kernel_flows {
 	VEC(struct flow) rows;
 	uint32_t n[FLOW_STATES];  /* of all connections, also those that rows has no room for */
+};
+/* Why flows have missed IPVS. */
+enum kernel_gap {
+	KERNEL_GAP_ARRIVAL, /* their address was away until another program added it, as VRRP does */
+	KERNEL_GAP_ADDRESS, /* one of sluice's addresses was not local */
+	KERNEL_GAP_FILTER,  /* the filter was missing */
 };
 struct ips;
 struct kernel;
@@ -172,9 +185,9 @@ struct kernel_vtbl {
 	 * the first prepare(), and ends with free(). list_addrs() repairs what has failed. May be NULL. */
 	void (*use_addrs)(struct kernel *k, const struct kernel_use *uses, size_t n);
 
-	/* Deletes what conntrack has noted about flows to these keys while an address was not local, or, with unfiltered, while
-	 * the filter was missing. They would never reach a backend; their next packet begins again. Sorts keys. Expensive. May be NULL. */
-	void (*forget_gap)(struct kernel *k, struct vs_key *keys, size_t n, bool unfiltered);
+	/* Deletes what conntrack has noted about flows to these keys during the gap. They would never reach a backend;
+	 * their next packet begins again. Sorts keys. Expensive. May be NULL. */
+	void (*forget_gap)(struct kernel *k, struct vs_key *keys, size_t n, enum kernel_gap gap);
 
 	/* Adds the source addresses of this node's own connections to ret. Expensive. May be NULL. */
 	void (*list_sources)(struct kernel *k, struct ips *ret);

@@ -1,5 +1,5 @@
-/* Flows that began while another program had removed an address, a route or the filter. conntrack remembers the wrong way that
- * they took, for as long as their clients go on sending. */
+/* Flows that began while an address was away, or while another program had removed a route or the filter. conntrack remembers the
+ * wrong way that they took, for as long as their clients go on sending. */
 #include "reconcile/pass.h"
 
 /* If the journal is of this boot and no address is guarded, the filter was deleted while sluice was stopped. */
@@ -60,19 +60,60 @@ static bool is_translated(const struct seen_vs *vs)
 	       !seen_rs_find(vs, &(struct rs_key){ .ip = vs->key.ip, .port = vs->key.port });
 }
 
-void gaps_close(struct reconcile *r)
+static void close_everywhere(struct reconcile *r, enum kernel_gap gap)
 {
-	const struct gaps gaps = r->gaps;
 	VEC(struct vs_key) keys = { 0 };
 	const struct seen_vs *vs;
 
-	r->gaps = (struct gaps){ 0 };
-	if ((!gaps.address && !gaps.filter) || r->dry || !r->kernel->v->forget_gap)
-		return;
 	MAP_EACH(&r->observed.vss, vs)
 		if (vs->served && is_translated(vs))
 			*vec_push(&keys) = vs->key;
 	if (keys.n)
-		r->kernel->v->forget_gap(r->kernel, keys.v, keys.n, gaps.filter);
+		r->kernel->v->forget_gap(r->kernel, keys.v, keys.n, gap);
 	free(keys.v);
+}
+
+/* It need not be served yet: a server may pass its check before the client tries again.
+ * With direct routing, the entry of a forwarded SYN makes the client's next packets invalid, which many firewalls drop. But if
+ * conntrack sees the true flags, healthy connections have such entries too (kernel/filter/one_way.c). */
+static bool suffers_from_forwarding(const struct reconcile *r, const struct vs_key *key)
+{
+	const struct wanted_vs *w = wanted_find(r->wanted, key, NULL);
+	const struct kernel_traffic *traffic = &r->facts.traffic;
+
+	if (!w || w->exposure == EXPOSURE_HOST)
+		return false;
+	if (w->exposure != EXPOSURE_DIRECT)
+		return true;
+	return key->proto == PROTO_TCP && (traffic->untracked || !traffic->shows_flags[key->ip.family == AF_INET6]);
+}
+
+/* The node has forwarded the packets for these addresses while it lacked them. One walk of conntrack serves them all. */
+static void close_at_arrivals(struct reconcile *r)
+{
+	VEC(struct vs_key) keys = { 0 };
+
+	for (size_t i = 0; i < r->facts.arrived.list.n; i++) {
+		const struct seen_addr *addr = observed_addr(&r->observed, &r->facts.arrived.list.v[i]);
+
+		for (const struct seen_vs *vs = addr ? addr->vss : NULL; vs; vs = vs->next_on_ip)
+			if (suffers_from_forwarding(r, &vs->key))
+				*vec_push(&keys) = vs->key;
+	}
+	if (keys.n)
+		r->kernel->v->forget_gap(r->kernel, keys.v, keys.n, KERNEL_GAP_ARRIVAL);
+	free(keys.v);
+}
+
+void gaps_close(struct reconcile *r)
+{
+	if (!r->dry && r->kernel->v->forget_gap) {
+		close_at_arrivals(r);
+		if (r->gaps.filter)
+			close_everywhere(r, KERNEL_GAP_FILTER);
+		else if (r->gaps.address)
+			close_everywhere(r, KERNEL_GAP_ADDRESS);
+	}
+	r->gaps = (struct gaps){ 0 };
+	r->facts.arrived.list.n = 0;
 }

@@ -33,8 +33,32 @@ void facts_fini(struct facts *facts)
 {
 	kernel_node_fini(&facts->node);
 	node_free(facts->self);
+	free(facts->arrived.list.v);
 	forget(facts);
 	*facts = (struct facts){ 0 };
+}
+
+static int local_order(const void *a, const void *b)
+{
+	const struct kernel_local *x = a, *y = b;
+	const int order = ip_cmp(&x->ip, &y->ip);
+
+	return order ? order : (x->stamp > y->stamp) - (x->stamp < y->stamp);
+}
+
+/* Sorts the addresses of the new reading, for the next comparison. */
+static void note_arrivals(struct facts *facts, struct kernel_node *now)
+{
+	const struct kernel_node *before = &facts->node;
+
+	if (now->locals.n)
+		qsort(now->locals.v, now->locals.n, sizeof(*now->locals.v), local_order);
+	for (size_t i = 0; i < now->locals.n; i++) {
+		const struct kernel_local *local = &now->locals.v[i];
+
+		if (!before->locals.n || !bsearch(local, before->locals.v, before->locals.n, sizeof(*local), local_order))
+			ips_set(&facts->arrived, &local->ip, true);
+	}
 }
 
 static int read_node(struct facts *facts, struct kernel *kernel, struct err *err)
@@ -46,6 +70,7 @@ static int read_node(struct facts *facts, struct kernel *kernel, struct err *err
 		kernel_node_fini(&node);
 		return code;
 	}
+	note_arrivals(facts, &node);
 	kernel_node_fini(&facts->node);
 	facts->node = node;
 	facts->read = true;

@@ -32,6 +32,7 @@ struct facts {
 	bool unnamed;                        /* there are Node objects, but none with this node's name */
 	struct retry retry;
 	struct ips own, announced, strays, node_ports;
+	struct ips arrived;                  /* have become local since gaps_close() emptied this list; at first, all */
 	struct ips health_ports;             /* where health check ports are open; the unspecified address: everywhere in its family */
 	struct arena *texts;
 	VEC(struct taken) taken;

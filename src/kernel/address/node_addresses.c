@@ -9,16 +9,40 @@
 #include <string.h>
 #include <sys/ioctl.h>
 
+struct details {
+	int device;
+	bool is_local;
+	uint32_t stamp;
+};
+
 struct reading {
 	struct address *a;
 	struct kernel_node *ret;
-	size_t n_before;  /* of ret->ips */
-	VEC(int) devices; /* the index for each new one of ret->ips */
+	size_t n_before;             /* of ret->ips */
+	VEC(struct details) details; /* for each new one of ret->ips */
 };
 
 static bool is_node_ip(const struct address *a, int index, const struct ip *ip)
 {
 	return index != a->index && !ip_is_loopback(ip) && !(ip->family == AF_INET6 && ip_is_link_local(ip));
+}
+
+/* nlh: a message that address_get() has read. An optimistic address has its local route at once (addrconf_dad_begin()). */
+static struct details details_of(const struct nlmsghdr *nlh)
+{
+	static const struct nl_rule rules[] = { [IFA_CACHEINFO] = { sizeof(struct ifa_cacheinfo), true, false } };
+	const struct nlattr *at[ARRAY_SIZE(rules)];
+	struct ifa_cacheinfo times = { 0 };
+	struct ifaddrmsg head;
+
+	memcpy(&head, mnl_nlmsg_get_payload(nlh), sizeof(head));
+	if (nl_attrs_of(nlh, sizeof(head), rules, ARRAY_SIZE(rules), at) >= 0 && at[IFA_CACHEINFO])
+		memcpy(&times, mnl_attr_get_payload(at[IFA_CACHEINFO]), sizeof(times));
+	return (struct details){
+		.device = (int)head.ifa_index,
+		.is_local = !(head.ifa_flags & IFA_F_TENTATIVE) || head.ifa_flags & IFA_F_OPTIMISTIC,
+		.stamp = times.cstamp,
+	};
 }
 
 static int address_row(void *ctx, const struct nlmsghdr *nlh)
@@ -28,8 +52,8 @@ static int address_row(void *ctx, const struct nlmsghdr *nlh)
 	int index, code = nlh->nlmsg_type == RTM_NEWADDR ? address_get(nlh, &index, &ip) : -EBADMSG;
 
 	if (code == 0 && is_node_ip(r->a, index, &ip)) {
-		r->devices.n = r->ret->ips.n - r->n_before; /* the dump may have begun again */
-		*vec_push(&r->devices) = index;
+		r->details.n = r->ret->ips.n - r->n_before; /* the dump may have begun again */
+		*vec_push(&r->details) = details_of(nlh);
 		*vec_push(&r->ret->ips) = ip;
 	}
 	return code < 0 ? code : 0;
@@ -44,22 +68,27 @@ static bool has_arp(int fd, int index)
 	       !(device.ifr_flags & (IFF_LOOPBACK | IFF_NOARP));
 }
 
-static int sort_by_device(const struct reading *r, struct err *err)
+static int classify(const struct reading *r, struct err *err)
 {
 	bool arp = false, proxys = false;
 
-	for (size_t i = 0; i < r->devices.n && r->n_before + i < r->ret->ips.n; i++) {
-		if (!i || r->devices.v[i] != r->devices.v[i - 1]) {
-			const int code = address_is_proxys(r->a, r->devices.v[i], &proxys, err);
+	for (size_t i = 0; i < r->details.n && r->n_before + i < r->ret->ips.n; i++) {
+		const struct details *details = &r->details.v[i];
+		const struct ip ip = r->ret->ips.v[r->n_before + i];
+
+		if (!i || details->device != r->details.v[i - 1].device) {
+			const int code = address_is_proxys(r->a, details->device, &proxys, err);
 
 			if (code)
 				return code;
-			arp = has_arp(r->a->nl.fd, r->devices.v[i]);
+			arp = has_arp(r->a->nl.fd, details->device);
 		}
 		if (proxys)
-			*vec_push(&r->ret->strays) = r->ret->ips.v[r->n_before + i];
+			*vec_push(&r->ret->strays) = ip;
 		if (arp)
-			*vec_push(&r->ret->announced) = r->ret->ips.v[r->n_before + i];
+			*vec_push(&r->ret->announced) = ip;
+		if (details->is_local)
+			*vec_push(&r->ret->locals) = (struct kernel_local){ ip, details->stamp };
 	}
 	return 0;
 }
@@ -124,12 +153,12 @@ int node_list(struct address *a, struct kernel_node *ret, struct err *err)
 	if (!code)
 		code = nl_dump(&a->nl, RTM_GETROUTE, &v6, sizeof(v6), route_row, &r, &ret->gateways.n, err);
 	if (!code)
-		code = sort_by_device(&r, err);
+		code = classify(&r, err);
 	if (code) {
 		ret->ips.n = r.n_before;
 		err_wrap(err, "list the node's addresses and routes");
 	}
-	free(r.devices.v);
+	free(r.details.v);
 	ret->no_ipv6 = is_ipv6_off(a->device);
 	return code;
 }

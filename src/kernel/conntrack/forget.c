@@ -18,7 +18,7 @@ struct forgetting {
 	const struct op *ops;     /* NULL: as in flows_forget_gap(), for … */
 	const struct vs_key *vss; /* … these, which are sorted */
 	size_t n;
-	bool unfiltered;
+	enum kernel_gap gap;
 	struct nl_batch deletes;
 };
 
@@ -38,21 +38,33 @@ static int key_order(const void *a, const void *b)
 	return vs_cmp(a, b);
 }
 
-static bool began_in_gap(const struct forgetting *f, const struct tuple *orig, const struct tuple *reply, uint32_t status)
+/* The open connections of direct routing have unanswered entries without a backend too, even after their Service has changed to
+ * NAT. A masquerade rule would take the successors of these entries. They are past their SYN (filter/one_way.c). */
+static bool may_be_direct(const struct nlmsghdr *nlh, const struct tuple *orig)
+{
+	struct connection c = { 0 };
+
+	if (orig->proto != PROTO_TCP)
+		return false;
+	return flows_get_any(nlh, orig->dst.family, &c) != 0 || c.flow.state != FLOW_SYN;
+}
+
+static bool began_in_gap(const struct forgetting *f, const struct nlmsghdr *nlh, const struct tuple *orig,
+			 const struct tuple *reply, uint32_t status)
 {
 	const bool answered = status & IPS_SEEN_REPLY;
 
 	if (!bsearch(&(struct vs_key){ orig->dst, orig->proto, orig->dst_port }, f->vss, f->n, sizeof(*f->vss), key_order))
 		return false;
-	if (reply->src_port == orig->dst_port && ip_equal(&reply->src, &orig->dst))
-		return !answered || orig->proto == PROTO_UDP;
-	return f->unfiltered && !answered && !(status & IPS_NAT_MASK);
+	if (reply->src_port != orig->dst_port || !ip_equal(&reply->src, &orig->dst)) /* it has a backend */
+		return f->gap == KERNEL_GAP_FILTER && !answered && !(status & IPS_NAT_MASK);
+	if (f->gap == KERNEL_GAP_ARRIVAL)
+		return !answered && !may_be_direct(nlh, orig);
+	return !answered || orig->proto == PROTO_UDP;
 }
 
 static bool is_asked(const struct forgetting *f, const struct tuple *orig, const struct tuple *reply, uint32_t status)
 {
-	if (!f->ops)
-		return began_in_gap(f, orig, reply, status);
 	if (orig->proto != f->ops->vs.proto || (!takes_any_flow(f->ops) && status & IPS_SEEN_REPLY))
 		return false;
 	for (const struct op *op = f->ops; op < f->ops + f->n; op++) {
@@ -88,6 +100,8 @@ static int forget_row(void *ctx, const struct nlmsghdr *nlh)
 	struct forgetting *f = ctx;
 	struct nfgenmsg head;
 	struct nlmsghdr *request;
+	uint32_t status;
+	bool is_stale;
 
 	if (nl_attrs_of(nlh, sizeof(head), rules, ARRAY_SIZE(rules), at) < 0)
 		return -EBADMSG;
@@ -95,7 +109,9 @@ static int forget_row(void *ctx, const struct nlmsghdr *nlh)
 	if (tuple_get(at[CTA_TUPLE_ORIG], head.nfgen_family, &orig) < 0 ||
 	    tuple_get(at[CTA_TUPLE_REPLY], head.nfgen_family, &reply) < 0)
 		return -EBADMSG;
-	if (!is_asked(f, &orig, &reply, ntohl(nl_u32(at[CTA_STATUS]))))
+	status = ntohl(nl_u32(at[CTA_STATUS]));
+	is_stale = f->ops ? is_asked(f, &orig, &reply, status) : began_in_gap(f, nlh, &orig, &reply, status);
+	if (!is_stale)
 		return 0;
 	head = (struct nfgenmsg){ .nfgen_family = head.nfgen_family, .version = NFNETLINK_V0 };
 	request = nl_batch_put(&f->deletes, NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_DELETE, 0, &head, sizeof(head), ROOM);
@@ -156,7 +172,7 @@ static size_t forget(struct flows *flows, const struct op *ops, size_t n)
 	return delete_asked(flows, &ask, &(struct forgetting){ .ops = ops, .n = n });
 }
 
-void flows_forget_gap(struct flows *flows, struct vs_key *keys, size_t n, bool unfiltered)
+void flows_forget_gap(struct flows *flows, struct vs_key *keys, size_t n, enum kernel_gap gap)
 {
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
 	bool has_udp = false;
@@ -164,8 +180,9 @@ void flows_forget_gap(struct flows *flows, struct vs_key *keys, size_t n, bool u
 	for (size_t i = 0; i < n; i++)
 		has_udp = has_udp || keys[i].proto == PROTO_UDP;
 	qsort(keys, n, sizeof(*keys), key_order);
-	nl_batch_end(&ask, put_dump(&ask, AF_UNSPEC, !has_udp));
-	(void)delete_asked(flows, &ask, &(struct forgetting){ .vss = keys, .n = n, .unfiltered = unfiltered });
+	/* After an arrival, each connection that sends before its entry is deleted is lost. So let the kernel select. */
+	nl_batch_end(&ask, put_dump(&ask, AF_UNSPEC, !has_udp || gap == KERNEL_GAP_ARRIVAL));
+	(void)delete_asked(flows, &ask, &(struct forgetting){ .vss = keys, .n = n, .gap = gap });
 }
 
 size_t flows_forget(struct flows *flows, const struct op *ops, size_t n)

@@ -1,6 +1,8 @@
 /* Asks by netlink, because many kernels have no /proc/net/stat/nf_conntrack. */
 #include "kernel/conntrack/stats.h"
 
+#include "base/file.h"
+
 #include <arpa/inet.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
@@ -29,4 +31,11 @@ int conntrack_failed_inserts(struct nl_sock *nl, uint32_t *ret, struct err *err)
 
 	nl_batch_end(&ask, nl_batch_put(&ask, type, NLM_F_DUMP, &head, sizeof(head), 0));
 	return nl_read(nl, &ask, &(struct nl_reader){ add_cpu, restart, ret }, err);
+}
+
+bool conntrack_has_entries(void)
+{
+	char count[16];
+
+	return file_read(count, sizeof(count), "/proc/sys/net/netfilter/nf_conntrack_count") > 0 && *count != '0';
 }

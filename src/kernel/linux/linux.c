@@ -323,10 +323,15 @@ static void use_addrs(struct kernel *k, const struct kernel_use *uses, size_t n)
 	support_use(&self(k)->binding.support, uses, n, self(k)->prepared);
 }
 
-static void forget_gap(struct kernel *k, struct vs_key *keys, size_t n, bool unfiltered)
+static void forget_gap(struct kernel *k, struct vs_key *keys, size_t n, enum kernel_gap gap)
 {
-	if (!self(k)->traffic.untracked && !self(k)->traffic.yields)
-		flows_forget_gap(&self(k)->flows, keys, n, unfiltered);
+	const struct kernel_traffic *traffic = &self(k)->traffic;
+
+	if (traffic->yields)
+		return;
+	/* Even if sluice tracks nothing, a firewall may have tracked the packets that the node has forwarded. */
+	if (!traffic->untracked || (gap == KERNEL_GAP_ARRIVAL && conntrack_has_entries()))
+		flows_forget_gap(&self(k)->flows, keys, n, gap);
 }
 
 static void list_sources(struct kernel *k, struct ips *ret)
