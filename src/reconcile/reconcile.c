@@ -176,6 +176,8 @@ static void touched(void *ctx, const struct vs_key *key)
 	}
 	if (w)
 		vs->claim = w->claim;
+	if (ips_have(&r->facts.own, &key->ip))
+		vs->was_own = true;
 	if (vs->lacks_sched) /* its scheduler may have been corrected */
 		retry_done(&vs->retry);
 	vs->lacks_sched = false;

@@ -1,4 +1,4 @@
-# A standby keeps its copies of the connections. The limit applies as soon as it has the address.
+# A standby keeps its copies of the connections. The limit counts from when it has the address.
 option pair vrrp
 option connection-sync on
 service web 203.0.113.10:80/tcp health-check tcp failed-drain-limit 30s
@@ -10,7 +10,9 @@ check 10.1.0.5:80 of web fails
 run 2m
 expect rs 10.1.0.5:80 weight 0 active 3
 foreign node-ip-add 203.0.113.10
-run 2s
+run 28s
+expect rs 10.1.0.5:80 weight 0 active 3
+run 4s
 expect rs 10.1.0.5:80 none; cut 10.1.0.5:80
 check 10.1.0.5:80 of web passes
 pass

@@ -47,7 +47,7 @@ static bool is_zero(const struct drain *drain, uint32_t active, uint32_t inactiv
 
 struct mono drain_limit(const struct drain *drain)
 {
-	return drain->has_override ? drain->override_at : drain->limit_at;
+	return drain->override == OVERRIDE_NONE ? drain->limit_at : drain->override_at;
 }
 
 enum drain_verdict drain_judge(const struct drain *drain, uint32_t active, uint32_t inactive, struct mono now)

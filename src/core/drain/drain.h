@@ -39,6 +39,13 @@ const char *drain_outcome_word(enum drain_outcome outcome);
 const char *drain_outcome_text(enum drain_outcome outcome); /* for people */
 const char *drain_outcome_text_of(const char *word);        /* the same; an unknown word is returned as it is */
 
+/* The limit that replaces a drain's usual one. */
+enum drain_override {
+	OVERRIDE_NONE,
+	OVERRIDE_OPERATOR, /* sluice drain --limit */
+	OVERRIDE_FAILED,   /* sluice/failed-drain-limit */
+};
+
 /* The state of one drain. Part of struct seen_rs (core/plan/observed.h). */
 struct drain {
 	bool on;
@@ -55,9 +62,9 @@ struct drain {
 	struct mono zero_since;  /* when the first of an unbroken row of zero counts began; MONO_NEVER: the last count was not zero */
 	bool wanted;             /* out of service but still wanted: once empty, it stays at weight 0 */
 	bool by_checks;          /* only failing health checks keep it out of service */
-	bool has_override;       /* an operator's limit or sluice/failed-drain-limit applies: override_at counts, not limit_at */
+	enum drain_override override; /* with one, override_at counts, not limit_at */
 	struct mono override_at;
-	struct mono failed_since; /* sluice/failed-drain-limit counts from here; MONO_NEVER: it does not apply */
+	struct mono failed_since; /* sluice/failed-drain-limit counts from here; MONO_NEVER: its time does not run */
 	struct mono limit_at;    /* its limit by flag or annotation, fixed when it began; MONO_NEVER: none */
 	struct mono deadline;    /* the first of all limits, its virtual server's too */
 	struct mono next_check;

@@ -354,6 +354,13 @@ bool seen_vs_steered(const struct seen_vs *vs)
 	return elements_have(vs->elements.list.v, vs->elements.list.n, ELEMENT_STEERED);
 }
 
+bool seen_vs_is_away(const struct observed *o, const struct seen_vs *vs)
+{
+	if (!vs->was_own || vs->addr->bound || seen_vs_steered(vs))
+		return false;
+	return !ips_have(o->facts->own, &vs->key.ip);
+}
+
 static enum address_rule claim_rule(const struct observed *o, const struct seen_vs *vs)
 {
 	return o->facts ? address_rule(o->facts, &vs->key.ip, vs->claim) : ADDRESS_BIND;

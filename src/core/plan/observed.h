@@ -81,6 +81,7 @@ struct seen_vs {
 	bool unsure : 1;      /* we asked for it and got no answer: if it exists now, it is ours */
 	bool served : 1;      /* the packet filter lets new connections to it pass */
 	bool was_served : 1;  /* an OP_SERVE has succeeded: since then, they were served or refused */
+	bool was_own : 1;     /* its address has been one of the node's own since this process started */
 	bool stale : 1;       /* read it before planning: what we know may be wrong */
 	bool known : 1;       /* its real servers were read or made by us, so a difference is another process's change */
 	bool listed : 1;       /* as in struct seen_rs */
@@ -197,6 +198,9 @@ bool seen_rs_in_grace(const struct seen_vs *vs, const struct seen_rs *rs); /* of
 enum drain_outcome seen_rs_limit(const struct seen_vs *vs, const struct seen_rs *rs); /* the outcome if its deadline ends the drain */
 bool seen_vs_by_key(const struct seen_vs *vs); /* the filter guards just its port, or it is a firewall mark */
 bool seen_vs_steered(const struct seen_vs *vs); /* the filter has its ELEMENT_STEERED */
+/* Has another program, such as VRRP, taken its address from this node? Its connections may go on when that returns.
+ * An address that the node never had may still be local, by a route. */
+bool seen_vs_is_away(const struct observed *o, const struct seen_vs *vs);
 enum address_rule seen_vs_rule(const struct observed *o, const struct seen_vs *vs);
 bool seen_addr_may_bind(const struct observed *o, const struct seen_addr *addr);   /* and guard (I11) */
 bool seen_vs_drops(const struct seen_vs *vs);                                      /* the filter has its ELEMENT_NO_LOCAL */

@@ -11,12 +11,15 @@ static bool failed_limit_applies(const struct wanted_vs *w, enum weight_reason w
 	return why == WEIGHT_FAILING;
 }
 
-/* Deleting a server there only discards copies of connections, which a fail-over would then cut. */
-static bool is_synced_standby(const struct planner *p)
+/* A standby only holds connections for a fail-over: copies, or those from when it was active. Its checks may also fail by a fault
+ * of its own link. So the time starts when it becomes active. */
+static bool waits_for_fail_over(const struct planner *p, const struct seen_vs *vs)
 {
 	const struct wanted_vs *w = p->weights.vs;
 
-	return p->observed->facts->synced && (w->role == ROLE_STANDBY || w->role == ROLE_STANDBY_SERVER);
+	if (w->role != ROLE_STANDBY && w->role != ROLE_STANDBY_SERVER)
+		return false;
+	return p->observed->facts->synced || seen_vs_is_away(p->observed, vs);
 }
 
 static struct mono end_of(struct mono since, int64_t limit_ms)
@@ -24,22 +27,29 @@ static struct mono end_of(struct mono since, int64_t limit_ms)
 	return limit_ms == LIMIT_NONE ? MONO_NEVER : mono_after(since, limit_ms);
 }
 
-void plan_limit(const struct planner *p, const struct seen_vs *vs, struct drain *drain, struct weight weight)
+static void plan_failed_limit(const struct planner *p, const struct seen_vs *vs, struct drain *drain)
 {
-	const struct wanted_vs *w = p->weights.vs;
-
-	if (failed_limit_applies(w, weight.why)) {
-		if (!mono_set(drain->failed_since))
-			drain->failed_since = p->now;
-		drain->has_override = true;
-		drain->override_at = is_synced_standby(p) ? MONO_NEVER : end_of(drain->failed_since, w->drain.failed_limit_ms);
+	drain->override = OVERRIDE_FAILED;
+	if (waits_for_fail_over(p, vs)) {
+		drain->failed_since = drain->override_at = MONO_NEVER;
 		return;
 	}
-	if (mono_set(drain->failed_since)) { /* the usual limit may have passed during the failure */
+	if (!mono_set(drain->failed_since))
+		drain->failed_since = p->now;
+	drain->override_at = end_of(drain->failed_since, p->weights.vs->drain.failed_limit_ms);
+}
+
+void plan_limit(const struct planner *p, const struct seen_vs *vs, struct drain *drain, struct weight weight)
+{
+	if (failed_limit_applies(p->weights.vs, weight.why)) {
+		plan_failed_limit(p, vs, drain);
+		return;
+	}
+	if (drain->override == OVERRIDE_FAILED) { /* the usual limit may have passed during the failure */
 		drain->failed_since = MONO_NEVER;
 		drain->limit_at = end_of(p->now, vs->policy.limit_ms);
 		drain->journaled = false;
 	}
-	drain->has_override = weight.by_operator && weight.by_operator->limited;
+	drain->override = weight.by_operator && weight.by_operator->limited ? OVERRIDE_OPERATOR : OVERRIDE_NONE;
 	drain->override_at = weight.by_operator ? weight.by_operator->until : MONO_NEVER;
 }
