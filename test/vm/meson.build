@@ -42,6 +42,7 @@ executable('vm_replies', 'cases/vm_replies.c', include_directories: test_inc, li
 # Links, because test/vm/list names programs of the build directory.
 foreach name, script : {
   'vm_api_addresses': 'api_addresses.py',
+  'vm_arrivals': 'arrivals.py',
   'vm_balancers': 'differential/balancers.py',
   'vm_beside_daemon': 'beside_daemon.py',
   'vm_busy_node': 'busy_node.py',

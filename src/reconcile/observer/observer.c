@@ -86,6 +86,13 @@ bool watch_may_prompt(const struct observer *o, const struct seen_rs *rs)
 	return o->notifies && !ips_have(o->facts->own, &rs->key.ip);
 }
 
+/* While the address is away, the node would forward the client's ACK. If that leaves by another device than the way to the
+ * backend, the kernel deletes the entry of a masqueraded connection (nf_nat_oif_changed()), which ends it. */
+bool watch_may_test(const struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	return watch_may_prompt(o, rs) && !seen_vs_is_away(o->observed, vs);
+}
+
 static bool cuts_one_by_one(const struct seen_vs *vs, const struct seen_rs *rs)
 {
 	return has_silence_limit(vs, rs) && rs->liveness->needs_tests;
@@ -109,7 +116,7 @@ static struct liveness_settings settings_of(const struct observer *o, const stru
 
 	return (struct liveness_settings){
 		.limit_ms = observer_dead_limit(o, vs, rs),
-		.tests_idle = (rs->drain->on ? withdrawn : suspect) && !rs->liveness->idle_done && watch_may_prompt(o, rs),
+		.tests_idle = (rs->drain->on ? withdrawn : suspect) && !rs->liveness->idle_done && watch_may_test(o, vs, rs),
 		.test_once = !o->keeps_idle,
 		.tests_all = has_silence_limit(vs, rs),
 		.cuts_one_by_one = cuts_one_by_one(vs, rs),

@@ -61,7 +61,7 @@ static void begin_round(struct observer *o, struct watch *w, struct liveness *l,
 	choose(o, w, &w->waiting, size / WAITING_SHARE);
 	if (!w->round.n && w->idle.flows.n + w->waiting.flows.n)
 		watch_want(o, &w->vs, &w->rs, JOB_SAMPLE);
-	if (l->state == LIVENESS_SILENT ? !watch_may_prompt(o, w->seen_rs) : !w->settings.tests_idle)
+	if (l->state == LIVENESS_SILENT ? !watch_may_test(o, w->seen_vs, w->seen_rs) : !w->settings.tests_idle)
 		return;
 	for (size_t i = 0; i < w->round.n; i++)
 		if (!first || (prompts < FIRST_PROMPTS && w->round.v[i].connection.flow.idle_s >= IDLE_S)) {

@@ -72,6 +72,7 @@ struct watch *watch_find(const struct observer *o, const struct vs_key *vs, cons
 void watch_want(struct observer *o, const struct vs_key *vs, const struct rs_key *rs, unsigned jobs);
 struct liveness *watch_resolve(const struct observer *o, struct watch *w); /* NULL: it neither drains nor is a suspect */
 bool watch_may_prompt(const struct observer *o, const struct seen_rs *rs);
+bool watch_may_test(const struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs); /* with keepalives */
 
 /* Each returns when it is due again. */
 struct mono walk_advance(struct observer *o);
