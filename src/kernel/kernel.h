@@ -123,6 +123,10 @@ enum kernel_gap {
 	KERNEL_GAP_ADDRESS, /* one of sluice's addresses was not local */
 	KERNEL_GAP_FILTER,  /* the filter was missing */
 };
+struct gap_key {
+	struct vs_key vs;
+	bool only_masqueraded; /* its other flows from the gap work, and look like all others */
+};
 struct ips;
 struct kernel;
 struct kernel_vtbl {
@@ -187,7 +191,7 @@ struct kernel_vtbl {
 
 	/* Deletes what conntrack has noted about flows to these keys during the gap. They would never reach a backend;
 	 * their next packet begins again. Sorts keys. Expensive. May be NULL. */
-	void (*forget_gap)(struct kernel *k, struct vs_key *keys, size_t n, enum kernel_gap gap);
+	void (*forget_gap)(struct kernel *k, struct gap_key *keys, size_t n, enum kernel_gap gap);
 
 	/* Adds the source addresses of this node's own connections to ret. Expensive. May be NULL. */
 	void (*list_sources)(struct kernel *k, struct ips *ret);

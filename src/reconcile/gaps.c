@@ -62,43 +62,43 @@ static bool is_translated(const struct seen_vs *vs)
 
 static void close_everywhere(struct reconcile *r, enum kernel_gap gap)
 {
-	VEC(struct vs_key) keys = { 0 };
+	VEC(struct gap_key) keys = { 0 };
 	const struct seen_vs *vs;
 
 	MAP_EACH(&r->observed.vss, vs)
 		if (vs->served && is_translated(vs))
-			*vec_push(&keys) = vs->key;
+			*vec_push(&keys) = (struct gap_key){ .vs = vs->key };
 	if (keys.n)
 		r->kernel->v->forget_gap(r->kernel, keys.v, keys.n, gap);
 	free(keys.v);
 }
 
-/* It need not be served yet: a server may pass its check before the client tries again.
- * With direct routing, the entry of a forwarded SYN makes the client's next packets invalid, which many firewalls drop. But if
- * conntrack sees the true flags, healthy connections have such entries too (kernel/filter/one_way.c). */
-static bool suffers_from_forwarding(const struct reconcile *r, const struct vs_key *key)
+/* Direct routing needs no translation, but the entry of a forwarded SYN makes the client's next packets invalid, which many
+ * firewalls drop. If conntrack sees the true flags, healthy connections have such entries too (kernel/filter/one_way.c). */
+static bool only_masquerading_harms(const struct kernel_traffic *traffic, const struct wanted_vs *w)
 {
-	const struct wanted_vs *w = wanted_find(r->wanted, key, NULL);
-	const struct kernel_traffic *traffic = &r->facts.traffic;
-
-	if (!w || w->exposure == EXPOSURE_HOST)
-		return false;
 	if (w->exposure != EXPOSURE_DIRECT)
+		return false;
+	if (w->key.proto != PROTO_TCP)
 		return true;
-	return key->proto == PROTO_TCP && (traffic->untracked || !traffic->shows_flags[key->ip.family == AF_INET6]);
+	return !traffic->untracked && traffic->shows_flags[w->key.ip.family == AF_INET6];
 }
 
-/* The node has forwarded the packets for these addresses while it lacked them. One walk of conntrack serves them all. */
+/* The node has forwarded the packets for these addresses while it lacked them. One walk of conntrack serves them all.
+ * A key need not be served yet: a server may pass its check before the client tries again. */
 static void close_at_arrivals(struct reconcile *r)
 {
-	VEC(struct vs_key) keys = { 0 };
+	VEC(struct gap_key) keys = { 0 };
 
 	for (size_t i = 0; i < r->facts.arrived.list.n; i++) {
 		const struct seen_addr *addr = observed_addr(&r->observed, &r->facts.arrived.list.v[i]);
 
-		for (const struct seen_vs *vs = addr ? addr->vss : NULL; vs; vs = vs->next_on_ip)
-			if (suffers_from_forwarding(r, &vs->key))
-				*vec_push(&keys) = vs->key;
+		for (const struct seen_vs *vs = addr ? addr->vss : NULL; vs; vs = vs->next_on_ip) {
+			const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, NULL);
+
+			if (w && w->exposure != EXPOSURE_HOST)
+				*vec_push(&keys) = (struct gap_key){ w->key, only_masquerading_harms(&r->facts.traffic, w) };
+		}
 	}
 	if (keys.n)
 		r->kernel->v->forget_gap(r->kernel, keys.v, keys.n, KERNEL_GAP_ARRIVAL);

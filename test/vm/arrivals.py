@@ -20,14 +20,18 @@ PORT, CHECKED_PORT, NODE_PORT = 80, 81, 30080
 KINDS = {"tcp": (socket.SOCK_STREAM, 0), "udp": (socket.SOCK_DGRAM, 0), "sctp": (socket.SOCK_STREAM, socket.IPPROTO_SCTP)}
 FIREWALL = """table inet site { chain input { type filter hook input priority 0; policy drop;
     ct state established,related accept; meta l4proto ipv6-icmp accept; ct state invalid drop; th dport 80 accept; }; }"""
-MASQUERADE = "table inet nat { chain out { type nat hook postrouting priority 100; meta l4proto tcp masquerade; }; }"
+MASQUERADE = "table inet nat { chain out { type nat hook postrouting priority 100; meta l4proto { tcp, udp } masquerade; }; }"
 
 
 def thread(work, *arguments):
     threading.Thread(target=work, args=arguments, daemon=True).start()
 
 
-def echo(space, protocol, port=PORT):
+def socket_for(space, address, protocol):
+    return space.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, *KINDS[protocol])
+
+
+def echo(space, protocol, port=PORT, address="::"):
     def talk(peer):
         with peer, contextlib.suppress(OSError):
             while data := peer.recv(999):
@@ -40,8 +44,9 @@ def echo(space, protocol, port=PORT):
             else:
                 thread(talk, listener.accept()[0])
 
-    listener = space.socket(socket.AF_INET6, *KINDS[protocol])
-    listener.bind(("::", port))
+    listener = socket_for(space, address, protocol)
+    listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    listener.bind((address, port))
     if protocol != "udp":
         listener.listen()
     thread(serve)
@@ -52,7 +57,7 @@ class Flow:
 
     def __init__(self, space, address, port, protocol):
         self.name, self.state = f"{protocol} to {address}", "hangs"
-        self.socket = space.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, *KINDS[protocol])
+        self.socket = socket_for(space, address, protocol)
         self.socket.setblocking(False)
         self.socket.connect_ex((address, port))
         if protocol == "udp":
@@ -108,12 +113,14 @@ class World:
         time.sleep(1)
         self.sluice.await_ready()
 
-    def start_direct(self, options=""):
-        self.protocols = ["tcp"]
+    def start_direct(self, options="", protocols=("tcp",)):
+        self.protocols = protocols
         self.client.ip([f"link add eth1 up type veth peer name eth1 netns {self.server.path}",
                         *rig.address_lines("eth1", ["fe80::1/64"])])
         self.server.ip(["link set eth1 up", *rig.address_lines("lo", ADDRESSES), "route add 198.51.100.2 dev eth1",
                         "route add 2001:db8:2::2 via fe80::1 dev eth1"])
+        for address in ADDRESSES:
+            echo(self.server, "udp", address=address)
         self.start(options, "forwarding: route")
 
     def start_in_cluster(self):
@@ -247,6 +254,16 @@ def direct_routing_without_tracking(w):
     direct_routing(w, "--connection-tracking=off")
 
 
+def direct_routing_beside_a_masquerade_rule(w):
+    """The forwarded packets leave by the same device as those of IPVS. Otherwise the kernel would delete their entries."""
+    w.node.ip(f"route add {address} dev back" for address in ADDRESSES)
+    w.node.ip(f"neighbour add {address} lladdr 2:0:0:0:0:1 dev back" for address in ADDRESSES)
+    rig.run("nft -f -", MASQUERADE)
+    w.arrive()
+    w.start_direct(protocols=("tcp", "udp"))
+    survives_a_gap(w)
+
+
 def survives_a_restart_and_a_return(w, held, settings=""):
     w.start(settings=settings)
     must_work(held)
@@ -302,8 +319,9 @@ def idle_node_port_connection(w):
 
 CASES = rig.by_name(nat, behind_a_firewall, with_masquerading, sctp, with_duplicate_detection, at_a_boot,
                     before_a_server_recovers, while_sluice_is_stopped, while_sluice_is_busy, direct_routing,
-                    direct_routing_without_tracking, direct_connections_outlive_a_change_to_nat,
-                    direct_connections_stay_invalid_for_a_strict_firewall, node_port, idle_node_port_connection)
+                    direct_routing_without_tracking, direct_routing_beside_a_masquerade_rule,
+                    direct_connections_outlive_a_change_to_nat, direct_connections_stay_invalid_for_a_strict_firewall,
+                    node_port, idle_node_port_connection)
 QUICK = rig.by_name(nat, direct_connections_outlive_a_change_to_nat, direct_connections_stay_invalid_for_a_strict_firewall,
                     idle_node_port_connection)
 

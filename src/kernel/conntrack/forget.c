@@ -15,8 +15,8 @@
 #define ROOM 256 /* bytes of attributes in a request */
 
 struct forgetting {
-	const struct op *ops;     /* NULL: as in flows_forget_gap(), for … */
-	const struct vs_key *vss; /* … these, which are sorted */
+	const struct op *ops;       /* NULL: as in flows_forget_gap(), for … */
+	const struct gap_key *keys; /* … these, which are sorted */
 	size_t n;
 	enum kernel_gap gap;
 	struct nl_batch deletes;
@@ -35,7 +35,9 @@ static bool asks(const struct op *op)
 
 static int key_order(const void *a, const void *b)
 {
-	return vs_cmp(a, b);
+	const struct gap_key *x = a, *y = b;
+
+	return vs_cmp(&x->vs, &y->vs);
 }
 
 /* The open connections of direct routing have unanswered entries without a backend too, even after their Service has changed to
@@ -53,8 +55,10 @@ static bool began_in_gap(const struct forgetting *f, const struct nlmsghdr *nlh,
 			 const struct tuple *reply, uint32_t status)
 {
 	const bool answered = status & IPS_SEEN_REPLY;
+	const struct gap_key sought = { .vs = { orig->dst, orig->proto, orig->dst_port } };
+	const struct gap_key *key = bsearch(&sought, f->keys, f->n, sizeof(*key), key_order);
 
-	if (!bsearch(&(struct vs_key){ orig->dst, orig->proto, orig->dst_port }, f->vss, f->n, sizeof(*f->vss), key_order))
+	if (!key || (key->only_masqueraded && !(status & IPS_SRC_NAT)))
 		return false;
 	if (reply->src_port != orig->dst_port || !ip_equal(&reply->src, &orig->dst)) /* it has a backend */
 		return f->gap == KERNEL_GAP_FILTER && !answered && !(status & IPS_NAT_MASK);
@@ -172,17 +176,17 @@ static size_t forget(struct flows *flows, const struct op *ops, size_t n)
 	return delete_asked(flows, &ask, &(struct forgetting){ .ops = ops, .n = n });
 }
 
-void flows_forget_gap(struct flows *flows, struct vs_key *keys, size_t n, enum kernel_gap gap)
+void flows_forget_gap(struct flows *flows, struct gap_key *keys, size_t n, enum kernel_gap gap)
 {
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
 	bool has_udp = false;
 
 	for (size_t i = 0; i < n; i++)
-		has_udp = has_udp || keys[i].proto == PROTO_UDP;
+		has_udp = has_udp || keys[i].vs.proto == PROTO_UDP;
 	qsort(keys, n, sizeof(*keys), key_order);
 	/* After an arrival, each connection that sends before its entry is deleted is lost. So let the kernel select. */
 	nl_batch_end(&ask, put_dump(&ask, AF_UNSPEC, !has_udp || gap == KERNEL_GAP_ARRIVAL));
-	(void)delete_asked(flows, &ask, &(struct forgetting){ .vss = keys, .n = n, .gap = gap });
+	(void)delete_asked(flows, &ask, &(struct forgetting){ .keys = keys, .n = n, .gap = gap });
 }
 
 size_t flows_forget(struct flows *flows, const struct op *ops, size_t n)

@@ -323,7 +323,7 @@ static void use_addrs(struct kernel *k, const struct kernel_use *uses, size_t n)
 	support_use(&self(k)->binding.support, uses, n, self(k)->prepared);
 }
 
-static void forget_gap(struct kernel *k, struct vs_key *keys, size_t n, enum kernel_gap gap)
+static void forget_gap(struct kernel *k, struct gap_key *keys, size_t n, enum kernel_gap gap)
 {
 	const struct kernel_traffic *traffic = &self(k)->traffic;
 
