@@ -11,8 +11,7 @@ static bool failed_limit_applies(const struct wanted_vs *w, enum weight_reason w
 	return why == WEIGHT_FAILING;
 }
 
-/* A standby only holds connections for a fail-over: copies, or those from when it was active. Its checks may also fail by a fault
- * of its own link. So the time starts when it becomes active. */
+/* A standby only holds connections for a fail-over: copies, or those from when it was active. */
 static bool waits_for_fail_over(const struct planner *p, const struct seen_vs *vs)
 {
 	const struct wanted_vs *w = p->weights.vs;
@@ -27,16 +26,23 @@ static struct mono end_of(struct mono since, int64_t limit_ms)
 	return limit_ms == LIMIT_NONE ? MONO_NEVER : mono_after(since, limit_ms);
 }
 
+/* A standby's checks may fail by a fault of its own link, so its time starts when it becomes active. But clients with affinity
+ * would go to a dead server for that long. So for them it runs already, while a working server shows that the link is sound. */
+static bool time_runs_on_standby(const struct planner *p, const struct seen_vs *vs)
+{
+	return seen_vs_keeps_sessions(vs) && !p->weights.all_fail && !p->weights.on_backups;
+}
+
 static void plan_failed_limit(const struct planner *p, const struct seen_vs *vs, struct drain *drain)
 {
-	drain->override = OVERRIDE_FAILED;
-	if (waits_for_fail_over(p, vs)) {
-		drain->failed_since = drain->override_at = MONO_NEVER;
-		return;
-	}
-	if (!mono_set(drain->failed_since))
+	const bool waits = waits_for_fail_over(p, vs);
+
+	if (waits && !time_runs_on_standby(p, vs))
+		drain->failed_since = MONO_NEVER;
+	else if (!mono_set(drain->failed_since))
 		drain->failed_since = p->now;
-	drain->override_at = end_of(drain->failed_since, p->weights.vs->drain.failed_limit_ms);
+	drain->override = OVERRIDE_FAILED;
+	drain->override_at = waits ? MONO_NEVER : end_of(drain->failed_since, p->weights.vs->drain.failed_limit_ms);
 }
 
 void plan_limit(const struct planner *p, const struct seen_vs *vs, struct drain *drain, struct weight weight)
