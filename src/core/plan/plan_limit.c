@@ -27,17 +27,12 @@ static struct mono end_of(struct mono since, int64_t limit_ms)
 }
 
 /* A standby's checks may fail by a fault of its own link, so its time starts when it becomes active. But clients with affinity
- * would go to a dead server for that long. So for them it runs already, while a working server shows that the link is sound. */
-static bool time_runs_on_standby(const struct planner *p, const struct seen_vs *vs)
-{
-	return seen_vs_keeps_sessions(vs) && !p->weights.all_fail && !p->weights.on_backups;
-}
-
+ * would go to a dead server for that long if sessions are kept, so then it runs already. */
 static void plan_failed_limit(const struct planner *p, const struct seen_vs *vs, struct drain *drain)
 {
 	const bool waits = waits_for_fail_over(p, vs);
 
-	if (waits && !time_runs_on_standby(p, vs))
+	if (waits && !seen_vs_keeps_sessions(vs))
 		drain->failed_since = MONO_NEVER;
 	else if (!mono_set(drain->failed_since))
 		drain->failed_since = p->now;
