@@ -65,9 +65,14 @@ static void close_everywhere(struct reconcile *r, enum kernel_gap gap)
 	VEC(struct gap_key) keys = { 0 };
 	const struct seen_vs *vs;
 
-	MAP_EACH(&r->observed.vss, vs)
-		if (vs->served && is_translated(vs))
+	MAP_EACH(&r->observed.vss, vs) {
+		if (!vs->served)
+			continue;
+		if (is_translated(vs))
 			*vec_push(&keys) = (struct gap_key){ .vs = vs->key };
+		else if (vs->exposure == EXPOSURE_DIRECT && vs->key.proto == PROTO_UDP)
+			*vec_push(&keys) = (struct gap_key){ .vs = vs->key, .only_masqueraded = true };
+	}
 	if (keys.n)
 		r->kernel->v->forget_gap(r->kernel, keys.v, keys.n, gap);
 	free(keys.v);

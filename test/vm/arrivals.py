@@ -262,6 +262,25 @@ def direct_routing_beside_a_masquerade_rule(w):
     w.arrive()
     w.start_direct(protocols=("tcp", "udp"))
     survives_a_gap(w)
+    w.protocols = ["udp"]
+    w.leave()
+    busy = w.begin()
+    w.sluice.process.send_signal(signal.SIGSTOP)
+    w.arrive()
+    assert not busy[0].echoes(b"too early")
+    w.sluice.process.send_signal(signal.SIGCONT)
+    must_work(busy)
+
+
+def direct_routing_during_a_reload_of_the_firewall(w):
+    """Here the gap is in sluice's filter, which keeps the masquerade rule from these flows."""
+    w.arrive()
+    w.start_direct(protocols=("tcp", "udp"))
+    w.sluice.process.send_signal(signal.SIGSTOP)
+    rig.run("nft -f -", "flush ruleset\n" + MASQUERADE)
+    early = w.begin()
+    w.sluice.process.send_signal(signal.SIGCONT)
+    must_work(early)
 
 
 def survives_a_restart_and_a_return(w, held, settings=""):
@@ -321,7 +340,7 @@ CASES = rig.by_name(nat, behind_a_firewall, with_masquerading, sctp, with_duplic
                     before_a_server_recovers, while_sluice_is_stopped, while_sluice_is_busy, direct_routing,
                     direct_routing_without_tracking, direct_routing_beside_a_masquerade_rule,
                     direct_connections_outlive_a_change_to_nat, direct_connections_stay_invalid_for_a_strict_firewall,
-                    node_port, idle_node_port_connection)
+                    direct_routing_during_a_reload_of_the_firewall, node_port, idle_node_port_connection)
 QUICK = rig.by_name(nat, direct_connections_outlive_a_change_to_nat, direct_connections_stay_invalid_for_a_strict_firewall,
                     idle_node_port_connection)
 

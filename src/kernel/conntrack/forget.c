@@ -62,6 +62,8 @@ static bool began_in_gap(const struct forgetting *f, const struct nlmsghdr *nlh,
 		return false;
 	if (reply->src_port != orig->dst_port || !ip_equal(&reply->src, &orig->dst)) /* it has a backend */
 		return f->gap == KERNEL_GAP_FILTER && !answered && !(status & IPS_NAT_MASK);
+	if (key->only_masqueraded && orig->proto == PROTO_UDP)
+		return true;
 	if (f->gap == KERNEL_GAP_ARRIVAL)
 		return !answered && !may_be_direct(nlh, orig);
 	return !answered || orig->proto == PROTO_UDP;
@@ -132,15 +134,20 @@ static void forget_restart(void *ctx)
 	f->deletes.n = f->deletes.count = 0;
 }
 
-static struct nlmsghdr *put_dump(struct nl_batch *ask, uint8_t family, bool unanswered)
+enum selection { SELECT_ALL, SELECT_UNANSWERED, SELECT_MASQUERADED };
+
+static struct nlmsghdr *put_dump(struct nl_batch *ask, uint8_t family, enum selection selection)
 {
 	const struct nfgenmsg head = { .nfgen_family = family, .version = NFNETLINK_V0 };
 	const uint16_t type = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET;
 	struct nlmsghdr *nlh = nl_batch_put(ask, type, NLM_F_DUMP, &head, sizeof(head), ROOM);
 
-	if (unanswered) {
+	if (selection == SELECT_UNANSWERED) {
 		nl_put_be32(nlh, CTA_STATUS, 0);
 		nl_put_be32(nlh, CTA_STATUS_MASK, IPS_SEEN_REPLY);
+	} else if (selection == SELECT_MASQUERADED) {
+		nl_put_be32(nlh, CTA_STATUS, IPS_SRC_NAT);
+		nl_put_be32(nlh, CTA_STATUS_MASK, IPS_SRC_NAT);
 	}
 	return nlh;
 }
@@ -165,7 +172,7 @@ static size_t delete_asked(struct flows *flows, const struct nl_batch *ask, stru
 static size_t forget(struct flows *flows, const struct op *ops, size_t n)
 {
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
-	struct nlmsghdr *nlh = put_dump(&ask, ops->vs.ip.family, !takes_any_flow(ops));
+	struct nlmsghdr *nlh = put_dump(&ask, ops->vs.ip.family, takes_any_flow(ops) ? SELECT_ALL : SELECT_UNANSWERED);
 	struct nlattr *nest;
 
 	tuple_put_side(nlh, CTA_TUPLE_ORIG, false, &ops->vs.ip, ops->vs.proto, 0);
@@ -176,17 +183,34 @@ static size_t forget(struct flows *flows, const struct op *ops, size_t n)
 	return delete_asked(flows, &ask, &(struct forgetting){ .ops = ops, .n = n });
 }
 
-void flows_forget_gap(struct flows *flows, struct gap_key *keys, size_t n, enum kernel_gap gap)
+static void forget_selected(struct flows *flows, struct forgetting f, enum selection selection)
 {
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
-	bool has_udp = false;
 
-	for (size_t i = 0; i < n; i++)
-		has_udp = has_udp || keys[i].vs.proto == PROTO_UDP;
+	nl_batch_end(&ask, put_dump(&ask, AF_UNSPEC, selection));
+	(void)delete_asked(flows, &ask, &f);
+}
+
+void flows_forget_gap(struct flows *flows, struct gap_key *keys, size_t n, enum kernel_gap gap)
+{
+	const struct forgetting f = { .keys = keys, .n = n, .gap = gap };
+	bool has_udp = false, has_direct_udp = false;
+
+	for (size_t i = 0; i < n; i++) {
+		if (keys[i].vs.proto != PROTO_UDP)
+			continue;
+		has_udp = true;
+		has_direct_udp = has_direct_udp || keys[i].only_masqueraded;
+	}
 	qsort(keys, n, sizeof(*keys), key_order);
-	/* After an arrival, each connection that sends before its entry is deleted is lost. So let the kernel select. */
-	nl_batch_end(&ask, put_dump(&ask, AF_UNSPEC, !has_udp || gap == KERNEL_GAP_ARRIVAL));
-	(void)delete_asked(flows, &ask, &(struct forgetting){ .keys = keys, .n = n, .gap = gap });
+	if (gap != KERNEL_GAP_ARRIVAL) {
+		forget_selected(flows, f, has_udp ? SELECT_ALL : SELECT_UNANSWERED);
+		return;
+	}
+	/* Each connection that sends before its entry is deleted is lost, so read as few as possible. */
+	forget_selected(flows, f, SELECT_UNANSWERED);
+	if (has_direct_udp) /* their server may have replied to the director by now */
+		forget_selected(flows, f, SELECT_MASQUERADED);
 }
 
 size_t flows_forget(struct flows *flows, const struct op *ops, size_t n)
