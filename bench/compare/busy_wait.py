@@ -12,12 +12,12 @@ import sys
 import tempfile
 import time
 from pathlib import Path
+from typing import Callable
 
 sys.dont_write_bytecode = True
 import rig
 
-SCRIPT = Path(__file__).resolve()
-ROOT = SCRIPT.parents[2]
+ROOT = Path(__file__).resolve().parents[2]
 RATE, SECONDS, PORTS = 15, 125, 60_000
 SERVER = "10.244.0.2"
 CLOSES_FIRST = {8080: "server", 8081: "client"}  # by port
@@ -85,18 +85,19 @@ def measure(folder: str, entries: int = 24_000, bits: int = 18) -> None:
     sluice.stop()
 
 
-def main() -> None:
+def in_guest(usage: str, work: Callable[..., None]) -> None:
+    """Starts the script again in a virtual machine. There, work gets a folder, and up to two numbers of the command line."""
     if not all(word.isdigit() for word in sys.argv[1:]) or len(sys.argv) > 3:
-        sys.exit(__doc__)
+        sys.exit(usage)
     if not os.environ.get("SLUICE_IN_GUEST"):
         subprocess.run([ROOT / "tools/install-deps", "test"], check=True)
         kernel = subprocess.check_output([ROOT / "tools/kernel-of", os.environ.get("SUITE", "bookworm")], text=True).strip()
         os.execl(ROOT / "tools/vm-run", "vm-run", "--skip-idle", "--kernel", kernel, "--mem", "4608", "--timeout", "0", "--",
-                 "env", "SLUICE_IN_GUEST=1", f"SLUICE={os.environ.get('SLUICE', ROOT / 'build/src/sluice')}", SCRIPT,
-                 *sys.argv[1:])
+                 "env", "SLUICE_IN_GUEST=1", f"SLUICE={os.environ.get('SLUICE', ROOT / 'build/src/sluice')}",
+                 Path(sys.argv[0]).resolve(), *sys.argv[1:])
     with tempfile.TemporaryDirectory() as folder:
-        measure(folder, *map(int, sys.argv[1:]))
+        work(folder, *map(int, sys.argv[1:]))
 
 
 if __name__ == "__main__":
-    main()
+    in_guest(__doc__, measure)
