@@ -14,6 +14,7 @@ import scripts  # noqa: E402
 import single  # noqa: E402
 import slips  # noqa: E402
 import switch  # noqa: E402
+import upgrade  # noqa: E402
 import users  # noqa: E402
 from guide import BY_HAND, CONF, SITE, block, patched  # noqa: E402
 from machines import (DNS, NAT, WEB, WEB6, Director, Held, Machine, Network, Server, call, calls, load, reset,  # noqa: E402
@@ -468,7 +469,7 @@ CASES = {case.__name__.replace("_", "-"): case
                       a_boot_with_an_empty_file, a_boot_with_a_last_good_version, the_same_typo_on_both, a_sync_group,
                       both_are_servers, nat_and_drains, a_reset_by_the_backend, quiet_connections, the_daemons,
                       a_misc_check_moves_boots_and_fails_over, *scripts.CASES, *single.CASES, *slips.CASES,
-                      *switch.CASES, *users.CASES)}
+                      *switch.CASES, *upgrade.CASES, *users.CASES)}
 
 
 def passes(name):

@@ -1,0 +1,56 @@
+"""A case of pair.py: a director that the version $RELEASED has taken over gets this version."""
+import os
+import re
+
+from machines import HERE, NAT, Held, until
+from scripts import CHECKS, FLAG, MISC, PROGRAM, install
+from switch import BACK, DROP_IN, EXPORT, RELOAD, TAKE, Keepalived, virtual, vrrp
+
+
+def installation(program, deploy):
+    return f"{HERE}/install {program} {deploy}; systemctl daemon-reload"
+
+
+def the_script_decides(s):
+    s.sh("touch /run/sick-192.0.2.11")
+    s.await_serving("n2")
+    s.sh("rm /run/sick-192.0.2.11")
+    s.await_serving("n1", "n2")
+
+
+def a_director_is_upgraded():
+    """The release has written the short file, a script check, the drop-in and a last good version."""
+    released, current = os.environ["RELEASED"], os.environ["SLUICE"]
+    s = Keepalived(vrrp() + virtual(check=MISC), lambda site: install(site.director, PROGRAM, FLAG))
+    s.sh(installation(released, os.path.dirname(released) + "/deploy"))
+    s.harmless(TAKE)
+    good = s.sh("cat " + EXPORT)
+    assert "apiVersion: sluice/v1" in good and "script://" in good, good
+    s.director.write(EXPORT, "services: [")
+    until(lambda: s.sh("ls /var/lib/sluice"), "the release saves no last good version")
+    show_files = f"cat {DROP_IN} {CHECKS}/* /etc/default/sluice"
+    files, table = s.sh(show_files), s.director.table()
+
+    s.harmless(installation(current, HERE + "/../../../deploy") + "; systemctl restart sluice")
+    s.sh(f"for unit in sluice sluice-check; do cmp {current} /proc/$(systemctl show -P MainPID $unit)/exe; done")
+    assert len(set(re.findall(r"start version=(\S+)", s.director.log("sluice")))) == 2
+    s.harmless(RELOAD + "; sleep 3")
+    assert (s.sh(show_files), s.director.table()) == (files, table)
+    assert [problem["reason"] for problem in s.director.status()["problems"]] == ["FileMistake"], s.problems()
+    the_script_decides(s)
+    s.held.use("after a short failure")
+
+    s.sh("systemctl stop keepalived sluice; ipvsadm -C; rm -r /run/sluice; systemctl start keepalived")  # as at a boot
+    until(lambda: s.director.has(NAT), "keepalived does not start with the old drop-in")
+    assert not s.director.table(), "the old drop-in hides nothing"
+    s.sh("systemctl start sluice")
+    s.await_serving("n1", "n2")
+
+    s.held = Held(s.client, [NAT] * 4)
+    s.director.write(EXPORT, good)
+    until(lambda: not s.problems(), s.problems)
+    s.harmless(f"{BACK}; test ! -e {DROP_IN}")
+    the_script_decides(s)
+
+
+CASES = [a_director_is_upgraded] if "RELEASED" in os.environ else []
