@@ -243,6 +243,33 @@ def while_sluice_is_busy(w):
     must_work(early)
 
 
+def open_connections_come_early_at_a_fail_over(w):
+    """As on a standby, only IPVS knows them."""
+    w.arrive()
+    w.start("--connection-sync=back")
+    held = w.begin()
+    must_work(held)
+    w.leave()
+    rig.run("conntrack -F")
+    for flow in held:
+        flow.socket.send(b".")
+    time.sleep(1)
+    w.arrive()
+    must_work(held)
+
+
+def queued_packets_are_dropped(w):
+    """They would reach the next director, if that announced the address. Their clients must not get an error."""
+    w.node.ip([f"route add {ADDRESSES[1]} dev back"])
+    w.start()
+    early = w.begin()
+    assert "INCOMPLETE" in rig.run("ip neighbour show " + ADDRESSES[1])
+    w.arrive()
+    time.sleep(0.2)
+    assert not rig.run("ip neighbour show " + ADDRESSES[1])
+    must_work(early)
+
+
 def direct_routing(w, options=""):
     rig.run("nft -f -", FIREWALL)
     w.arrive()
@@ -284,8 +311,9 @@ def direct_routing_during_a_reload_of_the_firewall(w):
 
 
 def survives_a_restart_and_a_return(w, held, settings=""):
-    w.start(settings=settings)
-    must_work(held)
+    for options in "--connection-sync=back", "":
+        w.start(options, settings)
+        must_work(held)
     w.leave()
     time.sleep(1)
     w.arrive()
@@ -337,7 +365,8 @@ def idle_node_port_connection(w):
 
 
 CASES = rig.by_name(nat, behind_a_firewall, with_masquerading, sctp, with_duplicate_detection, at_a_boot,
-                    before_a_server_recovers, while_sluice_is_stopped, while_sluice_is_busy, direct_routing,
+                    before_a_server_recovers, while_sluice_is_stopped, while_sluice_is_busy,
+                    open_connections_come_early_at_a_fail_over, queued_packets_are_dropped, direct_routing,
                     direct_routing_without_tracking, direct_routing_beside_a_masquerade_rule,
                     direct_connections_outlive_a_change_to_nat, direct_connections_stay_invalid_for_a_strict_firewall,
                     direct_routing_during_a_reload_of_the_firewall, node_port, idle_node_port_connection)

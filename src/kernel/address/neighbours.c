@@ -1,0 +1,63 @@
+/* Drops packets that wait for a neighbour which is the node itself.
+ *
+ * Even without duplicate detection, an IPv6 address gets its local route from a work queue (addrconf_dad_work()), and keepalived
+ * announces it before that. So the new director forwards the first packets, which wait for three seconds. If the address moves on
+ * in that time, the next director gets old SYNs of open connections. Its conntrack then calls all their packets invalid. */
+#include "kernel/address/neighbours.h"
+
+#include "core/model/node_facts.h"
+
+#include <errno.h>
+#include <linux/neighbour.h>
+#include <linux/rtnetlink.h>
+#include <string.h>
+
+#define PER_SEND 200
+
+struct search {
+	const struct ips *addresses;
+	struct nl_batch requests;
+};
+
+static void put_request(struct nl_batch *batch, uint16_t type, uint16_t flags, int device, const struct nlattr *address)
+{
+	const struct ndmsg head = { .ndm_family = AF_INET6, .ndm_ifindex = device, .ndm_state = NUD_NONE };
+	struct nlmsghdr *nlh = nl_batch_put(batch, type, flags, &head, sizeof(head), MNL_ALIGN(address->nla_len));
+
+	mnl_attr_put(nlh, NDA_DST, mnl_attr_get_payload_len(address), mnl_attr_get_payload(address));
+	nl_batch_end(batch, nlh);
+}
+
+static int take_row(void *ctx, const struct nlmsghdr *nlh)
+{
+	static const struct nl_rule rules[] = { [NDA_DST] = { 4, true, true } };
+	const struct nlattr *at[ARRAY_SIZE(rules)];
+	struct search *search = ctx;
+	struct ndmsg head;
+	struct ip ip;
+
+	if (nl_attrs_of(nlh, sizeof(head), rules, ARRAY_SIZE(rules), at) < 0 || nl_ip(at[NDA_DST], AF_INET6, &ip) < 0)
+		return -EBADMSG;
+	memcpy(&head, mnl_nlmsg_get_payload(nlh), sizeof(head));
+	if (head.ndm_state != NUD_INCOMPLETE || !ips_have(search->addresses, &ip))
+		return 0;
+	/* Deleting it in this state would send ICMP errors, which end the clients' attempts (neigh_invalidate()). */
+	put_request(&search->requests, RTM_NEWNEIGH, NLM_F_REPLACE, head.ndm_ifindex, at[NDA_DST]);
+	put_request(&search->requests, RTM_DELNEIGH, 0, head.ndm_ifindex, at[NDA_DST]);
+	return 0;
+}
+
+void neighbours_drop_queued(struct nl_sock *nl, const struct ips *addresses)
+{
+	const struct ndmsg head = { .ndm_family = AF_INET6 };
+	CLEANUP(nl_batch_fini) struct nl_batch dump = { 0 };
+	struct search search = { .addresses = addresses };
+
+	nl_batch_end(&dump, nl_batch_put(&dump, RTM_GETNEIGH, NLM_F_DUMP, &head, sizeof(head), 0));
+	if (nl_read(nl, &dump, &(struct nl_reader){ take_row, NULL, &search }, NULL) == 0 && search.requests.count) {
+		CLEANUP(free_p) int *codes = xreallocarray(NULL, search.requests.count, sizeof(*codes));
+
+		nl_apply(nl, &search.requests, PER_SEND, codes);
+	}
+	nl_batch_fini(&search.requests);
+}
