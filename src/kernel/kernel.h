@@ -123,15 +123,9 @@ enum kernel_gap {
 	KERNEL_GAP_ADDRESS, /* one of sluice's addresses was not local */
 	KERNEL_GAP_FILTER,  /* the filter was missing */
 };
-/* Which entries without a backend are of the gap. Healthy flows of direct routing have such entries too. */
-enum gap_flows {
-	GAP_FLOWS_ALL,
-	GAP_FLOWS_NEW,         /* not the TCP connections that are past their SYN, unless they are masqueraded */
-	GAP_FLOWS_MASQUERADED,
-};
 struct gap_key {
 	struct vs_key vs;
-	enum gap_flows flows;
+	bool only_masqueraded; /* its other flows from the gap work, and look like all others */
 };
 struct ips;
 struct kernel;

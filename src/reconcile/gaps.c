@@ -60,6 +60,12 @@ static bool is_translated(const struct seen_vs *vs)
 	       !seen_rs_find(vs, &(struct rs_key){ .ip = vs->key.ip, .port = vs->key.port });
 }
 
+/* Otherwise its masqueraded flows may be on their way to the active director. */
+static bool is_local(const struct reconcile *r, const struct seen_vs *vs)
+{
+	return vs->addr->bound || ips_have(&r->facts.own, &vs->key.ip);
+}
+
 static void close_everywhere(struct reconcile *r, enum kernel_gap gap)
 {
 	VEC(struct gap_key) keys = { 0 };
@@ -69,9 +75,9 @@ static void close_everywhere(struct reconcile *r, enum kernel_gap gap)
 		if (!vs->served)
 			continue;
 		if (is_translated(vs))
-			*vec_push(&keys) = (struct gap_key){ vs->key, GAP_FLOWS_ALL };
-		else if (vs->exposure == EXPOSURE_DIRECT && vs->key.proto == PROTO_UDP)
-			*vec_push(&keys) = (struct gap_key){ vs->key, GAP_FLOWS_MASQUERADED };
+			*vec_push(&keys) = (struct gap_key){ .vs = vs->key };
+		else if (vs->exposure == EXPOSURE_DIRECT && vs->key.proto == PROTO_UDP && is_local(r, vs))
+			*vec_push(&keys) = (struct gap_key){ .vs = vs->key, .only_masqueraded = true };
 	}
 	if (keys.n)
 		r->kernel->v->forget_gap(r->kernel, keys.v, keys.n, gap);
@@ -80,22 +86,13 @@ static void close_everywhere(struct reconcile *r, enum kernel_gap gap)
 
 /* Direct routing needs no translation, but the entry of a forwarded SYN makes the client's next packets invalid, which many
  * firewalls drop. If conntrack sees the true flags, healthy connections have such entries too (kernel/filter/one_way.c). */
-static enum gap_flows direct_flows(const struct kernel_traffic *traffic, const struct vs_key *key)
+static bool only_masquerading_harms(const struct kernel_traffic *traffic, const struct wanted_vs *w)
 {
-	if (key->proto != PROTO_TCP || (!traffic->untracked && traffic->shows_flags[key->ip.family == AF_INET6]))
-		return GAP_FLOWS_MASQUERADED;
-	return GAP_FLOWS_NEW;
-}
-
-/* At a fail-over, open connections come without an entry, and can get a wrong one. At other times, an open connection without a
- * backend is rather one from before its Service changed to NAT. A masquerade rule would take its next entry. */
-static enum gap_flows flows_at_arrival(const struct reconcile *r, const struct wanted_vs *w)
-{
-	const bool is_fail_over = r->options.synced && mono_set(r->counters.done_at);
-
-	if (w->exposure == EXPOSURE_DIRECT)
-		return direct_flows(&r->facts.traffic, &w->key);
-	return is_fail_over ? GAP_FLOWS_ALL : GAP_FLOWS_NEW;
+	if (w->exposure != EXPOSURE_DIRECT)
+		return false;
+	if (w->key.proto != PROTO_TCP)
+		return true;
+	return !traffic->untracked && traffic->shows_flags[w->key.ip.family == AF_INET6];
 }
 
 /* The node has forwarded the packets for these addresses while it lacked them. One walk of conntrack serves them all.
@@ -111,7 +108,7 @@ static void close_at_arrivals(struct reconcile *r)
 			const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, NULL);
 
 			if (w && w->exposure != EXPOSURE_HOST)
-				*vec_push(&keys) = (struct gap_key){ w->key, flows_at_arrival(r, w) };
+				*vec_push(&keys) = (struct gap_key){ w->key, only_masquerading_harms(&r->facts.traffic, w) };
 		}
 	}
 	if (keys.n)

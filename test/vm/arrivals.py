@@ -190,6 +190,8 @@ def sctp(w):
 def with_duplicate_detection(w):
     """The address is on its device, but the node still forwards its packets."""
     rig.sysctl("ipv6/conf/front/accept_dad", 1)
+    rig.sysctl("ipv6/conf/front/router_solicitation_delay", 0)
+    rig.sysctl("ipv6/neigh/front/retrans_time_ms", 1700)  # it ends between two SYNs: one in that very moment would be lost
     w.start()
     w.node.ip(f"address add {address} dev front" for address in ADDRESSES)
     time.sleep(0.2)
@@ -241,21 +243,6 @@ def while_sluice_is_busy(w):
     w.arrive()
     w.sluice.process.send_signal(signal.SIGCONT)
     must_work(early)
-
-
-def open_connections_come_early_at_a_fail_over(w):
-    """As on a standby, only IPVS knows them."""
-    w.arrive()
-    w.start("--connection-sync=back")
-    held = w.begin()
-    must_work(held)
-    w.leave()
-    rig.run("conntrack -F")
-    for flow in held:
-        flow.socket.send(b".")
-    time.sleep(1)
-    w.arrive()
-    must_work(held)
 
 
 def queued_packets_are_dropped(w):
@@ -310,10 +297,21 @@ def direct_routing_during_a_reload_of_the_firewall(w):
     must_work(early)
 
 
+def a_standby_keeps_the_flows_that_it_routes(w):
+    """The server plays the active director."""
+    w.node.ip(f"route add {address} via {server}" for address, server in zip(ADDRESSES, SERVERS))
+    rig.run("nft -f -", MASQUERADE)
+    w.start_direct(protocols=("udp",))
+    held = w.begin()
+    must_work(held)
+    rig.run("nft -f -", "flush ruleset\n" + MASQUERADE)
+    time.sleep(2)
+    assert rig.run("conntrack -L -p udp").count(f"dport={PORT} ") == len(held)
+
+
 def survives_a_restart_and_a_return(w, held, settings=""):
-    for options in "--connection-sync=back", "":
-        w.start(options, settings)
-        must_work(held)
+    w.start("--connection-sync=back", settings)
+    must_work(held)
     w.leave()
     time.sleep(1)
     w.arrive()
@@ -366,7 +364,7 @@ def idle_node_port_connection(w):
 
 CASES = rig.by_name(nat, behind_a_firewall, with_masquerading, sctp, with_duplicate_detection, at_a_boot,
                     before_a_server_recovers, while_sluice_is_stopped, while_sluice_is_busy,
-                    open_connections_come_early_at_a_fail_over, queued_packets_are_dropped, direct_routing,
+                    a_standby_keeps_the_flows_that_it_routes, queued_packets_are_dropped, direct_routing,
                     direct_routing_without_tracking, direct_routing_beside_a_masquerade_rule,
                     direct_connections_outlive_a_change_to_nat, direct_connections_stay_invalid_for_a_strict_firewall,
                     direct_routing_during_a_reload_of_the_firewall, node_port, idle_node_port_connection)

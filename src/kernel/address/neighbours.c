@@ -6,6 +6,7 @@
 #include "kernel/address/neighbours.h"
 
 #include "core/model/node_facts.h"
+#include "kernel/kernel.h"
 
 #include <errno.h>
 #include <linux/neighbour.h>
@@ -47,7 +48,7 @@ static int take_row(void *ctx, const struct nlmsghdr *nlh)
 	return 0;
 }
 
-void neighbours_drop_queued(struct nl_sock *nl, const struct ips *addresses)
+static void drop_queued(struct nl_sock *nl, const struct ips *addresses)
 {
 	const struct ndmsg head = { .ndm_family = AF_INET6 };
 	CLEANUP(nl_batch_fini) struct nl_batch dump = { 0 };
@@ -60,4 +61,16 @@ void neighbours_drop_queued(struct nl_sock *nl, const struct ips *addresses)
 		nl_apply(nl, &search.requests, PER_SEND, codes);
 	}
 	nl_batch_fini(&search.requests);
+}
+
+void neighbours_drop_queued(struct nl_sock *nl, const struct gap_key *keys, size_t n)
+{
+	struct ips addresses = { 0 };
+
+	for (size_t i = 0; i < n; i++)
+		if (keys[i].vs.ip.family == AF_INET6)
+			ips_set(&addresses, &keys[i].vs.ip, true);
+	if (addresses.list.n)
+		drop_queued(nl, &addresses);
+	free(addresses.list.v);
 }

@@ -40,7 +40,9 @@ static int key_order(const void *a, const void *b)
 	return vs_cmp(&x->vs, &y->vs);
 }
 
-static bool is_past_syn(const struct nlmsghdr *nlh, const struct tuple *orig)
+/* The open connections of direct routing have unanswered entries without a backend too, even after their Service has changed to
+ * NAT. A masquerade rule would take the successors of these entries. They are past their SYN (filter/one_way.c). */
+static bool may_be_direct(const struct nlmsghdr *nlh, const struct tuple *orig)
 {
 	struct connection c = { 0 };
 
@@ -52,17 +54,19 @@ static bool is_past_syn(const struct nlmsghdr *nlh, const struct tuple *orig)
 static bool began_in_gap(const struct forgetting *f, const struct nlmsghdr *nlh, const struct tuple *orig,
 			 const struct tuple *reply, uint32_t status)
 {
-	const bool answered = status & IPS_SEEN_REPLY, masqueraded = status & IPS_SRC_NAT;
+	const bool answered = status & IPS_SEEN_REPLY;
 	const struct gap_key sought = { .vs = { orig->dst, orig->proto, orig->dst_port } };
 	const struct gap_key *key = bsearch(&sought, f->keys, f->n, sizeof(*key), key_order);
 
-	if (!key || (key->flows == GAP_FLOWS_MASQUERADED && !masqueraded))
+	if (!key || (key->only_masqueraded && !(status & IPS_SRC_NAT)))
 		return false;
 	if (reply->src_port != orig->dst_port || !ip_equal(&reply->src, &orig->dst)) /* it has a backend */
 		return f->gap == KERNEL_GAP_FILTER && !answered && !(status & IPS_NAT_MASK);
-	if (answered)
-		return orig->proto == PROTO_UDP && (f->gap != KERNEL_GAP_ARRIVAL || key->flows == GAP_FLOWS_MASQUERADED);
-	return key->flows == GAP_FLOWS_ALL || masqueraded || !is_past_syn(nlh, orig);
+	if (key->only_masqueraded && orig->proto == PROTO_UDP)
+		return true;
+	if (f->gap == KERNEL_GAP_ARRIVAL)
+		return !answered && !may_be_direct(nlh, orig);
+	return !answered || orig->proto == PROTO_UDP;
 }
 
 static bool is_asked(const struct forgetting *f, const struct tuple *orig, const struct tuple *reply, uint32_t status)
@@ -196,7 +200,7 @@ void flows_forget_gap(struct flows *flows, struct gap_key *keys, size_t n, enum 
 		if (keys[i].vs.proto != PROTO_UDP)
 			continue;
 		has_udp = true;
-		has_direct_udp = has_direct_udp || keys[i].flows == GAP_FLOWS_MASQUERADED;
+		has_direct_udp = has_direct_udp || keys[i].only_masqueraded;
 	}
 	qsort(keys, n, sizeof(*keys), key_order);
 	if (gap != KERNEL_GAP_ARRIVAL) {

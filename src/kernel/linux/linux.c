@@ -324,18 +324,6 @@ static void use_addrs(struct kernel *k, const struct kernel_use *uses, size_t n)
 	support_use(&self(k)->binding.support, uses, n, self(k)->prepared);
 }
 
-static void drop_queued(struct kernel_linux *l, const struct gap_key *keys, size_t n)
-{
-	struct ips addresses = { 0 };
-
-	for (size_t i = 0; i < n; i++)
-		if (keys[i].vs.ip.family == AF_INET6)
-			ips_set(&addresses, &keys[i].vs.ip, true);
-	if (addresses.list.n)
-		neighbours_drop_queued(&l->address.nl, &addresses);
-	free(addresses.list.v);
-}
-
 static void forget_gap(struct kernel *k, struct gap_key *keys, size_t n, enum kernel_gap gap)
 {
 	const struct kernel_traffic *traffic = &self(k)->traffic;
@@ -346,7 +334,7 @@ static void forget_gap(struct kernel *k, struct gap_key *keys, size_t n, enum ke
 	if (!traffic->untracked || (gap == KERNEL_GAP_ARRIVAL && conntrack_has_entries()))
 		flows_forget_gap(&self(k)->flows, keys, n, gap);
 	if (!traffic->untracked && gap == KERNEL_GAP_ARRIVAL)
-		drop_queued(self(k), keys, n);
+		neighbours_drop_queued(&self(k)->address.nl, keys, n);
 }
 
 static void list_sources(struct kernel *k, struct ips *ret)
