@@ -39,6 +39,11 @@ foreach name : ['vm_fault', 'vm_guard']
 endforeach
 executable('vm_replies', 'cases/vm_replies.c', include_directories: test_inc, link_with: [vm_frame, core, base],
   dependencies: threads)
+routine_programs = []
+foreach name : ['client', 'server']
+  routine_programs += executable('routine_' + name, 'routine' / name + '.c', include_directories: test_inc, dependencies: threads)
+endforeach
+script_needs = {'vm_demo': demo, 'vm_routine': routine_programs}
 # Links, because test/vm/list names programs of the build directory.
 foreach name, script : {
   'vm_api_addresses': 'api_addresses.py',
@@ -75,6 +80,7 @@ foreach name, script : {
   'vm_roll': 'waits/roll.py',
   'vm_roll_ssh': 'waits/roll_ssh.py',
   'vm_roll_watch': 'waits/roll_watch.py',
+  'vm_routine': 'routine/routine.py',
   'vm_server_restarts': 'waits/restarts.py',
   'vm_servers': 'waits/servers.py',
   'vm_boots': 'waits/boots.py',
@@ -90,6 +96,6 @@ foreach name, script : {
   'vm_waiting': 'plugins/waiting.py',
   'vm_worlds': 'worlds/worlds.py',
 }
-  custom_target(name, output: name, input: script, build_by_default: true, depends: name == 'vm_demo' ? demo : [],
+  custom_target(name, output: name, input: script, build_by_default: true, depends: script_needs.get(name, []),
     command: ['ln', '-sf', meson.current_source_dir() / script, '@OUTPUT@'])
 endforeach

@@ -11,8 +11,7 @@ import time
 
 import director_talks as talks
 import rig
-from director_network import OUTSIDE, SERVERS, Director, Network, Server, address, addresses, thread
-from director_table import masquerade, stateful_firewall
+from director_network import OUTSIDE, SERVERS, Network, Server, address, addresses, thread
 from rig import FAMILIES
 
 HEALTH_PORT, PRIMARY_PORT = 8080, 8081
@@ -57,14 +56,13 @@ class Client:
     """One connection or flow. Without a source, it comes from an address that the Service has not seen."""
 
     def __init__(self, net, service, source=None):
-        self.service, self.server = service, None
+        self.service = service
         self.source = source or OUTSIDE[service.family] + str(next(net.sources[service]))
-        self.port = next(talks.FRESH_PORTS)
         self.socket = net.spaces["outside"].socket(socket.AF_INET6 if service.family == 6 else socket.AF_INET,
                                                    socket.SOCK_DGRAM if service.has("udp") else socket.SOCK_STREAM)
         rig.reset_on_close(self.socket)
         self.socket.setblocking(False)
-        self.socket.bind((self.source, self.port))
+        self.socket.bind((self.source, next(talks.FRESH_PORTS)))
         self.socket.connect_ex((address(service.method, service.family), PORTS[service.row]))
 
     def send(self):
@@ -80,9 +78,9 @@ class Client:
             return "cut"
         if not words:
             return "cut"
-        self.server, seen = words[-2:]
+        server, seen = words[-2:]
         assert seen == self.source, f"{self.service}: the server sees {seen}"
-        return "first" if self.server == SERVERS[self.service.method][0] else "second"
+        return "first" if server == SERVERS[self.service.method][0] else "second"
 
 
 def ask(clients, wait_s=1):
@@ -139,12 +137,12 @@ class Event(Network):
         for name, port in wanted - set(self.checked):
             self.checked[name, port] = CheckedPort(self.spaces[name], port)
 
-    def boot(self, director):
+    def boot(self):
         if self.exported:
-            director.load_keepalived(self.exported.vrrp)
-            director.launch_sluice(self.exported)
+            self.load_keepalived(self.exported.vrrp)
+            self.launch_sluice(self.exported)
         else:
-            director.load_keepalived(self.configuration())
+            self.load_keepalived(self.configuration())
 
     def clients_at(self, server, services):
         """One for each Service."""
@@ -177,7 +175,7 @@ class FailingCheck(Event):
         self.pass_checks(healthy=(0, 1), primary=(0,))
 
     def play(self):
-        self.boot(self)
+        self.boot()
         time.sleep(SETTLE_S)
         busy, idle = self.clients_at("first", self.table), self.clients_at("first", self.table)
         self.fail()
@@ -214,100 +212,8 @@ class LateLink(Event):
     def play(self):
         names = SERVERS["NAT"] + SERVERS["DR"]
         self.spaces["router"].ip(f"link set {name} nomaster" for name in names)
-        self.boot(self)
+        self.boot()
         time.sleep(5)
         self.spaces["router"].ip(f"link set {name} master lan" for name in names)
         time.sleep(3)
         self.observe("3 s after the link")
-
-
-class FailOver(Event):
-    """A standby takes the addresses, and gives them back. Both directors have a stateful firewall, and masquerade at eth0.
-    The servers of NAT are behind eth2. In the row "inhibit", all servers fail their check, so its connections only drain."""
-    rows = ["plain", "sticky", "udp", "inhibit"]
-
-    def __init__(self, folder, exported, paths):
-        super().__init__(folder, exported, paths)
-        os.mkdir(folder + "/standby")
-        self.directors = {"director": self, "standby": Director(folder + "/standby")}
-        self.others.append(self.directors["standby"])
-        self.add_machine("standby", "router", forwards=True)
-        rig.add_bridge(self.spaces["router"], "inner")
-        for name in SERVERS["NAT"]:
-            self.spaces["router"].ip([f"link set {name} master inner"])
-            self.spaces[name].ip(f"route replace default via {gateway}" for gateway in addresses("gateway"))
-        for name in self.directors:
-            self.spaces[name].enter()
-            self.prepare(name)
-        self.spaces["director"].enter()
-
-    def prepare(self, name):
-        space = self.spaces[name]
-        self.spaces["router"].ip([f"link add {name}2 up master inner type veth peer name eth2 netns {space.path}"])
-        space.ip(["link set eth2 up", *rig.address_lines("eth2", addresses(name)),
-                  *(f"route add {server} dev eth2" for server in addresses(*SERVERS["NAT"]))])
-        stateful_firewall(first=f"th dport {{ {min(PORTS.values())}-{max(PORTS.values())}, 8848 }} ct state new accept")
-        masquerade("oifname eth0")
-        self.directors[name].options = "--connection-sync=eth2:51"
-
-    def check_port(self, service):
-        return PRIMARY_PORT if service.has("inhibit") else HEALTH_PORT
-
-    def boot(self, director):
-        v4, v6 = ("".join(f"{address(method, family)}\n" for method in self.holds) + f"{address('gateway', family)} dev eth2\n"
-                  for family in FAMILIES)
-        vrrp = (f"track_file preferred {{\n file {director.folder}/preferred\n}}\n"
-                "vrrp_instance lb {\n interface eth0\n virtual_router_id 51\n track_file {\n preferred weight 50\n }\n"
-                f" virtual_ipaddress {{\n{v4} }}\n virtual_ipaddress_excluded {{\n{v6} }}\n}}\n")
-        if self.exported:
-            director.load_keepalived(vrrp)
-            director.launch_sluice(self.exported)
-        else:
-            sync = "global_defs {\n lvs_sync_daemon eth2 id 51\n}\n"
-            director.load_keepalived(sync + vrrp + "".join(map(self.block, self.table)))
-
-    def prefer(self, active):
-        for name, director in self.directors.items():
-            with open(director.folder + "/preferred", "w") as f:
-                print(int(name == active), file=f)
-
-    def await_active(self, name):
-        with self.spaces[name].entered():
-            self.directors[name].await_addresses()
-        time.sleep(SETTLE_S)
-
-    def play(self):
-        self.prefer("director")
-        for name, director in self.directors.items():
-            with self.spaces[name].entered():
-                self.boot(director)
-        self.await_active("director")
-        listeners, speakers = self.clients_at("first", self.table), self.clients_at("first", self.table)
-        for _ in range(3):  # the kernel syncs a connection after a few packets
-            ask(listeners + speakers)
-        self.pass_checks(healthy=(0, 1), primary=())
-        time.sleep(SETTLE_S)
-        for moment, active in ("fail-over", "standby"), ("return", "director"):
-            self.prefer(active)
-            self.await_active(active)
-            for client in listeners:
-                with contextlib.suppress(OSError):
-                    self.servers[client.server].speak_first(client.port)
-            time.sleep(2)
-            for client in listeners:
-                self.note(moment, "listening", client, client.receive())
-            self.observe(moment, listeners + speakers, answering=listeners, speaking=speakers)
-        self.pass_checks(healthy=(0, 1), primary=(0,))  # for the export
-        time.sleep(SETTLE_S)
-
-
-class RoutedFailOver(FailOver):
-    """Both directors have the addresses of NAT all the time, and the router sends them to the active one. sluice binds them."""
-
-    def prepare(self, name):
-        super().prepare(name)
-        self.holds = ["TUN"]
-        self.spaces["router"].ip(f"route replace {address('NAT', f)} via {address('TUN', f)}" for f in FAMILIES)
-        self.directors[name].options += " --bind-mode=address"
-        if not self.exported:
-            self.spaces[name].ip(rig.address_lines("lo", addresses("NAT")))

@@ -25,8 +25,7 @@ from rig import FAMILIES, both, sysctl
 PORT, STICKY_PORT, OWN_PORT, FTP_PORT, DATA_PORT = 80, 443, 22, 21, 50000
 METHODS = ("NAT", "DR", "TUN")
 SERVERS = {"NAT": ("n1", "n2"), "DR": ("d1", "d2"), "TUN": ("d1", "d2")}
-NUMBERS = {"router": 1, "director": 2, "NAT": 10, "DR": 11, "TUN": 12, "n1": 21, "n2": 22, "d1": 31, "d2": 32,
-           "standby": 3, "gateway": 4}
+NUMBERS = {"router": 1, "director": 2, "NAT": 10, "DR": 11, "TUN": 12, "n1": 21, "n2": 22, "d1": 31, "d2": 32}
 LAN, OUTSIDE, INSIDE = both("192.0.2.", "2001:db8:2::"), both("198.51.100.", "2001:db8:1::"), both("10.8.0.", "2001:db8:8::")
 AFFINE = range(100, 104)  # further addresses of the outside client
 
@@ -67,7 +66,6 @@ class Server:
 
     def __init__(self, space, name, ports, udp=(), udp_ports=(PORT,)):
         self.space, self.name, self.ports = space, name, ports
-        self.clients = {}  # by their port: a socket, and their address
         self.listen()
         for ip, port in itertools.product(udp, udp_ports):
             s = space.socket(socket.AF_INET6 if ":" in ip else socket.AF_INET, socket.SOCK_DGRAM)
@@ -95,7 +93,6 @@ class Server:
                 thread(self.answer_lines, *listener.accept())
 
     def answer_lines(self, conn, peer):
-        self.clients[peer[1]] = conn, peer
         with conn, contextlib.suppress(OSError):
             while data := conn.recv(1 << 16):
                 if data == b"PASV\r\n":
@@ -108,19 +105,14 @@ class Server:
     def answer_datagrams(self, s):
         while True:
             peer = s.recvfrom(1 << 16)[1]
-            self.clients[peer[1]] = s, peer
             s.sendto(self.reply(peer), peer)
-
-    def speak_first(self, client_port):
-        s, peer = self.clients[client_port]
-        s.sendto(self.reply(peer), peer)
 
 
 class Director:
     """keepalived and sluice on one machine. The thread must be on that machine."""
 
     def __init__(self, folder):
-        self.folder, self.options = folder, ""
+        self.folder = folder
         self.tracking = None  # "on" or "off", in place of the export's choice
         self.conf, self.manifests = folder + "/keepalived.conf", folder + "/lvs.yaml"
         self.keepalived, self.sluice = None, rig.Daemon(folder)
@@ -160,7 +152,7 @@ class Director:
         """Does not wait."""
         with open(self.manifests, "w") as f:
             f.write(exported.manifests)
-        self.sluice.start(f"--manifests {self.manifests} {self.common_options(exported)} {self.options} {exported.sessions}")
+        self.sluice.start(f"--manifests {self.manifests} {self.common_options(exported)} {exported.sessions}")
 
     def start_sluice(self, exported, settle_s=3):
         self.launch_sluice(exported)
@@ -176,7 +168,7 @@ class Director:
 
 class Network(Director):
     """The thread is on the director afterwards. Before keepalived starts, a set-up may change the table of virtual servers,
-    further options of sluice, and the methods whose addresses the director holds."""
+    and the methods whose addresses the director holds."""
 
     def __init__(self, folder, table):
         super().__init__(folder)

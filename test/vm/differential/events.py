@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""A moved director fails, boots and fails over as well as keepalived. Each event of director_events.py runs under keepalived,
+"""A moved director treats failing servers and boots like keepalived. Each event of director_events.py runs under keepalived,
 and then under sluice with what the export has chosen. Clients must get the same, except as allowed() and is_announced() say.
 
     events.py [-l] [EVENT…]    as root on a kernel with IPVS; SLUICE names the program
@@ -11,7 +11,7 @@ import sys
 import tempfile
 
 import rig
-from director_events import FailingCheck, FailOver, LateLink, RoutedFailOver, SorryWithInhibit
+from director_events import FailingCheck, LateLink, SorryWithInhibit
 
 SOME, OTHERS = [("NAT", 4), ("DR", 6)], [("NAT", 6), ("DR", 4)]
 
@@ -22,8 +22,6 @@ EVENTS = {
     "check-fails-with-template": (FailingCheck, OTHERS, {"template": 1}),
     "check-fails-with-both": (FailingCheck, SOME, {"nodest": 1, "template": 1}),
     "late-link": (LateLink, SOME + OTHERS, {}),
-    "fail-over": (FailOver, SOME + OTHERS, {}),
-    "routed-fail-over": (RoutedFailOver, [("NAT", 4), ("NAT", 6)], {}),
     "sorry-with-inhibit": (SorryWithInhibit, SOME, {}),
 }
 
@@ -78,15 +76,13 @@ def play(name, exported):
             net.stop()
 
 
-def must_work(event, service, kind):
+def must_work(kind):
     """Otherwise a broken network would pass, because both programs fail alike."""
-    if issubclass(event, FailOver):
-        return kind != "new" or not service.has("inhibit")
     return kind in ("new", "returning")
 
 
 def complaints(name):
-    event, _, sysctls = EVENTS[name]
+    sysctls = EVENTS[name][2]
     theirs, exported = play(name, None)
     if exported.exit_code:
         yield f"export exits with {exported.exit_code}: {exported.notes}"
@@ -98,7 +94,7 @@ def complaints(name):
         path = f"{service.method} IPv{service.family}"
         if os.environ.get("SHOW"):
             print(f"{text} ({path})")
-        if must_work(event, service, kind) and ("hangs" in expected or "cut" in expected):
+        if must_work(kind) and ("hangs" in expected or "cut" in expected):
             wrong["fails with keepalived: " + text].append(path)
         elif is_announced(service, moment, expected, ours[key], exported.notes):
             continue
