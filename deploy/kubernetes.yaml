@@ -9,7 +9,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -20,7 +20,7 @@ metadata:
   name: sluice
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -41,7 +41,7 @@ metadata:
   name: sluice
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -61,7 +61,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -80,7 +80,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -100,7 +100,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: sluice
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
   annotations:
     argocd.argoproj.io/sync-options: Prune=confirm,Delete=confirm
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -137,7 +137,7 @@ spec:
       - operator: Exists
       initContainers:
       - name: prepare
-        image: registry.example/sluice:0.9.0
+        image: registry.example/sluice:0.10.0
         imagePullPolicy: IfNotPresent
         args: [prepare] # writes one file, which gives ip_vs a large connection table when it is loaded
         securityContext:
@@ -155,7 +155,7 @@ spec:
           mountPath: /run/modprobe.d
       containers:
       - name: sluice
-        image: registry.example/sluice:0.9.0
+        image: registry.example/sluice:0.10.0
         imagePullPolicy: IfNotPresent
         args:
         - run
@@ -236,4 +236,4 @@ spec:
       - name: modprobe
         hostPath:
           path: /run/modprobe.d
-# Checksum of the chart and the lines above: f9eb5eb7a9b980e6d759dec77f1dda9b76d851f70916058f482a25e9665650aa
+# Checksum of the chart and the lines above: 2810b9a11c783899f208e32dfbafc8a24b215d988ab54239a38ddcd06991d7fd
