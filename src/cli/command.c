@@ -1,5 +1,7 @@
 /* Messages and output of all commands. */
 #include "cli/command.h"
+
+#include "base/log.h"
 #include "cli/wrap.h"
 
 #include <errno.h>
@@ -47,11 +49,18 @@ void say(const char *fmt, ...)
 	va_end(ap);
 }
 
+static void begin_error(void)
+{
+	(void)fflush(stdout); /* under systemd, both are one stream */
+	(void)fputs(log_priority(LOG_ERROR), stderr);
+}
+
 int say_usage(const char *command, const char *fmt, ...)
 {
 	CLEANUP(free_p) char *tail = xfmt(" (see `sluice %s%s--help`)", command, *command ? " " : "");
 	va_list ap;
 
+	begin_error();
 	va_start(ap, fmt);
 	vsay(fmt, ap, tail);
 	va_end(ap);
@@ -60,6 +69,7 @@ int say_usage(const char *command, const char *fmt, ...)
 
 int say_failed(const struct err *err)
 {
+	begin_error();
 	say("%s", err->text);
 	return EXIT_FAILED;
 }
