@@ -286,6 +286,8 @@ void page_now_json(const char *node, const struct view *view, const struct metri
 		"refusing", number(view->n_refusing), "otherProblems", number(others), "source", status_word(text_str(&source)),
 		"sourceAdvice", status_word(view->source.trouble_ms < 0 ? NULL : view->source.advice),
 		"warning", status_word(view->warning), "advice", status_word(view->advice));
+	(void)json_object_set_new(now, "activeFor", number(metrics->roles[ROLE_ACTIVE]));
+	(void)json_object_set_new(now, "standbyFor", number(metrics->roles[ROLE_STANDBY]));
 	add_drains(view, metrics->wall_ms, now);
 	status_add_json(ret, JSON_COMPACT, now);
 	text_fini(&source);
