@@ -10,12 +10,14 @@ import time
 import traceback
 
 sys.dont_write_bytecode = True
+import monitoring  # noqa: E402
 import scripts  # noqa: E402
 import single  # noqa: E402
 import slips  # noqa: E402
 import switch  # noqa: E402
 import upgrade  # noqa: E402
 import users  # noqa: E402
+from directors import Pair  # noqa: E402
 from guide import BY_HAND, CONF, SITE, block, patched  # noqa: E402
 from machines import (DNS, NAT, WEB, WEB6, Director, Held, Machine, Network, Server, call, calls, load, reset,  # noqa: E402
                       service, until)
@@ -29,36 +31,6 @@ def direct_server(machine):
     machine.sh("sysctl -w net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2; "
                f"for a in {WEB}/32 {DNS}/32 {WEB6}/128; do ip addr add $a dev lo; done")
     return machine
-
-
-class Pair:
-    def __init__(self):
-        self.network = Network()
-        self.client = self.network.plug(Machine("client"), "lan", 2)
-        self.both = self.d1, self.d2 = Director(self.network, 1), Director(self.network, 2)
-
-    def start_keepalived(self, conf, address):
-        for director, priority in zip(self.both, ("150", "100")):
-            director.write(CONF, conf.replace("priority 150", "advert_int 2\n priority " + priority))  # for a busy machine
-            director.sh("systemctl start keepalived")
-            until(lambda: self.d1.has(address), "the first director does not get the address")
-
-    def start(self, options, manifests, address, *more_addresses):
-        for director in self.both:
-            director.start_sluice(options, manifests)
-        self.start_keepalived("vrrp_instance lb {\n interface eth0\n virtual_router_id 51\n priority 150\n virtual_ipaddress {\n"
-                              " %s\n }\n virtual_ipaddress_excluded {\n %s\n }\n}\n"
-                              % (address, "\n ".join(more_addresses)), address)
-        self.await_roles(self.d1, self.d2)
-
-    def await_roles(self, active, standby):
-        until(lambda: active.states() == {"serving"} and standby.states() == {"standby"}, active.name + " is not the active one")
-
-    def nat_servers(self):
-        for n in (1, 2):
-            Server(machine := self.network.plug(Machine("n%d" % n), "back", 10 + n))
-            machine.sh("ip route add default via 192.0.2.254")
-        return service("nat", NAT, ["192.0.2.11", "192.0.2.12"])
 
 
 def await_sync(director, held):
@@ -450,7 +422,7 @@ def the_daemons():
     plug()
     await_running()
     until(lambda: director.status()["summary"]["ok"], "the problem stays")
-    assert "Connection sync on sync0, id 51: sends and receives." in director.sh("sluice status")
+    assert "Connection sync on sync0, id 51: both sync daemons run." in director.sh("sluice status")
     director.sh("ipvsadm --stop-daemon backup")
     await_running()
     director.sh("systemctl kill -s STOP sluice; ip link del sync0")
@@ -469,7 +441,7 @@ CASES = {case.__name__.replace("_", "-"): case
                       a_boot_with_an_empty_file, a_boot_with_a_last_good_version, the_same_typo_on_both, a_sync_group,
                       both_are_servers, nat_and_drains, a_reset_by_the_backend, quiet_connections, the_daemons,
                       a_misc_check_moves_boots_and_fails_over, *scripts.CASES, *single.CASES, *slips.CASES,
-                      *switch.CASES, *upgrade.CASES, *users.CASES)}
+                      *switch.CASES, *upgrade.CASES, *users.CASES, *monitoring.CASES)}
 
 
 def passes(name):
