@@ -26,7 +26,7 @@ is _/_, and its umask is 077. Its output is discarded.
 Exit status 0 passes. With 126 or 127, or if the script cannot start, the server stays as it is, and sluice tries again after about a second.
 Any other status fails, as do a signal and a timeout.
 
-The timeout counts from the script's start. Its process group then gets SIGTERM, and at most 2 s later SIGKILL. Children survive if
+The timeout counts from the script's start. Its process group then gets SIGTERM, and 2 s later SIGKILL. Children survive if
 they leave that group, or if the script has exited in time.
 
 Do not install a monitoring plug-in itself: given _ADDRESS PORT_, *check_http* asks port 80. Wrap it:

@@ -10,6 +10,7 @@ from single import FILE, Site
 from switch import BACK, TAKE, Keepalived, virtual, vrrp
 
 CHECKS, PROGRAM = "/etc/sluice-checks", "/usr/local/bin/check"
+CHECKS_PAGE = HERE + "/../../../docs/health-checks.md"
 FLAG = "test ! -e /run/sick-$1"
 MISC = f"MISC_CHECK {{;misc_path \"{PROGRAM} ADDRESS 'hunter2 x'\";user daemon;}}"
 
@@ -71,6 +72,26 @@ def hanging_scripts_leave_no_process():
     until(lambda: "status 503" in d.log("sluice"), "another check does not run")
     d.sh("pgrep -xu root sleep; systemctl stop sluice")
     until(lambda: d.attempt("pgrep -x 'sleep|sluice|hang.root'").returncode == 1, "processes are left")
+
+
+def a_script_checks_as_in_the_manual():
+    s = Site()
+    d = s.director
+    facts = 'echo $(id) $(umask) $(env | sort) $(readlink /proc/$$/fd/0) $(grep CapEff /proc/$$/status) "$@"'
+    install(d, CHECKS + "/db", f"{facts} | tee -a /run/ran; {FLAG}")
+    d.sh("install -m 666 /dev/null /run/ran; touch /run/sick-192.0.2.12")
+    start(s, "db")
+    until(lambda: "192.0.2.12" not in str(d.table()) and "2.11 80" in d.sh("cat /run/ran"), s.problems)
+    by_runner = d.sh("grep -m 1 '2.11 80' /run/ran")
+    assert d.sh("cd /etc; export HOME=/root\n" + block("Scripts", "sh", CHECKS_PAGE)) == by_runner + "exit status 0\n"
+
+
+def a_timeout_leaves_time_to_clean_up():
+    """The script itself ends at once, as a wrapper of su does."""
+    s = Site()
+    install(s.director, CHECKS + "/hang.root", "(trap 'sleep 1; touch /run/cleaned' TERM; sleep 999 & wait); true")
+    start(s, "hang.root", ["192.0.2.11"])
+    until(lambda: s.director.attempt("test -e /run/cleaned").returncode == 0, "SIGKILL comes too early")
 
 
 def redis_fails_over():
@@ -199,4 +220,4 @@ def the_cost_of_a_script():
 
 CASES = (a_script_that_cannot_run_fails_no_server, hanging_scripts_leave_no_process, redis_fails_over,
          take_over_tries_the_wrappers, a_linked_script_with_files_of_the_operator, the_wrapper_for_ldirectord,
-         the_cost_of_a_script)
+         the_cost_of_a_script, a_script_checks_as_in_the_manual, a_timeout_leaves_time_to_clean_up)
