@@ -79,7 +79,7 @@ static void add(struct handshakes *sample, struct handshake entry)
 	*vec_push(&sample->list) = entry;
 }
 
-static enum clients_verdict judge(const struct group *groups, bool direct)
+static struct clients_judgement judge(const struct group *groups, bool direct)
 {
 	CLEANUP(handshakes_fini) struct handshakes before = { 0 }, now = { 0 };
 	const struct handshake_query query = { &before, &now, vs_of("10.96.0.10:80/tcp"), rs_of("10.1.0.5:80"), direct };
@@ -87,7 +87,7 @@ static enum clients_verdict judge(const struct group *groups, bool direct)
 
 	for (const struct group *g = groups; g->first_address; g++) {
 		for (int i = 0; i < g->addresses * g->entries; i++) {
-			struct handshake entry = { query.vs, ip_of(g->first_address), port--, query.rs, g->stage };
+			struct handshake entry = { query.vs, ip_of(g->first_address), port--, query.rs, .stage = g->stage };
 
 			entry.client.bytes[3] += i % g->addresses;
 			if (g->place == ELSEWHERE)
@@ -108,7 +108,8 @@ static enum clients_verdict judge(const struct group *groups, bool direct)
 static void each_row_has_its_verdict(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		const enum clients_verdict direct = judge(rows[i].groups, true), nat = judge(rows[i].groups, false);
+		const enum clients_verdict direct = judge(rows[i].groups, true).verdict,
+					   nat = judge(rows[i].groups, false).verdict;
 
 		if (direct != rows[i].verdict || nat != rows[i].verdict)
 			fail_msg("%s: verdicts %d and %d, not %d", rows[i].name, direct, nat, rows[i].verdict);
@@ -119,8 +120,18 @@ static void a_reset_proves_nothing_with_nat(void **state)
 {
 	const struct group groups[] = { FAR(5, HERE, RESET, NEW), { 0 } };
 
-	assert_int_equal(judge(groups, true), CLIENTS_CONNECT);
-	assert_int_equal(judge(groups, false), CLIENTS_ELSEWHERE);
+	assert_int_equal(judge(groups, true).verdict, CLIENTS_CONNECT);
+	assert_int_equal(judge(groups, false).verdict, CLIENTS_ELSEWHERE);
+}
+
+static void a_single_address_is_named(void **state)
+{
+	const struct group one[] = { REGULAR, FAR(3, HERE, STUCK, NEW), STRANGERS(1), { 0 } };
+	const struct group many[] = { REGULAR, FAR(3, HERE, STUCK, NEW), STRANGERS(9), { 0 } };
+	const struct ip named = judge(one, true).only, far = ip_of("198.51.100.2");
+
+	assert_true(ip_equal(&named, &far));
+	assert_int_equal(judge(many, true).only.family, 0);
 }
 
 int main(void)
@@ -128,6 +139,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_row_has_its_verdict),
 		cmocka_unit_test(a_reset_proves_nothing_with_nat),
+		cmocka_unit_test(a_single_address_is_named),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
