@@ -17,7 +17,7 @@ static void load(struct model *model, struct manifest_file *file, const uint8_t 
 	size_t before = file->list.n;
 
 	manifest_text_load(file, "m/x.yaml", (const char *)data, n, false, &sink);
-	if (file->bad)
+	if (file->text == TEXT_UNUSABLE)
 		assert(file->list.n == before);
 	(void)model_update(model, NULL, NULL);
 }

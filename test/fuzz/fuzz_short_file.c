@@ -20,7 +20,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 	if (n)
 		text_add_bytes(&edited, data, n);
 	table = site_load(&site, edited.s);
-	if (site.file->bad || site.file->list.nameless)
+	if (site.file->text == TEXT_UNUSABLE || site.file->list.nameless)
 		assert(strstr(table, "default/web at ") && site.file->mistakes.n);
 	table = site_load(&site, SERVED);
 	assert(strcmp(table, before) == 0 && !site.said.n);

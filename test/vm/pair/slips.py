@@ -94,4 +94,37 @@ def a_bad_disk_blocks_no_start():
         site.assert_unchanged()
 
 
-CASES = (a_slip_survives_a_boot, slips_survive_without_root, status_tells_what_an_unseen_slip_does, a_bad_disk_blocks_no_start)
+def a_retired_or_cloned_director_serves_nothing():
+    """ramfs stands for a disk, because an id on tmpfs does not count."""
+    site = Serving()
+    site.boot("touch /etc/machine-id; mount -t ramfs none /mnt; printf %032d 1 >/mnt/id; mount --bind /mnt/id /etc/machine-id")
+    for retire in "sluice cleanup", "printf %032d 2 >/mnt/id":
+        site.director.write(FILE, GOOD)
+        site.assert_unchanged()
+        site.director.sh(f": >{FILE}")
+        site.boot()
+        site.assert_unchanged()
+        site.boot(retire)
+        site.await_status("is not served")
+        assert not site.director.table()
+
+
+def a_deploy_user_keeps_the_folder():
+    site = Serving()
+    site.director.write(FILE, IN_THE_SERVICE)
+    for meanwhile in f"chown -R 1234:1234 {STATE}", ":":
+        site.boot(meanwhile)
+        site.assert_unchanged()
+        assert site.director.sh(f"stat -c %u:%g {STATE}") == "1234:1234\n"
+
+
+def status_names_the_winning_file():
+    site = Serving()
+    site.director.sh(f"mv {FILE} /etc/sluice/all_old.yaml; sluice reload; cp /etc/sluice/all_old.yaml {FILE}")
+    site.await_status("all_old.yaml wins over all.yaml")
+    said = site.director.attempt("sluice plan").stdout
+    assert "also defined" in said and "is used" not in said, said
+
+
+CASES = (a_slip_survives_a_boot, slips_survive_without_root, status_tells_what_an_unseen_slip_does, a_bad_disk_blocks_no_start,
+         a_retired_or_cloned_director_serves_nothing, a_deploy_user_keeps_the_folder, status_names_the_winning_file)
