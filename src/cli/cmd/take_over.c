@@ -1,4 +1,4 @@
-/* `sluice take-over` and `sluice hand-back`: check their options, and become the installed script deploy/director-switch. */
+/* `sluice take-over` and `sluice hand-back`: check their options, and become the installed script director-switch. */
 #include "cli/cmd/commands.h"
 
 #include "cli/export/machine.h"
