@@ -9,7 +9,7 @@ from pathlib import Path
 import rig
 from directors import Pair
 from guide import block
-from machines import HERE, NAT, Held, Machine, calls, thread, until
+from machines import HERE, NAT, Held, Machine, Server, calls, thread, until
 from switch import TAKE, Keepalived, virtual, vrrp
 
 ROOT = Path(HERE, "../../..").resolve()
@@ -17,7 +17,8 @@ PAGE = ROOT / "docs/monitoring.md"
 FILE = f"""apiVersion: sluice/v1
 servers: {{n1: 192.0.2.11, n2: 192.0.2.12}}
 services:
-  web: {{address: {NAT}, ports: 80, servers: [n1, n2], health-check: /}}
+  web: {{address: {NAT}, ports: 80, servers: [n1, n2, 192.0.2.19=backup], health-check: /,
+        if-all-fail: backup-or-refuse}}
 """
 
 
@@ -73,6 +74,7 @@ def tables_differ(pair):
 def prometheus_reports_an_outage():
     p = Pair()
     p.nat_servers()
+    Server(p.network.plug(Machine("sorry"), "back", 19))
     p.start("--bind-mode=vrrp --connection-sync=eth1", FILE, NAT, "192.0.2.254/24 dev eth1")
     for director in p.both:
         director.sh(block("Prometheus", "sh", PAGE))
