@@ -104,7 +104,8 @@ def a_retired_or_cloned_director_serves_nothing():
         site.director.sh(f": >{FILE}")
         site.boot()
         site.assert_unchanged()
-        site.boot(retire)
+        site.director.sh(f"systemctl stop sluice; {retire}; mkdir -p /run/sluice")
+        site.boot()
         site.await_status("is not served")
         assert not site.director.table()
 
