@@ -167,3 +167,8 @@ bool line_client_connected(const struct line_client *request)
 {
 	return request->connected;
 }
+
+bool line_client_was_refused(const char *why)
+{
+	return strcmp(why, strerror(ECONNREFUSED)) == 0;
+}

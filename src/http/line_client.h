@@ -18,3 +18,4 @@ MUST_CHECK int line_client_new(struct uv_loop_s *loop, const struct rs_key *to, 
 			   struct line_client **ret);
 void line_client_cancel(struct line_client *request); /* nothing is called any more; NULL is fine */
 bool line_client_connected(const struct line_client *request);
+bool line_client_was_refused(const char *why); /* as ended() got it: nothing listens there */

@@ -6,6 +6,7 @@ Cases named measure-… or released-… only run if they are named."""
 import datetime
 import re
 import resource
+import subprocess
 import sys
 import tempfile
 import threading
@@ -161,6 +162,56 @@ def drained_waits_for_connections(world):
     assert pod.answer == (200, "%s is drained on 3 of 3 nodes\n" % pod.ip), pod.answer
 
 
+def drain_through_a_restart(world, pod, hook, restarted):
+    """The clients are on the next node."""
+    held = [w.connect("client%d" % (pod.node % w.NODES + 1), (w.VIP, 80), 10) for _ in range(2 * len(world.pods))]
+    waiting = threading.Thread(target=world.end_pod, args=(pod, hook))
+    waiting.start()
+    time.sleep(3)
+    world.stop(restarted)
+    time.sleep(30)
+    world.start(restarted)
+    time.sleep(10)
+    assert waiting.is_alive(), "the hook has ended with open connections: %s" % (pod.answer,)
+    for s in held:
+        s.close()
+    waiting.join()
+    assert "%s is drained on 3 of 3 nodes\n" % pod.ip in pod.answer, pod.answer
+
+
+def drained_outlasts_a_restart_at_its_clients(world):
+    pod = world.pods[0]
+    drain_through_a_restart(world, pod, ask_hook("/drained?timeout=5m"), pod.node % w.NODES + 1)
+
+
+def the_retrying_hook_outlasts_a_restart_at_its_pod(world):
+    """The pods of a node share a namespace, so a route gives the hook its pod's address."""
+    with open(w.HERE + "/../../docs/rollouts.md") as page:
+        script = re.search(r"### While sluice restarts.*?\[sh, -c, '(.*?)'\]", page.read(), re.S)[1]
+
+    def hook(pod):
+        w.must("ip -n pods{0} route replace 10.9.0.{0} via 10.1.{0}.1 src {1}".format(pod.node, pod.ip))
+        words = ["ip", "netns", "exec", "pods%d" % pod.node, "env", "HOST_IP=10.9.0.%d" % pod.node, "busybox", "sh", "-c", script]
+        pod.answer = subprocess.run(words, capture_output=True, text=True).stdout
+        w.must("ip -n pods{0} route del 10.9.0.{0}".format(pod.node))
+
+    drain_through_a_restart(world, world.pods[0], hook, world.pods[0].node)
+
+
+def nodes_without_sluice_fail_no_hook(world):
+    for labels, taint, status in (({"eks.amazonaws.com/compute-type": "fargate"}, "a", 200),
+                                  ({"kubernetes.io/os": "windows"}, "a", 200),
+                                  ({}, "node.kubernetes.io/unreachable", 200), ({}, "a", 202)):
+        node, pod = rig.node_object("n9", ["10.9.0.9"], taints=[{"key": taint, "effect": "NoSchedule"}]), world.pods[0]
+        node["metadata"]["labels"] = labels
+        world.api.put(node)
+        time.sleep(1)
+        world.end_pod(pod, ask_hook("/quiet"))
+        world.api.say("del nodes n9")
+        assert pod.answer[0] == status and "n9" in pod.answer[1], pod.answer
+    time.sleep(10)
+
+
 def only_the_pod_itself_can_ask(world):
     pod, other = world.pods[0], world.pods[1]
     outside = ("10.9.0.%d" % pod.node, w.HEALTH_PORT)
@@ -214,7 +265,8 @@ def measure_roll_outs(world):
 
 CASES = [no_connection_fails, without_a_hook_connections_fail, a_restart_of_sluice_is_waited_for, an_upgrade_waits_for_hooks,
          an_api_server_that_is_away_is_waited_for, another_pod_at_the_same_address_waits_for_itself, a_dead_node_is_named,
-         a_node_that_dies_meanwhile_is_named, drained_waits_for_connections,
+         a_node_that_dies_meanwhile_is_named, drained_waits_for_connections, drained_outlasts_a_restart_at_its_clients,
+         the_retrying_hook_outlasts_a_restart_at_its_pod, nodes_without_sluice_fail_no_hook,
          only_the_pod_itself_can_ask, many_hooks_at_once, measure_roll_outs] + orders.CASES
 
 
