@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import argparse
+import re
 from concurrent.futures import ThreadPoolExecutor
 
 import move
@@ -58,6 +59,12 @@ def remove_table_files(proxies: Proxies, nodes: list[str], timeout: float) -> No
                 say(f"{node}: {line}")
 
 
+def warn_if_outdated(proxies: Proxies) -> None:
+    cluster = re.search(r'"gitVersion": *"v1\.(\d+)', proxies.kubectl.attempt("get", "--raw=/version").out)
+    if cluster and 0 < proxies.minor_version() < int(cluster[1]):
+        say(f"warning: kube-proxy's image has version 1.{proxies.minor_version()}, and the cluster 1.{cluster[1]}: upgrade it")
+
+
 def report_end(proxies: Proxies) -> None:
     say(f"kube-proxy serves all nodes{', and its DaemonSet is as it was' * bool(proxies.bindings)}. To finish:")
     if release := proxies.release_name():
@@ -104,6 +111,7 @@ def run(kubectl: Kubectl, options: argparse.Namespace) -> int:
             say(f"sluice is still needed on {names(rest)}: do not uninstall it yet.")
         else:
             proxies.release(options.timeout)
+            warn_if_outdated(proxies)
             report_end(proxies)
         if rest and not options.nodes:
             return work.conclude() or 1
