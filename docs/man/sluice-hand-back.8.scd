@@ -34,6 +34,7 @@ The last two do no harm on the standby, so you can move the addresses away first
 # LIMITS
 
 - Drained servers get clients again. Without *alpha*, so do failing ones, until keepalived has checked them.
+  The command names them first.
 - A scheduler, persistence or forwarding that you have changed only for sluice stays until keepalived restarts.
 - The director's own connections to its Services through NAT are cut.
 - With direct routing and a masquerade rule on the director, connections that later stay idle for five minutes are cut.
@@ -43,7 +44,7 @@ The last two do no harm on the standby, so you can move the addresses away first
 # OPTIONS
 
 *--dry-run*
-	Only look for refusals.
+	Only look for refusals, and name the servers that would get clients again.
 
 *--force*
 	Accept the risks above.

@@ -46,6 +46,10 @@ With *misc_dynamic*, the statuses 1, 2 and 128 to 159 fail, and none sets a weig
 
 For the moment of each start and reload of keepalived, _/etc/systemd/system/keepalived.service.d/sluice.conf_ mounts the output of
 *sluice export --vrrp-only* over _keepalived.conf_. Edits of VRRP work as before, also in included files. Edits of virtual servers do nothing.
+As keepalived does, sluice skips included files that are executable.
+
+If an edit adds or removes a server, or gives it weight 0, and sluice's files lack that edit, the reload logs a warning. So do this
+command and *sluice status*, whose exit status stays 0. *--force* accepts the difference. Other settings are not compared.
 
 - In that moment, a program that writes the file gets an error, and one that reads it sees no virtual servers.
 - A bare *kill -HUP* loads the whole file. *sluice status* reports that, and *systemctl reload keepalived* repairs it.
@@ -53,19 +57,20 @@ For the moment of each start and reload of keepalived, _/etc/systemd/system/keep
 - While sluice is both stopped and disabled, or deleted, keepalived loads the whole file.
 
 Once the file has neither virtual servers nor *lvs_sync_daemon*, this command removes the drop-in. Removing the package runs
-*sluice hand-back*, and removes the drop-in even if that refuses.
+*sluice hand-back*. If that refuses while sluice and keepalived run, the removal fails. With either stopped, it removes the
+drop-in, and goes on.
 
 # REFUSALS
 
 In these cases it changes nothing. *docs/switch-by-hand.md* has another way.
 
 - keepalived runs with *--dont-respawn* or *--vrrp*, without root, or in another network namespace. Or its checker has no PID file in _/run_.
-- Its file has a relative path, macros like *~SEQ*, *reload_time_file*, *net_namespace* or *config_directory*.
+- Its file has a relative path, macros like *~SEQ*, *reload_time_file*, *net_namespace* or *tmp_config_directory*.
 - It has *reload_check_config*, and the file fails that check or has no VRRP.
 - Its unit has its own *ExecReload*, or a *Type* other than *notify* and *forking*.
 - The machine forbids mounts, or does not share them with a unit that has *PrivateTmp* or the like. Both occur in containers.
 - sudo or doas has started it for a user who can write keepalived's files. Use a login of root.
-- The plan fails, or another take-over or hand-back runs.
+- _sluice.service_ is not installed, the plan fails, or another take-over or hand-back runs.
 
 It also refuses these risks, unless you add *--force*:
 
@@ -83,7 +88,7 @@ and options, and for checks that cannot run.
 # OPTIONS
 
 *--dry-run*
-	Change nothing. Show the file, the options, the doctor's findings, the plan, and any loss.
+	Change nothing. Show the file, the options, the doctor's findings, the plan, and last what is lost or changes.
 
 *--connection-sync* _DEVICE_[:_ID_]
 	Add this option of *sluice-run*(8). If keepalived syncs already, its device and ID stay, because the other director uses them.
@@ -94,6 +99,7 @@ and options, and for checks that cannot run.
 # FILES
 
 _/usr/share/sluice/director-switch_ is the script behind this command, and _keepalived-cover_ beside it runs in keepalived's unit.
+_/var/lib/sluice-trial_ lists keepalived's servers, for the warning about edits.
 
 # EXIT STATUS
 

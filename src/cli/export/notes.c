@@ -28,6 +28,8 @@ void notes_add(struct notes *notes, enum note_kind kind, const char *fmt, ...)
 {
 	va_list ap;
 
+	if (kind == NOTE_OPTION && notes->options_are_set)
+		return;
 	va_start(ap, fmt);
 	*vec_push(&notes->list) = (struct note){ .text = made_printable(xvfmt(fmt, ap)) };
 	va_end(ap);
@@ -41,6 +43,8 @@ void notes_tally(struct notes *notes, enum note_kind kind, const char *place, co
 	const bool first_loss = kind == NOTE_LOSS && !notes->any_loss;
 	va_list ap;
 
+	if (kind == NOTE_OPTION && notes->options_are_set)
+		return;
 	va_start(ap, fmt);
 	text = made_printable(xvfmt(fmt, ap));
 	va_end(ap);

@@ -4,7 +4,8 @@
 
 enum note_kind {
 	NOTE_ADVICE,
-	NOTE_LOSS, /* the move would lose something: `sluice export` exits with 1 */
+	NOTE_OPTION, /* advice to use an option that `sluice export --options` has */
+	NOTE_LOSS,   /* the move would lose something: `sluice export` exits with 1 */
 };
 
 struct note {
@@ -17,6 +18,7 @@ struct notes { /* {0} is empty */
 	VEC(struct note) list;
 	size_t n_tallied;
 	bool any_loss;
+	bool options_are_set; /* so each NOTE_OPTION is dropped */
 };
 void notes_fini(struct notes *notes);
 

@@ -45,7 +45,8 @@ find_keepalived() {
 	[ "${main:-0}" != 0 ] || refuse "keepalived.service does not run: start it, or see $(page switch-by-hand)"
 	loaded=$(find "/proc/$main/fd" -lname '*/consolidated_configuration*' -print -quit)
 	[ -n "$loaded" ] ||
-		refuse "this keepalived does not show what it has loaded, as before version 2.2.0: see $(page switch-by-hand)"
+		refuse "this keepalived does not show what it has loaded, as before version 2.2.0, or with" \
+			"tmp_config_directory: see $(page switch-by-hand)"
 }
 
 page() { echo "$PREFIX/share/doc/sluice/docs/$1.md"; }

@@ -10,6 +10,7 @@ BY_HAND = os.path.join(HERE, "../../../docs/switch-by-hand.md")
 DIFFERENCES = os.path.join(HERE, "../../../docs/keepalived.md")
 SITE = Path(HERE, "keepalived.conf").read_text()  # of the active director
 CONF = "/etc/keepalived/keepalived.conf"
+STEP_4 = "4. Let VRRP follow sluice"
 
 
 def block(heading, language, path=GUIDE):
@@ -24,3 +25,11 @@ def patched(text, diff):
         assert context in text, "the file lacks:\n" + context
         text = text.replace(context, whole, 1) if context else text + whole
     return text
+
+
+def tracked(conf):
+    """After step 4. Without $SYSTEM, sluice lies where the archive puts it."""
+    conf = patched(conf, block(STEP_4, "diff"))
+    if "SYSTEM" in os.environ:
+        return conf
+    return conf.replace(*re.search("the archive, replace `(.*?)` with `(.*?)`", Path(GUIDE).read_text()).groups())

@@ -15,16 +15,16 @@ import scripts  # noqa: E402
 import single  # noqa: E402
 import slips  # noqa: E402
 import switch  # noqa: E402
+import trial  # noqa: E402
 import upgrade  # noqa: E402
 import users  # noqa: E402
 from directors import Pair  # noqa: E402
-from guide import BY_HAND, CONF, SITE, block, patched  # noqa: E402
+from guide import BY_HAND, CONF, SITE, STEP_4, block, patched, tracked  # noqa: E402
 from machines import (DNS, NAT, WEB, WEB6, Director, Held, Machine, Network, Server, call, calls, load, reset,  # noqa: E402
                       service, until)
 
 AT_ONCE = 2  # cases: they mostly wait
 PAIR = "--bind-mode=vrrp --connection-sync=eth1"
-STEP_4 = "4. Let VRRP follow sluice"
 
 
 def direct_server(machine):
@@ -41,10 +41,6 @@ def assert_well(*directors):
     for director in directors:
         summary = director.status()["summary"]
         assert summary["ok"], "%s: %s" % (director.name, summary["text"])
-
-
-def tracked(director, conf):
-    return patched(conf, block(STEP_4, "diff")).replace("/usr/bin/sluice", director.sh("command -v sluice").strip())
 
 
 def the_guide():
@@ -66,7 +62,7 @@ def the_guide():
             # The servers will fail for longer than the exported limit, and their connections are needed afterwards.
             director.sh("grep 'drain-limit: 30s' /etc/sluice/lvs.yaml; sed -i 's/limit: 30s/limit: 9m/' /etc/sluice/*.yaml")
         for director in reversed(p.both):
-            director.write(CONF, tracked(director, files[director]))
+            director.write(CONF, tracked(files[director]))
             director.sh(block(STEP_4, "sh"))
             assert director.sh("systemctl is-active keepalived") == "active\n"
             until(lambda: "VRRP_Script(sluice) succeeded" in director.log("keepalived"), "VRRP does not follow sluice")
@@ -212,7 +208,7 @@ class Booting(Pair):
     def __init__(self, change=lambda conf: conf):
         super().__init__()
         Server(direct_server(self.network.plug(Machine("r1"), "lan", 21)))
-        conf = change(tracked(self.d1, SITE.split("virtual_server")[0]))
+        conf = change(tracked(SITE.split("virtual_server")[0]))
         for director, priority in zip(self.both, ("150", "100")):
             director.write(CONF, conf.replace("priority 150", "advert_int 2\n priority " + priority))
             director.write("/etc/default/sluice", 'SLUICE_OPTIONS="--manifests /etc/sluice --bind-mode=vrrp"')
@@ -325,7 +321,7 @@ def a_misc_check_moves_boots_and_fails_over():
     with load(p.client, [NAT], held, "the move"):
         for director in reversed(p.both):
             director.sh(block("3. Take over", "sh"))
-            director.write(CONF, tracked(director, director.sh("cat " + CONF)))
+            director.write(CONF, tracked(director.sh("cat " + CONF)))
             director.sh(block(STEP_4, "sh"))
     await_sync(p.d2, held)
     files = p.d1.sh(f"tar -Pcz /etc/keepalived /etc/sluice* /etc/default /etc/systemd/system {scripts.PROGRAM} | base64")
@@ -441,7 +437,7 @@ CASES = {case.__name__.replace("_", "-"): case
                       a_boot_with_an_empty_file, a_boot_with_a_last_good_version, the_same_typo_on_both, a_sync_group,
                       both_are_servers, nat_and_drains, a_reset_by_the_backend, quiet_connections, the_daemons,
                       a_misc_check_moves_boots_and_fails_over, *scripts.CASES, *single.CASES, *slips.CASES,
-                      *switch.CASES, *upgrade.CASES, *users.CASES, *monitoring.CASES)}
+                      *switch.CASES, *trial.CASES, *upgrade.CASES, *users.CASES, *monitoring.CASES)}
 
 
 def passes(name):
