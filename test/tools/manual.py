@@ -1,0 +1,66 @@
+#!/usr/bin/python3 -B
+"""Tests tools/site/build.py on a small tree: its pages, the mistakes that fail it, and the search in a real browser."""
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from urllib.parse import quote
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "test/page"))
+import browser  # noqa: E402
+
+MENU = "nav:\n  - Start:\n      - README.md\n      - docs/drain.md\n"
+FILES = {
+    "README.md": "# Top\n\n[a](./docs/drain.md#1-stop--go) [b](docs/man/sluice.8.scd) [c](examples)\n",
+    "docs/drain.md": "# Guide\n\n## 1. Stop & go\n\n1. Run:\n\n       one\n       two\n\n| a |\n| --- |\n| `ls \\| wc` |\n",
+    "docs/man/sluice.8.scd": "sluice(8)\n\n# OPTIONS\n\n*--drain-limit* script://x, *docs/drain.md*\n\n```\na:\n  b: 1\n```\n",
+    "examples/lab": "# --drain-limit <x>\n",
+}
+
+
+class Manual(unittest.TestCase):
+    def build(self, changes={}):
+        tree = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        shutil.copytree(ROOT / "tools", tree / "tools")
+        config = re.sub(r"(?ms)^nav:.*", MENU, (ROOT / "tools/site/mkdocs.yml").read_text())
+        shutil.copy(ROOT / "meson.build", tree)
+        for name, text in {**FILES, "tools/site/mkdocs.yml": config, **changes}.items():
+            (tree / name).parent.mkdir(parents=True, exist_ok=True)
+            (tree / name).write_text(text)
+        self.site = tree / "out/site"
+        done = subprocess.run([tree / "tools/site/build.py"], capture_output=True, text=True)
+        self.assertEqual(done.returncode, 1 if changes else 0, done.stderr)
+        return done.stderr
+
+    def test_commands_and_files_stay_as_written(self):
+        self.build()
+        for page, text in (("docs/drain", "<pre><code>one\ntwo\n"), ("docs/drain", "ls | wc"), ("examples/lab", "&lt;x&gt;"),
+                           ("docs/man/sluice.8", "a:\n  b: 1"), ("docs/man/sluice.8", '<b><a href="../drain.html">'),
+                           ("index", ">Guide</a>")):
+            self.assertIn(text, (self.site / f"{page}.html").read_text())
+
+    def test_mistakes_fail(self):
+        said = self.build({"README.md": "# Top\n\n[a](gone.md) [b](./docs/drain.md#gone) ![c](https://example.org/c.png)\n",
+                           "docs/man/sluice.8.scd": "sluice(8)\n\n# SEE ALSO\n\n*sluice-gone*(8)\n", "docs/next.md": "# New\n"})
+        for finding in ("gone.md: no such file", "#gone: no such heading", "c.png: needs the network",
+                        "sluice-gone.8.scd: no such file", "next.md: add it"):
+            self.assertIn(finding, said)
+
+    @unittest.skipUnless(browser.find(), "no browser: tools/install-deps viewers")
+    def test_search_without_a_server(self):
+        self.build()
+        page = browser.Browser()
+        self.addCleanup(page.close)
+        options = ["docs/man/sluice.8.html#options"]
+        for query, found in ("--drain-limit", options), ("SCRIPT://x limit", options), ("limit absent", []):
+            page.open(f"{self.site.as_uri()}/search.html?q={quote(query)}")
+            page.wait("document.getElementById('count').innerText")
+            self.assertEqual(page.run("[...document.querySelectorAll('article a')].map(a => a.getAttribute('href'))"), found)
+        self.assertEqual(page.problems, [])
+
+
+unittest.main(warnings="ignore")
