@@ -167,6 +167,44 @@ The first three are required. A single value needs no brackets.
 	The tunnel's checksum: *csum* needs *gue* or *gre*, and *remcsum* needs *gue*.
 	Value: nocsum, csum or remcsum. Default: *nocsum*.
 
+# MISTAKES
+
+A sound Service follows its file, and a Service with a mistake keeps its last good version. *docs/manifests.md* has the rule.
+These are the rare cases, also for long files.
+
+## What is held back
+
+- A new Service with a mistake is not served. With only a wrong value, it is served with the default, and so is a renamed one.
+  A wrong *forwarding* holds back the whole Service; an empty one means the default.
+- A Service that is missing from a file with a mistake stays, without a time limit, on the ports that no sound Service newly claims.
+  With two addresses and several ports, it gives up a claimed port at both addresses.
+  If the mistake is broken YAML or in a long object, the whole file is held back instead.
+- A stray *---* among the last Service's settings holds back *nothing*: the settings below it take their defaults.
+- An unreadable long object is held back alone, as is one whose kind, *apiVersion* or label has become wrong. A misspelt long field
+  holds back nothing, unless the Service would lose its address, or the slice its backends.
+- Any other document without *kind*, *apiVersion*, *metadata* and *spec* holds back the file's removals, but only until the next
+  start, which skips it. Give other programs files of their own.
+- A file with 0 bytes keeps its Services, also after a boot.
+
+## When there is no good version
+
+- The edit with the mistake also renames the file, or gives the Service's name to another Service.
+- You edit a mistaken file while sluice is stopped. Or, at the start, the file is unreadable or arrives later than the others.
+- *sluice status* says that saving has failed. A daemon without root must be able to write to _/var/lib/sluice_.
+- _/etc/machine-id_ has changed, as on a clone or a restored disk. An id on tmpfs or an overlay does not count, and neither does a
+  clone that keeps the id: run *sluice cleanup* there.
+
+An unreadable long Service then keeps its servers in the kernel until a boot, and its *healthCheckNodePort* is closed.
+
+## Warnings and conflicts
+
+Warnings include an annotation with the prefix *sluice.io/*, a backend listed twice, and *addresses: [a, b]*, where only _a_ counts.
+An unknown scheduler is an error, as are differing weights that the scheduler ignores.
+
+Among claims on one port, a Service without *creationTimestamp* counts as the newest.
+
+*sluice check* _FILE_ sees only that file, so keep a long Service and its slices together.
+
 # SEE ALSO
 
 *sluice*(8), *sluice-check*(8), *sluice-example*(8), *sluice-run*(8)
