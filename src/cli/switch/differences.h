@@ -20,7 +20,8 @@ enum tried_checks { TRY_BUILT_IN, TRY_SCRIPTS };
 void differences_list_trials(const struct both_sides *sides, enum tried_checks tried, struct trials *ret);
 
 struct json_t;
-/* The servers with a weight, as the keys of an object: "10.1.0.5:80 of 192.0.2.10:80". owned: json_decref() */
+/* Whether each server has a weight: {"192.0.2.10:80": {"10.1.0.5:80": true}}. owned: json_decref() */
 struct json_t *differences_servers_of(const struct lvs_conf *conf);
-/* Names the first servers that have joined or left between two such sets, but not in model: "adds server …, removes …". */
-void differences_of_edits(struct json_t *before, struct json_t *now, const struct model *model, struct text *ret);
+/* Names the first servers that have joined or left between two such sets, but not in model: "adds server …, removes …".
+ * A deleted virtual server is no edit: that is how a trial ends. */
+void differences_of_edits(const struct json_t *before, struct json_t *now, const struct model *model, struct text *ret);

@@ -62,47 +62,56 @@ static json_t *read_if_edited(const json_t *record)
 	return TAKE(servers);
 }
 
-static void skip_synced(void *ctx, bool partial)
+static void note_partial(void *is_partial, bool partial)
 {
+	*(bool *)is_partial = partial;
 }
 
 static void skip_report(void *ctx, enum log_level level, const char *line)
 {
 }
 
-static char *describe(const json_t *record, json_t *servers)
+/* Adds a sentence to ret if an edit is ignored. False: sluice's files cannot be read whole, so nothing is known. */
+static bool compare(const json_t *record, json_t *servers, struct text *ret)
 {
-	const struct source_sink sink = { .model = model_new(), .synced = skip_synced, .report = skip_report };
+	bool is_partial = true;
+	const struct source_sink sink = { &is_partial, model_new(), NULL, note_partial, skip_report };
 	const char *manifests = member_text(record, "manifests");
 	CLEANUP(text_fini) struct text edits = { 0 };
 	struct err ignored;
+	const bool is_whole = manifests_read_once(manifests, &sink, &ignored) == 0 && !is_partial;
 
-	if (manifests_read_once(manifests, &sink, &ignored) == 0)
+	if (is_whole)
 		differences_of_edits(json_object_get(record, "servers"), servers, sink.model, &edits);
 	model_free(sink.model);
-	if (!edits.n)
-		return NULL;
-	return xfmt("an edit of %s has no effect, because sluice takes the servers from %s: it %s", member_text(record, "conf"),
-		    manifests, edits.s);
+	if (edits.n)
+		text_add(ret, "an edit of %s has no effect, because sluice takes the servers from %s. That edit %s",
+			 member_text(record, "conf"), manifests, edits.s);
+	return is_whole;
 }
 
 char *ignored_edits_find(void)
 {
 	json_auto_t *record = read_record();
 	json_auto_t *servers = read_if_edited(record);
+	struct text sentence = { 0 };
 
-	return servers ? describe(record, servers) : NULL;
+	if (servers)
+		(void)compare(record, servers, &sentence);
+	return sentence.s;
 }
 
 void ignored_edits_log(void)
 {
 	json_auto_t *record = read_record();
 	json_auto_t *servers = read_if_edited(record);
-	CLEANUP(free_p) char *sentence = servers ? describe(record, servers) : NULL;
+	CLEANUP(text_fini) struct text sentence = { 0 };
 	struct err err;
 
-	if (sentence)
-		log_warn("%s", sentence);
-	else if (servers && json_object_set(record, "servers", servers) == 0 && write_record(record, &err) < 0)
+	if (!servers || !compare(record, servers, &sentence))
+		return;
+	if (sentence.n)
+		log_warn("%s", sentence.s);
+	else if (json_object_set(record, "servers", servers) == 0 && write_record(record, &err) < 0)
 		log_warn("%s", err.text);
 }

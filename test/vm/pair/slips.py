@@ -106,7 +106,7 @@ def a_retired_or_cloned_director_serves_nothing():
         site.assert_unchanged()
         site.director.sh(f"systemctl stop sluice; {retire}; mkdir -p /run/sluice")
         site.boot()
-        site.await_status("is not served")
+        site.await_status("if it had Services before")
         assert not site.director.table()
 
 
