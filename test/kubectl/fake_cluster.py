@@ -143,7 +143,9 @@ class Cluster:
             return all(facts.get(term.split("=")[0]) == term.split("=")[1] for term in filter(None, terms))
         return list(filter(fits, self.pods))
 
-    def get(self, flags, kind, name=None):
+    def get(self, flags, kind=None, name=None):
+        if flags.get("raw") == "/version":
+            return {"gitVersion": "v1.34.3"}
         if kind == "node":
             return self.nodes[name].item if name in self.nodes else None
         own = [self.sluice] if self.sluice else []
