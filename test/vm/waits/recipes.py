@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""Runs each block of code in docs/restarts.md in each set-up that the manual recommends, and the roll of the README.
+"""Runs each block of code in docs/restarts.md in the set-ups that the manual recommends, and the roll of the README.
 ssh, nginx and Ansible are real. Scripts stand in for systemctl and reboot. $SLUICE is the program. SHOW=1 prints what it says."""
 import collections
 import concurrent.futures
@@ -272,6 +272,8 @@ RECIPES = {"Restart a server": ("roll", roll), "Reboot": ("reboot", roll), "A ma
            "With single commands": ("single", single), "Before a graceful stop": ("quiet", quiet),
            "Several active machines": ("several", several), "Ansible": ("ansible", ansible),
            "Longer work": ("maintenance", maintenance)}
+# These wait in the same way as "roll" or "graceful", which run in each set-up.
+ONLY_IN = {"reboot": "direct", "single": "nat", "quiet": "sessions", "several": "direct", "ansible": "nat"}
 
 
 def cases_of_page():
@@ -279,7 +281,8 @@ def cases_of_page():
     assert [heading for heading, _ in blocks] == list(RECIPES), "each block needs one entry in RECIPES"
     for (heading, code), (setup_name, setup) in itertools.product(blocks, SETUPS.items()):
         name, recipe = RECIPES[heading]
-        yield f"{name}-{setup_name}", functools.partial(follow, recipe, code, setup)
+        if ONLY_IN.get(name, setup_name) == setup_name:
+            yield f"{name}-{setup_name}", functools.partial(follow, recipe, code, setup)
 
 
 QUICK = rig.by_name(the_readme_shows_a_real_roll)
