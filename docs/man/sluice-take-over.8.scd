@@ -49,8 +49,9 @@ For the moment of each start and reload of keepalived, _/etc/systemd/system/keep
 As keepalived does, sluice skips included files that are executable.
 
 If an edit adds or removes a server, or gives it weight 0, and sluice's files lack that edit, the reload logs a warning. So do this
-command and *sluice status*, whose exit status stays 0. *--force* accepts the difference. Other settings and deleted virtual
-servers are not compared.
+command and *sluice status*, whose exit status stays 0. *--force* accepts the difference. Other settings are not compared, nor are
+deleted or emptied virtual servers. Once both files agree, reload keepalived: otherwise the warning returns if you later undo that
+edit only in sluice's file.
 
 - In that moment, a program that writes the file gets an error, and one that reads it sees no virtual servers.
 - A bare *kill -HUP* loads the whole file. *sluice status* reports that, and *systemctl reload keepalived* repairs it.

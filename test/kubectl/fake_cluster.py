@@ -209,7 +209,7 @@ class Cluster:
     def answer(self, flags, verb, words, stdin):
         if words == ["configmap", "c"]:
             return "kind: KubeProxyConfiguration\nmode: %s\n" % self.mode
-        if verb == "get" and words[0] == "flowschemas":
+        if verb == "get" and "flowschemas" in words:
             return "flowschema/sluice-nodes" if self.flow_schema else ""
         if verb == "get" and words[0] == "clusterrole":
             return "its-uid"
