@@ -19,7 +19,8 @@ nothing may check the servers.
 # REFUSALS
 
 It changes nothing if keepalived does not run, if _keepalived.conf_ has no virtual servers or fails *reload_check_config*, or if a
-script of VRRP names sluice, as in step 4 of *docs/directors.md*.
+script of VRRP names sluice, as in step 4 of *docs/directors.md*. Under sudo or doas, it has the same check of keepalived's
+files as *sluice-take-over*(8).
 
 It also refuses these risks, unless you add *--force*:
 

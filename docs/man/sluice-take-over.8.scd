@@ -71,7 +71,8 @@ In these cases it changes nothing. *docs/switch-by-hand.md* has another way.
 - It has *reload_check_config*, and the file fails that check or has no VRRP.
 - Its unit has its own *ExecReload*, or a *Type* other than *notify* and *forking*.
 - The machine forbids mounts, or does not share them with a unit that has *PrivateTmp* or the like. Both occur in containers.
-- sudo or doas has started it for a user who can write keepalived's files. Use a login of root.
+- sudo or doas has started it for a user who can write keepalived's files, or a folder on the path of an *include*.
+  Use a login of root.
 - _sluice.service_ is not installed, the plan fails, or another take-over or hand-back runs.
 
 It also refuses these risks, unless you add *--force*:

@@ -143,9 +143,7 @@ class Cluster:
             return all(facts.get(term.split("=")[0]) == term.split("=")[1] for term in filter(None, terms))
         return list(filter(fits, self.pods))
 
-    def get(self, flags, kind=None, name=None):
-        if flags.get("raw") == "/version":
-            return {"gitVersion": "v1.34.3"}
+    def get(self, flags, kind, name=None):
         if kind == "node":
             return self.nodes[name].item if name in self.nodes else None
         own = [self.sluice] if self.sluice else []
@@ -209,7 +207,9 @@ class Cluster:
     def answer(self, flags, verb, words, stdin):
         if words == ["configmap", "c"]:
             return "kind: KubeProxyConfiguration\nmode: %s\n" % self.mode
-        if verb == "get" and "flowschemas" in words:
+        if flags.get("raw") == "/version":
+            return json.dumps({"gitVersion": "v1.34.3"})
+        if verb == "get" and words[0] == "flowschemas":
             return "flowschema/sluice-nodes" if self.flow_schema else ""
         if verb == "get" and words[0] == "clusterrole":
             return "its-uid"
