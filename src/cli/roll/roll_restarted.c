@@ -56,6 +56,15 @@ static bool came_after_restart(const struct roll *roll, const struct handshake *
 	return false;
 }
 
+static size_t count_at(const struct handshakes *entries, const struct roll_server *server)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < entries->list.n; i++)
+		n += backend_is(&server->backend, NULL, &entries->list.v[i].rs);
+	return n;
+}
+
 /* Only a connection undoes CLIENTS_HANG: a pool that has found an untouched server tries no more. */
 void roll_restarted_poll(struct roll *roll)
 {
@@ -74,6 +83,9 @@ void roll_restarted_poll(struct roll *roll)
 	clients = restarted_judge(&(struct restarted_query){ &restarted->usual, &now, &fresh });
 	if (clients.verdict != CLIENTS_ELSEWHERE)
 		restarted->clients = clients;
+	if (clients.verdict == CLIENTS_HANG)
+		for (size_t i = 0; i < roll->servers.n; i++)
+			roll->servers.v[i].n_hanging = count_at(&fresh, &roll->servers.v[i]);
 }
 
 static void poll_while(struct roll *roll, enum clients_verdict verdict, int seconds)

@@ -87,6 +87,23 @@ def sticky_clients_test_it_before_the_next_command(world):
     assert connects(world)
 
 
+def the_broken_server_is_not_the_one_that_stays(world):
+    """The only client sticks to the last server, so nothing speaks for the others."""
+    world.serve(site(DIRECT | {"sluice/scheduler": "sh"}))
+    assert connects(world)
+    last = next(name for name in NAMES if f" {IPV4[name]}:" in rig.run("ipvsadm -Lnc"))
+    first, second = (name for name in NAMES if name != last)
+    roll = Roll(world, f"web --graceful {first} {second} {last}").runs(first)
+    with roll.at(second):
+        assert connects(world)
+    with roll.at(last):
+        address(world, "delete", last)
+    roll.command.await_text(last + ".*back in service", 60)
+    with clients(world):
+        roll.ends(FAILED, f"{second} is still in service", drained=[last, first])
+    assert all(connects(world) for _ in range(6))
+
+
 def a_release_that_breaks_under_traffic_stops_it(world):
     world.serve(site(DIRECT))
     with clients(world):
@@ -165,6 +182,7 @@ QUICK = rig.by_name(a_lost_address_stops_it, a_lost_route_stops_it, sticky_clien
 CASES = QUICK | rig.by_name(
     a_lost_tunnel_stops_it, a_half_open_monitor_stops_nothing, without_clients_it_says_what_is_unproven, the_watch_can_be_skipped,
     an_interrupted_watch_needs_no_second_restart, the_guards_work_during_the_second_watch,
-    cuts_during_the_second_watch_are_reported, another_service_proves_nothing, a_port_that_was_closed_before_stops_nothing)
+    cuts_during_the_second_watch_are_reported, another_service_proves_nothing, a_port_that_was_closed_before_stops_nothing,
+    the_broken_server_is_not_the_one_that_stays)
 if __name__ == "__main__":
     sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
