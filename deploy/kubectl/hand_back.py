@@ -97,6 +97,7 @@ def run(kubectl: Kubectl, options: argparse.Namespace) -> int:
         expect_no_sluice(proxies, options)
         options.nodes = []
     work = move.Round(proxies, options, needs_it, is_up)
+    warn_if_outdated(proxies)
     work.run(NodeMove.hand_back)
     if not options.dry_run:
         proxies.let_ipvs_be_flushed()
@@ -111,7 +112,6 @@ def run(kubectl: Kubectl, options: argparse.Namespace) -> int:
             say(f"sluice is still needed on {names(rest)}: do not uninstall it yet.")
         else:
             proxies.release(options.timeout)
-            warn_if_outdated(proxies)
             report_end(proxies)
         if rest and not options.nodes:
             return work.conclude() or 1
