@@ -39,6 +39,7 @@ int roll_restarted_add(struct roll *roll, const struct roll_server *server)
 	struct roll_restarted *restarted = &roll->restarted;
 	const struct handshakes *sample = &roll->before_return;
 
+	restarted->n_servers++;
 	if (!roll->watch_ms || restarted->clients.verdict == CLIENTS_CONNECT)
 		return EXIT_DONE;
 	for (size_t i = 0; i < sample->list.n; i++)
@@ -54,15 +55,6 @@ static bool came_after_restart(const struct roll *roll, const struct handshake *
 		if (roll->servers.v[i].done && backend_is(&roll->servers.v[i].backend, NULL, &entry->rs))
 			return !handshakes_have(&roll->restarted.old, entry);
 	return false;
-}
-
-static size_t count_at(const struct handshakes *entries, const struct roll_server *server)
-{
-	size_t n = 0;
-
-	for (size_t i = 0; i < entries->list.n; i++)
-		n += backend_is(&server->backend, NULL, &entries->list.v[i].rs);
-	return n;
 }
 
 /* Only a connection undoes CLIENTS_HANG: a pool that has found an untouched server tries no more. */
@@ -83,9 +75,6 @@ void roll_restarted_poll(struct roll *roll)
 	clients = restarted_judge(&(struct restarted_query){ &restarted->usual, &now, &fresh });
 	if (clients.verdict != CLIENTS_ELSEWHERE)
 		restarted->clients = clients;
-	if (clients.verdict == CLIENTS_HANG)
-		for (size_t i = 0; i < roll->servers.n; i++)
-			roll->servers.v[i].n_hanging = count_at(&fresh, &roll->servers.v[i]);
 }
 
 static void poll_while(struct roll *roll, enum clients_verdict verdict, int seconds)
@@ -109,11 +98,33 @@ int roll_restarted_check(struct roll *roll, int wait_s)
 	restarted->clients.verdict = CLIENTS_NONE;
 	if (screen_interrupted())
 		return roll_stop(EXIT_NOT_REACHED, "interrupted; clients may hang at the restarted servers");
-	for (size_t i = 0; i < roll->servers.n; i++)
-		if (roll->servers.v[i].done)
-			roll->servers.v[i].clients = CLIENTS_HANG;
+	restarted->has_failed = true;
 	fault = xfmt("clients of %s have tried a restarted server, and none has connected to any", roll->service);
 	return roll_stop_for_clients(fault, restarted->likely_cause, &restarted->clients.only);
+}
+
+static bool is_untouched_and_used(const struct comeback_rs *row, const void *ctx)
+{
+	const struct roll *roll = ctx;
+
+	for (size_t i = 0; i < roll->restarted.n_servers; i++)
+		if (row_is_of(row, &roll->servers.v[i].backend))
+			return false;
+	return row->state == COMEBACK_SERVING || row->state == COMEBACK_RETURNING;
+}
+
+bool roll_restarted_can_leave(const struct roll *roll)
+{
+	CLEANUP(rows_fini) struct comeback rows = { 0 };
+
+	if (roll_fetch_rows(roll, NULL, &rows) != EXIT_DONE)
+		return false;
+	rows_keep(&rows, is_untouched_and_used, roll);
+	rows_probe(&rows);
+	ROWS_EACH(&rows, row)
+		if (!row_fails(row))
+			return true;
+	return false;
 }
 
 void roll_restarted_fini(struct roll_restarted *restarted)
