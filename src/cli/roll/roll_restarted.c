@@ -39,7 +39,6 @@ int roll_restarted_add(struct roll *roll, const struct roll_server *server)
 	struct roll_restarted *restarted = &roll->restarted;
 	const struct handshakes *sample = &roll->before_return;
 
-	restarted->n_servers++;
 	if (!roll->watch_ms || restarted->clients.verdict == CLIENTS_CONNECT)
 		return EXIT_DONE;
 	for (size_t i = 0; i < sample->list.n; i++)
@@ -101,30 +100,6 @@ int roll_restarted_check(struct roll *roll, int wait_s)
 	restarted->has_failed = true;
 	fault = xfmt("clients of %s have tried a restarted server, and none has connected to any", roll->service);
 	return roll_stop_for_clients(fault, restarted->likely_cause, &restarted->clients.only);
-}
-
-static bool is_untouched_and_used(const struct comeback_rs *row, const void *ctx)
-{
-	const struct roll *roll = ctx;
-
-	for (size_t i = 0; i < roll->restarted.n_servers; i++)
-		if (row_is_of(row, &roll->servers.v[i].backend))
-			return false;
-	return row->state == COMEBACK_SERVING || row->state == COMEBACK_RETURNING;
-}
-
-bool roll_restarted_can_leave(const struct roll *roll)
-{
-	CLEANUP(rows_fini) struct comeback rows = { 0 };
-
-	if (roll_fetch_rows(roll, NULL, &rows) != EXIT_DONE)
-		return false;
-	rows_keep(&rows, is_untouched_and_used, roll);
-	rows_probe(&rows);
-	ROWS_EACH(&rows, row)
-		if (!row_fails(row))
-			return true;
-	return false;
 }
 
 void roll_restarted_fini(struct roll_restarted *restarted)

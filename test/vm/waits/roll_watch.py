@@ -100,7 +100,7 @@ def the_broken_server_is_not_the_one_that_stays(world):
         address(world, "delete", last)
     roll.command.await_text(last + ".*back in service", 60)
     with clients(world):
-        roll.ends(FAILED, f"{first} may be broken, but is still in service", drained=[last])
+        roll.ends(FAILED, "cannot all be drained", drained=[last])
     assert all(connects(world) for _ in range(6))
 
 
