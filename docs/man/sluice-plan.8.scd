@@ -16,6 +16,7 @@ Compares the Services with the journal and this node's kernel, and shows the ope
 sysctls, then each operation in order with the connections that it affects, the health checks, totals if the list is long, and last
 the number of connections that would be cut. That happens only if a real server is deleted that still has some. Closed connections,
 which IPVS counts for two minutes, are left out for the first 32 such servers if conntrack shows them.
+The number does not include what a drain's limit cuts afterwards, even with a limit of 0s.
 
 Changes nothing, loads no module, and does not need a running sluice. Needs root to read IPVS. If IPVS is not loaded, the command says
 so and compares with an empty table.
