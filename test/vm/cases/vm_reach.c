@@ -309,6 +309,7 @@ static void only_sources_in_range(void)
 }
 
 #define CHANGES 1000
+#define CHANGES_PER_RANGE 120 /* over the 500 ms between two reads of a changing file, so that sluice sees each range */
 
 /* Sends datagrams from one address, each from another port, without waiting for answers. */
 struct knocking {
@@ -368,7 +369,7 @@ static void changes_open_and_close_nothing(void)
 	/* sluice may read several files as one change, so count its writes to the kernel */
 	for (int i = 0; i < CHANGES || log_count(s->w, "load-balancer-source-cidr") <= before + 10; i++) {
 		need(i < 20 * CHANGES, "the other Service does not change");
-		reach_write_service(s->w, 12, i % 2, i % 3 ? 4 : 5, i % 5 ? RANGE_A : RANGE_B);
+		reach_write_service(s->w, 12, i % 2, i % 3 ? 4 : 5, i / CHANGES_PER_RANGE % 2 ? RANGE_A : RANGE_B);
 		pause_ms(i % 10 == 9 ? 20 : 3);
 	}
 	prober_turn(allowed);
