@@ -16,10 +16,10 @@ from pathlib import Path
 from typing import NamedTuple
 
 import rig
-from packets_guest import IP_PKTINFO, instructions, with_limit
+from packets_guest import IP_PKTINFO, at_best_slab_position, instructions, with_limit
 
 ROUTER, DIRECTOR, SERVICE, SERVERS, PORT = "192.0.2.1", "192.0.2.2", "192.0.2.10", ["192.0.2.21", "192.0.2.22"], 80
-FLOWS, REPEATS, REMEMBERED = 3, 41, 1000
+FLOWS, REPEATS, REMEMBERED = 3, 15, 1000
 PROXIES = {"keepalived": None, "sluice without tracking": "--connection-tracking=off", "sluice with tracking": ""}
 FIREWALL = """table inet firewall {
     chain input {
@@ -82,7 +82,7 @@ class Site:
     def cost_of_trip(self, address: str) -> float:
         client, server = self.connect(address)
         with server, client:
-            return instructions(lambda: self.trip(client, server), REPEATS)
+            return at_best_slab_position(lambda: instructions(lambda: self.trip(client, server), REPEATS))
 
     def cost_of_datagram(self, address: str) -> float:
         def trip() -> None:
@@ -97,7 +97,7 @@ class Site:
 
     def costs(self, address: str) -> list[float]:
         return [statistics.median(self.cost_of_trip(address) for _ in range(FLOWS)),
-                instructions(lambda: self.visit(address), REPEATS),
+                at_best_slab_position(lambda: instructions(lambda: self.visit(address), REPEATS)),
                 statistics.median(self.cost_of_datagram(address) for _ in range(FLOWS))]
 
     def memory(self) -> float:

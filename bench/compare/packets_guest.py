@@ -26,7 +26,8 @@ SERVICE, NODE, BALANCER = rig.both("10.96.0.1", "fd00:96::1"), rig.both("192.0.2
 BACKENDS = {family: [prefix + str(n) for n in (2, 3, 4)] for family, prefix in rig.both("10.244.0.", "fd00:244::").items()}
 PORT, TARGET_PORT, NODE_PORT, HOST_PORT = 80, 8080, 30080, 9000
 IP_PKTINFO = 8
-FLOWS, TRIPS, CONNECTIONS = 3, 15, 21  # the median counts: the clock also counts timers, and the proxy's process
+FLOWS, TRIPS, CONNECTIONS = 3, 9, 9  # the median counts: the clock also counts timers, and the proxy's process
+SLAB_POSITIONS = 32  # four slabs of TCP buffers: the first ones may be fragmented
 
 Cost = tuple[float, float]  # a round trip, and a connection
 
@@ -69,6 +70,19 @@ def instructions(work: Callable[[], None], repeats: int) -> float:
         work()
         took.append(time.monotonic_ns() - began)
     return statistics.median(took)
+
+
+def at_best_slab_position(cost: Callable[[], float]) -> float:
+    """A TCP round trip takes 400 to 1,200 instructions more at some positions in the kernel's slabs of packet buffers.
+    Repeats use the same buffers again, so a median keeps that error. Each packet that stays unread moves the position."""
+    costs = []
+    with socket.create_server(("127.0.0.1", 0)) as listener, contextlib.ExitStack() as sockets:
+        for _ in range(SLAB_POSITIONS):
+            sender = sockets.enter_context(socket.create_connection(listener.getsockname()))
+            sockets.enter_context(listener.accept()[0])
+            sender.send(b"?")
+            costs.append(cost())
+    return min(costs)
 
 
 class Node:
@@ -124,13 +138,14 @@ class Node:
             return True
         return False
 
+    def cost_of_trip(self, way: Way) -> float:
+        with self.connected(way) as trip:
+            return at_best_slab_position(lambda: instructions(trip, TRIPS))
+
     def cost(self, way: Way) -> Cost:
-        trips = []
         with self.places[way.source].entered():
-            for _ in range(FLOWS):
-                with self.connected(way) as trip:
-                    trips.append(instructions(trip, TRIPS))
-            return statistics.median(trips), instructions(lambda: self.visit(way), CONNECTIONS)
+            return (statistics.median(self.cost_of_trip(way) for _ in range(FLOWS)),
+                    at_best_slab_position(lambda: instructions(lambda: self.visit(way), CONNECTIONS)))
 
 
 def objects(others: int) -> Iterator[rig.Object]:
