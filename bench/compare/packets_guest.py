@@ -9,6 +9,7 @@ import contextlib
 import json
 import multiprocessing
 import os
+import select
 import socket
 import statistics
 import struct
@@ -73,7 +74,7 @@ def instructions(work: Callable[[], None], repeats: int) -> float:
 
 
 def at_best_slab_position(cost: Callable[[], float]) -> float:
-    """A TCP round trip takes 400 to 1,200 instructions more at some positions in the kernel's slabs of packet buffers.
+    """A TCP round trip takes hundreds of instructions more at some positions in the kernel's slabs of packet buffers.
     Repeats use the same buffers again, so a median keeps that error. Each packet that stays unread moves the position."""
     costs = []
     with socket.create_server(("127.0.0.1", 0)) as listener, contextlib.ExitStack() as sockets:
@@ -133,6 +134,9 @@ class Node:
             trip()
 
     def works(self, way: Way) -> bool:
+        # An attempt that has timed out may still have arrived. Each later one would then accept the connection before its own.
+        while waiting := select.select([self.listener, self.host_listener], [], [], 0)[0]:
+            waiting[0].accept()[0].close()
         with self.places[way.source].entered(), contextlib.suppress(OSError):
             self.visit(way)
             return True
