@@ -12,7 +12,7 @@ sys.dont_write_bytecode = True
 from main import HERE, TREE, output, prepare, version
 from results import TITLES
 
-# Thousands of instructions that 0.10.0 adds in the rows that docs/performance.md leaves out, to compare new rules with:
+# Thousands of instructions that 0.10.0 adds in some rows that docs/performance.md leaves out, to compare new rules with:
 #                                            no proxy  nftables  ipvs  sluice  --second-try=off
 #   round trip: pod to a port of the node        29.9       4.8   9.4     8.9   8.8
 #   connection: pod to Service with IPv6          227        36    74      75    64
