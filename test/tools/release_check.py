@@ -1,5 +1,6 @@
 #!/usr/bin/python3 -B
-"""What tools/release-check and test/vm/all repeat, in a small repository whose targets and programs only note their names."""
+"""What tools/release-check and test/vm/all repeat, and on which kernels, in a small repository whose targets and programs only
+note their names. Stand-ins replace apt and the virtual machines."""
 import os
 import shutil
 import signal
@@ -18,6 +19,25 @@ echo "$1" >>out/ran
 [ ! -e "out/$1" ] || . "out/$1"
 echo "3 passed, 0 failed"
 """
+# out/debian/SUITE has the version of that suite's kernel, or: none, unreachable, broken (its packages cannot be downloaded).
+STAND_INS = {
+    "tools/apt-of": 'echo "$PWD/out/debian/$1"',
+    "bin/apt-cache": """case $1:$(cat "$APT_CONFIG") in
+*:unreachable) ;;
+pkgnames:none) echo hello ;;
+pkgnames:*) printf '%s\\n' hello linux-image-amd64 linux-image-cloud-amd64 ;;
+depends:*) echo "Depends: linux-image-7" ;;
+esac""",
+    "bin/apt-get": '! grep -qx broken "$APT_CONFIG" && cp "$APT_CONFIG" kernel.deb',
+    "bin/dpkg-deb": """mkdir -p "$3/boot" "$3/usr/share/doc/linux-image-7" && cp "$2" "$3/boot/vmlinuz-7"
+echo "linux ($(cat "$2")) unstable" | gzip >"$3/usr/share/doc/linux-image-7/changelog.Debian.gz" """,
+    "bin/dmesg": "grep -x Oops out/ran",
+    "tools/vm-run": 'BOOTED=$(cat "$2"/boot/*); export BOOTED; while [ "$1" != -- ]; do shift; done; shift; exec "$@"',
+    "note-kernel": './note "$1@$BOOTED"',
+    **dict.fromkeys(("bin/depmod", "tools/install-deps", "tools/build", "tools/nft-of", "tools/keepalived-of"), ""),
+}
+TOOLS = ("tools/release-check", "tools/add-up", "tools/kernel-warnings", "tools/kernel-of", "tools/vm-kernel-get",
+         "tools/run-tests", "test/vm/all")
 
 
 def write(name, text):
@@ -38,6 +58,11 @@ def expect(code, line="tools/release-check", says=""):
     done = subprocess.run(line.split(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     assert done.returncode == code and says in done.stdout, f"{done.stdout}exit code {done.returncode}"
     return Path("out/ran").read_text().split()
+
+
+def publish(**kernels):
+    for suite, version in kernels.items():
+        write("out/debian/" + suite, version + "\n")
 
 
 def only_a_failed_step_is_repeated():
@@ -88,8 +113,6 @@ def only_a_failed_program_is_repeated():
         os.mkdir("out/queue")
         return expect(code, "test/vm/all . list out/queue forwards out/passed", says)
 
-    os.environ["PATH"] = os.path.abspath("bin") + ":" + os.environ["PATH"]
-    write("bin/dmesg", "#!/bin/sh\ngrep -x Oops out/ran")
     write("test/vm/list", "".join(f"list 60 ./note {name}\n" for name in ("good", "bad", "Oops")))
     write("out/bad", "exit 1")
     os.mkdir("out/passed")
@@ -98,14 +121,64 @@ def only_a_failed_program_is_repeated():
     assert run(0, "9 passed, 0 failed") == ["bad", "Oops"]
 
 
+def kernels_are_refreshed_once_for_each_product():
+    expect(0, "tools/kernel-of sid")
+    publish(sid="7.2.2-1", experimental="none")
+    expect(0, says="kernels: bullseye 5.10.1-1, bookworm 6.1.1-1, trixie 6.12.1-1, sid 7.2.2-1, experimental none\n")
+    publish(trixie="6.12.2-1", sid="7.2.3-1", experimental="7.3~rc2-1~exp1")
+    assert expect(0, says="sid 7.2.2-1, experimental none\n10 of 10") == []
+    commit("src/main.c", "new")
+    expect(0, says="trixie 6.12.1-1, sid 7.2.3-1, experimental 7.3~rc2-1~exp1\n10 of 10")
+    publish(experimental="7.3~rc3-1~exp1")
+    expect(0, "tools/kernel-of --refresh experimental")  # as another clone would
+    expect(0, "tools/release-check lint", says="9 of 10")
+    assert expect(0, says="7.3~rc3") == ["test-kernels"]
+
+
+def a_failed_refresh_stops_the_check_and_keeps_the_kernel():
+    expect(0, "tools/kernel-of experimental")
+    for fault in "unreachable", "broken":
+        publish(experimental=fault)
+        assert expect(2, says="cannot download the kernel of Debian experimental") == []
+    assert expect(0, "tools/release-check lint", says="experimental 7.3~rc1-1~exp1") == ["lint"]
+    publish(sid="none", experimental="7.3~rc2-1~exp1")
+    expect(2, says="cannot download the kernel of Debian sid")
+    publish(sid="7.2.2-1")
+    expect(0, says="sid 7.2.2-1, experimental 7.3~rc2-1~exp1")
+
+
+def only_a_newer_kernel_of_experimental_runs():
+    def run(code=0, says="", **kernels):
+        publish(**kernels)
+        for suite in kernels:
+            subprocess.run(["tools/kernel-of", "--refresh", suite], capture_output=True)
+        return expect(code, f"env BUILD=. VM_COUNT=1 TEST_PASSED={os.getcwd()}/out/passed tools/run-tests kernels", says)
+
+    skipped = "skipped: Debian experimental"
+    write("test/vm/list", "kernels 60 ./note-kernel kernels\npackets 60 ./note-kernel packets\n")
+    assert run(1, "cannot read the package lists of experimental", experimental="unreachable") == []
+    assert "kernels@7.2.1-1" in run(says=skipped, experimental="none")
+    assert run(says=skipped, experimental="7.2.1-1") == []
+    assert run(experimental="7.3~rc1-1~exp1") == ["packets@7.3~rc1-1~exp1"]
+    assert run() == []
+    assert run(experimental="7.3~rc2-1~exp1") == ["packets@7.3~rc2-1~exp1"]
+    assert run(says=skipped, sid="7.3-1", experimental="none") == ["kernels@7.3-1"]
+
+
 def passes(name):
     with tempfile.TemporaryDirectory() as folder:
         os.chdir(folder)
         for key in [key for key in os.environ if key.startswith("GIT_")]:  # as in a hook of the real repository
             del os.environ[key]
+        for key in "SUITES", "TEST_LOGS", "TEST_PASSED":  # of the run that has started this test
+            os.environ.pop(key, None)
+        os.environ.update(PATH=f"{folder}/bin:{os.environ['PATH']}", XDG_CACHE_HOME=folder + "/out/cache")
         rig.run("git init")
-        for tool in "tools/release-check", "tools/add-up", "tools/kernel-warnings", "test/vm/all":
+        for tool in TOOLS:
             write(tool, (ROOT / tool).read_text())
+        for program, text in STAND_INS.items():
+            write(program, f"#!/bin/sh\n{text}\n")
+        publish(bullseye="5.10.1-1", bookworm="6.1.1-1", trixie="6.12.1-1", sid="7.2.1-1", experimental="7.3~rc1-1~exp1")
         write("note", NOTE)
         write(".gitignore", "out")
         commit("Makefile", ".PHONY: $(MAKECMDGOALS)\n$(MAKECMDGOALS): ; @./note $@\n")
@@ -113,5 +186,6 @@ def passes(name):
 
 
 CASES = rig.by_name(only_a_failed_step_is_repeated, ctrl_c_ends_the_step_and_loses_no_other, a_change_of_the_product_repeats_all,
-                    a_changing_tree_proves_nothing, only_a_failed_program_is_repeated)
+                    a_changing_tree_proves_nothing, only_a_failed_program_is_repeated, only_a_newer_kernel_of_experimental_runs,
+                    kernels_are_refreshed_once_for_each_product, a_failed_refresh_stops_the_check_and_keeps_the_kernel)
 sys.exit(rig.main(__doc__, CASES, passes))
