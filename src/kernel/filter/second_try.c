@@ -5,7 +5,7 @@
  * A silent backend sends no refusal, so repeated SYNs are reported too. Most clients repeat none,
  * so sluice also gets samples of requests (core/health/samples.h), and CHAIN_RESTORE (replies.c)
  * reports the replies to them. All these chains come after IPVS, and learn the Service and the
- * backend from conntrack. Only CHAIN_HOLD changes or drops packets. */
+ * backend from conntrack. Only CHAIN_HOLD and CHAIN_SPOIL change or drop packets. */
 #include "kernel/filter/rules.h"
 
 #define REPEATED_SYN STATUS(IPS_CONFIRMED | IPS_SEEN_REPLY, IPS_CONFIRMED), NEW_TCP
@@ -65,7 +65,11 @@ const struct filter_rule filter_second_try[] = {
 	 * conntrack finds the reset invalid. A further try would take seconds, so the second reset passes.
 	 * It is known by its number, because a NAT on the way may give each try another port. */
 	{ CHAIN_HOLD, "", { BOTH, ACK_ENDS_IN_0, AT_MOST(1, SET_RESETS), DROP }, 0 },
-	{ CHAIN_HOLD, "", { BOTH, TCP, AT_MOST(1, SET_RESETS), STEP(STEP_SPOIL_ACK), RETURN }, 0 },
+	{ CHAIN_HOLD, "", { BOTH, TCP, AT_MOST(1, SET_RESETS), COUNT, GOTO(CHAIN_SPOIL) }, 0 },
 	{ CHAIN_HOLD, "", { BOTH_UNTESTED, ICMP, AT_MOST(1, SET_HELD), DROP }, 0 },
+
+	/* Without any reset, the client repeats its SYN too, but only after a second. */
+	{ CHAIN_SPOIL, "", { TCP, STEP(STEP_SPOIL_ACK), RETURN }, 0 },
+	{ CHAIN_SPOIL, SKIPPED, { DROP }, 0 },
 	{ 0 },
 };
