@@ -21,4 +21,5 @@ MUST_CHECK int filter_read_keys(struct nl_sock *nl, enum filter_set_id id, struc
 /* The digest of the table that these messages create. */
 uint64_t filter_digest(const struct nl_batch *batch);
 
-MUST_CHECK int filter_read_counters(struct nl_sock *nl, const char *chain, uint64_t *ret); /* packets, of all its rules */
+/* The packets that the chain's rules with this comment have counted; NULL: all its rules. */
+MUST_CHECK int filter_read_counters(struct nl_sock *nl, const char *chain, const char *comment, uint64_t *ret);

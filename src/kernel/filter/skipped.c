@@ -5,14 +5,14 @@
  * comment SKIPPED follows it. Only a packet whose write has failed reaches that one's counter.
  *
  * The base chains only undo writes, and have no counter: each packet would pass it. They change the same bytes as the rule
- * whose work they undo, and the kernel judges a write by its bytes. */
+ * whose work they undo, and the kernel judges a write by its bytes. CHAIN_LARGE repeats the writes of CHAIN_FROM_ANCHOR. */
 #include "kernel/filter/skipped.h"
 
 #include "kernel/filter/read.h"
 
 #include <errno.h>
 
-/* These chains have no other counter. "Don't fragment" has a substitute: filter_keeps_dont_fragment(). */
+/* "Don't fragment" has a substitute: filter_keeps_dont_fragment(). */
 static const struct {
 	const char *chain;
 	enum packet_write write;
@@ -20,7 +20,7 @@ static const struct {
 	{ .chain = CHAIN_SWAP, .write = WRITE_TCP_FLAGS },       { .chain = CHAIN_SWAP_SYN, .write = WRITE_TCP_FLAGS },
 	{ .chain = CHAIN_RESTORE, .write = WRITE_REPLY_SOURCE }, { .chain = CHAIN_SPOIL, .write = WRITE_RESET_NUMBER },
 	{ .chain = CHAIN_ANCHOR, .write = WRITE_ANCHOR },        { .chain = CHAIN_FROM_ANCHOR, .write = WRITE_ANCHOR },
-	{ .chain = CHAIN_LARGE, .write = WRITE_ANCHOR },         { .chain = CHAIN_STEER_AGAIN, .write = WRITE_ANCHOR },
+	{ .chain = CHAIN_STEER_AGAIN, .write = WRITE_ANCHOR },
 };
 
 int filter_count_skipped(struct skipped_counts *ret)
@@ -34,7 +34,7 @@ int filter_count_skipped(struct skipped_counts *ret)
 	for (size_t i = 0; i < ARRAY_SIZE(counters); i++) {
 		uint64_t packets = 0;
 
-		code = filter_read_counters(&nl, counters[i].chain, &packets);
+		code = filter_read_counters(&nl, counters[i].chain, SKIPPED, &packets);
 		if (code && code != -ENOENT)
 			return code;
 		counts.packets[counters[i].write] += packets;

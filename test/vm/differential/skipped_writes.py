@@ -5,6 +5,8 @@ skip_writes.c makes the running kernel skip them.
     skipped_writes.py [-l | -q | -m] [CASE…]    as root on a kernel with IPVS; SLUICE names the program in its build folder"""
 import json
 import os
+import re
+import signal
 import socket
 import struct
 import sys
@@ -182,12 +184,37 @@ def this_kernel_skips_nothing(w):
     assert not reports(w)
 
 
+def other_counters_do_not_count(w):
+    """The rule that resets a stray packet of the node has one, in a chain that also writes."""
+    w.begin()
+    with w.connect("node", ROUTED[4]) as stray:
+        balancers.expect(balancers.ask(stray), "there", "at first")
+        w.sluice.process.send_signal(signal.SIGSTOP)
+        rig.run("conntrack -F")
+        rig.run(f"ipvsadm -D -t {ROUTED[4]}:80")
+        balancers.expect(balancers.ask(stray), "ECONNRESET", "without an entry")
+        w.sluice.process.send_signal(signal.SIGCONT)
+    assert re.search("packets [1-9].*a stray", rig.run("nft list chain inet sluice steer-behind-ipvs"))
+    assert not reports(w)
+
+
+def a_large_packet_to_the_anchor_does_not_count(w):
+    w.narrow_route()
+    w.begin("--ipvs-sync-period 1s")
+    with w.socket("pod", 4, "udp") as datagrams:
+        for size in range(1260, 1460, 20):
+            datagrams.sendto(bytes(size), (balancers.ANCHOR[4], 9))
+    assert not reports(w)
+
+
 DIRECTOR = rig.by_name(direct_routing_passes_a_firewall, also_if_only_the_pointer_stays, also_without_connection_tracking,
                        the_advised_firewall_passes_direct_routing, no_client_can_cause_the_problem, nor_without_any_conntrack)
 CLUSTER = rig.by_name(replies_of_tcp_keep_their_port, replies_of_udp_keep_their_address, replies_of_sctp_keep_their_address,
                       a_refused_client_gets_its_second_try, a_packet_misses_the_anchor, a_packet_stays_at_the_anchor,
-                      a_packet_keeps_its_route, this_kernel_skips_nothing)
-QUICK = rig.by_name(direct_routing_passes_a_firewall, no_client_can_cause_the_problem, a_refused_client_gets_its_second_try)
+                      a_packet_keeps_its_route, this_kernel_skips_nothing, other_counters_do_not_count,
+                      a_large_packet_to_the_anchor_does_not_count)
+QUICK = rig.by_name(direct_routing_passes_a_firewall, no_client_can_cause_the_problem, a_refused_client_gets_its_second_try,
+                    other_counters_do_not_count)
 
 
 def passes(name):
