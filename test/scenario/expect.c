@@ -348,6 +348,13 @@ static bool ex_segments(struct play *p, char **a, size_t n)
 	return n == 1 && strtoul(a[0], NULL, 10) == sent ? true : play_fail(p, "%zu segments were sent", sent);
 }
 
+static bool ex_shedding(struct play *p, char **a, size_t n)
+{
+	const char *is = p->w.sheds ? "on" : "off";
+
+	return n == 1 && word_is(a[0], is) ? true : play_fail(p, "shedding is %s", is);
+}
+
 static bool answer(struct play *p, char **a, size_t n, enum fake_answer want)
 {
 	enum fake_answer is;
@@ -466,7 +473,7 @@ static const struct {
 	{ "backend", ex_backend }, { "drain", ex_drain },     { "outcome", ex_outcome },   { "state", ex_state },     { "reason", ex_reason }, { "way", ex_way }, { "first-line", ex_first_line }, { "advice", ex_advice }, { "history", ex_history },     { "problem", ex_problem },
 	{ "ejected", ex_ejected }, { "note", ex_note }, { "row", ex_row }, { "step", ex_step }, { "checked", ex_checked },
 	{ "unclaimed", ex_unclaimed },                          { "notified", ex_notified }, { "segments", ex_segments },
-	{ "log", ex_log },         { "journal", ex_journal },
+	{ "log", ex_log },         { "journal", ex_journal },   { "shedding", ex_shedding },
 };
 
 static bool clause(struct play *p, char **words, size_t n)

@@ -199,6 +199,15 @@ class FailingCheck(Event):
         self.observe("long after the recovery", busy, busy=busy)
 
 
+class FailureAlone(FailingCheck):
+    """No server of weight 0 keeps its clients meanwhile."""
+    rows = [row for row in ROWS if row != "sticky inhibit"]
+
+
+class FailureDuringDrain(FailingCheck):
+    rows = ["sticky", "sticky inhibit"]
+
+
 class SorryWithInhibit(FailingCheck):
     rows = SORRY_WITH_INHIBIT
 

@@ -1,0 +1,21 @@
+# Otherwise the failing server is deleted. The next failure tries again.
+option drain-sessions keep
+option source manifests
+service web/http 10.96.0.10:80/tcp affinity 600s health-check tcp
+endpoint web/http 10.1.0.5:8080
+endpoint web/http 10.1.0.6:8080
+pass
+connect c1 10.96.0.10:80/tcp to 10.1.0.5:8080 from alice
+sysctl stuck
+check 10.1.0.5:8080 of web fails
+run 1s
+expect cut c1; shedding off
+sysctl writable
+check 10.1.0.5:8080 of web passes
+run 1s
+connect c2 10.96.0.10:80/tcp to 10.1.0.5:8080 from bob
+check 10.1.0.5:8080 of web fails
+run 1s
+expect conn c2 open; shedding on
+check 10.1.0.5:8080 of web passes
+pass

@@ -1,0 +1,16 @@
+# As by `sysctl --system`.
+option drain-sessions keep
+option source manifests
+service web/http 10.96.0.10:80/tcp affinity 600s health-check tcp
+endpoint web/http 10.1.0.5:8080
+endpoint web/http 10.1.0.6:8080
+pass
+connect c1 10.96.0.10:80/tcp to 10.1.0.5:8080 from alice
+check 10.1.0.5:8080 of web fails
+run 1s
+sysctl reset
+run 2s
+expect shedding on; conn c1 open
+connect c2 10.96.0.10:80/tcp to 10.1.0.6:8080 from alice
+check 10.1.0.5:8080 of web passes
+pass

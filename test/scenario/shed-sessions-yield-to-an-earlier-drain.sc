@@ -1,0 +1,24 @@
+# Also after a restart, which has to count the drain's sessions again.
+option drain-sessions keep
+option source manifests
+service web/http 10.96.0.10:80/tcp affinity 600s health-check tcp
+endpoint web/http 10.1.0.5:8080
+endpoint web/http 10.1.0.6:8080
+service mail 10.96.0.11:25/tcp affinity 600s health-check tcp
+endpoint mail 10.1.0.8:25
+endpoint mail 10.1.0.9:25
+pass
+connect c1 10.96.0.10:80/tcp to 10.1.0.5:8080 from alice
+connect m1 10.96.0.11:25/tcp to 10.1.0.8:25 from bob
+operator drain 10.1.0.8:25
+run 1s
+restart
+check 10.1.0.5:8080 of web fails
+pass
+connect m2 10.96.0.11:25/tcp to 10.1.0.8:25 from bob
+run 1s
+expect cut c1; conn m1 open; shedding off
+connect m3 10.96.0.11:25/tcp to 10.1.0.8:25 from bob
+check 10.1.0.5:8080 of web passes
+operator undrain 10.1.0.8:25
+pass
