@@ -2,13 +2,6 @@
 #pragma once
 #include "kernel/netlink.h"
 
-/* Which parts of a tuple the filter compares. The numbers are from net/netfilter/nf_internals.h (since Linux 5.8). */
-#define BY_IP_SRC (1u << 0)
-#define BY_IP_DST (1u << 1)
-#define BY_PROTO (1u << 3)
-#define BY_PORT_SRC (1u << 4)
-#define BY_PORT_DST (1u << 5)
-
 /* One direction of a connection. Ports are 0 where the protocol has none. */
 struct tuple {
 	struct ip src, dst;
