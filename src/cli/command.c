@@ -2,6 +2,7 @@
 #include "cli/command.h"
 
 #include "base/log.h"
+#include "base/printable.h"
 #include "cli/wrap.h"
 
 #include <errno.h>
@@ -31,9 +32,7 @@ static void vsay(const char *fmt, va_list ap, const char *tail)
 	char line[ERR_TEXT_MAX + 256];
 
 	(void)vsnprintf(line, sizeof(line), fmt, ap);
-	for (char *c = line; *c; c++)
-		if ((unsigned char)*c < 0x20 || *c == 0x7f)
-			*c = '?';
+	printable_replace(line, '?');
 	whole = xfmt("%s%s", line, tail);
 	wrap_sentence(&wrapped, whole, strlen(SAY_PREFIX), width);
 	(void)fflush(stdout);

@@ -1,6 +1,8 @@
 /* Advice is plain text, also in JSON and the log. So a command is known by its program, at the start of a clause. */
 #include "cli/wrap.h"
 
+#include "base/printable.h"
+
 #include <string.h>
 
 static bool is_command(const char *text)
@@ -48,9 +50,12 @@ static size_t word_length(const char *word)
 
 void wrap_sentence(struct text *ret, const char *sentence, size_t indent, size_t width)
 {
+	CLEANUP(free_p) char *safe = xstrdup(sentence);
 	bool new_clause = true;
 	size_t column = indent;
 
+	printable_replace(safe, '?');
+	sentence = safe;
 	while (*(sentence += strspn(sentence, " "))) {
 		const size_t n = new_clause && is_command(sentence) ? command_length(sentence) : word_length(sentence);
 
@@ -61,8 +66,7 @@ void wrap_sentence(struct text *ret, const char *sentence, size_t indent, size_t
 			text_add(ret, " ");
 			column++;
 		}
-		for (size_t i = 0; i < n; i++)
-			text_add_bytes(ret, (unsigned char)sentence[i] < 0x20 || sentence[i] == 0x7f ? "?" : &sentence[i], 1);
+		text_add_bytes(ret, sentence, n);
 		new_clause = ends_clause(sentence[n - 1]);
 		column += n;
 		sentence += n;

@@ -1,6 +1,8 @@
 /* Reads JSON fields with type checks, and names their paths in errors. */
 #include "decode/object/field.h"
 
+#include "base/printable.h"
+
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -51,37 +53,16 @@ bool field_bad(const struct field *f, struct object_error *error, const char *fm
 	return false;
 }
 
-/* The character at text if a person cannot see it: a control character, a special blank, a mark for the direction; otherwise 0.
- * text is valid UTF-8. */
-static unsigned invisible(const char *text, size_t *ret_length)
-{
-	const unsigned char *s = (const unsigned char *)text;
-	unsigned rune = s[0];
-
-	*ret_length = s[0] < 0x80 ? 1 : s[0] < 0xe0 ? 2 : s[0] < 0xf0 ? 3 : 4;
-	if (*ret_length == 2)
-		rune = (s[0] & 0x1fu) << 6 | (s[1] & 0x3fu);
-	else if (*ret_length == 3)
-		rune = (s[0] & 0xfu) << 12 | (s[1] & 0x3fu) << 6 | (s[2] & 0x3fu);
-	return *ret_length < 4 && (rune < 0x20 || (rune >= 0x7f && rune <= 0xa0) || rune == 0xad || (rune >= 0x2000 && rune <= 0x200f) ||
-				   (rune >= 0x2028 && rune <= 0x202f) || (rune >= 0x205f && rune <= 0x206f) || rune == 0x3000 || rune == 0xfeff) ? rune : 0;
-}
-
 /* In quotes, at most about 40 bytes, with invisible characters as \u200b. */
 static void show_string(const char *text, char ret[FIELD_SHOW])
 {
-	size_t n = 1, length;
+	char one[PRINTABLE_TEXT];
+	size_t n = 1;
 
 	ret[0] = '"';
-	for (; *text && n < 41; text += length) {
-		unsigned rune = invisible(text, &length);
-
-		if (rune) {
-			n += (size_t)snprintf(ret + n, FIELD_SHOW - n, "\\u%04x", rune);
-		} else {
-			memcpy(ret + n, text, length);
-			n += length;
-		}
+	while (*text && n < 41) {
+		text += printable_escape_first(text, one);
+		n += (size_t)snprintf(ret + n, FIELD_SHOW - n, "%s", one);
 	}
 	(void)snprintf(ret + n, FIELD_SHOW - n, "%s\"", *text ? "…" : "");
 }

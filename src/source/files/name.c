@@ -1,6 +1,9 @@
 /* The names of manifest files. */
 #include "source/files/name.h"
 
+#include "base/printable.h"
+#include "base/text.h"
+
 #include <string.h>
 
 static bool ends_with(const char *name, const char *end)
@@ -28,4 +31,11 @@ bool manifest_name_yaml(const char *name)
 bool manifest_name_matches(const char *name)
 {
 	return !manifest_name_hidden(name) && (manifest_name_yaml(name) || manifest_name_json(name));
+}
+
+char *manifest_path_shown(const char *dir, const char *rel)
+{
+	CLEANUP(free_p) char *path = xfmt("%s/%s", dir, rel);
+
+	return printable_escape(path);
 }

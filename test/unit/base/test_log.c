@@ -49,6 +49,7 @@ static void each_line_is_an_object(void **state)
 		{ "a \"quoted\" \\ word\nand\ttab\x7f", "a \"quoted\" \\ word and tab " },
 		{ "gr\xc3\xbc\xc3\x9f \xe2\x82\xac \xf0\x9f\x98\x80", "gr\xc3\xbc\xc3\x9f \xe2\x82\xac \xf0\x9f\x98\x80" },
 		{ "\xff \xc3 \xe2\x82 \xed\xa0\x80 \xc0\xaf \xf0\x80\x80\x80", "? ? ?? ??? ?? ????" },
+		{ "C1 \xc2\x9b" "2J", "C1  2J" },
 		{ "cut\xe2", "cut?" },
 		{ "", "" },
 	};

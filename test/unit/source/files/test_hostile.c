@@ -115,11 +115,51 @@ static void ten_thousand_tiny_files_are_read(void **state)
 	assert_int_equal(w->n_bursts, 1);
 }
 
+#define ODD "\033[2J\n\xc2\x9b\x9bä"
+#define ODD_SHOWN "\\u001b[2J\\u000a\\u009b\\x9bä"
+
+static void add_mistake(void *text, const struct source_mistake *mistake)
+{
+	text_add(text, "%s: %s;", mistake->place, mistake->what);
+}
+
+static void add_titles(void *text, const char *object, const char *ignored, const char *used)
+{
+	text_add(text, "%s %s;", ignored, used);
+}
+
+static void control_characters_in_names_are_escaped(void **state)
+{
+	struct world *w = *state;
+	CLEANUP(text_fini) struct text shown = { 0 };
+	struct view_source view;
+
+	strcat(w->dir, ODD);
+	assert_int_equal(mkdir(w->dir, 0755), 0);
+	put(w, "a" ODD ".yaml", SVC("web", "10.0.0.1"));
+	put(w, "copy" ODD ".yaml", SVC("web", "10.0.0.1"));
+	put(w, "bad" ODD ".yaml", BAD_SVC("bad"));
+	start(w);
+	assert_true(said(w, "/m" ODD_SHOWN "/bad" ODD_SHOWN ".yaml:1:"));
+	assert_true(said(w, "/copy" ODD_SHOWN ".yaml: Service default/web is also defined in "));
+	w->source->v->mistakes(w->source, add_mistake, &shown);
+	model_each_double(w->model, add_titles, &shown);
+	w->source->v->state(w->source, &view);
+	text_add(&shown, "%s", view.name);
+	assert_non_null(strstr(text_str(&shown), "/bad" ODD_SHOWN ".yaml:1:"));
+	assert_non_null(strstr(text_str(&shown), "copy" ODD_SHOWN ".yaml a" ODD_SHOWN ".yaml;"));
+	assert_null(strpbrk(text_str(&shown), "\033\n\x9b"));
+	remove_tree(w->dir);
+	await_said(w, "/m" ODD_SHOWN ": cannot be read");
+	assert_null(strpbrk(text_str(&w->reports), "\033\x9b"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		world_test(among_rubbish_the_good_is_served),
 		world_test(rubbish_takes_nothing_away),
+		world_test(control_characters_in_names_are_escaped),
 		world_test(a_hundred_megabytes_are_refused),
 		world_test(ten_thousand_tiny_files_are_read),
 	};
