@@ -6,7 +6,7 @@
 
 struct manifest_watch;
 
-struct manifest_watch *manifest_watch_new(struct err *err); /* owned: manifest_watch_free(); NULL: err says why */
+MUST_CHECK int manifest_watch_new(struct manifest_watch **ret); /* owned: manifest_watch_free(). 0 or a negative errno */
 void manifest_watch_free(struct manifest_watch *watch);
 int manifest_watch_fd(const struct manifest_watch *watch); /* non-blocking, readable when there are events */
 
