@@ -1,5 +1,8 @@
 /* Runs libmicrohttpd when its epoll descriptor is readable or one of its timeouts is due, and
- * limits connections and requests. */
+ * limits connections and requests.
+ *
+ * libmicrohttpd does not get the listening socket. If accept() finds no free descriptor, it either
+ * tries again without a pause, or accepts no client until one of its connections ends (0.9.75). */
 #include "http/server.h"
 
 #include "base/timer.h"
@@ -7,6 +10,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <utlist.h>
 #include <uv.h>
@@ -15,6 +19,7 @@
 #define REQUEST_BYTES_MAX 16384u /* request line and headers */
 #define BODY_BYTES_MAX 65536u    /* of a request; it is ignored */
 #define BACKLOG 128
+#define ACCEPTS_PER_TURN 16
 #define BUSY_WAIT_MS 50
 #define IDLE_WAIT_MS 1000
 
@@ -32,6 +37,7 @@ struct http_server {
 	struct MHD_Daemon *http;
 	uv_poll_t poll;   /* the epoll descriptor of libmicrohttpd */
 	uv_timer_t timer; /* its timeouts */
+	uv_poll_t listener; /* options.fd, if there is one. Stopped while no client can be accepted */
 	int closing;      /* handles that are not closed yet */
 	unsigned n_held;
 	struct client *clients; /* the oldest first; without those that are ending */
@@ -301,11 +307,16 @@ enum MHD_Result http_answer_parts(struct MHD_Connection *connection, const char 
 
 /* ---- the loop ---- */
 
-bool http_server_has_clients(const struct http_server *server)
+static unsigned count_connections(const struct http_server *server)
 {
 	const union MHD_DaemonInfo *info = MHD_get_daemon_info(server->http, MHD_DAEMON_INFO_CURRENT_CONNECTIONS);
 
-	return info && info->num_connections;
+	return info ? info->num_connections : 0;
+}
+
+bool http_server_has_clients(const struct http_server *server)
+{
+	return count_connections(server) > 0;
 }
 
 /* When to run libmicrohttpd again without an event. Its epoll is edge-triggered and sometimes
@@ -320,11 +331,19 @@ static int64_t wait_ms(const struct http_server *server)
 	return (int64_t)most;
 }
 
+static void on_listener(uv_poll_t *poll, int status, int events);
+
+static void resume_listener(struct http_server *server)
+{
+	if (server->options.fd >= 0 && !uv_is_active((uv_handle_t *)&server->listener))
+		(void)uv_poll_start(&server->listener, UV_READABLE, on_listener);
+}
+
 void http_server_run(struct http_server *server)
 {
 	(void)MHD_run(server->http);
-	/* Twice: if connections have ended at the limit, only the next run accepts new ones again. */
-	(void)MHD_run(server->http);
+	(void)MHD_run(server->http); /* for an event that the first run has delayed */
+	resume_listener(server);
 	timer_once(&server->timer, on_timer, wait_ms(server));
 }
 
@@ -350,6 +369,35 @@ static unsigned clients_max(const struct http_server_options *options)
 	return 2 * options->connections + options->held;
 }
 
+/* False: the client has to wait in the queue. */
+static bool accept_clients(struct http_server *server)
+{
+	for (int i = 0; i < ACCEPTS_PER_TURN; i++) {
+		struct sockaddr_storage from;
+		socklen_t size = sizeof(from);
+		int fd;
+
+		if (count_connections(server) >= clients_max(&server->options))
+			return false;
+		fd = accept4(server->options.fd, (struct sockaddr *)&from, &size, SOCK_CLOEXEC | SOCK_NONBLOCK);
+		if (fd < 0)
+			return errno == EAGAIN || errno == ECONNABORTED;
+		http_server_add(server, fd, (struct sockaddr *)&from, size);
+	}
+	return true;
+}
+
+/* A client in the queue keeps the socket readable, so polling on would use a whole CPU. The next run resumes it. */
+static void on_listener(uv_poll_t *poll, int status, int events)
+{
+	struct http_server *server = poll->data;
+
+	if (accept_clients(server) && status == 0)
+		return;
+	(void)uv_poll_stop(poll);
+	timer_once(&server->timer, on_timer, MIN(wait_ms(server), BUSY_WAIT_MS));
+}
+
 static void fit(struct http_server_options *options)
 {
 	const size_t need = clients_max(options);
@@ -364,30 +412,33 @@ static void fit(struct http_server_options *options)
 int http_server_start(struct uv_loop_s *loop, const struct http_server_options *options, struct http_server **ret, struct err *err)
 {
 	CLEANUP(free_p) struct http_server *server = xzalloc(sizeof(*server));
-	const bool listens = options->fd >= 0;
+	CLEANUP(close_p) int fd = options->fd;
 	const union MHD_DaemonInfo *info;
 
 	server->options = *options;
 	fit(&server->options);
-	server->http = MHD_start_daemon(MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | (listens ? 0 : MHD_USE_NO_LISTEN_SOCKET), 0, NULL, NULL, on_request,
+	server->http = MHD_start_daemon(MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_NO_LISTEN_SOCKET, 0, NULL, NULL, on_request,
 					server, MHD_OPTION_NOTIFY_CONNECTION, on_client, server, MHD_OPTION_CONNECTION_LIMIT, clients_max(&server->options),
 					MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)CONNECTION_TIMEOUT_S, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
-					(size_t)REQUEST_BYTES_MAX, MHD_OPTION_UNESCAPE_CALLBACK, unescape, NULL,
-					listens ? MHD_OPTION_LISTEN_SOCKET : MHD_OPTION_END, options->fd, MHD_OPTION_END);
-	if (!server->http) {
-		close_p(&(int){ options->fd });
+					(size_t)REQUEST_BYTES_MAX, MHD_OPTION_UNESCAPE_CALLBACK, unescape, NULL, MHD_OPTION_END);
+	if (!server->http)
 		return err_set(err, -EIO, "libmicrohttpd does not start");
-	}
 	info = MHD_get_daemon_info(server->http, MHD_DAEMON_INFO_EPOLL_FD);
 	if (!info) {
 		MHD_stop_daemon(server->http);
 		return err_set(err, -EIO, "libmicrohttpd has no epoll");
 	}
-	server->poll.data = server->timer.data = server;
+	if (fd >= 0 && uv_poll_init(loop, &server->listener, fd) < 0) {
+		MHD_stop_daemon(server->http);
+		return err_set(err, -EIO, "the listening socket cannot be polled");
+	}
+	server->options.fd = TAKE_FD(fd);
+	server->poll.data = server->timer.data = server->listener.data = server;
 	(void)uv_timer_init(loop, &server->timer);
 	if (uv_poll_init(loop, &server->poll, info->epoll_fd) < 0)
 		abort(); /* an epoll descriptor can always be polled */
 	(void)uv_poll_start(&server->poll, UV_READABLE, on_poll);
+	resume_listener(server);
 	*ret = TAKE(server);
 	return 0;
 }
@@ -407,6 +458,11 @@ void http_server_stop(struct http_server *server)
 	(void)uv_poll_stop(&server->poll); /* libuv requires this before the descriptor is closed */
 	MHD_stop_daemon(server->http);
 	server->closing = 2;
+	if (server->options.fd >= 0) {
+		server->closing++;
+		uv_close((uv_handle_t *)&server->listener, on_closed);
+		close_p(&server->options.fd);
+	}
 	uv_close((uv_handle_t *)&server->poll, on_closed);
 	uv_close((uv_handle_t *)&server->timer, on_closed);
 }
