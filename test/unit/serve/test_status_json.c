@@ -118,7 +118,7 @@ static void drains_have_their_promised_form(void **state)
 	struct view view = full();
 
 	view.n_drains = 0;
-	view.operator_drains = &(struct view_operator_drain){ rs_of("10.1.0.9:80"), "default/web", 1500, true, -1, { 0 }, NULL };
+	view.operator_drains = &(struct view_operator_drain){ rs_of("10.1.0.9:80"), "default/web", 1500, true, -1, { 0 }, NULL, NULL };
 	view.n_operator_drains = 1;
 	view.outcome_counts[OUTCOME_LIMIT] = 9;
 	expect_page(drains_text, &view,

@@ -51,6 +51,21 @@ def drains_selects_a_server(world):
         assert "web2" not in said and IPV4["web2"] not in said, said
 
 
+def drains_answers_after_a_limit(world):
+    """The limit deletes the real server, so no row of the kernel is left. In the second Service it still serves."""
+    world.serve(site() + site(name="shop", port=81))
+    with world.connection_to("web1"):
+        world.expect("drain web1 --service web --limit 0s --wait --timeout 30s", 0)
+        world.expect("drains web1", 0, "web1 is not drained: default/shop still uses it")
+    with world.connection_to("web1", port=81):
+        world.expect("drain web1 --limit 0s --wait --timeout 30s", 0)
+    for line in "drains web1", "drains web", "drains":
+        said = world.expect(line, 0, "web1 may be stopped")
+        assert "web1 is not draining" not in said, said
+    world.expect("undrain web1", 0)
+    world.expect("drains web1", 0, "web1 is not draining")
+
+
 def one_address_leaves_the_other_family(world):
     world.serve(site(families=rig.FAMILIES))
     for hostnames in NAMES, [""] * 3:
@@ -172,5 +187,6 @@ QUICK = rig.by_name(a_name_stands_for_both_addresses, scripts_see_an_unready_end
 CASES = QUICK | rig.by_name(
     a_name_takes_a_port, wrong_names_are_refused, drains_selects_a_server, one_address_leaves_the_other_family,
     the_guard_uses_an_https_check, the_guard_uses_the_text_of_a_check, undrain_checks_at_once,
-    drain_says_that_only_a_backup_is_left, a_wait_names_its_scope, a_later_drain_wins, a_later_undrain_wins)
+    drain_says_that_only_a_backup_is_left, a_wait_names_its_scope, a_later_drain_wins, a_later_undrain_wins,
+    drains_answers_after_a_limit)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
