@@ -87,6 +87,7 @@ class Cluster:
         self.sluice = daemonset("sluice", {"app.kubernetes.io/name": "sluice"}, {"args": self.args, "livenessProbe": {}})
         self.sluice["metadata"]["annotations"]["meta.helm.sh/release-name"] = "sluice"
         self.mode, self.others, self.guard = "ipvs", [], None
+        self.configuration = "kind: KubeProxyConfiguration\nmode: %s\n"
         self.services, self.policies, self.backend = copy.deepcopy(SERVICES), [], {"addresses": ["198.51.100.1"]}
         self.pods, self.made, self.lock, self.hook = [], [], threading.Lock(), lambda words: None
         self.numbers, self.revisions = itertools.count(), []
@@ -206,7 +207,7 @@ class Cluster:
 
     def answer(self, flags, verb, words, stdin):
         if words == ["configmap", "c"]:
-            return "kind: KubeProxyConfiguration\nmode: %s\n" % self.mode
+            return self.configuration % self.mode
         if flags.get("raw") == "/version":
             return json.dumps({"gitVersion": "v1.34.3"})
         if verb == "get" and words[0] == "flowschemas":

@@ -225,6 +225,36 @@ class Moves(unittest.TestCase):
         self.assertEqual([pod["spec"]["containers"][0].get("env") for pod in self.made("kube-proxy")[3:]], [[NO_MODPROBE]] * 3)
         self.assertEqual(self.cluster.proxy, self.original)
 
+    def spared_containers(self, **spec):
+        """For each container of kube-proxy's pods after a hand-back, whether it cannot load IPVS."""
+        self.expect("take-over", 0, "s s s")
+        for daemonset in self.cluster.proxy, self.original:
+            daemonset["spec"]["template"]["spec"].update(copy.deepcopy(spec))
+        self.expect("hand-back", 0, "k k k")
+        self.assertEqual(self.cluster.proxy, self.original)
+        return [NO_MODPROBE in container.get("env", []) for pod in self.made("kube-proxy")[3:]
+                for container in pod["spec"].get("initContainers", []) + pod["spec"]["containers"]]
+
+    def test_an_init_container_of_nftables_mode_flushes_nothing_either(self):
+        self.cluster.mode = "nftables"
+        inits = [{"name": "init", "image": "kube-proxy:1", "command": ["kube-proxy", "--init-only"]},
+                 {"name": "modules", "image": "busybox", "command": ["modprobe", "nf_tables"]}]
+        self.assertEqual(self.spared_containers(initContainers=inits), [True, False, True] * 3)
+
+    def test_the_mode_is_found_in_each_form_of_the_configuration(self):
+        forms = ['{"kind": "KubeProxyConfiguration", "mode": "%s"}', '---\n{\n  mode: "%s",\n}\n', "mode : '%s'\r\n",
+                 "# mode: iptables\ndetectLocalMode: NodeCIDR\nmode:\n  %s\n"]
+        for form, mode in itertools.product(forms, ("nftables", "ipvs")):
+            with self.subTest(form=form, mode=mode):
+                self.setUp()
+                self.cluster.configuration, self.cluster.mode = form, mode
+                self.assertEqual(self.spared_containers(), [mode == "nftables"] * 3)
+
+    def test_the_mode_may_be_a_word_of_its_own(self):
+        self.cluster.configuration, self.cluster.mode = "%s", ""
+        container = self.cluster.proxy["spec"]["template"]["spec"]["containers"][0]
+        self.assertEqual(self.spared_containers(containers=[{**container, "args": ["--proxy-mode", "nftables"]}]), [True] * 3)
+
     def test_a_kube_proxy_that_keeps_crashing_leaves_the_node_to_sluice(self):
         self.cluster.proxy["spec"]["template"]["spec"]["containers"][0]["image"] = "kube-proxy:v1.40.0"
         self.expect("take-over", 0, "s s s")
