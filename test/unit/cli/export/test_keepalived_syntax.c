@@ -3,7 +3,7 @@
 #include "cli/export/lvs_file.h"
 
 static char folder[] = "/tmp/sluice-export-XXXXXX";
-static const char *const files[] = { "main", "a.conf", "b.conf", "vrrp" };
+static const char *const files[] = { "main", "a.conf", "b.conf", "vrrp", "link.conf" };
 
 static void put(const char *name, const char *text)
 {
@@ -70,6 +70,22 @@ static void includes_are_followed(void **state)
 	assert_null(strstr(rest, "unchanged"));
 }
 
+static void only_regular_files_are_included(void **state)
+{
+	static const char *const targets[] = { "deleted", "link.conf", "main/below", "/dev/zero", "/dev/null", "." };
+
+	put("a.conf", "virtual_server 192.0.2.1 80 {\n}\nvrrp_instance a {\n}\n");
+	for (size_t i = 0; i < ARRAY_SIZE(targets); i++) {
+		CLEANUP(free_p) char *rest = NULL;
+
+		assert_int_equal(symlink(targets[i], "link.conf"), 0);
+		rest = rest_of("include [al]*.conf\n");
+		assert_int_equal(unlink("link.conf"), 0);
+		assert_has(rest, "\nvrrp_instance a {\n}\n");
+		assert_null(strstr(rest, "virtual_server"));
+	}
+}
+
 static void what_is_uncertain_is_refused(void **state)
 {
 	static const char *const cases[][2] = {
@@ -82,7 +98,6 @@ static void what_is_uncertain_is_refused(void **state)
 		{ "a {\n include ./main\n}\n", "is in a loop" },
 		{ "{{{{{{{{{{{{{{{{{{{{{{{{{{{{{{{{{{{{", "is nested too deeply" },
 		{ "@one include a.conf\n", "has a condition" },
-		{ "include /dev/zero\n", "not a text file" },
 	};
 
 	put("a.conf", "virtual_server 192.0.2.1 80 {\n}\n");
@@ -159,6 +174,7 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(blocks_are_found_however_they_are_indented),
 		cmocka_unit_test(includes_are_followed),
+		cmocka_unit_test(only_regular_files_are_included),
 		cmocka_unit_test(what_is_uncertain_is_refused),
 		cmocka_unit_test(includes_cannot_multiply_without_limit),
 		cmocka_unit_test(a_byte_order_mark_hides_no_setting),
