@@ -62,6 +62,7 @@ static void checks_are_translated(void **state)
 		{ "TCP_CHECK {\n conect_port 81\n}", "tcp" USUAL, "/conf:5: conect_port is not exported: keepalived" },
 		{ "\x1b[2J\xc2\x9b", "unchecked", "/conf:4: ?[2J?? is not exported" },
 		{ "smtp_alert on", "unchecked", "/conf:4: smtp_alert is not exported" },
+		{ URL("tls_compliant"), HTTP USUAL, NULL },
 	};
 
 	assert_rows(rows, ARRAY_SIZE(rows), COMPLETE);
@@ -87,6 +88,7 @@ static void each_loss_is_named(void **state)
 		{ URL("}\nurl {\npath /b"), HTTP USUAL, "/conf:8: url is lost" },
 		{ URL("path a"), "unchecked", "begins with a slash" },
 		{ URL("digest 00"), HTTP USUAL, "digest is lost" },
+		{ URL("sni_name a.example"), HTTP USUAL, "sni_name is lost" },
 		{ URL("status_code 100"), "unchecked", "status_code is lost" },
 		{ URL("virtualhost \"a b\""), "unchecked", "no host name" },
 		{ URL("regex ^OK"), HTTP USUAL, "regex is lost" },
