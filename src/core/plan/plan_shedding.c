@@ -18,7 +18,11 @@ struct census {
  * deleted instead: if it has crashed, its connections could hold a wait for 15 minutes. */
 bool shedding_applies(const struct planner *p, const struct seen_vs *vs, enum weight_reason why)
 {
-	return why == WEIGHT_FAILING && seen_vs_keeps_sessions(vs) && p->weights.vs->drain.failed_limit_ms == LIMIT_NODE;
+	if (why != WEIGHT_FAILING || !seen_vs_keeps_sessions(vs))
+		return false;
+	if (!sched_skips_weight_0(vs->attrs.sched, vs->attrs.flags)) /* its clients would be refused */
+		return false;
+	return p->weights.vs->drain.failed_limit_ms == LIMIT_NODE;
 }
 
 bool shedding_is_possible(const struct observed *observed)
