@@ -11,6 +11,7 @@ import traceback
 
 sys.dont_write_bytecode = True
 import monitoring  # noqa: E402
+import options  # noqa: E402
 import scripts  # noqa: E402
 import single  # noqa: E402
 import slips  # noqa: E402
@@ -437,7 +438,7 @@ CASES = {case.__name__.replace("_", "-"): case
                       a_boot_with_an_empty_file, a_boot_with_a_last_good_version, the_same_typo_on_both, a_sync_group,
                       both_are_servers, nat_and_drains, a_reset_by_the_backend, quiet_connections, the_daemons,
                       a_misc_check_moves_boots_and_fails_over, *scripts.CASES, *single.CASES, *slips.CASES,
-                      *switch.CASES, *trial.CASES, *upgrade.CASES, *users.CASES, *monitoring.CASES)}
+                      *switch.CASES, *trial.CASES, *upgrade.CASES, *users.CASES, *monitoring.CASES, *options.CASES)}
 
 
 def passes(name):
