@@ -12,9 +12,12 @@ FORMS = [
     'SLUICE_OPTIONS="-a \\\r\n -b"\r\n', "SLUICE_OPTIONS=-a \\\r\n -b\r\n", 'SLUICE_OPTIONS="-a" # remark\n',
     'SLUICE_OPTIONS="-a\n# -b\n-c"\n', 'SLUICE_OPTIONS="-a"\nSLUICE_OPTIONS="$SLUICE_OPTIONS -b"\n',
     'SLUICE_OPTIONS="-a"\n#SLUICE_OPTIONS="-b"\n;SLUICE_OPTIONS="-c"\nexport SLUICE_OPTIONS="-d"\nMY_SLUICE_OPTIONS=-e\n',
-    '#SLUICE_OPTIONS="-a \\\n#  -b"\nSLUICE_OPTIONS=-c\n', '\ufeffSLUICE_OPTIONS="-a"\n', '\ufeff# remark\nSLUICE_OPTIONS="-a"\n',
-    "SLUICE_OPTIONS=\"-a '/b c' -d='' ''\"\n", 'SLUICE_OPTIONS=-a "/b c" /d\\ e /f\\\\ g\n', 'SLUICE_OPTIONS="-a \\"/b c\\" \\d"\n',
-    "SLUICE_OPTIONS=\"-a\" '-b' \"-c\"\n", 'SLUICE_OPTIONS="-a -b\n', "SLUICE_OPTIONS=\"-a 'b\"\n", 'OTHER="\nSLUICE_OPTIONS=-a\n"\n',
+    '#SLUICE_OPTIONS="-a \\\n#  -b"\nSLUICE_OPTIONS=-c\n', '\ufeffSLUICE_OPTIONS="-a"\n',
+    '\ufeff# remark\nSLUICE_OPTIONS="-a"\n',
+    "SLUICE_OPTIONS=\"-a '/b c' -d='' ''\"\n", 'SLUICE_OPTIONS=-a "/b c" /d\\ e /f\\\\ g\n',
+    'SLUICE_OPTIONS="-a \\"/b c\\" \\d"\n',
+    "SLUICE_OPTIONS=\"-a\" '-b' \"-c\"\n", 'SLUICE_OPTIONS="-a -b\n', "SLUICE_OPTIONS=\"-a 'b\"\n",
+    'OTHER="\nSLUICE_OPTIONS=-a\n"\n',
 ]
 UNIT = f"""[Service]
 Type=oneshot
