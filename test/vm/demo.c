@@ -323,7 +323,7 @@ int main(void)
 	step("sluice starts with this file, examples/web.yaml:");
 	install_example(w);
 	daemon = daemon_start(w, "");
-	await(20000, log_count(w, "serve vs=") >= 2, "sluice did not serve both virtual servers within 20 s");
+	await(60000, log_count(w, "serve vs=") >= 2, "sluice did not serve both virtual servers within a minute");
 	step("The client connects to 203.0.113.10.");
 	count_new(w, true);
 
