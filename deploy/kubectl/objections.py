@@ -2,11 +2,12 @@
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 
 import dns_policy
 import settings
 from facts import RUN_OPTION
-from kubectl import Failure, Json
+from kubectl import Failure, Json, Kubectl
 from leftovers import REPLIES
 from sluice_pod import SluicePod, some_options
 from terminal import count
@@ -21,6 +22,13 @@ FORWARD_DROPS = f"""FORWARD drops by default, and kube-proxy's rules let the rep
   them, but after a reboot, and on new nodes, clients outside the cluster would get no answer
   -> have each node run this at boot, and the same with ip6tables (docs/migration.md has a unit):
      iptables -I FORWARD {REPLIES}"""
+
+
+@lru_cache
+def owners_of_addresses(kubectl: Kubectl) -> dict[str, str]:
+    """A Node's ExternalIP is usually on a NAT router, so that Node does not serve it."""
+    return {address["address"]: node["metadata"]["name"] for node in kubectl.permitted("nodes")
+            for address in node.get("status", {}).get("addresses", []) if address["type"] == "InternalIP"}
 
 
 class Verdict:
@@ -57,6 +65,13 @@ class Verdict:
             elif check["level"] in ("problem", "warning"):
                 (self.objections if check["level"] == "problem" else self.warnings).append("doctor: " + line)
 
+    def is_left_to_its_node(self, problem: Json) -> bool:
+        """A Node serves its own address as an external IP, and the other nodes send such packets there."""
+        if problem["reason"] != "AddressRefused":
+            return False
+        owners = owners_of_addresses(self.pod.proxies.kubectl)
+        return any(owners.get(word, self.pod.node) != self.pod.node for word in problem["text"].split())
+
     def hear_plan(self) -> None:
         result = self.pod.ask("plan", "--brief", *self.pod.options())
         plan = result.json()
@@ -69,7 +84,8 @@ class Verdict:
             self.objections.append(f"plan: it would cut {count(plan['connectionsCut'], 'connection')}\n"
                                    "  -> try again later: IPVS also counts those that were closed in the last two minutes")
         self.objections += ["plan: " + line + self.advice(problem)
-                            for line, problem in problems.items() if not re.fullmatch(NO_OBJECTION, problem["reason"])]
+                            for line, problem in problems.items()
+                            if not re.fullmatch(NO_OBJECTION, problem["reason"]) and not self.is_left_to_its_node(problem)]
         self.policy_gaps += [problem["text"] for problem in plan["problems"] if problem["reason"] == "PolicyGap"]
         self.warnings += ["plan: " + line for line in said if line not in problems and "/proc/net/ip_vs" not in line]
 

@@ -64,6 +64,8 @@ class Node:
     def __init__(self, name):
         self.item = {"metadata": {"name": name, "labels": {"kubernetes.io/os": "linux"}, "annotations": {}},
                      "status": copy.deepcopy(RUNS)}
+        self.address = "192.0.2." + name[1:]
+        self.item["status"]["addresses"] = [{"type": "InternalIP", "address": self.address}]
         self.labels = self.item["metadata"]["labels"]
         self.checks = [{"level": "warning", "subject": "kube-proxy", "found": "runs", "id": "ProxyRuns"}]
         self.cni_checks = []  # that need the mount of /etc/cni/net.d

@@ -273,6 +273,17 @@ class Moves(unittest.TestCase):
             self.expect("take-over", 1, "k k k", why, "Not done: n1, n2, n3")
             self.assertEqual((self.cluster.proxy, self.n2.labels), (self.original, {"kubernetes.io/os": "linux"}))
 
+    def test_an_external_ip_of_another_node_is_no_objection(self):
+        def refused(address):
+            problem = {"object": "shop/web", "reason": "AddressRefused", "text": f"address {address} is not served"}
+            return 0, json.dumps({"connectionsCut": 0, "problems": [problem]}), ""
+
+        for address in "203.0.113.9", self.n1.address:
+            self.n1.plan = refused(address)
+            self.expect("take-over", 1, "k k k", address + " is not served")
+        self.n1.plan = refused(self.n2.address)
+        self.expect("take-over", 0, "s s s")
+
     def test_it_stops_at_the_node_that_objects_unless_forced(self):
         self.n2.checks.append(PROBLEM)
         self.expect("take-over", 1, "s k k", "n2: objections (--force", "module ip_vs: is missing", "-> install it")
