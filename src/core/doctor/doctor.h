@@ -99,4 +99,6 @@ bool doctor_sees_nat_mode(const struct foreign *foreign);
 void doctor_judge_loopback(const struct foreign *foreign, struct findings *ret);
 /* Names the first of host_info->unannounced. only: the address of interest; NULL: all. */
 void doctor_judge_announced(const struct host_info *host_info, const struct ip *only, struct findings *ret);
+void doctor_judge_claimed(const struct host_info *host_info, struct findings *ret); /* names host_info->claimed */
+void doctor_judge_hidden(const struct host_info *host_info, struct findings *ret);  /* names host_info->hidden */
 void doctor_judge_modules(const struct host_info *host_info, struct findings *ret); /* a part of doctor_judge() */

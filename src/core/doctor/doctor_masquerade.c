@@ -142,6 +142,8 @@ static enum match walk_chain(struct walk *w, size_t chain, struct path before)
 }
 
 /* The program that owns the chain has to make the rule. owned: free() */
+#define EXEMPT "exempt each server, or their network. Containers and VPN clients then reach it unmasqueraded too: "
+
 static char *exception_for(const struct foreign *foreign, const struct foreign_rule *rule, const struct ip *server)
 {
 	const struct foreign_chain *chain = &foreign->chains.v[rule->chain];
@@ -153,10 +155,9 @@ static char *exception_for(const struct foreign *foreign, const struct foreign_r
 		return xstrdup("replace the zone's masquerading with a rich rule for the sources that need it, like "
 			       "'rule family=ipv4 source address=10.8.0.0/24 masquerade'");
 	if (chain->legacy || (strcmp(chain->table, "nat") == 0 && strcmp(chain->name, "POSTROUTING") == 0))
-		return xfmt("exempt each server, or their network: %stables-%s -t nat -I %s -d %s -j ACCEPT", family,
-			    chain->legacy ? "legacy" : "nft", chain->name, ip);
-	return xfmt("exempt each server, or their network: nft insert rule %s %s %s %s daddr %s accept", chain->family,
-		    chain->table, chain->name, family, ip);
+		return xfmt(EXEMPT "%stables-%s -t nat -I %s -d %s -j ACCEPT", family, chain->legacy ? "legacy" : "nft",
+			    chain->name, ip);
+	return xfmt(EXEMPT "nft insert rule %s %s %s %s daddr %s accept", chain->family, chain->table, chain->name, family, ip);
 }
 
 static void add_caught(const struct foreign *foreign, const struct foreign_rule *rule, const struct caught *caught,

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
+#include <string.h>
 
 #define ELEMENTS_MAX 128
 
@@ -15,6 +16,7 @@
 struct member {
 	uint32_t key;
 	char name[16]; /* the key of KEYS_EXITS and KEYS_ENTRIES */
+	struct ip ip;  /* that of KEYS_VIPS */
 	bool end;
 	struct rule_reading rule; /* with the element's verdict */
 };
@@ -33,6 +35,10 @@ static bool read_key(enum set_keys keys, const struct nlattr *data, struct membe
 		return false;
 	if (keys == KEYS_EXITS || keys == KEYS_ENTRIES)
 		return filter_get_value(data, ret->name, sizeof(ret->name)) == 0;
+	if (keys == KEYS_VIPS) {
+		ret->ip.family = ret->rule.family;
+		return filter_get_value(data, ret->ip.bytes, ip_size(&ret->ip)) == 0;
+	}
 	if (keys == KEYS_STATES || keys == KEYS_TYPES)
 		return filter_get_value(data, &ret->key, sizeof(ret->key)) == 0;
 	if (filter_get_value(data, bytes, keys == KEYS_PORTS ? 2 : 1) < 0)
@@ -106,6 +112,14 @@ static void join_types(struct reading *r)
 	foreign_limit_types(&r->members.v[0].rule, types, r->rule->inverted);
 }
 
+static void limit_destination(struct foreign_rule *rule, const struct ip *ip)
+{
+	uint8_t whole[16] = { 0 };
+
+	memset(whole, UINT8_MAX, ip_size(ip));
+	foreign_limit_address(rule, false, ip, whole);
+}
+
 /* Makes the key of each member a condition of its rule. */
 static void apply_keys(struct reading *r)
 {
@@ -134,6 +148,8 @@ static void apply_keys(struct reading *r)
 			foreign_limit_types(&m->rule, foreign_type_bit(m->key), false);
 		else if (r->rule->keys == KEYS_EXITS || r->rule->keys == KEYS_ENTRIES)
 			foreign_limit_device(&m->rule.rule, r->rule->keys == KEYS_EXITS, m->name, sizeof(m->name), false);
+		else if (r->rule->keys == KEYS_VIPS)
+			limit_destination(&m->rule.rule, &m->ip);
 		else if (r->rule->keys == KEYS_PROTOS)
 			foreign_limit_proto(&m->rule.rule, (uint8_t)m->key);
 		else

@@ -13,6 +13,7 @@ enum set_keys {
 	KEYS_EXITS,   /* names of the devices where a packet leaves */
 	KEYS_ENTRIES, /* and where it arrives */
 	KEYS_DEVICES, /* any others, only of a verdict map */
+	KEYS_VIPS,    /* destinations, only in the set in which keepalived keeps the addresses that it closes */
 };
 struct rule_reading {
 	struct foreign_rule rule;
@@ -23,6 +24,7 @@ struct rule_reading {
 	char to[FOREIGN_NAME];  /* FOREIGN_JUMP of nf_tables: the chain */
 	char set[FOREIGN_NAME]; /* the rule is only for the elements of this set; "": none */
 	enum set_keys keys;
+	uint8_t family;         /* KEYS_VIPS: of the addresses */
 	bool inverted;          /* KEYS_TYPES: the rule is for all others */
 	bool typed;             /* it asks for the type of the destination */
 	bool map;               /* the set has a verdict for each element */

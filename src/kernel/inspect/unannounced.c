@@ -12,6 +12,7 @@
 #include <sys/param.h>
 
 struct links {
+	bool answering; /* which networks are wanted: those in which the machine answers for its other devices, or the rest */
 	VEC(struct own_device) networks;
 	struct ips addresses;
 };
@@ -52,29 +53,55 @@ static void add_address(const struct ifaddrs *a, struct links *links)
 	if (device.network.bits == 8 * ip_size(&ip) || find_network(links, &ip))
 		return;
 	(void)snprintf(device.name, sizeof(device.name), "%.*s", (int)strcspn(a->ifa_name, ":"), a->ifa_name);
-	if (!answers_for_other_devices(&device))
+	if (answers_for_other_devices(&device) == links->answering)
 		*vec_push(&links->networks) = device;
+}
+
+static void read_links(struct links *links)
+{
+	struct ifaddrs *all;
+
+	if (getifaddrs(&all) < 0)
+		return;
+	for (const struct ifaddrs *a = all; a; a = a->ifa_next)
+		if (a->ifa_addr && a->ifa_netmask && !(a->ifa_flags & (IFF_LOOPBACK | IFF_NOARP)))
+			add_address(a, links);
+	freeifaddrs(all);
+	ips_sort(&links->addresses);
+}
+
+static void links_fini(struct links *links)
+{
+	free(links->networks.v);
+	free(links->addresses.list.v);
+}
+
+void unannounced_find_claimed(struct host_info *host_info)
+{
+	CLEANUP(links_fini) struct links links = { .answering = true };
+
+	if (host_info->external.list.n)
+		read_links(&links);
+	for (size_t i = 0; i < host_info->external.list.n; i++) {
+		const struct ip *ip = &host_info->external.list.v[i];
+		const struct own_device *device = find_network(&links, ip);
+
+		if (device && ip->family == AF_INET && !ips_have(&links.addresses, ip) && !ips_have(&host_info->steered, ip))
+			*vec_push(&host_info->claimed) = (struct link_address){ *ip, *device };
+	}
 }
 
 void unannounced_find(struct host_info *host_info)
 {
-	struct links links = { 0 };
-	struct ifaddrs *all;
+	CLEANUP(links_fini) struct links links = { .answering = false };
 
-	if (!host_info->services.n || getifaddrs(&all) < 0)
-		return;
-	for (const struct ifaddrs *a = all; a; a = a->ifa_next)
-		if (a->ifa_addr && a->ifa_netmask && !(a->ifa_flags & (IFF_LOOPBACK | IFF_NOARP)))
-			add_address(a, &links);
-	freeifaddrs(all);
-	ips_sort(&links.addresses);
+	if (host_info->services.n)
+		read_links(&links);
 	for (size_t i = 0; i < host_info->services.n; i++) {
 		const struct ip *ip = &host_info->services.v[i].ip;
 		const struct own_device *device = find_network(&links, ip);
 
 		if (device && !ips_have(&links.addresses, ip))
-			*vec_push(&host_info->unannounced) = (struct unannounced){ *ip, *device };
+			*vec_push(&host_info->unannounced) = (struct link_address){ *ip, *device };
 	}
-	free(links.networks.v);
-	free(links.addresses.list.v);
 }

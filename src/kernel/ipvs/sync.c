@@ -124,3 +124,11 @@ int ipvs_sync_stop(struct ipvs *ipvs, const struct sync_daemon *ours, struct err
 {
 	return change_both(ipvs, stop, ours, err);
 }
+
+int ipvs_sync_stop_receiver(struct ipvs *ipvs, struct err *err)
+{
+	struct sync_daemons is = { 0 };
+	const int code = ipvs_sync_read(ipvs, &is, err);
+
+	return code || !*is.receiver.device ? code : order(ipvs, IPVS_CMD_DEL_DAEMON, IP_VS_STATE_BACKUP, &is.receiver, err);
+}

@@ -24,6 +24,7 @@ struct dry_run_vs {
 	bool by_key;                     /* its address is not bound … */
 	bool steered;                    /* … and is not the node's either */
 	bool releases;                   /* it is steered, but still bound */
+	bool is_external;                /* its address is no cluster IP */
 	struct dry_run_rs *rs;           /* by key */
 	size_t n_rs;
 };

@@ -315,7 +315,7 @@ static void need_hairpin(const struct scene *s, bool works, const char *when)
 
 	need((conn_open(s->w, BACKEND1, &s->web[0], 0, works ? START_MS : 1500, &c) == 0) == works, "the pod %s itself %s",
 	     works ? "does not reach" : "reaches", when);
-	need(says_hairpin(s->w, "doctor") != works, "doctor is wrong %s", when);
+	need(!says_hairpin(s->w, "doctor"), "a director's doctor gives advice for pods %s", when);
 	need(says_hairpin(s->w, "why 203.0.113.10:80 --from 192.0.2.11") != works, "why is wrong %s", when);
 	need(!says_hairpin(s->w, "why 203.0.113.10:80 --from 192.0.2.12"), "why names it for a client that is no backend");
 }

@@ -333,6 +333,17 @@ def no_forwarding(net):
     sysctl("ipv4/ip_forward", 0)
 
 
+@setup(*BASICS, *each(talks.large, families=[4]))
+def other_sysctls_of_ipvs(net):
+    """None of them has its default. backup_only is in pair/uncommon.py, and nat_icmp_send fails keepalived's checks too."""
+    for name in ("cache_bypass", "ignore_tunneled", "schedule_icmp", "sloppy_sctp", "sloppy_tcp",
+                 "sync_persist_mode", "drop_entry", "drop_packet", "secure_tcp"):
+        sysctl("ipv4/vs/" + name, 1)
+    for name in "conn_reuse_mode", "pmtu_disc", "snat_reroute", "sync_version":
+        sysctl("ipv4/vs/" + name, 0)
+    sysctl("ipv4/vs/sync_ports", 2)
+
+
 @setup(*calls(), methods=DIRECT)
 def forward_drops(net):
     """As with ufw or Docker, and as the doctor advises. Replies do not pass the director."""

@@ -17,6 +17,7 @@ import single  # noqa: E402
 import slips  # noqa: E402
 import switch  # noqa: E402
 import trial  # noqa: E402
+import uncommon  # noqa: E402
 import upgrade  # noqa: E402
 import users  # noqa: E402
 from directors import Pair  # noqa: E402
@@ -438,7 +439,8 @@ CASES = {case.__name__.replace("_", "-"): case
                       a_boot_with_an_empty_file, a_boot_with_a_last_good_version, the_same_typo_on_both, a_sync_group,
                       both_are_servers, nat_and_drains, a_reset_by_the_backend, quiet_connections, the_daemons,
                       a_misc_check_moves_boots_and_fails_over, *scripts.CASES, *single.CASES, *slips.CASES,
-                      *switch.CASES, *trial.CASES, *upgrade.CASES, *users.CASES, *monitoring.CASES, *options.CASES)}
+                      *switch.CASES, *trial.CASES, *upgrade.CASES, *users.CASES, *monitoring.CASES, *options.CASES,
+                      *uncommon.CASES)}
 
 
 def passes(name):

@@ -351,8 +351,8 @@ static void who_switches_connection_tracking_on(void **state)
 	doctor_judge_tracking(&foreign, &findings);
 	assert_int_equal(findings.rows.n, 2);
 	assert_string_equal(findings.rows.v[0].entry, "ip nat a");
-	assert_string_equal(findings.rows.v[0].advice, "if nothing needs its rules: nft delete table ip nat");
-	assert_string_equal(findings.rows.v[1].advice, "if nothing needs its rules: rmmod iptable_nat");
+	assert_non_null(strstr(findings.rows.v[0].advice, "need such rules. If nothing needs these: nft delete table ip nat"));
+	assert_non_null(strstr(findings.rows.v[1].advice, "If nothing needs these: rmmod iptable_nat"));
 	findings_fini(&findings);
 	foreign_fini(&foreign);
 }

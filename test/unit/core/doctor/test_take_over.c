@@ -131,7 +131,7 @@ static void routes_that_ipvs_misses(void **state)
 		const char *says;
 	} cases[] = {
 		{ "no other route", "10.244.1.0/24", NULL, false, false,
-		  "no route -> ip rule add iif lo to 10.244.1.0/24 lookup 100" },
+		  "take that route: ip rule add iif lo to 10.244.1.0/24 lookup 100" },
 		{ "a default route", "10.244.1.0/24", "0.0.0.0/0", false, false, "another way" },
 		{ "it leads the same way", "10.244.1.0/24", "0.0.0.0/0", false, true, NULL },
 		{ "a route for all", "10.244.1.0/24", "10.244.1.0/24", false, false, NULL },
