@@ -8,5 +8,5 @@ maintenance: []  # servers named here get no new connections
 services:
   web:
     address: [203.0.113.10, 2001:db8:2::10]
-    ports: [80:8080]
+    ports: ["80:8080"]  # quoted, or Ansible turns a pair like 587:25 into a number
     servers: [web1, web2, web3]

@@ -10,7 +10,7 @@ sluice-reload - read the files again, and fail if one has a mistake
 
 # DESCRIPTION
 
-Does what SIGHUP does to *sluice run*, waits until all manifests are read, and names their mistakes. *docs/manifests.md* says
+Does what SIGHUP does to *sluice run*, waits until all manifests are read, and names their mistakes. *docs/reference/files.md* says
 what a mistake does. A warning does not fail the command: *sluice check* finds those. With a
 cluster, the command does not wait for the new lists.
 

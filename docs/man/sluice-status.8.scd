@@ -80,7 +80,7 @@ page use the same words. A server's name follows its address in brackets, except
 	It is new, and waits for its first health check (*sluice/health-check-first*).
 
 *passive*
-	This node is a standby director and a backend too, so it uses no other backend. See *docs/directors.md*.
+	This node is a standby director and a backend too, so it uses no other backend. See "Directors that are servers too" in *docs/reference/failover.md*.
 
 *pending*
 	It is not in the kernel yet.
@@ -140,7 +140,7 @@ command that removes each. *unclaimedCount*: their number.++
 *countedNow*: true if the connections were counted for this request, otherwise missing.++
 *synced*: all sources have been read once. Before that, the kernel is not changed.++
 *partial*: part of the sources cannot be read. Virtual servers from before this start are kept until it can.++
-*totalsFrozen*: the kernel does not update its totals of connections and bytes (run_estimation is 0; see *docs/operations.md*).++
+*totalsFrozen*: the kernel does not update its totals of connections and bytes (run_estimation is 0; see *docs/reference/machine.md*).++
 *large*: true with 1,000 virtual servers or more, otherwise missing. The command then prints the problems before it reads the table.++
 *auditAgeSeconds*: time since the whole kernel table was last compared; null if it was not yet.++
 *version*.

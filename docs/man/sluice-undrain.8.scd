@@ -52,4 +52,4 @@ drain has ended. The command then waits for it to recover; at the timeout, it sa
 
 # SEE ALSO
 
-*sluice*(8), *sluice-drain*(8), *docs/restarts.md*
+*sluice*(8), *sluice-drain*(8), *docs/drain.md*

@@ -116,7 +116,7 @@ _/run/sluice/journal_
 	restores it, the lock and the control socket if they are removed.
 
 _/run/sluice/journal.damaged_, _journal.newer_, _journal.missing_
-	Left by a start that could not read the whole journal; see *docs/operations.md*. _journal.damaged_ is a copy of a journal with
+	Left by a start that could not read the whole journal; see "A lost journal" in *docs/reference/machine.md*. _journal.damaged_ is a copy of a journal with
 	damaged lines. _journal.newer_ is a copy of one in a newer format. _journal.missing_ means that there was no journal,
 	although a backend was out of service.
 

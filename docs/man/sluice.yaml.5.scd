@@ -10,7 +10,8 @@ _/etc/sluice/NAME.yaml_
 
 # DESCRIPTION
 
-This page describes the short file. *docs/manifests.md* also has the long form. Edits apply at once, so test a copy with
+This page describes the configuration file in its short form. *docs/manifests.md* is the guide, and *docs/reference/files.md*
+has the long form. Edits apply at once, so test a copy with
 *sluice-check*(8). If the running sluice sees a mistake, that Service keeps its last good version, also after a boot.
 
 ```
@@ -22,7 +23,7 @@ maintenance: [web2]
 services:
   web:
     address: 192.0.2.10
-    ports: [80, 443:8443]
+    ports: [80, "443:8443"]
     servers: [web1=3, web2, 10.1.0.9=backup]
     health-check: http://:80/healthz
 ```
@@ -52,7 +53,8 @@ The first three are required. A single value needs no brackets.
 	Where clients connect: at most one IPv4 and one IPv6 address.
 
 *ports*
-	80, or 443:8443 to send port 443 to the servers' port 8443. Add /udp or /sctp if it is not TCP.
+	80, or "443:8443" to send port 443 to the servers' port 8443. Add /udp or /sctp if it is not TCP. Quote such a pair:
+	Ansible and other tools for YAML 1.1 turn an unquoted 587:25 into the number 35245.
 
 *servers*
 	Names or addresses. web1=3 has a weight, which makes wrr the default scheduler. web3=backup serves only while no other
@@ -169,7 +171,8 @@ The first three are required. A single value needs no brackets.
 
 # MISTAKES
 
-A sound Service follows its file, and a Service with a mistake keeps its last good version. *docs/manifests.md* has the rule.
+A valid Service follows its file, and a Service with a mistake keeps its last good version. "Mistakes" in
+*docs/reference/files.md* has the rule.
 These are the rare cases, also for long files.
 
 ## What is held back

@@ -1,6 +1,6 @@
 /* Divides the file descriptors of the process (RLIMIT_NOFILE) among everything whose number others decide, so that none of
  * them can take those of another. At the end of its share, a port closes its oldest client, and checks, probes and requests
- * wait. docs/operations.md says which limits are enough. */
+ * wait. docs/reference/machine.md says which limits are enough. */
 #pragma once
 #include "base/mem.h"
 

@@ -107,7 +107,7 @@ def a_drain():
     rig.until(lambda: counts(EXTERNAL)[0] == 0, log, pause_s=0.3)
     check("a drain counts the session and its transfer", lambda: counts(EXTERNAL)[1] == 2 or counts(EXTERNAL))
     check("the transfer ends well", lambda: len(end(ftp, data)) == LARGE)
-    check("IPVS refuses the next one, as docs/forwarding.md says", is_refused, begin, client, ftp, "small")
+    check("IPVS refuses the next one, as docs/reference/forwarding.md says", is_refused, begin, client, ftp, "small")
     serve(2)
 
 

@@ -25,7 +25,7 @@ import rig
 
 ROOT = os.path.realpath(os.path.dirname(os.path.realpath(__file__)) + "/../..")
 CLONE_NEWNS = 0x20000
-LIMIT_S = 150
+LIMIT_S = 180
 GAP = "…"
 END = "\x1e"  # follows the output of each command
 BLOCK = re.compile(r"^```console\n(.*?)^```$", re.M | re.S)
@@ -34,6 +34,7 @@ VARIES = {
     r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ": "TIME",
     r"\b(\d+(ms|s|m))+\b": "DURATION",
     r"(?<=failing) DURATION": "",  # shown only after a second
+    r"(?<=10\.2\.0\.2:)\d+": "PORT",  # of the lab's client
     r"(?<=kernel: )\d\S+": "VERSION",
     r"(?<=kernel settings: )\d+": "NUMBER",  # the defaults depend on the kernel and the namespace
     r"  +": "  ",

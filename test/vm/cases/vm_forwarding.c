@@ -25,11 +25,12 @@ static const struct way {
 /* Runs the indented lines below the heading, up to the next text. */
 static void follow(const struct world *w, enum place place, const char *heading)
 {
-	CLEANUP(free_p) char *page = read_text(GUIDE);
+	CLEANUP(free_p) char *guide = read_text(DOCS "/forwarding.md"), *reference = read_text(DOCS "/reference/forwarding.md");
+	CLEANUP(free_p) char *page = xfmt("%s%s", guide, reference);
 	char *at = strstr(page, heading), *rest;
 	bool began = false;
 
-	need(at, "there is no \"%s\" in " GUIDE, heading);
+	need(at, "there is no \"%s\" in either forwarding.md", heading);
 	for (char *line = strtok_r(at, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
 		bool command = strncmp(line, "    ", 4) == 0;
 

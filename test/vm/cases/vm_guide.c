@@ -1,4 +1,4 @@
-/* Follows docs/migration.md line by line, to sluice and back, with an ingress controller on host
+/* Follows docs/reference/switch.md line by line, to sluice and back, with an ingress controller on host
  * port 443. Clients connect all the time, and none may fail. kube-proxy itself does not run: the
  * test creates the virtual servers, sets and rules of a current version. */
 #include "vm/harness/client.h"

@@ -67,7 +67,7 @@ def tables_differ(pair):
     for n, director in enumerate(pair.both, 1):
         Path(folder, f"root@192.0.2.{n}").write_text(str(director.pid))
     ssh = f'ssh() {{ nsenter --net --target "$(cat {folder}/$1)" "${{@:2}}"; }}\n'
-    Path(folder, "compare").write_text(ssh + block("Before a planned fail-over", "sh", PAGE) + "true")
+    Path(folder, "compare").write_text(ssh + block("Before a planned failover", "sh", PAGE) + "true")
     return rig.run(f"bash {folder}/compare") != ""
 
 

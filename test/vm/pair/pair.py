@@ -121,7 +121,7 @@ def the_guide():
             director.sh(block(STEP_4, "sh"))
         for director in reversed(p.both):
             gained = director.log("keepalived").count("Gained quorum")
-            director.sh(block("Hand back", "sh"))
+            director.sh(block("Roll back to keepalived", "sh"))
             until(lambda: director.log("keepalived").count("Gained quorum") >= gained + 2, "keepalived does not reload")
     for director in p.both:
         assert "sluice" not in director.sh("nft list tables") and set(table) <= set(director.table())

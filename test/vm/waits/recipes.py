@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""Runs each block of code in docs/restarts.md in the set-ups that the manual recommends, and the roll of the README.
+"""Runs each script of docs/restarts.md and docs/drain.md in the set-ups that the manual recommends, and the roll of the README.
 ssh, nginx and Ansible are real. Scripts stand in for systemctl and reboot. $SLUICE is the program. SHOW=1 prints what it says."""
 import collections
 import concurrent.futures
@@ -54,11 +54,12 @@ exec {program} "$verb" "$@"
 ANSIBLE = "LC_ALL=C.UTF-8 ANSIBLE_PIPELINING=1 ANSIBLE_PYTHON_INTERPRETER=/usr/bin/python3 ansible-playbook"
 
 
-def blocks_of(page):
+def blocks_of(page, languages=r"\w+"):
     """Pairs of a heading and code."""
     with open(f"{ROOT}/{page}", encoding="utf-8") as f:
         sections = re.split(r"^#+ ", f.read(), flags=re.M)
-    return [(text.split("\n")[0], code) for text in sections for code in re.findall(r"^```\w+\n(.*?)^```", text, re.M | re.S)]
+    return [(text.split("\n")[0], code) for text in sections
+            for code in re.findall(rf"^```(?:{languages})\n(.*?)^```", text, re.M | re.S)]
 
 
 class World(roll_ssh.World):
@@ -241,6 +242,7 @@ def the_readme_shows_a_real_roll(world):
 
     (_, file), (_, transcript) = blocks_of("README.md")
     command, *shown = steady(transcript).splitlines(keepends=True)
+    assert [steady(code) for _, code in blocks_of("docs/restarts.md", "text")] == ["".join(shown)], "the guide has another roll"
     for server in world.servers.values():
         server.ip(["route replace default via " + DIRECTORS["lb1"]])
     world.set_up(file, "")
@@ -267,17 +269,17 @@ def a_reset_holds_a_direct_wait_for_fifteen_minutes(world):
 
 
 # By the heading on the page. A block under another heading is an error.
-RECIPES = {"Restart a server": ("roll", roll), "Reboot": ("reboot", roll), "A maximum age and a limit": ("limit", limit),
+RECIPES = {"Rolling restarts": ("roll", roll), "Reboot": ("reboot", roll), "A maximum age and a limit": ("limit", limit),
            "A graceful stop": ("graceful", graceful), "Wait on the server": ("on-the-server", on_the_server),
-           "With single commands": ("single", single), "Before a graceful stop": ("quiet", quiet),
-           "Several active machines": ("several", several), "Ansible": ("ansible", ansible),
-           "Longer work": ("maintenance", maintenance)}
+           "Ansible": ("ansible", ansible), "Keep a server out for longer": ("maintenance", maintenance),
+           "In a script": ("single", single), "Before a graceful stop": ("quiet", quiet),
+           "Several active directors": ("several", several)}
 # These wait in the same way as "roll" or "graceful", which run in each set-up.
 ONLY_IN = {"reboot": "direct", "single": "nat", "quiet": "sessions", "several": "direct", "ansible": "nat"}
 
 
 def cases_of_page():
-    blocks = blocks_of("docs/restarts.md")
+    blocks = blocks_of("docs/restarts.md", "sh|yaml") + blocks_of("docs/drain.md", "sh")  # drain_guide.py runs its transcripts
     assert [heading for heading, _ in blocks] == list(RECIPES), "each block needs one entry in RECIPES"
     for (heading, code), (setup_name, setup) in itertools.product(blocks, SETUPS.items()):
         name, recipe = RECIPES[heading]
