@@ -56,7 +56,9 @@ class Manual(unittest.TestCase):
         page = browser.Browser()
         self.addCleanup(page.close)
         options = ["docs/man/sluice.8.html#options"]
-        for query, found in ("--drain-limit", options), ("SCRIPT://x limit", options), ("limit absent", []):
+        for query, found in (("--drain-limit", options), ("SCRIPT://x limit", options), ("limit absent", []),
+                             ("How do I stop?", ["docs/drain.html#1-stop--go"]), ("drainlimits", options), ("imit", []),
+                             ("((", []), ("guide", ["docs/drain.html#guide", "docs/drain.html#1-stop--go"])):
             page.open(f"{self.site.as_uri()}/search.html?q={quote(query)}")
             page.wait("document.getElementById('count').innerText")
             self.assertEqual(page.run("[...document.querySelectorAll('article a')].map(a => a.getAttribute('href'))"), found)

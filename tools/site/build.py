@@ -27,7 +27,11 @@ def run_mkdocs(work: Path) -> None:
         sys.exit(done.stderr + done.stdout)
 
 
-def write_search_index(urls: set[str]) -> None:
+def menu_pages(config: str) -> set[Path]:
+    return {Path(name) for name in re.findall(r"(?m)^ +-.* (\S+\.md)$", config)}
+
+
+def write_search_index(urls: set[str], guides: set[str]) -> None:
     """The sections of these pages, as a script: a browser lets a local page load no JSON."""
     index = SITE / "search/search_index.json"
     entries = json.loads(index.read_text("utf-8"))["docs"]
@@ -37,18 +41,20 @@ def write_search_index(urls: set[str]) -> None:
         url, _, anchor = entry["location"].partition("#")
         if anchor and url in urls:
             text = re.sub(r" (?=[.,;:)]+( |$))", "", " ".join(entry["text"].split()))  # MkDocs puts a blank for each tag
-            sections.append({**entry, "page": titles[url], "text": text})
+            sections.append({**entry, "page": titles[url], "text": text, "guide": url in guides})
     index.with_name("sections.js").write_text(f"const SECTIONS = {json.dumps(sections)};\n", "utf-8")
     index.unlink()
 
 
 def main() -> None:
     os.chdir(HERE.parents[1])
-    menu = {Path(name) for name in re.findall(r"(?m)^ +-.* (\S+\.md)$", (HERE / "mkdocs.yml").read_text("utf-8"))}
+    config = (HERE / "mkdocs.yml").read_text("utf-8")
+    menu, guides = menu_pages(config), menu_pages(config.partition("- Reference:")[0])
     with tempfile.TemporaryDirectory() as work:
         paths = pages.write_all({*filter(Path.exists, menu), *Path("docs/man").glob("*.scd")}, Path(work, "pages"))
         run_mkdocs(Path(work))
-    write_search_index({str(pages.url_of(path)) for path in paths if path.suffix in pages.PROSE})
+    write_search_index({str(pages.url_of(path)) for path in paths if path.suffix in pages.PROSE},
+                       {str(pages.url_of(path)) for path in guides})
     findings = [f"{page}: add it to tools/site/mkdocs.yml" for page in sorted(set(Path("docs").rglob("*.md")) - menu)]
     findings += links.broken(SITE)
     if findings:

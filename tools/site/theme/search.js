@@ -1,15 +1,37 @@
-// Lists the sections that contain each word of the query. Words are literal, so that --drain-limit and script:// are found.
+// Lists the sections that contain each word of the query. Options and URLs, like --drain-limit and script://, are literal.
 "use strict";
 /* global SECTIONS */
 const SHOWN = 50, BEFORE = 80, AFTER = 160;
+const FILLERS = new Set("a an and are can do does for from how i in is it my of on the to what when with".split(" "));
 const input = document.querySelector("input[name=q]");
 
-// 0 if a word is missing. A heading counts most, and the whole query counts like one more word.
-function score(section, words) {
-	const [page, title, text] = [section.page, section.title, section.text].map(part => part.toLowerCase());
-	const points = word => 4 * title.includes(word) + 2 * page.includes(word) + Math.log2(text.split(word).length);
+// A plain word matches the start of a word, with another ending too, and with or without hyphens: "rollouts" finds "roll-out".
+function pattern(word) {
+	if (!/^[a-z]+(-[a-z]+)*$/.test(word))
+		return word.replace(/[^\w-]/g, "\\$&");
+	const whole = word.length < 4 || word.includes("-"); // or "keep-alive" would find "keepalived"
+	const stem = word.replaceAll("-", "").replace(whole ? /(?<=.{4})s$/ : /(?<=.{4})(ing|ed|es|e|s)$/, "");
 
-	return words.every(points) ? words.reduce((sum, word) => sum + points(word), points(words.join(" "))) : 0;
+	return "\\b" + [...stem].join("-?") + (!whole ? "\\w*" : word.length > 2 ? "s?\\b" : "\\b");
+}
+
+// The whole query, and then its words.
+function terms(query) {
+	const all = query.toLowerCase().match(/[^\s"?]+/g) ?? [];
+	const words = all.filter(word => !FILLERS.has(word));
+
+	return [all, ...(words.length ? words : all).map(word => [word])].map(part => RegExp(part.map(pattern).join(" "), "gi"));
+}
+
+// 0 if a word is missing. A heading counts most, above all a short one, and the whole query counts like one more word.
+// A guide comes before a reference page that fits as well.
+function score(section, [whole, ...words]) {
+	const count = (text, term) => text.match(term)?.length ?? 0;
+	const heading = 4 + 2 / section.title.split(" ").length;
+	const points = term => heading * (count(section.title, term) > 0) + 2 * (count(section.page, term) > 0) +
+		Math.log2(1 + count(section.text, term));
+
+	return words.every(points) ? words.reduce((sum, word) => sum + points(word), points(whole)) * (section.guide ? 1.5 : 1) : 0;
 }
 
 function element(tag, ...children) {
@@ -20,8 +42,8 @@ function element(tag, ...children) {
 }
 
 function excerpt(text, words) {
-	const word = [words.join(" "), ...words].find(each => text.toLowerCase().includes(each)) ?? "";
-	const start = text.toLowerCase().indexOf(word), end = start + word.length;
+	const [first] = words.flatMap(word => [...text.matchAll(word)]);
+	const start = first?.index ?? 0, end = start + (first?.[0].length ?? 0);
 	const before = start > BEFORE ? text.slice(start - BEFORE, start).replace(/^\S*/, "…") : text.slice(0, start);
 	const after = text.length > end + AFTER ? text.slice(end, end + AFTER).replace(/\S*$/, "…") : text.slice(end);
 
@@ -36,7 +58,7 @@ function result(section, words) {
 }
 
 function search() {
-	const words = input.value.toLowerCase().match(/[^\s"]+/g);
+	const words = /[^\s"?]/.test(input.value) ? terms(input.value) : null;
 	const found = words ? SECTIONS.map(section => ({ ...section, score: score(section, words) })).filter(s => s.score) : [];
 	const best = found.sort((a, b) => b.score - a.score).slice(0, SHOWN);
 	const count = `Sections found: ${found.length}.` + (found.length > SHOWN ? ` These are the best ${SHOWN}.` : "");
