@@ -30,8 +30,9 @@ function score(section, [whole, ...words]) {
 	const heading = 4 + 2 / section.title.split(" ").length;
 	const points = term => heading * (count(section.title, term) > 0) + 2 * (count(section.page, term) > 0) +
 		Math.log2(1 + count(section.text, term));
+	const factor = section.guide ? 1.5 : 1;
 
-	return words.every(points) ? words.reduce((sum, word) => sum + points(word), points(whole)) * (section.guide ? 1.5 : 1) : 0;
+	return words.every(points) ? factor * words.reduce((sum, word) => sum + points(word), points(whole)) : 0;
 }
 
 function element(tag, ...children) {
