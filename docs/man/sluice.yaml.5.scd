@@ -179,7 +179,7 @@ These are the rare cases, also for long files.
 
 - A new Service with a mistake is not served. With only a wrong value, it is served with the default, and so is a renamed one.
   A wrong *forwarding* holds back the whole Service; an empty one means the default.
-- A Service that is missing from a file with a mistake stays, without a time limit, on the ports that no sound Service newly claims.
+- A Service that is missing from a file with a mistake stays, without a time limit, on the ports that no valid Service newly claims.
   With two addresses and several ports, it gives up a claimed port at both addresses.
   If the mistake is broken YAML or in a long object, the whole file is held back instead.
 - A stray *---* among the last Service's settings holds back *nothing*: the settings below it take their defaults.

@@ -1,4 +1,4 @@
-"""The rows of the tables under "Limits" in docs/services.md, and what each excuses."""
+"""The rows of the tables of differences in docs/services.md, and what each excuses."""
 import collections
 import os
 import re
@@ -120,7 +120,7 @@ def wrong_docs():
     with open(DOCS) as f:
         text = f.read()
     for title, table in {**TABLES, "What else a switch changes": CHANGES}.items():
-        section = text.partition("\n### %s\n" % title)[2].split("\n#")[0]
+        section = text.partition("\n## %s\n" % title)[2].split("\n#")[0]
         rows = dict(re.findall(r"^\| \*\*(.*?)\.\*\*(.*)", section, re.M))
         if set(rows) != set(table):
             yield "%s: the docs and this test differ in %s" % (title, sorted(set(rows) ^ set(table)))

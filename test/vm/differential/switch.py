@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
 """What works before a switch or an upgrade works after it, a minute later, and after a reboot. The only exceptions are the rows
-under "Limits" in docs/services.md. table.py has the set-ups and conversations.
+under "What else a switch changes" in docs/services.md. table.py has the set-ups and conversations.
 
     switch.py [ORACLE…] [SET-UP…]    as root on a kernel with IPVS; SLUICE names the program
 
