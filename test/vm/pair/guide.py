@@ -32,4 +32,5 @@ def tracked(conf):
     conf = patched(conf, block(STEP_4, "diff"))
     if "SYSTEM" in os.environ:
         return conf
-    return conf.replace(*re.search("the archive, replace `(.*?)` with `(.*?)`", Path(GUIDE).read_text()).groups())
+    page = " ".join(Path(GUIDE).read_text().split())
+    return conf.replace(*re.search("the archive, replace `(.*?)` with `(.*?)`", page).groups())
