@@ -1,4 +1,4 @@
-# Shows what sluice would change on one node, and changes nothing: the first step of docs/migration.md.
+# Shows what sluice would change on one node, and changes nothing. See "Without the plug-in" in docs/reference/switch.md.
 # Replace NODE with the node's name, and registry.example with your registry. The pod uses the ConfigMap and the ServiceAccount of
 # kube-proxy, as kubeadm creates them.
 apiVersion: v1
