@@ -56,7 +56,7 @@ Other nodes
 
 Other proxies
 	Whether kube-proxy runs or has left rules, and whether a file in _/etc/cni/net.d_ needs its chain KUBE-MARK-MASQ. Also virtual
-	servers that no Service needs, and those with a firewall mark or port 0 that can take a Service's connections.
+	servers that no Service needs, and other programs' firewall marks or port 0 that can take a Service's connections.
 	Whether keepalived has loaded a virtual server that sluice serves (_id_ *KeepalivedBalancesToo*).
 	sluice cannot be sure if the block has a condition (*@*), or names no *protocol* while the Service uses TCP or SCTP.
 	The doctor then warns, but *sluice status* does not.
@@ -66,8 +66,16 @@ A director before the move
 	A masquerade rule does not count if it needs a mark, or is only for the servers' own network or this machine's containers.
 
 Network
-	Bridges, hairpin mode, IPv6 forwarding, ARP, route_localnet, early demux, network managers that remove addresses, and local
+	Bridges, hairpin mode in a cluster, IPv6 forwarding, ARP, route_localnet, early demux, network managers that remove addresses, and local
 	ports that overlap the node ports. Also policy routing and IPsec, except for rules by mark and policies with a mark or a device.
+
+Addresses
+	In a cluster, an external IP in the node's own network, for which each node answers ARP (_id_ *ExternalIpClaimed*). With
+	*--bind-mode=vrrp*, a director that serves only itself because no network card has the address (_id_ *CountsAsStandby*).
+
+Firewall marks and all ports
+	For sluice's own virtual servers: a mark that no rule is seen to set (_id_ *NoMarkingRule*), and direct routing with connection
+	tracking behind a stateful firewall (_id_ *VirtualServerLeftOut*). Before the move, the latter is a problem.
 
 Servers that answer ARP
 	Outside a cluster, the doctor sends one ARP request for each IPv4 address with direct routing or a tunnel in a network of this
@@ -75,7 +83,7 @@ Servers that answer ARP
 	find out which server it is (_id_ *ServerAnswersArp*). This misses a server on which only *arp_announce* is missing.
 
 Other programs' rules
-	Firewalls, nat rules, _notrack_, drops of invalid packets, and flowtables. A flowtable's rule is a problem if it is that of
+	Firewalls, keepalived's *vrrp_strict*, nat rules, _notrack_, drops of invalid packets, and flowtables. A flowtable's rule is a problem if it is that of
 	firewalld, kindnet or Calico, or has no condition but protocol and state. Otherwise it is a warning, unless it has
 	_ct direction original_. The flowtable's devices are not checked.
 

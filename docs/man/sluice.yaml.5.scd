@@ -47,14 +47,15 @@ services:
 
 # KEYS OF A SERVICE
 
-The first three are required. A single value needs no brackets.
+The first three are required, unless it has a *firewall-mark*. A single value needs no brackets.
 
 *address*
 	Where clients connect: at most one IPv4 and one IPv6 address.
 
 *ports*
 	80, or "443:8443" to send port 443 to the servers' port 8443. Add /udp or /sctp if it is not TCP. Quote such a pair:
-	Ansible and other tools for YAML 1.1 turn an unquoted 587:25 into the number 35245.
+	Ansible and other tools for YAML 1.1 turn an unquoted 587:25 into the number 35245. all and all/udp are for all ports, and need
+	*persistence*.
 
 *servers*
 	Names or addresses. web1=3 has a weight, which makes wrr the default scheduler. web3=backup serves only while no other
@@ -62,6 +63,10 @@ The first three are required. A single value needs no brackets.
 
 *persistence*
 	Keep each client at one server for this time, at most 24h.
+
+*firewall-mark*
+	In place of *ports*: the mark that a firewall rule of yours gives this Service's packets. An *address* then only tells which
+	director is active. See *docs/several-ports.md*.
 
 # SETTINGS OF A SERVICE
 

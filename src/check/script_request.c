@@ -29,7 +29,7 @@ bool script_request_parse(const char *bytes, size_t n, struct script_request *re
 	memcpy(request.name, name, strlen(name) + 1);
 	request.server.port = (uint16_t)strtoul(port, NULL, 10);
 	again = script_request_format(name, &request.server);
-	if (!request.server.port || strlen(again) != n || memcmp(again, bytes, n) != 0)
+	if (strlen(again) != n || memcmp(again, bytes, n) != 0)
 		return false;
 	*ret = request;
 	return true;

@@ -14,6 +14,7 @@ struct draft_backend {
 struct draft {
 	const char *name;
 	struct vs_key vs;
+	struct ip role_ip;       /* the address beside a firewall mark; family 0: none */
 	uint32_t affinity_s;     /* 0: none */
 	struct text annotations; /* lines, by draft_annotate() */
 	struct text settings;    /* the same for a short file */

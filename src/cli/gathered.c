@@ -5,10 +5,12 @@
 #include "daemon/sources.h"
 #include "kernel/empty.h"
 #include "kernel/linux/linux.h"
+#include "options/configz.h"
 #include "source/files/name.h"
 #include "store/journal.h"
 
 #include <ftw.h>
+#include <jansson.h>
 
 static void on_object(void *ctx, const struct change *object)
 {
@@ -74,6 +76,13 @@ void gathered_fini(struct gathered *gathered)
 	log_sink(NULL, NULL);
 }
 
+static bool has_bind_mode(const struct config *config)
+{
+	json_auto_t *flags = config_flags_json(config);
+
+	return json_object_get(flags, "bind-mode");
+}
+
 int gathered_plan(const struct config *config, struct gathered *gathered, struct dry_run_result *ret, struct err *err)
 {
 	struct kernel_options options = { .device = config->device, .read_only = true };
@@ -87,6 +96,8 @@ int gathered_plan(const struct config *config, struct gathered *gathered, struct
 	if (r < 0)
 		return r;
 	reconcile = config_reconcile(config, node);
+	if (gathered->no_kernel && !has_bind_mode(config)) /* only the files are checked, perhaps for another machine */
+		reconcile.facts.serves_wide = true;
 	if (gathered->no_kernel)
 		kernel = kernel_empty();
 	else

@@ -18,7 +18,7 @@ void role_log_compare(const struct reconcile *r, const struct compiled *before, 
 		const bool is_news = old ? director_shown_role(old) != role : !reconcile_ready(r);
 
 		if (is_news && role != ROLE_NONE)
-			ips_set(role == ROLE_ACTIVE ? &changes->active : &changes->standby, &w->key.ip, true);
+			ips_set(role == ROLE_ACTIVE ? &changes->active : &changes->standby, compiled_role_ip(now, &w->key), true);
 	}
 }
 

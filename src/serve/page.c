@@ -205,7 +205,7 @@ static enum MHD_Result show_holders(struct page *page, struct MHD_Connection *co
 	const struct view_drain *drain;
 	struct arena *arena;
 
-	if (!vs_text || !rs_text || vs_parse(vs_text, &query.vs) < 0 || rs_parse(rs_text, &query.rs) < 0)
+	if (!vs_text || !rs_text || vs_parse(vs_text, &query.vs) < 0 || rs_parse_any(rs_text, &query.rs) < 0)
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, "vs and rs must name a virtual and a real server");
 	if (mono_set(page->asked_at) && now.ms - page->asked_at.ms < HOLDERS_PERIOD_MS)
 		return refuse(connection, MHD_HTTP_TOO_MANY_REQUESTS, "conntrack was searched a moment ago: try again in a second");

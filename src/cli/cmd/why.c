@@ -114,11 +114,15 @@ static bool draw(const json_t *answer, const struct findings *found, struct text
 	return served;
 }
 
-static void add_service(const json_t *trace, struct host_info *host_info)
+static void add_service(const json_t *trace, struct host_info *host_info, struct findings *ret)
 {
 	struct vs_key vs;
 
-	if (vs_parse(member_text(trace, "to"), &vs) == 0 && (!host_info->client.family || host_info->client.family == vs.ip.family))
+	if (vs_parse(member_text(trace, "to"), &vs) < 0 || (host_info->client.family && host_info->client.family != vs.ip.family))
+		return;
+	if (vs_is_wide(&vs))
+		doctor_judge_wide(host_info, &vs, ret);
+	else
 		*vec_push(&host_info->services) = vs;
 }
 
@@ -147,7 +151,7 @@ static void find_node_problems(const char *run_dir, const struct ip *client, con
 	host_info.services.n = host_info.ways.backends.n = 0; /* the daemon has followed the ways to its backends */
 	host_info.keeps_source = true;
 	json_array_foreach(traces, i, trace) {
-		add_service(trace, &host_info);
+		add_service(trace, &host_info, ret);
 		if (!json_is_true(json_object_get(trace, "keepsSource")))
 			host_info.keeps_source = false;
 	}

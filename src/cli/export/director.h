@@ -46,3 +46,5 @@ bool old_director_has(const struct old_director *director, const struct ip *ip);
 /* An address that stays with this director: if possible in the network of near, else in that of the service address. */
 MUST_CHECK bool old_director_address(const struct old_director *director, const struct ip *service, const struct ip *near,
 				     struct ip *ret);
+/* An address that tells the active director, if all that VRRP moves in this family go together. Family 0: there is doubt. */
+struct ip old_director_role_ip(const struct old_director *director, uint8_t family);

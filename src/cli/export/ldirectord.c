@@ -219,11 +219,13 @@ static bool take_address(const struct reader *r, const struct section *section, 
 	const struct directive *head = &section->list.v[0], *protocol = section_find(section, "protocol");
 	const char *at = head->value;
 	CLEANUP(free_p) char *host = take_word(&at);
-	struct lvs_range range;
-	uint32_t mark;
+	struct lvs_range range = { 0 };
 
-	if (lvs_number(host, UINT32_MAX, &mark))
+	if (lvs_number(host, UINT32_MAX, &range.mark)) {
+		virtual->ranges = arena_dup(r->file.arena, &range, sizeof(range));
+		virtual->n_ranges = range.mark ? 1 : 0;
 		return true;
+	}
 	if (!cut_port(r, host, &range.port) || !parse_host(r, host, family, &range.first)) {
 		ldirectord_lose(&r->file, head, "its address or port is wrong, or cannot be resolved");
 		return false;
@@ -251,20 +253,30 @@ static void read_virtual(struct reader *r, const struct section *section, struct
 	struct virtual_reading v = { .family = ipv6 ? AF_INET6 : AF_INET,
 				     .quiescent = says_yes(section, "quiescent", r->quiescent) };
 	struct lvs_virtual virtual = { .place = arena_strdup(conf->arena, place) };
+	bool has_mark;
 
 	if (!take_address(r, section, v.family, &virtual))
 		return;
+	has_mark = virtual.n_ranges && virtual.ranges->mark;
 	v.checker = ldirectord_checker_read(&r->file, section, virtual.proto, virtual.n_ranges ? virtual.ranges->port : 0,
 					    r->times, r->forks);
 	for (size_t i = 0; i < section->list.n; i++)
 		if (lvs_listed(" real real6 ", section->list.v[i].keyword))
 			read_real(r, &section->list.v[i], &v);
+	for (size_t i = 0; i < v.servers.n; i++)
+		v.servers.v[i].keeps_port = has_mark;
 	if (v.servers.n)
 		virtual.servers = arena_dup(conf->arena, v.servers.v, v.servers.n * sizeof(*v.servers.v));
 	virtual.n_servers = v.servers.n;
 	virtual.sorry = read_fallback(r, section, v.family);
 	if (!virtual.sorry)
 		virtual.sorry = ipv6 ? r->fallback6 : r->fallback;
+	if (virtual.sorry && has_mark) {
+		struct lvs_server *own = arena_dup(conf->arena, virtual.sorry, sizeof(*own));
+
+		own->keeps_port = true;
+		virtual.sorry = own;
+	}
 	*vec_push(&conf->virtuals) = virtual;
 	free(v.servers.v);
 }

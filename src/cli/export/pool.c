@@ -340,12 +340,13 @@ void pool_join(const struct old_director *director, const struct survey_vs *vs, 
 	       struct translation *t, struct pool *ret)
 {
 	const struct vs_key *key = &vs->entry.key;
+	const struct ip *address = vs_kind(key) == KEY_MARK ? &t->draft.role_ip : &key->ip;
 	const struct lvs_server *sorry = NULL;
 	CLEANUP(trials_fini) struct trials never_sent = { 0 };
 	struct trials *trials = director->trials;
 	bool exact_check;
 
-	*ret = (struct pool){ .check = CHECK_STANDARD, .is_standby = !old_director_has(director, &key->ip) };
+	*ret = (struct pool){ .check = CHECK_STANDARD, .is_standby = !old_director_has(director, address) };
 	for (size_t i = 0; i < vs->servers.n; i++)
 		add_from_table(ret, &vs->servers.v[i], key);
 	for (size_t d = 0; d < definitions->list.n; d++) {

@@ -2,10 +2,9 @@
 #pragma once
 #include "cli/draft.h"
 #include "cli/export/notes.h"
-#include "core/doctor/catch_all.h"
 
 struct translation {
-	char subject[CATCH_ALL_TEXT]; /* the virtual server */
+	char subject[VS_TEXT]; /* the virtual server */
 	struct draft draft;
 	bool left_out;         /* sluice would change the virtual server to match the draft */
 	struct notes notes;    /* about this one alone */

@@ -39,23 +39,23 @@ static void read_journal(const char *run_dir, struct survey *ret)
 	free(keys.list.v);
 }
 
-static enum overlap judge(const struct lvs_virtual *virtual, uint8_t proto)
+static enum overlap judge(const struct lvs_virtual *virtual, const struct vs_key *vs)
 {
 	if (!virtual->n_servers) /* keepalived ignores it */
 		return OVERLAP_NONE;
 	if (virtual->conditional)
 		return OVERLAP_POSSIBLE;
-	if (!virtual->proto && proto != PROTO_UDP) /* the default of keepalived 2.2.7 */
+	if (!virtual->proto && vs->proto != PROTO_UDP && vs_kind(vs) != KEY_MARK) /* the default of keepalived 2.2.7 */
 		return OVERLAP_POSSIBLE;
 	return OVERLAP_CERTAIN;
 }
 
-static enum overlap judge_all(const struct definitions *definitions, uint8_t proto)
+static enum overlap judge_all(const struct definitions *definitions, const struct vs_key *vs)
 {
 	enum overlap worst = OVERLAP_NONE;
 
 	for (size_t i = 0; i < definitions->list.n; i++)
-		worst = MAX(worst, judge(definitions->list.v[i], proto));
+		worst = MAX(worst, judge(definitions->list.v[i], vs));
 	return worst;
 }
 
@@ -76,7 +76,7 @@ static char *describe_overlap(const char *run_dir, enum overlap kind)
 	read_journal(run_dir, &ours);
 	all = definitions_find(&ours, &conf);
 	for (size_t i = 0; i < ours.list.n; i++)
-		if (judge_all(&all[i], ours.list.v[i].entry.key.proto) == kind && ++n <= NAMED_MAX)
+		if (judge_all(&all[i], &ours.list.v[i].entry.key) == kind && ++n <= NAMED_MAX)
 			text_add(&names, "%s%s", names.n ? ", " : "", vs_format(&ours.list.v[i].entry.key, name));
 	definitions_free(all, ours.list.n);
 	if (!n)

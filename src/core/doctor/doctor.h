@@ -3,6 +3,8 @@
 #pragma once
 #include "core/doctor/host_info.h"
 
+#define MASQUERADE_BIT 0x4000u /* of the packet mark, by default */
+
 #define DOCTOR_LEVELS(X)                                                   \
 	X(DOCTOR_OK, "ok")                                                 \
 	X(DOCTOR_NOTE, "note")       /* worth knowing, but needs no repair */ \
@@ -79,6 +81,12 @@ void doctor_judge_move(const struct host_info *host_info, struct findings *ret);
 #define FINDING_MASQUERADED "ClientsMasqueraded"
 #define FINDING_LIMIT_ON_NEW "LimitOnNewPackets" /* a warning if connections may hang */
 void doctor_judge_masquerading(const struct host_info *host_info, struct findings *ret);
+/* What keeps host_info->wide from working. only: the one of interest; NULL: all. */
+void doctor_judge_wide(const struct host_info *host_info, const struct vs_key *only, struct findings *ret);
+#define FINDING_WIDE_TRACKED "VirtualServerLeftOut"
+void doctor_judge_wide_move(const struct host_info *host_info, struct findings *ret); /* the same for host_info->director */
+/* Only the sysctls by which the node forwards the replies of host_info->backends. */
+void doctor_judge_forwarding(const struct host_info *host_info, struct findings *ret);
 /* Only rules of policy routing that IPVS would need to reach a backend. */
 void doctor_judge_routes(const struct host_info *host_info, struct findings *ret);
 /* Only tunnels of IPsec that refuse the replies to the node's own connections. */
@@ -91,6 +99,8 @@ void doctor_learn_from_proxy(struct host_info *host_info);
 /* Follows the jumps from the marked chains for which takes() is true, and marks their targets. marks: one for each
  * chain; takes NULL: all jumps. */
 void foreign_follow(const struct foreign *foreign, bool *marks, bool (*takes)(const struct foreign_rule *rule, const void *ctx), const void *ctx);
+/* For each chain: can packets get there from this hook? owned: free() */
+bool *foreign_chains_at(const struct foreign *foreign, enum filter_hook hook);
 /* Are kube-proxy's filter rules in place? Chains do not count: kube-proxy makes them before it fills them. */
 bool doctor_sees_proxy_rules(const struct foreign *foreign, uint8_t family);
 /* Are they those of iptables or nftables mode, which do not use IPVS? */

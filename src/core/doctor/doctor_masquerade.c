@@ -193,7 +193,7 @@ void doctor_judge_masquerading(const struct host_info *host_info, struct finding
 			continue;
 		for (size_t i = 0; i < host_info->director.table.n; i++) {
 			w.to = &host_info->director.table.v[i];
-			if (!w.to->direct && w.to->vs.port)
+			if (!w.to->direct)
 				(void)walk_chain(&w, base, (struct path){ .match = CERTAINLY });
 		}
 	}

@@ -35,6 +35,8 @@ struct node_facts {
 	const struct ips *announced;        /* those of own on devices with ARP: not on lo, tunl0 or a dummy */
 	const struct ips *strays;           /* those of own that a proxy has left on its device */
 	bool vrrp;                          /* another program moves the service addresses between directors: bind none */
+	bool serves_wide;                   /* it binds no address, which its guard would close to marks and to all ports */
+	uint32_t masquerade_mark;           /* the bit */
 	bool strict_arp;                    /* the node does not answer ARP for the addresses that sluice binds */
 	const struct ips *node_ports;       /* those on which node ports are served */
 	bool untracked;                     /* without connection tracking no client can be masqueraded */

@@ -15,7 +15,7 @@ static const char *find_name(const char *word, size_t n, const struct server_nam
 	CLEANUP(free_p) char *copy = xfmt("%.*s", (int)n, word);
 	struct rs_key at;
 
-	if (backend_parse(copy, &at) < 0)
+	if (backend_parse(copy, &at) < 0 && rs_parse_any(copy, &at) < 0)
 		return NULL;
 	return server_names_find(names, &at.ip);
 }

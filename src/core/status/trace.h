@@ -51,6 +51,7 @@ struct trace_query {
 	const struct seen_vs *vs;
 	const struct wanted_vs *wanted;
 	const char *service;
+	const struct ip *role_ip;           /* compiled_role_ip() */
 	const struct view_problem *problem; /* NULL: none */
 	const struct weight_overrides *overrides;
 	struct mono now;

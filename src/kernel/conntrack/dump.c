@@ -36,7 +36,7 @@ void dump_filter_add(struct dump_filter *filter, const struct vs_key *vs, const 
 	}
 	if (!is_same_ipv4(&vs->ip, &filter->vs.ip))
 		filter->orig &= ~BY_IP_DST;
-	if (vs->port != filter->vs.port)
+	if (vs->port != filter->vs.port || vs_is_wide(vs))
 		filter->orig &= ~BY_PORT_DST;
 	if (!rs || rs->ip.family != vs->ip.family) /* a tunnel can lead to the other family */
 		filter->reply = 0;

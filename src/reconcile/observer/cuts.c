@@ -7,7 +7,7 @@ static bool cuts_clients(const struct observer *o, const struct op *op)
 	const struct seen_vs *vs = op->kind == OP_RS_DEL && op->vs.proto == PROTO_TCP ? observed_vs(o->observed, &op->vs) : NULL;
 	const struct seen_rs *rs = vs ? seen_rs_find(vs, &op->rs) : NULL;
 
-	if (!o->notifies || !rs || forwarding_is_direct(&rs->attrs.forwarding))
+	if (!o->notifies || !rs || forwarding_is_direct(&rs->attrs.forwarding) || vs_is_wide(&vs->key))
 		return false;
 	return !rs->drain->on || !rs->drain->counted || (rs->drain->verdict != DRAIN_DELETE && rs->active + rs->inactive > 0);
 }

@@ -10,6 +10,7 @@ import time
 import traceback
 
 sys.dont_write_bytecode = True
+import marks  # noqa: E402
 import monitoring  # noqa: E402
 import options  # noqa: E402
 import scripts  # noqa: E402
@@ -440,7 +441,7 @@ CASES = {case.__name__.replace("_", "-"): case
                       both_are_servers, nat_and_drains, a_reset_by_the_backend, quiet_connections, the_daemons,
                       a_misc_check_moves_boots_and_fails_over, *scripts.CASES, *single.CASES, *slips.CASES,
                       *switch.CASES, *trial.CASES, *upgrade.CASES, *users.CASES, *monitoring.CASES, *options.CASES,
-                      *uncommon.CASES)}
+                      *uncommon.CASES, *marks.CASES)}
 
 
 def passes(name):

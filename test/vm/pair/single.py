@@ -17,7 +17,7 @@ class Site:
     """A client, a director, and two servers behind it."""
 
     def __init__(self):
-        network = Network()
+        network = self.network = Network()
         self.client, self.director = network.plug(Machine("client"), "lan", 2), Director(network, 1)
         self.machines = [network.plug(Machine("n%d" % n), "back", 10 + n) for n in (1, 2)]
         for machine in self.machines:
@@ -89,7 +89,7 @@ def a_file_of_a_deploy_user_is_read():
 
 
 def a_firewall_mark_is_left():
-    """The steps that `sluice export` prints."""
+    """Another program has it, and a Service has the same address."""
     s = Site()
     d = s.director
     for machine in s.machines:
@@ -100,8 +100,7 @@ def a_firewall_mark_is_left():
         iptables -t mangle -A PREROUTING -d 203.0.113.99 -j MARK --set-mark 8
         ipvsadm -A -f 7 -s wrr; ipvsadm -a -f 7 -r 192.0.2.11:0 -m -w 2; ipvsadm -a -f 7 -r 192.0.2.12:0 -m; ipvsadm -A -f 8""")
     held = Held(s.client, [NAT] * 3)
-    example = re.search("^# +(sluice example.*192.0.2.*)", d.attempt("sluice export").stdout, re.M)[1]
-    manifests = d.sh(example.replace("NAME", "nat").replace("ADDRESS", NAT).replace("PORT", "80"))
+    manifests = d.sh(f"sluice example --name nat --scheduler wrr {NAT}:80 192.0.2.11:80=2 192.0.2.12:80")
     d.write(FILE, manifests)
     said = [d.attempt("sluice plan --manifests /etc/sluice --bind-mode=vrrp").stdout]
     d.start_sluice("--bind-mode=vrrp", manifests)

@@ -136,6 +136,37 @@ static void a_failed_server_inherits_weight_and_forwarding(void **state)
 		      COMPLETE, "192.0.2.1:80 route tcp" USUAL "\n 10.0.0.1:80 7\n 10.0.0.9:80 backup\n", NULL);
 }
 
+#define INSTANCE(name, address) "vrrp_instance " name " {\n virtual_ipaddress {\n " address "\n}\n}\n"
+#define MARK_7 "virtual_server fwmark 7 {\n lb_kind DR\n real_server 10.0.0.1 80 {\n TCP_CHECK {\n}\n}\n}\n"
+
+static void a_mark_gets_an_address_if_vrrp_leaves_no_doubt(void **state)
+{
+	static const struct {
+		const char *conf;
+		bool has_address;
+	} cases[] = {
+		{ MARK_7, false },
+		{ MARK_7 INSTANCE("a", "192.0.2.1"), true },
+		{ MARK_7 INSTANCE("a", "192.0.2.1 dev lo"), false },
+		{ MARK_7 INSTANCE("a", "192.0.2.1") INSTANCE("b", "fd00::1"), true },
+		{ MARK_7 INSTANCE("a", "192.0.2.1") INSTANCE("b", "10.0.0.254"), false },
+		{ MARK_7 INSTANCE("a", "192.0.2.1") INSTANCE("b", "10.0.0.254") "vrrp_sync_group g {\n group {\n a\n b\n}\n}\n",
+		  true },
+		{ "virtual=7\n\treal=10.0.0.1 gate\n\tprotocol=fwm\n\tchecktype=connect\n\tcheckport=80\n", false },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		CLEANUP(exported_fini) struct exported e =
+			export_in_form(false, "FWM:7 wrr\n 10.0.0.1:0 dr 1", cases[i].conf, NULL);
+
+		assert_false(e.loses);
+		assert_non_null(strstr(e.manifests.s, "firewall-mark: 7"));
+		assert_non_null(strstr(e.manifests.s, "health-check: tcp://:80"));
+		assert_int_equal(strstr(e.manifests.s, "address: 192.0.2.1") != NULL, cases[i].has_address);
+		assert_int_equal(strstr(text_str(&e.notes), "Add `address`") != NULL, !cases[i].has_address);
+	}
+}
+
 static void each_member_of_a_group_gets_the_servers(void **state)
 {
 	static const char *const inside[] = { "192.0.2.9", "192.0.2.10", "192.0.2.16", "192.0.2.23", "192.0.2.255", "192.0.3.1" };
@@ -175,6 +206,7 @@ int main(void)
 {
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(checks_are_translated),
+		cmocka_unit_test(a_mark_gets_an_address_if_vrrp_leaves_no_doubt),
 		cmocka_unit_test(each_loss_is_named),
 		cmocka_unit_test(only_load_balancing_is_judged),
 		cmocka_unit_test(settings_are_inherited_in_any_order),

@@ -167,14 +167,20 @@ static void many_connections_need_room(void **state)
 	}
 }
 
-static void a_firewall_mark_matters_beside_tracking_rules(void **state)
+static void direct_routing_for_all_ports_minds_a_masquerade_rule(void **state)
 {
-	for (int tracks = 0; tracks < 2; tracks++) {
+	for (int masquerades = 0; masquerades < 2; masquerades++) {
 		struct host_info s = director();
+		struct findings found = { 0 };
 
 		s.director.table.v[0].vs.port = 0;
-		s.foreign.chains.v[0].tracks = tracks;
-		assert_string_equal(warning_of(&s), tracks ? "VirtualServerLeftOut" : "");
+		s.director.table.v[0].direct = true;
+		if (masquerades)
+			*vec_push(&s.foreign.rules) = (struct foreign_rule){ .verdict = FOREIGN_SNAT };
+		doctor_judge_wide_move(&s, &found);
+		assert_int_equal(found.rows.n, masquerades);
+		findings_fini(&found);
+		host_info_fini(&s);
 	}
 }
 
@@ -574,7 +580,7 @@ int main(void)
 		cmocka_unit_test(rules_that_will_masquerade_clients),
 		cmocka_unit_test(a_rule_that_changes_nothing_gets_no_warning),
 		cmocka_unit_test(many_connections_need_room),
-		cmocka_unit_test(a_firewall_mark_matters_beside_tracking_rules),
+		cmocka_unit_test(direct_routing_for_all_ports_minds_a_masquerade_rule),
 		cmocka_unit_test(a_rule_against_pickups_and_those_before_it),
 		cmocka_unit_test(the_flags_follow_the_state_that_passes),
 		cmocka_unit_test(an_apparent_drop_of_invalid_packets_stalls_no_upgrade),

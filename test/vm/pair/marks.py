@@ -1,0 +1,254 @@
+"""Cases of pair.py: virtual servers with a firewall mark, or for all ports."""
+import os
+import re
+import socket
+
+import scripts
+from directors import Pair
+from guide import block
+from machines import ANSWER_S, HERE, NAT, WEB, WEB6, Director, Held, Server, ask, calls, load, reset, thread, until
+from single import Site
+from switch import BACK, TAKE, Keepalived, vrrp
+from uncommon import AS_SERVER, findings
+
+PAGE = os.path.join(HERE, "../../../docs/several-ports.md")
+ALL, CLIENTS = "203.0.113.12", [f"203.0.113.{n}" for n in range(200, 206)]
+BEHIND = ["192.0.2.11", "192.0.2.12"]
+UNIT = "/etc/systemd/system/marks.service"
+
+
+def virtual(key, servers=BEHIND, more="lb_kind NAT", check="TCP_CHECK {;connect_port 80;}"):
+    blocks = "".join(f"real_server {server} 0 {{;{check.replace('ADDRESS', server)};}};" for server in servers)
+    return f"virtual_server {key} {{;delay_loop 2;lb_algo rr;protocol TCP;{more};{blocks}}};"
+
+
+def add_rule(director, rule):
+    """With the unit of the guide."""
+    director.sh("mkdir -p /etc/marks")
+    director.write("/etc/marks/site.nft", "table inet site { chain marking { type filter hook prerouting priority mangle\n"
+                   + rule + "\n}; }")
+    director.write(UNIT, block("Load the rule at each boot", "ini", PAGE))
+    director.sh("systemctl daemon-reload; systemctl enable marks; systemctl restart marks")
+
+
+def serve_more(server, udp_ports):
+    listener = server.machine.socket()
+    listener.bind(("", 443))
+    listener.listen(100)
+    thread(server.accept, listener)
+    for port in udp_ports:
+        s = server.machine.socket(kind=socket.SOCK_DGRAM)
+        s.bind(("", port))
+        thread(server.resolve, s)
+
+
+def answer(machine, source, address, port):
+    """Ports above 443 are UDP's. A reset lets IPVS forget the connection soon."""
+    with machine.socket(kind=socket.SOCK_DGRAM if port > 443 else socket.SOCK_STREAM) as s:
+        s.settimeout(ANSWER_S)
+        s.bind((source, 0))
+        s.connect((address, port))
+        if port > 443:
+            s.send(b"ping")
+            return s.recv(99).split()[-1].decode()
+        name = ask(s)
+        reset(s)
+        return name
+
+
+def assert_one_server_each(machine, address, ports):
+    """Round robin would give a client's ports different servers."""
+    homes = [{answer(machine, source, address, port) for port in ports} for source in CLIENTS]
+    assert all(len(home) == 1 for home in homes) and set.union(*homes) == {"n1", "n2"}, (address, homes)
+
+
+def boot_again(network, director):
+    """A new machine with the old one's files."""
+    files = director.sh(f"tar -Pcz --ignore-failed-read /etc/keepalived /etc/sluice* /etc/default /etc/systemd/system /etc/marks "
+                        f"{scripts.PROGRAM} 2>/dev/null | base64")
+    network.sh(f"ip link del {director.name}lan; ip link del {director.name}back")
+    director.end()
+    booted = Director(network, int(director.name[1:]))
+    booted.write("/run/files", files)
+    booted.sh("base64 -d /run/files | tar -Pxz; systemctl daemon-reload")
+    return booted
+
+
+def the_guide_to_several_ports():
+    s = Site()
+    d = s.director
+    for machine in s.machines:
+        serve_more(Server(machine), (10000, 20000))
+    s.client.sh("; ".join(f"ip addr add {address} dev eth0" for address in CLIENTS))
+    addresses = "; ".join(f"ip addr add {address} dev eth0" for address in (WEB, NAT, ALL))
+    d.write("/etc/default/sluice", 'SLUICE_OPTIONS="--manifests /etc/sluice --bind-mode=vrrp"')
+    d.sh(addresses + "; mkdir /etc/marks; systemctl start sluice")
+    for name, heading in ("shop", "Sticky sessions for ports 80 and 443"), ("media", "A range of UDP ports"):
+        d.write(f"/etc/marks/{name}.nft", block(heading, "nft", PAGE))
+        d.write(f"/etc/sluice/{name}.yaml", block(heading, "yaml", PAGE))
+    d.write("/etc/sluice/vpn.yaml", block("All ports", "yaml", PAGE))
+    assert "sees no rule" in " ".join(d.sh("sluice check; sluice reload; sluice why shop").split())
+    d.write(UNIT, block("Load the rule at each boot", "ini", PAGE))
+    assert "sees no rule" not in " ".join(d.sh(block("Load the rule at each boot", "sh", PAGE)).split())
+    for address, ports in (WEB, (80, 443)), (NAT, (10000, 20000)), (ALL, (80, 443)), (ALL, (10000, 20000)):
+        assert_one_server_each(s.client, address, ports)
+    assert "sluice why default/shop" in d.attempt(f"sluice why {WEB}:80").stdout
+    d.sh(f"sluice why {ALL}:22; sluice status --brief; sluice doctor")
+
+    d.write("/etc/marks/vpn.nft", block("One server for TCP and UDP", "nft", PAGE))
+    d.sh("sed -i 's/ports:.*/firewall-mark: 9/' /etc/sluice/vpn.yaml; systemctl enable sluice")
+    d = boot_again(s.network, d)
+    d.sh(addresses + "; systemctl start multi-user.target")
+    s.client.sh("ip neigh flush all")
+    for machine in s.machines:
+        machine.sh("ip neigh flush all")
+    for address, ports in (WEB, (80, 443)), (NAT, (10000, 20000)), (ALL, (80, 10000, 443, 20000)):
+        assert_one_server_each(s.client, address, ports)
+
+
+def a_pair_with_a_mark():
+    """The move, a roll, a fail-over, a boot and the way back. A script checks the servers."""
+    p = Pair()
+    p.nat_servers()
+    for director in p.both:
+        scripts.install(director, scripts.PROGRAM, scripts.FLAG)
+        add_rule(director, f"ip daddr {NAT} tcp dport {{ 80, 443 }} meta mark set 7")
+        director.sh("sysctl -w net.ipv4.ip_forward=1 net.ipv4.vs.expire_quiescent_template=1; systemctl enable keepalived")
+    conf = (vrrp(NAT + ";192.0.2.254/24 dev eth1", "priority 150;nopreempt") + "virtual_server_group web {;fwmark 7;};" +
+            virtual("group web", more="lb_kind NAT;persistence_timeout 600", check=scripts.MISC))
+    p.start_keepalived(conf.replace(";", "\n"), NAT)
+    held, table = Held(p.client, [NAT] * 2), p.d1.table()
+    with load(p.client, [NAT], held, "the move"):
+        for director in reversed(p.both):
+            director.sh(block("3. Take over", "sh"))
+    p.await_roles(p.d1, p.d2)
+    assert p.d1.table() == p.d2.table() == table, p.d1.table()
+
+    for command in "roll mark-7 --graceful -- true {}", "drain 192.0.2.11 --wait --timeout 60s", "wait drained 192.0.2.11":
+        refused = p.d2.attempt("sluice " + command)
+        assert refused.returncode == 1 and "may be the standby" in " ".join(refused.stdout.split()), refused.stdout
+    assert "may be stopped as far" not in p.d2.sh("sluice drains 192.0.2.11; sluice undrain 192.0.2.11; sluice why mark-7")
+    with load(p.client, [NAT], held, "the roll") as answers:
+        p.d1.sh("sluice roll mark-7 --graceful -- true {}")
+    assert set(answers) == {"n1", "n2"}, answers
+
+    until(lambda: held.use("before a fail-over") or p.d2.knows(held.conns), "d2 does not learn the connections")
+    p.d1.sh("systemctl stop keepalived")
+    held.use("during the fail-over")
+    with load(p.client, [NAT], held, "the boot"):
+        booted = boot_again(p.network, p.d1)
+        booted.sh("systemctl start multi-user.target")
+        p.await_roles(p.d2, booted)
+        until(lambda: booted.table() == table, lambda: str(booted.table()))
+    with load(p.client, [NAT], held, "the way back"):
+        for director in booted, p.d2:
+            director.sh(BACK)
+    assert p.d2.table() == table
+
+
+def a_mark_drains_by_the_counters():
+    """With IPv6, weights, a backup and maintenance."""
+    s = Site()
+    d, servers = s.director, [Server(machine) for machine in s.machines]
+    Server(d)
+    add_rule(d, f"ip6 daddr {WEB6} tcp dport 80 meta mark set 0x10")
+    d.sh(f"ip addr add {WEB6}/128 dev eth0 nodad")
+
+    def file(address=f'address: "{WEB6}", ', maintenance=""):
+        return (f'apiVersion: sluice/v1\nservers: {{n1: "2001:db8:1::11", n2: "2001:db8:1::12"}}\nmaintenance: [{maintenance}]\n'
+                f'services:\n  web: {{firewall-mark: 0x10, {address}servers: [n1=3, n2, "2001:db8:1::1=backup"], '
+                'health-check: "http://:80/", health-check-interval: 1s}')
+
+    d.start_sluice("--bind-mode=vrrp", file(address=""))
+    assert (got := calls(s.client, WEB6, 8)) == {"n1": 6, "n2": 2}, got
+    assert "without an `address`" in s.problems()
+    d.sh("sluice status --brief")
+    refused = d.attempt("sluice roll web -- true {}")
+    assert refused.returncode == 1 and "add an `address`" in " ".join(refused.stdout.split()), refused.stdout
+    held = Held(s.client, [WEB6] * 4)
+    d.write("/etc/sluice/all.yaml", file(maintenance="n1"))
+    assert d.attempt("sluice reload; sluice wait drained n1 --timeout 5s").returncode == 3
+    held.use("during a drain")
+    assert (got := calls(s.client, WEB6, 2)) == {"n2": 2}, got
+    assert "FWM:16/ipv6" in d.sh("sluice drains")
+    for conn in held.conns:
+        conn.close()
+    assert "only the kernel's counters" in " ".join(d.sh("sluice wait drained n1").split())
+    servers[1].well = False
+    until(lambda: calls(s.client, WEB6, 2) == {"d1": 2}, "the backup does not serve")
+    d.sh("systemctl stop sluice; sluice cleanup")
+    assert not d.table()
+
+
+def marks_that_would_work_worse_are_refused():
+    s = Keepalived(vrrp() + virtual("fwmark 16391"), lambda site: add_rule(site.director, f"ip daddr {NAT} meta mark set 0x4007"))
+    d = s.director
+    s.refuses(TAKE + " --dry-run", "--iptables-masquerade-bit")
+    d.attempt(TAKE)
+    s.sh("mv /etc/sluice/lvs.new /etc/sluice/lvs.yaml")
+    s.refuses(TAKE, "the files have warnings")
+    assert "0x4000" in d.attempt("sluice check").stdout
+    d.write("/etc/default/sluice", 'SLUICE_OPTIONS="--manifests /etc/sluice --bind-mode=vrrp --iptables-masquerade-bit=20"')
+    s.harmless(TAKE)
+    s.sh("sed -i s/=20/=14/ /etc/default/sluice; systemctl restart sluice")
+    assert any("0x4000" in check["found"] and check["level"] == "problem" for check in findings(d))
+
+
+def direct_routing_by_a_mark_behind_a_firewall():
+    """Both directors are servers. NAT for another address makes the export choose connection tracking."""
+    p = Pair()
+    p.nat_servers()
+    for director, other in zip(p.both, reversed(p.both)):
+        Server(director)
+        mac = other.sh("ip -br link show eth0").split()[2]
+        add_rule(director, f"ether saddr != {mac} ip daddr {WEB} meta mark set 8")
+        director.sh(AS_SERVER + "; sysctl -w net.ipv4.ip_forward=1; nft 'table ip wall { chain in { "
+                    "type filter hook input priority 0; tcp dport 22 ct state invalid drop; }; }'")
+    conf = (vrrp(f"{WEB};{NAT};192.0.2.254/24 dev eth1", "priority 150") + virtual(NAT + " 0", more="lb_kind NAT;persistence_timeout 9") +
+            virtual("fwmark 8", ["203.0.113.101", "203.0.113.102"], "lb_kind DR"))
+    p.start_keepalived(conf.replace(";", "\n"), WEB)
+    until(lambda: calls(p.client, WEB, 4) == {"d1": 2, "d2": 2}, "keepalived does not balance")
+    held, table = Held(p.client, [WEB, WEB, NAT]), p.d1.table()
+    for director in reversed(p.both):
+        refused = director.attempt(TAKE)
+        assert refused.returncode == 1 and "--connection-tracking=off" in refused.stdout, refused.stdout
+        director.write("/etc/default/sluice", 'SLUICE_OPTIONS="--manifests /etc/sluice --bind-mode=vrrp --drain-sessions=keep '
+                       '--connection-tracking=off"')
+        director.attempt(TAKE)
+        with load(p.client, [WEB, NAT], held, "the move of " + director.name):
+            director.sh(f"mv /etc/sluice/lvs.new /etc/sluice/lvs.yaml; {TAKE}; sluice status --brief")
+        assert director.table() == table
+    p.await_roles(p.d1, p.d2)
+    assert (got := calls(p.client, WEB, 4)) == {"d1": 2, "d2": 2}, got
+    p.d1.sh("sed -i s/=off/=on/ /etc/default/sluice; systemctl restart sluice")
+    assert any(check.get("id") == "VirtualServerLeftOut" for check in findings(p.d1))
+
+
+def a_table_of_ipvsadm_moves():
+    """Its other mark stays foreign, also once a Service names it."""
+    s = Site()
+    d = s.director
+    for machine in s.machines:
+        Server(machine)
+    add_rule(d, f"ip daddr {NAT} meta mark set 7")
+    d.sh(f"""ip addr add {NAT} dev eth0; ipvsadm -A -f 7 -s wrr; ipvsadm -a -f 7 -r 192.0.2.11:0 -m -w 2
+        ipvsadm -a -f 7 -r 192.0.2.12:80 -m; ipvsadm -A -f 7 -6 -s rr; ipvsadm -a -f 7 -6 -r [2001:db8:2::21]:80 -g
+        ipvsadm -A -u {ALL}:0 -s rr -p 60; ipvsadm -a -u {ALL}:0 -r 192.0.2.11:0 -m""")
+    held, exported = Held(s.client, [NAT] * 3), d.sh("sluice export --from /dev/null 2>/dev/null")
+    assert "Add `address`" in " ".join(exported.replace("#", "").split()), exported
+    d.sh("ipvsadm -A -f 9 -s rr; ipvsadm -a -f 9 -r 192.0.2.12:0 -m")
+    table = d.table()
+    d.start_sluice("--bind-mode=vrrp", exported)
+    d.write("/etc/sluice/more.yaml", "apiVersion: sluice/v1\nservices: {more: {firewall-mark: 9, servers: [192.0.2.11]}}")
+    d.attempt("sluice reload")
+    for _ in "before a restart", "after it":
+        until(lambda: "another program" in s.problems(), s.problems)
+        assert d.table() == table, d.table()
+        d.sh("systemctl restart sluice")
+    d.sh(re.search("^    (systemctl stop.*)", open(os.path.join(HERE, "../../../docs/reference/marks.md")).read(), re.M)[1])
+    until(lambda: "-a -f 9 -r 192.0.2.11:0 -m -w 1" in d.table(), lambda: str(d.table()))
+    held.use("after the move")
+
+
+CASES = (the_guide_to_several_ports, a_pair_with_a_mark, a_mark_drains_by_the_counters, marks_that_would_work_worse_are_refused,
+         direct_routing_by_a_mark_behind_a_firewall, a_table_of_ipvsadm_moves)
