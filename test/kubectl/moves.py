@@ -243,7 +243,8 @@ class Moves(unittest.TestCase):
 
     def test_the_mode_is_found_in_each_form_of_the_configuration(self):
         forms = ['{"kind": "KubeProxyConfiguration", "mode": "%s"}', '---\n{\n  mode: "%s",\n}\n', "mode : '%s'\r\n",
-                 "# mode: iptables\ndetectLocalMode: NodeCIDR\nmode:\n  %s\n"]
+                 "# mode: iptables\ndetectLocalMode: NodeCIDR\nmode:\n  %s\n", "# --proxy-mode iptables\nmode: %s\n",
+                 "winkernel:\n  mode:\niptables: {}\nmode: %s\n"]
         for form, mode in itertools.product(forms, ("nftables", "ipvs")):
             with self.subTest(form=form, mode=mode):
                 self.setUp()
