@@ -82,7 +82,7 @@ def the_guide_to_several_ports():
     s.client.sh("; ".join(f"ip addr add {address} dev eth0" for address in CLIENTS))
     addresses = "; ".join(f"ip addr add {address} dev eth0" for address in (WEB, NAT, ALL))
     d.write("/etc/default/sluice", 'SLUICE_OPTIONS="--manifests /etc/sluice --bind-mode=vrrp"')
-    d.sh(addresses + "; mkdir /etc/marks; systemctl start sluice")
+    d.sh(addresses + "; systemctl start sluice")
     for name, heading in ("shop", "Sticky sessions for ports 80 and 443"), ("media", "A range of UDP ports"):
         d.write(f"/etc/marks/{name}.nft", block(heading, "nft", PAGE))
         d.write(f"/etc/sluice/{name}.yaml", block(heading, "yaml", PAGE))
@@ -113,7 +113,8 @@ def a_pair_with_a_mark():
     for director in p.both:
         scripts.install(director, scripts.PROGRAM, scripts.FLAG)
         add_rule(director, f"ip daddr {NAT} tcp dport {{ 80, 443 }} meta mark set 7")
-        director.sh("sysctl -w net.ipv4.ip_forward=1 net.ipv4.vs.expire_quiescent_template=1; systemctl enable keepalived")
+        director.sh("modprobe ip_vs; sysctl -w net.ipv4.ip_forward=1 net.ipv4.vs.expire_quiescent_template=1")
+        director.sh("systemctl enable keepalived")
     conf = (vrrp(NAT + ";192.0.2.254/24 dev eth1", "priority 150;nopreempt") + "virtual_server_group web {;fwmark 7;};" +
             virtual("group web", more="lb_kind NAT;persistence_timeout 600", check=scripts.MISC))
     p.start_keepalived(conf.replace(";", "\n"), NAT)
@@ -160,7 +161,7 @@ def a_mark_drains_by_the_counters():
                 'health-check: "http://:80/", health-check-interval: 1s}')
 
     d.start_sluice("--bind-mode=vrrp", file(address=""))
-    assert (got := calls(s.client, WEB6, 8)) == {"n1": 6, "n2": 2}, got
+    until(lambda: calls(s.client, WEB6, 8) == {"n1": 6, "n2": 2}, s.problems)
     assert "without an `address`" in s.problems()
     d.sh("sluice status --brief")
     refused = d.attempt("sluice roll web -- true {}")
