@@ -45,8 +45,10 @@ def an_address_on_a_dummy():
     refused = d.attempt(TAKE + " --dry-run")
     assert refused.returncode == 1 and "let VRRP put it on a network card" in " ".join(refused.stdout.split()), refused.stdout
     d.sh(f"systemctl stop keepalived; ip addr add {WEB}/32 dev vip")
+    start(site.replace("sorry_server 127.0.0.1 80", ""))
+    assert "--bind-mode=vrrp" in d.sh("sluice export --options"), "a script could no longer withdraw the address"
     start(site)
-    d.sh(TAKE)
+    assert "takes it for static" in " ".join(d.sh(TAKE).split())
     assert (got := calls(p.client, WEB, 4)) == {"r1": 2, "r2": 2}, got
     assert d.states() == {"serving"} and not has_finding(d, "CountsAsStandby")
     d.sh("sed -i 's|--manifests|--bind-mode=vrrp &|' /etc/default/sluice; systemctl restart sluice; sluice doctor")
@@ -58,7 +60,7 @@ def backup_only_moves_and_returns():
     """Both directors are servers. The address moves during the trial, so the sync daemons return in other roles."""
     p = Pair()
     for director in p.both:
-        director.sh(AS_SERVER + "; sysctl -w net.ipv4.vs.backup_only=1")
+        director.sh(AS_SERVER + "; modprobe ip_vs; sysctl -w net.ipv4.vs.backup_only=1")
         Server(director)
     conf = ("global_defs {;lvs_sync_daemon eth1 inst lb;};" + vrrp(WEB, "priority 150") +
             direct(WEB, ["203.0.113.101", "203.0.113.102"]))
@@ -83,7 +85,24 @@ def backup_only_moves_and_returns():
             director.sh(BACK)
         assert director.sh("sysctl -n net.ipv4.vs.backup_only").strip() == "1"
         await_balance("after the hand-back of " + director.name)
-    assert "backup sync daemon" in p.d1.sh("ipvsadm -L --daemon")
+    until(lambda: "backup sync daemon" in p.d1.sh("ipvsadm -L --daemon"), "the standby receives nothing")
+
+
+def backup_only_without_sync_returns():
+    """It had no effect, because keepalived ran no sync daemon."""
+    s = Keepalived(prepare=lambda site: site.sh("modprobe ip_vs; sysctl -w net.ipv4.vs.backup_only=1"))
+    s.harmless(TAKE + " --connection-sync eth1")
+    s.sh(f"ip addr del {NAT}/32 dev eth0; {BACK}; systemctl restart keepalived")
+    s.await_serving("n1", "n2")
+
+
+def a_standby_receives_again_after_backup_only_returns():
+    s = Keepalived("global_defs {;lvs_sync_daemon eth1 inst lb;};" + vrrp() + virtual(),
+                   lambda site: site.sh("modprobe ip_vs; sysctl -w net.ipv4.vs.backup_only=1"))
+    s.harmless(TAKE)
+    s.sh(f"ip link set eth0 down; {BACK}; ip link set eth0 up")
+    until(lambda: "backup sync daemon" in s.sh("ipvsadm -L --daemon"), "keepalived starts no receiver")
+    s.await_serving("n1", "n2")
 
 
 def vrrp_strict_is_named():
@@ -116,5 +135,5 @@ def the_configuration_is_tested_with_the_variables_of_the_unit():
     s.harmless(BACK)
 
 
-CASES = (an_address_on_a_dummy, backup_only_moves_and_returns, vrrp_strict_is_named,
-         the_configuration_is_tested_with_the_variables_of_the_unit)
+CASES = (an_address_on_a_dummy, backup_only_moves_and_returns, backup_only_without_sync_returns, vrrp_strict_is_named,
+         a_standby_receives_again_after_backup_only_returns, the_configuration_is_tested_with_the_variables_of_the_unit)
