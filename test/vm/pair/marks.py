@@ -162,8 +162,7 @@ def a_mark_drains_by_the_counters():
 
     d.start_sluice("--bind-mode=vrrp", file(address=""))
     until(lambda: calls(s.client, WEB6, 8) == {"n1": 6, "n2": 2}, s.problems)
-    assert "without an `address`" in s.problems()
-    d.sh("sluice status --brief")
+    assert "without an `address`" in " ".join(d.sh("sluice status --brief; sluice status").split())
     refused = d.attempt("sluice roll web -- true {}")
     assert refused.returncode == 1 and "add an `address`" in " ".join(refused.stdout.split()), refused.stdout
     held = Held(s.client, [WEB6] * 4)
