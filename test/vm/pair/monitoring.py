@@ -27,7 +27,7 @@ def patiently(condition, what):
 
 
 def install_docs(director):
-    director.sh(f"mount -t tmpfs none /usr/share/doc; {ROOT}/debian/install-docs /usr/share/doc/sluice")
+    director.sh(f"mount -t tmpfs none /usr/share/doc; {ROOT}/tools/install-docs /usr/share/doc/sluice")
 
 
 class Prometheus:

@@ -19,7 +19,7 @@ MARGIN_S = 2  # for the page's "about"
 class Site:
     def __init__(self, docs):
         self.docs, self.network = docs, Network()
-        rig.run(f"{sys.executable} {ROOT}/debian/install-docs {docs}/sluice")
+        rig.run(f"{sys.executable} {ROOT}/tools/install-docs {docs}/sluice")
         self.client = self.network.plug(Machine("client"), "lan", 2)
         self.servers = [Server(self.network.plug(Machine(f"web{n}"), "back", 10 + n)) for n in (1, 2)]
         self.active, self.standby = self.new_director(1), self.new_director(2)
