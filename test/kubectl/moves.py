@@ -256,6 +256,12 @@ class Moves(unittest.TestCase):
         container = self.cluster.proxy["spec"]["template"]["spec"]["containers"][0]
         self.assertEqual(self.spared_containers(containers=[{**container, "args": ["--proxy-mode", "nftables"]}]), [True] * 3)
 
+    def test_the_mode_may_be_in_a_script_with_comments(self):
+        self.cluster.configuration, self.cluster.mode = "%s", ""
+        container = self.cluster.proxy["spec"]["template"]["spec"]["containers"][0]
+        script = "#!/bin/sh\n# --proxy-mode=ipvs\nexec kube-proxy --proxy-mode=nftables"
+        self.assertEqual(self.spared_containers(containers=[{**container, "args": [script]}]), [True] * 3)
+
     def test_a_kube_proxy_that_keeps_crashing_leaves_the_node_to_sluice(self):
         self.cluster.proxy["spec"]["template"]["spec"]["containers"][0]["image"] = "kube-proxy:v1.40.0"
         self.expect("take-over", 0, "s s s")
