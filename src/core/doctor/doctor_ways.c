@@ -52,8 +52,8 @@ static void add_missed(const struct host_info_route *route, const struct ip *bac
 	findings_add(ret, DOCTOR_PROBLEM, xfmt("%s rule %u", tool, route->rule),
 		     xfmt("leads to the backend %s (table %u), but IPVS does not follow this rule, and %s",
 			  ip_format(backend, to), route->table, has_other ? "sends its packets another way" : "has no route"),
-		     xfmt("let all of this machine's own packets to it take that route: %s rule add iif lo to %s/%u lookup %u, or "
-			  "add that route to the table main", tool,
+		     xfmt("let all of this machine's own packets to it take that route: %s rule add iif lo to %s/%u lookup %u, "
+			  "or add that route to the table main", tool,
 			  ip_format(&range.ip, first), range.bits, route->table));
 }
 
@@ -178,7 +178,8 @@ void doctor_judge_announced(const struct host_info *host_info, const struct ip *
 		findings_add(ret, DOCTOR_WARNING, xstrdup(ip),
 			     xfmt("clients need a route to find this address, because %s answers no %s for it", u->device.name,
 				  v6 ? "neighbour solicitation" : "ARP request (arp_ignore)"),
-			     xfmt("unless another machine has it: ip address add %s dev %s%s", ip, u->device.name, v6 ? " preferred_lft 0" : ""));
+			     xfmt("unless another machine has it: ip address add %s dev %s%s", ip, u->device.name,
+				  v6 ? " preferred_lft 0" : ""));
 		return;
 	}
 }
@@ -191,8 +192,9 @@ void doctor_judge_claimed(const struct host_info *host_info, struct findings *re
 	if (!host_info->claimed.n)
 		return;
 	findings_add(ret, DOCTOR_NOTE, xfmt("external IP %s", ip_format(&first->ip, ip)),
-		     xfmt("lies in the network of %s%s. With sluice, each node answers ARP for it, and so takes connections from a "
-			  "machine that has this address", first->device.name, host_info->claimed.n > 1 ? ", and is not the only one" : ""),
+		     xfmt("lies in the network of %s%s. With sluice, each node answers ARP for it, and so takes connections "
+			  "from a machine that has this address",
+			  first->device.name, host_info->claimed.n > 1 ? ", and is not the only one" : ""),
 		     xstrdup("if a machine has it, as with VRRP, and no external IP depends on the nodes' answers: "
 			     "sluice run --ipvs-strict-arp"));
 	findings_name(ret, "ExternalIpClaimed");
@@ -206,9 +208,9 @@ void doctor_judge_hidden(const struct host_info *host_info, struct findings *ret
 	if (!host_info->hidden.family)
 		return;
 	findings_add(ret, DOCTOR_NOTE, xfmt("role for %s", ip_format(&host_info->hidden, ip)),
-		     xstrdup("standby, because no network card has this address. If clients arrive all the same, they are not balanced, "
-			     "and go to this director's own server or sorry page"),
-		     xstrdup("on a real standby, do nothing. Otherwise let VRRP put the address on a network card, or, if it never "
-			     "moves, leave out --bind-mode=vrrp"));
+		     xstrdup("standby, because no network card has this address. If clients arrive all the same, they are not "
+			     "balanced, and go to this director's own server or sorry page"),
+		     xstrdup("on a real standby, do nothing. Otherwise let VRRP put the address on a network card, or, if it "
+			     "never moves, leave out --bind-mode=vrrp"));
 	findings_name(ret, "CountsAsStandby");
 }

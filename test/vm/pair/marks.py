@@ -204,7 +204,8 @@ def direct_routing_by_a_mark_behind_a_firewall():
         add_rule(director, f"ether saddr != {mac} ip daddr {WEB} meta mark set 8")
         director.sh(AS_SERVER + "; sysctl -w net.ipv4.ip_forward=1; nft 'table ip wall { chain in { "
                     "type filter hook input priority 0; tcp dport 22 ct state invalid drop; }; }'")
-    conf = (vrrp(f"{WEB};{NAT};192.0.2.254/24 dev eth1", "priority 150") + virtual(NAT + " 0", more="lb_kind NAT;persistence_timeout 9") +
+    conf = (vrrp(f"{WEB};{NAT};192.0.2.254/24 dev eth1", "priority 150") +
+            virtual(NAT + " 0", more="lb_kind NAT;persistence_timeout 9") +
             virtual("fwmark 8", ["203.0.113.101", "203.0.113.102"], "lb_kind DR"))
     p.start_keepalived(conf.replace(";", "\n"), WEB)
     until(lambda: calls(p.client, WEB, 4) == {"d1": 2, "d2": 2}, "keepalived does not balance")
@@ -222,6 +223,55 @@ def direct_routing_by_a_mark_behind_a_firewall():
     assert (got := calls(p.client, WEB, 4)) == {"d1": 2, "d2": 2}, got
     p.d1.sh("sed -i s/=off/=on/ /etc/default/sluice; systemctl restart sluice")
     assert any(check.get("id") == "VirtualServerLeftOut" for check in findings(p.d1))
+
+
+def a_masquerade_rule_leaves_the_replies_of_a_mark():
+    """Conntrack has lost the connections, as after a failover, and the server speaks first."""
+    s = Site()
+    d = s.director
+    listener = s.machines[0].socket()
+    listener.bind(("", 80))
+    listener.listen(9)
+    add_rule(d, f"ip daddr {NAT} meta mark set 7")
+    d.sh(f"""ip addr add {NAT} dev eth0; ip addr add {WEB} dev eth0
+        nft 'table ip out {{ chain out {{ type nat hook postrouting priority 100; oifname eth0 masquerade; }}; }}'""")
+    plain = f"apiVersion: sluice/v1\nservices:\n  web: {{address: {WEB}, ports: [80], servers: [192.0.2.11]}}\n"
+    d.start_sluice("--bind-mode=vrrp", plain)
+    assert "iif" not in d.sh("nft list chain inet sluice keep-reply-source")
+    d.write("/etc/sluice/all.yaml", plain + f"  shop: {{firewall-mark: 7, address: {NAT}, servers: [192.0.2.11]}}")
+    d.sh("sluice reload; sleep 1; nft list table inet sluice | sed 's/inet sluice/inet copy/' | nft -c -f /dev/stdin")
+    for machine, address in (s.client, NAT), (s.client, WEB), (d, WEB):
+        with machine.socket() as client:
+            client.settimeout(ANSWER_S)
+            client.connect((address, 80))
+            server, (source, _) = listener.accept()
+            assert source != WEB, "the director's own connection is not masqueraded"
+            if machine is s.client:
+                d.sh("conntrack -F")
+            server.send(b"news")
+            assert client.recv(9) == b"news"
+    assert "FWM:7" in d.sh("sluice traffic") and "192.0.2.11" in d.sh("sluice traffic shop")
+    assert "has a firewall mark" in d.attempt("sluice traffic shop --connections").stdout
+    assert "if it is sluice's, name the server" in " ".join(d.sh("sluice drain --force 192.0.2.11:80").split())
+    assert "rs-add vs=FWM:7 rs=192.0.2.11:0" in d.log("sluice") and "drift" not in d.log("sluice")
+
+
+def a_server_with_a_port_is_never_called_idle_beside_sync():
+    """The kernel would not count its synced connections to other ports."""
+    s = Site()
+    d = s.director
+    for machine in s.machines:
+        Server(machine)
+    d.sh(f"ip addr add {ALL} dev eth0")
+    d.start_sluice("--bind-mode=vrrp --connection-sync eth1", "apiVersion: sluice/v1\nservices:\n"
+                   f'  vpn: {{address: {ALL}, ports: [all], servers: ["192.0.2.11:80", 192.0.2.12], persistence: 1m}}')
+    for command in "roll vpn 192.0.2.11 -- true {}", "drain 192.0.2.11 --wait --timeout 60s":
+        refused = d.attempt("sluice " + command)
+        assert refused.returncode == 1 and "without a port" in " ".join(refused.stdout.split()), refused.stdout
+    assert "may be stopped as far" not in d.sh("sluice drains 192.0.2.11")
+    d.sh("sluice undrain 192.0.2.11; sluice drain 192.0.2.12 --wait --timeout 20s")
+    held = Held(s.client, [ALL])
+    assert f":{next(iter(held.conns)).getsockname()[1]}" in d.sh("sluice traffic vpn --connections")
 
 
 def a_table_of_ipvsadm_moves():
@@ -251,4 +301,5 @@ def a_table_of_ipvsadm_moves():
 
 
 CASES = (the_guide_to_several_ports, a_pair_with_a_mark, a_mark_drains_by_the_counters, marks_that_would_work_worse_are_refused,
-         direct_routing_by_a_mark_behind_a_firewall, a_table_of_ipvsadm_moves)
+         direct_routing_by_a_mark_behind_a_firewall, a_masquerade_rule_leaves_the_replies_of_a_mark,
+         a_server_with_a_port_is_never_called_idle_beside_sync, a_table_of_ipvsadm_moves)
