@@ -225,6 +225,19 @@ def direct_routing_by_a_mark_behind_a_firewall():
     assert any(check.get("id") == "VirtualServerLeftOut" for check in findings(p.d1))
 
 
+def tunnel_source(s, wanted):
+    """A nat rule gives the director's VXLAN the wanted source. Returns what the other end sees."""
+    with s.client.socket(kind=socket.SOCK_DGRAM) as end:
+        end.bind(("", 4789))
+        end.settimeout(ANSWER_S)
+        s.client.sh(f"ip addr add {CLIENTS[0]} dev eth0")
+        s.director.sh(f"""nft insert rule ip out out udp dport 4789 snat to {wanted}
+            ip link add tunnel up type vxlan id 1 remote {CLIENTS[0]} dstport 4789; ip addr add 198.51.100.1/24 dev tunnel""")
+        with s.director.socket(kind=socket.SOCK_DGRAM) as inner:
+            inner.sendto(b"ping", ("198.51.100.2", 9))
+        return end.recvfrom(999)[1][0]
+
+
 def a_masquerade_rule_leaves_the_replies_of_a_mark():
     """Conntrack has lost the connections, as after a failover, and the server speaks first."""
     s = Site()
@@ -250,6 +263,7 @@ def a_masquerade_rule_leaves_the_replies_of_a_mark():
                 d.sh("conntrack -F")
             server.send(b"news")
             assert client.recv(9) == b"news"
+    assert tunnel_source(s, WEB) == WEB
     assert "FWM:7" in d.sh("sluice traffic") and "192.0.2.11" in d.sh("sluice traffic shop")
     assert "has a firewall mark" in d.attempt("sluice traffic shop --connections").stdout
     assert "if it is sluice's, name the server" in " ".join(d.sh("sluice drain --force 192.0.2.11:80").split())
@@ -269,6 +283,7 @@ def a_server_with_a_port_is_never_called_idle_beside_sync():
         refused = d.attempt("sluice " + command)
         assert refused.returncode == 1 and "without a port" in " ".join(refused.stdout.split()), refused.stdout
     assert "may be stopped as far" not in d.sh("sluice drains 192.0.2.11")
+    assert "Before the next failover" in " ".join(d.sh("sluice export --from /dev/null").replace("#", "").split())
     d.sh("sluice undrain 192.0.2.11; sluice drain 192.0.2.12 --wait --timeout 20s")
     held = Held(s.client, [ALL])
     assert f":{next(iter(held.conns)).getsockname()[1]}" in d.sh("sluice traffic vpn --connections")
