@@ -44,7 +44,7 @@ mutant "deletes by a count from before weight 0" "plan.c plan_ready.c" 's/rs->at
 mutant "sets no wake-up for a retry" plan.c '/retry_waits(&vs->retry, p->now)) {/,/observed_dirty/{/wake_at/d}' I3 failures
 mutant "lets an address linger for ever" plan_addr.c '/wake_at(p, addr->linger_until);/d' I3 clients
 mutant "does not raise the weight again" plan.c 's/^\tif (rs->attrs.weight != attrs.weight || rs->missed)/\tif (rs->missed)/' I4 clients
-mutant "serves a key that is served already" plan.c 's/if (wanted && (!vs->served || !vs->addr->pinged || vs->exposure != exposure))/if (wanted)/' I5 clients
+mutant "serves a key that is served already" plan_filter.c 's/if (wanted && (!vs->served || !vs->addr->pinged || vs->exposure != exposure))/if (wanted)/' I5 clients
 mutant "sends operations without a check" plan_ready.c '/^bool plan_ready/,/^}/s/const struct seen_vs \*vs;/const struct seen_vs *vs;\n\n\tif (op)\n\t\treturn true;/' I6 failures
 mutant "sets weight 0 before it adds servers" op.h '/X(OP_RS_ZERO/{h;d};/X(OP_VS_SET/{p;x;s/.*/\tX(OP_RS_ZERO, 32, "rs-zero") \\/}' I6 clients
 mutant "stops serving a key after its servers are deleted" op.h '/X(OP_UNSERVE/d;/X(OP_RS_DEL/{p;s/.*/\tX(OP_UNSERVE, 61, "unserve") \\/}' I6 clients
