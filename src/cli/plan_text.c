@@ -303,7 +303,8 @@ static json_t *filter_change(const struct op *op)
 	CLEANUP(text_fini) struct text effect = { 0 };
 	char ip[IP_TEXT];
 	CLEANUP(free_p) char *range = is_range ? xfmt("%s/%u", ip_format(&element->range.ip, ip), element->range.bits) : NULL;
-	const char *pod = !is_range && element->range.ip.family ? ip_format(&element->range.ip, ip) : NULL;
+	const bool is_pod = element->kind == ELEMENT_LOOP_BACK || element->kind == ELEMENT_HOOK;
+	const char *pod = is_pod ? ip_format(&element->range.ip, ip) : NULL;
 
 	op_add_effect(&effect, op);
 	return json_pack("{s:s, s:b, s:s?, s:s?, s:s}", "kind", element_word(element->kind), "added",

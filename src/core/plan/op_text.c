@@ -15,6 +15,7 @@ static void add_element(struct text *ret, const struct op *op)
 		[ELEMENT_STEERED] = "steering this port to IPVS",
 		[ELEMENT_LOOP_BACK] = "masquerading connections to itself of pod",
 		[ELEMENT_HOOK] = "answering the preStop hook of pod",
+		[ELEMENT_WIDE_SERVER] = "keeping nat rules from the replies of server",
 	};
 	const struct element *element = &op->element;
 	char ip[IP_TEXT];

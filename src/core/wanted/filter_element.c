@@ -16,7 +16,7 @@ const char *element_format(const struct element *element, char ret[ELEMENT_TEXT]
 	size_t n;
 
 	(void)ip_format(&element->range.ip, ip);
-	if (element->kind == ELEMENT_HOOK) {
+	if (element->kind == ELEMENT_HOOK || element->kind == ELEMENT_WIDE_SERVER) {
 		(void)snprintf(ret, ELEMENT_TEXT, "%s", ip);
 		return ret;
 	}

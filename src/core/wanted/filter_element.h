@@ -16,7 +16,8 @@
 	X(ELEMENT_ONE_WAY, "one-way")                   /* key: a director sees only the packets of its clients */ \
 	X(ELEMENT_STEERED, "steered")                   /* key: bring its packets to IPVS, although the address is not local */ \
 	X(ELEMENT_LOOP_BACK, "loop-back")               /* range.ip: a pod of this node; masqueraded when it connects to itself */     \
-	X(ELEMENT_HOOK, "hook-pods")                    /* range.ip: a pod of this node; sluice answers its hooks */
+	X(ELEMENT_HOOK, "hook-pods")                    /* range.ip: a pod of this node; sluice answers its hooks */ \
+	X(ELEMENT_WIDE_SERVER, "wide-servers")          /* range.ip: a real server with NAT of a wide virtual server */
 
 #define FTP_PORT 21
 

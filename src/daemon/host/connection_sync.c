@@ -6,6 +6,7 @@
 #include "core/problem/problems.h"
 #include "core/status/view.h"
 #include "kernel/linux/linux.h"
+#include "reconcile/reconcile.h"
 #include "store/journal.h"
 
 #include <errno.h>
@@ -37,12 +38,23 @@ static void remember(const struct sync_daemon *daemon, struct journal *journal)
 		log_warn("%s: `sluice cleanup` will not stop the sync daemons", err.text);
 }
 
-void connection_sync_keep(struct connection_sync *sync, struct kernel *kernel, struct journal *journal, struct problems *problems)
+/* keepalived may run only the one that fits its role. */
+static bool has_daemon(struct kernel *kernel)
+{
+	struct sync_daemons is = { 0 };
+	struct err err;
+
+	return ipvs_sync_read(kernel_linux_ipvs(kernel), &is, &err) >= 0 && (*is.sender.device || *is.receiver.device);
+}
+
+void connection_sync_keep(struct connection_sync *sync, struct kernel *kernel, struct journal *journal, struct reconcile *reconcile)
 {
 	struct problem_check check;
 	struct err err;
 	int started;
 
+	if (*sync->want.device || (sync->has_vrrp && has_daemon(kernel)))
+		reconcile_see_sync_daemon(reconcile);
 	if (!*sync->want.device)
 		return;
 	started = start(sync, kernel_linux_ipvs(kernel), &err);
@@ -50,7 +62,7 @@ void connection_sync_keep(struct connection_sync *sync, struct kernel *kernel, s
 		log_info("connection-sync device=%s id=%u: started the kernel's sync daemons", sync->want.device, sync->want.id);
 		remember(&sync->want, journal);
 	}
-	check = problems_check(problems, "connection sync", mono_now());
+	check = problems_check(reconcile_problems(reconcile), "connection sync", mono_now());
 	if (started < 0)
 		(void)problem_raise(&check, PROBLEM_NO_SYNC, "node", NULL,
 				    "connections are not synchronised on %s, so a fail-over cuts them: %s", sync->want.device,

@@ -4,16 +4,17 @@
 
 struct journal;
 struct kernel;
-struct problems;
+struct reconcile;
 struct view;
 
 #define CONNECTION_SYNC_KEY "connection-sync" /* among the journal's changed settings; the value is that of the option */
 
 struct connection_sync {
-	struct sync_daemon want; /* without a device: the option is not set, and nothing is done */
+	struct sync_daemon want; /* without a device: the option is not set, and none is started */
+	bool has_vrrp;           /* so another program may run them */
 	unsigned index;          /* of the device when they were last seen to run; 0: not yet */
 };
 /* At the start and in each sync period. Raises a problem while they do not run. */
 void connection_sync_keep(struct connection_sync *sync, struct kernel *kernel, struct journal *journal,
-			  struct problems *problems);
+			  struct reconcile *reconcile);
 void connection_sync_view(const struct sync_daemon *want, struct kernel *kernel, struct view *view); /* asks the kernel */

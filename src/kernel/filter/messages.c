@@ -234,8 +234,6 @@ static size_t count_rules(const struct filter_rule *rule, const struct kernel_tr
 		return 0;
 	if (rule->when == WHEN_PODS_UNKNOWN && (traffic->masquerade_all || knows_pods(traffic, family)))
 		return 0;
-	if (rule->when == WHEN_WIDE_NAT && !(traffic->has_wide_nat && traffic->knows_own_sources))
-		return 0;
 	if (has_step(rule, STEP_FROM_ELSEWHERE) && !traffic->knows_own_sources)
 		return 0;
 	if (family != AF_UNSPEC && traffic->shows_flags[family == AF_INET6] && is_beside_conntrack(rule))
@@ -307,6 +305,8 @@ static bool applies(enum when when, const bool sets[SET_COUNT])
 		return sets[SET_FTP4];
 	if (when == WHEN_ONE_WAY)
 		return sets[SET_ONE_WAY4];
+	if (when == WHEN_WIDE_NAT)
+		return sets[SET_WIDE_SERVERS4];
 	if (when == WHEN_STEERED)
 		return sets[SET_STEERED4];
 	if (when == WHEN_SECOND_TRY)

@@ -306,6 +306,8 @@ static enum filter_set_id set_of(const struct element *element)
 		return SET_STEERED4;
 	case ELEMENT_HOOK:
 		return SET_HOOK4;
+	case ELEMENT_WIDE_SERVER:
+		return SET_WIDE_SERVERS4;
 	case ELEMENT_COUNT:
 		break;
 	}
@@ -386,7 +388,7 @@ bool filter_key_element(const struct filter_key *key, enum filter_set_id id, str
 	*ret = (struct element){ .kind = (uint8_t)kind_of(id) };
 	if (ret->kind == ELEMENT_COUNT)
 		return false;
-	if (ret->kind == ELEMENT_LOOP_BACK || ret->kind == ELEMENT_HOOK) {
+	if (ret->kind == ELEMENT_LOOP_BACK || filter_set_shape(id) == SHAPE_IP) {
 		ret->range.ip = ip_at(key->bytes, id);
 		return true;
 	}

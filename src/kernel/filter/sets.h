@@ -40,6 +40,7 @@ enum filter_shape {
 	X(SOURCE_NODE, "load-balancer-source-ip", SHAPE_KEY)                                          \
 	X(LOOP_BACK, "loop-back", SHAPE_PAIR)                                                         \
 	X(HOOK, "hook-pods", SHAPE_IP)                                                                \
+	X(WIDE_SERVERS, "wide-servers", SHAPE_IP)                                                     \
 	X(SECOND_TRY, "second-try", SHAPE_KEY)                                                        \
 	X(FTP, "ftp", SHAPE_KEY)                                                                      \
 	X(ONE_WAY, "one-way", SHAPE_KEY)                                                           \

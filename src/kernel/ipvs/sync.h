@@ -23,6 +23,6 @@ MUST_CHECK int ipvs_sync_read(struct ipvs *ipvs, struct sync_daemons *ret, struc
 MUST_CHECK int ipvs_sync_start(struct ipvs *ipvs, const struct sync_daemon *want, struct err *err);
 /* Stops those that run like this. Returns how many. */
 MUST_CHECK int ipvs_sync_stop(struct ipvs *ipvs, const struct sync_daemon *ours, struct err *err);
-MUST_CHECK int ipvs_sync_stop_receiver(struct ipvs *ipvs, struct err *err); /* whoever has started it */
+MUST_CHECK int ipvs_sync_stop_receiver(struct ipvs *ipvs, struct err *err); /* also another program's */
 
 MUST_CHECK int ipvs_get_sync(void *ret, const struct nlmsghdr *nlh); /* for struct nl_reader: one of a struct sync_daemons */

@@ -238,6 +238,22 @@ def tunnel_source(s, wanted):
         return end.recvfrom(999)[1][0]
 
 
+def assert_late_datagram_arrives(s, address):
+    """The client's socket takes only what comes from the VIP."""
+    with s.machines[0].socket(kind=socket.SOCK_DGRAM) as server, s.client.socket(kind=socket.SOCK_DGRAM) as client:
+        server.bind(("", 5060))
+        for end in server, client:
+            end.settimeout(ANSWER_S)
+        client.connect((address, 5060))
+        client.send(b"hello")
+        source = server.recvfrom(9)[1]
+        s.director.sh("conntrack -F")
+        server.sendto(b"news", source)
+        assert client.recv(9) == b"news"
+        server.sendto(b"its own", (source[0], 5061))
+        assert "dst=203.0.113.101 sport=5061" in s.director.sh("conntrack -L"), "the server's own flow is not masqueraded"
+
+
 def a_masquerade_rule_leaves_the_replies_of_a_mark():
     """Conntrack has lost the connections, as after a failover, and the server speaks first."""
     s = Site()
@@ -250,7 +266,7 @@ def a_masquerade_rule_leaves_the_replies_of_a_mark():
         nft 'table ip out {{ chain out {{ type nat hook postrouting priority 100; oifname eth0 masquerade; }}; }}'""")
     plain = f"apiVersion: sluice/v1\nservices:\n  web: {{address: {WEB}, ports: [80], servers: [192.0.2.11]}}\n"
     d.start_sluice("--bind-mode=vrrp", plain)
-    assert "iif" not in d.sh("nft list chain inet sluice keep-reply-source")
+    assert "wide-servers" not in d.sh("nft list table inet sluice")
     d.write("/etc/sluice/all.yaml", plain + f"  shop: {{firewall-mark: 7, address: {NAT}, servers: [192.0.2.11]}}")
     d.sh("sluice reload; sleep 1; nft list table inet sluice | sed 's/inet sluice/inet copy/' | nft -c -f /dev/stdin")
     for machine, address in (s.client, NAT), (s.client, WEB), (d, WEB):
@@ -263,11 +279,23 @@ def a_masquerade_rule_leaves_the_replies_of_a_mark():
                 d.sh("conntrack -F")
             server.send(b"news")
             assert client.recv(9) == b"news"
+    assert_late_datagram_arrives(s, NAT)
     assert tunnel_source(s, WEB) == WEB
     assert "FWM:7" in d.sh("sluice traffic") and "192.0.2.11" in d.sh("sluice traffic shop")
     assert "has a firewall mark" in d.attempt("sluice traffic shop --connections").stdout
     assert "if it is sluice's, name the server" in " ".join(d.sh("sluice drain --force 192.0.2.11:80").split())
     assert "rs-add vs=FWM:7 rs=192.0.2.11:0" in d.log("sluice") and "drift" not in d.log("sluice")
+
+    with s.client.socket() as client:
+        client.settimeout(ANSWER_S)
+        client.connect((NAT, 80))
+        server, _ = listener.accept()
+        d.write("/etc/sluice/all.yaml", plain)
+        d.sh("sluice reload; systemctl restart sluice; sleep 1; conntrack -F")
+        server.send(b"removed")
+        assert client.recv(9) == b"removed"
+    d.sh("ipvsadm -d -f 7 -r 192.0.2.11:0")
+    until(lambda: "192.0.2.11" not in d.sh("nft list set inet sluice wide-servers"), "the server stays in the set")
 
 
 def a_server_with_a_port_is_never_called_idle_beside_sync():
@@ -287,6 +315,10 @@ def a_server_with_a_port_is_never_called_idle_beside_sync():
     d.sh("sluice undrain 192.0.2.11; sluice drain 192.0.2.12 --wait --timeout 20s")
     held = Held(s.client, [ALL])
     assert f":{next(iter(held.conns)).getsockname()[1]}" in d.sh("sluice traffic vpn --connections")
+
+    d.sh("sed -i 's/--connection-sync eth1//' /etc/default/sluice; systemctl restart sluice; sluice undrain 192.0.2.12")
+    assert "backup" in d.sh("ipvsadm -L --daemon")
+    assert "without a port" in " ".join(d.attempt("sluice drain 192.0.2.11 --wait --timeout 60s").stdout.split())
 
 
 def a_table_of_ipvsadm_moves():

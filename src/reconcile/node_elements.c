@@ -1,0 +1,59 @@
+/* Lists the filter's elements that belong to no single virtual server. */
+#include "reconcile/pass.h"
+
+static void add_wide_server(struct elements *ret, const struct rs_key *rs)
+{
+	*vec_push(&ret->list) = (struct element){ .kind = ELEMENT_WIDE_SERVER, .range.ip = rs->ip };
+}
+
+/* Also those that only drain. */
+static void add_wide_servers(const struct reconcile *r, const struct seen_vs *vs, struct elements *ret)
+{
+	const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, NULL);
+
+	if (vs->present && !vs->ours)
+		return;
+	for (size_t i = 0; i < vs->n_rs; i++)
+		if (!forwarding_is_direct(&vs->rs[i].attrs.forwarding))
+			add_wide_server(ret, &vs->rs[i].key);
+	if (w && !forwarding_is_direct(&w->forwarding))
+		for (size_t i = 0; i < w->n_rs; i++)
+			add_wide_server(ret, &w->rs[i].key);
+}
+
+static void drop_duplicates(struct elements *sorted)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < sorted->list.n; i++)
+		if (!n || element_cmp(&sorted->list.v[n - 1], &sorted->list.v[i]) != 0)
+			sorted->list.v[n++] = sorted->list.v[i];
+	sorted->list.n = n;
+}
+
+void node_elements_list(struct reconcile *r)
+{
+	struct local_pods *pods = wanted_local_pods(r->wanted);
+	const struct seen_vs *vs;
+
+	r->elements.list.n = 0;
+	local_pods_elements(pods, &r->elements);
+	pods->changed = false;
+	if (r->has_met_wide && !r->facts.traffic.untracked)
+		MAP_EACH(&r->observed.vss, vs)
+			if (vs_is_wide(&vs->key))
+				add_wide_servers(r, vs, &r->elements);
+	elements_sort(r->elements.list.v, r->elements.list.n);
+	drop_duplicates(&r->elements);
+	observed_dirty_elements(&r->observed);
+}
+
+void node_elements_before_plan(struct reconcile *r)
+{
+	for (const struct seen_vs *vs = r->observed.dirty_vss; vs; vs = vs->next_dirty)
+		if (vs_is_wide(&vs->key)) {
+			r->has_met_wide = true;
+			node_elements_list(r);
+			return;
+		}
+}
