@@ -22,6 +22,8 @@ bool shedding_applies(const struct planner *p, const struct seen_vs *vs, enum we
 		return false;
 	if (!sched_skips_weight_0(vs->attrs.sched, vs->attrs.flags)) /* its clients would be refused */
 		return false;
+	if (vs->key.proto == PROTO_TCP && vs->key.port == FTP_PORT) /* the control connection would not follow the data */
+		return false;
 	return p->weights.vs->drain.failed_limit_ms == LIMIT_NODE;
 }
 
