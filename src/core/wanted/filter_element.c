@@ -16,11 +16,11 @@ const char *element_format(const struct element *element, char ret[ELEMENT_TEXT]
 	size_t n;
 
 	(void)ip_format(&element->range.ip, ip);
-	if (element->kind == ELEMENT_HOOK || element->kind == ELEMENT_WIDE_SERVER) {
+	if (element->kind == ELEMENT_HOOK) {
 		(void)snprintf(ret, ELEMENT_TEXT, "%s", ip);
 		return ret;
 	}
-	if (element->kind == ELEMENT_LOOP_BACK) {
+	if (element->kind == ELEMENT_LOOP_BACK || element->kind == ELEMENT_WIDE_SERVER) {
 		(void)snprintf(ret, ELEMENT_TEXT, "%s . %s", ip, ip);
 		return ret;
 	}

@@ -322,7 +322,7 @@ void filter_sets_add_element(struct filter_sets *sets, const struct element *ele
 
 	if (!element->key.proto) {
 		memcpy(key.bytes, ip->bytes, n);
-		memcpy(key.bytes + n, ip->bytes, element->kind == ELEMENT_LOOP_BACK ? n : 0);
+		memcpy(key.bytes + n, ip->bytes, filter_set_shape(set_of(element)) == SHAPE_PAIR ? n : 0);
 	} else {
 		key = key_of(&element->key);
 	}
@@ -388,7 +388,7 @@ bool filter_key_element(const struct filter_key *key, enum filter_set_id id, str
 	*ret = (struct element){ .kind = (uint8_t)kind_of(id) };
 	if (ret->kind == ELEMENT_COUNT)
 		return false;
-	if (ret->kind == ELEMENT_LOOP_BACK || filter_set_shape(id) == SHAPE_IP) {
+	if (filter_set_shape(id) == SHAPE_PAIR || filter_set_shape(id) == SHAPE_IP) {
 		ret->range.ip = ip_at(key->bytes, id);
 		return true;
 	}

@@ -23,7 +23,7 @@ enum filter_shape {
 	SHAPE_CLIENT, /* address, protocol, port, source address */
 	SHAPE_TWICE,  /* address, protocol, port, the address again: so a look-up can compare two addresses */
 	SHAPE_ACK,    /* TCP's acknowledgement number */
-	SHAPE_PAIR,   /* source address, destination address */
+	SHAPE_PAIR,   /* two addresses: the source and the destination, unless a step says otherwise */
 };
 /* The names are those of kube-proxy's ipsets where it has one. */
 #define FILTER_SETS(X)                                                                             \
@@ -40,7 +40,7 @@ enum filter_shape {
 	X(SOURCE_NODE, "load-balancer-source-ip", SHAPE_KEY)                                          \
 	X(LOOP_BACK, "loop-back", SHAPE_PAIR)                                                         \
 	X(HOOK, "hook-pods", SHAPE_IP)                                                                \
-	X(WIDE_SERVERS, "wide-servers", SHAPE_IP)                                                     \
+	X(WIDE_SERVERS, "wide-servers", SHAPE_PAIR)                                                   \
 	X(SECOND_TRY, "second-try", SHAPE_KEY)                                                        \
 	X(FTP, "ftp", SHAPE_KEY)                                                                      \
 	X(ONE_WAY, "one-way", SHAPE_KEY)                                                           \

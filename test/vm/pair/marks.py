@@ -170,7 +170,7 @@ def a_mark_drains_by_the_counters():
     assert d.attempt("sluice reload; sluice wait drained n1 --timeout 5s").returncode == 3
     held.use("during a drain")
     assert (got := calls(s.client, WEB6, 2)) == {"n2": 2}, got
-    assert "FWM:16/ipv6" in d.sh("sluice drains")
+    assert "FWM:16/ipv6" in d.sh("sluice drains") and "ANY FWM:16/ipv6" in " ".join(d.sh("sluice status web").split())
     for conn in held.conns:
         conn.close()
     assert "only the kernel's counters" in " ".join(d.sh("sluice wait drained n1").split())
@@ -255,7 +255,7 @@ def assert_late_datagram_arrives(s, address):
 
 
 def a_masquerade_rule_leaves_the_replies_of_a_mark():
-    """Conntrack has lost the connections, as after a failover, and the server speaks first."""
+    """Conntrack has lost the connections, as after a failover, and the server speaks first. The sorry page is at the VIP."""
     s = Site()
     d = s.director
     listener = s.machines[0].socket()
@@ -267,7 +267,7 @@ def a_masquerade_rule_leaves_the_replies_of_a_mark():
     plain = f"apiVersion: sluice/v1\nservices:\n  web: {{address: {WEB}, ports: [80], servers: [192.0.2.11]}}\n"
     d.start_sluice("--bind-mode=vrrp", plain)
     assert "wide-servers" not in d.sh("nft list table inet sluice")
-    d.write("/etc/sluice/all.yaml", plain + f"  shop: {{firewall-mark: 7, address: {NAT}, servers: [192.0.2.11]}}")
+    d.write("/etc/sluice/all.yaml", plain + f"  shop: {{firewall-mark: 7, address: {NAT}, servers: [192.0.2.11, {NAT}=backup]}}")
     d.sh("sluice reload; sleep 1; nft list table inet sluice | sed 's/inet sluice/inet copy/' | nft -c -f /dev/stdin")
     for machine, address in (s.client, NAT), (s.client, WEB), (d, WEB):
         with machine.socket() as client:
