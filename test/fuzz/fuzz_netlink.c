@@ -73,7 +73,8 @@ static void read_rule(const struct nlmsghdr *nlh)
 	const struct nlattr *at[ARRAY_SIZE(rules)];
 	struct rule_reading reading;
 
-	if (nl_attrs_of(nlh, sizeof(struct nfgenmsg), rules, ARRAY_SIZE(rules), at) == 0 && foreign_rule_read(at[NFTA_RULE_EXPRESSIONS], &reading) == 0)
+	if (nl_attrs_of(nlh, sizeof(struct nfgenmsg), rules, ARRAY_SIZE(rules), at) == 0 &&
+	    foreign_rule_read(at[NFTA_RULE_EXPRESSIONS], "keepalived", &reading) == 0)
 		assert(!reading.has_verdict || reading.rule.verdict <= FOREIGN_OFFLOAD);
 }
 

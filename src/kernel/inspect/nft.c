@@ -166,7 +166,7 @@ static int rule_row(void *ctx, const struct nlmsghdr *nlh)
 	family = family_word(row.family);
 	if (!family || is_ours(row.family, at[NFTA_RULE_TABLE]) || !at[NFTA_RULE_EXPRESSIONS])
 		return 0;
-	if (foreign_rule_read(at[NFTA_RULE_EXPRESSIONS], &row.reading) < 0)
+	if (foreign_rule_read(at[NFTA_RULE_EXPRESSIONS], table, &row.reading) < 0)
 		return -EBADMSG;
 	if (!find_chain(r->ret, family, table, chain, &row.reading.rule.chain))
 		return 0;
