@@ -88,6 +88,29 @@ def backup_only_moves_and_returns():
     until(lambda: "backup sync daemon" in p.d1.sh("ipvsadm -L --daemon"), "the standby receives nothing")
 
 
+def backup_only_tells_the_standby():
+    """Both directors are servers, and another program than keepalived moves the address."""
+    p = Pair()
+    for director in p.both:
+        director.sh(AS_SERVER + "; modprobe ip_vs; sysctl -w net.ipv4.vs.backup_only=1")
+        Server(director)
+        director.write(CONF, direct(WEB, ["203.0.113.101", "203.0.113.102"]).replace(";", "\n"))
+        director.sh("systemctl start keepalived")
+    p.d1.sh(f"ip addr add {WEB}/32 dev eth0")
+    until(lambda: len(p.d2.table()) == 3, "keepalived adds no servers")
+    refused = p.d2.attempt(TAKE + " --connection-sync eth1")
+    assert refused.returncode == 1 and "backup_only" in refused.stdout, refused.stdout
+    for director, daemon in zip(p.both, ("master", "backup")):
+        director.sh(f"ipvsadm --start-daemon {daemon} --mcast-interface eth1")
+    for director in reversed(p.both):
+        director.sh(TAKE)
+        assert (got := calls(p.client, WEB, 8)) == {"d1": 4, "d2": 4}, got
+    p.await_roles(p.d1, p.d2)
+    p.d2.sh("systemctl stop sluice; sysctl -w net.ipv4.vs.backup_only=1; sed -i s/--bind-mode=vrrp// /etc/default/sluice")
+    p.d2.sh("systemctl start sluice")  # as 0.10.0 has left such a standby
+    assert (got := calls(p.client, WEB, 8)) == {"d1": 4, "d2": 4}, got
+
+
 def backup_only_without_sync_returns():
     """It had no effect, because keepalived ran no sync daemon."""
     s = Keepalived(prepare=lambda site: site.sh("modprobe ip_vs; sysctl -w net.ipv4.vs.backup_only=1"))
@@ -119,6 +142,9 @@ def vrrp_strict_is_named():
     s.sh(f"sed -i /vrrp_strict/d {CONF}; systemctl restart keepalived")
     s.await_serving("n1", "n2")
     s.sh(f"sluice doctor; sluice why {NAT}:80")
+    s.sh(f"""nft 'table inet own {{ set vips {{ type ipv4_addr; elements = {{ {NAT} }}; }}
+        chain in {{ type filter hook input priority 0; ip daddr @vips tcp dport {{ 22, 3306 }} drop; }}; }}'
+        sluice why {NAT}:80""")  # an operator's set of the same name
 
 
 def the_configuration_is_tested_with_the_variables_of_the_unit():
@@ -136,4 +162,5 @@ def the_configuration_is_tested_with_the_variables_of_the_unit():
 
 
 CASES = (an_address_on_a_dummy, backup_only_moves_and_returns, backup_only_without_sync_returns, vrrp_strict_is_named,
-         a_standby_receives_again_after_backup_only_returns, the_configuration_is_tested_with_the_variables_of_the_unit)
+         backup_only_tells_the_standby, a_standby_receives_again_after_backup_only_returns,
+         the_configuration_is_tested_with_the_variables_of_the_unit)
