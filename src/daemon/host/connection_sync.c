@@ -47,7 +47,8 @@ static bool has_daemon(struct kernel *kernel)
 	return ipvs_sync_read(kernel_linux_ipvs(kernel), &is, &err) >= 0 && (*is.sender.device || *is.receiver.device);
 }
 
-void connection_sync_keep(struct connection_sync *sync, struct kernel *kernel, struct journal *journal, struct reconcile *reconcile)
+void connection_sync_keep(struct connection_sync *sync, struct kernel *kernel, struct journal *journal,
+			  struct reconcile *reconcile)
 {
 	struct problem_check check;
 	struct err err;

@@ -1,6 +1,7 @@
 """Cases of pair.py: less common directors, on which the move or the doctor's advice could do harm."""
 import json
 import os
+import re
 
 from directors import Pair
 from guide import CONF
@@ -88,7 +89,7 @@ def backup_only_moves_and_returns():
     until(lambda: "backup sync daemon" in p.d1.sh("ipvsadm -L --daemon"), "the standby receives nothing")
 
 
-def backup_only_tells_the_standby():
+def backup_only_needs_a_choice():
     """Both directors are servers, and another program than keepalived moves the address."""
     p = Pair()
     for director in p.both:
@@ -98,10 +99,11 @@ def backup_only_tells_the_standby():
         director.sh("systemctl start keepalived")
     p.d1.sh(f"ip addr add {WEB}/32 dev eth0")
     until(lambda: len(p.d2.table()) == 3, "keepalived adds no servers")
-    refused = p.d2.attempt(TAKE + " --connection-sync eth1")
-    assert refused.returncode == 1 and "backup_only" in refused.stdout, refused.stdout
     for director, daemon in zip(p.both, ("master", "backup")):
         director.sh(f"ipvsadm --start-daemon {daemon} --mcast-interface eth1")
+    refused = p.d2.attempt(TAKE)
+    assert refused.returncode == 1 and "backup_only" in refused.stdout, refused.stdout
+    p.d2.write("/etc/default/sluice", re.search("SLUICE_OPTIONS=.*vrrp.*", refused.stdout)[0])
     for director in reversed(p.both):
         director.sh(TAKE)
         assert (got := calls(p.client, WEB, 8)) == {"d1": 4, "d2": 4}, got
@@ -162,5 +164,5 @@ def the_configuration_is_tested_with_the_variables_of_the_unit():
 
 
 CASES = (an_address_on_a_dummy, backup_only_moves_and_returns, backup_only_without_sync_returns, vrrp_strict_is_named,
-         backup_only_tells_the_standby, a_standby_receives_again_after_backup_only_returns,
+         backup_only_needs_a_choice, a_standby_receives_again_after_backup_only_returns,
          the_configuration_is_tested_with_the_variables_of_the_unit)
