@@ -209,7 +209,12 @@ class FailureDuringDrain(FailingCheck):
 
 
 class SorryWithInhibit(FailingCheck):
-    rows = SORRY_WITH_INHIBIT
+    rows = [row for row in SORRY_WITH_INHIBIT if "inhibit" in row.split()]
+
+
+class InhibitedSorryServer(FailingCheck):
+    """Alone: beside a Service with inhibit, it would be a FailureDuringDrain."""
+    rows = ["sorry sticky sorry-inhibit"]
 
 
 class LateLink(Event):
