@@ -40,6 +40,7 @@ The last two do no harm on the standby, so you can move the addresses away first
 - A scheduler, persistence or forwarding that you have changed only for sluice stays until keepalived restarts.
 - The director's own connections to its Services through NAT are cut.
 - With direct routing and a masquerade rule on the director, connections that later stay idle for five minutes are cut.
+- With NAT and a masquerade rule, a later *conntrack -F* breaks a connection that began under sluice if its server sends next.
 - The sysctls of IPVS are restored. The others, and the sync daemons, stay until a reboot. To stop those earlier, run
   *ipvsadm --stop-daemon master* and *ipvsadm --stop-daemon backup*.
 
