@@ -225,12 +225,24 @@ class Play:
         return cuts
 
 
+def may_fall_silent(world, backend):
+    return backend.fault == "overloaded" and "--notify-clients off" in world.options
+
+
+def turn_on_reports(node):
+    """Only a report shows a repeated SYN-ACK in time. The filter has no rule for reports until a Service has two backends."""
+    pods = [rig.endpoint("10.244.1.%d" % host) for host in (20, 21)]
+    node.api.put(rig.service_object("pair", ["10.96.2.1"], [{"port": 80}]), rig.slice_object("pair", [{"port": 80}], pods))
+
+
 def play(world, bare):
     with tempfile.TemporaryDirectory(dir="/run") as directory:
         node = Cluster(directory, bridge=False)
         try:
             add_router(node)
             node.begin_to_serve("%s --dead-drain-limit %s" % (world.options, "none" if bare else "%ds" % LIMIT_S))
+            if any(may_fall_silent(world, backend) for backend in world.backends):
+                turn_on_reports(node)
             game = Play(world, node)
             return game.run(bare), game.cuts()
         finally:
@@ -251,8 +263,7 @@ def passes(name):
                 if there and not here and not survives_by_chance(backend, client)]
         if lost and not cuts.get(i):
             wrong.append("%s loses %s" % (backend, lost))
-        may_be_cut = backend.fault == "overloaded" and "--notify-clients off" in world.options
-        if name in NAMED and not may_be_cut and (i in cuts) != (backend.fault == "dead"):
+        if name in NAMED and not may_fall_silent(world, backend) and (i in cuts) != (backend.fault == "dead"):
             wrong.append("%s is %s" % (backend, "cut" if i in cuts else "not cut"))
         if name in NAMED and not all(bare[i]):
             wrong.append("%s loses a connection with bare IPVS" % (backend,))
