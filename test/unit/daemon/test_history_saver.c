@@ -40,6 +40,16 @@ static void end(bool crash)
 	history_fini(&history);
 }
 
+/* One turn of the loop may end just before the timer is due. */
+static void run_timer(void)
+{
+	const uint64_t due = uv_now(&loop) + uv_timer_get_due_in(&records.timer);
+
+	do
+		(void)uv_run(&loop, UV_RUN_ONCE);
+	while (uv_now(&loop) < due);
+}
+
 static int setup(void **state)
 {
 	dir = xstrdup("/tmp/sluice-records.XXXXXX");
@@ -107,7 +117,7 @@ static void more_than_is_kept_is_saved_slowly(void **state)
 			history_note(&history, name, "new", (struct mono){ 1 });
 		}
 		history_saver_update(&records);
-		(void)uv_run(&loop, UV_RUN_ONCE);
+		run_timer();
 	}
 	assert_in_range(records.file.lines, RECORDS_MAX, RECORDS_MAX + RECORDS_AT_ONCE);
 	assert_in_range(uv_timer_get_due_in(&records.timer), 3000, 10000);
@@ -120,7 +130,7 @@ static void a_failure_is_told_once(void **state)
 	start(); /* it cannot be read … */
 	assert_int_equal(warnings, 1);
 	history_saver_update(&records);
-	(void)uv_run(&loop, UV_RUN_ONCE); /* … nor written */
+	run_timer(); /* … nor written */
 	assert_int_equal(warnings, 2);
 	assert_in_range(uv_timer_get_due_in(&records.timer), 50000, 61000); /* and is not tried all the time */
 	end(false);
