@@ -18,7 +18,7 @@ struct rs_key rs_of(const char *text)
 {
 	struct rs_key key;
 
-	if (rs_parse(text, &key) < 0)
+	if (rs_parse_any(text, &key) < 0)
 		abort();
 	return key;
 }
