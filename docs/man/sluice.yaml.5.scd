@@ -87,7 +87,7 @@ The first three are required, unless it has a *firewall-mark*. A single value ne
 	Value: a duration like 30s or 1m30s, or none. Default: the daemon's *--drain-limit*.
 
 *failed-drain-limit*
-	The limit for a backend that fails its check, and for a backup that is no longer needed. It does not apply during *sluice drain*.
+	The limit for a backend that fails its check, and for a backup that is no longer needed. It does not apply during *sluice drain*. If it is unset, a failing backend of a firewall mark gets 30 s.
 	Value: a duration like 30s or 1m30s, or none.
 
 *service-drain-limit*

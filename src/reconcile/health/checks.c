@@ -159,7 +159,7 @@ static bool has_weight_0(const struct seen_vs *vs, size_t i)
 static void inherit_one(struct detectors *d, const char *service, const struct seen_vs *vs, const struct wanted_vs *w,
 			const struct rs_key *rs)
 {
-	if (seen_vs_keeps_sessions(vs) || w->drain.failed_limit_ms >= 0)
+	if (seen_vs_keeps_sessions(vs) || drain_limits_failure(&w->drain, &w->key))
 		(void)verdicts_set_check(d->verdicts, service, rs, VERDICT_UNCHECKED, detectors_now(d));
 	else if (verdicts_set_check(d->verdicts, service, rs, VERDICT_FAILS, detectors_now(d)))
 		write_down(d, service, rs, true);
