@@ -106,6 +106,12 @@ static void add_source(const struct source *source, struct arena *arena, struct 
 	ret->name = arena_strdup(arena, ret->name);       /* a missing directory may turn out to be a file */
 }
 
+static void watch_drains(const struct listeners_options *o, const char *service)
+{
+	if (reconcile_watch_drains(o->reconcile, service))
+		o->wake(o->ctx);
+}
+
 static struct view *on_status(void *ctx, const struct status_query *query)
 {
 	const struct listeners_options *o = &((const struct listeners *)ctx)->options;
@@ -116,7 +122,7 @@ static struct view *on_status(void *ctx, const struct status_query *query)
 	if (query->scope != STATUS_TABLE)
 		problem_sources_refresh(o->problem_sources, query->thorough ? REFRESH_ALL_RULES : REFRESH_NODE);
 	if (query->scope == STATUS_WHOLE || query->scope == STATUS_SERVERS)
-		reconcile_watch_drains(o->reconcile, query->service);
+		watch_drains(o, query->service);
 	view = reconcile_status(o->reconcile, query);
 	checker_view(o->checker, view);
 	rollouts_view(o->rollouts, view);
@@ -135,7 +141,7 @@ static struct view *on_drains(void *ctx, const struct drains_query *query)
 	struct view *view;
 
 	reconcile_passive_checks(o->reconcile);
-	reconcile_watch_drains(o->reconcile, query->service);
+	watch_drains(o, query->service);
 	view = reconcile_drains(o->reconcile, query);
 	checker_view(o->checker, view);
 	rollouts_view(o->rollouts, view);
@@ -147,7 +153,8 @@ static struct view_backend on_backend(void *ctx, const struct backend_query *que
 	const struct listeners_options *o = &((const struct listeners *)ctx)->options;
 	struct view_backend view;
 
-	reconcile_await_backend(o->reconcile, &query->backend, query->until);
+	if (reconcile_await_backend(o->reconcile, &query->backend, query->until))
+		o->wake(o->ctx);
 	view = reconcile_backend(o->reconcile, query, arena);
 	checker_view_drains(o->checker, view.drains, view.n_drains, arena);
 	return view;

@@ -27,7 +27,7 @@ struct listeners_options {
 	struct checker *checker;
 	struct rollouts *rollouts;
 	struct problem_sources *problem_sources;
-	void (*wake)(void *ctx); /* an operator drain needs a turn of the reconciler */
+	void (*wake)(void *ctx); /* an operator drain or a query needs a turn of the reconciler */
 	void *ctx;
 	void (*reload)(void *ctx);
 	enum listeners_ports ports;

@@ -31,14 +31,13 @@ struct wire_probe {
 #define WIRE_PROBES_MAX 125
 
 enum wire_table { WIRE_NONE, WIRE_CONNTRACK, WIRE_IPVS };
-typedef void connection_fn(void *ctx, const struct connection *connection);
 
 struct wire;
 struct wire_vtbl {
 	/* Calls each() for the next slice of a table; a change of table starts over. Returns more than 0 if there is more,
 	 * 0 at its end, or a negative errno. A connection may be missing or come twice. conntrack gives those with another
-	 * server than their destination. IPVS gives TCP connections with only their addresses and state, which is
-	 * FLOW_OTHER unless they are in their handshake, established or closed. The first and the last kind have idle_s. */
+	 * server than their destination. IPVS gives TCP connections with only their addresses, state and left_s. Those
+	 * in their handshake and the closed ones also have idle_s. */
 	int (*walk)(struct wire *w, enum wire_table table, connection_fn *each, void *ctx);
 	/* As a walk of WIRE_IPVS, but with its own position; each NULL ends it. Returns the number of rows, of any protocol. */
 	int (*read_ipvs)(struct wire *w, connection_fn *each, void *ctx);

@@ -2,7 +2,44 @@
  * have closed. The functions in query/ start nothing. */
 #include "reconcile/pass.h"
 
-void reconcile_watch_drains(struct reconcile *r, const char *service)
+#include "core/plan/zero_count.h"
+
+/* A failing server without open connections is in no table of drains. */
+static void look_up_for_view(struct reconcile *r, const char *service)
+{
+	const struct seen_rs *rs;
+
+	for (struct seen_vs *vs = r->observed.draining; vs; vs = vs->next_draining) {
+		if (!zero_count_misses_synced(&vs->key) || !service_is_asked(service, vs->service))
+			continue;
+		SEEN_EACH_DRAIN(vs, rs)
+			if (!rs->drain->by_checks || rs->active)
+				observer_ask_lookup(&r->observer, &rs->key.ip, INTEREST_VIEW, pass_now(r));
+	}
+	for (size_t i = 0; i < r->overrides.drains.list.n; i++) /* a limit may have deleted its real servers */
+		observer_ask_lookup(&r->observer, &r->overrides.drains.list.v[i].backend.at.ip, INTEREST_VIEW, pass_now(r));
+}
+
+/* Only once the counters have reached zero: a long drain would use up the budget. */
+static void look_up_backend(struct reconcile *r, const struct backend *backend, enum drain_interest interest)
+{
+	struct backend_state sum = { .at = backend->at };
+	const struct seen_vs *vs;
+	struct backend each[2];
+	const size_t n = backend_split(backend, each);
+
+	MAP_EACH(&r->observed.vss, vs) {
+		const struct backend_state state = backend_state_in(r, vs, backend);
+
+		backend_state_add(&sum, &state);
+	}
+	if (!backend_needs_lookup(r, backend, &sum))
+		return;
+	for (size_t i = 0; i < n; i++)
+		observer_ask_lookup(&r->observer, &each[i].at.ip, interest, pass_now(r));
+}
+
+bool reconcile_watch_drains(struct reconcile *r, const char *service)
 {
 	const struct seen_rs *rs;
 
@@ -13,9 +50,13 @@ void reconcile_watch_drains(struct reconcile *r, const char *service)
 			if (!rs->drain->by_checks)
 				drain_take_interest(rs->drain, INTEREST_VIEW);
 	}
+	if (!r->has_met_wide)
+		return false;
+	look_up_for_view(r, service);
+	return observer_begin_lookups(&r->observer, pass_now(r));
 }
 
-void reconcile_await_backend(struct reconcile *r, const struct backend *backend, enum condition until)
+bool reconcile_await_backend(struct reconcile *r, const struct backend *backend, enum condition until)
 {
 	const enum drain_interest interest = until == CONDITION_DRAINED ? INTEREST_WAIT : INTEREST_VIEW;
 	const struct seen_rs *rs;
@@ -24,6 +65,10 @@ void reconcile_await_backend(struct reconcile *r, const struct backend *backend,
 		SEEN_EACH_DRAIN(vs, rs)
 			if (backend_is(backend, vs->service, &rs->key))
 				drain_take_interest(rs->drain, interest);
+	if (!r->has_met_wide)
+		return false;
+	look_up_backend(r, backend, interest);
+	return observer_begin_lookups(&r->observer, pass_now(r));
 }
 
 static int by_backend(const void *at, const void *state)
@@ -46,4 +91,7 @@ void reconcile_await_backends(struct reconcile *r, const struct backend_state *s
 		SEEN_EACH_DRAIN(vs, rs)
 			if (is_awaited(rs->key, states, n) || is_awaited((struct rs_key){ .ip = rs->key.ip }, states, n))
 				drain_take_interest(rs->drain, INTEREST_WAIT);
+	for (size_t i = 0; r->has_met_wide && i < n; i++)
+		if (states[i].awaited)
+			look_up_backend(r, &(struct backend){ .at = states[i].at }, INTEREST_WAIT);
 }

@@ -435,6 +435,11 @@ int fake_straggler(struct fake_kernel *f, const char *name, const struct vs_key 
 	return 0;
 }
 
+void fake_synced(struct fake_kernel *f, const char *name, const struct vs_key *vs, const struct rs_key *rs)
+{
+	open_conn(f, name, name, vs, rs)->synced = true;
+}
+
 void fake_leaves(struct fake_kernel *f, const char *name, int64_t ms)
 {
 	struct fake_conn *c = conn_find(f, name);

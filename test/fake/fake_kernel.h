@@ -71,6 +71,9 @@ enum fake_answer fake_ask(struct fake_kernel *f, const char *client, const struc
 /* A connection that was past the scheduler when the weight became 0: added without asking the
  * scheduler. -ENOENT, -ESRCH. */
 int fake_straggler(struct fake_kernel *f, const char *name, const struct vs_key *vs, const struct rs_key *rs);
+/* A connection that another director has sent. It is counted only if vs is the key of a virtual server that has rs. */
+void fake_synced(struct fake_kernel *f, const char *name, const struct vs_key *vs, const struct rs_key *rs);
+void fake_hide_connections(struct fake_kernel *f, bool hidden); /* read_connections() fails */
 /* The client resets the connection after ms. */
 void fake_leaves(struct fake_kernel *f, const char *name, int64_t ms);
 /* These return -ENOENT if there is no live connection of that name. */

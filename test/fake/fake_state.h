@@ -56,6 +56,7 @@ struct fake_conn {
 	struct vs_key vs;
 	struct rs_key rs;
 	enum conn_state state;
+	bool synced;              /* it began at another director */
 	bool unanswered;          /* its last packet got no answer */
 	struct mono heard;        /* time of its last packet */
 	bool untracked;           /* conntrack does not show it */
@@ -99,6 +100,8 @@ struct fake_kernel {
 	struct wire wire;
 	size_t segments, walks, walk_next;
 	size_t read_next, ipvs_reads; /* the same for read_ipvs() */
+	size_t connections_next;      /* and for read_connections() */
+	bool hides_connections;
 	enum wire_table walked;
 	struct mono now;
 	struct fake_vs *vss;
@@ -181,6 +184,10 @@ void conn_count(const struct fake_kernel *f, const struct fake_conn *c, int back
 void conn_unbound(struct fake_kernel *f, const struct ip *ip);
 void conn_unsteered(struct fake_kernel *f, const struct vs_key *vs);
 void conn_tick(struct fake_kernel *f);
+
+/* fake_wire.c: for struct kernel_vtbl */
+int conn_read(struct kernel *k, connection_fn *each, void *ctx);
+bool conn_has_sync_daemon(struct kernel *k);
 
 /* fake_template.c */
 struct fake_rs *template_follow(struct fake_kernel *f, const struct fake_vs *vs, const char *client); /* NULL: schedule it */

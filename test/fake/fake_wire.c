@@ -27,7 +27,7 @@ static bool in_ipvs(const struct fake_kernel *f, const struct fake_conn *c, stru
 	const bool closed = c->state == CONN_CLOSED || c->state == CONN_RESET;
 
 	if (c->state != CONN_OPEN)
-		ret->state = c->state == CONN_CLOSED ? FLOW_TIME_WAIT : closed ? FLOW_CLOSE : FLOW_OTHER;
+		ret->state = c->state == CONN_CLOSED ? FLOW_TIME_WAIT : closed ? FLOW_CLOSE : FLOW_CLOSE_WAIT;
 	if (closed)
 		ret->idle_s = (uint32_t)((f->now.ms - c->heard.ms) / 1000);
 	return c->vs.proto == PROTO_TCP && (closed || c->state == CONN_OPEN || c->state == CONN_HALF);
@@ -70,6 +70,41 @@ static int read_ipvs(struct wire *w, connection_fn *each, void *ctx)
 		f->read_next = 0;
 	f->ipvs_reads += each && !f->read_next;
 	return read_slice(f, each ? WIRE_IPVS : WIRE_NONE, &f->read_next, each, ctx);
+}
+
+/* A row has the address and port to which the client has connected, never a wide key. */
+int conn_read(struct kernel *k, connection_fn *each, void *ctx)
+{
+	struct fake_kernel *f = (struct fake_kernel *)k;
+	const struct fake_conn *conn;
+	struct connection c;
+
+	if (!each)
+		f->connections_next = 0;
+	if (!each || f->connections_next == f->conns.n)
+		return 0;
+	if (f->dead || f->hides_connections)
+		return -EIO;
+	conn = &f->conns.v[f->connections_next++];
+	c = (struct connection){ conn->vs, rs_first(&conn->rs), { .state = FLOW_ESTABLISHED, .synced = conn->synced } };
+	conn_client(f, conn, &c.flow);
+	if (vs_kind(&c.vs) == KEY_MARK)
+		c.vs.ip = (struct ip){ c.vs.ip.family, { 203, 0, 113, 10 } };
+	if (!c.vs.port)
+		c.vs.port = 443;
+	if (in_ipvs(f, conn, &c.flow))
+		each(ctx, &c);
+	return 1;
+}
+
+bool conn_has_sync_daemon(struct kernel *k)
+{
+	return false; /* only sluice's own are played */
+}
+
+void fake_hide_connections(struct fake_kernel *f, bool hidden)
+{
+	f->hides_connections = hidden;
 }
 
 static bool fetch(struct wire *w, struct connection *connection)

@@ -35,7 +35,7 @@ bool ex_drain(struct play *p, char **a, size_t n)
 	return ok;
 }
 
-/* backend RS|IP served|draining|drained|unknown: what a command that waits for this backend gets. */
+/* backend RS|IP served|draining|drained|unknown [REASON]: what a command that waits for this backend gets. */
 bool ex_backend(struct play *p, char **a, size_t n)
 {
 	struct backend backend = { .service = "" };
@@ -50,6 +50,8 @@ bool ex_backend(struct play *p, char **a, size_t n)
 	b = reconcile_backend(p->w.r, &(struct backend_query){ .backend = backend }, arena);
 	is = !b.ready ? "not-ready" : !b.known ? "unknown" : b.in_service ? "served" : b.drained ? "drained" : "draining";
 	arena_free(arena);
+	if (n > 2 && !word_is(a[2], WORD_OF(DRAIN_HOLDS, b.progress.hold)))
+		return play_fail(p, "its reason is %s", WORD_OF(DRAIN_HOLDS, b.progress.hold));
 	return word_is(a[1], is) ? true : play_fail(p, "the backend is %s", is);
 }
 

@@ -11,6 +11,10 @@ endpoint web 10.1.0.5:0
 endpoint web 10.1.0.6:0
 run 70s
 expect vs FWM:7 sched sh; rs 10.9.0.1:0 weight 3; rs 10.1.0.5:0 none; journal vs FWM:7 none
+operator drain 10.1.0.5
+pass
+expect backend 10.1.0.5 draining foreign; hook 10.1.0.5 waits
+operator undrain 10.1.0.5
 restart
 run 70s
 expect ops none; journal vs FWM:7 none

@@ -26,6 +26,7 @@ void backend_state_add(struct backend_state *sum, const struct backend_state *pa
 		sum->use = part->use;
 	sum->unsure |= part->unsure;
 	sum->keeps_clients |= part->keeps_clients;
+	sum->needs_lookup |= part->needs_lookup;
 	drain_progress_add(&sum->progress, part->progress);
 }
 
@@ -44,7 +45,7 @@ bool backend_state_reached(const struct backend_state *state, enum condition unt
 {
 	if (state->unsure || (state->version && state->version < version))
 		return false;
-	if (state->use != BACKEND_OUT || state->keeps_clients)
+	if (state->use != BACKEND_OUT || state->keeps_clients || state->progress.hold == HOLD_FOREIGN)
 		return false;
 	return until == CONDITION_QUIET || state->progress.hold == HOLD_NONE;
 }

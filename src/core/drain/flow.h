@@ -29,6 +29,7 @@ struct flow {
 	bool client_ended; /* the client closed first */
 	bool never_established; /* no plain ACK has completed its handshake */
 	bool picked_up;  /* conntrack saw only the later part, so it does not know what was acknowledged: unanswered is false */
+	bool synced;     /* another director has sent it; only kernel_vtbl.read_connections() knows that */
 	uint32_t left_s; /* until the kernel forgets it if no packet comes; 0: unknown (UDP, SCTP) */
 	uint32_t idle_s; /* whole seconds since its last packet; 0: unknown */
 	uint32_t tracked_s; /* until conntrack forgets it */
@@ -43,6 +44,7 @@ struct connection {
 	struct rs_key rs;
 	struct flow flow;
 };
+typedef void connection_fn(void *ctx, const struct connection *connection);
 
 /* Of a connection that conntrack has picked up, it may not record the answer to a keepalive. */
 static inline bool flow_is_testable(const struct flow *flow)

@@ -77,10 +77,20 @@ struct view_rs standing_row(const struct weights *weights, const struct seen_vs 
 	return row;
 }
 
+void standing_add_doubt(struct view_rs *row, struct drain_progress doubt)
+{
+	if (doubt.hold == HOLD_NONE || row->progress.hold != HOLD_NONE)
+		return;
+	row->progress = doubt;
+	if (row->standing.kind == STANDING_OPERATOR_DRAINED)
+		row->standing.kind = STANDING_OPERATOR_DRAINS;
+}
+
 struct view_rs standing_of_drain(const struct view_drain *drain)
 {
 	const bool fails = drain->check && strcmp(drain->check->state, "failing") == 0;
-	const bool over = drain->verdict && strcmp(drain->verdict, drain_verdict_word(DRAIN_DRAINED)) == 0;
+	const bool is_empty = drain->verdict && strcmp(drain->verdict, drain_verdict_word(DRAIN_DRAINED)) == 0;
+	const bool over = is_empty && drain->progress.hold == HOLD_NONE;
 	struct view_rs row = { .key = drain->rs, .draining = true, .check = drain->check, .progress = drain->progress };
 
 	row.standing = (struct standing){ .kind = fails ? STANDING_FAILS : STANDING_DRAINS, .fails_check = fails };

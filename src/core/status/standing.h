@@ -8,6 +8,8 @@
 /* The row of a backend, without its check. seen NULL: the kernel does not have it. want NULL: no Service wants it. */
 struct view_rs standing_row(const struct weights *weights, const struct seen_vs *vs, const struct seen_rs *seen,
 			    const struct wanted_rs *want, struct mono now);
+/* Corrects a row that the counters call drained. doubt: what speaks against that; HOLD_NONE: nothing. */
+void standing_add_doubt(struct view_rs *row, struct drain_progress doubt);
 struct view_rs standing_of_drain(const struct view_drain *drain);
 
 #define STANDING_PLAIN "in service" /* the label of a backend that has no other */

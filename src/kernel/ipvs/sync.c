@@ -132,3 +132,11 @@ int ipvs_sync_stop_receiver(struct ipvs *ipvs, struct err *err)
 
 	return code || !*is.receiver.device ? code : order(ipvs, IPVS_CMD_DEL_DAEMON, IP_VS_STATE_BACKUP, &is.receiver, err);
 }
+
+bool ipvs_sync_may_run(struct ipvs *ipvs)
+{
+	struct sync_daemons is = { 0 };
+	struct err err;
+
+	return ipvs_sync_read(ipvs, &is, &err) < 0 || *is.sender.device || *is.receiver.device;
+}

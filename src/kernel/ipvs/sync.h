@@ -19,6 +19,7 @@ MUST_CHECK int sync_daemon_parse(const char *text, struct sync_daemon *ret);
 bool sync_daemon_equal(const struct sync_daemon *a, const struct sync_daemon *b);
 
 MUST_CHECK int ipvs_sync_read(struct ipvs *ipvs, struct sync_daemons *ret, struct err *err);
+bool ipvs_sync_may_run(struct ipvs *ipvs); /* either of them; keepalived runs only the one that fits its role */
 /* Makes both run like this, in place of others. Returns how many it has started. */
 MUST_CHECK int ipvs_sync_start(struct ipvs *ipvs, const struct sync_daemon *want, struct err *err);
 /* Stops those that run like this. Returns how many. */

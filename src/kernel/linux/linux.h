@@ -43,3 +43,4 @@ bool kernel_linux_net_admin(void); /* does this process have CAP_NET_ADMIN in it
 MUST_CHECK int kernel_linux_timeouts(struct kernel *k, const struct ipvs_timeouts *want, struct ipvs_timeouts *ret_was, struct err *err);
 /* Creates kube-ipvs0, without addresses, unless it exists. */
 MUST_CHECK int kernel_linux_make_proxy_device(struct kernel *k, struct err *err);
+bool kernel_linux_is_before(const char *version); /* "5.10" */

@@ -172,7 +172,7 @@ static void continue_fetches(struct observer *o, struct watch *w, size_t *fetche
 /* ---- the read of IPVS ---- */
 
 /* Goes by the counts of the last audit. */
-static uint64_t count_entries(struct observer *o)
+uint64_t closing_count_entries(struct observer *o)
 {
 	const struct seen_vs *vs;
 
@@ -246,10 +246,10 @@ static void continue_read(struct observer *o)
 
 	read_budget_note(budget, (struct read_cost){ (uint64_t)MAX(rows, 0), mono_cpu_us() - began_us });
 	o->closing.yields_until = mono_after(o->now, YIELD_MS);
-	if (rows > 0 && read_budget_suffices(budget, o->closing.reads_for, count_entries(o)))
+	if (rows > 0 && read_budget_suffices(budget, o->closing.reads_for, closing_count_entries(o)))
 		return;
 	if (rows > 0)
-		read_budget_give_up(budget, o->closing.reads_for, count_entries(o), o->now);
+		read_budget_give_up(budget, o->closing.reads_for, closing_count_entries(o), o->now);
 	end_read(o, rows == 0);
 }
 
@@ -287,7 +287,7 @@ static enum drain_interest publish(struct observer *o, struct watch *w)
 	}
 	if (!needs_read(o, w))
 		return INTEREST_NONE;
-	if (!read_budget_allows(&o->closing.budget, interest, count_entries(o), o->now)) {
+	if (!read_budget_allows(&o->closing.budget, interest, closing_count_entries(o), o->now)) {
 		drain->progress.hold = interest == INTEREST_WAIT ? HOLD_LARGE_TABLE : HOLD_UNCHECKED;
 		return INTEREST_NONE;
 	}

@@ -6,10 +6,12 @@
 #include "core/plan/observed.h"
 #include "core/plan/op.h"
 #include "core/status/counters.h"
+#include "kernel/kernel.h"
 #include "kernel/wire.h"
 
 struct observer {
 	/* Set by the owner, and borrowed. The rest is 0 at first. */
+	struct kernel *kernel;
 	struct wire *wire; /* NULL: connections are not tracked */
 	struct observed *observed;
 	const struct model *model;
@@ -42,6 +44,13 @@ struct observer {
 		uint64_t entries; /* of the IPVS table */
 		struct mono recount_at, yields_until;
 	} closing;
+	struct {
+		struct map servers;            /* struct lookup by address */
+		enum drain_interest reads_for; /* INTEREST_NONE: no read runs */
+		bool has_daemon;               /* for connection sync, as the read began */
+		struct read_budget budget;
+		struct mono yields_until;
+	} lookups;
 };
 void observer_fini(struct observer *o);
 
@@ -49,6 +58,12 @@ void observer_fini(struct observer *o);
 struct mono observer_step(struct observer *o, bool busy, struct mono now);
 /* The connections of its watched real servers have just been counted. */
 void observer_check(struct observer *o, struct seen_vs *vs, struct mono now);
+
+/* Asks for the connections that a server has through firewall marks and all ports. Repeat it with each query. */
+void observer_ask_lookup(struct observer *o, const struct ip *server, enum drain_interest interest, struct mono now);
+bool observer_begin_lookups(struct observer *o, struct mono now); /* after those calls. True: they need further steps */
+struct drain_progress observer_synced(const struct observer *o, const struct ip *server);          /* HOLD_NONE: none is synced */
+const struct kernel_flows *observer_wide_flows(const struct observer *o, const struct ip *server); /* NULL: not read yet */
 
 /* False: op would cut connections whose clients are not listed yet. Its virtual server becomes dirty when they are. */
 bool observer_may_send(struct observer *o, const struct op *op, struct mono now);

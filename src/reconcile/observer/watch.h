@@ -1,6 +1,7 @@
 /* What the observer keeps about a real server while it has a job for it. Private to this folder. */
 #pragma once
 #include "core/drain/census.h"
+#include "core/drain/synced.h"
 #include "reconcile/observer/observer.h"
 
 /* What a walk does for a real server (bits). */
@@ -80,6 +81,7 @@ struct mono rounds_advance(struct observer *o, struct watch *w, struct liveness 
 struct mono rounds_send(struct observer *o);
 struct mono cuts_advance(struct observer *o);
 struct mono closing_advance(struct observer *o, bool busy);
+struct mono lookups_advance(struct observer *o, bool busy);
 
 /* closing.c */
 void closing_check(struct observer *o, const struct seen_vs *vs, const struct seen_rs *rs); /* it has just been counted */
@@ -87,6 +89,9 @@ void closing_walk_begin(const struct observer *o, struct watch *w);
 void closing_walk_note(const struct observer *o, struct watch *w, const struct flow *flow);
 void closing_walk_end(struct observer *o, struct watch *w, bool complete); /* w is resolved, and drains */
 void closing_forget(struct watch *w);
+uint64_t closing_count_entries(struct observer *o); /* of the IPVS table, as far as the kernel counts them */
+/* lookup.c */
+void lookups_fini(struct observer *o);
 /* rounds.c. If the connection has lost an earlier mark, the silent drains of its backend learn that first. */
 void rounds_mark(struct observer *o, const struct connection *c);
 /* scan.c */

@@ -75,6 +75,9 @@ static void add_verdict(const struct reconcile *r, const struct backend *backend
 		if (ret->by_operator)
 			add_substitutes(r, vs, ret);
 	}
+	backend_add_synced(r, backend, &sum);
+	if (sum.use == BACKEND_OUT && sum.progress.hold != HOLD_NONE && !ret->draining)
+		ret->draining = 1; /* by its synced connections */
 	ret->ready = !sum.unsure;
 	ret->quiet = backend_state_reached(&sum, CONDITION_QUIET, 0);
 	ret->drained = backend_state_reached(&sum, CONDITION_DRAINED, 0);

@@ -46,7 +46,9 @@ static struct view_drain row_at(const struct reconcile *r, const struct seen_vs 
 		row.silent_ms = now.ms - silent_since.ms;
 		limit = mono_min(limit, mono_after(silent_since, observer_dead_limit(&r->observer, vs, rs)));
 	}
-	if (mono_set(limit))
+	if (row.progress.hold == HOLD_NONE)
+		row.progress = server_doubt(r, vs, &rs->key);
+	if (mono_set(limit) && row.progress.hold != HOLD_SYNCED) /* no limit cuts those */
 		row.limit_left_ms = MAX(limit.ms - now.ms, 0);
 	add_past(r, &row, arena);
 	return row;

@@ -1,5 +1,8 @@
-/* Lists the clients that hold drains, for a command that asks. The kernel walks all of conntrack for each drain. */
+/* Lists the clients that hold drains, for a command that asks. The kernel walks all of conntrack for each drain.
+ * For a firewall mark or all ports, the observer has looked them up. */
 #include "reconcile/pass.h"
+
+#include "core/plan/zero_count.h"
 
 #include <string.h>
 
@@ -16,11 +19,26 @@ static int open_and_longest_first(const void *a, const void *b)
 	return (y->left_s > x->left_s) - (y->left_s < x->left_s);
 }
 
+static bool list_flows(const struct reconcile *r, const struct view_drain *drain, struct kernel_flows *ret)
+{
+	const struct kernel_flows *known;
+
+	if (!zero_count_misses_synced(&drain->vs))
+		return r->kernel->v->list_flows(r->kernel, &drain->vs, &drain->rs, FLOWS_LOOKED_AT, ret, NULL) >= 0;
+	known = observer_wide_flows(&r->observer, &drain->rs.ip);
+	if (!known)
+		return false;
+	memcpy(ret->n, known->n, sizeof(ret->n));
+	for (size_t i = 0; i < known->rows.n; i++)
+		*vec_push(&ret->rows) = known->rows.v[i];
+	return true;
+}
+
 static void add_to_drain(const struct reconcile *r, struct view_drain *drain, size_t most, struct arena *arena)
 {
 	CLEANUP(kernel_flows_fini) struct kernel_flows flows = { 0 };
 
-	if (r->kernel->v->list_flows(r->kernel, &drain->vs, &drain->rs, FLOWS_LOOKED_AT, &flows, NULL) < 0)
+	if (!list_flows(r, drain, &flows))
 		return;
 	drain->asked = true;
 	memcpy(drain->by_state, flows.n, sizeof(drain->by_state));

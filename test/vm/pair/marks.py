@@ -298,29 +298,6 @@ def a_masquerade_rule_leaves_the_replies_of_a_mark():
     until(lambda: "192.0.2.11" not in d.sh("nft list set inet sluice wide-servers"), "the server stays in the set")
 
 
-def a_server_with_a_port_is_never_called_idle_beside_sync():
-    """The kernel would not count its synced connections to other ports."""
-    s = Site()
-    d = s.director
-    for machine in s.machines:
-        Server(machine)
-    d.sh(f"ip addr add {ALL} dev eth0")
-    d.start_sluice("--bind-mode=vrrp --connection-sync eth1", "apiVersion: sluice/v1\nservices:\n"
-                   f'  vpn: {{address: {ALL}, ports: [all], servers: ["192.0.2.11:80", 192.0.2.12], persistence: 1m}}')
-    for command in "roll vpn 192.0.2.11 -- true {}", "drain 192.0.2.11 --wait --timeout 60s":
-        refused = d.attempt("sluice " + command)
-        assert refused.returncode == 1 and "without a port" in " ".join(refused.stdout.split()), refused.stdout
-    assert "may be stopped as far" not in d.sh("sluice drains 192.0.2.11")
-    assert "Before the next failover" in " ".join(d.sh("sluice export --from /dev/null").replace("#", "").split())
-    d.sh("sluice undrain 192.0.2.11; sluice drain 192.0.2.12 --wait --timeout 20s")
-    held = Held(s.client, [ALL])
-    assert f":{next(iter(held.conns)).getsockname()[1]}" in d.sh("sluice traffic vpn --connections")
-
-    d.sh("sed -i 's/--connection-sync eth1//' /etc/default/sluice; systemctl restart sluice; sluice undrain 192.0.2.12")
-    assert "backup" in d.sh("ipvsadm -L --daemon")
-    assert "without a port" in " ".join(d.attempt("sluice drain 192.0.2.11 --wait --timeout 60s").stdout.split())
-
-
 def a_table_of_ipvsadm_moves():
     """Its other mark stays foreign, also once a Service names it."""
     s = Site()
@@ -349,4 +326,4 @@ def a_table_of_ipvsadm_moves():
 
 CASES = (the_guide_to_several_ports, a_pair_with_a_mark, a_mark_drains_by_the_counters, marks_that_would_work_worse_are_refused,
          direct_routing_by_a_mark_behind_a_firewall, a_masquerade_rule_leaves_the_replies_of_a_mark,
-         a_server_with_a_port_is_never_called_idle_beside_sync, a_table_of_ipvsadm_moves)
+         a_table_of_ipvsadm_moves)

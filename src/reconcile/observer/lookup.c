@@ -1,0 +1,210 @@
+/* Looks up the connections of servers behind firewall marks and all ports, while a wait or a view asks for them. One read of the
+ * IPVS table serves all those servers, and core/drain/synced.h judges it.
+ *
+ * A row does not name its mark. So a server gets all its rows that no virtual server for a single port accounts for. */
+#include "reconcile/observer/watch.h"
+
+#include <sys/param.h>
+
+#define AT_ONCE_US 50000  /* so that the first response about a small table is complete */
+#define REREAD_PAUSE 9    /* times the cost of the last read */
+#define SAME_WAIT_MS 5000 /* a wait asks each second */
+#define YIELD_MS 100      /* a read pauses for changes, but no longer than this */
+#define OPEN_LISTED 1000  /* closed connections fill only a tenth of that */
+
+struct lookup {
+	struct ip server;
+	struct synced synced;
+	struct kernel_flows flows; /* of the last complete read, … */
+	bool has_flows;            /* … if there was one */
+	struct mono asked_at, awaited_until, reread_at;
+	enum drain_interest wants, gets; /* from the next read, and from the one that runs */
+	struct synced_count found;       /* these two by the running read */
+	struct kernel_flows new_flows;
+};
+
+static bool has_server(const void *lookup, const void *server)
+{
+	return ip_equal(&((const struct lookup *)lookup)->server, server);
+}
+
+static struct lookup *find(const struct observer *o, const struct ip *server)
+{
+	return map_find(&o->lookups.servers, server, sizeof(*server), has_server);
+}
+
+static void forget(struct observer *o, struct lookup *l)
+{
+	map_remove(&o->lookups.servers, &l->server, sizeof(l->server), l);
+	kernel_flows_fini(&l->flows);
+	kernel_flows_fini(&l->new_flows);
+	free(l);
+}
+
+void lookups_fini(struct observer *o)
+{
+	struct lookup *l;
+
+	MAP_EACH(&o->lookups.servers, l)
+		forget(o, l);
+	map_fini(&o->lookups.servers);
+}
+
+static bool is_outdated(const struct lookup *l, struct mono now)
+{
+	return now.ms - l->asked_at.ms > SYNCED_VALID_MS;
+}
+
+/* A wait believes no read from before its start: this director may have been the standby then. */
+void observer_ask_lookup(struct observer *o, const struct ip *server, enum drain_interest interest, struct mono now)
+{
+	struct lookup *l = find(o, server);
+
+	if (l && (is_outdated(l, now) || (interest == INTEREST_WAIT && now.ms >= l->awaited_until.ms)))
+		forget(o, TAKE(l));
+	if (!l) {
+		l = xmalloc(sizeof(*l));
+		*l = (struct lookup){ .server = *server };
+		map_add(&o->lookups.servers, server, sizeof(*server), l);
+	}
+	l->asked_at = now;
+	if (interest == INTEREST_WAIT)
+		l->awaited_until = mono_after(now, SAME_WAIT_MS);
+	else if (now.ms < l->awaited_until.ms)
+		return; /* the wait reads often enough */
+	if (now.ms >= l->reread_at.ms && l->gets == INTEREST_NONE)
+		l->wants = MAX(l->wants, interest);
+}
+
+struct drain_progress observer_synced(const struct observer *o, const struct ip *server)
+{
+	const struct lookup *l = find(o, server);
+
+	return l ? synced_progress(&l->synced) : (struct drain_progress){ .hold = HOLD_UNCHECKED };
+}
+
+const struct kernel_flows *observer_wide_flows(const struct observer *o, const struct ip *server)
+{
+	const struct lookup *l = find(o, server);
+
+	return l && l->has_flows ? &l->flows : NULL;
+}
+
+/* False also for UDP and SCTP to all ports, unless they drain. */
+static bool may_hold_wide_drain(const struct observer *o, const struct connection *c)
+{
+	const struct vs_key all_ports = { .ip = c->vs.ip, .proto = c->vs.proto };
+	const struct seen_vs *vs = observed_vs(o->observed, &c->vs);
+
+	if (vs && vs->present && seen_rs_find(vs, &c->rs))
+		return false;
+	vs = observed_vs(o->observed, &all_ports);
+	return !vs || !vs->present || !vs->ours || vs->policy.drains;
+}
+
+static void take_row(void *ctx, const struct connection *c)
+{
+	const struct observer *o = ctx;
+	struct lookup *l = find(o, &c->rs.ip);
+
+	if (!l || l->gets == INTEREST_NONE || !may_hold_wide_drain(o, c))
+		return;
+	if (c->flow.synced) {
+		l->found.all++;
+		l->found.open += flow_is_active(&c->flow);
+	}
+	l->new_flows.n[c->flow.state]++;
+	if (l->new_flows.rows.n < (flow_is_closed(&c->flow) ? OPEN_LISTED / 10 : OPEN_LISTED))
+		*vec_push(&l->new_flows.rows) = c->flow;
+}
+
+static void take_result(const struct observer *o, struct lookup *l, bool complete)
+{
+	if (complete) {
+		synced_note_read(&l->synced, l->found, o->now);
+		kernel_flows_fini(&l->flows);
+		l->flows = l->new_flows;
+		l->has_flows = true;
+	} else {
+		synced_note_failure(&l->synced, l->found, l->gets, o->lookups.has_daemon, o->now);
+		kernel_flows_fini(&l->new_flows);
+	}
+	if (complete && synced_needs_second_read(&l->synced))
+		l->wants = l->gets;
+	l->reread_at = mono_after(o->now, o->lookups.budget.read.us * REREAD_PAUSE / 1000);
+	l->gets = INTEREST_NONE;
+	l->found = (struct synced_count){ 0 };
+	l->new_flows = (struct kernel_flows){ 0 };
+}
+
+static void end_read(struct observer *o, bool complete)
+{
+	struct lookup *l;
+
+	(void)o->kernel->v->read_connections(o->kernel, NULL, NULL);
+	read_budget_charge(&o->lookups.budget, o->now);
+	o->lookups.reads_for = INTEREST_NONE;
+	MAP_EACH(&o->lookups.servers, l)
+		if (l->gets != INTEREST_NONE)
+			take_result(o, l, complete);
+}
+
+/* False: no server needs one. Without a sync daemon, a find is unlikely, so a wait pays no more for it than a view. */
+static bool begin_read(struct observer *o)
+{
+	enum drain_interest interest = INTEREST_NONE;
+	struct lookup *l;
+
+	MAP_EACH(&o->lookups.servers, l) {
+		l->gets = l->wants;
+		l->wants = INTEREST_NONE;
+		interest = MAX(interest, l->gets);
+		if (is_outdated(l, o->now))
+			forget(o, l);
+	}
+	if (interest == INTEREST_NONE)
+		return false;
+	o->lookups.has_daemon = o->synced || o->kernel->v->has_sync_daemon(o->kernel);
+	o->lookups.reads_for = o->lookups.has_daemon ? interest : INTEREST_VIEW;
+	read_budget_begin(&o->lookups.budget);
+	if (!read_budget_allows(&o->lookups.budget, o->lookups.reads_for, closing_count_entries(o), o->now))
+		end_read(o, false);
+	return true;
+}
+
+static void continue_read(struct observer *o)
+{
+	const int64_t began_us = mono_cpu_us();
+	const int rows = o->kernel->v->read_connections(o->kernel, take_row, o);
+	struct read_budget *budget = &o->lookups.budget;
+
+	read_budget_note(budget, (struct read_cost){ (uint64_t)MAX(rows, 0), mono_cpu_us() - began_us });
+	o->lookups.yields_until = mono_after(o->now, YIELD_MS);
+	if (rows > 0 && read_budget_suffices(budget, o->lookups.reads_for, closing_count_entries(o)))
+		return;
+	if (rows > 0)
+		read_budget_give_up(budget, o->lookups.reads_for, closing_count_entries(o), o->now);
+	end_read(o, rows == 0);
+}
+
+struct mono lookups_advance(struct observer *o, bool busy)
+{
+	if (o->lookups.reads_for == INTEREST_NONE)
+		return begin_read(o) ? o->now : MONO_NEVER;
+	if (!busy || mono_reached(o->lookups.yields_until, o->now))
+		continue_read(o);
+	return o->now;
+}
+
+bool observer_begin_lookups(struct observer *o, struct mono now)
+{
+	const int64_t began_us = mono_cpu_us();
+
+	if (o->lookups.reads_for != INTEREST_NONE)
+		return false;
+	o->now = now;
+	while (mono_set(lookups_advance(o, false)))
+		if (mono_cpu_us() - began_us > AT_ONCE_US)
+			return true;
+	return false;
+}
