@@ -8,7 +8,6 @@ const struct kernel_traffic kernel_traffic_standard = { .mark = 0x4000 };
 void kernel_vss_fini(struct kernel_vss *p)
 {
 	free(p->rows.v);
-	free(p->others.list.v);
 	*p = (struct kernel_vss){ 0 };
 }
 

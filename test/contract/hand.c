@@ -115,8 +115,10 @@ void hand_rs_del(struct contract *c, const char *vs, const char *rs)
 
 void hand_fwmark_add(struct contract *c, unsigned mark)
 {
+	const struct vs_key key = vs_of_site_mark(AF_INET, mark);
+
 	if (c->fake)
-		fake_fwmark_add(c->fake, mark);
+		must(fake_vs_add(c->fake, &key, &(struct vs_attrs){ .sched = "rr" }));
 	else
 		run("ipvsadm -A -f %u -s rr", mark);
 }

@@ -382,23 +382,6 @@ static void a_firewall_mark_of_ours_is_a_virtual_server_like_others(struct contr
 	}
 }
 
-/* Returns how many rows the list has for key, which is expected. */
-static size_t rows_of(struct contract *c, struct vs_key key, struct vs_attrs *ret)
-{
-	const struct vs_keys expected = { .list = { .v = &key, .n = 1 } };
-	struct kernel_vss vss = { 0 };
-	size_t n = 0;
-
-	if (c->k->v->list_vs(c->k, &expected, &vss, NULL) == 0)
-		for (size_t i = 0; i < vss.rows.n; i++)
-			if (vs_cmp(&vss.rows.v[i].key, &key) == 0) {
-				*ret = vss.rows.v[i].attrs;
-				n++;
-			}
-	kernel_vss_fini(&vss);
-	return n;
-}
-
 /* One number is another mark in each family. The first four are read by socket options, if the kernel has no others. */
 static void marks_and_all_ports_come_change_and_go(struct contract *c)
 {
@@ -414,11 +397,11 @@ static void marks_and_all_ports_come_change_and_go(struct contract *c)
 		struct op op = op_vs(OP_VS_ADD, vs);
 
 		op.attrs = (struct vs_attrs){ .sched = "rr", .flags = VS_FLAG_PERSISTENT, .timeout_s = 600 };
-		CHECK_INT(c, rows_of(c, op.vs, &is), 0);
+		CHECK(c, !seen_vs(c, vs, NULL));
 		CHECK_INT(c, seen_rss(c, vs, &n), -ESRCH);
 		CHECK_INT(c, do_op(c, op), 0);
 		CHECK_INT(c, do_op(c, op), -EEXIST);
-		CHECK(c, rows_of(c, op.vs, &is) == 1 && vs_attrs_equal(&is, &op.attrs));
+		CHECK(c, seen_vs(c, vs, &is) && vs_attrs_equal(&is, &op.attrs));
 		CHECK_INT(c, do_rs(c, OP_RS_ADD, vs, rs, 3), 0);
 		CHECK_INT(c, seen_weight(c, vs, rs), 3);
 		CHECK_INT(c, do_rs(c, OP_RS_ZERO, vs, rs, 0), 0);
@@ -426,16 +409,16 @@ static void marks_and_all_ports_come_change_and_go(struct contract *c)
 		op.kind = OP_VS_SET;
 		op.attrs.timeout_s = 60;
 		CHECK_INT(c, do_op(c, op), 0);
-		CHECK(c, rows_of(c, op.vs, &is) == 1 && vs_attrs_equal(&is, &op.attrs));
+		CHECK(c, seen_vs(c, vs, &is) && vs_attrs_equal(&is, &op.attrs));
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
 		CHECK_INT(c, do_rs(c, OP_RS_DEL, all[i][0], all[i][1], 0), 0);
 		CHECK_INT(c, do_vs(c, OP_VS_DEL, all[i][0]), 0);
-		CHECK_INT(c, rows_of(c, vs_of(all[i][0]), &is), 0);
+		CHECK(c, !seen_vs(c, all[i][0], NULL));
 	}
 }
 
-static void others_are_listed_and_firewall_marks_left_out(struct contract *c)
+static void others_are_listed_with_their_firewall_marks(struct contract *c)
 {
 	struct kernel_vss vss = { 0 };
 	struct vs_attrs is;
@@ -449,7 +432,8 @@ static void others_are_listed_and_firewall_marks_left_out(struct contract *c)
 	CHECK_INT(c, c->k->v->list_vs(c->k, NULL, &vss, NULL), 0);
 	n = vss.rows.n;
 	kernel_vss_fini(&vss);
-	CHECK_INT(c, n, 1);
+	CHECK_INT(c, n, 2);
+	CHECK(c, seen_vs(c, "FWM:7", &is) && !strcmp(is.sched, "rr"));
 	CHECK_INT(c, do_vs(c, OP_VS_ADD, VS), -EEXIST);
 }
 
@@ -492,7 +476,7 @@ const struct contract_test contract_ipvs[] = {
 	CONTRACT_TEST(lists_append),
 	CONTRACT_TEST(a_firewall_mark_of_ours_is_a_virtual_server_like_others),
 	CONTRACT_TEST(marks_and_all_ports_come_change_and_go),
-	CONTRACT_TEST(others_are_listed_and_firewall_marks_left_out),
+	CONTRACT_TEST(others_are_listed_with_their_firewall_marks),
 	CONTRACT_TEST(what_others_did_is_answered_for),
 	{ 0 },
 };

@@ -56,7 +56,6 @@ void fake_vs_flush(struct fake_kernel *f)
 	hand_begin(f);
 	HASH_ITER(hh, f->vss, vs, next)
 		(void)table_vs_del(f, &vs->key);
-	f->fwmarks.n = 0;
 	(void)hand_end(f, 0, 0);
 }
 
@@ -142,16 +141,6 @@ int fake_unguard(struct fake_kernel *f, const struct ip *ip)
 int fake_unserve(struct fake_kernel *f, const struct vs_key *vs)
 {
 	return BY_HAND(f, KERNEL_FILTER, table_serve(f, vs, EXPOSURE_CLUSTER, false));
-}
-
-void fake_fwmark_add(struct fake_kernel *f, uint32_t mark)
-{
-	*vec_push(&f->fwmarks) = mark;
-}
-
-size_t fake_fwmarks(const struct fake_kernel *f)
-{
-	return f->fwmarks.n;
 }
 
 void fake_own(struct fake_kernel *f, const struct vs_key *key)

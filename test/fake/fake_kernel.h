@@ -42,8 +42,6 @@ void fake_filter_flush(struct fake_kernel *f);                /* nft flush rules
 void fake_filter_damage(struct fake_kernel *f);               /* one rule is deleted */
 int fake_unguard(struct fake_kernel *f, const struct ip *ip); /* deletes an element of a set */
 int fake_unserve(struct fake_kernel *f, const struct vs_key *vs);
-void fake_fwmark_add(struct fake_kernel *f, uint32_t mark);   /* a virtual server that lists never show */
-size_t fake_fwmarks(const struct fake_kernel *f);
 
 /* From now on this virtual server counts as sluice's own: cutting its connections is a violation. */
 void fake_own(struct fake_kernel *f, const struct vs_key *vs);

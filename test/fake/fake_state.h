@@ -110,7 +110,6 @@ struct fake_kernel {
 	bool device, table, damaged, quiet, hand; /* hand: another program is changing the kernel */
 	bool polled; /* event_fd() gives a descriptor */
 	unsigned events;
-	VEC(uint32_t) fwmarks;
 	VEC(struct rs_key) mutes;
 	VEC(struct ip) strays; /* addresses on another dummy device */
 	VEC(struct element) elements; /* of the filter */

@@ -30,7 +30,7 @@ static void read_ipvs(const struct nlmsghdr *nlh)
 	uint16_t family;
 
 	if (ipvs_get_vs(nlh, &vs) == 0)
-		assert((vs.key.port || vs_mark(&vs.key)) && ip_size(&vs.key.ip) && memchr(vs.attrs.sched, 0, sizeof(vs.attrs.sched)));
+		assert(vs.key.proto && ip_size(&vs.key.ip) && memchr(vs.attrs.sched, 0, sizeof(vs.attrs.sched)));
 	if (ipvs_get_rs(nlh, &v4, &rs) == 0)
 		assert(rs.key.ip.family == AF_INET);
 	if (ipvs_get_rs(nlh, &v6, &rs) == 0)

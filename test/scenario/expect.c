@@ -306,15 +306,6 @@ static bool ex_device(struct play *p, char **a, size_t n)
 	return fake_device(p->w.fake) == want ? true : play_fail(p, "the device is %s", want ? "absent" : "there");
 }
 
-static bool ex_fwmark(struct play *p, char **a, size_t n)
-{
-	int64_t want;
-
-	if (!n || !word_number(p, a[0], &want))
-		return false;
-	return fake_fwmarks(p->w.fake) == (size_t)want ? true : play_fail(p, "the kernel has %zu", fake_fwmarks(p->w.fake));
-}
-
 /* ---- clients ---- */
 
 /* conn NAME WORD | conn NAME on RS */
@@ -468,7 +459,7 @@ static const struct {
 	{ "ops", ex_ops },         { "messages", ex_messages }, { "reads", ex_reads },     { "rs", ex_rs },
 	{ "readds", ex_readds },   { "remembered", ex_remembered },
 	{ "vs", ex_vs },           { "address", ex_address },   { "served", ex_served },   { "filter", ex_filter },
-	{ "device", ex_device },   { "fwmarks", ex_fwmark },    { "conn", ex_conn },       { "refused", ex_refused },
+	{ "device", ex_device },   { "conn", ex_conn },       { "refused", ex_refused },
 	{ "unreachable", ex_unreachable },                      { "cut", ex_cut },         { "exposed", ex_exposed },
 	{ "backend", ex_backend }, { "drain", ex_drain },     { "outcome", ex_outcome },   { "state", ex_state },     { "reason", ex_reason }, { "way", ex_way }, { "first-line", ex_first_line }, { "advice", ex_advice }, { "history", ex_history },     { "problem", ex_problem },
 	{ "ejected", ex_ejected }, { "note", ex_note }, { "row", ex_row }, { "step", ex_step }, { "checked", ex_checked },

@@ -107,7 +107,6 @@ static bool hand_addr(struct play *p, char **a, size_t n)
 static bool hand(struct play *p, char **a, size_t n)
 {
 	struct fake_kernel *f = p->w.fake;
-	int64_t mark;
 
 	if (!play_need(p, n, 1))
 		return false;
@@ -125,8 +124,6 @@ static bool hand(struct play *p, char **a, size_t n)
 		fake_device_rename(p->w.fake);
 	else if (word_is(a[0], "delete-device"))
 		fake_device_del(f);
-	else if (word_is(a[0], "fwmark") && n > 1 && word_number(p, a[1], &mark))
-		fake_fwmark_add(f, (uint32_t)mark);
 	else if (!strncmp(a[0], "rs", 2))
 		return hand_rs(p, a, n);
 	else if (!strncmp(a[0], "vs-", 3) || word_is(a[0], "unserve"))

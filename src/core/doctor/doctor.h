@@ -85,6 +85,8 @@ void doctor_judge_masquerading(const struct host_info *host_info, struct finding
 void doctor_judge_wide(const struct host_info *host_info, const struct vs_key *only, struct findings *ret);
 #define FINDING_WIDE_TRACKED "VirtualServerLeftOut"
 void doctor_judge_wide_move(const struct host_info *host_info, struct findings *ret); /* the same for host_info->director */
+/* Those of host_info->foreign_wide that can take connections to host_info->services. */
+void doctor_judge_foreign_wide(const struct host_info *host_info, struct findings *ret);
 /* Only the sysctls by which the node forwards the replies of host_info->backends. */
 void doctor_judge_forwarding(const struct host_info *host_info, struct findings *ret);
 /* Only rules of policy routing that IPVS would need to reach a backend. */

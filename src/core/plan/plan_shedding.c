@@ -69,7 +69,7 @@ static bool others_may_keep_clients(const struct planner *p)
 	MAP_EACH(&p->observed->vss, vs)
 		if (vs->present && !vs->ours && seen_vs_keeps_sessions(vs))
 			return true;
-	return p->set->has_catch_alls;
+	return false;
 }
 
 static enum shedding next_state(const struct planner *p, const struct census *census)

@@ -10,7 +10,7 @@ struct host_info_options {
 	const char *device; /* for service addresses */
 	bool untracked;     /* sluice runs with --connection-tracking=off */
 	bool whole_table;   /* read all virtual servers, even if that takes seconds */
-	const struct vs_keys *expected; /* as for list_vs() in kernel.h */
+	const struct vs_keys *ours; /* the keys of sluice's journal; NULL: none */
 	bool keeps_sessions; /* sluice runs with --drain-sessions=keep */
 };
 

@@ -155,10 +155,13 @@ bool ipvs_get_key(uint16_t family, uint32_t mark, uint16_t proto, uint16_t port,
 {
 	if (family != AF_INET && family != AF_INET6)
 		return false;
-	if (mark)
+	if ((mark & MARK_MASK) == MARK_OURS)
 		return vs_of_mark(mark, ret) && ret->ip.family == family;
-	/* A wide virtual server is listed only if it is expected: see ipvs_list_vs(). */
-	if ((proto != PROTO_TCP && proto != PROTO_UDP && proto != PROTO_SCTP) || !port)
+	if (mark) {
+		*ret = vs_of_site_mark((uint8_t)family, mark);
+		return true;
+	}
+	if (proto != PROTO_TCP && proto != PROTO_UDP && proto != PROTO_SCTP)
 		return false;
 	*ret = (struct vs_key){ .ip.family = (uint8_t)family, .proto = (uint8_t)proto, .port = ntohs(port) };
 	return true;
@@ -321,14 +324,11 @@ int ipvs_get_rs(const struct nlmsghdr *nlh, const struct vs_key *vs, struct rs_r
 int ipvs_take_vs(void *ctx, const struct nlmsghdr *nlh)
 {
 	struct kernel_vss *ret = ctx;
-	struct vs_entry other;
 	struct vs_row row;
 	int code = ipvs_get_vs(nlh, &row);
 
 	if (code == 0)
 		*vec_push(&ret->rows) = row;
-	else if (code == 1 && ipvs_get_vs_entry(nlh, &other) == 0)
-		catch_alls_add(&ret->others, &other.key, other.mark);
 	return code < 0 ? code : 0;
 }
 
@@ -349,7 +349,7 @@ static bool list_without_dump(struct ipvs *ipvs, const struct vs_keys *expected,
 	return ipvs_sockopt_list_vs(ipvs->sockopt_fd, &ipvs->refcount_fd, ret);
 }
 
-static int list_plain(struct ipvs *ipvs, const struct vs_keys *expected, struct kernel_vss *ret, struct err *err)
+int ipvs_list_vs(struct ipvs *ipvs, const struct vs_keys *expected, struct kernel_vss *ret, struct err *err)
 {
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
 	int code;
@@ -425,40 +425,6 @@ static int ask_vs(struct ipvs *ipvs, uint8_t cmd, uint16_t flags, const struct v
 
 	put_question(&ask, ipvs->family, cmd, flags, vs);
 	return nl_read(&ipvs->nl, &ask, reader, err);
-}
-
-static int take_entry(void *ret, const struct nlmsghdr *nlh)
-{
-	return ipvs_get_vs_entry(nlh, ret) ? -EBADMSG : 0;
-}
-
-static bool has_row(const struct kernel_vss *vss, size_t from, const struct vs_key *key)
-{
-	for (size_t i = from; i < vss->rows.n; i++)
-		if (vs_cmp(&vss->rows.v[i].key, key) == 0)
-			return true;
-	return false;
-}
-
-/* A wide virtual server gets a row only if it is expected. Otherwise it is one of the others. */
-int ipvs_list_vs(struct ipvs *ipvs, const struct vs_keys *expected, struct kernel_vss *ret, struct err *err)
-{
-	int code = list_plain(ipvs, expected, ret, err);
-	const size_t n_plain = ret->rows.n;
-
-	for (size_t i = 0; !code && ipvs->family && expected && i < expected->list.n; i++) {
-		const struct vs_key *key = &expected->list.v[i];
-		struct vs_entry entry;
-
-		if (!vs_is_wide(key) || vs_is_earlier_mark(key) || has_row(ret, n_plain, key))
-			continue;
-		code = ask_vs(ipvs, IPVS_CMD_GET_SERVICE, NLM_F_ACK, key, &(struct nl_reader){ take_entry, NULL, &entry }, err);
-		if (!code)
-			*vec_push(&ret->rows) = (struct vs_row){ *key, entry.attrs };
-		catch_alls_remove(&ret->others, key);
-		code = code == -ESRCH ? 0 : code;
-	}
-	return code;
 }
 
 int ipvs_list_rs(struct ipvs *ipvs, const struct vs_key *vs, struct kernel_rss *ret, struct err *err)

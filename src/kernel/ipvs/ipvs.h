@@ -55,10 +55,10 @@ struct nlmsghdr *ipvs_put(struct nl_batch *batch, uint16_t type, uint16_t flags,
 void ipvs_put_list(struct nl_batch *batch, uint16_t family, const struct vs_key *vs); /* asks for all virtual servers, or for the real servers of vs */
 void ipvs_put_find(struct nl_batch *batch, uint16_t family, const struct vs_key *vs); /* asks for vs itself */
 void ipvs_put_op(struct nl_batch *batch, uint16_t family, const struct op *op);
-/* The key for one of our firewall marks or, if mark is 0, for protocol and port (in network byte order); the
+/* The key for a firewall mark or, if mark is 0, for protocol and port (in network byte order); the
  * caller adds the address. False: struct vs_key cannot name this virtual server. */
 MUST_CHECK bool ipvs_get_key(uint16_t family, uint32_t mark, uint16_t proto, uint16_t port, struct vs_key *ret);
-/* 0: *ret is written; 1: an entry that is not ours (by its firewall mark, protocol or family); -EBADMSG. */
+/* 0: *ret is written; 1: struct vs_key cannot name the entry; -EBADMSG. */
 MUST_CHECK int ipvs_get_vs(const struct nlmsghdr *nlh, struct vs_row *ret);
 MUST_CHECK int ipvs_take_vs(void *ctx, const struct nlmsghdr *nlh); /* for struct nl_reader: appends to a struct kernel_vss */
 struct rs_key ipvs_rs_key(const struct vs_key *vs, uint16_t port); /* without its address. port: in network byte order */

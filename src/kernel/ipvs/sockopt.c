@@ -22,12 +22,8 @@ size_t ipvs_sockopt_take_vs(const struct ip_vs_service_entry *entries, size_t n,
 		const struct ip_vs_service_entry *e = &entries[i];
 		struct vs_row row = { .attrs = { .flags = e->flags, .timeout_s = e->timeout } };
 
-		if (!ipvs_get_key(AF_INET, e->fwmark, e->protocol, e->port, &row.key)) {
-			row.key = (struct vs_key){ .ip.family = AF_INET, .proto = (uint8_t)e->protocol, .port = ntohs(e->port) };
-			memcpy(row.key.ip.bytes, &e->addr, sizeof(e->addr));
-			catch_alls_add(&ret->others, &row.key, e->fwmark);
+		if (!ipvs_get_key(AF_INET, e->fwmark, e->protocol, e->port, &row.key))
 			continue;
-		}
 		if (!e->fwmark)
 			memcpy(row.key.ip.bytes, &e->addr, sizeof(e->addr));
 		strncpy(row.attrs.sched, e->sched_name, sizeof(row.attrs.sched) - 1);

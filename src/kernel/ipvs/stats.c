@@ -7,26 +7,6 @@
 #include <linux/genetlink.h>
 #include <linux/ip_vs.h>
 
-/* As ipvs_get_vs(), but also for wide virtual servers. */
-static int get_any_key(const struct nlmsghdr *nlh, struct vs_key *ret)
-{
-	struct vs_entry vs;
-	const int code = ipvs_get_vs_entry(nlh, &vs);
-
-	if (code)
-		return code;
-	if (!vs.mark) {
-		*ret = vs.key;
-		return vs.key.proto == PROTO_TCP || vs.key.proto == PROTO_UDP || vs.key.proto == PROTO_SCTP ? 0 : 1;
-	}
-	if (vs_of_mark(vs.mark, ret))
-		return ret->ip.family == vs.key.ip.family ? 0 : 1;
-	if ((vs.mark & 0xff000000) == MARK_OURS)
-		return 1;
-	*ret = vs_of_site_mark(vs.key.ip.family, vs.mark);
-	return 0;
-}
-
 /* The numbers of a sum and of a rate are in the same order. */
 static struct ipvs_load load_of(const struct nlattr *const *first)
 {
@@ -59,8 +39,9 @@ int ipvs_get_rates(const struct nlmsghdr *nlh, const struct vs_key *vs, struct i
 	struct nl_rule outer[IPVS_CMD_ATTR_DEST + 1] = { { 0 } }, inner[IPVS_DEST_ATTR_STATS64 + 1] = { { 0 } };
 	const struct nlattr *nest[ARRAY_SIZE(outer)], *at[ARRAY_SIZE(inner)];
 	struct ipvs_rates row = { 0 };
+	struct vs_row virtual;
 	struct rs_row real;
-	int code = vs ? ipvs_get_rs(nlh, vs, &real) : get_any_key(nlh, &row.vs);
+	int code = vs ? ipvs_get_rs(nlh, vs, &real) : ipvs_get_vs(nlh, &virtual);
 
 	if (code)
 		return code;
@@ -68,10 +49,9 @@ int ipvs_get_rates(const struct nlmsghdr *nlh, const struct vs_key *vs, struct i
 	if (nl_attrs_of(nlh, sizeof(struct genlmsghdr), outer, ARRAY_SIZE(outer), nest) < 0 || nl_attrs_in(nest[what], inner, stats + 1, at) < 0 ||
 	    get_loads(at[stats], &row) < 0)
 		return -EBADMSG;
-	if (vs) {
-		row.vs = *vs;
+	row.vs = vs ? *vs : virtual.key;
+	if (vs)
 		row.rs = real.key;
-	}
 	*ret = row;
 	return 0;
 }

@@ -53,7 +53,7 @@ struct dry_run_result {
 	struct dry_run_check *checks; /* by Service */
 	size_t n_checks, n_unchecked; /* n_unchecked: the other Services that have a virtual server */
 	bool checks_off;              /* the daemon would not make them (--health-checks) */
-	struct catch_alls catch_alls; /* in the kernel */
+	struct vs_keys foreign_wide; /* as in struct host_info */
 	struct policy_gaps policy_gaps;
 	VEC(struct dry_run_sysctl) sysctls; /* added by the caller */
 	bool incomplete; /* some objects could not be read */

@@ -261,12 +261,13 @@ static int get_marked(uint16_t af, uint32_t mark, struct vs_row *ret)
 	return ipvs_get_vs(nlh, ret);
 }
 
-static void of_firewall_marks_only_ours_are_read(void **state)
+static void firewall_marks_are_read(void **state)
 {
 	struct vs_row row;
 	char text[VS_TEXT];
 
-	assert_int_equal(get_marked(AF_INET, 7, &row), 1);
+	assert_int_equal(get_marked(AF_INET6, 7, &row), 0);
+	assert_string_equal(vs_format(&row.key, text), "FWM:7/ipv6");
 	assert_int_equal(get_marked(AF_INET6, 0x5c000001, &row), 1); /* ours say their family */
 	assert_int_equal(get_marked(AF_INET, 0x5c000001, &row), 0);
 	assert_string_equal(vs_format(&row.key, text), "FWM:1543503873/tcp");
@@ -486,14 +487,17 @@ static void virtual_servers_end_with_an_empty_one(void **state)
 	const struct vs_row want = { .key = { .ip = { AF_INET, { 10, 96, 0, 10 } }, .proto = PROTO_TCP, .port = 80 },
 				     .attrs = { .sched = "wrr", .flags = VS_FLAG_PERSISTENT, .timeout_s = 600 } };
 	struct kernel_vss vss = { 0 };
+	char text[VS_TEXT];
 
 	assert_int_equal(ipvs_sockopt_take_vs(entries, 5, &vss), 4);
-	assert_int_equal(vss.rows.n, 2);
+	assert_int_equal(vss.rows.n, 4);
 	assert_memory_equal(&vss.rows.v[0], &want, sizeof(want));
-	assert_int_equal(vs_mark(&vss.rows.v[1].key), MARK_OURS | 1);
-	assert_string_equal(vss.rows.v[1].attrs.sched, "a_name_of_16_by");
+	assert_string_equal(vs_format(&vss.rows.v[1].key, text), "FWM:7");
+	assert_int_equal(vs_mark(&vss.rows.v[2].key), MARK_OURS | 1);
+	assert_string_equal(vss.rows.v[2].attrs.sched, "a_name_of_16_by");
+	assert_string_equal(vs_format(&vss.rows.v[3].key, text), "10.96.0.10:0/tcp");
 	assert_int_equal(ipvs_sockopt_take_vs(entries, 1, &vss), 1);
-	assert_int_equal(vss.rows.n, 3);
+	assert_int_equal(vss.rows.n, 5);
 	kernel_vss_fini(&vss);
 }
 
@@ -521,7 +525,7 @@ int main(void)
 		cmocka_unit_test(rs_messages), cmocka_unit_test(an_unknown_way_becomes_masquerading),
 		cmocka_unit_test(vs_row_is_read),
 		cmocka_unit_test(vs_row_of_another_protocol_is_left_out),
-		cmocka_unit_test(of_firewall_marks_only_ours_are_read),
+		cmocka_unit_test(firewall_marks_are_read),
 		cmocka_unit_test(vs_row_that_lacks_or_cuts_something),
 		cmocka_unit_test(rs_row_is_read),
 		cmocka_unit_test(rs_row_of_another_family_is_left_out),

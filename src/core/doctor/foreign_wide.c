@@ -1,89 +1,43 @@
-/* IPVS looks for a virtual server by the packet's mark first, then by address and port, then by port 0 (ip_vs_service_find()).
+/* Judges other programs' virtual servers with a firewall mark or port 0.
+ * IPVS looks for a virtual server by the packet's mark first, then by address and port, then by port 0 (ip_vs_service_find()).
  * So a mark takes connections away from a Service, and port 0 takes those for which sluice has no virtual server. */
-#include "core/doctor/catch_all.h"
-
 #include "base/text.h"
 #include "core/doctor/doctor.h"
 #include "core/doctor/firewall_eval.h"
 
-#include <stdio.h>
 #include <sys/socket.h>
 
 #define UNGUARDED "drains and health checks do not apply there"
+#define JUDGED_MAX 1000 /* each mark costs a walk through the rules */
 
-void catch_alls_add(struct catch_alls *to, const struct vs_key *key, uint32_t mark)
+/* owned: free() */
+static char *entry_of(const struct vs_key *vs)
 {
-	const struct catch_all vs = { mark ? (struct vs_key){ .ip.family = key->ip.family } : *key, mark };
+	char text[VS_TEXT];
 
-	if (to->list.n == CATCH_ALLS_MAX || (!mark && key->port))
-		return;
-	for (size_t i = 0; i < to->list.n; i++)
-		if (to->list.v[i].mark == mark && vs_cmp(&to->list.v[i].key, &vs.key) == 0)
-			return;
-	*vec_push(&to->list) = vs;
-}
-
-void catch_alls_remove(struct catch_alls *from, const struct vs_key *wide)
-{
-	for (size_t i = from->list.n; i-- > 0;) {
-		const struct catch_all *vs = &from->list.v[i];
-		const struct vs_key key = vs->mark ? vs_of_site_mark(vs->key.ip.family, vs->mark) : vs->key;
-
-		if (vs_cmp(&key, wide) == 0)
-			from->list.v[i] = from->list.v[--from->list.n];
-	}
-}
-
-void catch_alls_copy(const struct catch_alls *from, struct catch_alls *to)
-{
-	to->list.n = 0;
-	for (size_t i = 0; i < from->list.n; i++)
-		*vec_push(&to->list) = from->list.v[i];
-}
-
-const char *catch_all_name(const struct catch_all *vs, char ret[CATCH_ALL_TEXT])
-{
-	char at[RS_TEXT];
-
-	if (vs->mark)
-		(void)snprintf(ret, CATCH_ALL_TEXT, "firewall mark %u%s", vs->mark,
-			       vs->key.ip.family == AF_INET6 ? " (IPv6)" : "");
-	else
-		(void)snprintf(ret, CATCH_ALL_TEXT, "%s/%s", rs_format(&(struct rs_key){ .ip = vs->key.ip }, at),
-			       proto_name(vs->key.proto));
-	return ret;
-}
-
-const char *catch_all_ipvsadm(const struct catch_all *vs, char ret[CATCH_ALL_TEXT])
-{
-	const char *option = vs->key.proto == PROTO_TCP ? "-t" : vs->key.proto == PROTO_UDP ? "-u" : "--sctp-service";
-	char at[RS_TEXT];
-
-	if (vs->mark)
-		(void)snprintf(ret, CATCH_ALL_TEXT, "-f %u%s", vs->mark, vs->key.ip.family == AF_INET6 ? " -6" : "");
-	else
-		(void)snprintf(ret, CATCH_ALL_TEXT, "%s %s", option, rs_format(&(struct rs_key){ .ip = vs->key.ip }, at));
-	return ret;
+	if (vs_kind(vs) == KEY_MARK)
+		return xfmt("virtual server firewall mark %u%s", vs_mark(vs), vs->ip.family == AF_INET6 ? " (IPv6)" : "");
+	return xfmt("virtual server %s", vs_format(vs, text));
 }
 
 /* Takes found. first: what to do before the virtual server can be deleted. */
-static void add(struct findings *ret, enum doctor_level level, const struct catch_all *vs, char *found, const char *first)
+static void add(struct findings *ret, enum doctor_level level, const struct vs_key *vs, char *found, const char *first)
 {
-	char name[CATCH_ALL_TEXT], key[CATCH_ALL_TEXT];
+	char key[VS_TEXT];
 
-	(void)catch_all_ipvsadm(vs, key);
-	findings_add(ret, level, xfmt("virtual server %s", catch_all_name(vs, name)), found,
+	(void)vs_format_ipvsadm(vs, key);
+	findings_add(ret, level, entry_of(vs), found,
 		     xfmt("%s; when `ipvsadm -Ln %s` counts no connection: ipvsadm -D %s", first, key, key));
 }
 
-static void judge_port_0(const struct host_info *host, const struct catch_all *vs, struct findings *ret)
+static void judge_port_0(const struct host_info *host, const struct vs_key *vs, struct findings *ret)
 {
 	char text[VS_TEXT];
 
 	for (size_t i = 0; i < host->services.n; i++) {
 		const struct vs_key *service = &host->services.v[i];
 
-		if (service->proto != vs->key.proto || !ip_equal(&service->ip, &vs->key.ip))
+		if (service->proto != vs->proto || !ip_equal(&service->ip, &vs->ip))
 			continue;
 		add(ret, DOCTOR_WARNING, vs,
 		    xfmt("has port 0, so it can take connections to all ports of its address that have no virtual server, "
@@ -137,7 +91,7 @@ static bool is_certain(const struct foreign *foreign, const struct foreign_rule 
 	return rule->goal.to.bits || (!rule->vague && foreign->chains.v[rule->chain].hook != HOOK_NONE);
 }
 
-static void judge_mark(const struct way *way, const bool *passed, const struct catch_all *vs, struct findings *ret)
+static void judge_mark(const struct way *way, const bool *passed, const struct vs_key *vs, struct findings *ret)
 {
 	const struct foreign *foreign = &way->host->foreign;
 	const struct foreign_rule *found = NULL;
@@ -147,7 +101,7 @@ static void judge_mark(const struct way *way, const bool *passed, const struct c
 	for (size_t i = 0; i < foreign->rules.n && !(found && is_certain(foreign, found)); i++) {
 		const struct foreign_rule *rule = &foreign->rules.v[i];
 
-		if (rule->verdict != FOREIGN_MARK || rule->mark != vs->mark)
+		if (rule->verdict != FOREIGN_MARK || rule->mark != vs_mark(vs))
 			continue;
 		known = true;
 		if (passed[rule->chain] && find_service(way, rule) && (!found || is_certain(foreign, rule)))
@@ -177,20 +131,20 @@ static bool has_family(const struct host_info *host, uint8_t family)
 	return false;
 }
 
-void doctor_judge_catch_alls(const struct host_info *host, struct findings *ret)
+void doctor_judge_foreign_wide(const struct host_info *host, struct findings *ret)
 {
 	static const uint8_t families[] = { AF_INET, AF_INET6 };
 
-	for (size_t f = 0; f < ARRAY_SIZE(families) && host->catch_alls.list.n; f++) {
+	for (size_t f = 0; f < ARRAY_SIZE(families) && host->foreign_wide.list.n; f++) {
 		const struct way way = { host, families[f] };
 		CLEANUP(free_p) bool *passed = has_family(host, way.family) ? chains_on_the_way(&way) : NULL;
 
-		for (size_t i = 0; passed && i < host->catch_alls.list.n; i++) {
-			const struct catch_all *vs = &host->catch_alls.list.v[i];
+		for (size_t i = 0; passed && i < host->foreign_wide.list.n && i < JUDGED_MAX; i++) {
+			const struct vs_key *vs = &host->foreign_wide.list.v[i];
 
-			if (vs->key.ip.family == way.family && vs->mark)
+			if (vs->ip.family == way.family && vs_kind(vs) == KEY_MARK)
 				judge_mark(&way, passed, vs, ret);
-			else if (vs->key.ip.family == way.family)
+			else if (vs->ip.family == way.family)
 				judge_port_0(host, vs, ret);
 		}
 	}

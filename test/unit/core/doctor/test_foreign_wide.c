@@ -25,7 +25,7 @@ static struct foreign_goal to(const char *text)
 }
 
 /* The level of the only finding. advice: a part of it. */
-static enum doctor_level judge(struct catch_all vs, const struct foreign_rule *rules, size_t n, const char *advice)
+static enum doctor_level judge(struct vs_key vs, const struct foreign_rule *rules, size_t n, const char *advice)
 {
 	static const enum filter_hook hooks[] = { [BASE] = HOOK_PREROUTING, [BELOW] = HOOK_NONE, [FORWARD] = HOOK_FORWARD };
 	struct findings found = { 0 };
@@ -38,9 +38,8 @@ static enum doctor_level judge(struct catch_all vs, const struct foreign_rule *r
 		*vec_push(&host.foreign.rules) = rules[i];
 	*vec_push(&host.services) = key_of("10.96.0.10:80/tcp");
 	*vec_push(&host.services) = key_of("[2001:db8::10]:53/udp");
-	for (int again = 0; again < 2; again++)
-		catch_alls_add(&host.catch_alls, &vs.key, vs.mark);
-	doctor_judge_catch_alls(&host, &found);
+	*vec_push(&host.foreign_wide.list) = vs;
+	doctor_judge_foreign_wide(&host, &found);
 	assert_in_range(found.rows.n, 0, 1);
 	level = found.rows.n ? found.rows.v[0].level : NONE;
 	if (found.rows.n)
@@ -73,17 +72,17 @@ static void a_mark_counts_where_services_get_it(void **state)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
-		if (judge((struct catch_all){ { .ip.family = AF_INET }, 7 }, cases[i].rules, 2, "-D -f 7") != cases[i].level)
+		if (judge(vs_of_site_mark(AF_INET, 7), cases[i].rules, 2, "-D -f 7") != cases[i].level)
 			fail_msg("case %zu", i);
-	assert_int_equal(judge((struct catch_all){ { .ip.family = AF_INET6 }, 7 }, cases[0].rules, 2, ""), NONE);
-	assert_int_equal(judge((struct catch_all){ { .ip.family = AF_INET6 }, 7 }, cases[1].rules, 2, "-f 7 -6"), DOCTOR_PROBLEM);
+	assert_int_equal(judge(vs_of_site_mark(AF_INET6, 7), cases[0].rules, 2, ""), NONE);
+	assert_int_equal(judge(vs_of_site_mark(AF_INET6, 7), cases[1].rules, 2, "-f 7 -6"), DOCTOR_PROBLEM);
 }
 
 static enum doctor_level judge_port_0(const char *text, const char *advice)
 {
-	struct catch_all vs = { key_of(text), 0 };
+	struct vs_key vs = key_of(text);
 
-	vs.key.port = 0;
+	vs.port = 0;
 	return judge(vs, NULL, 0, advice);
 }
 

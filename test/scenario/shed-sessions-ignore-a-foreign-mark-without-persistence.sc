@@ -1,0 +1,15 @@
+# It has no clients that the sysctl could move, so a short failure cuts nothing.
+option drain-sessions keep
+option source manifests
+foreign vs-add FWM:7 rr
+service web/http 10.96.0.10:80/tcp affinity 600s health-check tcp
+endpoint web/http 10.1.0.5:8080
+endpoint web/http 10.1.0.6:8080
+pass
+connect c1 10.96.0.10:80/tcp to 10.1.0.5:8080 from alice
+check 10.1.0.5:8080 of web fails
+run 1s
+expect conn c1 open; shedding on
+connect c2 10.96.0.10:80/tcp to 10.1.0.6:8080 from alice
+check 10.1.0.5:8080 of web passes
+pass
