@@ -36,6 +36,7 @@ struct wanted {
 	struct local_pods local_pods;
 	size_t n_unread;      /* claimants that are partly unread */
 	size_t n_too_large; /* of those */
+	size_t n_marks;     /* keys in claims that are firewall marks */
 };
 
 struct wanted *wanted_new(void)
@@ -138,10 +139,14 @@ static void replace_first(struct wanted *wanted, struct wanted_vs *old, struct w
 {
 	if (old == now)
 		return;
-	if (old)
+	if (old) {
 		map_remove(&wanted->claims, &old->key, sizeof(old->key), old);
-	if (now)
+		wanted->n_marks -= vs_is_site_mark(&old->key);
+	}
+	if (now) {
 		map_add(&wanted->claims, &now->key, sizeof(now->key), now);
+		wanted->n_marks += vs_is_site_mark(&now->key);
+	}
 }
 
 /* The Service for which the key is reserved; NULL: the first claim gets it. */
@@ -350,6 +355,11 @@ void wanted_each_claim(const struct wanted *wanted, const struct vs_key *key, vo
 {
 	for (const struct wanted_vs *vs = first_claim(wanted, key); vs; vs = vs->next)
 		each(ctx, vs->claimant->service);
+}
+
+bool wanted_has_marks(const struct wanted *wanted)
+{
+	return wanted->n_marks > 0;
 }
 
 size_t wanted_n_keys(const struct wanted *wanted)

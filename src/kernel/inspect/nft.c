@@ -184,7 +184,7 @@ static void rules_restart(void *ctx)
 {
 	struct reading *r = ctx;
 
-	r->ret->rules.n = r->pending.n = r->n_rules = 0;
+	r->ret->rules.n = r->ret->computed_marks = r->pending.n = r->n_rules = 0;
 }
 
 /* Begins a request for all objects of one type in this family; NFPROTO_UNSPEC: in all families. */

@@ -155,6 +155,7 @@ static void add_ranges(struct foreign *foreign, const struct rule_reading *readi
 
 void foreign_add(struct foreign *foreign, const struct rule_reading *reading)
 {
+	foreign->computed_marks += reading->computes_mark;
 	if (reading->mark || (reading->remembers && !reading->has_verdict)) {
 		struct rule_reading marking = *reading;
 

@@ -19,6 +19,7 @@ struct rule_reading {
 	struct foreign_rule rule;
 	bool has_verdict;
 	uint32_t mark;          /* it gives this one to a packet that has none; 0: it does not, or nobody knows which */
+	bool computes_mark;     /* it sets a mark, but nobody knows which */
 	bool remembers;         /* it counts the packet in a list of clients */
 	bool tracks;            /* it makes the kernel track connections */
 	char to[FOREIGN_NAME];  /* FOREIGN_JUMP of nf_tables: the chain */

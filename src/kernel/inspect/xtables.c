@@ -146,6 +146,7 @@ void foreign_target_read(const struct xt_part *target, struct rule_reading *ret)
 	copy_info(target, &flags, sizeof(flags));
 	if (is_named(target, "MARK"))
 		copy_info(target, &ret->mark, sizeof(ret->mark)); /* struct xt_mark_tginfo2 begins with it */
+	ret->computes_mark |= is_named(target, "CONNMARK") || is_named(target, "HMARK");
 	ret->remembers |= is_named(target, "SET");
 	if (is_named(target, "REJECT"))
 		foreign_set_verdict(ret, FOREIGN_DROP);
