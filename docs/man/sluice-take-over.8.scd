@@ -73,6 +73,8 @@ In these cases it changes nothing. *docs/switch-by-hand.md* has another way.
 - The machine forbids mounts, or does not share them with a unit that has *PrivateTmp* or the like. Both occur in containers.
 - sudo or doas has started it for a user who can write keepalived's files, or a folder on the path of an *include*.
   Use a login of root.
+- keepalived marks the packets of a *virtual_server_group* itself (*nftables_ipvs*). Nothing would load those rules after a boot.
+  Remove that setting, and restart keepalived.
 - _sluice.service_ is not installed, the plan fails, or another take-over or hand-back runs.
 
 It also refuses these risks, unless you add *--force*:

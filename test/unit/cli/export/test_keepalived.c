@@ -167,6 +167,27 @@ static void a_mark_gets_an_address_if_vrrp_leaves_no_doubt(void **state)
 	}
 }
 
+static void the_marks_of_nftables_ipvs_are_lost(void **state)
+{
+	static const struct {
+		const char *member, *virtual;
+		bool loses;
+	} cases[] = {
+		{ "192.0.2.1 80", "group g", true },
+		{ "fwmark 1", "group g", false },
+		{ "192.0.2.1 80", "192.0.2.1 80", false },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		CLEANUP(free_p) char *conf = xfmt("virtual_server %s {\n real_server 10.0.0.1 80 {\n}\n}\n"
+						  "virtual_server_group g {\n %s\n}\nglobal_defs {\n nftables_ipvs\n}\n",
+						  cases[i].virtual, cases[i].member);
+		CLEANUP(exported_fini) struct exported e = export_of(TABLE, conf);
+
+		assert_int_equal(strstr(text_str(&e.notes), "nftables_ipvs is lost") != NULL, cases[i].loses);
+	}
+}
+
 static void each_member_of_a_group_gets_the_servers(void **state)
 {
 	static const char *const inside[] = { "192.0.2.9", "192.0.2.10", "192.0.2.16", "192.0.2.23", "192.0.2.255", "192.0.3.1" };
@@ -211,6 +232,7 @@ int main(void)
 		cmocka_unit_test(only_load_balancing_is_judged),
 		cmocka_unit_test(settings_are_inherited_in_any_order),
 		cmocka_unit_test(a_failed_server_inherits_weight_and_forwarding),
+		cmocka_unit_test(the_marks_of_nftables_ipvs_are_lost),
 		cmocka_unit_test(each_member_of_a_group_gets_the_servers),
 		cmocka_unit_test(a_block_without_a_protocol_takes_what_is_left),
 	};
