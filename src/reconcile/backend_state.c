@@ -85,6 +85,7 @@ static void add_part(const struct backend_states *uses, struct backend_state *su
 		     struct view_use where)
 {
 	backend_state_add(sum, part);
+	sum->is_listed = true;
 	if (uses->used_by && backend_state_progress(part).hold == HOLD_IN_SERVICE)
 		view_use_add(&uses->used_by[sum - uses->v], where);
 }
@@ -170,6 +171,8 @@ bool backend_needs_lookup(const struct reconcile *r, const struct backend *backe
 {
 	if (!backend_state_reached(sum, CONDITION_DRAINED, 0))
 		return false;
+	if (r->has_met_wide && !sum->is_listed && operator_drains_find(&r->overrides.drains, backend->service, &backend->at))
+		return true; /* after a restart, nothing tells which virtual servers it has left */
 	return sum->needs_lookup || has_left_wide_key(r, backend);
 }
 

@@ -172,6 +172,8 @@ static bool begin_read(struct observer *o)
 	return true;
 }
 
+/* The counters miss the very connections that this looks for, so they cannot show that a table has shrunk. Only the share of the
+ * CPU therefore delays the next try after a read was given up. */
 static void continue_read(struct observer *o)
 {
 	const int64_t began_us = mono_cpu_us();
@@ -182,8 +184,6 @@ static void continue_read(struct observer *o)
 	o->lookups.yields_until = mono_after(o->now, YIELD_MS);
 	if (rows > 0 && read_budget_suffices(budget, o->lookups.reads_for, closing_count_entries(o)))
 		return;
-	if (rows > 0)
-		read_budget_give_up(budget, o->lookups.reads_for, closing_count_entries(o), o->now);
 	end_read(o, rows == 0);
 }
 
