@@ -167,11 +167,22 @@ static bool has_left_wide_key(const struct reconcile *r, const struct backend *b
 	return false;
 }
 
+/* service "": any. */
+static bool may_have_had_wide_key(const struct reconcile *r, const char *service)
+{
+	const struct compiled *compiled = *service ? wanted_compiled(r->wanted, service) : NULL;
+
+	if (compiled && compiled->n_vss)
+		return vs_is_wide(&compiled->vss[0].key);
+	return r->has_met_wide;
+}
+
 bool backend_needs_lookup(const struct reconcile *r, const struct backend *backend, const struct backend_state *sum)
 {
 	if (!backend_state_reached(sum, CONDITION_DRAINED, 0))
 		return false;
-	if (r->has_met_wide && !sum->is_listed && operator_drains_find(&r->overrides.drains, backend->service, &backend->at))
+	if (!sum->is_listed && may_have_had_wide_key(r, backend->service) &&
+	    operator_drains_find(&r->overrides.drains, backend->service, &backend->at))
 		return true; /* after a restart, nothing tells which virtual servers it has left */
 	return sum->needs_lookup || has_left_wide_key(r, backend);
 }

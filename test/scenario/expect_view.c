@@ -35,7 +35,7 @@ bool ex_drain(struct play *p, char **a, size_t n)
 	return ok;
 }
 
-/* backend RS|IP served|draining|drained|unknown [REASON]: what a command that waits for this backend gets. */
+/* backend RS|IP [of SERVICE] served|draining|drained|unknown [REASON]: what a command that waits for this backend gets. */
 bool ex_backend(struct play *p, char **a, size_t n)
 {
 	struct backend backend = { .service = "" };
@@ -45,6 +45,11 @@ bool ex_backend(struct play *p, char **a, size_t n)
 
 	if (n < 2 || backend_parse(a[0], &backend.at) < 0)
 		return play_fail(p, "'%s' is not a backend", n ? a[0] : "");
+	if (n > 3 && word_is(a[1], "of")) {
+		(void)snprintf(backend.service, sizeof(backend.service), "default/%s", a[2]);
+		a += 2;
+		n -= 2;
+	}
 	reconcile_await_backend(p->w.r, &backend, CONDITION_DRAINED);
 	arena = arena_new();
 	b = reconcile_backend(p->w.r, &(struct backend_query){ .backend = backend }, arena);
