@@ -119,3 +119,24 @@ size_t sentence_columns(void)
 		return SENTENCE_COLUMNS;
 	return n < SENTENCE_COLUMNS_MIN ? SENTENCE_COLUMNS_MIN : n;
 }
+
+void waiting_clear(void)
+{
+	if (isatty(STDOUT_FILENO))
+		(void)put("\r\033[K");
+}
+
+sigset_t waiting_block_signals(void)
+{
+	struct sigaction hangup;
+	sigset_t signals;
+
+	(void)sigemptyset(&signals);
+	(void)sigaddset(&signals, SIGINT);
+	(void)sigaddset(&signals, SIGTERM);
+	/* A blocked signal becomes pending even if it is ignored, as under nohup. */
+	if (sigaction(SIGHUP, NULL, &hangup) == 0 && hangup.sa_handler != SIG_IGN)
+		(void)sigaddset(&signals, SIGHUP);
+	(void)sigprocmask(SIG_BLOCK, &signals, NULL);
+	return signals;
+}

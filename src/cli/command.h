@@ -2,6 +2,8 @@
 #pragma once
 #include "options/option.h"
 
+#include <signal.h>
+
 enum exit_code { EXIT_DONE = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_NOT_REACHED = 3 };
 
 struct command {
@@ -33,3 +35,6 @@ size_t sentence_columns(void);
 int put(const char *text);
 int put_text(struct text *text); /* frees it */
 int put_sentence(const char *sentence); /* as a line, which is wrapped on a terminal */
+void waiting_clear(void); /* removes a terminal's line of progress: call it before any other output */
+/* From now on, the signals that interrupt a wait only make screen_interrupted() true. Returns them. */
+sigset_t waiting_block_signals(void);

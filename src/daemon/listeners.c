@@ -241,14 +241,26 @@ static bool on_more(void *ctx, struct MHD_Connection *connection, const char *pa
 	return rollouts_answer(((const struct listeners *)ctx)->options.rollouts, connection, path, LISTENER_HEALTH, ret);
 }
 
+static json_t *directors_json(const struct director_names *names)
+{
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < names->n; i++)
+		(void)json_array_append_new(list, json_string(names->v[i]));
+	return json_pack("{s:o}", "directors", list);
+}
+
 static bool on_operator(void *ctx, struct MHD_Connection *connection, const char *path, enum MHD_Result *ret)
 {
 	const struct listeners_options *o = &((const struct listeners *)ctx)->options;
 	struct text body = { 0 };
 
-	if (strcmp(path, FLAGS_PATH) != 0)
+	if (strcmp(path, FLAGS_PATH) == 0)
+		status_add_json(&body, JSON_COMPACT, config_flags_json(o->config));
+	else if (strcmp(path, DIRECTORS_PATH) == 0)
+		status_add_json(&body, JSON_COMPACT, directors_json(&o->config->cluster.directors));
+	else
 		return rollouts_answer(o->rollouts, connection, path, LISTENER_CONTROL, ret);
-	status_add_json(&body, JSON_COMPACT, config_flags_json(o->config));
 	*ret = http_answer(connection, MHD_HTTP_OK, "application/json", &body, NULL);
 	return true;
 }

@@ -4,6 +4,7 @@
 #include "core/model/node_facts.h"
 #include "core/model/types.h"
 #include "core/problem/catalogue.h"
+#include "options/directors.h"
 #include "options/config_keys.h"
 #include "options/option.h"
 #include "kernel/ipvs/sync.h"
@@ -15,6 +16,7 @@ struct reconcile_options;
 
 /* Facts about the cluster from options and files of the host. */
 struct config_cluster {
+	struct director_names directors;
 	struct kernel_traffic traffic;
 	bool pods_by_node;
 	struct cidrs node_ports, external; /* list.n 0: everywhere */
@@ -76,6 +78,7 @@ struct config {
 	int64_t sync_period_ms;
 	bool strict_arp, binds_balancers;
 	const char *connection_sync;
+	const char *directors;
 	const char *cluster_cidr;      /* of pods: "10.244.0.0/16,fd00:10::/56" */
 	const char *detect_local_mode; /* "ClusterCIDR", … */
 	const char *bridge_interface, *interface_name_prefix;

@@ -167,6 +167,20 @@ static int check_api_server(struct config *config, struct err *err)
 	return 0;
 }
 
+static int parse_directors(const struct config *config, struct director_names *ret, struct err *err)
+{
+	CLEANUP(free_p) char *node = NULL;
+	struct err cause;
+
+	if (!given(config->directors))
+		return 0;
+	if (!config->manifests)
+		return config_refuse(config, err, "directors", "needs --manifests; in a cluster, use `sluice wait --cluster`");
+	if (config_node(config, &node, &cause) < 0 || director_names_parse(config->directors, node, ret, &cause) < 0)
+		return config_refuse(config, err, "directors", "%s", cause.text);
+	return 0;
+}
+
 int config_check_cluster(struct config *config, struct err *err)
 {
 	struct config_cluster *o = &config->cluster;
@@ -190,7 +204,8 @@ int config_check_cluster(struct config *config, struct err *err)
 	if (parse_binding(config, &o->traffic.binding, err) < 0 || parse_local_mode(config, o, err) < 0 ||
 	    parse_node_ports(config, err) < 0 || check_port_range(config, err) < 0 || check_api_server(config, err) < 0 ||
 	    parse_ranges(config, "allowed-external-ips", config->allowed_external, &o->external, err) < 0 ||
-	    parse_ranges(config, "skip-addresses", config->skipped, &o->skipped, err) < 0)
+	    parse_ranges(config, "skip-addresses", config->skipped, &o->skipped, err) < 0 ||
+	    parse_directors(config, &o->directors, err) < 0)
 		return -EINVAL;
 	if (o->traffic.untracked && (o->traffic.masquerade_all || o->traffic.n_pod_cidrs || *o->traffic.pod_device || o->pods_by_node))
 		return config_refuse(config, err, "connection-tracking", "off masquerades no client, which --masquerade-all, --cluster-cidr and the other modes of "

@@ -1,4 +1,4 @@
 options = static_library('options',
   'config.c', 'config_cluster.c', 'config_file.c', 'config_flags.c', 'config_gates.c', 'config_keys.c', 'config_watch.c',
-  'configz.c', 'option.c',
+  'configz.c', 'directors.c', 'option.c',
   include_directories: src, dependencies: [libuv, jansson])

@@ -2,6 +2,7 @@
 #include "reconcile/pass.h"
 
 #include "core/plan/zero_count.h"
+#include "core/wanted/director.h"
 
 #include <string.h>
 
@@ -156,12 +157,20 @@ static void look_at(const struct reconcile *r, const struct seen_vs *vs, const s
 		look_at_maintenance(r, vs, doubt, uses);
 }
 
+bool backend_skips(const struct reconcile *r, const struct backend *backend, const struct vs_key *key)
+{
+	const struct wanted_vs *w = backend->skips_standby ? wanted_find(r->wanted, key, NULL) : NULL;
+
+	return w && director_shown_role(w) == ROLE_STANDBY;
+}
+
 static bool has_left_wide_key(const struct reconcile *r, const struct backend *backend)
 {
 	for (size_t i = 0; r->has_met_wide && i < r->ended.n && i < PAST_DRAINS; i++) {
 		const struct past_drain *past = &r->ended.list[i];
 
-		if (zero_count_misses_synced(&past->vs) && backend_is(backend, past->service, &past->rs))
+		if (zero_count_misses_synced(&past->vs) && backend_is(backend, past->service, &past->rs) &&
+		    !backend_skips(r, backend, &past->vs))
 			return true;
 	}
 	return false;
@@ -216,6 +225,10 @@ struct backend_state backend_state_in(const struct reconcile *r, const struct se
 		one.service = backend->service;
 	one.hints[hint_of(&state.at.ip)] = true;
 	look_at(r, vs, &one);
+	if (backend_skips(r, backend, &vs->key) && state.progress.hold != HOLD_FOREIGN)
+		return (struct backend_state){
+			.at = state.at, .unsure = state.unsure, .use = state.use, .is_listed = state.is_listed
+		};
 	return state;
 }
 

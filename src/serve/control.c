@@ -166,6 +166,7 @@ static enum MHD_Result show_backend(const struct control_callbacks *daemon, stru
 	if (parse_backends(connection, 1, &backends, &err) < 0)
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, err.text);
 	query.backend = backends.v[0];
+	query.backend.skips_standby = argument(connection, SKIP_STANDBY_KEY);
 	if (!until || !condition_parse(until, &query.until))
 		query.until = CONDITION_DRAINED;
 	arena = arena_new();

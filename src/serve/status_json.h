@@ -15,6 +15,8 @@ struct view_traces;
 #define BACKEND_PATH "/v1/backend" /* ?address=ADDR[:PORT]&service=NAME&holders=N&until=quiet: is it drained? */
 #define DRAIN_PATH "/v1/drain"     /* POST ?address=…,…&service=…&limit=…&force=1 */
 #define UNDRAIN_PATH "/v1/undrain" /* POST ?address=…&service=…&drainedAt=N */
+#define FORGET_PATH "/v1/forget"
+#define ONLY_KEY "only"
 #define COMEBACK_PATH "/v1/comeback" /* ?address=…&service=…&checkNow=1: does it work, and is it in service? */
 #define SERVERS_PATH "/v1/servers"   /* all that have a name; ?service=NAME: all of this Service */
 #define RELOAD_PATH "/v1/reload"   /* POST: as SIGHUP */
@@ -24,6 +26,7 @@ struct view_traces;
 #define WHY_PATH "/v1/why"         /* ?to=TARGET&from=IP: where connections end */
 #define HISTORY_PATH "/v1/history" /* ?service=NAMESPACE/NAME. With NAMESPACE/, or without a Service: the latest of all */
 #define FLAGS_PATH "/v1/flags" /* config_flags_json() */
+#define DIRECTORS_PATH "/v1/directors" /* {"directors": […]}: those of --directors, this one first */
 #define POLICY_GAPS_PATH "/v1/policy-gaps" /* {"hostBackend": "default/a, default/b", …} */
 #define TO_KEY "to"
 #define FROM_KEY "from"
@@ -34,6 +37,7 @@ struct view_traces;
 #define WAITED_KEY "waitedMs"      /* beside CHECK_NOW_KEY: comeback_query.waited_ms */
 #define DRAINED_AT_KEY "drainedAt" /* as COMEBACK_PATH gave it: refuse if a drain is newer */
 #define RELIED_ON_KEY "reliedOn"   /* of BACKEND_PATH: backend_query.relied_on */
+#define SKIP_STANDBY_KEY "skipStandby" /* of BACKEND_PATH: backend.skips_standby. The response then has "director" */
 #define UNTIL_KEY "until"
 #define TIMEOUT_KEY "timeout"
 #define CHECK_KEY "check" /* of CLUSTER_PATH: leave this wait out of sluice_wait_duration_seconds */

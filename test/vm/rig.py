@@ -337,8 +337,9 @@ class Daemon:
 
 # ---- servers and clients ----
 
-def serve(space: Namespace, port: int, name: str) -> None:
-    """A TCP and UDP server on IPv4 that answers each byte or datagram with its name, until the process ends."""
+def serve(space: Namespace, port: int, name: str, dual_stack: bool = False) -> None:
+    """A TCP and UDP server on IPv4 that answers each byte or datagram with its name, until the process ends.
+    dual_stack: TCP also on IPv6."""
     def talk(peer: socket.socket) -> None:
         with peer, contextlib.suppress(OSError):
             while peer.recv(1):
@@ -353,7 +354,9 @@ def serve(space: Namespace, port: int, name: str) -> None:
             datagrams.sendto(name.encode(), datagrams.recvfrom(1)[1])
 
     with space.entered():
-        listener, datagrams = socket.create_server(("", port)), socket.socket(type=socket.SOCK_DGRAM)
+        family = socket.AF_INET6 if dual_stack else socket.AF_INET
+        listener = socket.create_server(("", port), family=family, dualstack_ipv6=dual_stack)
+        datagrams = socket.socket(type=socket.SOCK_DGRAM)
     datagrams.bind(("", port))
     for loop in accept, answer:
         threading.Thread(target=loop, daemon=True).start()

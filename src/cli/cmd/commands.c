@@ -12,7 +12,7 @@ const struct command *const commands[] = {
 	&command_why, &command_doctor, &command_probe,
 	&command_example, &command_config, &command_prepare,
 	&command_take_over, &command_hand_back, &command_export,
-	&command_completion, &command_version, NULL,
+	&command_completion, &command_relay, &command_version, NULL,
 };
 
 static const struct {

@@ -21,6 +21,7 @@
 struct drain_options {
 	const char *run_dir, *service, *limit, *timeout;
 	bool wait, force;
+	struct directors_choice directors;
 };
 
 /* What the daemon says about a backend after the order. */
@@ -31,6 +32,22 @@ struct result {
 	json_t *answer; /* the last one; NULL: none. owned */
 };
 
+static bool is_out(const json_t *answer)
+{
+	return member_is_true(answer, "ready") && member_number(answer, "inService") < 1;
+}
+
+static bool is_out_on_other_directors(const char *path)
+{
+	CLEANUP(replies_fini) struct replies replies = { 0 };
+
+	directors_get(ALL_DIRECTORS & ~DIRECTOR(0), path, &replies);
+	for (size_t i = 1; i < directors_count(); i++)
+		if (!is_out(replies.of[i].answer))
+			return false;
+	return true;
+}
+
 /* Returns false if the daemon does not answer. */
 static bool read_result(const char *run_dir, const struct backend *backend, struct result *ret)
 {
@@ -40,7 +57,7 @@ static bool read_result(const char *run_dir, const struct backend *backend, stru
 
 	if (client_get(run_dir, path, NULL, &answer, &err) < 0)
 		return false;
-	ret->out = json_is_true(json_object_get(answer, "ready")) && !json_integer_value(json_object_get(answer, "inService"));
+	ret->out = is_out(answer) && is_out_on_other_directors(path);
 	ret->keeps_clients = json_integer_value(json_object_get(answer, "keepsClients")) > 0;
 	protocols_note(&ret->fates, answer);
 	json_decref(ret->answer);
@@ -102,11 +119,15 @@ static int print_result(const struct backend *backend, const struct result *resu
 	const char *name = backend_title(backend, at);
 
 	text_add(&line, "%s gets no new %s", name, what);
+	if (directors_count()) {
+		text_add(&line, " through ");
+		directors_add_names(ALL_DIRECTORS, "or", &line);
+	}
 	if (*backend->service)
 		text_add(&line, " from %s until `sluice undrain %s --service %s`", backend->service, name, backend->service);
 	else
 		text_add(&line, " until `sluice undrain %s`", name);
-	text_add(&line, " or a reboot of this node.");
+	text_add(&line, "%s", directors_count() ? ". A director that reboots forgets that." : " or a reboot of this node.");
 	if (!result)
 		text_add(&line, " No Service has it now.");
 	else if (result->keeps_clients)
@@ -206,6 +227,9 @@ static int run(void *target, const char *const *args, size_t n)
 		return EXIT_USAGE;
 	if (o->timeout && !o->wait)
 		return say_usage("drain", "option --timeout needs --wait; to end the drain itself, use --limit");
+	code = directors_begin("drain", o->run_dir, &o->directors, DIRECTORS_ALL);
+	if (code != EXIT_DONE)
+		return code;
 	for (size_t i = 0; !o->force && i < backends->n; i++)
 		if (!others_may_work(o->run_dir, &backends->v[i], backends))
 			return EXIT_FAILED;
@@ -233,6 +257,7 @@ static const struct option_row rows[] = {
 	  "with --wait: stop waiting after this time, with exit code 3; the drain continues" },
 	{ "force", 0, OPTION_BOOL, 0, offsetof(struct drain_options, force), NULL, NULL, NULL,
 	  "drain it even if it is the last working backend, so that new connections are refused, or if no Service has it yet" },
+	DIRECTORS_OPTION_ROWS(struct drain_options),
 	{ "run-dir", 0, OPTION_TEXT, 0, offsetof(struct drain_options, run_dir), "DIR", "/run/sluice", NULL,
 	  "run directory of the daemon to talk to" },
 	{ 0 },
@@ -245,7 +270,7 @@ const struct command command_drain = {
 	.brief = "take a backend out of service; its open connections continue",
 	.text = "Takes a backend out of service on this node until `sluice undrain`. Its weight becomes 0:\n"
 		"new connections go to other backends, open ones continue. The drain survives restarts of sluice, but not of the node,\n"
-		"and applies to Services that are created later. It affects this node only.\n"
+		"and applies to Services that are created later. It affects this node only, unless the daemon has --directors.\n"
 		"UDP flows move at once, unless the Service sets drain-udp. SCTP associations are cut, unless the daemon's\n"
 		"--drain-protocols includes sctp.\n"
 		"If the daemon has --drain-sessions=keep, clients with session affinity stay, and hold the wait.\n"

@@ -16,6 +16,7 @@
 struct undrain_options {
 	const char *run_dir, *service, *timeout;
 	bool wait;
+	struct directors_choice directors;
 };
 
 static bool is_in_maintenance(const char *run_dir, const struct backend *backend)
@@ -64,28 +65,61 @@ static bool can_wait_for(const char *run_dir, const struct backend *backend, int
 	return rows.undrainable;
 }
 
+/* With several directors, another one may have ended the drain for all, or this one may have forgotten it. */
+static bool is_in_service(const char *run_dir, const struct backend *backend)
+{
+	CLEANUP(free_p) char *path = backends_path(COMEBACK_PATH, backend, 1);
+	CLEANUP(overview_fini) struct overview overview = { 0 };
+	CLEANUP(rows_fini) struct comeback rows = { 0 };
+	json_auto_t *answer = NULL;
+	struct err err;
+
+	overview_take(&overview, backend, CONDITION_QUIET);
+	if (!(overview.drained & DIRECTOR(0)))
+		(void)overview_repeat_drain(&overview, backend);
+	if (client_get(run_dir, path, NULL, &answer, &err) < 0)
+		return false;
+	rows = rows_read(answer);
+	ROWS_EACH(&rows, row)
+		if (row->state == COMEBACK_DRAINED)
+			return false;
+	return rows.n_servers && !rows.undrainable;
+}
+
 /* The addresses of a dual-stack server return together, or not at all. */
 static int undrain_when_working(const char *run_dir, const struct backend_list *backends, int64_t timeout_ms)
 {
 	int64_t drained_at_ms[BACKEND_LIST_MAX] = { 0 };
+	struct backend_list drained = { 0 }, in_service = { 0 };
 	struct waiting waiting = {
-		&wait_until_it_works, run_dir, backends, timeout_ms, .after_order = true, .drained_at_ms = drained_at_ms,
+		&wait_until_it_works, run_dir, &drained, timeout_ms, .after_order = true, .drained_at_ms = drained_at_ms,
 	};
 	const struct mono began = mono_now();
 	struct err err;
 	int code;
 
-	for (size_t i = 0; i < backends->n; i++)
-		if (!can_wait_for(run_dir, &backends->v[i], &drained_at_ms[i]))
+	for (size_t i = 0; i < backends->n; i++) {
+		const struct backend *backend = &backends->v[i];
+
+		if (directors_count() && is_in_service(run_dir, backend))
+			in_service.v[in_service.n++] = *backend;
+		else if (can_wait_for(run_dir, backend, &drained_at_ms[drained.n]))
+			drained.v[drained.n++] = *backend;
+		else
 			return EXIT_FAILED;
+	}
 	code = waiting_run(&waiting);
 	if (code == EXIT_NOT_REACHED && backends->n > 1)
 		say("none of these addresses was undrained");
-	for (size_t i = 0; i < backends->n && code == EXIT_DONE; i++)
-		if (order_undrain(run_dir, &backends->v[i], drained_at_ms[i], &err) < 0)
+	for (size_t i = 0; i < drained.n && code == EXIT_DONE; i++)
+		if (order_undrain(run_dir, &drained.v[i], drained_at_ms[i], &err) < 0)
+			code = say_failed(&err);
+	for (size_t i = 0; i < in_service.n && code == EXIT_DONE; i++) /* a standby may still have its drain */
+		if (order_undrain(run_dir, &in_service.v[i], 0, &err) < 0)
 			code = say_failed(&err);
 	if (code != EXIT_DONE)
 		return code;
+	waiting.backends = backends;
 	waiting.kind = &wait_until_it_serves;
 	if (timeout_ms != LIMIT_NONE)
 		waiting.timeout_ms = MAX(timeout_ms - (mono_now().ms - began.ms), RETURN_MS);
@@ -105,6 +139,9 @@ static int run(void *target, const char *const *args, size_t n)
 		return EXIT_USAGE;
 	if (o->timeout && !o->wait)
 		return say_usage("undrain", "option --timeout needs --wait");
+	code = directors_begin("undrain", o->run_dir, &o->directors, DIRECTORS_ALL);
+	if (code != EXIT_DONE)
+		return code;
 	if (o->wait)
 		return undrain_when_working(o->run_dir, &backends, timeout_ms);
 	for (size_t i = 0; i < backends.n; i++) /* one that was not drained does not keep the others out of service */
@@ -120,6 +157,7 @@ static const struct option_row rows[] = {
 	  "keep it out until it passes a health check or a probe, and return when it is in service" },
 	{ "timeout", 0, OPTION_TEXT, 0, offsetof(struct undrain_options, timeout), "TIME", NULL, NULL,
 	  "with --wait: stop waiting after this time, with exit code 3; it stays drained" },
+	DIRECTORS_OPTION_ROWS(struct undrain_options),
 	{ "run-dir", 0, OPTION_TEXT, 0, offsetof(struct undrain_options, run_dir), "DIR", "/run/sluice", NULL,
 	  "run directory of the daemon to talk to" },
 	{ 0 },

@@ -7,6 +7,7 @@
 struct wait_options {
 	const char *run_dir, *service, *timeout;
 	bool cluster;
+	struct directors_choice directors;
 };
 
 static int run(void *target, const char *const *args, size_t n)
@@ -28,6 +29,10 @@ static int run(void *target, const char *const *args, size_t n)
 	for (size_t i = 0; o->cluster && i < backends.n; i++)
 		if (backends.v[i].name)
 			return say_usage("wait", "--cluster takes only addresses, and %s is a name", backends.v[i].name);
+	if (!o->cluster)
+		code = directors_begin("wait", o->run_dir, &o->directors, DIRECTORS_WORKING);
+	if (code != EXIT_DONE)
+		return code;
 	waiting.kind = o->cluster ? &wait_on_cluster : &wait_on_node;
 	return waiting_run(&waiting);
 }
@@ -37,6 +42,7 @@ static const struct option_row rows[] = {
 	{ "timeout", 0, OPTION_TEXT, 0, offsetof(struct wait_options, timeout), "TIME", NULL, NULL, "stop waiting after this time, with exit code 3" },
 	{ "service", 0, OPTION_TEXT, 0, offsetof(struct wait_options, service), "NAMESPACE/NAME", NULL, NULL,
 	  "only for this Service; default: for all" },
+	DIRECTORS_OPTION_ROWS(struct wait_options),
 	{ "run-dir", 0, OPTION_TEXT, 0, offsetof(struct wait_options, run_dir), "DIR", "/run/sluice", NULL,
 	  "run directory of the daemon to talk to" },
 	{ 0 },
@@ -48,7 +54,8 @@ const struct command command_wait = {
 	.max_args = SIZE_MAX,
 	.brief = "wait until a backend is quiet or drained, for scripts and units",
 	.text = "quiet: this node gives the backend no new connections. drained: and none is open on it.\n"
-		"With --cluster, the same holds for all nodes. With several backends, it waits for all of them.\n"
+		"With --cluster, the same holds for all nodes, and if the daemon has --directors, for all of those.\n"
+		"With several backends, it waits for all of them.\n"
 		"If the daemon has --drain-sessions=keep, both also wait until no client has affinity to it.\n"
 		"It does not start a drain: the files or the cluster do, or `sluice drain`. Exit code 0: done; 3: not before\n"
 		"--timeout, or not all nodes have answered; 1: sluice does not run, or does not know this backend.",

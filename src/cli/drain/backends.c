@@ -3,10 +3,12 @@
 
 #include "cli/screen.h"
 #include "cli/servers.h"
+#include "core/model/policy.h"
 #include "core/model/server_names.h"
 #include "serve/status_json.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <jansson.h>
 #include <string.h>
 
@@ -130,4 +132,26 @@ char *backend_state_path(const struct backend *backend, enum condition until)
 	CLEANUP(free_p) char *path = backends_path(BACKEND_PATH, backend, 1);
 
 	return xfmt("%s&" UNTIL_KEY "=%s", path, condition_word(until));
+}
+
+char *drain_order_path(const struct drain_order *order)
+{
+	CLEANUP(free_p) char *backends = backends_path(DRAIN_PATH, order->backends.v, order->backends.n);
+	struct text path = { 0 };
+
+	text_add(&path, "%s", backends);
+	if (order->limited && order->limit_ms == LIMIT_NONE)
+		text_add(&path, "&" LIMIT_KEY "=none");
+	else if (order->limited)
+		text_add(&path, "&" LIMIT_KEY "=%" PRId64 "ms", order->limit_ms);
+	if (order->force)
+		text_add(&path, "&" FORCE_KEY "=1");
+	return path.s;
+}
+
+char *undrain_order_path(const struct backend *backend, int64_t drained_at_ms)
+{
+	CLEANUP(free_p) char *plain = backends_path(UNDRAIN_PATH, backend, 1);
+
+	return xfmt("%s&" DRAINED_AT_KEY "=%" PRId64, plain, drained_at_ms);
 }

@@ -12,3 +12,5 @@ const char *backend_title(const struct backend *backend, char ret[BACKEND_TEXT])
 char *backends_path(const char *path, const struct backend *backends, size_t n);
 /* The same to ask for the state of one. CONDITION_DRAINED lets the daemon spend more on the proof. */
 char *backend_state_path(const struct backend *backend, enum condition until);
+char *drain_order_path(const struct drain_order *order); /* the same for orders */
+char *undrain_order_path(const struct backend *backend, int64_t drained_at_ms);

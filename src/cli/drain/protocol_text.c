@@ -78,16 +78,16 @@ void protocols_add_deleted(const struct protocol_fates *fates, struct text *ret)
 	}
 }
 
-void protocols_add_end(const struct protocol_fates *fates, const char *scope, struct text *ret)
+void protocols_add_end(const struct protocol_fates *fates, const char *node, const char *scope, struct text *ret)
 {
 	CLEANUP(text_fini) struct text list = { 0 };
 	const size_t start = ret->n;
 
 	list_draining(fates, "", " or ", &list);
 	if (is_only_tcp(fates))
-		text_add(ret, "no connection is left on this node%s", scope);
+		text_add(ret, "no connection is left on %s%s", node, scope);
 	else if (list.n)
-		text_add(ret, "no %s is left on this node%s", text_str(&list), scope);
+		text_add(ret, "no %s is left on %s%s", text_str(&list), node, scope);
 	for (size_t i = 0; i < FATE_PROTOCOLS; i++) {
 		if (!fates->of[i].deletes)
 			continue;

@@ -19,5 +19,5 @@ bool protocols_delete(const struct protocol_fates *fates);                      
 /* Each appends sentences, with a blank before each. */
 void protocols_add_continuing(const struct protocol_fates *fates, struct text *ret); /* "Open ones continue: …" */
 void protocols_add_deleted(const struct protocol_fates *fates, struct text *ret);    /* "UDP does not drain without …" */
-/* For the end of a wait: "no connection is left on this node", then scope */
-void protocols_add_end(const struct protocol_fates *fates, const char *scope, struct text *ret);
+/* For the end of a wait: "no connection is left on", then node and scope */
+void protocols_add_end(const struct protocol_fates *fates, const char *node, const char *scope, struct text *ret);

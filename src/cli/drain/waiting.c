@@ -43,12 +43,6 @@ bool timeout_take(const char *command, const char *text, int64_t *ret_ms)
 	return false;
 }
 
-void waiting_clear(void)
-{
-	if (isatty(STDOUT_FILENO))
-		(void)put("\r\033[K");
-}
-
 void progress_line_fini(struct progress_line *progress)
 {
 	free(progress->news);
@@ -149,6 +143,16 @@ static int lose_contact(struct wait *w, const struct err *err)
 	return GO_ON;
 }
 
+static void ask_directors(const struct waiting *options, struct awaited *a)
+{
+	const enum wait_overview kind = options->kind->overview;
+	const enum condition until = kind == OVERVIEW_DECIDES ? options->until : CONDITION_QUIET;
+
+	overview_take(a->overview, a->backend, until);
+	if (kind != OVERVIEW_ONLY && overview_repeat_drain(a->overview, a->backend))
+		overview_take(a->overview, a->backend, until);
+}
+
 static int poll_one(struct wait *w, struct awaited *a)
 {
 	CLEANUP(free_p) char *path = w->options->kind->path(a, time_left(w, PERIOD_MS));
@@ -165,6 +169,10 @@ static int poll_one(struct wait *w, struct awaited *a)
 	w->contact = CONTACT_MADE;
 	json_decref(a->answer);
 	a->answer = answer;
+	if (a->overview)
+		ask_directors(w->options, a);
+	if (a->overview && screen_interrupted())
+		return finish(w, "interrupted");
 	a->state = w->options->kind->take(a);
 	if (a->state == AWAITED_FAILED)
 		return EXIT_FAILED;
@@ -191,10 +199,14 @@ static int poll_all(struct wait *w)
 		if (code != EXIT_DONE)
 			return code;
 	}
-	if (all)
-		return finish(w, "");
-	show(w);
-	return GO_ON;
+	if (!all) {
+		show(w);
+		return GO_ON;
+	}
+	for (const struct awaited *a = w->first; a < w->end; a++)
+		if (a->overview && w->options->kind->overview == OVERVIEW_DECIDES)
+			overview_clear_standbys(a->overview, a->backend, w->options->until);
+	return finish(w, "");
 }
 
 /* Returns false if a signal ended the pause. */
@@ -221,21 +233,6 @@ static int poll_until_done(struct wait *w)
 	}
 }
 
-sigset_t waiting_block_signals(void)
-{
-	struct sigaction hangup;
-	sigset_t signals;
-
-	(void)sigemptyset(&signals);
-	(void)sigaddset(&signals, SIGINT);
-	(void)sigaddset(&signals, SIGTERM);
-	/* A blocked signal becomes pending even if it is ignored, as under nohup. */
-	if (sigaction(SIGHUP, NULL, &hangup) == 0 && hangup.sa_handler != SIG_IGN)
-		(void)sigaddset(&signals, SIGHUP);
-	(void)sigprocmask(SIG_BLOCK, &signals, NULL);
-	return signals;
-}
-
 int waiting_run(const struct waiting *options)
 {
 	const struct mono began = { mono_now().ms - options->waited_ms };
@@ -253,6 +250,8 @@ int waiting_run(const struct waiting *options)
 		each[i].notes = xzalloc(options->kind->notes_size);
 		each[i].name = backend_title(each[i].backend, each[i].address);
 		each[i].lost_at = MONO_NEVER;
+		if (directors_count())
+			each[i].overview = xzalloc(sizeof(*each[i].overview));
 	}
 	w.signals = waiting_block_signals();
 	for (size_t i = 0; i < n && code == EXIT_DONE; i += options->kind->together) {
@@ -262,6 +261,9 @@ int waiting_run(const struct waiting *options)
 	}
 	for (size_t i = 0; i < n; i++) {
 		free(each[i].notes);
+		if (each[i].overview)
+			overview_fini(each[i].overview);
+		free(each[i].overview);
 		progress_line_fini(&each[i].progress);
 		json_decref(each[i].answer);
 	}

@@ -3,11 +3,10 @@
  * The daemon decides only whether a backend is quiet or drained. */
 #pragma once
 #include "cli/drain/backends.h"
+#include "cli/drain/overview.h"
 #include "cli/command.h"
 #include "core/drain/backend_state.h"
 #include "core/model/policy.h"
-
-#include <signal.h>
 
 struct json_t;
 
@@ -33,8 +32,6 @@ struct waiting {
 };
 /* Continues while sluice restarts, but fails if it has never answered. Returns an enum exit_code. */
 int waiting_run(const struct waiting *options);
-/* From now on, the signals that interrupt a wait only make screen_interrupted() true. Returns them. */
-sigset_t waiting_block_signals(void);
 
 extern const struct wait_kind wait_on_node;                              /* until this node is done with the backends */
 extern const struct wait_kind wait_on_cluster;                           /* the same for all nodes */
@@ -62,13 +59,21 @@ struct awaited {
 	const struct backend *backend;
 	const char *name;
 	struct mono began;
-	struct mono lost_at;   /* when the daemon last failed to answer; MONO_NEVER */
-	struct json_t *answer; /* the last one; NULL: none yet */
-	void *notes;           /* the kind's own; zero at first */
+	struct mono lost_at;       /* when the daemon last failed to answer; MONO_NEVER */
+	struct json_t *answer;     /* the last one; NULL: none yet */
+	void *notes;               /* the kind's own; zero at first */
+	struct overview *overview; /* of all directors, in the same round; NULL: this one is alone */
 	/* Only for the loop. */
 	char address[BACKEND_TEXT];
 	enum awaited_state state;
 	struct progress_line progress;
+};
+
+/* With several directors. */
+enum wait_overview {
+	OVERVIEW_ONLY,    /* of CONDITION_QUIET */
+	OVERVIEW_REPEATS, /* and repeats the drain where it is missing */
+	OVERVIEW_DECIDES, /* the same, of waiting.until; at the end, the standbys forget the backend */
 };
 
 struct wait_kind {
@@ -79,11 +84,11 @@ struct wait_kind {
 	bool (*show)(struct awaited *a);                           /* a pending one's progress; false: there is none yet */
 	int (*print_reached)(const struct awaited *a);             /* returns an enum exit_code */
 	void (*print_not_reached)(const struct awaited *a, const char *why); /* why: "timed out" */
+	enum wait_overview overview;
 };
 
 /* Shows a line of progress. A terminal replaces the last one. Elsewhere it is printed if news has changed, but not too often. */
 void waiting_show(struct progress_line *progress, const char *news, const char *line);
 /* The same, but at once, and it stays. */
 void waiting_note(struct progress_line *progress, const char *news, const char *sentence);
-void waiting_clear(void); /* removes a terminal's line: call it before any other output */
 void waiting_hint(struct mono stalled_since, const char *sentence); /* a literal; printed once, after a long stall */

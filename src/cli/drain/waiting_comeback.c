@@ -5,6 +5,7 @@
 #include "cli/drain/comeback_rows.h"
 #include "serve/status_json.h"
 
+#include <jansson.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -258,7 +259,7 @@ static int print_works(const struct awaited *a)
 
 /* ---- until it serves ---- */
 
-static enum awaited_state take_serves(struct awaited *a)
+static enum awaited_state judge_service(const struct awaited *a, const json_t *answer)
 {
 	static const struct {
 		enum comeback_state state;
@@ -269,8 +270,9 @@ static enum awaited_state take_serves(struct awaited *a)
 		{ COMEBACK_EJECTED, "it is still ejected from" },
 		{ COMEBACK_RETURNING, "the kernel does not have its weight yet for" },
 	};
-	CLEANUP(rows_fini) struct comeback rows = read_answer(a);
+	CLEANUP(rows_fini) struct comeback rows = rows_read(answer);
 
+	rows_keep(&rows, counts, a->options->excused);
 	if (!rows.ready)
 		return wait_because(a, NOT_READY);
 	if (rows_drained_at(&rows))
@@ -284,6 +286,28 @@ static enum awaited_state take_serves(struct awaited *a)
 			return wait_because(a, "%s %s", obstacles[i].text, row->service);
 	}
 	return AWAITED_REACHED;
+}
+
+/* Clients get to the server only through the directors that hold its addresses, and those have their own health checks. */
+static enum awaited_state take_serves(struct awaited *a)
+{
+	const unsigned others = a->overview ? a->overview->holders & ~DIRECTOR(0) : 0;
+	CLEANUP(free_p) char *path = backends_path(COMEBACK_PATH, a->backend, 1);
+	CLEANUP(replies_fini) struct replies replies = { 0 };
+	enum awaited_state state = judge_service(a, a->answer);
+
+	if (state == AWAITED_REACHED && others)
+		directors_get(others, path, &replies);
+	for (size_t i = 0; state == AWAITED_REACHED && i < directors_count(); i++) {
+		if (replies.of[i].answer)
+			state = judge_service(a, replies.of[i].answer);
+		if (state == AWAITED_PENDING) {
+			CLEANUP(free_p) char *obstacle = xstrdup(obstacle_of(a));
+
+			return wait_because(a, "on director %s, %s", directors_name(i), obstacle);
+		}
+	}
+	return state;
 }
 
 static int print_serves(const struct awaited *a)
@@ -350,11 +374,11 @@ static char *paced_path(const struct awaited *a, int64_t within_ms)
 }
 
 const struct wait_kind wait_until_it_fails = {
-	BACKEND_LIST_MAX, sizeof(struct notes), path, take_fails, show, print_fails, print_stays_drained,
+	BACKEND_LIST_MAX, sizeof(struct notes), path, take_fails, show, print_fails, print_stays_drained, OVERVIEW_REPEATS,
 };
 const struct wait_kind wait_until_it_works = {
-	BACKEND_LIST_MAX, sizeof(struct notes), paced_path, take_works, show, print_works, print_stays_drained,
+	BACKEND_LIST_MAX, sizeof(struct notes), paced_path, take_works, show, print_works, print_stays_drained, OVERVIEW_REPEATS,
 };
 const struct wait_kind wait_until_it_serves = {
-	BACKEND_LIST_MAX, sizeof(struct notes), paced_path, take_serves, show, print_serves, print_not_in_service,
+	BACKEND_LIST_MAX, sizeof(struct notes), paced_path, take_serves, show, print_serves, print_not_in_service, OVERVIEW_ONLY,
 };

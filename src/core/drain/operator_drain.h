@@ -12,6 +12,7 @@ struct backend {
 	struct rs_key at;           /* port 0: all ports */
 	char service[SERVICE_TEXT]; /* only in this Service; "": in all */
 	struct ip twin;             /* the IPv6 address of a dual-stack server; family 0: none */
+	bool skips_standby;         /* in a query: its connections count only where this director is not the standby */
 	const char *name;           /* "web1" or "web1:80", if a command was given that; borrowed. NULL: none */
 };
 size_t backend_split(const struct backend *backend, struct backend ret[2]); /* one for each address; returns how many */

@@ -112,6 +112,8 @@ struct view_backend reconcile_backend(const struct reconcile *r, const struct ba
 	view.maintenance = !view.in_service && maintenance_count(r, &query->backend);
 	view.known = view.known || view.maintenance;
 	view.on_backups = arena_strdup(arena, view.on_backups);
+	if (query->backend.skips_standby)
+		view.director = director_view(r, &query->backend, arena);
 	if (view.by_operator)
 		other_family_view(r, &query->backend, arena, &view);
 	if (view.in_service || query->relied_on)

@@ -3,9 +3,12 @@
 
 #include <sys/param.h>
 
-static bool passes(struct drain_filter filter, const char *service, const struct rs_key *rs)
+static bool passes(const struct reconcile *r, struct drain_filter filter, const char *service, const struct vs_key *vs,
+		   const struct rs_key *rs)
 {
-	return service_is_asked(filter.service, service) && (!filter.backend || backend_is(filter.backend, service, rs));
+	if (!service_is_asked(filter.service, service))
+		return false;
+	return !filter.backend || (backend_is(filter.backend, service, rs) && !backend_skips(r, filter.backend, vs));
 }
 
 static void add_past(const struct reconcile *r, struct view_drain *drain, struct arena *arena)
@@ -71,7 +74,7 @@ struct view_drain *drain_rows(const struct reconcile *r, struct drain_filter fil
 	rows = arena_alloc(arena, most * sizeof(*rows));
 	for (const struct seen_vs *vs = r->observed.draining; vs; vs = vs->next_draining)
 		for (size_t i = 0; i < vs->n_rs; i++)
-			if (vs->rs[i].drain->on && passes(filter, vs->service, &vs->rs[i].key))
+			if (vs->rs[i].drain->on && passes(r, filter, vs->service, &vs->key, &vs->rs[i].key))
 				rows[n++] = row_at(r, vs, &vs->rs[i], now, arena);
 	*ret_n = n;
 	return rows;
@@ -87,7 +90,7 @@ struct view_outcome *outcome_rows(const struct reconcile *r, struct drain_filter
 	for (size_t i = 0; i < most; i++) {
 		const struct past_drain *p = &r->ended.list[(r->ended.n - 1 - i) % PAST_DRAINS];
 
-		if (!passes(filter, p->service, &p->rs))
+		if (!passes(r, filter, p->service, &p->vs, &p->rs))
 			continue;
 		rows[n++] = (struct view_outcome){
 			.vs = p->vs,

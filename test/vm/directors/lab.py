@@ -7,12 +7,16 @@ import time
 import rig
 from lan import Command
 
-VIP, VIP6 = "203.0.113.10", "2001:db8:5::10"
+VIP, SECOND_VIP, VIP6 = "203.0.113.10", "203.0.113.11", "2001:db8:5::10"
 SERVERS = {"web1": "10.1.0.5", "web2": "10.1.0.6", "web3": "10.1.0.7"}
-ROUTER = "10.1.0.254"
+ROUTER = "10.1.0.254", "fd00::254"
 PORTS = 80, 443
 CHECK = 'health-check: "tcp://:80", health-check-interval: 1s, health-check-fall: 2'
 SYNC_S = 4  # the sender holds its messages back for up to 3 s
+
+
+def both_families(ip):
+    return [ip, "fd00::" + ip.split(".")[3]]
 
 
 def quiet_host(forwards=False):
@@ -29,7 +33,7 @@ class Director:
         self.mac, self.folder = f"02:00:00:00:01:0{number}", f"{site.folder}/{self.name}"
         os.mkdir(self.folder)
         self.space = quiet_host(forwards=True)
-        rig.plug(site.router, self.name, self.space, rig.on_link([self.ip]), [ROUTER], "lan", "address " + self.mac)
+        rig.plug(site.router, self.name, self.space, rig.on_link(both_families(self.ip)), ROUTER, "lan", "address " + self.mac)
         self.daemon = rig.Daemon(self.folder)
 
     def mark(self, mark, condition=""):
@@ -64,16 +68,16 @@ class Site:
     director_class = Director
 
     def __init__(self, folder, directors=2):
-        self.folder, self.commands, self.active, self.clients = folder, [], None, 0
+        self.folder, self.commands, self.active, self.clients = folder, [], {}, 0
         self.client, self.router = rig.host(), rig.host(forwards=True)
-        rig.add_bridge(self.router, "lan", rig.on_link([ROUTER]), "address 02:00:00:00:00:01")
-        rig.link(self.router, "client", self.client, "198.51.100.")
+        rig.add_bridge(self.router, "lan", rig.on_link(ROUTER), "address 02:00:00:00:00:01")
+        rig.link(self.router, "client", self.client, "198.51.100.", "2001:db8:3::")
         self.client.ip(["route add local 198.18.0.0/24 dev lo"])
         self.router.ip(["route add 198.18.0.0/24 via 198.51.100.2"])
         self.servers = {}
         for name, ip in SERVERS.items():
             self.servers[name] = quiet_host()
-            rig.plug(self.router, name, self.servers[name], rig.on_link([ip]), [ROUTER], "lan")
+            rig.plug(self.router, name, self.servers[name], rig.on_link(both_families(ip)), ROUTER, "lan")
             self.serve_on(self.servers[name], name)
         self.directors = [self.director_class(self, 1 + i) for i in range(directors)]
         self.names = {**SERVERS, **{d.name: d.ip for d in self.directors}}
@@ -81,34 +85,37 @@ class Site:
 
     @staticmethod
     def serve_on(space, name):
-        space.ip([f"address add {VIP}/32 dev lo"])
+        space.ip(rig.address_lines("lo", [VIP, SECOND_VIP, VIP6]))
         for port in PORTS:
-            rig.serve(space, port, name)
+            rig.serve(space, port, name, dual_stack=True)
 
-    def activate(self, director, nat=False):
-        if self.active:
-            self.active.space.ip([f"address del {VIP}/32 dev eth0"])
-        self.active = director
-        director.space.ip([f"address add {VIP}/32 dev eth0"])
-        self.router.ip([f"route replace {VIP} via {director.ip}"])
+    def deactivate(self, address=VIP):
+        if address in self.active:
+            self.active.pop(address).space.ip(rig.address_lines("eth0", [address], "del"))
+
+    def activate(self, director, nat=False, address=VIP):
+        self.deactivate(address)
+        self.active[address] = director
+        director.space.ip(rig.address_lines("eth0", [address]))
+        self.router.ip([f"route replace {address} via {both_families(director.ip)[':' in address]}"])
         for server in self.servers.values() if nat else ():
             server.ip([f"route replace default via {director.ip}"])
         time.sleep(1)
 
-    def connect(self, port=80):
-        """From a new address."""
+    def connect(self, port=80, address=VIP):
+        """With IPv4, from a new address."""
         self.clients += 1
-        client = self.client.socket(socket.AF_INET)
+        client = self.client.socket(socket.AF_INET6 if ":" in address else socket.AF_INET)
         client.settimeout(5)
-        client.bind((f"198.18.0.{1 + self.clients % 250}", 0))
+        client.bind(("" if ":" in address else f"198.18.0.{1 + self.clients % 250}", 0))
         rig.reset_on_close(client)
-        client.connect((VIP, port))
+        client.connect((address, port))
         return client
 
-    def connection_to(self, server, port=80):
+    def connection_to(self, server, port=80, address=VIP):
         for _ in range(20):
             with contextlib.ExitStack() as others:
-                client = others.enter_context(self.connect(port))
+                client = others.enter_context(self.connect(port, address))
                 if rig.ask(client) == server:
                     others.pop_all()
                     return client

@@ -1,0 +1,148 @@
+/* Gives an order to all directors, and leaves none of them different without a word. */
+#include "cli/drain/orders_directors.h"
+
+#include "cli/command.h"
+#include "cli/drain/backends.h"
+#include "cli/drain/overview.h"
+#include "cli/screen.h"
+
+#include <errno.h>
+#include <jansson.h>
+
+/* " web1 --service default/web" */
+static void add_arguments(const struct backend *backend, struct text *ret)
+{
+	char at[BACKEND_TEXT];
+
+	text_add(ret, " %s", backend_title(backend, at));
+	if (*backend->service)
+		text_add(ret, " --service %s", backend->service);
+}
+
+static void warn_of_leftover(const struct backend *backend, unsigned directors)
+{
+	CLEANUP(text_fini) struct text names = { 0 }, arguments = { 0 };
+	char at[BACKEND_TEXT];
+
+	directors_add_names(directors, "and", &names);
+	add_arguments(backend, &arguments);
+	waiting_clear();
+	say("warning: %s may still be drained on %s, and on no other director. Once all answer, run `sluice undrain%s`",
+	    backend_title(backend, at), text_str(&names), text_str(&arguments));
+}
+
+/* The directors whose kind of reply is in this range. */
+static unsigned with_reply(const struct replies *replies, unsigned from, unsigned to)
+{
+	unsigned set = 0;
+
+	for (size_t i = 0; i < directors_count(); i++)
+		if (replies->of[i].kind >= from && replies->of[i].kind <= to)
+			set |= DIRECTOR(i);
+	return set;
+}
+
+/* A director whose reply was lost may carry the order out later, so no undrain proves anything there. */
+static void take_back(const struct backend *backend, const struct replies *order, unsigned had_drain)
+{
+	const unsigned lost = with_reply(order, REPLY_LOST, REPLY_LOST) & ~had_drain;
+	const unsigned done = with_reply(order, REPLY_ANSWER, REPLY_ANSWER) & ~had_drain;
+	CLEANUP(free_p) char *path = undrain_order_path(backend, 0);
+	CLEANUP(replies_fini) struct replies replies = { 0 };
+	unsigned left;
+
+	directors_post(done | lost, path, &replies);
+	left = lost | (done & with_reply(&replies, REPLY_UNSENT, REPLY_LOST));
+	if (left)
+		warn_of_leftover(backend, left);
+}
+
+/* This director's refusal needs no name. */
+static int explain_first(const struct replies *replies, unsigned failed, struct err *err)
+{
+	const size_t i = (size_t)__builtin_ctz(failed);
+
+	if (i == 0)
+		return err_set(err, -EREMOTEIO, "%s", replies->of[0].why.text);
+	return directors_explain(i, &replies->of[i], err);
+}
+
+static int send_drain(struct drain_order order, unsigned set, bool force, struct replies *replies, struct err *err)
+{
+	CLEANUP(free_p) char *path = NULL;
+	unsigned failed;
+
+	order.force = order.force || force;
+	path = drain_order_path(&order);
+	directors_post(set, path, replies);
+	failed = with_reply(replies, REPLY_REFUSAL, REPLY_LOST);
+	return failed ? explain_first(replies, failed, err) : 0;
+}
+
+/* The holders judge whether the backends may leave. A standby may have forgotten drains, or see all checks fail. */
+int directors_drain(const struct drain_order *order, json_t **ret_answer, struct err *err)
+{
+	CLEANUP(replies_fini) struct replies replies = { 0 };
+	CLEANUP(overview_fini) struct overview overview = { 0 };
+	unsigned had_drain[BACKEND_LIST_MAX] = { 0 }, judges = 0;
+	int r = directors_reach_all(err);
+
+	for (size_t i = 0; r == 0 && i < order->backends.n; i++) {
+		overview_take(&overview, &order->backends.v[i], CONDITION_QUIET);
+		had_drain[i] = overview.drained;
+		judges |= overview.holders;
+		if (with_reply(&overview.replies, REPLY_REFUSAL, REPLY_LOST))
+			r = explain_first(&overview.replies, with_reply(&overview.replies, REPLY_REFUSAL, REPLY_LOST), err);
+	}
+	if (r < 0)
+		return r;
+	if (!judges)
+		judges = DIRECTOR(0);
+	(void)waiting_block_signals();
+	r = send_drain(*order, judges, false, &replies, err);
+	if (r == 0)
+		r = send_drain(*order, ALL_DIRECTORS & ~judges, true, &replies, err);
+	for (size_t i = 0; r < 0 && i < order->backends.n; i++)
+		take_back(&order->backends.v[i], &replies, had_drain[i]);
+	if (r == 0)
+		*ret_answer = json_incref(replies.of[0].answer);
+	return r;
+}
+
+static bool is_in_use(const struct overview *overview)
+{
+	for (size_t i = 0; i < directors_count(); i++) {
+		const json_t *answer = overview->replies.of[i].answer;
+
+		if (member_is_true(answer, "known") && !member_is_true(answer, "maintenance"))
+			return true;
+	}
+	return false;
+}
+
+/* This director comes first, because only it can tell whether a later command has drained the backend again. */
+int directors_undrain(const struct backend *backend, int64_t drained_at_ms, struct err *err)
+{
+	CLEANUP(free_p) char *guarded = undrain_order_path(backend, drained_at_ms), *plain = undrain_order_path(backend, 0);
+	CLEANUP(replies_fini) struct replies replies = { 0 };
+	CLEANUP(overview_fini) struct overview overview = { 0 };
+	unsigned silent, refusing;
+
+	(void)waiting_block_signals();
+	directors_post(DIRECTOR(0), guarded, &replies);
+	if (replies.of[0].kind > (drained_at_ms ? REPLY_ANSWER : REPLY_REFUSAL))
+		return explain_first(&replies, DIRECTOR(0), err);
+	directors_post(ALL_DIRECTORS & ~DIRECTOR(0), plain, &replies);
+	silent = with_reply(&replies, REPLY_UNSENT, REPLY_LOST);
+	refusing = with_reply(&replies, REPLY_REFUSAL, REPLY_REFUSAL);
+	if (silent)
+		warn_of_leftover(backend, silent);
+	if (!refusing)
+		return 0;
+	overview_take(&overview, backend, CONDITION_QUIET);
+	if (refusing & overview.drained) /* by a wider drain */
+		return explain_first(&replies, refusing & overview.drained, err);
+	if (with_reply(&replies, REPLY_ANSWER, REPLY_ANSWER) || is_in_use(&overview))
+		return 0;
+	return explain_first(&replies, refusing, err);
+}

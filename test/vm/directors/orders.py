@@ -1,0 +1,198 @@
+#!/usr/bin/python3 -B
+"""With --directors, drains, waits and rolls cover all of them, through the real ssh. $SLUICE is the program."""
+import os
+import signal
+import sys
+import time
+
+import rig
+from lab import CHECK, SECOND_VIP, SERVERS, SYNC_S, VIP, VIP6, both_families, keep_busy
+from logins import Site
+
+WEB1, WEB2 = SERVERS["web1"], SERVERS["web2"]
+
+
+def service(name="web", address=VIP, key="ports: [80]", servers="web1, web2, web3"):
+    return f'{name}: {{address: "{address}", {key}, servers: [{servers}], forwarding: route, {CHECK}}}'
+
+
+def start(s, *services, options="--connection-sync eth0"):
+    for d in s.directors:
+        d.write(*services or [service()])
+        d.join(options)
+    s.activate(s.directors[0])
+    return s.directors
+
+
+def reboot(d):
+    """As far as drains go."""
+    d.daemon.stop()
+    d.expect("cleanup", 0)
+    time.sleep(3)
+    d.join()
+
+
+def assert_wait_ends_with(client, here, holder, server="web1"):
+    keep_busy([client], SYNC_S)
+    wait = here.begin(f"drain {server} --wait")
+    wait.await_text(f"{server} on {holder.name}: 1 connection is open")
+    time.sleep(3)
+    assert wait.is_running() and keep_busy([client]) == [server], wait.said
+    client.close()
+    wait.expect(0, "no connection is left on any director", limit_s=40)
+
+
+def both_get_each_order(s):
+    lb1, lb2 = start(s)
+    assert_wait_ends_with(s.connection_to("web1"), lb2, lb1)
+    assert lb1.drains() == lb2.drains() == {WEB1} and lb1.logins() == 1
+    for d in lb1, lb2:  # as a playbook does
+        d.expect("undrain web1 --wait --timeout 20s", 0, "back in service")
+    lb2.expect("undrain web1", 0)
+    lb2.expect("undrain 10.1.0.99", 1, "was not drained")
+    assert not lb1.drains() and not lb2.drains()
+
+    lb1.expect("drain web1 web2 --here", 0, "a reboot of this node")
+    lb2.expect("drain web3", 1, "director lb1: web3 .* is the last backend")
+    assert not lb2.drains()
+    lb2.expect("undrain web2 --wait --timeout 20s", 0, "director lb2 had no drain of web2")
+    lb2.expect("undrain web1:80", 1, "director lb1: .* is part of the drain of")
+    assert lb1.drains() == {WEB1} and not lb2.drains()
+
+
+def a_fault_of_ssh_changes_nothing(s):
+    lb1, lb2 = start(s)
+    relay = " ".join(lb2.daemon.words("relay"))
+    for script, words in (("echo unknown command relay >&2; exit 2", "too old"), ("nothing-like-sluice", "not in the PATH")):
+        lb2.set_login(script)
+        for line in "drain web1", "undrain web1", "wait quiet web1":
+            lb1.expect(line, 1, "director lb2: .*" + words)
+    lb2.set_login("echo Welcome; printf 'no end of line'; " + relay)
+    os.rename("/run/authorized_keys", "/run/away")
+    assert "--without" not in lb1.expect("drain web1", 1, "director lb2: .*Permission denied")
+    os.rename("/run/away", "/run/authorized_keys")
+    lb1.expect("undrain web1", 0)
+    lb2.unplug()
+    lb1.expect("drain web1", 1, "add --without lb2")
+    lb1.expect("drain web1 --without lb3", 2, "none of the others")
+    assert not lb1.drains() and not lb2.drains()
+    lb1.expect("drain web1 --without lb2", 0, "through lb1 until")
+
+
+def a_half_drain_is_taken_back(s):
+    """The connection ends at the order, and a hung daemon holds no signal."""
+    lb1, lb2 = start(s)
+    relay = " ".join(lb2.daemon.words("relay"))
+    lb2.set_login(f"sed -un '/^POST/q; p' | {relay}")
+    lb1.expect("drain web1", 1, "may still be drained on lb2, and on no other", "run `sluice undrain web1`")
+    assert not lb1.drains()
+    lb2.set_login(relay)
+    with s.connection_to("web1"):
+        wait = lb2.begin("drain web1 --wait")
+        wait.await_text("1 connection is open")
+        lb1.daemon.process.send_signal(signal.SIGSTOP)
+        time.sleep(2)
+        wait.process.terminate()
+        try:
+            wait.expect(3, "interrupted", limit_s=2)
+        finally:
+            lb1.daemon.process.send_signal(signal.SIGCONT)
+
+
+def silence_ends_only_the_wait_of_the_holder(s):
+    lb1, lb2 = start(s)
+    lb1.expect("drain web1", 0)
+    s.deactivate()
+    lb1.expect("wait drained web1 --timeout 3s", 3, f"no director has the address {VIP}")
+    s.activate(lb1)
+    lb2.unplug()
+    lb2.expect("wait drained web1 --timeout 3s", 3, "director lb1 does not answer")
+    lb1.expect("wait drained web1 --timeout 3s", 0, "warning: director lb2 does not answer")
+
+
+def a_roll_repeats_its_drain_and_locks_all(s):
+    lb1, lb2 = start(s)
+    gate = s.folder + "/web1"
+    roll = lb1.begin("roll web web1 --limit 1h", ["sh", "-c", f"mkfifo {s.folder}/{{}}; cat {s.folder}/{{}}"])
+    rig.until(lambda: os.path.exists(gate), lambda: roll.said, pause_s=0.5)
+    lb2.expect("roll web web2", 1, "another roll is running", command=["true", "{}"])
+    reboot(lb2)
+    roll.await_text("director lb2 had no drain of web1")
+    assert 3000 < lb2.daemon.request("GET /v1/drains")["byHand"][0]["limitSecondsLeft"] < 3600
+    s.activate(lb2)
+    os.close(os.open(gate, os.O_RDWR))
+    roll.expect(1, "has become the standby", "stays drained")
+    assert lb1.drains() == lb2.drains() == {WEB1}
+    lb2.expect("roll web web1 --watch 0", 0, command=["true", "{}"])
+    assert not lb1.drains() and not lb2.drains()
+
+
+def root_takes_no_list_from_an_open_folder(s):
+    """Nor does a user of sudo choose the program."""
+    lb1, lb2 = start(s)
+    os.chmod(lb1.folder, 0o777)
+    lb1.expect("drain web1", 1, "other users can write")
+    os.chmod(lb1.folder, 0o755)
+    os.symlink("/bin/false", s.folder + "/ssh")
+    os.environ["PATH"] = s.folder + ":" + os.environ["PATH"]
+    lb1.expect("drain web1", 1, "ssh has ended with exit code 1")
+    os.environ["SUDO_USER"] = "alice"
+    lb1.expect("drain web1", 0)
+    del os.environ["SUDO_USER"]
+    os.environ["PATH"] = "/nowhere"
+    lb1.expect("drain web2", 1, "install OpenSSH's client")
+    assert lb2.drains() == {WEB1}
+
+
+def each_director_holds_one_address(s):
+    lb1, lb2 = start(s, service(), service("shop", SECOND_VIP))
+    s.activate(lb2, address=SECOND_VIP)
+    first, second = s.connection_to("web1"), s.connection_to("web1", address=SECOND_VIP)
+    keep_busy([first, second], SYNC_S)
+    lb2.unplug()  # so it keeps an outdated copy
+    first.close()
+    time.sleep(15)
+    lb2.unplug(False)
+    time.sleep(4)
+    assert_wait_ends_with(second, lb1, lb2)
+    lb2.unplug()
+    lb1.expect("wait drained web1 --timeout 1s", 3, "director lb2 does not answer")
+
+
+def directors_with_marks_are_servers(s):
+    for mark, d in enumerate(s.directors, 3):
+        s.serve_on(d.space, d.name)
+        d.mark(mark, f"ether saddr != {s.directors[4 - mark].mac}")
+        d.write(service(key=f"firewall-mark: {mark}", servers="lb1, lb2"))
+        d.join("--connection-sync eth0 --connection-tracking=off")
+    lb1, lb2 = s.directors
+    s.activate(lb1)
+    client = s.connection_to("lb1")
+    keep_busy([client], SYNC_S)
+    s.activate(lb2)
+    assert_wait_ends_with(client, lb1, lb2, "lb1")
+    lb1.expect("undrain lb1 --wait --timeout 20s", 0)
+
+
+def directors_with_ports_are_servers(s):
+    for d in s.directors:
+        s.serve_on(d.space, d.name)
+    lb1, lb2 = start(s, service(servers="lb1, lb2"))
+    assert_wait_ends_with(s.connection_to("lb2"), lb2, lb1, "lb2")
+    lb2.expect("undrain lb2 --wait --timeout 20s", 0)
+    lb1.expect("roll web --watch 0", 0, "rolled 2 servers", command=["true", "{}"])
+
+
+def both_families_drain(s):
+    s.names = {name: both_families(ip) for name, ip in SERVERS.items()}
+    lb1, lb2 = start(s, service(), service("web6", VIP6))
+    s.activate(lb1, address=VIP6)
+    assert_wait_ends_with(s.connection_to("web2", address=VIP6), lb2, lb1, "web2")
+    assert lb1.drains() == lb2.drains() == set(both_families(WEB2))
+
+
+CASES = rig.by_name(both_get_each_order, a_fault_of_ssh_changes_nothing, a_half_drain_is_taken_back,
+                    silence_ends_only_the_wait_of_the_holder, a_roll_repeats_its_drain_and_locks_all,
+                    root_takes_no_list_from_an_open_folder, each_director_holds_one_address, directors_with_marks_are_servers,
+                    directors_with_ports_are_servers, both_families_drain)
+sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, Site, CASES[name]), list(CASES)[:6]))
