@@ -1,5 +1,5 @@
-/* Finds the named servers that the files list with weight 0 or as not ready. No virtual server wants them, so only the model
- * knows them once their drains have ended. */
+/* Finds the named servers that the files list with weight 0 or as not ready. No virtual server wants them, so without
+ * connection sync only the model knows them once their drains have ended. */
 #include "reconcile/pass.h"
 
 #include <string.h>
@@ -64,6 +64,16 @@ struct maintenance maintenance_of(const struct reconcile *r, const struct server
 bool maintenance_has(struct maintenance list, const struct rs_key *rs)
 {
 	return list.n && bsearch(rs, list.v, list.n, sizeof(*rs), by_key);
+}
+
+bool maintenance_is_parked(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend)
+{
+	const struct wanted_vs *w = r->options.synced ? wanted_find(r->wanted, &vs->key, NULL) : NULL;
+
+	for (size_t i = 0; w && w->parked && i < w->parked->n; i++)
+		if (backend_is(backend, vs->service, &w->parked->v[i].key))
+			return true;
+	return false;
 }
 
 size_t maintenance_count(const struct reconcile *r, const struct backend *backend)

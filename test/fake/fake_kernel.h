@@ -71,6 +71,8 @@ enum fake_answer fake_ask(struct fake_kernel *f, const char *client, const struc
 int fake_straggler(struct fake_kernel *f, const char *name, const struct vs_key *vs, const struct rs_key *rs);
 /* A connection that another director has sent. It is counted only if vs is the key of a virtual server that has rs. */
 void fake_synced(struct fake_kernel *f, const char *name, const struct vs_key *vs, const struct rs_key *rs);
+/* The affinity of a client that another director has sent. False: there is no such virtual server. */
+bool fake_session(struct fake_kernel *f, const char *client, const struct vs_key *vs, const struct rs_key *rs);
 void fake_hide_connections(struct fake_kernel *f, bool hidden); /* read_connections() fails */
 /* The client resets the connection after ms. */
 void fake_leaves(struct fake_kernel *f, const char *name, int64_t ms);

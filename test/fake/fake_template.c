@@ -68,6 +68,13 @@ size_t template_renew(struct fake_kernel *f, const struct fake_vs *vs, const cha
 	return (size_t)(t - f->templates.v) + 1;
 }
 
+bool fake_session(struct fake_kernel *f, const char *client, const struct vs_key *vs, const struct rs_key *rs)
+{
+	const struct fake_vs *found = table_vs(f, vs);
+
+	return found && template_renew(f, found, client, rs);
+}
+
 void template_hold(struct fake_kernel *f, size_t template, struct mono until)
 {
 	struct fake_template *t = &f->templates.v[template - 1];

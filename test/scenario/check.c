@@ -32,6 +32,17 @@ bool play_check_wrongs(struct play *p)
 	return true;
 }
 
+static bool is_parked(const struct world *w, const struct rs_row *row)
+{
+	if (!w->options.synced || !w->options.facts.from_files || row->attrs.weight)
+		return false;
+	for (size_t i = 0; i < w->slices.n; i++)
+		for (size_t e = 0; e < w->slices.v[i].endpoints.n; e++)
+			if (ip_equal(&w->slices.v[i].endpoints.v[e].ip, &row->key.ip))
+				return true;
+	return false;
+}
+
 static void check_weight(void *ctx, const struct vs_key *vs, const struct rs_row *row)
 {
 	struct play *p = ctx;
@@ -41,7 +52,7 @@ static void check_weight(void *ctx, const struct vs_key *vs, const struct rs_row
 	for (size_t i = 0; i < p->foreign.n; i++)
 		if (!strcmp(p->foreign.v[i], vs_text))
 			return;
-	if (!world_wants(&p->w, vs, &row->key))
+	if (!world_wants(&p->w, vs, &row->key) && !is_parked(&p->w, row))
 		(void)play_fail(p, "%s of %s still exists with weight %d, but nothing wants it", rs_format(&row->key, rs_text), vs_text,
 				row->attrs.weight);
 }

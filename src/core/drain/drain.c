@@ -57,8 +57,10 @@ enum drain_verdict drain_judge(const struct drain *drain, uint32_t active, uint3
 	/* Two zeros are needed: a packet that was already past the scheduler when the weight changed may still open a connection. */
 	bool proven = zero && mono_set(drain->zero_since) && drain->counted_at.ms - drain->zero_since.ms >= DRAIN_TWICE_MS;
 
-	if (drain->wanted && proven)
+	if ((drain->wanted || drain->parked) && proven)
 		return DRAIN_DRAINED; /* before its limit: there is nothing to cut */
+	if (drain->parked && is_zero(drain, active, inactive))
+		return DRAIN_SETTLE; /* its limit may have passed long before a restart */
 	if (mono_reached(drain->deadline, now))
 		return DRAIN_FORCE;
 	if (proven)

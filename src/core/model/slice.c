@@ -83,7 +83,7 @@ bool slice_equal(const struct slice *a, const struct slice *b)
 	if (strcmp(a->ns, b->ns) || strcmp(a->name, b->name) || strcmp(a->service, b->service) ||
 	    a->unread != b->unread || a->from_endpoints != b->from_endpoints || a->family != b->family || a->triggered != b->triggered ||
 	    a->weight != b->weight || a->no_weight != b->no_weight || a->backup != b->backup || a->is_short != b->is_short ||
-	    !wrong_values_equal(a->wrong, b->wrong) ||
+	    a->usual_weight != b->usual_weight || !wrong_values_equal(a->wrong, b->wrong) ||
 	    a->n_ports != b->n_ports || a->n_endpoints != b->n_endpoints)
 		return false;
 	for (size_t i = 0; i < a->n_ports; i++)

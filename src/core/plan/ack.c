@@ -112,6 +112,10 @@ static void settle_rs_add(struct observed *o, struct seen_vs *vs, const struct o
 		rs->attrs = op->rs_attrs;
 		rs->uid = op->uid;
 		rs->listed = true;
+		if (op->why == CAUSE_PARKED && !rs->attrs.weight) {
+			seen_drain_begin(o, vs, rs, now, now);
+			observed_dirty(o, vs);
+		}
 	} else if (code == -ESRCH)
 		read_again(o, vs);
 	else
@@ -143,6 +147,8 @@ static void settle_rs(struct observed *o, struct seen_vs *vs, const struct op *o
 		ret->active = rs->active;
 		ret->inactive = rs->inactive;
 	}
+	if (del) /* also without an answer */
+		vs->flushed_at = mono_after(now, RS_FLUSH_MS);
 	ret->done = code == 0 || code == -ENOENT || code == -ESRCH;
 	if (!ret->done || (!rs && code == 0)) {
 		if (rs && rs->drain->on && op->kind == OP_RS_RAISE)

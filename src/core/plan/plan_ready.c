@@ -53,8 +53,11 @@ static bool vs_is_ready(const struct op *op, const struct seen_vs *vs)
 		return op->exposure == EXPOSURE_HOST || (vs->present && (!vs->ours || seen_vs_can_serve(vs)));
 	case OP_UNSERVE:
 		return vs->served;
-	case OP_VS_SET:
 	case OP_RS_ADD:
+		if (op->why == CAUSE_PARKED && op->rs_attrs.weight) /* the filter has to refuse new connections */
+			return mine && !vs->served && !vs->unfiltered;
+		return mine;
+	case OP_VS_SET:
 	case OP_RS_RAISE:
 	case OP_RS_ZERO:
 		return mine;

@@ -86,6 +86,17 @@ void standing_add_doubt(struct view_rs *row, struct drain_progress doubt)
 		row->standing.kind = STANDING_OPERATOR_DRAINS;
 }
 
+void standing_add_parked(struct view_rs *row, const struct seen_rs *seen)
+{
+	if (!row->draining || !row->standing.maintenance || !seen->drain->parked)
+		return;
+	if (seen->drain->verdict != DRAIN_DRAINED || row->progress.hold != HOLD_NONE)
+		return;
+	row->draining = false;
+	row->standing.kind = row->standing.kind == STANDING_DRAINS ? STANDING_MAINTENANCE : STANDING_OPERATOR_DRAINED;
+	row->standing.since_ms = -1;
+}
+
 struct view_rs standing_of_drain(const struct view_drain *drain)
 {
 	const bool fails = drain->check && strcmp(drain->check->state, "failing") == 0;

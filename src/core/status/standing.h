@@ -10,6 +10,8 @@ struct view_rs standing_row(const struct weights *weights, const struct seen_vs 
 			    const struct wanted_rs *want, struct mono now);
 /* Corrects a row that the counters call drained. doubt: what speaks against that; HOLD_NONE: nothing. */
 void standing_add_doubt(struct view_rs *row, struct drain_progress doubt);
+/* Call it after that. An empty server in maintenance looks the same, whether the kernel still has it or not. */
+void standing_add_parked(struct view_rs *row, const struct seen_rs *seen);
 struct view_rs standing_of_drain(const struct view_drain *drain);
 
 #define STANDING_PLAIN "in service" /* the label of a backend that has no other */

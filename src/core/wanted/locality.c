@@ -10,7 +10,7 @@
 struct candidate {
 	struct rs_key key;
 	uint32_t uid;
-	uint16_t weight;
+	uint16_t weight, usual_weight;
 	const struct slice_hints *hints;
 	bool ready, serving, terminating, local, backup;
 	bool unfit;
@@ -54,6 +54,7 @@ static void add_slice_port(struct candidates *to, const struct slice *slice, uin
 			.key = { .ip = e->ip, .port = port },
 			.uid = e->uid,
 			.weight = slice->weight ? slice->weight : 1,
+			.usual_weight = slice->usual_weight,
 			.hints = e->hints,
 			.ready = e->ready,
 			.serving = e->serving,
@@ -227,12 +228,44 @@ static bool is_chosen(const struct candidate *c, const struct ranks ranks[2], en
 	return c->rank <= ranks[c->backup].last || (scope == SCOPE_BEYOND && c->local && c->unfit && c->rank != RANK_NEVER);
 }
 
+static bool is_parked(const struct candidate *c, enum scope scope)
+{
+	return !c->ready && !c->terminating && (c->local || scope != SCOPE_LOCAL);
+}
+
+static struct wanted_rs parked_of(const struct candidate *c)
+{
+	uint32_t weight = c->weight;
+
+	if (c->usual_weight)
+		weight *= c->usual_weight; /* c->weight is 1, or RAMP_STEPS */
+	return (struct wanted_rs){ .key = c->key, .weight = weight > UINT16_MAX ? c->usual_weight : weight, .backup = c->backup };
+}
+
+static const struct parked *list_parked(const struct candidates *from, enum scope scope, struct arena *arena)
+{
+	struct parked *parked;
+	size_t n = 0;
+
+	for (size_t i = 0; i < from->list.n; i++)
+		n += is_parked(&from->list.v[i], scope);
+	if (!n)
+		return NULL;
+	parked = arena_alloc(arena, sizeof(*parked) + n * sizeof(*parked->v));
+	for (const struct candidate *c = from->list.v; c < from->list.v + from->list.n; c++)
+		if (is_parked(c, scope))
+			parked->v[parked->n++] = parked_of(c);
+	return parked;
+}
+
 static struct choice choose(struct candidates *from, enum scope scope, const struct node_facts *facts, struct arena *arena)
 {
 	struct choice ret = { 0 };
 	struct ranks ranks[2];
 	size_t n = 0;
 
+	if (facts->synced && facts->from_files)
+		ret.parked = list_parked(from, scope, arena);
 	rank_all(from, scope == SCOPE_LOCAL, facts);
 	ranks[false] = ranks_of(from, false);
 	ranks[true] = ranks_of(from, true);
@@ -308,6 +341,13 @@ bool serving_has(const struct serving *serving, const struct rs_key *rs)
 	const struct rs_key first = rs_first(rs);
 
 	return serving && bsearch(&first, serving->v, serving->n, sizeof(first), key_cmp);
+}
+
+const struct wanted_rs *parked_find(const struct parked *parked, const struct rs_key *rs)
+{
+	const struct rs_key first = rs_first(rs);
+
+	return parked ? bsearch(&first, parked->v, parked->n, sizeof(*parked->v), key_cmp) : NULL;
 }
 
 static void make_room_for_steps(struct candidates *all)

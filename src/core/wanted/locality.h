@@ -55,7 +55,15 @@ const struct offer *offers_find(const struct offers *offers, uint8_t family, con
 /* The endpoints that the slices list for the port, in any state. */
 size_t offers_count(const struct offers *offers, uint8_t family, const struct service_port *port);
 
+/* The servers in maintenance that the kernel keeps at weight 0 (core/plan/plan_parked.c). */
+struct parked {
+	size_t n;
+	struct wanted_rs v[]; /* sorted by rs_cmp(); with the weights that they have in service */
+};
+const struct wanted_rs *parked_find(const struct parked *parked, const struct rs_key *rs); /* NULL: none; parked may be NULL */
+
 struct choice {
+	const struct parked *parked; /* NULL: none */
 	struct wanted_rs *rs; /* sorted by rs_cmp(), each once */
 	size_t n;
 	bool spare;           /* more endpoints would be chosen if none of these worked */

@@ -97,6 +97,15 @@ static const struct check *check_for(struct detectors *d, const char *service, c
 	return is_checked(compiled, rs) || leavers_adopt(d, service, rs) ? &compiled->checked->check : NULL;
 }
 
+void checks_see_sessions(struct detectors *d, const char *service, const struct rs_key *rs)
+{
+	const struct rs_key backend = rs_first(rs);
+	const size_t known = d->leavers.n;
+
+	if (d->makes_checks && check_for(d, service, wanted_compiled(d->wanted, service), &backend) && d->leavers.n > known)
+		note_leaver(d, service, &backend);
+}
+
 bool checks_take_news(struct detectors *d, check_news_fn *each, void *ctx)
 {
 	bool any;

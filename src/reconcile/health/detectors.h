@@ -71,6 +71,8 @@ void checks_compare(struct detectors *d, const char *service, const struct compi
 void checks_start(struct detectors *d);       /* takes over the verdicts of the last run */
 void checks_drop_unused(struct detectors *d); /* those of them that no Service has asked for; only if all Services are known */
 void checks_forget_news(struct detectors *d);
+/* Other directors have sent sessions of a server in maintenance, so it is a leaver again. */
+void checks_see_sessions(struct detectors *d, const char *service, const struct rs_key *rs);
 
 /* leavers.c */
 /* For a backend that its Service does not want: do clients with affinity stay there? If so, it is a leaver from now on. */

@@ -166,6 +166,17 @@ def drain_server(w, rng):
             director.set_drained("s1", False)
 
 
+def maintain_server(meanwhile, w, rng):
+    with w.fault("drained", "1"):
+        for director in w.machines("d1", "d2"):
+            director.set_maintenance("s1", True)
+        pause(rng, 4)
+        meanwhile(w, rng)
+        pause(rng, 4)
+        for director in w.machines("d1", "d2"):
+            director.set_maintenance("s1", False)
+
+
 ROUTINE = {
     "restart-keepalived": Event(8, partial(restart_keepalived, "d1", 0)),
     "restart-standby": Event(4, partial(restart_keepalived, "d2", 0), directors=2),
@@ -194,4 +205,10 @@ ROUTINE = {
     "all-checks-fail": Event(12, partial(fail_checks, "12")),
     "drain": Event(8, drain_server),
 }
-EVENTS = {**ROUTINE, "fail-over-while-all-fail": Event(27, fail_over_while_all_fail, directors=2)}
+EVENTS = {
+    **ROUTINE,
+    "fail-over-while-all-fail": Event(27, fail_over_while_all_fail, directors=2),
+    "maintenance": Event(10, partial(maintain_server, lambda w, rng: None)),
+    "kill-sluice-in-maintenance": Event(12, partial(maintain_server, partial(restart_sluice, signal.SIGKILL))),
+    "fail-over-in-maintenance": Event(22, partial(maintain_server, partial(restart_keepalived, "d1", 6)), directors=2),
+}

@@ -57,6 +57,21 @@ static void kept_when_it_is_empty(void **state)
 	assert_int_equal(drain_judge(&d, 1, 0, d.counted_at), DRAIN_FORCE);
 }
 
+static void a_parked_server_meets_its_limit_only_with_connections(void **state)
+{
+	struct drain d;
+
+	(void)state;
+	drain_begin(&d, (struct mono){ 0 }, (struct mono){ 1000 }, LIMIT_NONE);
+	d.parked = true;
+	d.deadline.ms = 500;
+	assert_int_equal(drain_judge(&d, 0, 0, (struct mono){ 1000 }), DRAIN_SETTLE);
+	assert_int_equal(drain_judge(&d, 1, 0, (struct mono){ 1000 }), DRAIN_FORCE);
+	d.zero_since.ms = 1010;
+	d.counted_at.ms = 1020;
+	assert_int_equal(drain_judge(&d, 0, 0, (struct mono){ 1020 }), DRAIN_DRAINED);
+}
+
 static void note(struct drain *d, int64_t at, uint32_t active, uint32_t inactive, uint32_t before)
 {
 	drain_note(d, active, inactive, (struct mono){ at }, before, 1000);
@@ -204,6 +219,7 @@ int main(void)
 		cmocka_unit_test(an_abandoned_wait_pays_for_no_more_reads),
 		cmocka_unit_test(a_session_voids_the_proof_that_all_have_closed),
 		cmocka_unit_test(an_early_count_rules_out_no_session),
+		cmocka_unit_test(a_parked_server_meets_its_limit_only_with_connections),
 		cmocka_unit_test(verdicts), cmocka_unit_test(kept_when_it_is_empty), cmocka_unit_test(checks_are_fast_then_slow), cmocka_unit_test(a_connection_breaks_the_row_of_zeros),
 		cmocka_unit_test(idle_expiry_is_told_from_emptiness), cmocka_unit_test(an_old_reading_is_not_taken),
 		cmocka_unit_test(one_dear_check_does_not_slow_the_rest), cmocka_unit_test(many_checks_take_one_percent),
