@@ -318,6 +318,19 @@ static enum MHD_Result order_undrain(const struct control_callbacks *daemon, str
 	return give_order(daemon, connection, &order);
 }
 
+static enum MHD_Result order_forget(const struct control_callbacks *daemon, struct MHD_Connection *connection)
+{
+	const char *only = argument(connection, ONLY_KEY);
+	struct drain_order order = { .forget = only ? FORGET_AFFINITY : FORGET_ALL };
+	struct err err;
+
+	if (parse_backends(connection, BACKEND_LIST_MAX, &order.backends, &err) < 0)
+		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, err.text);
+	if (only && strcmp(only, ONLY_AFFINITY) != 0)
+		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, ONLY_KEY " is not \"" ONLY_AFFINITY "\"");
+	return give_order(daemon, connection, &order);
+}
+
 static enum MHD_Result order_reload(const struct control_callbacks *daemon, struct MHD_Connection *connection)
 {
 	struct text body = { 0 };
@@ -373,6 +386,7 @@ static const struct route {
 	{ ROUTE_GET, COMPLETE_PATH, probe_complete },
 	{ ROUTE_POST, DRAIN_PATH, order_drain },
 	{ ROUTE_POST, UNDRAIN_PATH, order_undrain },
+	{ ROUTE_POST, FORGET_PATH, order_forget },
 	{ ROUTE_POST, RELOAD_PATH, order_reload },
 };
 

@@ -15,8 +15,7 @@ struct view_traces;
 #define BACKEND_PATH "/v1/backend" /* ?address=ADDR[:PORT]&service=NAME&holders=N&until=quiet: is it drained? */
 #define DRAIN_PATH "/v1/drain"     /* POST ?address=…,…&service=…&limit=…&force=1 */
 #define UNDRAIN_PATH "/v1/undrain" /* POST ?address=…&service=…&drainedAt=N */
-#define FORGET_PATH "/v1/forget"
-#define ONLY_KEY "only"
+#define FORGET_PATH "/v1/forget"   /* POST ?address=…,…&service=…&only=affinity: a standby drops its outdated copies */
 #define COMEBACK_PATH "/v1/comeback" /* ?address=…&service=…&checkNow=1: does it work, and is it in service? */
 #define SERVERS_PATH "/v1/servers"   /* all that have a name; ?service=NAME: all of this Service */
 #define RELOAD_PATH "/v1/reload"   /* POST: as SIGHUP */
@@ -43,6 +42,8 @@ struct view_traces;
 #define CHECK_KEY "check" /* of CLUSTER_PATH: leave this wait out of sluice_wait_duration_seconds */
 #define LIMIT_KEY "limit"
 #define FORCE_KEY "force"
+#define ONLY_KEY "only" /* of FORGET_PATH */
+#define ONLY_AFFINITY "affinity"
 #define HOLDERS_KEY "holders"
 #define BRIEF_KEY "brief" /* of STATUS_PATH: without virtual servers and addresses */
 #define FOR_PEOPLE_KEY "forPeople" /* of STATUS_PATH: see enum audience */

@@ -126,7 +126,7 @@ mutant "moves sessions before a first check" plan_sessions.c 's/->check == VERDI
 mutant "deletes a failing backend without sessions" plan_sessions.c 's/!rs->drain->sessions || //'
 mutant "sheds the sessions of a drain that begins" plan_shedding.c 's/census->may_keep |= op_drains(op);//'
 mutant "sheds the sessions of a planned drain" plan_shedding.c 's/census->keeps = true;/(void)0;/'
-mutant "strands sessions beside a planned drain" plan_sessions.c 's/return !shedding_is_possible(p->observed);/return false;/'
+mutant "strands sessions beside a planned drain" plan_sessions.c 's/ && shedding_is_possible(p->observed))/)/'
 mutant "cuts beside a drain without sessions" plan_shedding.c 's/may_keep ? SHEDDING_PAUSED/may_keep ? SHEDDING_BARRED/'
 mutant "cuts beside a backup that leaves" plan_shedding.c 's/census->deletes && now/0 \&\& now/'
 mutant "sheds another program's sessions" plan_shedding.c 's/if (others_may_keep/if (0 \&\& others_may_keep/'

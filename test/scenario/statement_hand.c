@@ -192,6 +192,8 @@ static bool order_of(struct play *p, char **a, size_t n, struct drain_order *ret
 	for (size_t i = *named; i < n; i++) {
 		if (word_is(a[i], "force"))
 			ret->force = true;
+		else if (ret->forget && word_is(a[i], "affinity"))
+			ret->forget = FORGET_AFFINITY;
 		else if (word_is(a[i], "refused"))
 			*ret_refused = true;
 		else if (i + 1 < n && word_is(a[i], "of"))
@@ -212,13 +214,15 @@ static int obey(struct play *p, const struct drain_order *order, struct err *err
 	return reconcile_order(p->w.r, order, counts, err);
 }
 
-/* operator drain|undrain RS|IP [of SERVICE] [limit D|none] [force] [refused] */
+/* operator drain|undrain RS|IP [of SERVICE] [limit D|none] [force] [refused], operator forget RS|IP [of SERVICE] [affinity] */
 bool st_operator(struct play *p, char **a, size_t n)
 {
 	struct drain_order order = { .undrain = n && word_is(a[0], "undrain") };
 	struct err err = { "" };
 	bool refused = false;
 
+	if (n && word_is(a[0], "forget"))
+		order.forget = FORGET_ALL;
 	if (!play_need(p, n, 2) || !order_of(p, a + 1, n - 1, &order, &refused))
 		return false;
 	if (refused) /* after an extra fault there may be no reason to refuse it */

@@ -68,9 +68,17 @@ struct mono operator_drains_newest(const struct operator_drains *drains, const s
 /* The newest drain that includes this real server; NULL: none. */
 const struct operator_drain *operator_drains_find(const struct operator_drains *drains, const char *service, const struct rs_key *rs);
 
+/* What a standby is to drop of a server that is out of service (core/plan/plan_forget.c). The later value includes the earlier. */
+enum forget {
+	FORGET_NOTHING,
+	FORGET_AFFINITY,
+	FORGET_ALL, /* the copies of its connections too */
+};
+
 /* An operator's request. */
 struct drain_order {
 	struct backend_list backends; /* all are drained, or none */
+	enum forget forget; /* do only this; no member below counts */
 	bool undrain;     /* end the drain of the only one; of the other members, only the next one counts */
 	int64_t drained_at_ms; /* refuse that if operator_drains_newest() is later; 0: never refuse */
 	bool limited;     /* limit_ms replaces the limit of the Service or the node */

@@ -147,8 +147,12 @@ static void settle_rs(struct observed *o, struct seen_vs *vs, const struct op *o
 		ret->active = rs->active;
 		ret->inactive = rs->inactive;
 	}
-	if (del) /* also without an answer */
+	if (del) { /* also without an answer */
+		if (mono_reached(vs->flushed_at, now))
+			vs->has_forgotten = false;
+		vs->has_forgotten |= op->why == CAUSE_FORGOTTEN;
 		vs->flushed_at = mono_after(now, RS_FLUSH_MS);
+	}
 	ret->done = code == 0 || code == -ENOENT || code == -ESRCH;
 	if (!ret->done || (!rs && code == 0)) {
 		if (rs && rs->drain->on && op->kind == OP_RS_RAISE)
@@ -165,6 +169,8 @@ static void settle_rs(struct observed *o, struct seen_vs *vs, const struct op *o
 
 		if (rs->drain->on && rs->drain->verdict == DRAIN_DELETE)
 			ret->active = ret->inactive = 0; /* only closed connections were left */
+		if (op->why == CAUSE_FORGOTTEN)
+			ret->active = ret->inactive = 0; /* only outdated copies */
 		end_drain(o, vs, rs, code < 0 ? OUTCOME_LOST : outcome, now, ret);
 		seen_rs_remove(o, vs, rs);
 	}

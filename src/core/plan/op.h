@@ -41,6 +41,7 @@ enum op_kind {
 	X(CAUSE_SLOW_START, "slow-start")     /* a step on the way to its full weight */          \
 	X(CAUSE_UNDRAINED, "undrained")       /* it is wanted in service again */                 \
 	X(CAUSE_PARKED, "parked")             /* out of service, but synced connections need it */ \
+	X(CAUSE_FORGOTTEN, "forgotten")       /* a standby drops its outdated copies */           \
 	X(CAUSE_NOT_DRAINED, "not-drained")   /* its protocol does not drain */                   \
 	X(CAUSE_NOT_SERVING, "not-serving")   /* it cannot keep its UDP flows, or its sessions */ \
 	X(CAUSE_MISSED, "missed")             /* dumps lack it: an edit shows whether it exists */ \

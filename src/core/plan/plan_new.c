@@ -38,7 +38,7 @@ static void list_wanted(struct planner *p, struct seen_vs *vs, const struct want
 	}
 	if (!weight.value && weight.why != WEIGHT_PASSIVE) /* synced connections count only for a server that exists */
 		return;
-	if (sessions_would_bounce(p, vs, &rs->key))
+	if (sessions_would_bounce(p, vs, &rs->key) || forget_delays_adding(p, vs))
 		return;
 	*vec_push(&ret->list) = (struct addition){ 0, rs, changes ? 0 : weight.value, changes ? CAUSE_FORWARDING : CAUSE_NONE };
 }

@@ -2,14 +2,15 @@
 #include "core/plan/plan_parts.h"
 
 /* I1, I2: weight 0 was acknowledged, and afterwards the kernel counted zero twice, or the limit was reached.
- * A server that does not drain needs none of this, nor one whose UDP flows or sessions have to move. */
+ * A server that does not drain needs none of this, nor one whose UDP flows or sessions have to move, nor one that a
+ * standby forgets. */
 static bool may_delete(const struct op *op, const struct seen_vs *vs)
 {
 	const struct seen_rs *rs = seen_rs_find(vs, &op->rs);
 
 	if (!rs)
 		return false;
-	if ((!vs->policy.drains && !rs->drain->on) || op_moves_flows(op))
+	if ((!vs->policy.drains && !rs->drain->on) || op_moves_flows(op) || op->why == CAUSE_FORGOTTEN)
 		return true;
 	if (!rs->drain->on) /* at its silence limit */
 		return rs->attrs.weight == 0 && mono_set(seen_rs_dead_at(rs));

@@ -8,21 +8,26 @@
 #define REVIEW_MS 1000 /* another program may reset the sysctl, or add a virtual server */
 
 struct census {
-	bool sheds;    /* a failing server has sessions to shed */
+	bool sheds;    /* a failing or forgotten server has sessions to shed */
 	bool keeps;    /* another server of weight 0 has sessions that must stay */
 	bool may_keep; /* ... or may have some: its drain begins, or is not counted yet */
 	bool deletes;  /* this plan deletes a server that may have sessions */
 };
 
+bool shedding_suits(const struct seen_vs *vs)
+{
+	if (!seen_vs_keeps_sessions(vs))
+		return false;
+	if (!sched_skips_weight_0(vs->attrs.sched, vs->attrs.flags)) /* its clients would be refused */
+		return false;
+	return vs->key.proto != PROTO_TCP || vs->key.port != FTP_PORT; /* the control connection would not follow the data */
+}
+
 /* With a sluice/failed-drain-limit, the operator has chosen how long they stay. A server that an operator has taken out is
  * deleted instead: if it has crashed, its connections could hold a wait for 15 minutes. */
 bool shedding_applies(const struct planner *p, const struct seen_vs *vs, enum weight_reason why)
 {
-	if (why != WEIGHT_FAILING || !seen_vs_keeps_sessions(vs))
-		return false;
-	if (!sched_skips_weight_0(vs->attrs.sched, vs->attrs.flags)) /* its clients would be refused */
-		return false;
-	if (vs->key.proto == PROTO_TCP && vs->key.port == FTP_PORT) /* the control connection would not follow the data */
+	if (why != WEIGHT_FAILING || !shedding_suits(vs))
 		return false;
 	return p->weights.vs->drain.failed_limit_ms == LIMIT_NODE;
 }

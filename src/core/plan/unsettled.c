@@ -12,7 +12,7 @@ static bool is_settled(const struct seen_rs *rs, const struct wanted_rs *want, c
 {
 	const struct rs_attrs attrs = wanted_rs_attrs(w, want->weight);
 
-	if (!rs->listed || rs->missed || rs->liveness || want->own)
+	if (!rs->listed || rs->missed || rs->liveness || rs->forget || want->own)
 		return false;
 	if (weights->verdicts && weight_verdict(weights, &want->key)->cause)
 		return false;

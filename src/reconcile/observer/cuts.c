@@ -9,6 +9,8 @@ static bool cuts_clients(const struct observer *o, const struct op *op)
 
 	if (!o->notifies || !rs || forwarding_is_direct(&rs->attrs.forwarding) || vs_is_wide(&vs->key))
 		return false;
+	if (op->why == CAUSE_FORGOTTEN)
+		return false;
 	return !rs->drain->on || !rs->drain->counted || (rs->drain->verdict != DRAIN_DELETE && rs->active + rs->inactive > 0);
 }
 

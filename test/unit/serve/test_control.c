@@ -272,6 +272,14 @@ static void orders_are_taken(void **state)
 	expect_status(world, POST(UNDRAIN_PATH "?address=10.1.0.5"), "200");
 	assert_true(world->order.undrain && !world->order.limited && !world->order.force);
 	assert_int_equal(world->order.backends.v->at.port, 0);
+	assert_int_equal(world->order.forget, FORGET_NOTHING);
+	expect_status(world, POST(FORGET_PATH "?address=10.1.0.5,10.1.0.6"), "200");
+	assert_int_equal(world->order.forget, FORGET_ALL);
+	assert_int_equal(world->order.backends.n, 2);
+	expect_status(world, POST(FORGET_PATH "?address=10.1.0.5&only=affinity"), "200");
+	assert_int_equal(world->order.forget, FORGET_AFFINITY);
+	expect_status(world, POST(FORGET_PATH "?address=10.1.0.5&only="), "400");
+	expect_status(world, GET(FORGET_PATH "?address=10.1.0.5"), "405");
 	world->answer = -EBUSY;
 	ask(world, POST(DRAIN_PATH "?address=10.1.0.5"), &answer);
 	assert_int_equal(strncmp(text_str(&answer), "HTTP/1.1 409", 12), 0);

@@ -66,17 +66,69 @@ def mh_chooses_alike_after_a_boot(s):
     service = web("forwarding: route, scheduler: mh, scheduler-flags: none", "web1=3, web2=2, web3=1")
     first.write(service)
     first.start()
+    s.activate(first)
+    held = s.connection_to("web1")
     put_in_maintenance(first, service)
     second.write(service, maintenance="web1")
     second.start()
-    s.activate(first)
     before = servers_of_clients(s, 60)
+    held.close()
     s.activate(second)
     after = servers_of_clients(s, 60)
     assert set(before) == {"web2", "web3"}, before
     assert before == after, f"{sum(a != b for a, b in zip(before, after))} of 60 clients change their server"
 
 
-CASES = rig.by_name(a_tunnel_survives_a_boot_during_maintenance, mh_chooses_alike_after_a_boot)
+def forget(d, more=""):
+    """Returns the number of real servers that it applies to."""
+    return d.daemon.request(f"POST /v1/forget?address={SERVERS['web1']}{more}")["done"]
+
+
+def start_with_a_sticky_client(s):
+    """Returns its connection to web1, which the standby has a copy of, like that of its affinity."""
+    for d in s.directors:
+        d.write(web("forwarding: route, persistence: 10m"))
+        d.start("--connection-sync eth0 --drain-sessions=keep")
+    s.activate(s.directors[0])
+    held = s.connection_to("web1")
+    keep_busy([held], SYNC_S)
+    assert row(s.directors[1]) == (1, 1), row(s.directors[1])
+    return held
+
+
+def server_of_its_next_connection(s):
+    s.clients -= 1
+    with s.connect() as client:
+        return rig.ask(client)
+
+
+def forgotten_copies_do_not_return(s):
+    held, (first, second) = start_with_a_sticky_client(s), s.directors
+    assert forget(second) == 0
+    for d in s.directors:
+        put_in_maintenance(d, web("forwarding: route, persistence: 10m"))
+    assert (forget(first), forget(second)) == (0, 1)
+    time.sleep(3)
+    assert (row(first), row(second)) == ((0, 1), (0, 0)), (row(first), row(second))
+    assert SERVERS["web1"] not in second.space.run("ipvsadm -Lnc")
+    assert keep_busy([held]) == ["web1"]
+    assert "limit reached" not in second.expect("drains", 0, "web1 may be stopped")
+    assert "cut" not in second.expect("history web", 0)
+    s.activate(second)
+    assert server_of_its_next_connection(s) != "web1"
+
+
+def forgotten_affinity_leaves_connections(s):
+    held, second = start_with_a_sticky_client(s), s.directors[1]
+    second.expect("drain web1", 0)
+    assert forget(second, "&only=affinity") == 1
+    time.sleep(3)
+    s.activate(second)
+    assert server_of_its_next_connection(s) != "web1"
+    assert keep_busy([held], 2) == ["web1"]
+
+
+CASES = rig.by_name(a_tunnel_survives_a_boot_during_maintenance, mh_chooses_alike_after_a_boot, forgotten_copies_do_not_return,
+                    forgotten_affinity_leaves_connections)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, Site, CASES[name]),
-                  ["a-tunnel-survives-a-boot-during-maintenance"]))
+                  ["a-tunnel-survives-a-boot-during-maintenance", "forgotten-copies-do-not-return"]))
