@@ -14,6 +14,8 @@ expect backend 10.1.0.5:80 draining
 reset c1
 run 12s
 expect ops none; rs 10.1.0.5:80 weight 0; backend 10.1.0.5:80 drained
+# Scripts wait for these, as without sync.
+expect drain none; outcome 10.1.0.5:80 empty
 synced c2 203.0.113.10:80/tcp 10.1.0.5:80
 run 2s
 expect backend 10.1.0.5:80 draining
@@ -24,7 +26,7 @@ run 2s
 expect ops none; backend 10.1.0.5:80 drained
 endpoint web 10.1.0.5:80 ready
 pass
-expect ops rs-raise 10.1.0.5:80
+expect ops rs-raise 10.1.0.5:80; outcome 10.1.0.5:80 empty
 endpoint web 10.1.0.5:80 notready
 run 1s
 remove endpoint web 10.1.0.5:80

@@ -50,6 +50,11 @@ struct mono drain_limit(const struct drain *drain)
 	return drain->override == OVERRIDE_NONE ? drain->limit_at : drain->override_at;
 }
 
+bool drain_is_at_rest(const struct drain *drain)
+{
+	return drain->parked && !drain->wanted && drain->verdict == DRAIN_DRAINED;
+}
+
 enum drain_verdict drain_judge(const struct drain *drain, uint32_t active, uint32_t inactive, struct mono now)
 {
 	bool counted = drain->counted_at.ms > drain->zeroed_at.ms; /* I2: a count from before weight 0 proves nothing */

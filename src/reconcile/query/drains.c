@@ -62,6 +62,13 @@ struct view_drain drain_row(const struct reconcile *r, const struct seen_vs *vs,
 	return row_at(r, vs, rs, pass_now(r), arena);
 }
 
+static bool is_under_way(const struct reconcile *r, const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	if (drain_is_at_rest(rs->drain))
+		return server_doubt(r, vs, &rs->key).hold == HOLD_SYNCED;
+	return rs->drain->on;
+}
+
 struct view_drain *drain_rows(const struct reconcile *r, struct drain_filter filter, struct arena *arena, size_t *ret_n)
 {
 	const struct mono now = pass_now(r);
@@ -74,7 +81,7 @@ struct view_drain *drain_rows(const struct reconcile *r, struct drain_filter fil
 	rows = arena_alloc(arena, most * sizeof(*rows));
 	for (const struct seen_vs *vs = r->observed.draining; vs; vs = vs->next_draining)
 		for (size_t i = 0; i < vs->n_rs; i++)
-			if (vs->rs[i].drain->on && passes(r, filter, vs->service, &vs->key, &vs->rs[i].key))
+			if (is_under_way(r, vs, &vs->rs[i]) && passes(r, filter, vs->service, &vs->key, &vs->rs[i].key))
 				rows[n++] = row_at(r, vs, &vs->rs[i], now, arena);
 	*ret_n = n;
 	return rows;

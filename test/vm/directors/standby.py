@@ -58,7 +58,7 @@ def a_tunnel_survives_a_boot_during_maintenance(s):
     time.sleep(3)
     assert row(second) == (0, 0), row(second)
     assert "draining" not in second.expect("status web", 0, "web1.* in maintenance")
-    second.expect("drains", 0, "web1 may be stopped")
+    assert "web1" not in second.expect("drains", 0)
 
 
 def mh_chooses_alike_after_a_boot(s):
@@ -112,7 +112,7 @@ def forgotten_copies_do_not_return(s):
     assert (row(first), row(second)) == ((0, 1), (0, 0)), (row(first), row(second))
     assert SERVERS["web1"] not in second.space.run("ipvsadm -Lnc")
     assert keep_busy([held]) == ["web1"]
-    assert "limit reached" not in second.expect("drains", 0, "web1 may be stopped")
+    assert "limit reached" not in second.expect("drains", 0)
     assert "cut" not in second.expect("history web", 0)
     s.activate(second)
     assert server_of_its_next_connection(s) != "web1"
