@@ -67,6 +67,9 @@ bool screen_wide(const struct screen_options *options); /* -o wide */
 /* Makes a table fit the terminal. With --watch each row stays one line, and columns are dropped in
  * the order of spare (see table_fit()). Otherwise rows wrap and nothing is dropped. */
 void screen_fit(const struct screen_options *options, const char *const *spare, struct table *table);
+/* Adds the table under a title, unless it is empty, and frees it. Only -o wide keeps spare columns that do not fit. */
+void screen_add_table(struct table *table, const char *title, const char *const *spare, const struct screen_options *options,
+		      struct text *ret);
 /* Fetches and shows the answer, once or until SIGINT. Returns an enum exit_code. */
 int screen_run(const struct screen *screen, const struct screen_options *options, const char *service);
 

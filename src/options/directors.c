@@ -49,6 +49,11 @@ static bool is_own_address(const char *name)
 	return found;
 }
 
+bool director_name_means(const char *theirs, const char *ours, bool own)
+{
+	return is_same_host(theirs, ours) || (own && is_own_address(theirs));
+}
+
 static int add_name(struct director_names *names, const char *name, const char *node, struct err *err)
 {
 	const bool is_node = is_same_host(name, node);

@@ -285,27 +285,23 @@ static void log_out(void)
 		ssh_end(&directors.logins[i]);
 }
 
-int directors_begin(const char *command, const char *run_dir, const struct directors_choice *choice, enum directors_need need)
+static int fetch_valid_names(const char *run_dir, json_t **ret, struct err *err)
 {
-	json_auto_t *names = NULL;
-	struct err err;
+	const int r = fetch_names(run_dir, ret, err);
 
-	if (choice->here)
-		return choice->without ? say_usage(command, "give either --here or --without") : EXIT_DONE;
-	if (fetch_names(run_dir, &names, &err) < 0)
-		return say_failed(&err);
-	if (!are_valid(names))
-		return say_failed(&(struct err){ "the daemon's list of directors is damaged" });
-	if (choice->without && check_without(command, choice->without, names) != EXIT_DONE)
-		return EXIT_USAGE;
+	return r == 0 && !are_valid(*ret) ? err_set(err, -EPROTO, "the daemon's list of directors is damaged") : r;
+}
+
+static int log_in(const char *run_dir, const json_t *names, const char *without, enum directors_need need, struct err *err)
+{
 	if (json_array_size(names) < 2)
-		return EXIT_DONE;
+		return 0;
 	directors.run_dir = run_dir;
 	for (size_t i = 0; i < json_array_size(names); i++) {
 		const char *name = json_string_value(json_array_get(names, i));
 		const size_t place = directors.names.n;
 
-		if (list_has(choice->without, name))
+		if (list_has(without, name))
 			continue;
 		(void)snprintf(directors.names.v[place], DIRECTOR_NAME_TEXT, "%s", name);
 		directors.logins[place].host = directors.names.v[place];
@@ -313,5 +309,27 @@ int directors_begin(const char *command, const char *run_dir, const struct direc
 		directors.names.n++;
 	}
 	(void)atexit(log_out);
-	return reach(need, &err) < 0 ? say_failed(&err) : EXIT_DONE;
+	return reach(need, err);
+}
+
+int directors_begin(const char *command, const char *run_dir, const struct directors_choice *choice, enum directors_need need)
+{
+	json_auto_t *names = NULL;
+	struct err err;
+
+	if (choice->here)
+		return choice->without ? say_usage(command, "give either --here or --without") : EXIT_DONE;
+	if (fetch_valid_names(run_dir, &names, &err) < 0)
+		return say_failed(&err);
+	if (choice->without && check_without(command, choice->without, names) != EXIT_DONE)
+		return EXIT_USAGE;
+	return log_in(run_dir, names, choice->without, need, &err) < 0 ? say_failed(&err) : EXIT_DONE;
+}
+
+int directors_try(const char *run_dir, struct err *err)
+{
+	json_auto_t *names = NULL;
+	const int r = fetch_valid_names(run_dir, &names, err);
+
+	return r < 0 ? r : log_in(run_dir, names, NULL, DIRECTORS_ANY, err);
 }

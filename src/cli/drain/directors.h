@@ -28,6 +28,8 @@ enum directors_need {
 /* Fetches the list from the daemon, and logs in at the others. Returns an enum exit_code, and says what is wrong. */
 MUST_CHECK int directors_begin(const char *command, const char *run_dir, const struct directors_choice *choice,
 			       enum directors_need need);
+/* The same for all directors and DIRECTORS_ANY, but it prints nothing. */
+MUST_CHECK int directors_try(const char *run_dir, struct err *err);
 size_t directors_count(void); /* 0: the command affects only this one, as without that option */
 const char *directors_name(size_t i);
 /* Logs in again where the connection was lost, and waits for that. err: as directors_explain() of the first that fails. */
