@@ -102,7 +102,7 @@ class Director(Machine):
         super().__init__("d%d" % number, ["sh", "-ec", f"""
             mountpoint -q {CGROUPS} || mount -t cgroup2 none {CGROUPS}
             mkdir {CGROUPS}/director$$; echo $$ >{CGROUPS}/director$$/cgroup.procs
-            exec unshare --net --mount --cgroup --pid --fork --kill-child sh -ec '{inside}'"""])
+            exec unshare --net --mount --uts --cgroup --pid --fork --kill-child sh -ec '{inside}'"""])
         network.plug(self, "lan", 100 + number)
         network.plug(self, "back", number, "eth1")
         until(lambda: self.attempt("systemctl is-active sysinit.target").returncode == 0, "systemd does not start")
