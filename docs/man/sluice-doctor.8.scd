@@ -54,6 +54,11 @@ Other nodes
 	Whether the running sluice can ask all other nodes, as hooks need it. This takes up to 3 seconds. A firewall that blocks
 	a node's port 10256 shows on the other nodes, not on that one.
 
+Other directors
+	If the running sluice has *--directors*, the doctor logs in at each other one as a drain would, which takes up to 25 seconds.
+	It warns with ssh's own error if that fails, or if sluice does not answer there (_id_ *DirectorUnreachable*).
+	It also warns if that director has another list, or none (_id_ *DirectorListsDiffer*). It tests only logins from here, so run it on each.
+
 Other proxies
 	Whether kube-proxy runs or has left rules, and whether a file in _/etc/cni/net.d_ needs its chain KUBE-MARK-MASQ. Also virtual
 	servers that no Service needs, and other programs' firewall marks or port 0 that can take a Service's connections.

@@ -16,6 +16,10 @@ Ends what *sluice-drain*(8) began. The backend gets its weight back, and its ope
 Without a port, it ends all operator drains of that name or address. If the whole address was drained, you cannot undrain a single port.
 If one of several addresses is not drained, the others are still undrained.
 
+If the daemon has *--directors*, the command ends the drain on all of them, and changes nothing unless all answer. It then also
+succeeds for a backend that is in service already, so a script may repeat it on each director. With *--wait*, this director
+tests the backend, and each director that holds one of its service addresses has to put it back in service.
+
 With *--wait*, the backend stays drained until it works, and the command succeeds only when it is back in service. It has to work in
 each Service that would use it:
 
@@ -43,10 +47,16 @@ drain has ended. The command then waits for it to recover; at the timeout, it sa
 *--service* _NAMESPACE/NAME_
 	Only the drain for this Service.
 
+*--here*
+	Only on this director, although the daemon has *--directors*.
+
+*--without* _DIRECTOR,..._
+	Leave out these directors, because they are off. One that has not rebooted keeps its drain.
+
 # EXIT STATUS
 
 *0*  done++
-*1*  an address has no operator drain, another command has changed the drain, or sluice does not run++
+*1*  an address has no operator drain, another command has changed the drain, sluice does not run, or a director does not answer++
 *2*  wrong usage, or an unknown name++
 *3*  the wait timed out, or was interrupted
 

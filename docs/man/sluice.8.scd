@@ -82,6 +82,9 @@ On a Kubernetes node, it reads them from the cluster, and replaces kube-proxy: s
 *sluice-completion*(8)
 	print a completion script for your shell
 
+*sluice-relay*(8)
+	serve another director's drains and waits; ssh starts it
+
 *sluice-version*(8)
 	print the version
 
@@ -128,7 +131,7 @@ _/run/sluice/lock_
 	Locked by the running daemon, so that there is only one.
 
 _/run/sluice/roll.lock_
-	Locked by *sluice-roll*(8), so that only one roll runs.
+	Locked by *sluice-roll*(8), so that only one roll runs. For a roll on another director, *sluice-relay*(8) locks it.
 
 _/run/sluice/sluice.sock_
 	The control socket for the other commands. Only root can use it.
