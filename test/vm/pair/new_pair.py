@@ -22,6 +22,7 @@ GATEWAY = "192.0.2.254"
 ELECTION_S = 20  # five failures of a script, three missing advertisements, and a margin
 MARGIN_S = 2  # for the page's "about"
 VISIT_S = 10
+RELAY_IDLE_S = 30  # for this long, the relay of a dead roll keeps its lock
 SYNC_S = 3 + MARGIN_S  # a younger connection may be unknown to the standby
 ANSIBLE = "LC_ALL=C.UTF-8 ANSIBLE_PIPELINING=1 ANSIBLE_PYTHON_INTERPRETER=/usr/bin/python3 ansible-playbook"
 
@@ -319,7 +320,7 @@ def drains_and_the_doctor_ask_both(s):
 
 class Roll:
     """Runs on the active director. Its command restarts the server.
-    The limit ends no visit, but only synced copies of connections that have ended during a failover."""
+    The limit ends no visit, but only closed connections that a director counts as open after a failover."""
 
     def __init__(self, s, words):
         self.log = Path(s.folder, "roll.log")
@@ -393,6 +394,7 @@ def a_roll_survives_power_failures(s):
             roll_until(s, step)
             print(f"     at the {step}:", flush=True)
             fail_over_among(s, visitors, lambda: s.switch_off(s.active))
+            time.sleep(RELAY_IDLE_S)
             resume(s, f"web1 --without {s.standby.host}")
         s.boot_standby()
         s.await_roles()
