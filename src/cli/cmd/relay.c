@@ -83,9 +83,12 @@ static int run(void *target, const char *const *args, size_t n)
 {
 	const struct relay_options *o = target;
 	CLEANUP(close_p) int lock = -1;
+	const char *asked = getenv("SSH_ORIGINAL_COMMAND"); /* with a key that forces the relay */
 	char line[LINE_BYTES];
 	int code = EXIT_DONE;
 
+	if (asked && strcmp(asked, "sluice relay") != 0)
+		return say_usage("relay", "the command has not run: this ssh key allows only `sluice relay`");
 	if (isatty(STDIN_FILENO))
 		return say_usage("relay", "this command is for other directors, which start it through ssh");
 	(void)signal(SIGALRM, SIG_DFL);
@@ -103,8 +106,9 @@ static const struct option_row rows[] = {
 const struct command command_relay = {
 	.name = "relay",
 	.brief = "serve another director's drains and waits; ssh starts it",
-	.text = "With the daemon's --directors, `sluice drain`, `undrain`, `wait`, `roll` and `drains` start this command on each other\n"
-		"director, through ssh. It passes their requests to the daemon, with the rights of the user who has logged in.",
+	.text = "With the daemon's --directors, `sluice drain`, `undrain`, `wait`, `roll`, `drains` and `doctor` start this\n"
+		"command on each other director, through ssh. It passes their requests to the daemon, with the rights of the\n"
+		"user who has logged in.",
 	.options.rows = rows,
 	.size = sizeof(struct relay_options),
 	.run = run,

@@ -15,8 +15,8 @@ struct overview {               /* {0}: none was taken yet */
 };
 void overview_fini(struct overview *overview);
 void overview_take(struct overview *overview, const struct backend *backend, enum condition until);
-/* A director forgets its drains when it boots. This gives it the drain of this director, or of one that holds an address. Each gets
- * it once after each outage, so that it does not fight `sluice undrain`. Returns whether any has got it. */
+/* A director forgets its drains when it boots. This gives it the drain of this director, or of one that holds an address.
+ * Each gets it once after each outage, so that it does not fight `sluice undrain`. Returns whether any has got it. */
 bool overview_repeat_drain(struct overview *overview, const struct backend *backend);
 /* The holders are done, so the standbys' copies are outdated. They would send clients back after a failover. */
 void overview_clear_standbys(const struct overview *overview, const struct backend *backend, enum condition until);

@@ -1,12 +1,23 @@
 /* The lock that allows one roll at a time. */
 #include "cli/roll/roll_lock.h"
 
+#include "base/file.h"
 #include "base/text.h"
+#include "cli/drain/relay.h"
 #include "serve/control.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/file.h>
+
+static bool is_relay(pid_t pid)
+{
+	char words[256];
+	const ssize_t n = file_read(words, sizeof(words), "/proc/%d/cmdline", (int)pid);
+	const size_t second = strlen(words) + 1;
+
+	return n > (ssize_t)second && strcmp(words + second, "relay") == 0;
+}
 
 /* A roll of 0.8.0, or one in another PID namespace, shows no process. */
 static int name_holder(int fd, const char *path, struct err *err)
@@ -15,6 +26,11 @@ static int name_holder(int fd, const char *path, struct err *err)
 
 	if (fcntl(fd, F_GETLK, &holder) < 0 || holder.l_pid <= 0)
 		return err_set(err, -EBUSY, "another roll is running, and holds %s: wait for its end", path);
+	if (is_relay(holder.l_pid))
+		return err_set(err, -EBUSY,
+			       "another roll is running, on another director: wait for its end. If that has died, try again "
+			       "in %d s",
+			       RELAY_IDLE_S);
 	return err_set(err, -EBUSY, "another roll is running as process %d: wait for its end", (int)holder.l_pid);
 }
 

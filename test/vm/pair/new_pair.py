@@ -310,6 +310,7 @@ def drains_shows_where_one_is_missing(s):
 
 
 def drains_and_the_doctor_ask_both(s):
+    assert "has not run" in s.active.sh("! ssh lb2 sluice drain web1 2>&1"), "the restricted key takes another command"
     drains_shows_where_one_is_missing(s)
     s.standby.sh("systemctl start ssh")
     the_doctor_tries_each_director(s)
