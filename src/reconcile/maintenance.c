@@ -76,6 +76,20 @@ bool maintenance_is_parked(const struct reconcile *r, const struct seen_vs *vs, 
 	return false;
 }
 
+void maintenance_note_outcome(struct reconcile *r, const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	struct drain *drain = rs->drain;
+
+	if (!drain->parked || drain->wanted || drain->has_outcome)
+		return;
+	if (drain_judge(drain, rs->active, rs->inactive, pass_now(r)) != DRAIN_DRAINED)
+		return;
+	drain->has_outcome = true;
+	if (drain->since.ms < r->measures.born.ms && !drain->active_start && !drain->inactive_start)
+		return; /* the last run has recorded it */
+	pass_ended_drain(r, vs, &rs->key, &(struct ack){ .outcome = OUTCOME_EMPTY, .since = drain->since }, 0, 0);
+}
+
 size_t maintenance_count(const struct reconcile *r, const struct backend *backend)
 {
 	struct arena *arena = arena_new();

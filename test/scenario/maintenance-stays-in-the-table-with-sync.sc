@@ -26,7 +26,7 @@ run 2s
 expect ops none; backend 10.1.0.5:80 drained
 endpoint web 10.1.0.5:80 ready
 pass
-expect ops rs-raise 10.1.0.5:80; outcome 10.1.0.5:80 empty
+expect ops rs-raise 10.1.0.5:80; outcome none
 endpoint web 10.1.0.5:80 notready
 run 1s
 remove endpoint web 10.1.0.5:80

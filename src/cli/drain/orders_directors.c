@@ -42,16 +42,36 @@ static unsigned with_reply(const struct replies *replies, unsigned from, unsigne
 	return set;
 }
 
-/* A director whose reply was lost may carry the order out later, so no undrain proves anything there. */
-static void take_back(const struct backend *backend, const struct replies *order, unsigned had_drain)
+static void warn_of_narrower_drain(const struct backend *backend, unsigned directors)
 {
-	const unsigned lost = with_reply(order, REPLY_LOST, REPLY_LOST) & ~had_drain;
-	const unsigned done = with_reply(order, REPLY_ANSWER, REPLY_ANSWER) & ~had_drain;
+	CLEANUP(text_fini) struct text names = { 0 }, arguments = { 0 };
+	char at[BACKEND_TEXT];
+
+	directors_add_names(directors, "and", &names);
+	add_arguments(backend, &arguments);
+	waiting_clear();
+	say("warning: %s stays drained on %s, because an undrain would also end its earlier drain for one port or Service. "
+	    "Repeat the drain, or run `sluice undrain%s` to end both",
+	    backend_title(backend, at), text_str(&names), text_str(&arguments));
+}
+
+/* The directors that had a drain before the order. */
+struct earlier {
+	unsigned whole, part;
+};
+
+/* A director whose reply was lost may carry the order out later, so no undrain proves anything there. */
+static void take_back(const struct backend *backend, const struct replies *order, struct earlier had)
+{
+	const unsigned lost = with_reply(order, REPLY_LOST, REPLY_LOST) & ~had.whole;
+	const unsigned done = with_reply(order, REPLY_ANSWER, REPLY_ANSWER) & ~had.whole;
 	CLEANUP(free_p) char *path = undrain_order_path(backend, 0);
 	CLEANUP(replies_fini) struct replies replies = { 0 };
 	unsigned left;
 
-	directors_post(done | lost, path, &replies);
+	if (done & had.part)
+		warn_of_narrower_drain(backend, done & had.part);
+	directors_post((done | lost) & ~had.part, path, &replies);
 	left = lost | (done & with_reply(&replies, REPLY_UNSENT, REPLY_LOST));
 	if (left)
 		warn_of_leftover(backend, left);
@@ -84,12 +104,13 @@ int directors_drain(const struct drain_order *order, json_t **ret_answer, struct
 {
 	CLEANUP(replies_fini) struct replies replies = { 0 };
 	CLEANUP(overview_fini) struct overview overview = { 0 };
-	unsigned had_drain[BACKEND_LIST_MAX] = { 0 }, judges = 0;
+	struct earlier had_drain[BACKEND_LIST_MAX] = { 0 };
+	unsigned judges = 0;
 	int r = directors_reach_all(err);
 
 	for (size_t i = 0; r == 0 && i < order->backends.n; i++) {
 		overview_take(&overview, &order->backends.v[i], CONDITION_QUIET);
-		had_drain[i] = overview.drained;
+		had_drain[i] = (struct earlier){ overview.drained, overview.partly_drained };
 		judges |= overview.holders;
 		if (with_reply(&overview.replies, REPLY_REFUSAL, REPLY_LOST))
 			r = explain_first(&overview.replies, with_reply(&overview.replies, REPLY_REFUSAL, REPLY_LOST), err);
@@ -130,8 +151,13 @@ int directors_undrain(const struct backend *backend, int64_t drained_at_ms, stru
 
 	(void)waiting_block_signals();
 	directors_post(DIRECTOR(0), guarded, &replies);
-	if (replies.of[0].kind > (drained_at_ms ? REPLY_ANSWER : REPLY_REFUSAL))
+	if (replies.of[0].kind > REPLY_REFUSAL)
 		return explain_first(&replies, DIRECTOR(0), err);
+	if (replies.of[0].kind == REPLY_REFUSAL && drained_at_ms) { /* an undrain on another director may have been quicker */
+		overview_take(&overview, backend, CONDITION_QUIET);
+		if ((overview.drained | overview.partly_drained) & DIRECTOR(0))
+			return explain_first(&replies, DIRECTOR(0), err);
+	}
 	directors_post(ALL_DIRECTORS & ~DIRECTOR(0), plain, &replies);
 	silent = with_reply(&replies, REPLY_UNSENT, REPLY_LOST);
 	refusing = with_reply(&replies, REPLY_REFUSAL, REPLY_REFUSAL);

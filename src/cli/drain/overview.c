@@ -14,7 +14,7 @@ static void forget_reports(struct overview *overview)
 		director_part_fini(&overview->reports[i].part);
 		overview->reports[i].state = REPORT_SILENT;
 	}
-	overview->drained = overview->holders = overview->standbys = 0;
+	overview->drained = overview->partly_drained = overview->holders = overview->standbys = 0;
 }
 
 void overview_fini(struct overview *overview)
@@ -51,6 +51,8 @@ static void read_report(struct overview *overview, size_t i, enum condition unti
 	report->part.shares = member_is_true(part, "shares");
 	if (member_is_true(reply->answer, "byHand"))
 		overview->drained |= DIRECTOR(i);
+	if (member_is_true(part, "partlyDrained"))
+		overview->partly_drained |= DIRECTOR(i);
 	if (report->part.holds.list.n)
 		overview->holders |= DIRECTOR(i);
 	if (report->part.lacks.list.n)
@@ -92,13 +94,21 @@ static bool repeat_on(const struct overview *overview, const struct backend *bac
 	return replies.of[to].kind == REPLY_ANSWER;
 }
 
+/* A standby may have missed an undrain. So its drain counts for a holder only if this command knows better. */
+static unsigned sources_for(const struct overview *overview, size_t to)
+{
+	if (overview->holders & DIRECTOR(to) && !overview->has_ordered && !directors_outages(to))
+		return overview->drained & overview->holders;
+	return overview->drained & (DIRECTOR(0) | overview->holders);
+}
+
 bool overview_repeat_drain(struct overview *overview, const struct backend *backend)
 {
-	const unsigned sources = overview->drained & (DIRECTOR(0) | overview->holders);
 	bool any = false;
 
 	for (size_t i = 0; i < directors_count(); i++) {
 		const bool is_settled = overview->repeated & DIRECTOR(i) && overview->outages[i] == directors_outages(i);
+		const unsigned sources = sources_for(overview, i);
 
 		if (is_settled || !sources || !member_is_true(overview->replies.of[i].answer, "ready"))
 			continue;

@@ -7,10 +7,12 @@
 struct overview {               /* {0}: none was taken yet */
 	struct replies replies; /* of BACKEND_PATH */
 	struct director_report reports[DIRECTORS_MAX];
-	unsigned drained;  /* the directors that have an operator drain for it */
-	unsigned holders;  /* of any of its addresses */
-	unsigned standbys; /* for any of them */
+	unsigned drained;        /* the directors that have an operator drain for it */
+	unsigned partly_drained; /* … for one of its ports or Services */
+	unsigned holders;        /* of any of its addresses */
+	unsigned standbys;       /* for any of them */
 	/* For overview_repeat_drain(). */
+	bool has_ordered; /* set by the caller: the drain is this command's own */
 	unsigned repeated, outages[DIRECTORS_MAX];
 };
 void overview_fini(struct overview *overview);

@@ -148,6 +148,7 @@ static void ask_directors(const struct waiting *options, struct awaited *a)
 	const enum wait_overview kind = options->kind->overview;
 	const enum condition until = kind == OVERVIEW_DECIDES ? options->until : CONDITION_QUIET;
 
+	a->overview->has_ordered = options->in_roll || (options->after_order && kind == OVERVIEW_DECIDES);
 	overview_take(a->overview, a->backend, until);
 	if (kind != OVERVIEW_ONLY && overview_repeat_drain(a->overview, a->backend))
 		overview_take(a->overview, a->backend, until);

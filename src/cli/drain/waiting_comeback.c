@@ -101,6 +101,12 @@ static enum awaited_state yield_to_later_command(const struct awaited *a)
 	return AWAITED_FAILED;
 }
 
+/* A playbook may run `undrain --wait` on all directors at the same time. */
+static bool is_undrained_for_all(const struct awaited *a, const struct comeback *rows)
+{
+	return a->overview && !a->options->in_roll && !rows->undrainable && !find_state(rows, COMEBACK_DRAINED);
+}
+
 /* AWAITED_REACHED: there are some. */
 static enum awaited_state keep_drained_rows(const struct awaited *a, struct comeback *rows)
 {
@@ -108,6 +114,10 @@ static enum awaited_state keep_drained_rows(const struct awaited *a, struct come
 
 	if (!rows->ready)
 		return wait_because(a, NOT_READY);
+	if (is_undrained_for_all(a, rows)) {
+		rows->n_servers = 0; /* none is left to test */
+		return AWAITED_REACHED;
+	}
 	if (!rows->undrainable || (drained_at_ms && rows_drained_at(rows) > drained_at_ms))
 		return yield_to_later_command(a);
 	rows_keep(rows, is_drained, NULL);

@@ -149,7 +149,7 @@ static _Noreturn void execute(const struct roll_command *command, char *const *a
 static int await_child(pid_t child, const sigset_t *signals, const struct backend *server)
 {
 	const struct timespec second = { .tv_sec = 1 };
-	CLEANUP(overview_fini) struct overview overview = { 0 };
+	CLEANUP(overview_fini) struct overview overview = { .has_ordered = true };
 	int status = 0, received = 0;
 
 	while (waitpid(child, &status, WNOHANG) == 0) {

@@ -64,8 +64,8 @@ enum drain_verdict drain_judge(const struct drain *drain, uint32_t active, uint3
 
 	if ((drain->wanted || drain->parked) && proven)
 		return DRAIN_DRAINED; /* before its limit: there is nothing to cut */
-	if (drain->parked && is_zero(drain, active, inactive))
-		return DRAIN_SETTLE; /* its limit may have passed long before a restart */
+	if ((drain->parked || drain->has_outcome) && is_zero(drain, active, inactive))
+		return proven ? DRAIN_DELETE : DRAIN_SETTLE; /* its limit may have passed long ago */
 	if (mono_reached(drain->deadline, now))
 		return DRAIN_FORCE;
 	if (proven)

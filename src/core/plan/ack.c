@@ -26,7 +26,7 @@ static void end_drain(struct observed *o, struct seen_vs *vs, struct seen_rs *rs
 		      struct ack *ret)
 {
 	ret->drain_ended = rs->drain->on || outcome == OUTCOME_DEAD;
-	ret->was_at_rest = drain_is_at_rest(rs->drain);
+	ret->had_outcome = rs->drain->has_outcome && !rs->active && !rs->inactive;
 	ret->outcome = outcome;
 	if (!rs->drain->on) { /* only a silence limit ends connections without a drain */
 		ret->since = rs->liveness ? mono_min(liveness_silent_since(rs->liveness), now) : now;
@@ -115,7 +115,7 @@ static void settle_rs_add(struct observed *o, struct seen_vs *vs, const struct o
 		rs->listed = true;
 		if (op->why == CAUSE_PARKED && !rs->attrs.weight) {
 			seen_drain_begin(o, vs, rs, now, now);
-			rs->drain->was_added = true;
+			rs->drain->has_outcome = true;
 			observed_dirty(o, vs);
 		}
 	} else if (code == -ESRCH)

@@ -9,7 +9,7 @@ struct ack {
 	bool foreign;               /* another program has this key, so nothing was made */
 	bool drain_ended;
 	enum drain_outcome outcome; /* drain_ended: how */
-	bool was_at_rest;           /* drain_ended: drain_is_at_rest(), so it has had its outcome */
+	bool had_outcome;           /* drain_ended: when it became empty in maintenance */
 	bool by_checks;             /* drain_ended: as in struct drain */
 	struct mono since;          /* drain_ended: when it began */
 	uint32_t active, inactive;  /* OP_RS_ZERO, OP_RS_DEL: the last counts. If a limit or another pod ended the drain, these were cut */

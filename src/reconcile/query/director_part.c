@@ -3,8 +3,6 @@
 
 #include "core/wanted/director.h"
 
-#include <sys/param.h>
-
 /* A server that has left the table here may still have connections at the director that holds the address. */
 static bool has_or_had(const struct reconcile *r, const struct seen_vs *vs, const struct backend *backend,
 		       const struct server_names *names, struct arena *arena)
@@ -70,8 +68,10 @@ struct view_director *director_view(const struct reconcile *r, const struct back
 	const struct operator_drain *drain = operator_drains_find(&r->overrides.drains, backend->service, &backend->at);
 	struct view_director view = { .part = part_of(r, backend, arena), .limit_ms = LIMIT_NONE };
 
-	view.limited = drain && drain->limited;
+	view.partly_drained = operator_drains_have_part(&r->overrides.drains, backend);
+	/* A limit that has run out would cut at once what another director has sent to the server since. */
+	view.limited = drain && drain->limited && !mono_reached(drain->until, pass_now(r));
 	if (view.limited && mono_set(drain->until))
-		view.limit_ms = MAX(drain->until.ms - pass_now(r).ms, 0);
+		view.limit_ms = drain->until.ms - pass_now(r).ms;
 	return arena_dup(arena, &view, sizeof(view));
 }

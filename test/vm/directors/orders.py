@@ -127,6 +127,29 @@ def a_roll_repeats_its_drain_and_locks_all(s):
     assert not lb1.drains() and not lb2.drains()
 
 
+def a_stale_drain_cuts_nothing(s):
+    """The standby has missed an undrain, and the limit has run out."""
+    lb1, lb2 = start(s)
+    lb1.expect("drain web1 --limit 1s --wait", 0)
+    lb1.expect("undrain web1 --here --wait", 0)
+    time.sleep(2)
+    with s.connection_to("web1") as client:
+        lb2.expect("wait quiet web1 --timeout 2s", 3)
+        lb2.expect("undrain web1 --wait --timeout 20s", 0, "back in service")
+        assert keep_busy([client]) == ["web1"] and not lb1.drains() and not lb2.drains()
+    lb1.expect("drain web2", 0)
+    for undrain in [d.begin("undrain web2 --wait --timeout 20s") for d in (lb1, lb2)]:
+        undrain.expect(0, "back in service")
+
+
+def a_narrower_drain_outlasts_a_failed_one(s):
+    lb1, lb2 = start(s)
+    lb1.expect("drain web1 --service web", 0)
+    lb2.set_login("sed -un '/^POST/q; p' | " + " ".join(lb2.daemon.words("relay")))
+    lb1.expect("drain web1", 1, "stays drained on lb1, because an undrain would also end")
+    assert lb1.drains() == lb2.drains() == {WEB1}
+
+
 def root_takes_no_list_from_an_open_folder(s):
     """Nor does a user of sudo choose the program."""
     lb1, lb2 = start(s)
@@ -194,5 +217,6 @@ def both_families_drain(s):
 CASES = rig.by_name(both_get_each_order, a_fault_of_ssh_changes_nothing, a_half_drain_is_taken_back,
                     silence_ends_only_the_wait_of_the_holder, a_roll_repeats_its_drain_and_locks_all,
                     root_takes_no_list_from_an_open_folder, each_director_holds_one_address, directors_with_marks_are_servers,
-                    directors_with_ports_are_servers, both_families_drain)
+                    directors_with_ports_are_servers, both_families_drain, a_stale_drain_cuts_nothing,
+                    a_narrower_drain_outlasts_a_failed_one)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, Site, CASES[name]), list(CASES)[:6]))
