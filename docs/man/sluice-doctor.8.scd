@@ -38,7 +38,7 @@ Each line begins with its level:
 *--connection-tracking* *on*|*off*
 	As for *sluice run* (default *on*); not needed while sluice runs. *off*: also name the tables of other programs that switch connection tracking on.
 
-*--bind-mode* *address*|*route*|*vrrp*
+*--bind-mode* *address*|*route*|*vrrp*|*bgp*
 	As for *sluice run*; not needed while sluice runs. With *vrrp*, this node's ARP settings are not checked.
 
 *-o*, *--output* _FORMAT_

@@ -6,7 +6,7 @@ sluice-probe - tell by the exit code whether sluice serves, for the probes of a 
 
 # SYNOPSIS
 
-*sluice probe ready*|*live*|*up*|*complete*|*dns*|_ADDR:PORT_ [_OPTIONS_]
+*sluice probe ready*|*live*|*up*|*complete*|*fit*|*dns*|_ADDR:PORT_ [_OPTIONS_]
 
 # DESCRIPTION
 
@@ -27,6 +27,9 @@ Failed health checks do not count, but each script check needs one result, good 
 what a later mistake hides. It cannot notice that one of several files is missing, or that a file was cut between two Services.
 Give its VRRP script a weight: otherwise the same mistake on both directors leaves the addresses without a holder.
 
+*fit* succeeds if a director with *--bind-mode=bgp* asks the router for the traffic of all its addresses. So it fails while the
+director learns after a boot, and while any address has no working server. See *docs/reference/bgp.md*.
+
 The command asks at sluice's own socket, so it works with any *--healthz-bind-address*, and without one. It prints nothing but the
 reason of a failure, which the kubelet copies into an Event of the pod.
 
@@ -40,6 +43,7 @@ reason of a failure, which the kubelet copies into an Event of the pod.
 
 *--timeout* _TIME_
 	Keep asking until the answer is yes, for at most this long, as after a start. Only the last failure is printed.
+	In a terminal, *fit* also says what it waits for.
 
 # EXIT STATUS
 

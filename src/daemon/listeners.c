@@ -3,6 +3,7 @@
 
 #include "check/checker.h"
 #include "core/status/trace.h"
+#include "daemon/announcer.h"
 #include "daemon/host/connection_sync.h"
 #include "daemon/complete.h"
 #include "daemon/problem_sources.h"
@@ -64,11 +65,25 @@ static void on_health(void *ctx, struct health_status *ret)
 	};
 }
 
+static int probe_fit(const struct director_fitness *fitness, struct err *err)
+{
+	CLEANUP(free_p) char *text = NULL;
+
+	if (!fitness)
+		return err_set(err, -EINVAL, "only a director with --bind-mode=bgp can be fit: try `sluice probe complete`");
+	if (fitness->state == FITNESS_FIT)
+		return 0;
+	text = fitness_text(fitness);
+	return err_set(err, -EAGAIN, "%s", text);
+}
+
 static int on_probe(void *ctx, enum control_probe what, struct err *err)
 {
 	const struct listeners_options *o = &((const struct listeners *)ctx)->options;
 	struct view_source source;
 
+	if (what == CONTROL_FIT)
+		return probe_fit(announcer_fitness(o->announcer), err);
 	if (what == CONTROL_COMPLETE) {
 		problem_sources_refresh(o->problem_sources, REFRESH_PARTS);
 		return complete_check(o->reconcile, o->source, o->checker, o->config->run_dir, err);
@@ -91,6 +106,7 @@ static void on_metrics(void *ctx, struct metrics *ret)
 		reconcile_traffic(o->reconcile, ret);
 	_Static_assert(ARRAY_SIZE(ret->checked) == CHECKED_STATES, "a metric has another number of states");
 	checker_count(o->checker, ret->checked);
+	ret->fitness = announcer_fitness(o->announcer);
 	ret->waits = rollouts_counts(o->rollouts);
 	ret->second_tries = kernel_linux_second_tries(o->kernel);
 	ret->buckets = table_size_buckets();
@@ -129,6 +145,7 @@ static struct view *on_status(void *ctx, const struct status_query *query)
 	add_source(o->source, view->arena, &view->source);
 	view->source.reading |= o->config->manifests && reconcile_problems_lag(o->reconcile);
 	connection_sync_view(&o->config->cluster.sync, o->kernel, view);
+	view_set_fitness(view, announcer_fitness(o->announcer));
 	totals_read("/proc", &totals);
 	view->second_tries = kernel_linux_second_tries(o->kernel);
 	view->totals_frozen = totals.frozen;

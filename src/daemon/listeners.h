@@ -3,6 +3,7 @@
 #pragma once
 #include "options/config.h"
 
+struct announcer;
 struct checker;
 struct kernel;
 struct problem_sources;
@@ -31,6 +32,7 @@ struct listeners_options {
 	void *ctx;
 	void (*reload)(void *ctx);
 	enum listeners_ports ports;
+	const struct announcer *announcer;
 };
 
 struct listeners;

@@ -7,12 +7,14 @@
 #include "core/problem/problems.h"
 #include "daemon/host/firewall_fit.h"
 #include "daemon/health.h"
+#include "daemon/process.h"
 #include "kernel/inspect/host_info.h"
 #include "kernel/linux/linux.h"
 #include "kernel/linux/wire.h"
 #include "options/config.h"
 
 #include <string.h>
+#include <sys/utsname.h>
 
 #define CALICO_POLL_MS 250
 #define CALICO_LIMIT_MS 30000 /* nothing updates kube-proxy's rules during the wait */
@@ -129,4 +131,20 @@ struct mono calico_wait_step(struct calico_wait *wait, struct kernel *kernel)
 		break;
 	}
 	return wait->state == CALICO_READY ? MONO_NEVER : wait->next;
+}
+
+void start_tell(const struct config *config, const char *node, const struct err warnings[2])
+{
+	struct utsname host;
+	struct err warning;
+
+	for (size_t i = 0; i < 2; i++)
+		if (warnings[i].text[0])
+			log_warn("%s", warnings[i].text);
+	(void)uname(&host);
+	log_info("start version=%s kernel=%s node=%s run-dir=%s", SLUICE_VERSION, host.release, node, config->run_dir);
+	for (size_t i = 0; i < config->problems.n; i++)
+		log_warn("%s", config->problems.v[i].text);
+	if (process_oom_score("/proc", config->oom_score_adj, &warning) < 0)
+		log_warn("%s: left unchanged (--oom-score-adj)", warning.text);
 }

@@ -19,5 +19,8 @@ struct calico_wait {
 struct reconcile *start_reconcile(const struct config *config, struct reconcile_options *options, struct kernel *kernel,
 				  struct journal *journal, struct health *health, struct calico_wait *ret_calico);
 
+/* Logs the first lines, with the warnings that came before. Sets the OOM score. */
+void start_tell(const struct config *config, const char *node, const struct err warnings[2]);
+
 /* Returns when to call it again; MONO_NEVER: sluice may serve. */
 struct mono calico_wait_step(struct calico_wait *wait, struct kernel *kernel);

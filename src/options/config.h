@@ -64,7 +64,10 @@ struct config {
 	const char *hostname_override; /* NULL or "": the host's name */
 	const char *sched;             /* "rr" */
 	const char *device;            /* "kube-ipvs0" */
-	const char *bind_mode;         /* "address", "route", "vrrp" */
+	const char *bind_mode;         /* "address", "route", "vrrp", "bgp" */
+	bool bgp;                      /* it is the last */
+	int64_t learning_ms;
+	bool has_learning_time;        /* false: it follows IPVS's timeouts */
 	const char *service_cidr;      /* "10.96.0.0/12,fd00:96::/112" */
 	const char *exclude_text;      /* "10.0.0.0/8,…" */
 	struct cidrs exclude;          /* the same; set by config_check() */

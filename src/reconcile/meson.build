@@ -8,6 +8,6 @@ reconcile = static_library('reconcile',
   'health/checks.c', 'health/detectors.c', 'health/ejections.c', 'health/first_check.c', 'health/leavers.c',
   'query/backend.c', 'query/backend_state.c', 'query/metrics.c', 'query/trace.c', 'query/traffic.c', 'query/remaining.c',
   'query/comeback.c', 'query/drains.c', 'query/servers.c', 'query/view.c',
-  'query/unlisted.c', 'query/director_part.c', 'query/director_health.c',
+  'query/address_health.c', 'query/unlisted.c', 'query/director_part.c', 'query/director_health.c',
   'query/dry_run.c', 'query/holders.c', 'query/own_addresses.c',
   include_directories: src)

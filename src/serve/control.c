@@ -368,6 +368,11 @@ static enum MHD_Result probe_complete(const struct control_callbacks *daemon, st
 	return answer_probe(daemon, connection, CONTROL_COMPLETE);
 }
 
+static enum MHD_Result probe_fit(const struct control_callbacks *daemon, struct MHD_Connection *connection)
+{
+	return answer_probe(daemon, connection, CONTROL_FIT);
+}
+
 static const struct route {
 	enum { ROUTE_GET, ROUTE_POST } method;
 	const char *path;
@@ -384,6 +389,7 @@ static const struct route {
 	{ ROUTE_GET, LIVE_PATH, probe_live },
 	{ ROUTE_GET, READY_PATH, probe_ready },
 	{ ROUTE_GET, COMPLETE_PATH, probe_complete },
+	{ ROUTE_GET, FIT_PATH, probe_fit },
 	{ ROUTE_POST, DRAIN_PATH, order_drain },
 	{ ROUTE_POST, UNDRAIN_PATH, order_undrain },
 	{ ROUTE_POST, FORGET_PATH, order_forget },

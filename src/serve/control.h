@@ -15,7 +15,7 @@ struct uv_loop_s;
 #define CONTROL_SOCKET "sluice.sock" /* in the run directory */
 #define ROLL_LOCK "roll.lock"        /* beside it; `sluice roll` makes it */
 
-enum control_probe { CONTROL_LIVE, CONTROL_READY, CONTROL_COMPLETE };
+enum control_probe { CONTROL_LIVE, CONTROL_READY, CONTROL_COMPLETE, CONTROL_FIT };
 
 /* Called from the loop. */
 struct control_callbacks {

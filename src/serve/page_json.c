@@ -288,6 +288,8 @@ void page_now_json(const char *node, const struct view *view, const struct metri
 		"warning", status_word(view->warning), "advice", status_word(view->advice));
 	(void)json_object_set_new(now, "activeFor", number(metrics->roles[ROLE_ACTIVE]));
 	(void)json_object_set_new(now, "standbyFor", number(metrics->roles[ROLE_STANDBY]));
+	if (view->fitness)
+		(void)json_object_set_new(now, "bgp", json_string(fitness_word(view->fitness->state)));
 	add_drains(view, metrics->wall_ms, now);
 	status_add_json(ret, JSON_COMPACT, now);
 	text_fini(&source);

@@ -21,6 +21,7 @@ struct view_traces;
 #define RELOAD_PATH "/v1/reload"   /* POST: as SIGHUP */
 #define LIVE_PATH "/v1/live"       /* refused if sluice does not keep up with changes */
 #define READY_PATH "/v1/ready"     /* the same, and until the kernel has had all Services once */
+#define FIT_PATH "/v1/fit"           /* see core/health/director_fitness.h */
 #define COMPLETE_PATH "/v1/complete" /* see daemon/complete.h */
 #define WHY_PATH "/v1/why"         /* ?to=TARGET&from=IP: where connections end */
 #define HISTORY_PATH "/v1/history" /* ?service=NAMESPACE/NAME. With NAMESPACE/, or without a Service: the latest of all */

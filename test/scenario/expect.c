@@ -464,7 +464,7 @@ static const struct {
 	{ "backend", ex_backend }, { "drain", ex_drain },     { "outcome", ex_outcome },   { "state", ex_state },     { "reason", ex_reason }, { "way", ex_way }, { "first-line", ex_first_line }, { "advice", ex_advice }, { "history", ex_history },     { "problem", ex_problem },
 	{ "ejected", ex_ejected }, { "note", ex_note }, { "row", ex_row }, { "step", ex_step }, { "checked", ex_checked },
 	{ "unclaimed", ex_unclaimed },                          { "notified", ex_notified }, { "segments", ex_segments },
-	{ "log", ex_log },         { "journal", ex_journal },   { "shedding", ex_shedding },
+	{ "log", ex_log },         { "journal", ex_journal },   { "shedding", ex_shedding }, { "fitness", ex_fitness },
 };
 
 static bool clause(struct play *p, char **words, size_t n)

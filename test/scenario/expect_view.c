@@ -109,6 +109,33 @@ bool ex_checked(struct play *p, char **a, size_t n)
 	return word_is(a[1], is) || play_fail(p, "checked: %s", is);
 }
 
+#define LEARNING_MS 60000
+
+/* fitness STATE [IP …]: one look of the daemon with --bind-mode=bgp finds this state, and asks for exactly these addresses. */
+bool ex_fitness(struct play *p, char **a, size_t n)
+{
+	struct fitness_facts facts = {
+		.complete = reconcile_ready(p->w.r),
+		.syncs = true,
+		.learning_ms = LEARNING_MS,
+		.now = fake_now(p->w.fake),
+	};
+	CLEANUP(free_p) struct address_health *addresses = reconcile_address_health(p->w.r, &facts.n_addresses);
+	struct director_fitness fitness;
+	struct ips fit;
+	struct ip ip;
+	bool is_right;
+
+	facts.addresses = addresses;
+	learning_update(&p->learning, &facts);
+	fitness = fitness_judge(&facts, &p->learning, &fit);
+	is_right = fit.list.n + 1 == n && word_is(a[0], fitness_word(fitness.state));
+	for (size_t i = 1; is_right && i < n; i++)
+		is_right = word_ip(p, a[i], &ip) && ips_have(&fit, &ip);
+	free(fit.list.v);
+	return is_right || play_fail(p, "it is %s, and asks for %zu addresses", fitness_word(fitness.state), fit.list.n);
+}
+
 /* outcome RS WORD [cut N] | outcome none */
 bool ex_outcome(struct play *p, char **a, size_t n)
 {

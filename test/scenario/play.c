@@ -117,7 +117,7 @@ static void story(struct play *p)
 
 static void begin(struct play *p, const struct script *script, const struct play_fault *fault, const char *tmp_dir)
 {
-	*p = (struct play){ .script = script };
+	*p = (struct play){ .script = script, .learning = { MONO_NEVER, MONO_NEVER } };
 	world_init(&p->w, tmp_dir);
 	fake_hook(p->w.fake, before, p);
 	if (!fault)

@@ -1,5 +1,6 @@
 /* A scenario that is being played: its lines, run one by one against a world. */
 #pragma once
+#include "core/health/director_fitness.h"
 #include "scenario/world.h"
 
 #define WORDS_MAX 64
@@ -45,6 +46,7 @@ struct play {
 	bool was_time;              /* the previous statement moved the clock: "these operations" continue */
 	size_t ops;                 /* operations so far, over all restarts */
 	size_t intruders;
+	struct learning learning;   /* as the daemon keeps it, also across a restart */
 	struct text failure;        /* empty: no failure */
 	const struct script_line *line;
 };

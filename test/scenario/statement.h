@@ -48,6 +48,7 @@ bool st_theirs(struct play *p, char **a, size_t n);
 /* Clauses of "expect". */
 bool ex_drain(struct play *p, char **a, size_t n);
 bool ex_backend(struct play *p, char **a, size_t n);
+bool ex_fitness(struct play *p, char **a, size_t n);
 bool ex_checked(struct play *p, char **a, size_t n);
 bool ex_hook(struct play *p, char **a, size_t n);
 bool ex_outcome(struct play *p, char **a, size_t n);

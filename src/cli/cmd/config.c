@@ -31,10 +31,12 @@ static char *from_text(const struct config *config, const struct config_origin *
 	return NULL;
 }
 
-/* Only a mode that was given has an effect. JSON has the default all the same, because scripts expect a string. */
+/* These have an effect only if they were given. JSON has the default all the same, because scripts expect a string. */
 static bool is_unset(const struct config *config, const struct option_row *row)
 {
-	return strcmp(row->name, "proxy-mode") == 0 && config->origins[row - config_rows].from == FROM_STANDARD;
+	if (config->origins[row - config_rows].from != FROM_STANDARD)
+		return false;
+	return strcmp(row->name, "proxy-mode") == 0 || strcmp(row->name, "learning-time") == 0;
 }
 
 /* table or list may be NULL. */

@@ -18,6 +18,7 @@
 #include <sys/time.h>
 
 #define AGAIN_MS 200
+#define TELL_MS 60000
 #define CONNECT_S 4 /* enough for a second try */
 #define DNS_NAME "kubernetes.default.svc.cluster.local"
 
@@ -81,6 +82,8 @@ static const char *path_of(const char *what)
 		return READY_PATH;
 	if (strcmp(what, "complete") == 0)
 		return COMPLETE_PATH;
+	if (strcmp(what, "fit") == 0)
+		return FIT_PATH;
 	return NULL;
 }
 
@@ -124,20 +127,26 @@ static int run(void *target, const char *const *args, size_t n)
 	struct text text = { 0 };
 	struct err err = { "" };
 	int64_t timeout_ms;
-	struct mono end;
+	struct mono end, tell_at = MONO_NEVER;
 	json_t *state;
 	int r;
 
 	if (!timeout_take("probe", o->timeout, &timeout_ms))
 		return EXIT_USAGE;
 	end = mono_after(mono_now(), timeout_ms);
+	if (strcmp(what, "fit") == 0 && isatty(STDERR_FILENO)) /* the only one that takes minutes */
+		tell_at = mono_now();
 	while ((r = probe_once(o->run_dir, what, &state, &err)) < 0 && r != -EINVAL && !mono_reached(end, mono_now())) {
 		json_decref(state);
+		if (mono_reached(tell_at, mono_now())) {
+			say("waiting: %s", err.text);
+			tell_at = mono_after(mono_now(), TELL_MS);
+		}
 		(void)usleep(AGAIN_MS * 1000);
 	}
 	if (r == -EINVAL) {
 		json_decref(state);
-		return say_usage("probe", "give what to ask: sluice probe ready|live|up|complete|dns|ADDR:PORT");
+		return say_usage("probe", "give what to ask: sluice probe ready|live|up|complete|fit|dns|ADDR:PORT");
 	}
 	if (strcmp(o->output, "json") == 0) {
 		status_add_json(&text, JSON_COMPACT, json_incref(state));
@@ -153,18 +162,19 @@ static const struct option_row rows[] = {
 	{ "output", 'o', OPTION_TEXT, 0, offsetof(struct probe_options, output), "FORMAT", "text", "text|json",
 	  "json: also print the state, for scripts" },
 	{ "timeout", 0, OPTION_TEXT, 0, offsetof(struct probe_options, timeout), "TIME", "0s", NULL,
-	  "keep asking for this long, silently, as after a start" },
+	  "keep asking for this long, as after a start" },
 	{ 0 },
 };
 
 const struct command command_probe = {
 	.name = "probe",
-	.args = "ready|live|up|complete|dns|ADDR:PORT",
+	.args = "ready|live|up|complete|fit|dns|ADDR:PORT",
 	.max_args = 1,
 	.brief = "tell by the exit code whether sluice serves",
 	.text = "live: sluice keeps up with changes, as for /livez. ready: and the kernel has had all Services since its start.\n"
 		"up: it is ready, or watches while kube-proxy serves. ADDR:PORT: a TCP connection from this node is accepted.\n"
 		"complete: at some time since the boot, sluice has read and applied all its files; for a weighted VRRP script.\n"
+		"fit: with --bind-mode=bgp, this director asks the router for the traffic of all its addresses.\n"
 		"dns: a name server of /etc/resolv.conf answers.\n"
 		"Exit code 0: yes; 1: no, with the reason. It asks at sluice's own socket, so it needs no health address.",
 	.options.rows = rows,

@@ -35,6 +35,7 @@ struct node_facts {
 	const struct ips *announced;        /* those of own on devices with ARP: not on lo, tunl0 or a dummy */
 	const struct ips *strays;           /* those of own that a proxy has left on its device */
 	bool vrrp;                          /* another program moves the service addresses between directors: bind none */
+	bool bgp;                           /* a router spreads connections over several active directors */
 	bool serves_wide;                   /* it binds no address, which its guard would close to marks and to all ports */
 	uint32_t masquerade_mark;           /* the bit */
 	bool strict_arp;                    /* the node does not answer ARP for the addresses that sluice binds */

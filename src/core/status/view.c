@@ -38,6 +38,19 @@ void view_warn(struct view *view, const char *fmt, ...)
 	view->warning = arena_strdup(view->arena, both);
 }
 
+void view_set_fitness(struct view *view, const struct director_fitness *fitness)
+{
+	CLEANUP(free_p) char *text = NULL;
+
+	if (!fitness)
+		return;
+	view->fitness = arena_dup(view->arena, fitness, sizeof(*fitness));
+	if (fitness->state == FITNESS_FIT)
+		return;
+	text = fitness_text(fitness);
+	view_warn(view, "%s", text);
+}
+
 static int rank_of(const struct view_problem *p)
 {
 	if (p->kind == PROBLEM_NODE || p->kind == PROBLEM_DEAD_NODE) /* they cause others */

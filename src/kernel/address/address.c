@@ -330,7 +330,7 @@ int address_remove(struct address *a, struct err *err)
 
 /* The kernel must not choose a service address as the source of packets that leave the node. For IPv4 the scope says so. IPv6
  * ignores that, but avoids deprecated addresses (RFC 6724, rule 3). flags 0: delete it. */
-static void put_address(struct nl_batch *batch, int index, const struct ip *ip, uint16_t flags)
+static void put_address(struct nl_batch *batch, int index, const struct ip *ip, uint16_t flags, uint32_t metric)
 {
 	static const struct ifa_cacheinfo deprecated = { .ifa_prefered = 0, .ifa_valid = UINT32_MAX /* for ever */ };
 	const bool add = flags != 0;
@@ -348,13 +348,15 @@ static void put_address(struct nl_batch *batch, int index, const struct ip *ip, 
 		mnl_attr_put(nlh, IFA_ADDRESS, ip_size(ip), ip->bytes); /* without it the kernel deletes an IPv4 address of any prefix length */
 	if (add && ip->family == AF_INET6)
 		mnl_attr_put(nlh, IFA_CACHEINFO, sizeof(deprecated), &deprecated);
+	if (add && metric)
+		mnl_attr_put_u32(nlh, IFA_RT_PRIORITY, metric);
 	nl_batch_end(batch, nlh);
 }
 
-void address_put_op(struct nl_batch *batch, int index, const struct op *op)
+void address_put_op(struct nl_batch *batch, int index, uint32_t metric, const struct op *op)
 {
 	assert(op->kind == OP_ADDR_ADD || op->kind == OP_ADDR_DEL);
-	put_address(batch, index, &op->vs.ip, op->kind == OP_ADDR_ADD ? NLM_F_CREATE | NLM_F_EXCL : 0);
+	put_address(batch, index, &op->vs.ip, op->kind == OP_ADDR_ADD ? NLM_F_CREATE | NLM_F_EXCL : 0, metric);
 }
 
 void address_deprecate(struct address *a, const struct ip *ip)
@@ -362,7 +364,7 @@ void address_deprecate(struct address *a, const struct ip *ip)
 	CLEANUP(nl_batch_fini) struct nl_batch batch = { 0 };
 	int code;
 
-	put_address(&batch, a->index, ip, NLM_F_REPLACE);
+	put_address(&batch, a->index, ip, NLM_F_REPLACE, a->metric);
 	nl_apply(&a->nl, &batch, 1, &code);
 	ips_set(&a->preferred, ip, code != 0);
 }
@@ -397,7 +399,7 @@ static void apply_once(struct address *a, const struct op *ops, size_t n, struct
 	CLEANUP(nl_batch_fini) struct nl_batch batch = { 0 };
 
 	for (size_t i = 0; i < n; i++)
-		address_put_op(&batch, a->index, &ops[i]);
+		address_put_op(&batch, a->index, a->metric, &ops[i]);
 	nl_apply(&a->nl, &batch, a->bound.list.n < CROWDED ? PER_SEND : 1, codes);
 	for (size_t i = 0; i < n; i++) {
 		ret[i].code = codes[i];

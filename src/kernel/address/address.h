@@ -4,13 +4,20 @@
 #include "kernel/kernel.h"
 #include "kernel/netlink.h"
 
+#define FIT_DEVICE "sluice-fit" /* see leases.h */
+/* Of two routes with the same metric, FRR keeps the older one, so it would never see FIT_DEVICE. An address needs the metric
+ * from the start: FRR 8.4 ignores a later change for IPv6. */
+#define BOUND_METRIC 1
+
 struct address {
 	struct nl_sock nl;
 	const char *device; /* borrowed */
 	const char *alias;  /* borrowed; if set, a device that we create gets it, and only one that has it is deleted */
+	uint32_t metric;    /* of the addresses that we add; 0: none */
 	int index;          /* of the device when we last looked; 0: none */
 	bool has_alias, up; /* at that time */
 	uint32_t mtu;       /* at that time */
+	int fit_index;      /* of FIT_DEVICE at the last node_list(); 0: none */
 	struct ips bound;   /* addresses that we expect on the device. A notification that differs is another process's change */
 	struct ips preferred; /* those of them that are IPv6 and not deprecated */
 };
@@ -45,4 +52,4 @@ bool address_foreign(const struct address *a, const struct nlmsghdr *nlh);
 MUST_CHECK int address_get(const struct nlmsghdr *nlh, int *ret_index, struct ip *ret);
 
 /* For tests. op is OP_ADDR_*. */
-void address_put_op(struct nl_batch *batch, int index, const struct op *op);
+void address_put_op(struct nl_batch *batch, int index, uint32_t metric, const struct op *op);

@@ -1,4 +1,4 @@
-/* The node's addresses, without those of our device, and the next hops of its routes. */
+/* The node's addresses, without those of our devices, and the next hops of its routes. */
 #include "kernel/address/node_addresses.h"
 
 #include "base/file.h"
@@ -24,7 +24,9 @@ struct reading {
 
 static bool is_node_ip(const struct address *a, int index, const struct ip *ip)
 {
-	return index != a->index && !ip_is_loopback(ip) && !(ip->family == AF_INET6 && ip_is_link_local(ip));
+	if (index == a->index || index == a->fit_index)
+		return false;
+	return !ip_is_loopback(ip) && !(ip->family == AF_INET6 && ip_is_link_local(ip));
 }
 
 /* nlh: a message that address_get() has read. An optimistic address has its local route at once (addrconf_dad_begin()). */
@@ -146,8 +148,10 @@ int node_list(struct address *a, struct kernel_node *ret, struct err *err)
 	const struct ifaddrmsg any = { .ifa_family = AF_UNSPEC };
 	const struct rtmsg v4 = { .rtm_family = AF_INET }, v6 = { .rtm_family = AF_INET6 };
 	struct reading r = { .a = a, .ret = ret, .n_before = ret->ips.n };
-	int code = nl_dump(&a->nl, RTM_GETADDR, &any, sizeof(any), address_row, &r, &ret->ips.n, err);
+	int code;
 
+	a->fit_index = (int)if_nametoindex(FIT_DEVICE);
+	code = nl_dump(&a->nl, RTM_GETADDR, &any, sizeof(any), address_row, &r, &ret->ips.n, err);
 	if (!code)
 		code = nl_dump(&a->nl, RTM_GETROUTE, &v4, sizeof(v4), route_row, &r, &ret->gateways.n, err);
 	if (!code)

@@ -9,6 +9,7 @@ struct kernel_options {
 	const char *device; /* "kube-ipvs0" */
 	bool own_filter;    /* ask the kernel to keep other processes from changing the filter's table (Linux 6.9) */
 	bool untracked;     /* as in struct kernel_traffic */
+	bool bgp;           /* a routing daemon follows the device */
 	bool read_only;     /* for `plan`: changes nothing and loads no module. Without IPVS in the kernel, its table reads as empty */
 	bool removes;       /* for `cleanup`, with read_only: may delete, but not create */
 };

@@ -23,13 +23,7 @@ static bool asks_for_it(const struct compiled *compiled)
 /* A virtual server whose real servers are not read yet may have it in service, and must not lose it. */
 static bool may_serve(const struct seen_vs *vs, struct rs_key key)
 {
-	for (key.second = 0; key.second < 2; key.second++) {
-		const struct seen_rs *rs = seen_rs_find(vs, &key);
-
-		if (rs && rs->attrs.weight)
-			return true;
-	}
-	return vs->present && !vs->known;
+	return seen_vs_gives_weight(vs, key) || (vs->present && !vs->known);
 }
 
 /* The Service did not want it, and no earlier run or other program has it in service. Or another pod has its address. */

@@ -14,7 +14,8 @@
 #define ARGS_MAX 8
 
 /* Passes command line options, separated by single spaces, to config_check(). */
-static int configure(const char *line, enum config_command command, struct config *ret, struct err *err)
+static int configure_by(typeof(options_parse) *parse, const char *line, enum config_command command, struct config *ret,
+			struct err *err)
 {
 	static char copy[512];
 	const struct options options = { .rows = config_rows, .only = command };
@@ -29,8 +30,13 @@ static int configure(const char *line, enum config_command command, struct confi
 		argv[argc++] = word;
 	}
 	*ret = (struct config){ 0 };
-	r = options_parse(&options, ret, argc, argv, args, &n_args, &help, err);
+	r = parse(&options, ret, argc, argv, args, &n_args, &help, err);
 	return r < 0 ? r : config_check(ret, command, err);
+}
+
+static int configure(const char *line, enum config_command command, struct config *ret, struct err *err)
+{
+	return configure_by(options_parse, line, command, ret, err);
 }
 
 static void without_options(void **state)
@@ -299,6 +305,39 @@ static void the_api_server_is_not_behind_a_service_of_ours(void **state)
 	model_free(model);
 }
 
+static void bgp_needs_sync_and_directors(void **state)
+{
+	static const char *const cases[][2] = {
+		{ "--bind-mode=bgp --directors=lb1,lb2", "bgp needs --connection-sync" },
+		{ "--bind-mode=bgp --connection-sync=eth1", "bgp needs --directors" },
+		{ "--learning-time=1m", "needs --bind-mode=bgp" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		CLEANUP(config_fini) struct config config;
+		struct err err;
+
+		assert_int_equal(configure_by(config_parse, cases[i][0], CONFIG_RUN, &config, &err), -EINVAL);
+		assert_non_null(strstr(err.text, cases[i][1]));
+	}
+}
+
+#define BGP "--manifests=. --hostname-override=lb1 --bind-mode=bgp --connection-sync=eth1 --directors=lb1,lb2"
+
+static void bgp_has_defaults_of_its_own(void **state)
+{
+	CLEANUP(config_fini) struct config plain, chosen, planned;
+
+	assert_int_equal(configure_by(config_parse, BGP, CONFIG_RUN, &plain, NULL), 0);
+	assert_string_equal(plain.sched, "mh");
+	assert_false(plain.has_learning_time);
+	assert_int_equal(configure_by(config_parse, BGP " --ipvs-scheduler=rr --learning-time=0s", CONFIG_RUN, &chosen, NULL), 0);
+	assert_string_equal(chosen.sched, "rr");
+	assert_true(chosen.has_learning_time);
+	assert_int_equal(configure_by(config_parse, "--bind-mode=bgp", CONFIG_PLAN, &planned, NULL), 0);
+	assert_string_equal(planned.sched, "mh");
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -306,6 +345,8 @@ int main(void)
 		cmocka_unit_test(an_empty_value_is_none),
 		cmocka_unit_test(what_cannot_be_is_refused),
 		cmocka_unit_test(addresses_or_routes),
+		cmocka_unit_test(bgp_needs_sync_and_directors),
+		cmocka_unit_test(bgp_has_defaults_of_its_own),
 		cmocka_unit_test(each_command_has_its_options),
 		cmocka_unit_test(the_node_is_named_in_lower_case),
 		cmocka_unit_test(a_blank_name_is_refused),

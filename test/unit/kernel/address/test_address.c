@@ -49,7 +49,7 @@ static void messages(void **state)
 		const struct nlmsghdr *nlh;
 		const struct ifaddrmsg *head;
 
-		address_put_op(&batch, INDEX, &op);
+		address_put_op(&batch, INDEX, 0, &op);
 		nlh = (const struct nlmsghdr *)batch.p;
 		head = mnl_nlmsg_get_payload(nlh);
 		assert_int_equal(nlh->nlmsg_type, cases[i].type);
@@ -145,7 +145,7 @@ static bool foreign(const struct world *w, uint16_t type, int index, const char 
 	struct op op = op_of(OP_ADDR_ADD, ip);
 	struct nlmsghdr *nlh;
 
-	address_put_op(&batch, index, &op);
+	address_put_op(&batch, index, 0, &op);
 	nlh = (struct nlmsghdr *)batch.p;
 	nlh->nlmsg_type = type;
 	((struct ifaddrmsg *)mnl_nlmsg_get_payload(nlh))->ifa_flags |= IFA_F_DEPRECATED; /* as the kernel reports ours */

@@ -1,0 +1,52 @@
+/* The router moves open connections when a director comes or goes. The next director knows one by sync after some seconds. Before
+ * that, it has to choose the same server by itself. */
+#include "core/wanted/bgp.h"
+
+#include "base/text.h"
+
+#include <string.h>
+
+static char *find_cut(const struct service *service, const char *sched)
+{
+	if (!forwarding_is_direct(&service->forwarding))
+		return xstrdup("with NAT, connections are cut when the router moves them to another director: set "
+			       "sluice/forwarding to route or tunnel");
+	if (strcmp(sched, "mh") != 0)
+		return xfmt("with the scheduler %s, new connections are cut when the router moves them to another director: "
+			    "set sluice/scheduler to mh",
+			    sched);
+	if (service->affinity_s && service->hash_port != HASH_PORT_OFF)
+		return xstrdup("sticky clients get another server on each director, because the hash has their port: set "
+			       "sluice/scheduler-flags to none");
+	return NULL;
+}
+
+static char *find_unbound(const struct service *service, const struct node_facts *facts)
+{
+	char text[IP_TEXT];
+
+	for (size_t i = 0; i < service->n_cluster_ips; i++) {
+		const struct ip *ip = &service->cluster_ips[i];
+
+		if (ips_have(facts->own, ip))
+			return xfmt("%s is on another device, such as lo, so sluice does not bind it and asks for none of its "
+				    "traffic: remove it from there",
+				    ip_format(ip, text));
+	}
+	return NULL;
+}
+
+bool bgp_has_gap(const struct service *service, const char *sched, const struct node_facts *facts, struct arena *arena,
+		 struct gap *ret)
+{
+	CLEANUP(free_p) char *text = NULL;
+
+	if (!facts->bgp || service->unread)
+		return false;
+	text = find_unbound(service, facts);
+	if (!text)
+		text = find_cut(service, sched);
+	if (text)
+		*ret = (struct gap){ .kind = PROBLEM_NOT_FOR_BGP, .text = arena_strdup(arena, text) };
+	return text;
+}
