@@ -12,16 +12,20 @@ from main import HERE, TREE, output, prepare, version
 from packets import MACHINE
 
 
+def boot(script: str, program: str, *options: str) -> None:
+    """Replaces this process by a virtual machine that runs the script. options: for vm-run."""
+    kernel = output(TREE / "tools/kernel-of", os.environ.get("SUITE", "bookworm"))
+    os.execl(TREE / "tools/vm-run", "vm-run", *MACHINE, *options, "--kernel", kernel, "--", "env",
+             "PATH=" + os.environ["PATH"], "SLUICE=" + program, sys.executable, "-B", HERE / script)
+
+
 def main() -> None:
     argparse.ArgumentParser(prog="bench/directors", description=__doc__).parse_args()
     subprocess.run([TREE / "tools/install-deps", "kernels"], check=True, stdout=sys.stderr)
     program = prepare({"sluice"})["sluice"]
     peer = subprocess.check_output(["keepalived", "--version"], stderr=subprocess.STDOUT, text=True).split()[1]
     print(f"{version('sluice', program)}; keepalived {peer}", flush=True)
-    kernel = output(TREE / "tools/kernel-of", os.environ.get("SUITE", "bookworm"))
-    # Merged caches would hide whose the memory is.
-    os.execl(TREE / "tools/vm-run", "vm-run", *MACHINE, "--append", "slab_nomerge", "--kernel", kernel, "--", "env",
-             "PATH=" + os.environ["PATH"], "SLUICE=" + program, sys.executable, "-B", HERE / "directors_guest.py")
+    boot("directors_guest.py", program, "--append", "slab_nomerge")  # merged caches would hide whose the memory is
 
 
 if __name__ == "__main__":
