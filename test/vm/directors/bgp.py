@@ -1,0 +1,170 @@
+#!/usr/bin/python3 -B
+"""Follows docs/several-directors.md with the real BIRD and FRR. $SLUICE is the program.
+
+The page's files and commands run unchanged, except for FRR's router-id and the list of directors. sluice gets a shorter
+--learning-time, and a script stands in for systemd."""
+import errno
+import re
+import select
+import socket
+import sys
+import time
+
+import rig
+from fabric import FIT, LAST_RESORT, VIPS, Site, blocks_of
+from lan import Command
+from traffic import IDLE_S, Load
+
+CHECK, = blocks_of("4. Check each director")
+REBOOT_ALL, = blocks_of("Upgrade or reboot all directors")
+LEARNING = f"--learning-time={IDLE_S + 35}s"  # as the default relates to the longest silence
+SYSCTLS = "cat /proc/sys/net/ipv4/vs/sloppy_tcp /proc/sys/net/ipv4/vs/schedule_icmp"
+
+
+def assert_paths_stay(s, seconds):
+    """The router's counters also show a change that is too short to see otherwise."""
+    def updates():
+        said = rig.run(f"birdcl -s {s.folder}/router.ctl show protocols all")
+        return re.findall(r"Import (?:updates|withdraws):.* (\d+)\n", said)  # the last column: accepted ones
+
+    before = updates()
+    time.sleep(seconds)
+    assert before and updates() == before, f"a path has changed: the counters went from {before} to {updates()}"
+
+
+def connects(s, family, port):
+    with s.begin_connection(family, port) as client:
+        select.select([], [client], [], 2)
+        return client.connect_ex((VIPS[family], port)) in (0, errno.EISCONN)
+
+
+def assert_only_the_service_is_open(s):
+    """sshd listens on all addresses of each director."""
+    for family in rig.FAMILIES:
+        assert connects(s, family, 80), f"IPv{family}: the Service is closed"
+        assert not connects(s, family, 22), f"IPv{family}: sshd is open at the service address"
+    with s.client.entered():
+        socket.create_connection(("10.0.0.1", 22), 5).close()
+
+
+def assert_nothing_is_lost(load):
+    loss = load.finish()
+    print("    ", loss, flush=True)
+    assert not loss.cut and not loss.failed, str(loss)
+
+
+def one_director(s):
+    """From its boot to `sluice cleanup`."""
+    s.options = "--learning-time=15s"
+    del s.directors[1:]
+    lb1, = s.directors
+    lb1.boot()
+    s.await_paths({lb1: LAST_RESORT}, 14)
+    assert "learns" in lb1.sh("sluice probe fit", 1)
+    assert_only_the_service_is_open(s)
+    said = lb1.sh(CHECK)
+    assert "OK: no problem is known" in said and "BGP: this director asks for traffic" in said, said
+    s.await_paths({lb1: FIT}, 2)
+    assert_only_the_service_is_open(s)
+    assert lb1.sh(SYSCTLS).split() == ["1", "1"]
+    lb1.sh("systemctl stop sluice; sluice cleanup")
+    assert "sluice-fit" not in lb1.space.run("ip link")
+    assert lb1.sh(SYSCTLS).split() == ["0", "0"]
+    s.await_paths({}, 2)
+
+
+def routes_follow(s):
+    s.options = "--learning-time=20s"
+    lb1, lb2, lb3 = s.directors
+    all_fit = {lb1: FIT, lb2: FIT, lb3: FIT}
+    lb1.boot()
+    lb2.boot()
+    s.await_paths({lb1: FIT, lb2: FIT}, 40)
+    lb3.boot()
+    s.await_paths({**all_fit, lb3: LAST_RESORT}, 15)
+
+    # Whether a director has been fit before makes no difference to its last resort.
+    s.set_status(503)
+    s.await_paths({d: LAST_RESORT for d in s.directors}, 8)
+    s.set_status(200)
+    s.await_paths(all_fit, 30)
+    said = lb3.sh(CHECK)
+    assert "OK: no problem is known" in said, said
+
+    lb3.lose_servers()
+    s.await_paths({**all_fit, lb3: LAST_RESORT}, 12)
+    lb3.lose_servers(False)
+    s.await_paths(all_fit, 30)
+
+    restart = lb1.begin("systemctl stop sluice; sleep 8; systemctl start sluice")
+    assert_paths_stay(s, 25)
+    restart.expect(0)
+
+    lb1.sh("kill -KILL $(cat /run/units/sluice); rm /run/units/sluice")
+    s.await_paths({**all_fit, lb1: LAST_RESORT}, 17)
+    lb1.sh("systemctl start sluice")
+    s.await_paths(all_fit, 6)
+
+    lb3.lose_power()
+    s.await_paths({lb1: FIT, lb2: FIT}, 1.5)
+    lb2.sh("systemctl stop " + s.routing)
+    s.await_paths({lb1: FIT}, 1)
+
+
+def load_that_the_hash_misses(s):
+    """Its long connections began while web1 was out, so some survive a move only by sync."""
+    s.options = "--learning-time=1s"
+    s.boot()
+    s.options = LEARNING
+    for d in s.directors:
+        d.sh("sluice drain web1 --here")
+    load = Load(s, per_s=2)
+    for d in s.directors:
+        d.sh("sluice undrain web1 --here")
+    time.sleep(5)
+    return load
+
+
+def all_reboot(s):
+    load, booted = load_that_the_hash_misses(s), []
+    script = Command(["sh", "-c", REBOOT_ALL, "reboot-all", s.routing])
+    while script.is_running():
+        for d in s.directors:
+            if not d.init.is_running():
+                s.await_paths({other: FIT for other in s.directors if other is not d}, 0)
+                d.lose_power()
+                time.sleep(10)
+                d.boot()
+                booted.append(d)
+        time.sleep(1)
+    script.expect(0)
+    assert booted == s.directors, script.said
+    s.await_paths({d: FIT for d in s.directors}, 2)
+    assert_nothing_is_lost(load)
+
+
+def one_is_added_and_one_leaves(s):
+    load = load_that_the_hash_misses(s)
+    s.directors.append(s.director_class(s, 4))
+    s.options = "--learning-time=1s"  # they have not run for longer
+    for d in s.running():
+        d.start_balancer(s.text)
+        d.sh("sluice probe fit --timeout 1m")
+    s.options = LEARNING
+    s.boot()
+    s.directors[0].take_out()
+    s.await_paths({d: FIT for d in s.running()}, 0)
+    assert_nothing_is_lost(load)
+
+
+CASES = {f"{name}-{routing}": (case, routing) for routing in ("bird", "frr")
+         for name, case in rig.by_name(one_director, routes_follow, all_reboot).items()}
+CASES["one-is-added-and-one-leaves"] = one_is_added_and_one_leaves, "bird"
+
+
+def passes(name):
+    case, routing = CASES[name]
+    return rig.play(name, lambda folder: Site(folder, routing), case)
+
+
+sys.exit(rig.main(__doc__, CASES, passes, ["one-director-bird"]))
