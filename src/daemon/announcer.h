@@ -1,5 +1,5 @@
-/* --bind-mode=bgp: judges each second which addresses this director is fit for (core/health/director_fitness.h), and tells the routing
- * daemon (kernel/address/leases.h). */
+/* --bind-mode=bgp: judges each second which addresses this director is fit for (core/health/director_fitness.h), and tells the
+ * routing daemon (kernel/address/leases.h). */
 #pragma once
 #include "core/health/director_fitness.h"
 #include "kernel/address/leases.h"
