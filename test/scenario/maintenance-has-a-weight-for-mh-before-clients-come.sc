@@ -13,3 +13,5 @@ expect messages 1 rs-zero; served 203.0.113.10:80/tcp; rs 10.1.0.5:80 weight 0
 endpoint web 10.1.0.7:80 notready
 pass
 expect ops rs-add 10.1.0.7:80; rs 10.1.0.7:80 weight 0
+run 2s
+expect outcome none

@@ -102,6 +102,19 @@ static unsigned sources_for(const struct overview *overview, size_t to)
 	return overview->drained & (DIRECTOR(0) | overview->holders);
 }
 
+static void warn_of_holder(struct overview *overview, const struct backend *backend, size_t holder)
+{
+	char at[BACKEND_TEXT];
+
+	if (overview->warned & DIRECTOR(holder))
+		return;
+	overview->warned |= DIRECTOR(holder);
+	waiting_clear();
+	say("warning: %s is drained on this standby, but not on the active director %s: `sluice drain` or `sluice undrain` "
+	    "makes all alike",
+	    backend_title(backend, at), directors_name(holder));
+}
+
 bool overview_repeat_drain(struct overview *overview, const struct backend *backend)
 {
 	bool any = false;
@@ -110,8 +123,13 @@ bool overview_repeat_drain(struct overview *overview, const struct backend *back
 		const bool is_settled = overview->repeated & DIRECTOR(i) && overview->outages[i] == directors_outages(i);
 		const unsigned sources = sources_for(overview, i);
 
-		if (is_settled || !sources || !member_is_true(overview->replies.of[i].answer, "ready"))
+		if (is_settled || !member_is_true(overview->replies.of[i].answer, "ready"))
 			continue;
+		if (!sources) {
+			if (overview->drained & DIRECTOR(0))
+				warn_of_holder(overview, backend, i);
+			continue;
+		}
 		overview->repeated |= DIRECTOR(i);
 		overview->outages[i] = directors_outages(i);
 		if (!(overview->drained & DIRECTOR(i)))

@@ -13,7 +13,7 @@ struct overview {               /* {0}: none was taken yet */
 	unsigned standbys;       /* for any of them */
 	/* For overview_repeat_drain(). */
 	bool has_ordered; /* set by the caller: the drain is this command's own */
-	unsigned repeated, outages[DIRECTORS_MAX];
+	unsigned warned, repeated, outages[DIRECTORS_MAX];
 };
 void overview_fini(struct overview *overview);
 void overview_take(struct overview *overview, const struct backend *backend, enum condition until);

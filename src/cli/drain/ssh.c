@@ -84,6 +84,8 @@ static int spawn(struct ssh *ssh, int fd, int error_fd)
 		"-o",
 		"ConnectTimeout=5",
 		"-o",
+		"ControlMaster=no", /* other sessions must not end with this one */
+		"-o",
 		"RequestTTY=no",
 		"-o",
 		"RemoteCommand=none",

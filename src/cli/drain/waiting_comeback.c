@@ -26,6 +26,7 @@ struct notes {
 	const char *hint;             /* for that obstacle; NULL: none */
 	bool works;                   /* in each answer ... */
 	struct mono works_since;      /* ... since this one */
+	bool was_undrained;           /* here, in the last answer, but not on all directors */
 	bool was_silent, has_failed;  /* at some time during the wait */
 };
 
@@ -102,7 +103,7 @@ static enum awaited_state yield_to_later_command(const struct awaited *a)
 }
 
 /* A playbook may run `undrain --wait` on all directors at the same time. */
-static bool is_undrained_for_all(const struct awaited *a, const struct comeback *rows)
+static bool is_undrained_here(const struct awaited *a, const struct comeback *rows)
 {
 	return a->overview && !a->options->in_roll && !rows->undrainable && !find_state(rows, COMEBACK_DRAINED);
 }
@@ -114,9 +115,17 @@ static enum awaited_state keep_drained_rows(const struct awaited *a, struct come
 
 	if (!rows->ready)
 		return wait_because(a, NOT_READY);
-	if (is_undrained_for_all(a, rows)) {
-		rows->n_servers = 0; /* none is left to test */
-		return AWAITED_REACHED;
+	if (is_undrained_here(a, rows)) {
+		struct notes *notes = a->notes;
+
+		if (!(a->overview->drained | a->overview->partly_drained)) {
+			rows->n_servers = 0; /* none is left to test */
+			return AWAITED_REACHED;
+		}
+		if (!notes->was_undrained) {
+			notes->was_undrained = true;
+			return wait_because(a, "another command is undraining it");
+		}
 	}
 	if (!rows->undrainable || (drained_at_ms && rows_drained_at(rows) > drained_at_ms))
 		return yield_to_later_command(a);

@@ -164,6 +164,8 @@ static void settle_rs(struct observed *o, struct seen_vs *vs, const struct op *o
 	}
 	if (code == 0 && !del) {
 		set_weight(o, vs, rs, op, now, ret);
+		if (op->why == CAUSE_PARKED)
+			rs->drain->has_outcome = true;
 		return;
 	}
 	if (rs) {

@@ -14,6 +14,8 @@ static bool may_have_connections(const struct planner *p, const struct seen_vs *
 
 	if (!facts || !facts->synced || !facts->from_files)
 		return false;
+	if (vs->present && sched_minds_weight_0(vs->attrs.sched)) /* as the fallback for mh */
+		return false;
 	if (!vs->policy.drains || vs->policy.limit_ms == 0)
 		return false;
 	return vs->key.proto != PROTO_UDP || weight_keeps_flows(&p->weights, key);

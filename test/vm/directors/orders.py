@@ -134,12 +134,23 @@ def a_stale_drain_cuts_nothing(s):
     lb1.expect("undrain web1 --here --wait", 0)
     time.sleep(2)
     with s.connection_to("web1") as client:
-        lb2.expect("wait quiet web1 --timeout 2s", 3)
+        lb2.expect("wait quiet web1 --timeout 2s", 3, "not on the active director lb1")
         lb2.expect("undrain web1 --wait --timeout 20s", 0, "back in service")
         assert keep_busy([client]) == ["web1"] and not lb1.drains() and not lb2.drains()
     lb1.expect("drain web2", 0)
     for undrain in [d.begin("undrain web2 --wait --timeout 20s") for d in (lb1, lb2)]:
         undrain.expect(0, "back in service")
+
+
+def a_broken_server_stays_drained_where_it_was(s):
+    lb1, lb2 = start(s)
+    lb1.expect("drain web1", 0)
+    s.servers["web1"].ip(["link set eth0 down"])
+    undrain = lb2.begin("undrain web1 --wait --timeout 30s")
+    undrain.await_text("health check")
+    lb2.expect("undrain web1 --here", 0)
+    undrain.expect(1, "another command has changed its drain")
+    assert lb1.drains() == {WEB1}
 
 
 def a_narrower_drain_outlasts_a_failed_one(s):
@@ -218,5 +229,5 @@ CASES = rig.by_name(both_get_each_order, a_fault_of_ssh_changes_nothing, a_half_
                     silence_ends_only_the_wait_of_the_holder, a_roll_repeats_its_drain_and_locks_all,
                     root_takes_no_list_from_an_open_folder, each_director_holds_one_address, directors_with_marks_are_servers,
                     directors_with_ports_are_servers, both_families_drain, a_stale_drain_cuts_nothing,
-                    a_narrower_drain_outlasts_a_failed_one)
+                    a_broken_server_stays_drained_where_it_was, a_narrower_drain_outlasts_a_failed_one)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, Site, CASES[name]), list(CASES)[:6]))
