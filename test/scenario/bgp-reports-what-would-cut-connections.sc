@@ -1,3 +1,4 @@
+no-fault an entry that another process adds with NAT changes the forwarding method
 option pair bgp
 option sched mh
 option connection-sync on

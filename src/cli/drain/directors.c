@@ -251,7 +251,8 @@ static bool list_has(const char *list, const char *name)
 	return strcasestr(items, item);
 }
 
-static int check_without(const char *command, const char *without, const json_t *names)
+/* No error, because a script may still name a director that has been retired. A misspelt one that is off fails by itself. */
+static void check_without(const char *without, const json_t *names)
 {
 	CLEANUP(free_p) char *copy = xstrdup(without);
 
@@ -262,10 +263,8 @@ static int check_without(const char *command, const char *without, const json_t 
 		while (i < json_array_size(names) && strcasecmp(json_string_value(json_array_get(names, i)), name) != 0)
 			i++;
 		if (i >= json_array_size(names))
-			return say_usage(command, "option --without: \"%s\" is none of the others in the daemon's --directors",
-					 name);
+			say("warning: --without ignores \"%s\", which is none of the others in the daemon's --directors", name);
 	}
-	return EXIT_DONE;
 }
 
 static bool are_valid(const json_t *names)
@@ -301,7 +300,7 @@ static int log_in(const char *run_dir, const json_t *names, const char *without,
 		const char *name = json_string_value(json_array_get(names, i));
 		const size_t place = directors.names.n;
 
-		if (list_has(without, name))
+		if (i > 0 && list_has(without, name))
 			continue;
 		(void)snprintf(directors.names.v[place], DIRECTOR_NAME_TEXT, "%s", name);
 		directors.logins[place].host = directors.names.v[place];
@@ -321,8 +320,8 @@ int directors_begin(const char *command, const char *run_dir, const struct direc
 		return choice->without ? say_usage(command, "give either --here or --without") : EXIT_DONE;
 	if (fetch_valid_names(run_dir, &names, &err) < 0)
 		return say_failed(&err);
-	if (choice->without && check_without(command, choice->without, names) != EXIT_DONE)
-		return EXIT_USAGE;
+	if (choice->without)
+		check_without(choice->without, names);
 	return log_in(run_dir, names, choice->without, need, &err) < 0 ? say_failed(&err) : EXIT_DONE;
 }
 

@@ -43,7 +43,7 @@ struct slice {
 	uint8_t family;       /* addressType: AF_INET or AF_INET6 */
 	uint16_t n_ports, n_endpoints;
 	uint16_t weight;      /* annotation sluice/weight: that of all its endpoints; 0: not set, so 1 */
-	uint16_t usual_weight; /* of servers in `maintenance`, once that ends; 0: unknown, as in a last good version */
+	uint16_t usual_weight; /* of servers in `maintenance`, once that ends; 0: unknown */
 	struct slice_port *ports;
 	struct slice_endpoint *endpoints;
 	const char *node_names; /* of the endpoints, each with its NUL; NULL: none has one */

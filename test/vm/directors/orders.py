@@ -74,9 +74,9 @@ def a_fault_of_ssh_changes_nothing(s):
     lb1.expect("undrain web1", 0)
     lb2.unplug()
     lb1.expect("drain web1", 1, "add --without lb2")
-    lb1.expect("drain web1 --without lb3", 2, "none of the others")
+    lb1.expect("drain web1 --without lb3", 1, "none of the others", "add --without lb2")
     assert not lb1.drains() and not lb2.drains()
-    lb1.expect("drain web1 --without lb2", 0, "through lb1 until")
+    lb1.expect("drain web1 --without lb1,lb2", 0, "through lb1 until")
 
 
 def a_half_drain_is_taken_back(s):
