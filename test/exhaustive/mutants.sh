@@ -60,8 +60,8 @@ mutant "misses a Service that was back only during a retry" plan.c '/even if pla
 mutant "serves a key whose last server an operator drains" plan.c '/^static bool will_serve/,/^}/s/if (weight_wanted(/if (1 || weight_wanted(/' I6 operator
 mutant "ends an operator drain at once" plan.c '/^static void plan_wanted_rs/,/^}/s/= weight_wanted(/= !rs->attrs.weight ? (struct weight){ want->weight } : weight_wanted(/' I7 operator
 mutant "takes an unreadable Service for deleted" plan.c '/^static void plan_unwanted_vs/,/^}/s/if (vs->service && wanted_unread_keys(.*/if (0)/' I2 unread-limit
-mutant "takes unreadable servers for unwanted" plan.c '/^static void plan_unwanted_rs/,/^}/s/stays = held && !rs->listed;/stays = false;/' I10 unread
-mutant "holds servers that were unwanted before" plan.c '/^static void plan_unwanted_rs/,/^}/s/stays = held && !rs->listed;/stays = held;/' I10 unread
+mutant "takes unreadable servers for unwanted" plan.c '/^static void plan_unwanted_rs/,/^}/s/stays = held &&/stays = false \&\&/' I10 unread
+mutant "holds servers that were unwanted before" plan.c '/^static void plan_unwanted_rs/,/^}/s/stays = held && !rs->listed/stays = held/' I10 unread
 mutant "serves a key whose last held server an operator drains" plan.c '/^static bool is_held_in_service/,/^}/s/ && weight_unwanted(.*).value;$/;/' I6 unread-operator
 mutant "takes an ejection for a drain" plan.c 's/if (weight.why == WEIGHT_EJECTED) {/if (0) {/' I9 eject-limit
 mutant "lets a drain go on in an ejection" plan.c '/^static void plan_ejection/,/^}/s/ || rs->drain->on)/)/' I9 eject-limit
