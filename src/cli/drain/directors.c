@@ -13,18 +13,21 @@
 #include <jansson.h>
 #include <stdio.h>
 #include <strings.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #define STANDARD_RUN_DIR "/run/sluice"
 #define SIGNAL_POLL_MS 100
 #define ORDER_AFTER_SIGNAL_MS 2000
 #define LOGIN_PAUSE_MS 7000 /* `ufw limit` blocks the sixth connection in 30 s */
+#define NO_DAEMON_MS 15000  /* longer than a start takes */
 
 static struct {
 	const char *run_dir;
 	struct director_names names;
 	struct ssh logins[DIRECTORS_MAX]; /* without the first */
 	unsigned outages[DIRECTORS_MAX];
+	struct mono heard_at[DIRECTORS_MAX]; /* when its daemon last responded */
 } directors;
 
 size_t directors_count(void)
@@ -108,7 +111,7 @@ static struct reply reply_of_login(const struct ssh *ssh, bool was_sent)
 	if (ssh->fault != SSH_FAULT_NONE) {
 		reply.may_be_off = ssh->fault == SSH_FAULT_SILENT;
 	} else if (!ssh->response) {
-		(void)err_set(&reply.why, -EINTR, "interrupted");
+		(void)err_set(&reply.why, -EINTR, "%s", was_sent ? "interrupted" : "no login yet");
 	} else if (answer) {
 		reply = (struct reply){ .kind = REPLY_ANSWER, .answer = json_incref(answer) };
 	} else {
@@ -129,6 +132,18 @@ static struct reply ask_own_daemon(bool is_order, const char *path)
 	else if (r < 0)
 		reply.kind = r == -ENOENT || r == -EACCES ? REPLY_UNSENT : REPLY_LOST;
 	return reply;
+}
+
+/* The name may lead to another machine by now, or the key to another run directory. */
+static void end_if_in_vain(size_t i, const struct reply *reply)
+{
+	struct ssh *ssh = &directors.logins[i];
+	const struct mono now = mono_now();
+
+	if (reply->kind <= REPLY_REFUSAL)
+		directors.heard_at[i] = now;
+	else if (ssh->is_up && ssh->response && now.ms - MAX(directors.heard_at[i].ms, ssh->began.ms) >= NO_DAEMON_MS)
+		ssh_end(ssh);
 }
 
 static void call(unsigned set, bool is_order, const char *path, struct replies *ret)
@@ -153,6 +168,8 @@ static void call(unsigned set, bool is_order, const char *path, struct replies *
 		json_decref(reply->answer);
 		*reply = i ? reply_of_login(&directors.logins[i], sent & DIRECTOR(i)) : ask_own_daemon(is_order, path);
 		directors.outages[i] += reply->kind >= REPLY_UNSENT;
+		if (i)
+			end_if_in_vain(i, reply);
 	}
 }
 
