@@ -102,6 +102,14 @@ static enum awaited_state yield_to_later_command(const struct awaited *a)
 	return AWAITED_FAILED;
 }
 
+static bool is_undrained_everywhere(const struct overview *overview)
+{
+	for (size_t i = 0; i < directors_count(); i++)
+		if (overview->reports[i].state == REPORT_SILENT)
+			return false;
+	return !overview->drained && !overview->partly_drained;
+}
+
 /* A playbook may run `undrain --wait` on all directors at the same time. */
 static bool is_undrained_here(const struct awaited *a, const struct comeback *rows)
 {
@@ -118,7 +126,7 @@ static enum awaited_state keep_drained_rows(const struct awaited *a, struct come
 	if (is_undrained_here(a, rows)) {
 		struct notes *notes = a->notes;
 
-		if (!(a->overview->drained | a->overview->partly_drained)) {
+		if (is_undrained_everywhere(a->overview)) {
 			rows->n_servers = 0; /* none is left to test */
 			return AWAITED_REACHED;
 		}

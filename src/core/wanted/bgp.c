@@ -21,12 +21,12 @@ static char *find_cut(const struct service *service, const char *sched)
 	return NULL;
 }
 
-static char *find_unbound(const struct service *service, const struct node_facts *facts)
+static char *find_unbound(const struct ip *ips, size_t n, const struct node_facts *facts)
 {
 	char text[IP_TEXT];
 
-	for (size_t i = 0; i < service->n_cluster_ips; i++) {
-		const struct ip *ip = &service->cluster_ips[i];
+	for (size_t i = 0; i < n; i++) {
+		const struct ip *ip = &ips[i];
 
 		if (ips_have(facts->own, ip))
 			return xfmt("%s is on another device, such as lo, so sluice does not bind it and asks for none of its "
@@ -43,7 +43,11 @@ bool bgp_has_gap(const struct service *service, const char *sched, const struct 
 
 	if (!facts->bgp || service->unread)
 		return false;
-	text = find_unbound(service, facts);
+	text = find_unbound(service->cluster_ips, service->n_cluster_ips, facts);
+	if (!text)
+		text = find_unbound(service->external_ips, service->n_external_ips, facts);
+	if (!text)
+		text = find_unbound(service->lb_ips, service->n_lb_ips, facts);
 	if (!text)
 		text = find_cut(service, sched);
 	if (text)
