@@ -69,14 +69,14 @@ static int respond(const char *run_dir, const char *line, int *lock)
 
 static bool read_line(char ret[LINE_BYTES])
 {
-	bool is_whole;
+	char *end;
 
 	(void)alarm(RELAY_IDLE_S);
-	is_whole = fgets(ret, LINE_BYTES, stdin) && strchr(ret, '\n');
+	end = fgets(ret, LINE_BYTES, stdin) ? strchr(ret, '\n') : NULL;
 	(void)alarm(0);
-	if (is_whole)
-		*strchr(ret, '\n') = 0;
-	return is_whole;
+	if (end)
+		*end = 0;
+	return end;
 }
 
 static int run(void *target, const char *const *args, size_t n)
