@@ -110,7 +110,7 @@ static char *change_text(const struct dry_run_op *planned)
 			      connections(n, n == 1 ? " stays" : " stay"));
 	case OP_RS_ZERO:
 		if (op->why == CAUSE_PARKED)
-			return action("keep", op, xstrdup("weight 0, as it is in maintenance"));
+			return action("keep", op, xstrdup("weight 0, as it is out of service"));
 		return action("drain", op, connections(n, " left"));
 	case OP_RS_DEL:
 		return action("delete", op, connections(n, " cut"));
