@@ -111,6 +111,8 @@ static char *change_text(const struct dry_run_op *planned)
 	case OP_RS_ZERO:
 		if (op->why == CAUSE_PARKED)
 			return action("keep", op, xstrdup("weight 0, as it is out of service"));
+		if (op->why == CAUSE_IN_THE_WAY)
+			return action("delete", op, connections(n, " cut, because IPVS would prefer it to its successor"));
 		return action("drain", op, connections(n, " left"));
 	case OP_RS_DEL:
 		return action("delete", op, connections(n, " cut"));
@@ -121,6 +123,7 @@ static char *change_text(const struct dry_run_op *planned)
 	case OP_ADDR_DEL:
 	case OP_UNGUARD:
 	case OP_FILTER:
+	case OP_MARK:
 	case OP_UNFILTER:
 		break;
 	}
@@ -133,6 +136,11 @@ static const char *target_format(const struct op *op, char ret[VS_TEXT])
 	return op->vs.proto ? vs_format(&op->vs, ret) : op->vs.ip.family ? ip_format(&op->vs.ip, ret) : "";
 }
 
+static bool cuts(const struct op *op)
+{
+	return op->kind == OP_RS_DEL || op->why == CAUSE_IN_THE_WAY;
+}
+
 /* Only operations on real servers count, because those on a virtual server have the same
  * connections. cut: only deletions, and what leads to one, because nothing else cuts connections. */
 static uint64_t count_connections(const struct dry_run_result *plan, bool cut)
@@ -140,7 +148,7 @@ static uint64_t count_connections(const struct dry_run_result *plan, bool cut)
 	uint64_t sum = 0;
 
 	for (size_t i = 0; i < plan->n_ops; i++)
-		if (cut ? plan->ops[i].op.kind == OP_RS_DEL : has_rs(&plan->ops[i].op))
+		if (cut ? cuts(&plan->ops[i].op) : has_rs(&plan->ops[i].op))
 			sum += plan->ops[i].connections;
 	return sum;
 }
@@ -153,6 +161,8 @@ static const char *kind_text(enum op_kind kind)
 	case OP_FILTER:
 	case OP_UNFILTER:
 		return "packet filter: which clients may use a Service, and which are masqueraded";
+	case OP_MARK:
+		return "packet filter: which ports get a firewall mark";
 	case OP_ADDR_ADD:
 		return "addresses become local";
 	case OP_VS_ADD:
@@ -310,7 +320,7 @@ static json_t *filter_change(const struct op *op)
 
 	op_add_effect(&effect, op);
 	return json_pack("{s:s, s:b, s:s?, s:s?, s:s}", "kind", element_word(element->kind), "added",
-			 op->kind == OP_FILTER && !op->gone, "sourceRange", range, "pod", pod, "text", text_str(&effect));
+			 op_adds_element(op), "sourceRange", range, "pod", pod, "text", text_str(&effect));
 }
 
 static json_t *operation(const struct dry_run_op *planned)
@@ -326,7 +336,7 @@ static json_t *operation(const struct dry_run_op *planned)
 		(void)json_object_set_new(object, "weight", json_integer(op->rs_attrs.weight));
 	if (has_rs(op) && op->kind != OP_RS_DEL && forwarding_is_direct(&op->rs_attrs.forwarding))
 		(void)json_object_set_new(object, "forwarding", json_string(forwarding_format(&op->rs_attrs.forwarding, method)));
-	if (op->kind == OP_FILTER || op->kind == OP_UNFILTER)
+	if (op_has_element(op))
 		(void)json_object_set_new(object, "filter", filter_change(op));
 	if (has_attrs(op)) {
 		bool persistent = op->attrs.flags & VS_FLAG_PERSISTENT;

@@ -18,7 +18,7 @@ static const struct problem *find_obstacle(const struct problems *problems)
 	static const bool obstructs[PROBLEM_KINDS] = {
 		[PROBLEM_SOURCE] = true,        [PROBLEM_NO_SLICE] = true,        [PROBLEM_NO_PORT] = true,
 		[PROBLEM_OTHER_PORT] = true,    [PROBLEM_ADDRESS_REFUSED] = true, [PROBLEM_JOURNAL] = true,
-		[PROBLEM_KERNEL_BLOCKS] = true, [PROBLEM_WIDE_REFUSED] = true,    [PROBLEM_WIDE_NOT_FOR_BGP] = true,
+		[PROBLEM_KERNEL_BLOCKS] = true, [PROBLEM_WIDE_REFUSED] = true,
 	};
 
 	for (const struct problem *p = problems->open; p; p = p->next)

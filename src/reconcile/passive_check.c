@@ -62,14 +62,21 @@ void reconcile_set_plugin(struct reconcile *r, enum policy_plugin plugin)
 	service_problems_update(r);
 }
 
+static bool masquerading_would_help(const struct reconcile *r, const struct seen_vs *vs)
+{
+	const bool is_unknown_to_filter = vs_is_wide(&vs->key) && !vs->elements.list.n;
+
+	return !r->facts.traffic.masquerade_all && !is_unknown_to_filter;
+}
+
 /* --masquerade-all would hide all clients from NetworkPolicy. owned: free() */
-static char *silence_advice(const struct reconcile *r, const char *at, const char *ip)
+static char *silence_advice(const struct reconcile *r, const struct seen_vs *vs, const char *at, const char *ip)
 {
 	if (r->plugin != PLUGIN_NONE || !r->options.facts.from_files)
 		return xfmt("does a NetworkPolicy deny these clients? If not, try %s from this node (ip route get %s). If it answers, "
 			    "its route to the clients must lead through this node", at, ip);
-	return xfmt("try %s from this node (ip route get %s). If it answers, its route to the clients must lead through this node, "
-		    "or use --masquerade-all", at, ip);
+	return xfmt("try %s from this node (ip route get %s). If it answers, its route to the clients must lead through this node%s",
+		    vs_is_wide(&vs->key) ? ip : at, ip, masquerading_would_help(r, vs) ? ", or use --masquerade-all" : "");
 }
 
 bool passive_checks_problem(const struct reconcile *r, const struct seen_vs *vs, struct arena *arena, struct view_problem *ret)
@@ -96,7 +103,7 @@ bool passive_checks_problem(const struct reconcile *r, const struct seen_vs *vs,
 		    n_all < vs->n_rs ? " in service" : "", at,
 		    first->passive_check.refuses ? "refused them" : "did not answer through this node");
 	advice = first->passive_check.refuses ? xfmt("does a program listen at %s? Start it, or correct the port in the EndpointSlice", at) :
-		 silence_advice(r, at, ip);
+		 silence_advice(r, vs, at, ip);
 	ret->kind = n == n_all ? PROBLEM_NONE_ANSWERS : PROBLEM_SOME_DO_NOT_ANSWER;
 	if (r->plugin != PLUGIN_NONE && !first->passive_check.refuses) {
 		CLEANUP(free_p) char *fact = TAKE(text);

@@ -236,6 +236,7 @@ static struct op whole(const struct small_op *small)
 	case OP_UNSERVE:
 	case OP_VS_DEL:
 	case OP_FILTER:
+	case OP_MARK:
 	case OP_UNFILTER:
 		break;
 	}

@@ -104,6 +104,7 @@ int kernel_do(struct kernel_model *k, const struct small_op *op)
 	case OP_RS_DEL:
 		return do_rs(k, op);
 	case OP_FILTER:
+	case OP_MARK:
 	case OP_UNFILTER:
 		break; /* this world has no filter elements */
 	}

@@ -36,7 +36,7 @@ struct node_facts {
 	const struct ips *strays;           /* those of own that a proxy has left on its device */
 	bool vrrp;                          /* another program moves the service addresses between directors: bind none */
 	bool bgp;                           /* a router spreads connections over several active directors */
-	bool serves_wide;                   /* it binds no address, which its guard would close to marks and to all ports */
+	bool serves_wide;                   /* it guards no address, so it can serve a mark without knowing its address */
 	uint32_t masquerade_mark;           /* the bit */
 	bool strict_arp;                    /* the node does not answer ARP for the addresses that sluice binds */
 	const struct ips *node_ports;       /* those on which node ports are served */

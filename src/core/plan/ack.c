@@ -204,16 +204,21 @@ static void settle_served(struct observed *o, struct seen_vs *vs, const struct o
 		observed_dirty(o, vs);
 }
 
+static bool may_free_address(const struct op *op)
+{
+	return op->kind == OP_UNFILTER || op->element.kind == ELEMENT_STEERED || (op->gone && element_admits_wide(&op->element));
+}
+
 static void settle_filter(struct observed *o, struct seen_vs *vs, const struct op *op, int code, struct mono now, struct ack *ret)
 {
 	struct retry *retry = vs ? &vs->retry : &o->elements_retry;
 
 	ret->done = code == 0;
 	if (code == 0) {
-		seen_elements_set(vs ? &vs->elements : &o->elements, &op->element, op->kind == OP_FILTER && !op->gone);
+		seen_elements_set(vs ? &vs->elements : &o->elements, &op->element, op_adds_element(op));
 		if (vs && vs->unfiltered && op->kind == OP_FILTER)
 			vs->unfiltered--;
-		if (vs && (op->kind == OP_UNFILTER || op->element.kind == ELEMENT_STEERED)) /* its address may be free now */
+		if (vs && may_free_address(op))
 			observed_dirty(o, vs);
 		return;
 	}
@@ -277,6 +282,7 @@ static void settle_any_vs(struct observed *o, struct seen_vs *vs, const struct o
 		settle_served(o, vs, op, code, now, ret);
 		break;
 	case OP_FILTER:
+	case OP_MARK:
 	case OP_UNFILTER:
 		settle_filter(o, vs, op, code, now, ret);
 		break;

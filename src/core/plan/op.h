@@ -15,6 +15,7 @@
 	X(OP_RS_ADD, 40, "rs-add")     /* vs, rs, weight */                                  \
 	X(OP_RS_RAISE, 41, "rs-raise") /* vs, rs, weight: set it, to 1 or more, in place */  \
 	X(OP_SERVE, 45, "serve")       /* let new connections to vs, and pings to its ip, pass */ \
+	X(OP_MARK, 46, "mark")         /* as OP_FILTER, for an element that gives packets the mark of vs */ \
 	X(OP_UNSERVE, 48, "unserve")   /* refuse them again; pings only if last_on_ip */     \
 	X(OP_RS_ZERO, 50, "rs-zero")   /* vs, rs: set weight 0 */                            \
 	X(OP_RS_DEL, 60, "rs-del")     /* vs, rs */                                          \
@@ -47,6 +48,7 @@ enum op_kind {
 	X(CAUSE_MISSED, "missed")             /* dumps lack it: an edit shows whether it exists */ \
 	X(CAUSE_FORWARDING, "forwarding")     /* new connections get another way */               \
 	X(CAUSE_TUNNEL, "tunnel")             /* all connections get another tunnel */            \
+	X(CAUSE_IN_THE_WAY, "in-the-way")     /* as GONE_IN_THE_WAY: it is deleted right after */ \
 	X(CAUSE_GONE, "gone")                 /* another process removed the virtual server */    \
 	X(CAUSE_FOREIGN, "foreign")           /* the virtual server is another program's */       \
 	X(CAUSE_DRAIN_ENDED, NULL)            /* with the word of op.outcome */
@@ -59,8 +61,9 @@ struct op {
 	struct vs_attrs attrs;  /* OP_VS_ADD, OP_VS_SET */
 	struct rs_attrs rs_attrs; /* OP_RS_ADD, OP_RS_RAISE, OP_RS_ZERO */
 	uint32_t uid;           /* OP_RS_ADD: slice_pod() of the pod; 0: unknown. Not sent: the kernel does not keep it */
-	struct element element; /* OP_FILTER, OP_UNFILTER */
-	bool gone;              /* OP_FILTER: remove the element, in one transaction with those that are added */
+	struct element element; /* OP_FILTER, OP_MARK, OP_UNFILTER */
+	bool gone;              /* OP_FILTER, OP_MARK: remove the element, in one transaction with those that are added */
+	uint32_t n_ports;       /* OP_MARK: one of a plan's operations with the same vs and gone has the sum of all, the others 0 */
 	enum exposure exposure;     /* OP_SERVE, OP_UNSERVE: the filter's set that has the key */
 	enum exposure old_exposure; /* OP_SERVE: the set that had it before; if none had it, the same as exposure */
 	bool last_on_ip;        /* OP_UNSERVE: no other key on this address is served. Set when it is sent, from plan_last_on_ip() */
@@ -74,6 +77,20 @@ struct op {
 static inline bool op_moves_flows(const struct op *op)
 {
 	return op->kind == OP_RS_DEL && (op->why == CAUSE_NOT_SERVING || op->why == CAUSE_EJECTED || op->why == CAUSE_PASSIVE);
+}
+
+static inline bool op_has_element(const struct op *op)
+{
+	return op->kind == OP_FILTER || op->kind == OP_MARK || op->kind == OP_UNFILTER;
+}
+static inline bool op_adds_element(const struct op *op)
+{
+	return op->kind != OP_UNFILTER && !op->gone;
+}
+/* Does another operation stand for it in the log and in `sluice plan`? A range of ports has hundreds. */
+static inline bool op_is_summed_up(const struct op *op)
+{
+	return op->kind == OP_MARK && !op->n_ports;
 }
 
 const char *op_word(enum op_kind kind); /* "rs-add" */

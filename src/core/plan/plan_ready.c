@@ -68,6 +68,8 @@ static bool vs_is_ready(const struct op *op, const struct seen_vs *vs)
 		return mine && vs->n_rs == 0 && !vs->served;
 	case OP_FILTER:
 		return true;
+	case OP_MARK:
+		return op->gone || mine;
 	case OP_UNFILTER:
 		return (!vs->present && !vs->served) || element_outlasts_backends(&op->element);
 	case OP_GUARD:

@@ -204,6 +204,7 @@ char *record_text(const struct record *record)
 	case OP_FILTER:
 	case OP_ADDR_ADD:
 	case OP_ADDR_DEL:
+	case OP_MARK:
 	case OP_UNFILTER:
 	case OP_UNGUARD:
 		break;

@@ -44,6 +44,8 @@ bool bgp_has_gap(const struct service *service, const char *sched, const struct 
 	if (!facts->bgp || service->unread)
 		return false;
 	text = find_unbound(service->cluster_ips, service->n_cluster_ips, facts);
+	if (!text && service->role_ips)
+		text = find_unbound(service->role_ips, 2, facts);
 	if (!text)
 		text = find_unbound(service->external_ips, service->n_external_ips, facts);
 	if (!text)

@@ -2,6 +2,7 @@
 #include "core/wanted/service_addresses.h"
 
 #include "base/text.h"
+#include "core/wanted/wide.h"
 
 #include <string.h>
 #include <sys/socket.h>
@@ -116,6 +117,17 @@ static void serve_or_refuse(struct sorting *s, const struct ip *ip, enum address
 		*vec_push(&s->served.list) = (struct claimed_ip){ *ip, claim, rule };
 }
 
+/* The key of a firewall mark gets the rule of its address. */
+static void sort_cluster_ip(struct sorting *s, const struct ip *ip)
+{
+	const struct ip *address = wide_mark_address(s->service, s->facts, ip);
+	const size_t n = s->served.list.n;
+
+	serve_or_refuse(s, address ? address : ip, CLAIM_CLUSTER);
+	if (s->served.list.n > n)
+		s->served.list.v[n].ip = *ip;
+}
+
 /* A load balancer itself handles an address in a family that the Service lacks. */
 static void sort_balancer_ips(struct sorting *s)
 {
@@ -153,7 +165,7 @@ struct service_addresses service_addresses(const struct service_entry *entry, co
 
 	out->refused = refused;
 	for (size_t i = 0; i < s.service->n_cluster_ips; i++)
-		serve_or_refuse(&s, &s.service->cluster_ips[i], CLAIM_CLUSTER);
+		sort_cluster_ip(&s, &s.service->cluster_ips[i]);
 	if (outside) {
 		sort_balancer_ips(&s);
 		sort_external_ips(&s);

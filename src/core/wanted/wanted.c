@@ -36,7 +36,7 @@ struct wanted {
 	struct local_pods local_pods;
 	size_t n_unread;      /* claimants that are partly unread */
 	size_t n_too_large; /* of those */
-	size_t n_marks;     /* keys in claims that are firewall marks */
+	struct map marks;   /* those of claims that are firewall marks */
 };
 
 struct wanted *wanted_new(void)
@@ -108,6 +108,7 @@ void wanted_free(struct wanted *wanted)
 	map_fini(&wanted->claimants);
 	local_pods_fini(&wanted->local_pods);
 	map_fini(&wanted->claims);
+	map_fini(&wanted->marks);
 	pod_index_fini(&wanted->pods);
 	free(wanted->changed.v);
 	free(wanted);
@@ -115,7 +116,7 @@ void wanted_free(struct wanted *wanted)
 
 /* A cluster IP always wins, so that no Service can take it over by naming it as an external IP.
  * Otherwise the older Service wins. */
-static bool comes_first(const struct wanted_vs *a, const struct wanted_vs *b)
+bool wanted_comes_first(const struct wanted_vs *a, const struct wanted_vs *b)
 {
 	if (a->is_cluster_ip != b->is_cluster_ip)
 		return a->is_cluster_ip;
@@ -139,14 +140,14 @@ static void replace_first(struct wanted *wanted, struct wanted_vs *old, struct w
 {
 	if (old == now)
 		return;
-	if (old) {
+	if (old)
 		map_remove(&wanted->claims, &old->key, sizeof(old->key), old);
-		wanted->n_marks -= vs_is_site_mark(&old->key);
-	}
-	if (now) {
+	if (old && vs_is_site_mark(&old->key))
+		map_remove(&wanted->marks, &old->key, sizeof(old->key), old);
+	if (now)
 		map_add(&wanted->claims, &now->key, sizeof(now->key), now);
-		wanted->n_marks += vs_is_site_mark(&now->key);
-	}
+	if (now && vs_is_site_mark(&now->key))
+		map_add(&wanted->marks, &now->key, sizeof(now->key), now);
 }
 
 /* The Service for which the key is reserved; NULL: the first claim gets it. */
@@ -172,7 +173,7 @@ static void claim(struct wanted *wanted, const struct claimant *c, struct wanted
 	struct wanted_vs *first = first_claim(wanted, &vs->key), *now = first, **at = &now;
 
 	vs->claimant = c;
-	while (*at && comes_first(*at, vs))
+	while (*at && wanted_comes_first(*at, vs))
 		at = &(*at)->next;
 	vs->next = *at;
 	*at = vs;
@@ -228,6 +229,28 @@ bool wanted_other_pod(const struct wanted *wanted, uint8_t proto, const struct r
 	return pod_index_other(&wanted->pods, proto, at, uid);
 }
 
+static bool has_address(const struct compiled *compiled, const struct ip *address)
+{
+	for (size_t i = 0; compiled && i < compiled->n_vss; i++) {
+		const struct ip *own = compiled_role_ip(compiled, &compiled->vss[i].key);
+
+		if (own && ip_equal(own, address))
+			return true;
+	}
+	return false;
+}
+
+/* The ports that a mark gets depend on the other Services at its address. */
+static void touch_marks(const struct wanted *wanted, const struct compiled *old, const struct compiled *now,
+			const struct wanted_listener *listener)
+{
+	const struct wanted_vs *mark;
+
+	MAP_EACH(&wanted->marks, mark)
+		if (mark->sets_mark && (has_address(old, wanted_address(mark)) || has_address(now, wanted_address(mark))))
+			listener->touched(listener->ctx, &mark->key);
+}
+
 void wanted_set(struct wanted *wanted, const char *service, int64_t created, struct compiled *compiled,
 		const struct wanted_listener *listener)
 {
@@ -254,6 +277,7 @@ void wanted_set(struct wanted *wanted, const char *service, int64_t created, str
 		claim(wanted, c, &compiled->vss[i]);
 		listener->touched(listener->ctx, &compiled->vss[i].key);
 	}
+	touch_marks(wanted, old, compiled, listener);
 	backends_each_beyond(compiled, old, rs_add, wanted);
 	backends_each_beyond(old, compiled, rs_remove, wanted);
 	local_pods_update(&wanted->local_pods, service, old, compiled);
@@ -343,6 +367,26 @@ void wanted_each(const struct wanted *wanted, void (*each)(void *ctx, const stru
 			each(ctx, vs, vs->claimant->service);
 }
 
+void wanted_each_mark(const struct wanted *wanted, void (*each)(void *ctx, const struct wanted_vs *vs, const char *service),
+		      void *ctx)
+{
+	const struct wanted_vs *vs;
+
+	MAP_EACH(&wanted->marks, vs)
+		if (!reserved_for(wanted, vs))
+			each(ctx, vs, vs->claimant->service);
+}
+
+const struct compiled *wanted_compiled_of(const struct wanted_vs *vs)
+{
+	return vs->claimant->compiled;
+}
+
+const struct ip *wanted_address(const struct wanted_vs *vs)
+{
+	return compiled_role_ip(wanted_compiled_of(vs), &vs->key);
+}
+
 const char *wanted_owner(const struct wanted *wanted, const struct vs_key *key)
 {
 	const struct wanted_vs *first = first_claim(wanted, key);
@@ -359,7 +403,7 @@ void wanted_each_claim(const struct wanted *wanted, const struct vs_key *key, vo
 
 bool wanted_has_marks(const struct wanted *wanted)
 {
-	return wanted->n_marks > 0;
+	return wanted->marks.n > 0;
 }
 
 size_t wanted_n_keys(const struct wanted *wanted)

@@ -49,6 +49,13 @@ bool wanted_lacks_pods(const struct wanted *wanted); /* some may be unknown. Tho
 void wanted_each_service(const struct wanted *wanted, void (*each)(void *ctx, const char *service, const struct compiled *compiled), void *ctx);
 /* All wanted virtual servers, with the Service that got each, in no particular order. */
 void wanted_each(const struct wanted *wanted, void (*each)(void *ctx, const struct wanted_vs *vs, const char *service), void *ctx);
+/* The same for those that are firewall marks. */
+void wanted_each_mark(const struct wanted *wanted, void (*each)(void *ctx, const struct wanted_vs *vs, const char *service),
+		      void *ctx);
+/* These take virtual servers that wanted_set() has got. */
+const struct compiled *wanted_compiled_of(const struct wanted_vs *vs);
+const struct ip *wanted_address(const struct wanted_vs *vs); /* compiled_role_ip() */
+bool wanted_comes_first(const struct wanted_vs *a, const struct wanted_vs *b); /* would a get what both claim? */
 bool wanted_has_marks(const struct wanted *wanted); /* is some key a firewall mark? */
 size_t wanted_n_keys(const struct wanted *wanted);
 /* The Service that gets the key, or for which it is reserved; NULL: none. Borrowed until wanted_set(). */

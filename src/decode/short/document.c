@@ -142,5 +142,6 @@ void short_decode(const json_t *json, struct short_size *so_far, const struct sh
 	map_fini(&d.by_name);
 	map_fini(&d.by_address);
 	map_fini(&d.claims);
+	map_fini(&d.addresses);
 	arena_free(d.arena);
 }

@@ -27,27 +27,39 @@ static void add_vs(const struct reconcile *r, const struct seen_vs *vs, const st
 		to->passes = true;
 }
 
+struct at_address {
+	const struct ip *ip;
+	const struct seen_vs *vs;
+};
+
+static int by_address(const void *a, const void *b)
+{
+	return ip_cmp(((const struct at_address *)a)->ip, ((const struct at_address *)b)->ip);
+}
+
 struct address_health *reconcile_address_health(const struct reconcile *r, size_t *ret_n)
 {
 	VEC(struct address_health) all = { 0 };
-	const struct seen_addr *address;
+	VEC(struct at_address) vss = { 0 };
+	const struct seen_vs *vs;
 
-	MAP_EACH(&r->observed.addrs, address) {
-		struct address_health *health = NULL;
+	MAP_EACH(&r->observed.vss, vs) {
+		const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, NULL);
 
-		for (const struct seen_vs *vs = address->vss; vs; vs = vs->next_on_ip) {
-			const char *service = NULL;
-			const struct wanted_vs *w = wanted_find(r->wanted, &vs->key, &service);
-
-			if (!w || w->is_node_port || w->exposure == EXPOSURE_HOST)
-				continue;
-			if (!health) {
-				health = vec_push(&all);
-				*health = (struct address_health){ .ip = address->ip, .is_unbound = !address->bound };
-			}
-			add_vs(r, vs, w, service, health);
-		}
+		if (w && !w->is_node_port && w->exposure != EXPOSURE_HOST && !w->lacks_address)
+			*vec_push(&vss) = (struct at_address){ wanted_address(w), vs };
 	}
+	sort_rows(vss.v, vss.n, sizeof(*vss.v), by_address);
+	for (size_t i = 0; i < vss.n; i++) {
+		const struct seen_addr *addr = observed_addr(&r->observed, vss.v[i].ip);
+		const char *service = NULL;
+		const struct wanted_vs *w = wanted_find(r->wanted, &vss.v[i].vs->key, &service);
+
+		if (!i || !ip_equal(vss.v[i].ip, vss.v[i - 1].ip))
+			*vec_push(&all) = (struct address_health){ .ip = *vss.v[i].ip, .is_unbound = !addr || !addr->bound };
+		add_vs(r, vss.v[i].vs, w, service, &all.v[all.n - 1]);
+	}
+	free(vss.v);
 	*ret_n = all.n;
 	return all.v;
 }

@@ -23,6 +23,7 @@ struct dry_run_vs {
 	const char *service, *port_name; /* port_name "" if unnamed */
 	bool by_key;                     /* its address is not bound … */
 	bool steered;                    /* … and is not the node's either */
+	bool is_filtered, sets_mark;     /* as in struct wide_vs */
 	bool releases;                   /* it is steered, but still bound */
 	bool is_external;                /* its address is no cluster IP */
 	struct dry_run_rs *rs;           /* by key */
