@@ -382,6 +382,9 @@ static enum fake_answer arrive(struct fake_kernel *f, const char *client, const 
 
 	if (!table_reaches(f, to, true))
 		return FAKE_UNREACHABLE;
+	*ret_vs = table_wide_vs(f, to);
+	if (*ret_vs)
+		return FAKE_ACCEPTED;
 	if (f->table && ((addr && addr->guarded) || table_has_element(f, ELEMENT_NODE_PORT, to))) {
 		if (table_has_element(f, ELEMENT_NO_LOCAL, to) && (!inside || !table_served(f, to)))
 			return FAKE_UNREACHABLE;

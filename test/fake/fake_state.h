@@ -157,6 +157,8 @@ int table_guard(struct fake_kernel *f, const struct ip *ip, bool on);
 int table_serve(struct fake_kernel *f, const struct vs_key *vs, enum exposure exposure, bool on);
 int table_element(struct fake_kernel *f, const struct element *element, bool on);
 bool table_has_element(const struct fake_kernel *f, enum element_kind kind, const struct vs_key *vs);
+/* The wide virtual server that gets a new connection for this port, if the filter admits it so; NULL: none. */
+struct fake_vs *table_wide_vs(const struct fake_kernel *f, const struct vs_key *to);
 bool table_reaches(const struct fake_kernel *f, const struct vs_key *vs, bool is_new); /* do a connection's packets get to IPVS? */
 bool table_is_own(const struct fake_kernel *f, const struct ip *ip);     /* the node has the address itself */
 void table_ping(struct fake_kernel *f, const struct ip *ip, bool on);

@@ -251,6 +251,37 @@ bool table_has_element(const struct fake_kernel *f, enum element_kind kind, cons
 	return false;
 }
 
+/* The ip of a mark's key; family 0: the filter gives this port no mark. */
+static struct ip mark_of(const struct fake_kernel *f, const struct vs_key *to)
+{
+	for (const struct element *e = f->elements.v; e && e < f->elements.v + f->elements.n; e++)
+		if (element_sets_mark(e) && ip_equal(&e->key.ip, &to->ip) && e->key.proto == to->proto && to->port >= e->key.port &&
+		    to->port < e->key.port + element_n_ports(e))
+			return e->range.ip;
+	return (struct ip){ 0 };
+}
+
+static bool admits(const struct fake_kernel *f, const struct vs_key *all_ports, const struct ip *mark)
+{
+	for (const struct element *e = f->elements.v; e && e < f->elements.v + f->elements.n; e++)
+		if (element_admits_wide(e) && vs_cmp(&e->key, all_ports) == 0 && ip_equal(&e->range.ip, mark))
+			return true;
+	return false;
+}
+
+struct fake_vs *table_wide_vs(const struct fake_kernel *f, const struct vs_key *to)
+{
+	const struct vs_key all_ports = { to->ip, to->proto, 0 }, mark = { mark_of(f, to), PROTO_TCP, 0 };
+
+	if (!f->table || vs_is_wide(to) || table_served(f, to))
+		return NULL;
+	if (mark.ip.family && admits(f, &all_ports, &mark.ip))
+		return table_vs(f, &mark);
+	if (!admits(f, &all_ports, &(struct ip){ 0 }))
+		return NULL;
+	return table_vs(f, to) ? NULL : table_vs(f, &all_ports);
+}
+
 static bool is_bound(const struct fake_kernel *f, const struct ip *ip)
 {
 	const struct fake_addr *addr = table_addr(f, ip);

@@ -32,4 +32,7 @@ expect problem none; fitness fit 203.0.113.10 203.0.113.20
 service marked FWM:7 forwarding route
 endpoint marked 10.1.0.7:0
 pass
-expect first-line --bind-mode=bgp cannot announce; vs FWM:7 none
+expect first-line needs an `address`; vs FWM:7 none
+service marked FWM:7 forwarding route address 203.0.113.30 marks 80,443
+pass
+expect problem none; fitness fit 203.0.113.10 203.0.113.20 203.0.113.30

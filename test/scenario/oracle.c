@@ -1,6 +1,7 @@
 /* Computes all problems of Services from scratch, and compares them with the set that sluice keeps. Which ones apply is worked
  * out here, from the verdicts, the weights and the kernel's state. problems_of_vs() only lends its sentences, to find stale
  * ones. */
+#include "core/plan/marking.h"
 #include "reconcile/pass.h"
 #include "scenario/play.h"
 
@@ -25,6 +26,19 @@ static void add(struct oracle *o, const char *object, enum problem_kind kind, co
 	*vec_push(&o->lines) = arena_strdup(o->arena, line);
 }
 
+static void add_lost_ports(struct oracle *o, const char *service, const struct wanted_vs *w)
+{
+	char ports[PORT_RANGE_TEXT], ip[IP_TEXT];
+	CLEANUP(free_p) char *text = NULL;
+	struct port_claim lost;
+
+	if (!marking_find_conflict(o->r->wanted, &o->r->observed, w, &lost))
+		return;
+	text = xfmt("%s at %s also belongs to %s, which gets it: a Service without a mark wins, then the older one",
+		    port_range_format(&lost.ports, ports), ip_format(wanted_address(w), ip), lost.service);
+	add(o, service, PROBLEM_CONFLICT, text);
+}
+
 static void add_service(void *ctx, const char *service, const struct compiled *c)
 {
 	struct oracle *o = ctx;
@@ -45,8 +59,10 @@ static void add_service(void *ctx, const char *service, const struct compiled *c
 		const char *owner = wanted_owner(o->r->wanted, &c->vss[i].key);
 		CLEANUP(free_p) char *text = NULL;
 
-		if (wanted_find(o->r->wanted, &c->vss[i].key, NULL) == &c->vss[i])
+		if (wanted_find(o->r->wanted, &c->vss[i].key, NULL) == &c->vss[i]) {
+			add_lost_ports(o, service, &c->vss[i]);
 			continue;
+		}
 		text = xfmt("%s also belongs to %s, which gets it: the older Service wins, then the first by name",
 			    vs_format(&c->vss[i].key, vs), owner);
 		add(o, service, PROBLEM_CONFLICT, text);

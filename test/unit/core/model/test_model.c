@@ -144,7 +144,7 @@ static void every_field_of_a_service_counts(void **state)
 	struct cidr ranges[] = { { ips[0], 32 } };
 
 	(void)state;
-	for (int field = 0; field <= 51; field++) {
+	for (int field = 0; field <= 52; field++) {
 		struct service *b = a_service("web", "10.96.0.10");
 
 		switch (field) {
@@ -168,6 +168,7 @@ static void every_field_of_a_service_counts(void **state)
 		case 46: b->drain.silence_limit_ms = 1; break;
 		case 50: b->drain.failed_limit_ms = 1; break;
 		case 51: b->role_ips = arena_alloc(b->arena, 2 * sizeof(*b->role_ips)); break;
+		case 52: b->marked = arena_alloc(b->arena, sizeof(*b->marked)); b->n_marked = 1; break;
 		case 47: b->if_all_fail = ALL_FAIL_KEEP; break;
 		case 43: b->slow_start_ms = 1000; break;
 		case 11: b->uid = "other"; break;

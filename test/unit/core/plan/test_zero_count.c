@@ -29,6 +29,7 @@ static void each_kind_of_key_has_its_doubt(void **state)
 
 		assert_int_equal(vs_parse(cases[i].key, &vs.key), 0);
 		w.key = vs.key;
+		w.lacks_address = vs_kind(&w.key) == KEY_MARK && w.role == ROLE_NONE;
 		if (zero_count_doubt(&vs, cases[i].wanted ? &w : NULL) != cases[i].doubt)
 			fail_msg("case %zu, %s", i, cases[i].key);
 	}
