@@ -48,8 +48,8 @@ static void serve_at_start(struct reconcile *r, struct seen_vs *vs)
 		     (!vs->ours || (seen_vs_can_serve(vs) && w));
 }
 
-/* Writes the whole packet filter from what we know: guarded addresses, and keys that are open to new connections. starting: the filter is
- * new, so everything that the kernel serves stays served. */
+/* Writes the whole packet filter from what we know: guarded addresses, and keys that are open to new connections.
+ * starting: the filter is new, so everything that the kernel serves stays served. */
 int restore_filter(struct reconcile *r, bool starting)
 {
 	struct kernel_filter want = { 0 };

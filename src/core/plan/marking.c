@@ -61,7 +61,8 @@ static void add_ports(struct element element, unsigned first, unsigned end, stru
 
 static void add_range(const struct rivals *rivals, const struct port_range *range, struct elements *to)
 {
-	const struct element element = { .key = { *rivals->address, (uint8_t)range->proto }, .range.ip = rivals->mark->key.ip };
+	const struct element element = { .key = { *rivals->address, (uint8_t)range->proto, 0 },
+					 .range.ip = rivals->mark->key.ip };
 	unsigned first = range->first;
 
 	for (size_t i = 0; i < rivals->list.n; i++) {
