@@ -30,6 +30,8 @@ static bool is_regrouped_as(const struct seen_vs *vs, const struct wanted_vs *w)
 	const struct ip *address = seen_vs_address(vs), *now = wanted_address(w);
 	const uint16_t last = vs_kind(&vs->key) == KEY_ALL_PORTS ? UINT16_MAX : vs->key.port;
 
+	if (!address && vs_is_site_mark(&vs->key)) /* with VRRP, the filter does not know it */
+		return w->sets_mark && w->key.ip.family == vs->key.ip.family;
 	if (!address || !now || !ip_equal(address, now))
 		return false;
 	if (vs_kind(&vs->key) == KEY_MARK)
