@@ -55,7 +55,7 @@ The first three are required, unless it has a *firewall-mark*. A single value ne
 *ports*
 	80, or "443:8443" to send port 443 to the servers' port 8443. Add /udp or /sctp if it is not TCP. Quote such a pair:
 	Ansible and other tools for YAML 1.1 turn an unquoted 587:25 into the number 35245. all and all/udp are for all ports, and need
-	*persistence*.
+	*persistence* or a *firewall-mark*. A range needs a *firewall-mark*.
 
 *servers*
 	Names or addresses. web1=3 has a weight, which makes wrr the default scheduler. web3=backup serves only while no other
@@ -65,8 +65,11 @@ The first three are required, unless it has a *firewall-mark*. A single value ne
 	Keep each client at one server for this time, at most 24h.
 
 *firewall-mark*
-	In place of *ports*: the mark that a firewall rule of yours gives this Service's packets. An *address* then only tells which
-	director is active. See *docs/several-ports.md*.
+	A number that joins the *ports* into one virtual server, so that *persistence* holds for all together. sluice gives this mark
+	to their packets. *ports* may then have ranges, like 10000-20000/udp, but no pair like 443:8443. See *docs/several-ports.md*.
+
+	Without *ports*, a firewall rule of yours has to set the mark, and with *--bind-mode=vrrp* the *address* is optional. See
+	*docs/reference/marks.md*.
 
 # SETTINGS OF A SERVICE
 

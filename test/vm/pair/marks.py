@@ -2,18 +2,21 @@
 import os
 import re
 import socket
+import time
 
 import scripts
 from directors import Pair
-from guide import block
+from guide import block, patched
 from machines import ANSWER_S, HERE, NAT, WEB, WEB6, Director, Held, Server, ask, calls, load, reset, thread, until
 from single import Site
-from switch import BACK, TAKE, Keepalived, vrrp
+from switch import BACK, EXPORT, TAKE, Keepalived, vrrp
 from uncommon import AS_SERVER, findings
 
+REFERENCE = os.path.join(HERE, "../../../docs/reference/marks.md")
 PAGE = os.path.join(HERE, "../../../docs/several-ports.md")
 ALL, CLIENTS = "203.0.113.12", [f"203.0.113.{n}" for n in range(200, 206)]
 BEHIND = ["192.0.2.11", "192.0.2.12"]
+SYNC_S = 4  # the sender holds its messages back for up to 3 s
 UNIT = "/etc/systemd/system/marks.service"
 
 
@@ -23,11 +26,11 @@ def virtual(key, servers=BEHIND, more="lb_kind NAT", check="TCP_CHECK {;connect_
 
 
 def add_rule(director, rule):
-    """With the unit of the guide."""
+    """With the unit of the reference."""
     director.sh("mkdir -p /etc/marks")
     director.write("/etc/marks/site.nft", "table inet site { chain marking { type filter hook prerouting priority mangle\n"
                    + rule + "\n}; }")
-    director.write(UNIT, block("Load the rule at each boot", "ini", PAGE))
+    director.write(UNIT, block("Load the rule at each boot", "ini", REFERENCE))
     director.sh("systemctl daemon-reload; systemctl enable marks; systemctl restart marks")
 
 
@@ -74,36 +77,116 @@ def boot_again(network, director):
     return booted
 
 
-def the_guide_to_several_ports():
+def site_with_clients():
     s = Site()
-    d = s.director
     for machine in s.machines:
-        serve_more(Server(machine), (10000, 20000))
+        serve_more(Server(machine), (5060, 10000, 20000))
     s.client.sh("; ".join(f"ip addr add {address} dev eth0" for address in CLIENTS))
-    addresses = "; ".join(f"ip addr add {address} dev eth0" for address in (WEB, NAT, ALL))
-    d.write("/etc/default/sluice", 'SLUICE_OPTIONS="--manifests /etc/sluice --bind-mode=vrrp"')
-    d.sh(addresses + "; systemctl start sluice")
-    for name, heading in ("shop", "Sticky sessions for ports 80 and 443"), ("media", "A range of UDP ports"):
-        d.write(f"/etc/marks/{name}.nft", block(heading, "nft", PAGE))
-        d.write(f"/etc/sluice/{name}.yaml", block(heading, "yaml", PAGE))
-    d.write("/etc/sluice/vpn.yaml", block("All ports", "yaml", PAGE))
-    assert "sees no rule" in " ".join(d.sh("sluice check; sluice reload; sluice why shop").split())
-    d.write(UNIT, block("Load the rule at each boot", "ini", PAGE))
-    assert "sees no rule" not in " ".join(d.sh(block("Load the rule at each boot", "sh", PAGE)).split())
-    for address, ports in (WEB, (80, 443)), (NAT, (10000, 20000)), (ALL, (80, 443)), (ALL, (10000, 20000)):
-        assert_one_server_each(s.client, address, ports)
-    assert "sluice why default/shop" in d.attempt(f"sluice why {WEB}:80").stdout
-    d.sh(f"sluice why {ALL}:22; sluice status --brief; sluice doctor")
+    s.director.sh("systemctl enable --now sluice")
+    return s
 
-    d.write("/etc/marks/vpn.nft", block("One server for TCP and UDP", "nft", PAGE))
-    d.sh("sed -i 's/ports:.*/firewall-mark: 9/' /etc/sluice/vpn.yaml; systemctl enable sluice")
-    d = boot_again(s.network, d)
-    d.sh(addresses + "; systemctl start multi-user.target")
-    s.client.sh("ip neigh flush all")
-    for machine in s.machines:
+
+def boot_site_again(s):
+    s.director = boot_again(s.network, s.director)
+    s.director.sh("systemctl start multi-user.target")
+    for machine in s.client, *s.machines:
         machine.sh("ip neigh flush all")
+
+
+def the_guide_to_several_ports():
+    s, first = site_with_clients(), "Sticky sessions for ports 80 and 443"
+    d = s.director
+    for name, heading in ("media", "A range of UDP ports"), ("vpn", "All ports"), ("shop", first):
+        d.write(f"/etc/sluice/{name}.yaml", block(heading, "yaml", PAGE))
+    said = " ".join(d.sh(block(first, "sh", PAGE)).split())
+    assert "default/shop" in said and "sees no rule" not in said, said
+    for address, ports in (WEB, (80, 443)), (NAT, (5060, 10000, 20000)), (ALL, (80, 443)), (ALL, (10000, 20000)):
+        assert_one_server_each(s.client, address, ports)
+    d.sh(f"sluice check; sluice why {ALL}:22; sluice status --brief; sluice doctor")
+
+    d.write("/etc/sluice/vpn.yaml", patched(block("All ports", "yaml", PAGE), block("One server for TCP and UDP", "diff", PAGE)))
+    d.sh("sluice reload")
+    assert_one_server_each(s.client, ALL, (80, 10000, 443, 20000))
+    boot_site_again(s)
     for address, ports in (WEB, (80, 443)), (NAT, (10000, 20000)), (ALL, (80, 10000, 443, 20000)):
         assert_one_server_each(s.client, address, ports)
+
+
+def the_reference_on_your_own_rule():
+    s = site_with_clients()
+    d = s.director
+    d.sh("mkdir -p /etc/marks")
+    d.write("/etc/marks/shop.nft", block("Your own rule", "nft", REFERENCE))
+    d.write("/etc/sluice/shop.yaml", block("Your own rule", "yaml", REFERENCE))
+    assert "sees no rule" in " ".join(d.sh("sluice check; sluice reload; sluice why shop").split())
+    d.write(UNIT, block("Load the rule at each boot", "ini", REFERENCE))
+    assert "sees no rule" not in " ".join(d.sh(block("Load the rule at each boot", "sh", REFERENCE)).split())
+    assert_one_server_each(s.client, WEB, (80, 443))
+    assert "sluice why default/shop" in d.attempt(f"sluice why {WEB}:80").stdout
+    d.sh("sluice status --brief; sluice doctor")
+    boot_site_again(s)
+    assert_one_server_each(s.client, WEB, (80, 443))
+
+
+def a_pair_sets_its_mark():
+    """The guide's file, with VRRP and sync: a roll, a fail-over, and a wait for the other director's connections."""
+    p = Pair()
+    p.nat_servers()
+    for server in p.servers:
+        serve_more(server, ())
+    p.client.sh("; ".join(f"ip addr add {address} dev eth0" for address in CLIENTS))
+    p.start("--bind-mode=vrrp --connection-sync=eth1", block("Sticky sessions for ports 80 and 443", "yaml", PAGE), WEB,
+            "192.0.2.254/24 dev eth1")
+    assert_one_server_each(p.client, WEB, (80, 443))
+    refused = p.d2.attempt("sluice roll shop --graceful -- true {}")
+    assert refused.returncode == 1 and "standby" in refused.stdout, refused.stdout
+    held = Held(p.client, [WEB] * 2)
+    with load(p.client, [WEB], held, "the roll") as answers:
+        p.d1.sh("sluice roll shop --graceful -- true {}")
+    assert set(answers) == {"n1", "n2"}, answers
+
+    homes = [answer(p.client, source, WEB, 80) for source in CLIENTS]
+    until(lambda: held.use("before a fail-over") or p.d2.knows(held.conns), "d2 does not learn the connections")
+    time.sleep(SYNC_S)
+    p.d1.sh("systemctl stop keepalived")
+    p.await_roles(p.d2, p.d1)
+    held.use("after the fail-over")
+    assert [answer(p.client, source, WEB, 443) for source in reversed(CLIENTS)] == homes[::-1]
+
+    server = "192.0.2.1" + next(iter(held.conns.values()))[1]
+    assert p.d2.attempt(f"sluice drain {server} --wait --timeout 5s").returncode == 3
+    held.use("during a drain")
+    for conn in held.conns:
+        reset(conn)
+    p.d2.sh(f"sluice wait drained {server} --timeout 200s")
+    for director in p.both:
+        director.sh("sluice status --brief")
+
+
+def hand_back_needs_a_rule_for_the_mark():
+    rule = f"ip daddr {NAT} tcp dport 80 meta mark set 7"
+    s = Keepalived(vrrp() + virtual("fwmark 7"), lambda site: add_rule(site.director, rule))
+    s.harmless(TAKE)
+    s.harmless(f"sed -i 's/^\\( *\\)firewall-mark:.*/&\\n\\1ports: [80]/' {EXPORT}; sluice reload; nft delete table inet site")
+    s.sh("sluice status --brief; " + TAKE)
+    s.refuses(BACK, "only sluice sets", "mark 7 of default/mark-7", "reference/marks")
+    s.harmless(f"systemctl restart marks; sed -i '/^ *ports:/d' {EXPORT}; sluice reload")
+    s.harmless(BACK)
+    assert "sluice" not in s.sh("nft list tables")
+
+
+def all_ports_on_lo_move_without_vrrp():
+    s = site_with_clients()
+    d = s.director
+    d.sh(f"""systemctl stop sluice; sluice cleanup; ip addr add {ALL}/32 dev lo; ipvsadm -A -t {ALL}:0 -s rr -p 60
+        ipvsadm -a -t {ALL}:0 -r 192.0.2.11:0 -m; ipvsadm -a -t {ALL}:0 -r 192.0.2.12:0 -m""")
+    held, options = Held(s.client, [ALL]), d.sh("sluice export --options --from /dev/null 2>/dev/null")
+    assert "--bind-mode" not in options, options
+    d.write("/etc/default/sluice", options)
+    d.write(EXPORT, d.sh("sluice export --from /dev/null 2>/dev/null"))
+    with load(s.client, [ALL], held, "the move"):
+        d.sh("systemctl start sluice; sleep 2; sluice status --brief")
+    assert_one_server_each(s.client, ALL, (80, 443))
 
 
 def a_pair_with_a_mark():
@@ -319,11 +402,12 @@ def a_table_of_ipvsadm_moves():
         until(lambda: "another program" in s.problems(), s.problems)
         assert d.table() == table, d.table()
         d.sh("systemctl restart sluice")
-    d.sh(re.search("^    (systemctl stop.*)", open(os.path.join(HERE, "../../../docs/reference/marks.md")).read(), re.M)[1])
+    d.sh(re.search("^    (systemctl stop.*)", open(REFERENCE).read(), re.M)[1])
     until(lambda: "-a -f 9 -r 192.0.2.11:0 -m -w 1" in d.table(), lambda: str(d.table()))
     held.use("after the move")
 
 
 CASES = (the_guide_to_several_ports, a_pair_with_a_mark, a_mark_drains_by_the_counters, marks_that_would_work_worse_are_refused,
          direct_routing_by_a_mark_behind_a_firewall, a_masquerade_rule_leaves_the_replies_of_a_mark,
-         a_table_of_ipvsadm_moves)
+         a_table_of_ipvsadm_moves, the_reference_on_your_own_rule, a_pair_sets_its_mark, hand_back_needs_a_rule_for_the_mark,
+         all_ports_on_lo_move_without_vrrp)
