@@ -157,9 +157,31 @@ def one_is_added_and_one_leaves(s):
     assert_nothing_is_lost(load)
 
 
+def a_mark_is_announced(s):
+    """The page's Service gets a firewall mark, which sluice sets."""
+    s.options = "--learning-time=5s"
+    s.text = s.text.replace("ports: 80", "firewall-mark: 7\n    ports: [80, 10000-20000/udp]")
+    s.text = s.text.replace("/healthz", "http://:80/healthz")
+    del s.directors[2:]
+    s.boot()
+    lb1, lb2 = s.directors
+    assert "-A -f 7" in lb1.space.run("ipvsadm -Sn")
+    assert "OK: no problem is known" in lb1.sh(CHECK)
+    assert_only_the_service_is_open(s)
+    lb2.lose_servers()
+    s.await_paths({lb1: FIT, lb2: LAST_RESORT}, 15)
+    lb2.lose_servers(False)
+    s.await_paths({lb1: FIT, lb2: FIT}, 60)
+    load = Load(s, per_s=2)
+    time.sleep(5)
+    lb1.take_out()
+    assert_nothing_is_lost(load)
+
+
 CASES = {f"{name}-{routing}": (case, routing) for routing in ("bird", "frr")
          for name, case in rig.by_name(one_director, routes_follow, all_reboot).items()}
 CASES["one-is-added-and-one-leaves"] = one_is_added_and_one_leaves, "bird"
+CASES["a-mark-is-announced"] = a_mark_is_announced, "bird"
 
 
 def passes(name):

@@ -28,6 +28,8 @@ def quiet_host(forwards=False):
 
 
 class Director:
+    manifests, bind_option = "site.yaml", "--bind-mode=vrrp"
+
     def __init__(self, site, number):
         self.site, self.name, self.ip = site, f"lb{number}", f"10.1.0.{number}"
         self.mac, self.folder = f"02:00:00:00:01:0{number}", f"{site.folder}/{self.name}"
@@ -40,18 +42,18 @@ class Director:
         self.space.run("nft -f -", "table inet site { chain marking { type filter hook prerouting priority mangle\n"
                                    f"{condition} ip daddr {VIP} meta mark set {mark}\n}}; }}")
 
-    def write(self, *services, maintenance=""):
+    def write(self, *services, maintenance="", file="site.yaml"):
         """services: lines of the configuration file."""
         used = {name: ip for name, ip in self.site.names.items() if name in "".join(services)}
         with open(self.folder + "/new", "w") as f:
             f.write(f"apiVersion: sluice/v1\nservers: {used}\nmaintenance: [{maintenance}]\nservices:\n")
             f.writelines(f"  {line}\n" for line in services)
-        os.rename(f.name, self.folder + "/site.yaml")
+        os.rename(f.name, f"{self.folder}/{file}")
 
     def start(self, options="--connection-sync eth0", program=None):
         self.daemon.stop()
         with self.space.entered():
-            self.daemon.start(f"--manifests {self.folder}/site.yaml --bind-mode=vrrp {options}", program)
+            self.daemon.start(f"--manifests {self.folder}/{self.manifests} {self.bind_option} {options}", program)
             self.daemon.await_ready()
 
     def begin(self, line, command=()):
