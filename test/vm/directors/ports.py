@@ -23,7 +23,7 @@ LIMIT_S = 20
 LIMITS = f"--service-drain-limit={LIMIT_S}s --address-linger=2s"
 FIREWALL = """table inet wall { chain input { type filter hook input priority 0; policy drop
     ct state established,related accept; ct state invalid drop; iif lo accept; ip daddr 203.0.113.0/24 accept
-    ip daddr 224.0.0.0/4 accept; meta l4proto icmpv6 accept; ip6 daddr 2001:db8:5::/64 accept; }; }"""
+    ip saddr 10.1.0.0/24 accept; meta l4proto icmpv6 accept; ip6 daddr 2001:db8:5::/64 accept; }; }"""
 
 
 def service(what, more="", name="shop", address=VIP, servers="web1, web2, web3"):

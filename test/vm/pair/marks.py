@@ -82,6 +82,7 @@ def site_with_clients():
     for machine in s.machines:
         serve_more(Server(machine), (5060, 10000, 20000))
     s.client.sh("; ".join(f"ip addr add {address} dev eth0" for address in CLIENTS))
+    s.director.write("/etc/default/sluice", 'SLUICE_OPTIONS="--manifests /etc/sluice"')
     s.director.sh("systemctl enable --now sluice")
     return s
 
