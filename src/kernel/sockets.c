@@ -6,6 +6,8 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#define VRRP_PROTOCOL 112
+
 /* "   0: 0100007F:2810 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 1234 …" */
 enum { COLUMN_ADDRESS = 1, COLUMN_PORT, COLUMN_STATE = 5, COLUMN_UID = 11, COLUMN_INODE = 13, COLUMNS };
 
@@ -106,4 +108,22 @@ bool tcp_port_is_taken(uint16_t port)
 		taken = taken || all.rows.v[i].port == port;
 	free(all.rows.v);
 	return taken;
+}
+
+/* A raw socket has its protocol in place of a port. */
+static bool take_vrrp(void *ret, const struct ip *ip, const char **columns)
+{
+	if (strtoul(columns[COLUMN_PORT], NULL, 16) != VRRP_PROTOCOL)
+		return true;
+	*(bool *)ret = true;
+	return false;
+}
+
+bool vrrp_socket_exists(void)
+{
+	bool exists = false;
+
+	read_sockets("/proc/self/net/raw", AF_INET, take_vrrp, &exists);
+	read_sockets("/proc/self/net/raw6", AF_INET6, take_vrrp, &exists);
+	return exists;
 }

@@ -20,3 +20,4 @@ void tcp_listeners_read(struct tcp_listeners *ret);
 /* Adds the local addresses of connected TCP and UDP sockets; none if they cannot be read. The kernel walks all its sockets. */
 void socket_sources_read(struct ips *ret);
 bool tcp_port_is_taken(uint16_t port);
+bool vrrp_socket_exists(void); /* a VRRP daemon has one, also on a standby */

@@ -9,5 +9,5 @@ reconcile = static_library('reconcile',
   'query/backend.c', 'query/backend_state.c', 'query/metrics.c', 'query/trace.c', 'query/traffic.c', 'query/remaining.c',
   'query/comeback.c', 'query/drains.c', 'query/servers.c', 'query/view.c',
   'query/address_health.c', 'query/unlisted.c', 'query/director_part.c', 'query/director_health.c',
-  'query/dry_run.c', 'query/holders.c', 'query/own_addresses.c',
+  'query/dry_run.c', 'query/holders.c', 'query/own_addresses.c', 'given_up.c',
   include_directories: src)

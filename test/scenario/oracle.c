@@ -176,6 +176,12 @@ static bool retries(const struct reconcile *r)
 }
 
 /* The text of a failure is known only where it happened. So those only have to end with their retries. */
+/* The others follow from Nodes, or from the past. */
+static bool is_computed(enum problem_kind kind)
+{
+	return kind != PROBLEM_NO_NODE && kind != PROBLEM_DEAD_NODE && kind != PROBLEM_GIVEN_UP;
+}
+
 bool play_check_problems(struct play *p)
 {
 	struct oracle o = { .r = p->w.r, .arena = arena_new() };
@@ -192,7 +198,7 @@ bool play_check_problems(struct play *p)
 	}
 	join(&o, &computed);
 	for (const struct problem *open = o.r->problems.open; open; open = open->next)
-		if (is_of_kernel(open->kind) ? !retries(o.r) : open->kind != PROBLEM_NO_NODE && open->kind != PROBLEM_DEAD_NODE)
+		if (is_of_kernel(open->kind) ? !retries(o.r) : is_computed(open->kind))
 			add(&o, open->object, open->kind, open->text);
 	join(&o, &kept);
 	if (strcmp(text_str(&computed), text_str(&kept)) != 0)
