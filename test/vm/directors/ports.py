@@ -354,7 +354,8 @@ def check_edits(s, edits, more="", renamed=False, first=20):
     plan.process.wait()
     with s.load(addresses) as failed:
         d.edit(*after)
-    assert not failed, {(addresses[address], error): n for (address, error), n in failed.items()}
+    failed = {(addresses[address], error): n for (address, error), n in failed.items()}
+    assert all(edit in CUT_AT_ONCE and n <= 2 for (edit, _), n in failed.items()), failed  # those that arrive during the cut
     assert_cut(CUT_AT_ONCE & set(edits))
     assert re.search(rf'"connectionsCut": *{len(CUT_AT_ONCE & set(edits))}\b', plan.said), plan.said[-1500:]
     for address, (_, new) in addresses.items():
