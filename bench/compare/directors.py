@@ -6,26 +6,31 @@ import argparse
 import os
 import subprocess
 import sys
+from typing import Sequence
 
 sys.dont_write_bytecode = True
 from main import HERE, TREE, output, prepare, version
 from packets import MACHINE
 
 
-def boot(script: str, program: str, *options: str) -> None:
-    """Replaces this process by a virtual machine that runs the script. options: for vm-run."""
+def boot(script: str, program: str, *options: str, arguments: Sequence[str] = ()) -> None:
+    """Replaces this process by a virtual machine that runs the script. options: for vm-run. arguments: for the script."""
     kernel = output(TREE / "tools/kernel-of", os.environ.get("SUITE", "bookworm"))
     os.execl(TREE / "tools/vm-run", "vm-run", *MACHINE, *options, "--kernel", kernel, "--", "env",
-             "PATH=" + os.environ["PATH"], "SLUICE=" + program, sys.executable, "-B", HERE / script)
+             "PATH=" + os.environ["PATH"], "SLUICE=" + program, sys.executable, "-B", HERE / script, *arguments)
 
 
 def main() -> None:
-    argparse.ArgumentParser(prog="bench/directors", description=__doc__).parse_args()
+    parser = argparse.ArgumentParser(prog="bench/directors", description=__doc__)
+    parser.add_argument("--beside-mark", action="store_true",
+                        help="instead, measure what a Service pays if another one has a firewall mark with ports")
+    arguments = ["--beside-mark"] * parser.parse_args().beside_mark
     subprocess.run([TREE / "tools/install-deps", "kernels"], check=True, stdout=sys.stderr)
     program = prepare({"sluice"})["sluice"]
     peer = subprocess.check_output(["keepalived", "--version"], stderr=subprocess.STDOUT, text=True).split()[1]
     print(f"{version('sluice', program)}; keepalived {peer}", flush=True)
-    boot("directors_guest.py", program, "--append", "slab_nomerge")  # merged caches would hide whose the memory is
+    # Merged caches would hide whose the memory is.
+    boot("directors_guest.py", program, "--append", "slab_nomerge", arguments=arguments)
 
 
 if __name__ == "__main__":

@@ -19,6 +19,7 @@ import rig
 from packets_guest import IP_PKTINFO, at_best_slab_position, instructions, with_limit
 
 ROUTER, DIRECTOR, SERVICE, SERVERS, PORT = "192.0.2.1", "192.0.2.2", "192.0.2.10", ["192.0.2.21", "192.0.2.22"], 80
+OTHER_SERVICE, MARKED_PORTS = "192.0.2.11", [443, 8443, "10000-20000/udp"]
 FLOWS, REPEATS, REMEMBERED = 3, 15, 1000
 PROXIES = {"keepalived": None, "sluice without tracking": "--connection-tracking=off", "sluice with tracking": ""}
 FIREWALL = """table inet firewall {
@@ -35,9 +36,13 @@ FIREWALL = """table inet firewall {
 class SetUp(NamedTuple):
     direct: bool
     firewall: bool
+    mark_at: str = ""  # the address of a second Service, which has a firewall mark with ports
 
 
 SETUPS = {"direct routing": SetUp(True, False), "… behind a firewall": SetUp(True, True), "NAT": SetUp(False, False)}
+BESIDE_MARK = {name: SetUp(direct, False, address) for method, direct in (("direct routing", True), ("NAT", False))
+               for name, address in ((method, ""), (f"{method}, a mark at another address", OTHER_SERVICE),
+                                     (f"{method}, a mark at the same address", SERVICE))}
 
 
 class Site:
@@ -127,13 +132,17 @@ def start(setup: SetUp, options: str | None) -> rig.Daemon:
     else:
         service = {"address": SERVICE, "ports": [PORT, f"{PORT}/udp"], "servers": SERVERS,
                    "forwarding": "route" if setup.direct else "masquerade"}
-        file.write_text(f"apiVersion: sluice/v1\nservices: {{web: {service}}}\n")
+        services = {"web": service}
+        if setup.mark_at:
+            services["shop"] = {**service, "address": setup.mark_at, "firewall-mark": 7, "ports": MARKED_PORTS}
+        file.write_text(f"apiVersion: sluice/v1\nservices: {services}\n")
         proxy.start(f"--manifests {file} --bind-mode=vrrp {options}")
     time.sleep(10)
+    assert not setup.mark_at or "443" in rig.run("nft list map inet sluice marked-ports"), proxy.log()
     return proxy
 
 
-def measure(setup: SetUp, options: str | None) -> str:
+def measure(setup: SetUp, options: str | None, with_memory: bool) -> str:
     site = Site()
     bare = site.costs(SERVERS[0])
     site.servers.ip([f"address add {SERVICE} dev lo" if setup.direct else f"route replace default via {DIRECTOR}"])
@@ -143,25 +152,28 @@ def measure(setup: SetUp, options: str | None) -> str:
         proxy = start(setup, options)
     try:
         trip, connection, datagram = ((total - base) / 1e3 for total, base in zip(site.costs(SERVICE), bare))
-        return f"{trip:.1f} / {connection:.0f} / {datagram:.1f}; {round(site.memory(), -1):.0f} B"
+        return f"{trip:.1f} / {connection:.0f} / {datagram:.1f}" + (f"; {round(site.memory(), -1):.0f} B" if with_memory else "")
     finally:
         proxy.stop()
 
 
-def measure_apart(setup: SetUp, title: str) -> str:
+def measure_apart(setup: SetUp, title: str, with_memory: bool) -> str:
     """In a process of its own, with which the namespaces end."""
     print("measuring", title, file=sys.stderr, flush=True)
     with ProcessPoolExecutor(1, multiprocessing.get_context("fork")) as process:
-        return process.submit(measure, setup, PROXIES[title]).result()
+        return process.submit(measure, setup, PROXIES[title], with_memory).result()
 
 
 def main() -> None:
     rig.run("modprobe -a veth dummy nf_conntrack")
     rig.run("modprobe ip_vs conn_tab_bits=17")  # the same table for all, whichever runs first
-    rows = [[name, *(measure_apart(setup, title) for title in PROXIES)] for name, setup in SETUPS.items()]
-    print("Thousands of instructions for a TCP round trip / a connection / a UDP round trip; memory for a connection. "
-          f"Linux {os.uname().release}.\n")
-    for row in ["", *PROXIES], ["---"] * (len(PROXIES) + 1), *rows:
+    beside_mark = "--beside-mark" in sys.argv
+    titles = [title for title, options in PROXIES.items() if options is not None or not beside_mark]
+    rows = [[name, *(measure_apart(setup, title, not beside_mark) for title in titles)]
+            for name, setup in (BESIDE_MARK if beside_mark else SETUPS).items()]
+    print("Thousands of instructions for a TCP round trip / a connection / a UDP round trip"
+          f"{'' if beside_mark else '; memory for a connection'}. Linux {os.uname().release}.\n")
+    for row in ["", *titles], ["---"] * (len(titles) + 1), *rows:
         print("|", " | ".join(row), "|")
 
 

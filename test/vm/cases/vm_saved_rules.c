@@ -6,6 +6,8 @@
 
 #include <string.h>
 
+#define MARK 7
+
 /* Each rule is in one of these. The other members of struct kernel_traffic only leave rules out. */
 static const struct {
 	const char *name;
@@ -34,8 +36,15 @@ static void fill_sets(struct kernel_filter *content, int family)
 	*vec_push(&content->pinged) = key.ip;
 	for (int exposure = 0; exposure < EXPOSURE_MARK; exposure++)
 		*vec_push(&content->served) = (struct served){ .key = key, .exposure = (uint8_t)exposure };
-	for (int kind = 0; kind < ELEMENT_COUNT; kind++)
-		*vec_push(&content->elements) = (struct element){ .kind = (uint8_t)kind, .key = key, .range = range_of(family) };
+	for (int kind = 0; kind < ELEMENT_COUNT; kind++) {
+		struct element element = { .kind = (uint8_t)kind, .key = key, .range = range_of(family) };
+
+		if (element_admits_wide(&element) || element_sets_mark(&element))
+			element.range = (struct cidr){ .ip = vs_of_site_mark((uint8_t)family, MARK).ip };
+		if (kind == ELEMENT_MARKED_BLOCK)
+			element.key.port = 39 * PORT_BLOCK;
+		*vec_push(&content->elements) = element;
+	}
 }
 
 static void write_rules(struct filter *filter, struct kernel_traffic traffic)
@@ -70,6 +79,16 @@ static void check_coverage(const char *listed)
 	}
 }
 
+/* With its bytes swapped, a mark would load, but name another virtual server. */
+static void check_marks(const char *listed)
+{
+	static const char *const elements[] = { "21 . 203.0.113.10 . tcp : 0x00000007", "0x27 . 203.0.113.10 . tcp : 0x00000007",
+						"203.0.113.10 . tcp . 0x00000007" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(elements); i++)
+		need(strstr(listed, elements[i]), "nft does not list \"%s\"", elements[i]);
+}
+
 static void save_and_load(const char *saving_suite, const char *loading_suite)
 {
 	const struct world *w = world_new();
@@ -91,6 +110,7 @@ static void save_and_load(const char *saving_suite, const char *loading_suite)
 		filter_close(&filter);
 	}
 	check_coverage(text_str(&all));
+	check_marks(text_str(&all));
 }
 
 static void debian_12(void)

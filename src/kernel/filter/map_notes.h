@@ -1,0 +1,6 @@
+/* The user data of the filter's maps. Private to the filter. */
+#pragma once
+#include "kernel/filter/sets.h"
+
+/* Adds the attribute to the request that creates the map. */
+void filter_put_map_notes(struct nlmsghdr *nlh, enum filter_set_id map);
