@@ -173,6 +173,69 @@ static void an_address_on_another_dummy_stays_guarded(struct contract *c)
 	CHECK(c, !seen_filter(c, "10.96.0.11", VS).guarded);
 }
 
+static struct op op_marked(enum op_kind kind, enum element_kind set, const char *ip, uint16_t port, uint32_t mark)
+{
+	const struct vs_key key = { ip_of(ip), PROTO_UDP, port };
+	struct op op = { .kind = kind, .vs = mark ? vs_of_site_mark(key.ip.family, mark) : key };
+
+	op.element = (struct element){ .kind = (uint8_t)set, .key = key };
+	if (mark)
+		op.element.range.ip = op.vs.ip;
+	return op;
+}
+
+static bool has_exactly(struct contract *c, const struct op *ops, size_t n)
+{
+	CLEANUP(kernel_filter_fini) struct kernel_filter filter = { 0 };
+	struct err err;
+	size_t found = 0;
+
+	if (c->k->v->list_filter(c->k, &filter, &err) < 0 || !filter.intact)
+		return false;
+	for (size_t i = 0; i < filter.elements.n; i++)
+		for (size_t j = 0; j < n; j++)
+			found += element_cmp(&filter.elements.v[i], &ops[j].element) == 0;
+	return found == n && filter.elements.n == n;
+}
+
+static void elements_of_marks_are_listed_as_written(struct contract *c)
+{
+	const struct op ops[] = {
+		op_marked(OP_FILTER, ELEMENT_WIDE, IP, 0, 0x01020304),
+		op_marked(OP_FILTER, ELEMENT_WIDE, IP6, 0, 0),
+		op_marked(OP_FILTER, ELEMENT_WIDE_DIRECT, IP6, 0, 7),
+		op_marked(OP_MARK, ELEMENT_MARKED_PORT, IP, 443, 0x01020304),
+		op_marked(OP_MARK, ELEMENT_MARKED_PORT, IP6, 65535, 7),
+		op_marked(OP_MARK, ELEMENT_MARKED_BLOCK, IP, PORT_BLOCK, 0x01020304),
+		op_marked(OP_MARK, ELEMENT_MARKED_BLOCK, IP6, 255 * PORT_BLOCK, 7),
+	};
+
+	CHECK(c, ready(c));
+	for (size_t i = 0; i < ARRAY_SIZE(ops); i++)
+		CHECK_INT(c, do_op(c, ops[i]), 0);
+	CHECK(c, has_exactly(c, ops, ARRAY_SIZE(ops)));
+	for (size_t n = ARRAY_SIZE(ops); n--;) {
+		struct op removal = ops[n];
+
+		removal.gone = true;
+		CHECK_INT(c, do_op(c, removal), 0);
+		CHECK(c, has_exactly(c, ops, n));
+	}
+}
+
+static void a_port_changes_its_mark_in_one_call(struct contract *c)
+{
+	struct op ops[] = { op_marked(OP_MARK, ELEMENT_MARKED_PORT, IP, 443, 7), op_marked(OP_MARK, ELEMENT_MARKED_PORT, IP, 443, 8) };
+	struct op_result ret[ARRAY_SIZE(ops)];
+
+	CHECK(c, ready(c));
+	CHECK_INT(c, do_op(c, ops[0]), 0);
+	ops[0].gone = true;
+	c->k->v->apply(c->k, ops, ARRAY_SIZE(ops), ret);
+	CHECK(c, ret[0].code == 0 && ret[1].code == 0);
+	CHECK(c, has_exactly(c, &ops[1], 1));
+}
+
 /* One transaction deletes existing and missing elements. */
 static void a_batch_of_the_filter_is_one_transaction(struct contract *c)
 {
@@ -341,6 +404,8 @@ const struct contract_test contract_net[] = {
 	CONTRACT_TEST(twice_is_once),
 	CONTRACT_TEST(ping_ends_with_the_last_key_of_its_address),
 	CONTRACT_TEST(an_address_on_another_dummy_stays_guarded),
+	CONTRACT_TEST(elements_of_marks_are_listed_as_written),
+	CONTRACT_TEST(a_port_changes_its_mark_in_one_call),
 	CONTRACT_TEST(a_batch_of_the_filter_is_one_transaction),
 	CONTRACT_TEST(prepare_with_a_wish_replaces_what_is_there),
 	CONTRACT_TEST(a_flushed_filter_is_seen_and_written_anew),

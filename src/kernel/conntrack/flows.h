@@ -24,12 +24,12 @@ MUST_CHECK int flows_list(struct flows *flows, const struct vs_key *vs, const st
 size_t flows_forget(struct flows *flows, const struct op *ops, size_t n);
 /* As forget_gap() in kernel.h. IPVS and nat rules can change an entry only at its first packet. So this deletes the UDP flows and
  * unanswered connections that have no backend, and after KERNEL_GAP_FILTER the unanswered ones that are not masqueraded.
- * After KERNEL_GAP_ARRIVAL it spares TCP connections that are past their SYN, and answered UDP flows unless only_masqueraded. */
+ * After KERNEL_GAP_ARRIVAL it spares TCP connections that are past their SYN, and answered UDP flows unless GAP_MASQUERADED. */
 void flows_forget_gap(struct flows *flows, struct gap_key *keys, size_t n, enum kernel_gap gap);
 
-/* Fits the older entries of these virtual servers to the filter's rules for direct routing. Sorts keys. A failure costs only
+/* Fits the older entries of these virtual servers to the filter's rules for direct routing. Changes keys. A failure costs only
  * those connections. */
-void flows_adopt_one_way(struct flows *flows, struct vs_key *keys, size_t n);
+void flows_adopt_one_way(struct flows *flows, struct gap_key *keys, size_t n);
 
 /* For tests: the request, and one row of the answer. */
 void flows_put(struct nl_batch *batch, const struct vs_key *vs, const struct rs_key *rs);

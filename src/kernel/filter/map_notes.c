@@ -1,7 +1,7 @@
 /* Tells nft how to list the filter's maps, so that a saved ruleset loads and means the same. The kernel only stores these notes.
  *
- * Without a byte order, nft lists the marks swapped. The key of SHAPE_BLOCK begins with a plain byte, which nft can only declare as
- * "typeof @th,16,8 . ip daddr . meta l4proto". A masked port is no option: nft 1.1 lists that rule, but does not load it.
+ * Without a byte order, nft lists the marks swapped. The key of SHAPE_BLOCK begins with a plain byte, which nft can only declare
+ * as "typeof @th,16,8 . ip daddr . meta l4proto". A masked port is no option: nft 1.1 lists that rule, but does not load it.
  *
  * A note is a byte for its type, one for its length, and a number or further notes. The values are those that nft 1.0.6 and 1.1.3
  * write for such a map. */

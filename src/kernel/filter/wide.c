@@ -1,9 +1,9 @@
 /* Firewall marks with an address, and virtual servers for all ports. The guard knows only single ports, so these chains let their
  * packets pass before it. All others come back, and go on to the guard.
  *
- * CHAIN_MARKING gives a packet the mark of its port. It runs at the hooks of IPVS, so a site's rules at prerouting cannot undo it.
- * With direct routing it also runs beside conntrack, where one_way.c has to recognise SYN, FIN and RST. It replaces the whole mark,
- * because IPVS compares all of it. Open TCP connections need none: IPVS finds them in its table.
+ * CHAIN_MARKING gives a packet the mark of its port. It runs at the hooks of IPVS, so a site's rules at prerouting cannot
+ * undo it. With direct routing it also runs beside conntrack, where one_way.c has to recognise SYN, FIN and RST. It replaces
+ * the whole mark, because IPVS compares all of it. Open TCP connections need none: IPVS finds them in its table.
  *
  * SET_WIDE_IPS leads here, so a packet to another address pays one look-up. */
 #include "kernel/filter/rules.h"
@@ -16,6 +16,10 @@ const struct filter_rule filter_wide[] = {
 	{ CHAIN_MARKING, "blocks of ports", { BOTH, NOT_SERVED, MARK_BY(SET_MARKED_BLOCKS) }, 0 },
 
 	/* From other machines. A served key goes on to the guard, which decides whether it is masqueraded. */
+	{ CHAIN_WIDE,
+	  "a port with direct routing",
+	  { BOTH, IN(SET_DIRECT), RETURN },
+	  WHEN_ONE_WAY }, /* all its packets come here */
 	{ CHAIN_WIDE, "", { JUMP(CHAIN_MARKING) }, 0 },
 	{ CHAIN_WIDE, "served", { BOTH, WIDE_IN(SET_WIDE), TO_NO_OTHER, ACCEPT }, 0 },
 	{ CHAIN_WIDE, "answered directly", { BOTH, WIDE_IN(SET_WIDE_DIRECT), TO_NO_OTHER, ACCEPT }, 0 },

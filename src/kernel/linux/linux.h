@@ -34,7 +34,7 @@ bool kernel_linux_knows_own_sources(struct kernel *k); /* may kernel_traffic.kno
 uint64_t kernel_linux_second_tries(struct kernel *k); /* refusals that were held back, and unanswered connections that were moved */
 bool kernel_linux_keeps_dont_fragment(struct kernel *k); /* as in kernel/filter/filter.h */
 bool kernel_linux_failed_inserts(struct kernel *k, uint32_t *ret); /* as conntrack_failed_inserts(); false: unknown */
-uint64_t kernel_linux_one_way_writes(struct kernel *k); /* counts each ELEMENT_ONE_WAY for TCP that goes into the filter */
+uint64_t kernel_linux_one_way_writes(struct kernel *k); /* counts each TCP key with direct routing that goes into the filter */
 uint64_t kernel_linux_retries(struct kernel *k); /* reads that were repeated because the answer was incomplete */
 struct ipvs *kernel_linux_ipvs(struct kernel *k); /* for kernel/ipvs/sync.h; borrowed */
 

@@ -41,8 +41,11 @@ static void fill_sets(struct kernel_filter *content, int family)
 
 		if (element_admits_wide(&element) || element_sets_mark(&element))
 			element.range = (struct cidr){ .ip = vs_of_site_mark((uint8_t)family, MARK).ip };
-		if (kind == ELEMENT_MARKED_BLOCK)
+		if (kind == ELEMENT_MARKED_BLOCK) {
 			element.key.port = 39 * PORT_BLOCK;
+			*vec_push(&content->elements) = element;
+			element.key.port += PORT_BLOCK;
+		}
 		*vec_push(&content->elements) = element;
 	}
 }
@@ -133,10 +136,23 @@ static void debian_sid(void)
 	save_and_load("sid", "sid");
 }
 
+/* That nft only has to list the rules. It sorts the elements of a set, which fails for some types of keys. */
+static void debian_11_lists(void)
+{
+	const struct world *w = world_new();
+	struct filter filter;
+
+	world_enter(w, NODE);
+	write_rules(&filter, variants[0].traffic);
+	world_must(w, NODE, "\"$('" NFT_OF "' bullseye)\" list ruleset >/dev/null");
+	filter_close(&filter);
+}
+
 static const struct check_test tests[] = {
 	{ "debian-12", debian_12, 0, false },
 	{ "debian-13", debian_13, 0, false },
 	{ "debian-12-to-13", debian_12_to_13, 0, true },
+	{ "debian-11-lists", debian_11_lists, 0, true },
 	{ "debian-sid", debian_sid, 0, true },
 };
 

@@ -238,7 +238,6 @@ static void act(struct flows *flows, const struct walk_case *c, uint8_t family)
 	const size_t n = c->targets[1].vip ? 2 : 1;
 	struct op ops[2];
 	struct gap_key gaps[2];
-	struct vs_key keys[2];
 
 	for (size_t i = 0; i < n; i++) {
 		const struct connection to = connection_of(family, &c->targets[i]);
@@ -246,15 +245,14 @@ static void act(struct flows *flows, const struct walk_case *c, uint8_t family)
 		ops[i] = (struct op){
 			.kind = c->action == EJECT ? OP_RS_ZERO : OP_SERVE, .vs = to.vs, .rs = to.rs, .forget = true
 		};
-		gaps[i] = (struct gap_key){ to.vs, c->action == ARRIVE_DIRECT };
-		keys[i] = to.vs;
+		gaps[i] = (struct gap_key){ .vs = to.vs, .scope = c->action == ARRIVE_DIRECT ? GAP_MASQUERADED : GAP_ANY };
 	}
 	if (c->action == EJECT || c->action == SERVE)
 		(void)flows_forget(flows, ops, n);
 	else if (c->action == ARRIVE || c->action == ARRIVE_DIRECT)
 		flows_forget_gap(flows, gaps, n, KERNEL_GAP_ARRIVAL);
 	else if (c->action == ADOPT)
-		flows_adopt_one_way(flows, keys, n);
+		flows_adopt_one_way(flows, gaps, n);
 	else
 		flows_forget_gap(flows, gaps, n, c->action == LOSE_FILTER ? KERNEL_GAP_FILTER : KERNEL_GAP_ADDRESS);
 }
