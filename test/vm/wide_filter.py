@@ -49,8 +49,9 @@ class World:
         self.client.ip(["link set back up", "address add 10.2.0.2/24 dev back"])
 
     def write(self, *services: str) -> None:
-        with open(self.folder + "/site.yaml", "w") as f:
+        with open(self.folder + "/site.new", "w") as f:
             f.write(f"apiVersion: sluice/v1\nservers: {{web: [{SERVER}, '{SERVER6}']}}\nservices: {{{', '.join(services)}}}\n")
+        os.rename(f.name, self.folder + "/site.yaml")
 
     def start(self, *services: str, options: str = "--shared-filter", program: str | None = None) -> None:
         self.write(*services)
@@ -58,8 +59,7 @@ class World:
         self.sluice.await_ready()
 
     def edit(self, *services: str) -> None:
-        with self.paused():
-            self.write(*services)
+        self.write(*services)
         done = self.sluice.command("reload")
         assert done.returncode == 0, done.stdout + done.stderr
 
@@ -115,6 +115,10 @@ def entry_of(client: socket.socket) -> str:
 
 def ruleset(nft: str = "nft") -> str:
     return re.sub(r"packets \d+ bytes \d+|# progname.*", "", rig.run(f"{nft} list table inet sluice"))
+
+
+def await_direct_routing() -> None:
+    rig.until(lambda: " Route " in rig.run("ipvsadm -Ln"), "the forwarding method stays", 10, 0.1)
 
 
 def track_all() -> None:
@@ -207,6 +211,7 @@ def connections_with_nat_outlast_a_change_to_direct_routing(w: World) -> None:
     client = rig.connect(w.client, (ADDRESS, IN_BLOCK))
     assert rig.ask(client) == "web"
     w.edit(shop(MARK + DIRECT))
+    await_direct_routing()
     assert rig.ask(client) == "web"
     client.shutdown(socket.SHUT_WR)
     assert client.recv(1) == b""
@@ -220,6 +225,7 @@ def serves(w: World, options: str) -> None:
         assert w.visit(IN_BLOCK, space=w.director) == "web"
     w.prepare_direct_routing()
     w.edit(shop(MARK + DIRECT))
+    await_direct_routing()
     w.expect_served()
     assert "drift" not in w.sluice.log()
 
@@ -264,7 +270,7 @@ def a_saved_ruleset_serves(w: World) -> None:
                   lambda: "\n".join(before.symmetric_difference(ruleset(nft).splitlines())), 10, 0.5)
         w.expect_served()
     w.edit(shop(MARK.replace("10000-", "9000-")))
-    assert w.visit(UNMARKED) == "web"
+    rig.until(lambda: w.visit(UNMARKED) == "web", "the new ports are not served", 10, 0.2)
     assert "retrying" not in w.sluice.log()
 
 
@@ -286,6 +292,7 @@ def other_directors_keep_the_rules_of_1_0_0(w: World) -> None:
     w.start(plain[0], options="--address-linger 1s --service-drain-limit 1s")
     assert ruleset() == expected
     w.edit(plain[0], shop(MARK), shop(ALL + DIRECT, "all", "203.0.113.13"))
+    rig.until(lambda: " : 0x00000007" in ruleset(), ruleset, 10, 0.2)
     w.expect_served()
     w.edit(plain[0])
     rig.until(lambda: ruleset() == expected, ruleset, 60, 1)
