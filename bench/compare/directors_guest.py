@@ -132,7 +132,7 @@ def start(setup: SetUp, options: str | None) -> rig.Daemon:
     else:
         service = {"address": SERVICE, "ports": [PORT, f"{PORT}/udp"], "servers": SERVERS,
                    "forwarding": "route" if setup.direct else "masquerade"}
-        services = {"web": service}
+        services: dict[str, dict[str, object]] = {"web": {**service}}
         if setup.mark_at:
             services["shop"] = {**service, "address": setup.mark_at, "firewall-mark": 7, "ports": MARKED_PORTS}
         file.write_text(f"apiVersion: sluice/v1\nservices: {services}\n")

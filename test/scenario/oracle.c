@@ -34,7 +34,7 @@ static void add_lost_ports(struct oracle *o, const char *service, const struct w
 
 	if (!marking_find_conflict(o->r->wanted, &o->r->observed, w, &lost))
 		return;
-	text = xfmt("%s at %s also belongs to %s, which gets it: a Service without a mark wins, then the older one",
+	text = xfmt("%s at %s also belongs to %s, which gets it: a Service without a mark wins, then the first by name",
 		    port_range_format(&lost.ports, ports), ip_format(wanted_address(w), ip), lost.service);
 	add(o, service, PROBLEM_CONFLICT, text);
 }

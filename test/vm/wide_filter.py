@@ -298,7 +298,40 @@ def other_directors_keep_the_rules_of_1_0_0(w: World) -> None:
     rig.until(lambda: ruleset() == expected, ruleset, 60, 1)
 
 
-CASES = rig.by_name(a_mark_serves, a_mark_serves_without_tracking, flows_from_a_flush_are_served,
+def no_other_program_takes_a_marked_port(w: World) -> None:
+    """As Docker's published ports would, at an address that sluice does not guard."""
+    w.director.ip([f"address add {ADDRESS} dev client"])
+    rig.run("nft -f -", "table ip other { chain published { type nat hook prerouting priority dstnat; "
+                        "fib daddr type local meta l4proto { tcp, udp } dnat to 10.1.0.1:9; }; }")
+    w.start(shop(MARK), options="--bind-mode=vrrp")
+    w.expect_served()
+
+
+def replies_to_the_director_get_no_mark(w: World) -> None:
+    own = "10.1.0.1"
+    w.start(f"shop: {{address: {own}, firewall-mark: 7, ports: [1024-65535, 1024-65535/udp], servers: [web]}}")
+    assert w.visit(IN_BLOCK, own) == "web"
+    assert w.visit(SINGLE, SERVER, w.director) == "web"
+    with rig.connect_udp(w.director, (SERVER, SINGLE)) as flow:
+        assert answer(flow) == "web"
+
+
+def each_segment_gets_its_mark_without_tracking(w: World) -> None:
+    """Behind BGP, a director schedules a connection that another one has begun."""
+    w.prepare_direct_routing()
+    w.start(shop(MARK + DIRECT), options="--connection-tracking=off")
+    rig.sysctl("ipv4/vs/sloppy_tcp", 1)
+    with rig.connect(w.client, (ADDRESS, SINGLE)) as client:
+        assert rig.ask(client) == "web"
+        rig.run("ipvsadm --set 1 1 1")
+        assert rig.ask(client) == "web"
+        rig.until(lambda: "ESTABLISHED" not in rig.run("ipvsadm -Lnc"), lambda: rig.run("ipvsadm -Lnc"), 10, 0.5)
+        assert rig.ask(client) == "web"
+
+
+CASES = rig.by_name(no_other_program_takes_a_marked_port, replies_to_the_director_get_no_mark,
+                    each_segment_gets_its_mark_without_tracking,
+                    a_mark_serves, a_mark_serves_without_tracking, flows_from_a_flush_are_served,
                     flows_from_a_lost_address_are_served, flows_to_all_ports_from_a_lost_address_are_served,
                     flows_from_before_the_mark_are_served, other_flows_keep_their_entries,
                     connections_from_a_flush_pass_a_firewall, connections_with_nat_outlast_a_change_to_direct_routing,

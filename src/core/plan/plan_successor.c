@@ -72,6 +72,12 @@ static void find_behind_mark(void *ctx, const struct wanted_vs *w, const char *s
 		search->found = true;
 }
 
+/* One that drains already may have been sluice's own, if the filter was flushed while sluice was stopped. */
+static bool is_site_mark_in_use(const struct seen_vs *vs)
+{
+	return vs_is_site_mark(&vs->key) && !seen_vs_sets_mark(vs) && !mono_set(vs->gone_since) && seen_vs_has_weight(vs);
+}
+
 bool successor_is_blocked(const struct planner *p, const struct seen_vs *vs)
 {
 	const struct vs_key all_ports = { vs->key.ip, vs->key.proto, 0 };
@@ -83,7 +89,7 @@ bool successor_is_blocked(const struct planner *p, const struct seen_vs *vs)
 		w = wanted_find(p->wanted, &all_ports, &service);
 		return w && (is_of_service(vs, service) || is_new(p, w));
 	}
-	if (vs_is_site_mark(&vs->key) && !seen_vs_sets_mark(vs) && !mono_set(vs->gone_since))
+	if (is_site_mark_in_use(vs))
 		wanted_each(p->wanted, find_behind_mark, &search);
 	return search.found;
 }
