@@ -110,10 +110,12 @@ bool tcp_port_is_taken(uint16_t port)
 	return taken;
 }
 
-/* A raw socket has its protocol in place of a port. */
+/* A raw socket has its protocol in place of a port. With `auth_type AH`, that of keepalived is AH. */
 static bool take_vrrp(void *ret, const struct ip *ip, const char **columns)
 {
-	if (strtoul(columns[COLUMN_PORT], NULL, 16) != VRRP_PROTOCOL)
+	const unsigned long protocol = strtoul(columns[COLUMN_PORT], NULL, 16);
+
+	if (protocol != VRRP_PROTOCOL && protocol != IPPROTO_AH)
 		return true;
 	*(bool *)ret = true;
 	return false;

@@ -298,13 +298,23 @@ def other_directors_keep_the_rules_of_1_0_0(w: World) -> None:
     rig.until(lambda: ruleset() == expected, ruleset, 60, 1)
 
 
-def no_other_program_takes_a_marked_port(w: World) -> None:
-    """As Docker's published ports would, at an address that sluice does not guard."""
-    w.director.ip([f"address add {ADDRESS} dev client"])
-    rig.run("nft -f -", "table ip other { chain published { type nat hook prerouting priority dstnat; "
-                        "fib daddr type local meta l4proto { tcp, udp } dnat to 10.1.0.1:9; }; }")
-    w.start(shop(MARK), options="--bind-mode=vrrp")
-    w.expect_served()
+def mac_of(space: rig.Namespace, device: str = "eth0") -> str:
+    return re.findall(r"link/ether (\S+)", space.run(f"ip link show {device}"))[0]
+
+
+def a_routing_mark_lasts_until_the_route_is_found(w: World) -> None:
+    """As with two uplinks: only the site's mark gives the client a route that satisfies the reverse-path filter."""
+    rig.run("nft -f -", "table ip site { chain uplinks { type filter hook prerouting priority mangle; "
+                        "iifname client meta mark set 0x100; }; chain replies { type filter hook prerouting priority mangle; "
+                        "ip daddr 198.51.100.2 meta mark set 0x100; }; }")
+    w.director.ip(["route add 198.51.100.2 dev server", "route add 198.51.100.2 dev client table 100",
+                   "rule add fwmark 0x100 lookup 100"])
+    for key in "rp_filter", "src_valid_mark":
+        rig.sysctl(f"ipv4/conf/client/{key}", 1)
+    w.director.ip([f"neighbour add 198.51.100.2 dev client lladdr {mac_of(w.client)}"])
+    w.client.ip([f"neighbour replace 198.51.100.1 dev eth0 lladdr {mac_of(w.director, 'client')}"])
+    w.start(shop(MARK))
+    assert w.visit(SINGLE) == "web"
 
 
 def replies_to_the_director_get_no_mark(w: World) -> None:
@@ -329,7 +339,7 @@ def each_segment_gets_its_mark_without_tracking(w: World) -> None:
         assert rig.ask(client) == "web"
 
 
-CASES = rig.by_name(no_other_program_takes_a_marked_port, replies_to_the_director_get_no_mark,
+CASES = rig.by_name(a_routing_mark_lasts_until_the_route_is_found, replies_to_the_director_get_no_mark,
                     each_segment_gets_its_mark_without_tracking,
                     a_mark_serves, a_mark_serves_without_tracking, flows_from_a_flush_are_served,
                     flows_from_a_lost_address_are_served, flows_to_all_ports_from_a_lost_address_are_served,

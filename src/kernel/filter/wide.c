@@ -23,14 +23,15 @@ const struct filter_rule filter_wide[] = {
 	  "a port with direct routing",
 	  { BOTH, IN(SET_DIRECT), RETURN },
 	  WHEN_ONE_WAY }, /* all its packets come here */
+	{ CHAIN_WIDE, "a port with NAT", { BOTH, IN(SET_CLUSTER), RETURN }, 0 },
 	{ CHAIN_WIDE, "", { JUMP(CHAIN_MARKING) }, 0 },
 	{ CHAIN_WIDE, "served", { BOTH, WIDE_IN(SET_WIDE), TO_NO_OTHER, ACCEPT }, 0 },
 	{ CHAIN_WIDE, "answered directly", { BOTH, WIDE_IN(SET_WIDE_DIRECT), TO_NO_OTHER, ACCEPT }, 0 },
 	{ CHAIN_WIDE, "ping", { BOTH, ICMP, ECHO_REQUEST, ACCEPT }, 0 },
 
-	/* At the nat hooks, also for the node's own connections. No other program's rule may take these ports. */
-	{ CHAIN_WIDE_KEEP, "", { JUMP(CHAIN_MARKING) }, 0 },
-	{ CHAIN_WIDE_KEEP, "served", { BOTH, WIDE_IN(SET_WIDE), TO_NO_OTHER, KEEP }, 0 },
-	{ CHAIN_WIDE_KEEP, "answered directly", { BOTH, WIDE_IN(SET_WIDE_DIRECT), TO_NO_OTHER, KEEP }, 0 },
+	/* From the node itself. At prerouting's nat hook, a mark would replace one that the site's reverse-path filter needs. */
+	{ CHAIN_WIDE_OUT, "", { JUMP(CHAIN_MARKING) }, 0 },
+	{ CHAIN_WIDE_OUT, "served", { BOTH, WIDE_IN(SET_WIDE), TO_NO_OTHER, KEEP }, 0 },
+	{ CHAIN_WIDE_OUT, "answered directly", { BOTH, WIDE_IN(SET_WIDE_DIRECT), TO_NO_OTHER, KEEP }, 0 },
 	{ 0 },
 };
