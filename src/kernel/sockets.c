@@ -1,6 +1,7 @@
 /* Reads /proc/net, because sock_diag(7) would load a module. */
 #include "kernel/sockets.h"
 
+#include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <stdio.h>
 #include <string.h>
