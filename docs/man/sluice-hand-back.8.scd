@@ -42,6 +42,7 @@ without a restart, or with a drop-in.
 - Drained servers get clients again. Without *alpha*, so do failing ones, until keepalived has checked them.
   The command names them first.
 - A scheduler, persistence or forwarding that you have changed only for sluice stays until keepalived restarts.
+  One-packet scheduling follows *ops* in _keepalived.conf_ at once.
 - The director's own connections to its Services through NAT are cut.
 - With direct routing and a masquerade rule on the director, connections that later stay idle for five minutes are cut.
 - With NAT and a masquerade rule, a later *conntrack -F* breaks a connection that began under sluice if its server sends next.

@@ -85,7 +85,7 @@ JSON and the log name them as follows. They are done in this order:
 
 *operations*: list of {operation, address, virtualServer, realServer, service, connections}, in order. virtualServer and realServer are
 null if the operation has none. rs-add, rs-raise and rs-zero also have weight, and forwarding as in *sluice-status*(8); vs-add and vs-set have scheduler and
-persistenceTimeoutSeconds. filter and unfilter have filter: {kind, added, sourceRange, pod, text}, where kind names the set.++
+persistenceTimeoutSeconds, and onePacket if it is true. filter and unfilter have filter: {kind, added, sourceRange, pod, text}, where kind names the set.++
 *sysctls*: list of {key, found, wanted}. found is "" if the module is not loaded yet; its default may then be right already.++
 *connections*: open connections of the real servers in these operations.++
 *connectionsCut*: how many of them would be cut.++

@@ -112,7 +112,7 @@ page use the same words. A server's name follows its address in brackets, except
 *virtualServers*: list of {address, port, firewallMark, protocol, scheduler, persistenceTimeoutSeconds, service, portName, state,
 reason, text, realServers}. It has either address and port, or firewallMark; the others are empty or 0. *reason* and *text* say why it
 does not serve, or that its backends fail, as in *problems*; otherwise they are missing. *weightFactor* is there if a slow
-start multiplies the weights.++
+start multiplies the weights, and *onePacket* if it is true.++
 *realServers*: list of {address, port, weight, activeConnections, inactiveConnections, draining}, and forwarding ("route", "ipip",
 "gue:6080", "gre") unless it masquerades. An ejected one also has *ejected*: {cause, text}; the cause is "refuses", "unreachable",
 "silent" or "node-silent". *weightReason*: {cause, text} has a state that gives the reason for its weight. With a health check it has

@@ -81,6 +81,10 @@ The first three are required, unless it has a *firewall-mark*. A single value ne
 	Whether *sh* or *mh* hashes the client's port too. By default, *mh* does and *sh* does not.
 	Value: sh-port, mh-port or none.
 
+*one-packet*
+	Choose a backend for each UDP datagram, not for each flow. With NAT, the backends' replies are lost. Only for directors, and not with persistence.
+	Value: "true" or "false". Default: *false*.
+
 *slow-start*
 	The weight of a new or returning backend rises over this time. *rr* becomes *wrr*, and *lc* becomes *wlc*.
 	Value: a duration from 1s to 24h, or none. Default: *none*.

@@ -45,7 +45,7 @@ static char *attributes(const struct vs_attrs *attrs)
 {
 	if (attrs->flags & VS_FLAG_PERSISTENT)
 		return xfmt("scheduler %s, persistent %" PRIu32 "s", attrs->sched, attrs->timeout_s);
-	return xfmt("scheduler %s", attrs->sched);
+	return xfmt("scheduler %s%s", attrs->sched, attrs->flags & VS_FLAG_ONE_PACKET ? ", one-packet" : "");
 }
 
 /* "weight 3", "weight 3, route" */
@@ -344,6 +344,8 @@ static json_t *operation(const struct dry_run_op *planned)
 		(void)json_object_set_new(object, "scheduler", status_word(op->attrs.sched));
 		(void)json_object_set_new(object, "persistenceTimeoutSeconds",
 					  json_integer(persistent ? op->attrs.timeout_s : 0));
+		if (op->attrs.flags & VS_FLAG_ONE_PACKET)
+			(void)json_object_set_new(object, "onePacket", json_true());
 	}
 	return object;
 }

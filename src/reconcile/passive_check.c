@@ -22,7 +22,10 @@ void passive_checks_note(struct reconcile *r, struct seen_vs *vs, const struct k
 
 		if (!rs)
 			continue;
-		passive_check_note(&rs->passive_check, row, pass_now(r));
+		if (vs->attrs.flags & VS_FLAG_ONE_PACKET) /* of a mark: each datagram counts as an unanswered connection */
+			passive_check_begin(&rs->passive_check, row);
+		else
+			passive_check_note(&rs->passive_check, row, pass_now(r));
 		any = any || fails(rs) || rs->passive_check.settles;
 	}
 	if (any || vs->unanswered)

@@ -336,6 +336,8 @@ static json_t *server_json(const struct view_vs *vs, const struct server_names *
 			 (json_int_t)(vs->attrs.flags & VS_FLAG_PERSISTENT ? vs->attrs.timeout_s : 0), "state", status_word(vs->state), "servers",
 			 number(vs->n_rs), "active", number(active), "inactive", number(inactive),
 			 "real", real_json(vs, names, most, unix_ms));
+	if (vs->attrs.flags & VS_FLAG_ONE_PACKET)
+		(void)json_object_set_new(object, "onePacket", json_true());
 	if (vs->weight_factor)
 		(void)json_object_set_new(object, "weightFactor", number(vs->weight_factor));
 	if (vs->text) {

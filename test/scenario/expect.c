@@ -246,6 +246,8 @@ static bool ex_vs(struct play *p, char **a, size_t n)
 
 		if (word_is(a[i], "sched") && strcmp(attrs.sched, a[i + 1]))
 			return play_fail(p, "its scheduler is %s", attrs.sched);
+		if (word_is(a[i], "one-packet") && word_is(a[i + 1], "true") == !(attrs.flags & VS_FLAG_ONE_PACKET))
+			return play_fail(p, "its flags are %#x", attrs.flags);
 		if (word_is(a[i], "affinity") && (!word_span(p, a[i + 1], &ms) || attrs.timeout_s != ms / 1000 ||
 						  !(attrs.flags & VS_FLAG_PERSISTENT) != !ms))
 			return play_fail(p, "its affinity is %u s, flags %#x", attrs.timeout_s, attrs.flags);

@@ -58,6 +58,18 @@ static void plan_virtual(const struct survey_vs *vs, const struct definitions *d
 	}
 }
 
+/* keepalived does not change a virtual server that it finds in the table. */
+static void plan_one_packet(const struct vs_entry *vs, const struct lvs_virtual *virtual, struct restore_ops *ret)
+{
+	struct op op = { .kind = OP_VS_SET, .vs = vs->key, .attrs = vs->attrs };
+
+	if (!vs_may_take_udp(&vs->key) || vs->attrs.flags & VS_FLAG_PERSISTENT)
+		return;
+	op.attrs.flags = (vs->attrs.flags & ~(uint32_t)VS_FLAG_ONE_PACKET) | (virtual->one_packet ? VS_FLAG_ONE_PACKET : 0);
+	if (op.attrs.flags != vs->attrs.flags)
+		*vec_push(&ret->list) = op;
+}
+
 static int by_kind(const void *a, const void *b)
 {
 	return (int)((const struct op *)a)->kind - (int)((const struct op *)b)->kind;
@@ -67,9 +79,13 @@ void restore_plan(struct survey *table, const struct lvs_conf *conf, enum keepal
 {
 	struct definitions *all = definitions_find(table, conf);
 
-	for (size_t i = 0; i < table->list.n; i++)
-		if (all[i].list.n)
-			plan_virtual(&table->list.v[i], &all[i], checker, ret);
+	for (size_t i = 0; i < table->list.n; i++) {
+		if (!all[i].list.n)
+			continue;
+		plan_virtual(&table->list.v[i], &all[i], checker, ret);
+		if (checker == CHECKER_STARTS)
+			plan_one_packet(&table->list.v[i].entry, all[i].list.v[0], ret);
+	}
 	definitions_free(all, table->list.n);
 	sort_rows(ret->list.v, ret->list.n, sizeof(*ret->list.v), by_kind);
 }

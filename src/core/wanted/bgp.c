@@ -6,8 +6,21 @@
 
 #include <string.h>
 
+static bool has_only_udp(const struct service *service)
+{
+	for (size_t i = 0; i < service->n_marked; i++)
+		if (service->marked[i].proto != PROTO_UDP)
+			return false;
+	for (size_t i = 0; i < service->n_ports && !service->n_marked; i++)
+		if (service->ports[i].proto != PROTO_UDP)
+			return false;
+	return true;
+}
+
 static char *find_cut(const struct service *service, const char *sched)
 {
+	if (service->one_packet && has_only_udp(service)) /* it has no connections */
+		return NULL;
 	if (!forwarding_is_direct(&service->forwarding))
 		return xstrdup("with NAT, connections are cut when the router moves them to another director: set "
 			       "sluice/forwarding to route or tunnel");

@@ -50,6 +50,16 @@ static bool has_tcp(const struct service *service)
 	return false;
 }
 
+static char *one_packet_without_udp(const struct service *service)
+{
+	if (!service->one_packet)
+		return NULL;
+	for (size_t i = 0; i < service->n_ports; i++)
+		if (service_takes_udp(service, &service->ports[i]))
+			return NULL;
+	return xstrdup("sluice/one-packet has no effect, because the Service has no UDP port: remove it, or add one");
+}
+
 /* Backends with different ports can only be checked at their own, so there it is no mistake to name none. */
 static char *check_without_port(const struct service *service, const struct offer *offers, size_t n)
 {
@@ -114,6 +124,8 @@ bool gap_of_no_effect(const struct gap_ask *ask, const char *sched, bool from_fi
 		n++;
 	if (!text)
 		text = check_without_port(ask->entry->service, offers, n);
+	if (!text)
+		text = one_packet_without_udp(ask->entry->service);
 	if (!text && n && from_files)
 		text = ignored_target(ask, offers, n);
 	if (!text && n && from_files)
@@ -132,9 +144,18 @@ bool gap_of_advice(const struct gap_ask *ask, const char *sched, const struct no
 		   struct gap *ret)
 {
 	const struct service *service = ask->entry->service;
+	const bool one_packet = service->one_packet && service_takes_udp(service, ask->port);
 	CLEANUP(free_p) char *text = NULL;
 
-	if (ask->port->proto == PROTO_UDP && sched_ignores_udp(sched) && ask->found->n_known > 1)
+	if (one_packet && sched_needs_connections(sched) && ask->found->n_known > 1)
+		text = xfmt("with sluice/one-packet and the scheduler %s, one backend gets all datagrams: set sluice/scheduler "
+			    "to rr or wrr",
+			    sched);
+	else if (one_packet && facts->masquerade_all && !forwarding_is_direct(&service->forwarding) &&
+		 check_silence_passes(&service->check)) /* the clients' datagrams use up the server's ICMP errors */
+		text = xstrdup("with sluice/one-packet and --masquerade-all, a plain udp check misses a closed port: set "
+			       "sluice/health-check to tcp://:PORT or a script");
+	else if (ask->port->proto == PROTO_UDP && sched_ignores_udp(sched) && ask->found->n_known > 1)
 		text = xfmt("with the scheduler %s, one backend gets all UDP flows: set sluice/scheduler to rr or wrr", sched);
 	else if (service->drain.silence_limit_ms != LIMIT_NONE && forwarding_is_direct(&service->forwarding))
 		text = xstrdup("sluice/silence-limit has no effect with direct routing or a tunnel, because sluice sees no "

@@ -44,6 +44,9 @@ static const struct annotation {
 	  "The IPVS scheduler, which chooses the backend for a new connection." },
 	{ PREFIX "scheduler-flags", SERVICE(hash_port), &a_flags, NULL, NULL,
 	  "Whether `sh` or `mh` hashes the client's port too. By default, `mh` does and `sh` does not." },
+	{ PREFIX "one-packet", SERVICE(one_packet), &a_truth, "false", NULL,
+	  "Choose a backend for each UDP datagram, not for each flow. With NAT, the backends' replies are lost. "
+	  "Only for directors, and not with persistence." },
 	{ PREFIX "slow-start", SERVICE(slow_start_ms), &a_ramp, "none", NULL,
 	  "The weight of a new or returning backend rises over this time. `rr` becomes `wrr`, and `lc` becomes `wlc`." },
 	{ PREFIX "drain-limit", SERVICE(drain.limit_ms), &a_limit, "--drain-limit", "none",
@@ -196,6 +199,7 @@ const char *annotation_translate(const char *word)
 		{ "lvs-sched", PREFIX "scheduler" },
 		{ "lb-kind", PREFIX "forwarding" },
 		{ "lvs-method", PREFIX "forwarding" },
+		{ "ops", PREFIX "one-packet" },
 		{ "persistence", "spec.sessionAffinity" },
 		{ "persistence-timeout", "spec.sessionAffinity" },
 		{ "tcp-check", PREFIX "health-check" },
@@ -337,6 +341,21 @@ static void refuse_script(const struct reading *r, struct check *check)
 	take_wrong(r, a, a->name, xstrdup("cannot name a script in a cluster, only in a file"));
 }
 
+/* Returns false if the Service is invalid. In a cluster, all clients come by NAT and expect replies. */
+static bool check_one_packet(const struct kube_meta *meta, struct service *service, struct object_error *error,
+			     struct object_error *mistake)
+{
+	const struct field f = field_key(&meta->annotations, PREFIX "one-packet");
+
+	if (service->one_packet && meta->accepted) {
+		service->one_packet = false;
+		object_mistake(&f, mistake, "is only for directors, not for a cluster", "ignored");
+	}
+	if (service->one_packet && service->affinity_s)
+		return field_bad(&f, error, "spreads a client's datagrams, but persistence keeps them at one server: remove one");
+	return true;
+}
+
 bool kube_service_annotations(const struct kube_meta *meta, struct service *service, struct object_error *error,
 			      struct object_error *mistake)
 {
@@ -347,6 +366,8 @@ bool kube_service_annotations(const struct kube_meta *meta, struct service *serv
 	struct field f;
 
 	take_all(&r);
+	if (!check_one_packet(meta, service, error, mistake))
+		return false;
 	if (meta->accepted && service->check.kind == CHECK_SCRIPT)
 		refuse_script(&r, &service->check);
 	if (service->sched[0] && sched_flaw(service->sched)) {
@@ -450,8 +471,10 @@ void kube_object_keep(struct change *change, const struct model *model)
 	}
 	if (found && change->slice)
 		apply_weight(change->slice);
-	if (found && s)
+	if (found && s) {
 		suspend_checks(s);
+		s->one_packet = s->one_packet && !s->affinity_s; /* an earlier value may not fit any more */
+	}
 	if (s && find_effect(s->wrong, REFUSE))
 		*s = (struct service){ s->arena, s->ns, s->name, s->uid, s->created, .unread = true, .sched = "",
 				       .drain = DRAIN_ANNOTATIONS_NONE, .check = CHECK_STANDARD, .wrong = s->wrong };

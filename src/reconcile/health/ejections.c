@@ -147,7 +147,7 @@ static void collect(const struct outliers *o, const struct service_entry *entry,
 				const struct rs_key rs = { .ip = e->ip, .port = p->port };
 				const struct ejected verdict = verdict_for(o, p->proto, &(struct target){ rs, e->node, e->uid });
 
-				if (p->proto != PROTO_SCTP)
+				if (service_may_eject(entry->service, p->proto))
 					(void)verdicts_set_ejected(ret, entry->name, p->proto, &rs, &verdict, MONO_NEVER);
 			}
 		}

@@ -34,9 +34,31 @@ static void each_server_gets_what_keepalived_expects(void **state)
 	}
 }
 
+static void one_packet_follows_the_file(void **state)
+{
+	for (unsigned i = 0; i < 4; i++) {
+		const uint32_t in_file = i & 1 ? VS_FLAG_ONE_PACKET : 0, in_table = i & 2 ? VS_FLAG_ONE_PACKET : 0;
+		CLEANUP(lvs_conf_fini) struct lvs_conf conf =
+			conf_with(in_file ? "protocol UDP\nops\n" BOTH : "protocol UDP\n" BOTH);
+		CLEANUP(survey_fini) struct survey table = table_with("11");
+		struct restore_ops ops = { 0 };
+
+		table.list.v[0].entry.key.proto = PROTO_UDP;
+		table.list.v[0].entry.attrs.flags = in_table;
+		restore_plan(&table, &conf, CHECKER_STARTS, &ops);
+		assert_int_equal(ops.list.n, in_file != in_table);
+		if (ops.list.n)
+			assert_int_equal(ops.list.v[0].attrs.flags, in_file);
+		free(ops.list.v);
+	}
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(each_server_gets_what_keepalived_expects) };
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(each_server_gets_what_keepalived_expects),
+		cmocka_unit_test(one_packet_follows_the_file),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

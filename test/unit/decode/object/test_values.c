@@ -192,6 +192,30 @@ static void without_an_earlier_value_no_harm_is_done(void **state)
 	}
 }
 
+static void one_packet_is_only_for_directors(void **state)
+{
+	struct change of_file = object_with("one-packet: true", false), of_cluster = object_with("one-packet: 'true'", true);
+
+	assert_true(of_file.service->one_packet);
+	assert_false(of_cluster.service->one_packet);
+	change_fini(&of_file);
+	change_fini(&of_cluster);
+}
+
+static void an_earlier_one_packet_yields_to_persistence(void **state)
+{
+	struct model *model = model_new();
+	struct change sticky = object_with("one-packet: ture", false);
+
+	(void)tell(model, "one-packet: true", false);
+	assert_true(tell(model, "one-packet: ture", false).service->one_packet);
+	sticky.service->affinity_s = 60;
+	kube_object_keep(&sticky, model);
+	assert_false(sticky.service->one_packet);
+	change_fini(&sticky);
+	model_free(model);
+}
+
 static void a_wrong_way_of_forwarding_in_a_cluster(void **state)
 {
 	struct model *model = model_new();
@@ -246,6 +270,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_has_its_plain_meaning), cmocka_unit_test(without_one_the_complaint_says_what_to_write),
 		cmocka_unit_test(the_earlier_value_stays), cmocka_unit_test(without_an_earlier_value_no_harm_is_done),
+		cmocka_unit_test(one_packet_is_only_for_directors),
+		cmocka_unit_test(an_earlier_one_packet_yields_to_persistence),
 		cmocka_unit_test(a_wrong_way_of_forwarding_in_a_cluster), cmocka_unit_test(random_durations),
 	};
 

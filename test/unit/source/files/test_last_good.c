@@ -286,13 +286,15 @@ static void every_field_and_setting_is_saved(void **state)
 		" annotations: {sluice/weight: 3, sluice/backup: true}}, endpoints: [{addresses: ['fd00::4']},\n"
 		" {addresses: ['fd00::5'], hostname: a, nodeName: n1, hints: {forZones: [{name: z}], forNodes: [{name: n1}]},\n"
 		" conditions: {ready: false, serving: false, terminating: true}}]}\n---\n"
-		"{apiVersion: v1, kind: Endpoints, metadata: {name: web}, subsets: [{addresses: [{ip: 10.1.0.5}]}]}\n";
+		"{apiVersion: v1, kind: Endpoints, metadata: {name: web}, subsets: [{addresses: [{ip: 10.1.0.5}]}]}\n---\n"
+		"{apiVersion: v1, kind: Service, metadata: {name: x, annotations: {sluice/one-packet: true}},\n"
+		" spec: {clusterIP: 10.0.0.2, ports: [{port: 514, protocol: UDP}]}}\n";
 	struct world *w = start_with(state, all);
 	struct service_setting setting;
 
 	for (size_t i = 0; service_setting_at(i, &setting); i++)
 		assert_non_null(strstr(all, setting.name));
-	assert_true(shows(w, "web=10.0.0.1 web-1/2 web-endpoints-1/1 "));
+	assert_true(shows(w, "web=10.0.0.1 web-1/2 web-endpoints-1/1 x=10.0.0.2 "));
 	assert_null(saved_path(w));
 	put(w, "a.yaml", "{");
 	assert_true(survives_a_start(w));
