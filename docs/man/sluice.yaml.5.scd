@@ -53,8 +53,8 @@ The first three are required, unless it has a *firewall-mark*. A single value ne
 	Where clients connect: at most one IPv4 and one IPv6 address.
 
 *ports*
-	80, or "443:8443" to send port 443 to the servers' port 8443. Add /udp or /sctp if it is not TCP. Quote such a pair:
-	Ansible and other tools for YAML 1.1 turn an unquoted 587:25 into the number 35245. all and all/udp are for all ports, and need
+	80, or "443:8443" to send port 443 to the servers' port 8443. Add /udp or /sctp if it is not TCP. Write 587:25/tcp:
+	Ansible and other tools for YAML 1.1 turn a bare 587:25 into the number 35245. all and all/udp are for all ports, and need
 	*persistence* or a *firewall-mark*. A range needs a *firewall-mark*.
 
 *servers*

@@ -76,6 +76,30 @@ static void texts_keep_their_meaning(void **state)
 	}
 }
 
+static void yaml_tools_find_no_numbers(void **state)
+{
+	static const char *const quoted[] = { "no",  "on",    "007",   "0x10",       "0b1",
+					      "1e3", "22:22", "1_000", "2001-01-01", "12345678901" };
+	static const char *const plain[] = { "ok", "true", "220", "0", "200-299", "1m30s" };
+
+	assert_prints("192.0.2.1:587/tcp rr\n 10.0.0.1:59 nat 1\n", "", "ports: [587:59/tcp]");
+	assert_prints("192.0.2.1:587/tcp rr\n 10.0.0.1:60 nat 1\n", "", "ports: [587:60]");
+	assert_prints("[2001:1:2:3:4:5:6:59]:80/tcp rr\n [2001:1:2:3:4:5:6:7]:80 nat 1\n", "",
+		      "address: \"2001:1:2:3:4:5:6:0059\"");
+	assert_prints("[2001:1:2:3:4:5:6:60]:80/tcp rr\n [2001:1:2:3:4:5:6:7]:80 nat 1\n", "",
+		      "address: \"2001:1:2:3:4:5:6:60\"");
+	assert_prints("[2001::1]:80/tcp rr\n [2001:1:2:3:4:5:6:7]:80 nat 1\n", "", "-7: \"2001:1:2:3:4:5:6:0007\"");
+	assert_prints(WEB "[2001::1]:80/tcp rr\n [2001:1:2:3:4:5:6:7]:80 nat 1\n", "", "[\"2001:1:2:3:4:5:6:0007\"]");
+	for (size_t i = 0; i < ARRAY_SIZE(quoted) + ARRAY_SIZE(plain); i++) {
+		const bool is_quoted = i < ARRAY_SIZE(quoted);
+		const char *text = is_quoted ? quoted[i] : plain[i - ARRAY_SIZE(quoted)], *quote = is_quoted ? "\"" : "";
+		CLEANUP(free_p) char *conf = xfmt("virtual=192.0.2.1:80\n\treal=10.0.0.1:80 masq\n\treceive=\"%s\"\n", text);
+		CLEANUP(free_p) char *line = xfmt("health-check-text: %s%s%s\n", quote, text, quote);
+
+		assert_prints("192.0.2.1:80/tcp rr\n 10.0.0.1:80 nat 1\n", conf, line);
+	}
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -86,6 +110,7 @@ int main(void)
 		cmocka_unit_test(a_service_that_is_left_out_is_a_comment),
 		cmocka_unit_test(a_long_list_is_wrapped),
 		cmocka_unit_test(texts_keep_their_meaning),
+		cmocka_unit_test(yaml_tools_find_no_numbers),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
