@@ -2,6 +2,7 @@
 #include "kernel/route_lookup.h"
 
 #include "base/ip.h"
+#include "kernel/netlink_attr.h"
 
 #include <errno.h>
 #include <string.h>
@@ -31,4 +32,21 @@ bool route_lookup_head(struct nl_sock *nl, const struct ip *to, struct rtmsg *re
 {
 	*ret = (struct rtmsg){ 0 };
 	return route_lookup(nl, to, head_row, ret);
+}
+
+static int source_row(void *source, const struct nlmsghdr *nlh)
+{
+	static const struct nl_rule rules[] = { [RTA_PREFSRC] = { 4, true, true } };
+	const struct nlattr *at[ARRAY_SIZE(rules)];
+	struct rtmsg head;
+
+	if (head_row(&head, nlh) < 0 || nl_attrs_of(nlh, sizeof(head), rules, ARRAY_SIZE(rules), at) < 0)
+		return -EBADMSG;
+	return nl_ip(at[RTA_PREFSRC], head.rtm_family, source);
+}
+
+bool route_lookup_source(struct nl_sock *nl, const struct ip *to, struct ip *ret)
+{
+	*ret = (struct ip){ 0 };
+	return route_lookup(nl, to, source_row, ret) && ret->family;
 }

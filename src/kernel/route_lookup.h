@@ -10,3 +10,5 @@ struct ip;
 bool route_lookup(struct nl_sock *nl, const struct ip *to, int (*row)(void *ctx, const struct nlmsghdr *nlh), void *ctx);
 /* The same for its header alone. */
 bool route_lookup_head(struct nl_sock *nl, const struct ip *to, struct rtmsg *ret);
+/* The same for the source address that it picks. */
+bool route_lookup_source(struct nl_sock *nl, const struct ip *to, struct ip *ret);

@@ -242,12 +242,27 @@ static bool take_request(struct keepalived_reading *r, const struct setting *s, 
 	return true;
 }
 
+/* sluice's checks come from the address that the route to the server picks. */
+static void note_source(struct keepalived_reading *r, const struct setting *bindto, const struct ip *server)
+{
+	struct ip named, picked;
+
+	if (ip_parse(setting_word(bindto, 0), &named) < 0)
+		keepalived_lose(r, bindto, LVS_UNREADABLE);
+	else if (!r->lookups || !r->lookups->source || !r->lookups->source(server, &picked) || !ip_equal(&named, &picked))
+		keepalived_lose(r, bindto,
+				"sluice checks from the address that the route to the server picks (ip route get), which is "
+				"another one: give that route this address as its src, or remove the setting");
+}
+
 /* block: a check, or a host block in it. Returns false if it connects to another machine. */
 static bool take_target(struct keepalived_reading *r, const struct setting *block, struct lvs_server *server)
 {
-	const struct setting *address = setting_find(block, "connect_ip");
+	const struct setting *address = setting_find(block, "connect_ip"), *bindto = setting_find(block, "bindto");
 	struct ip ip;
 
+	if (bindto)
+		note_source(r, bindto, &server->key.ip);
 	server->check.port = (uint16_t)keepalived_number(r, setting_find(block, "connect_port"), UINT16_MAX, server->check.port);
 	if (!address || (ip_parse(setting_word(address, 0), &ip) == 0 && ip_equal(&ip, &server->key.ip)))
 		return true;

@@ -29,4 +29,6 @@ void keepalived_note_file(struct keepalived_reading *r, const struct setting *to
 uint32_t keepalived_number(struct keepalived_reading *r, const struct setting *s, uint32_t max, uint32_t usual);
 int64_t keepalived_timer_ms(struct keepalived_reading *r, const struct setting *s, int64_t usual_ms);
 bool keepalived_switch(struct keepalived_reading *r, const struct setting *s, bool usual);
+/* False: keepalived logs this lb_kind or lvs_method as unknown, and goes on without it. */
+bool keepalived_names_method(const struct setting *s);
 struct forwarding keepalived_forwarding(struct keepalived_reading *r, const struct setting *s, struct forwarding usual);

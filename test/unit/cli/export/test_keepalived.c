@@ -31,6 +31,9 @@ static void checks_are_translated(void **state)
 		{ "TCP_CHECK {\n connect_port 81\u3000\u3000# a\n connect_timeout 3\u3000\n}", "tcp://:81 60000/3000/2", NULL },
 		{ "net_mask 255.255.255.0", "unchecked", NULL },
 		{ "TCP_CHECK {\n connect_ip 10.0.0.1\n connect_port 80\n}", "tcp" USUAL, NULL },
+		{ "TCP_CHECK {\n bindto 10.0.0.254\n}", "tcp" USUAL, NULL },
+		{ "SMTP_CHECK {\n host {\n bindto 10.0.0.254\n}\n}", "tcp text=220" USUAL, NULL },
+		{ "lvs_method dr", "unchecked", "/conf:4: lvs_method is not exported: keepalived ignores it too" },
 		{ "TCP_CHECK { connect_port 81 }", "tcp://:81" USUAL, NULL },
 		{ "TCP_CHECK {\n nb_get_retry 5\n connect_timeout 0.25\n}", "tcp 60000/250/2", NULL },
 		{ "TCP_CHECK {\n retry 0\n delay_loop 0.001\n}", "tcp 10/5000/1", NULL },
@@ -76,6 +79,7 @@ static void each_loss_is_named(void **state)
 		{ "PING_CHECK {\n}\nTCP_CHECK {\n}", "tcp" USUAL, "PING_CHECK is lost" },
 		{ "not_invented_yet {\n}", "unchecked", "not_invented_yet is lost" },
 		{ "TCP_CHECK {\n bindto 10.0.0.100\n}", "tcp" USUAL, "bindto is lost" },
+		{ "SMTP_CHECK {\n host {\n bindto 10.0.0.100\n}\n}", "tcp text=220" USUAL, "bindto is lost" },
 		{ "TCP_CHECK {\n connect_ip 10.0.0.2\n}", "unchecked", "/conf:5: connect_ip is lost" },
 		{ "TCP_CHECK {\n connect_port 0\n}", "unchecked", "port 0" },
 		{ "TCP_CHECK {\n connect_timeout 1e1\n}", "tcp" USUAL, "connect_timeout is lost" },
@@ -214,6 +218,17 @@ static void each_member_of_a_group_gets_the_servers(void **state)
 		COMPLETE, "[fd01::10]:80 gue:6080 csum tcp" USUAL "\n [fd00::1]:80 1\n", NULL);
 }
 
+static void an_unknown_method_is_ignored(void **state)
+{
+#define FAILED "real_server 10.0.0.1 80 {\nTCP_CHECK {\n}\n}\n"
+	assert_export("192.0.2.1:80/tcp wrr", "virtual_server 192.0.2.1 80 {\nlb_kind dr\n" FAILED "}\n", COMPLETE,
+		      "192.0.2.1:80 tcp" USUAL "\n 10.0.0.1:80 1\n", "/conf:2: lb_kind is not exported");
+	assert_export("192.0.2.1:80/tcp wrr", "virtual_server 192.0.2.1 80 {\n" FAILED "lb_kind DR\nlb_kind nat\n}\n", COMPLETE,
+		      "192.0.2.1:80 route tcp" USUAL "\n 10.0.0.1:80 1\n", "in capitals");
+	assert_export("192.0.2.1:80/tcp wrr\n 10.0.0.1:80 dr 1", "virtual_server 192.0.2.1 80 {\nlb_kind dr\n" FAILED "}\n",
+		      COMPLETE, "192.0.2.1:80 route tcp" USUAL "\n 10.0.0.1:80 1\n", "in capitals");
+}
+
 static void a_block_without_a_protocol_takes_what_is_left(void **state)
 {
 	assert_export("192.0.2.1:53/tcp wrr\n192.0.2.1:53/udp wrr",
@@ -234,6 +249,7 @@ int main(void)
 		cmocka_unit_test(a_failed_server_inherits_weight_and_forwarding),
 		cmocka_unit_test(the_marks_of_nftables_ipvs_are_lost),
 		cmocka_unit_test(each_member_of_a_group_gets_the_servers),
+		cmocka_unit_test(an_unknown_method_is_ignored),
 		cmocka_unit_test(a_block_without_a_protocol_takes_what_is_left),
 	};
 
