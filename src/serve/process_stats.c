@@ -1,6 +1,8 @@
 /* The resources that this process uses, from /proc/self. */
 #include "serve/metrics.h"
 
+#include "base/log.h"
+
 #include "base/file.h"
 #include "base/mono.h"
 
@@ -53,4 +55,5 @@ void process_use(struct process_use *ret)
 		.fds = count_fds(),
 		.fds_max = files.rlim_cur,
 	};
+	ret->log_lines_dropped = log_dropped();
 }

@@ -24,16 +24,18 @@ static int run(void *target, const char *const *args, size_t n)
 {
 	CLEANUP(config_fini_p) struct config *config = target;
 	struct err err = { "" };
+	int r;
 
 	if (config_check(config, CONFIG_RUN, &err) < 0)
 		return say_usage("run", "%s", err.text);
 	if (!config->init_only && sources_check(config, &err) < 0)
 		return say_usage("run", "%s", err.text);
-	if (start(config, &err) < 0) {
+	log_begin_backlog(); /* while it has the capability to open another user's terminal */
+	r = start(config, &err);
+	if (r < 0)
 		log_error("%s", err.text); /* logged, not said: log collectors need it in the format of the other lines */
-		return EXIT_FAILED;
-	}
-	return EXIT_DONE;
+	log_end_backlog();
+	return r < 0 ? EXIT_FAILED : EXIT_DONE;
 }
 
 const struct command command_run = {
