@@ -107,8 +107,11 @@ static void take_answer(struct target *t, enum probe_end end, const char *answer
 		t->answers_since = now;
 	if (state_of(t) == CHECKED_PASSING)
 		t->awaited_until = MONO_NEVER;
-	if (end == PROBE_REFUSED && check_silence_passes(&t->check))
+	t->turn = MONO_NEVER;
+	if (end == PROBE_REFUSED && check_silence_passes(&t->check)) {
 		t->awaited_until = MONO_NEVER; /* the backend limits its errors, so frequent checks would pass */
+		turns_note_refusal(t);
+	}
 	plan_next(t);
 	if (!changed)
 		return;
@@ -325,7 +328,8 @@ static void run_waiting(struct checker *checker)
 		tls += entry->costly;
 		checker_note_wait(entry);
 		sharing_close(target_of(entry));
-		run(target_of(entry));
+		if (!turns_defer(target_of(entry)))
+			run(target_of(entry));
 		if (n % CLOCK_EVERY)
 			continue;
 		checker->now = mono_now();
@@ -409,6 +413,7 @@ void checker_stop(struct checker *checker)
 	MAP_EACH(&checker->targets, t)
 		close_target(t);
 	map_fini(&checker->targets);
+	turns_fini(checker);
 	queue_fini(&checker->queue);
 	tls_probes_stop(checker->tls);
 	uv_close((uv_handle_t *)&checker->step, NULL);
@@ -476,6 +481,7 @@ void checker_put(struct checker *checker, const char *service, const struct chec
 	t->key = checked_key(service, rs);
 	t->key.service = xstrdup(service);
 	t->began = t->passed = t->failed = t->not_run = t->refused_at = t->awaited_until = t->answers_since = MONO_NEVER;
+	t->turn = MONO_NEVER;
 	t->verdict = (struct rise_fall){ .failing = failing, .since = checker->now };
 	set_check(t, check);
 	queue_join(&checker->queue, &t->queued, service);

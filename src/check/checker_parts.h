@@ -35,6 +35,7 @@ struct target {
 	struct mono refused_at;               /* a client from this node's address got "port unreachable"; MONO_NEVER */
 	struct mono awaited_until;            /* see checker_await(); MONO_NEVER: it is not awaited */
 	struct mono answers_since;            /* for rise_fall_early() */
+	struct mono turn;                     /* of its next check: see checker_turns.c; MONO_NEVER: it has none */
 	uint64_t phase;                       /* of the interval: sharing_hash() */
 	struct target *sender;                /* it waits for the result of that one's check; NULL: it does not */
 	struct target *sharers, *prev, *next; /* those that wait for its own result */
@@ -51,6 +52,7 @@ struct checker {
 	void *ctx;
 	struct map targets;
 	struct map unsent; /* the targets that wait in the queue, by their phase */
+	struct map turns;  /* of checker_turns.c, by address */
 	struct queue queue;
 	size_t spare;       /* descriptors beside those of running checks */
 	struct awake awake; /* read in each step */
@@ -89,6 +91,11 @@ void sharing_enqueue(struct target *t);             /* its check is due: it ente
 void sharing_close(struct target *t);               /* it has left the queue, and gets no more sharers */
 struct target *sharing_take(struct target *sender); /* removes one of its sharers; NULL: none is left */
 void sharing_withdraw(struct target *t);            /* undoes sharing_enqueue(), if need be. Its sharers are due again */
+
+/* checker_turns.c */
+void turns_note_refusal(const struct target *t);
+bool turns_defer(struct target *sender); /* it has left the queue. True: it and its sharers are due again at their turn */
+void turns_fini(struct checker *checker);
 
 /* checker_problems.c */
 void checker_note_wait(struct queue_entry *entry); /* it has waited in the queue until now */

@@ -1,0 +1,99 @@
+/* A check that silence passes needs the backend's ICMP error. Linux sends one address six of them at once, and then one a second,
+ * for all its ports together. So while a machine refuses such a check, all such checks of that machine take turns. */
+#include "check/checker_parts.h"
+
+#define TURN_MS 1100
+
+struct turns {
+	struct ip ip;
+	struct mono next;  /* the first turn that is free */
+	struct mono until; /* a port that is still closed has refused again by then */
+};
+
+static bool has_ip(const void *turns, const void *ip)
+{
+	return ip_equal(&((const struct turns *)turns)->ip, ip);
+}
+
+static struct turns *turns_of(const struct target *t)
+{
+	return map_find(&t->checker->turns, &t->key.rs.ip, sizeof(struct ip), has_ip);
+}
+
+static void forget_before(struct checker *checker, struct mono end)
+{
+	struct turns *turns;
+
+	MAP_EACH(&checker->turns, turns) {
+		if (mono_set(end) && !mono_reached(turns->until, end))
+			continue;
+		map_remove(&checker->turns, &turns->ip, sizeof(turns->ip), turns);
+		free(turns);
+	}
+}
+
+void turns_fini(struct checker *checker)
+{
+	forget_before(checker, MONO_NEVER);
+	map_fini(&checker->turns);
+}
+
+/* at: when this check of a closed port runs. Its next one may pass by mistake, so the turns last for two. */
+static void prolong(struct turns *turns, const struct target *t, struct mono at)
+{
+	const struct mono until = mono_after(at, 2 * (t->check.interval_ms + t->check.timeout_ms));
+
+	if (until.ms > turns->until.ms)
+		turns->until = until;
+}
+
+void turns_note_refusal(const struct target *t)
+{
+	struct checker *checker = t->checker;
+	struct turns *turns = turns_of(t);
+
+	if (!turns) {
+		forget_before(checker, checker->now);
+		turns = xzalloc(sizeof(*turns));
+		*turns = (struct turns){ .ip = t->key.rs.ip, .next = mono_after(checker->now, TURN_MS) };
+		map_add(&checker->turns, &turns->ip, sizeof(turns->ip), turns);
+	}
+	prolong(turns, t, checker->now);
+}
+
+/* Now, or later. */
+static struct mono take_turn(const struct target *t)
+{
+	const struct mono now = t->checker->now;
+	struct turns *turns = check_silence_passes(&t->check) ? turns_of(t) : NULL;
+	struct mono at;
+
+	if (!turns || mono_reached(turns->until, now))
+		return now;
+	at = mono_reached(turns->next, now) ? now : turns->next;
+	turns->next = mono_after(at, TURN_MS);
+	if (!mono_set(t->passed) && mono_set(t->failed))
+		prolong(turns, t, at);
+	return at;
+}
+
+static void wait_for(struct target *t, struct mono turn)
+{
+	t->turn = turn;
+	wheel_set(&t->checker->wheel, &t->timer, turn);
+}
+
+bool turns_defer(struct target *sender)
+{
+	struct checker *checker = sender->checker;
+	const struct mono turn = mono_set(sender->turn) ? sender->turn : take_turn(sender);
+	struct target *sharer;
+
+	if (mono_reached(turn, checker->now))
+		return false;
+	queue_close(&checker->queue, &sender->queued);
+	wait_for(sender, turn);
+	while ((sharer = sharing_take(sender)))
+		wait_for(sharer, turn);
+	return true;
+}

@@ -1,0 +1,50 @@
+#!/usr/bin/python3 -B
+"""udp_check_turns.py [CASE...]: plain `udp` checks of many ports of one machine, which sends one ICMP error a second.
+$SLUICE is the program."""
+import socket
+import sys
+import time
+
+import rig
+
+SERVER, PORTS = "10.1.0.2", range(5140, 5152)
+
+
+class World:
+    """Two Services share each check."""
+
+    def __init__(self, folder: str) -> None:
+        self.server, self.director = rig.host(), rig.host(forwards=True)
+        rig.link(self.director, "server", self.server, "10.1.0.")
+        self.listeners: list[socket.socket] = []
+        self.listen()
+        settings = f"ports: [{', '.join(f'{port}/udp' for port in PORTS)}], servers: [{SERVER}], health-check: udp"
+        with open(folder + "/site.yaml", "w") as f:
+            f.write(f"apiVersion: sluice/v1\nservices:\n  a: {{address: 203.0.113.10, {settings}}}\n"
+                    f"  b: {{address: 203.0.113.11, {settings}}}\n")
+        self.sluice = rig.Daemon(folder, f"--manifests {f.name}")
+
+    def listen(self) -> None:
+        self.listeners = [self.server.socket(kind=socket.SOCK_DGRAM) for _ in PORTS]
+        for listener, port in zip(self.listeners, PORTS):
+            listener.bind(("", port))
+
+    def await_all(self, word: str) -> None:
+        rig.until(lambda: self.sluice.log().count(word) >= 2 * len(PORTS), self.sluice.log, 90, 1)
+
+    def stop(self) -> None:
+        self.sluice.stop()
+
+
+def closed_ports_fail_until_they_open(w: World) -> None:
+    for listener in w.listeners:
+        listener.close()
+    w.await_all("check-fails")
+    time.sleep(60)
+    assert "check-passes" not in w.sluice.log(), w.sluice.log()
+    w.listen()
+    w.await_all("check-passes")
+
+
+CASES = rig.by_name(closed_ports_fail_until_they_open)
+sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), ()))
