@@ -298,12 +298,16 @@ static enum MHD_Result order_drain(const struct control_callbacks *daemon, struc
 {
 	const char *limit = argument(connection, LIMIT_KEY);
 	struct drain_order order = { .limited = limit, .force = argument(connection, FORCE_KEY) };
+	CLEANUP(free_p) char *names = xstrdup(argument(connection, NAMES_KEY));
+	char *rest = names;
 	struct err err;
 
 	if (parse_backends(connection, BACKEND_LIST_MAX, &order.backends, &err) < 0)
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, err.text);
 	if (limit && limit_parse(limit, &order.limit_ms) < 0)
 		return refuse(connection, MHD_HTTP_BAD_REQUEST, NULL, LIMIT_KEY " is neither a duration nor \"none\"");
+	for (size_t i = 0; i < order.backends.n; i++)
+		order.backends.v[i].name = strsep(&rest, ",");
 	return give_order(daemon, connection, &order);
 }
 

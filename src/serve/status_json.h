@@ -43,6 +43,7 @@ struct view_traces;
 #define CHECK_KEY "check" /* of CLUSTER_PATH: leave this wait out of sluice_wait_duration_seconds */
 #define LIMIT_KEY "limit"
 #define FORCE_KEY "force"
+#define NAMES_KEY "names" /* by which each address was drained, as in "web1,,web3" */
 #define ONLY_KEY "only" /* of FORGET_PATH */
 #define ONLY_AFFINITY "affinity"
 #define HOLDERS_KEY "holders"

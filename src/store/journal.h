@@ -18,6 +18,7 @@ enum journal_kind {
 	JOURNAL_LINGER,
 	JOURNAL_OPERATOR_DRAIN,
 	JOURNAL_FAILING, /* the backend rs of service fails its health checks */
+	JOURNAL_DRAINED_NAME, /* the JOURNAL_OPERATOR_DRAIN with the same rs, service and since follows a name */
 };
 struct journal_entry {
 	enum journal_kind kind;
@@ -28,6 +29,8 @@ struct journal_entry {
 	uint32_t uid;          /* JOURNAL_DRAIN: slice_pod() of its pod; 0: unknown */
 	const char *service;   /* "namespace/name". JOURNAL_VS: NULL means unknown; JOURNAL_OPERATOR_DRAIN: NULL means all. Borrowed for the call */
 	bool limited;          /* JOURNAL_OPERATOR_DRAIN: until is the limit */
+	const char *name;      /* JOURNAL_DRAINED_NAME. Borrowed for the call */
+	bool by_address;       /* JOURNAL_DRAINED_NAME: as in struct operator_drain */
 	bool policy_known;     /* JOURNAL_VS: policy is known */
 	struct drain_policy policy;
 	uint8_t exposure;         /* with policy_known: enum exposure … */

@@ -401,13 +401,14 @@ static void search_entry(void *ctx, const struct journal_entry *e)
 {
 	static const char *const words[] = {
 		[JOURNAL_VS] = "vs", [JOURNAL_ADDR] = "addr", [JOURNAL_DRAIN] = "drain", [JOURNAL_GONE] = "gone", [JOURNAL_LINGER] = "linger",
-		[JOURNAL_OPERATOR_DRAIN] = "hand", [JOURNAL_FAILING] = "failing",
+		[JOURNAL_OPERATOR_DRAIN] = "hand", [JOURNAL_FAILING] = "failing", [JOURNAL_DRAINED_NAME] = "named",
 	};
 	struct entry_search *s = ctx;
 	char vs[VS_TEXT], rs[RS_TEXT], ip[IP_TEXT];
 	const char *key = e->kind == JOURNAL_ADDR || e->kind == JOURNAL_LINGER ? ip_format(&e->vs.ip, ip) :
 			  e->kind == JOURNAL_DRAIN || e->kind == JOURNAL_FAILING ? rs_format(&e->rs, rs) :
-			  e->kind == JOURNAL_OPERATOR_DRAIN ? backend_format(&e->rs, rs) : vs_format(&e->vs, vs);
+			  e->kind == JOURNAL_OPERATOR_DRAIN || e->kind == JOURNAL_DRAINED_NAME ? backend_format(&e->rs, rs) :
+			  vs_format(&e->vs, vs);
 
 	s->all++;
 	s->found += word_is(s->kind, words[e->kind]) && word_is(s->key, key);

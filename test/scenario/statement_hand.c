@@ -196,6 +196,8 @@ static bool order_of(struct play *p, char **a, size_t n, struct drain_order *ret
 			ret->forget = FORGET_AFFINITY;
 		else if (word_is(a[i], "refused"))
 			*ret_refused = true;
+		else if (i + 1 < n && word_is(a[i], "as"))
+			ret->backends.v->name = a[++i];
 		else if (i + 1 < n && word_is(a[i], "of"))
 			(void)snprintf(ret->backends.v->service, SERVICE_TEXT, "default/%s", a[++i]);
 		else if (i + 1 < n && word_is(a[i], "limit") && limit_parse(a[i + 1], &ret->limit_ms) == 0)

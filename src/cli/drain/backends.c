@@ -134,6 +134,25 @@ char *backend_state_path(const struct backend *backend, enum condition until)
 	return xfmt("%s&" UNTIL_KEY "=%s", path, condition_word(until));
 }
 
+/* A roll gives a server without a name its address as one. */
+static void add_names(const struct backend_list *backends, struct text *path)
+{
+	CLEANUP(text_fini) struct text list = { 0 };
+	bool any = false;
+
+	for (size_t i = 0; i < backends->n; i++) {
+		const char *word = backends->v[i].name ? backends->v[i].name : "";
+		CLEANUP(free_p) char *name = xfmt("%.*s", (int)strcspn(word, ":"), word);
+		struct rs_key at;
+		const bool is_name = server_name_valid(name) && backend_parse(word, &at) < 0;
+
+		text_add(&list, "%s%s", i ? "," : "", is_name ? name : "");
+		any = any || is_name;
+	}
+	if (any)
+		text_add(path, "&" NAMES_KEY "=%s", list.s);
+}
+
 char *drain_order_path(const struct drain_order *order)
 {
 	CLEANUP(free_p) char *backends = backends_path(DRAIN_PATH, order->backends.v, order->backends.n);
@@ -146,6 +165,7 @@ char *drain_order_path(const struct drain_order *order)
 		text_add(&path, "&" LIMIT_KEY "=%" PRId64 "ms", order->limit_ms);
 	if (order->force)
 		text_add(&path, "&" FORCE_KEY "=1");
+	add_names(&order->backends, &path);
 	return path.s;
 }
 

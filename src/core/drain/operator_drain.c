@@ -127,6 +127,21 @@ static size_t place_of(const struct operator_drains *drains, const struct backen
 	return i;
 }
 
+struct operator_drain *operator_drains_get(const struct operator_drains *drains, const struct backend *backend)
+{
+	const size_t i = place_of(drains, backend);
+
+	return i < drains->list.n ? &drains->list.v[i] : NULL;
+}
+
+void operator_drains_delete(struct operator_drains *drains, const struct backend *backend)
+{
+	const size_t i = place_of(drains, backend);
+
+	if (i < drains->list.n)
+		memmove(&drains->list.v[i], &drains->list.v[i + 1], (--drains->list.n - i) * sizeof(*drains->list.v));
+}
+
 bool operator_drains_fit(const struct operator_drains *drains, const struct backend_list *backends)
 {
 	size_t n = drains->list.n;
@@ -144,8 +159,7 @@ bool operator_drains_put(struct operator_drains *drains, const struct operator_d
 	added.first_at = i < drains->list.n ? drains->list.v[i].first_at : drain->since;
 	if (i < drains->list.n && !added.lost.udp && !added.lost.sctp)
 		added.lost = drains->list.v[i].lost;
-	if (i < drains->list.n)
-		memmove(&drains->list.v[i], &drains->list.v[i + 1], (--drains->list.n - i) * sizeof(*drain));
+	operator_drains_delete(drains, &added.backend);
 	if (drains->list.n >= OPERATOR_DRAINS_MAX)
 		return false;
 	*vec_push(&drains->list) = added;

@@ -2,6 +2,7 @@
  * sources want. Pure. */
 #pragma once
 #include "base/mono.h"
+#include "core/model/server_names.h"
 #include "core/model/types.h"
 
 #define OPERATOR_DRAINS_MAX 1000
@@ -48,6 +49,9 @@ struct operator_drain {
 	struct mono until; /* remaining connections are cut then; MONO_NEVER: no limit */
 	struct mono first_at; /* as since, but a repeated command keeps it. Set by operator_drains_put() */
 	struct lost_flows lost; /* a repeated command that finds none keeps it too. Not in the journal */
+	/* It was ordered by this name, and follows it (reconcile/named_drains.c). "": by no name */
+	char name[SERVER_NAME_MAX + 1];
+	bool by_address; /* it was ordered by the address, perhaps by both, so it stays there */
 };
 struct operator_drains {
 	VEC(struct operator_drain) list; /* the newest last; free(list.v) */
@@ -55,6 +59,9 @@ struct operator_drains {
 
 /* Adds a drain, or replaces the one for the same backend. False: there are OPERATOR_DRAINS_MAX already. */
 bool operator_drains_put(struct operator_drains *drains, const struct operator_drain *drain);
+/* The drain of exactly this backend; NULL: none. Borrowed until the list changes. */
+struct operator_drain *operator_drains_get(const struct operator_drains *drains, const struct backend *backend);
+void operator_drains_delete(struct operator_drains *drains, const struct backend *backend); /* only that one */
 bool operator_drains_fit(const struct operator_drains *drains, const struct backend_list *backends); /* is there room? */
 /* Removes all drains that backend includes, and calls gone for each (may be NULL). Returns how many. */
 size_t operator_drains_remove(struct operator_drains *drains, const struct backend *backend,

@@ -1,0 +1,79 @@
+#!/usr/bin/python3 -B
+"""named_drain.py [CASE...]: a server that was drained by its name is rebuilt with another address. $SLUICE is the program."""
+import os
+import sys
+
+import rig
+
+ROOT = os.path.dirname(os.path.realpath(__file__)) + "/../.."
+RELEASE_1_0_0 = "59fade03"
+ADDRESS, OLD, STEADY, NEW = "203.0.113.10", "10.1.1.2", "10.1.2.2", "10.1.3.2"
+
+
+class World:
+    def __init__(self, folder: str) -> None:
+        self.file, self.client = folder + "/site.yaml", rig.host()
+        servers = {address: rig.host() for address in (OLD, STEADY, NEW)}
+        self.director = rig.host(forwards=True)
+        rig.link(self.director, "client", self.client, "198.51.100.")
+        for i, (address, server) in enumerate(servers.items()):
+            rig.link(self.director, f"server{i}", server, address[:-1])
+            rig.serve(server, 80, address)
+        self.write(web1=OLD, web2=STEADY)
+        self.sluice = rig.Daemon(folder, f"--manifests {self.file}")
+
+    def write(self, **servers: str) -> None:
+        with open(self.file + ".new", "w") as f:
+            f.write(f"apiVersion: sluice/v1\nservers: {servers}\n"
+                    f"services: {{web: {{address: {ADDRESS}, ports: 80, scheduler: rr, servers: {list(servers)}}}}}\n")
+        os.rename(f.name, self.file)
+
+    def restart(self, program: str | None = None) -> None:
+        self.sluice.stop()
+        self.sluice.start(f"--manifests {self.file}", program)
+        self.sluice.await_ready()
+
+    def order(self, line: str) -> None:
+        done = self.sluice.command(line)
+        assert done.returncode == 0, done.stdout + done.stderr
+
+    def reached(self) -> set[str]:
+        found = set()
+        for _ in range(6):
+            with rig.connect(self.client, (ADDRESS, 80)) as client:
+                found.add(rig.ask(client))
+        return found
+
+    def await_reached(self, *servers: str) -> None:
+        rig.until(lambda: self.reached() == set(servers), self.sluice.log, 10, 0.3)
+
+    def stop(self) -> None:
+        self.sluice.stop()
+
+
+def the_drain_follows_the_name(w: World) -> None:
+    w.order("drain web1")
+    w.restart()
+    w.write(web1=NEW, web2=STEADY, web3=OLD)
+    w.await_reached(STEADY, OLD)
+    assert f"rs={NEW}:80 weight=1" not in w.sluice.log()
+    w.order("undrain web1")
+    w.await_reached(STEADY, OLD, NEW)
+
+
+def release_1_0_0_keeps_the_drain(w: World) -> None:
+    w.order("drain web1")
+    w.restart(rig.run(f"{ROOT}/tools/released {RELEASE_1_0_0}").strip())
+    w.await_reached(STEADY)
+    w.order("status --brief")
+    w.order("undrain web1")
+    w.order("drain " + OLD)
+    w.restart()
+    w.write(web1=NEW, web2=STEADY, web3=OLD)
+    w.await_reached(STEADY, NEW)
+
+
+CASES = rig.by_name(the_drain_follows_the_name)
+if not {"-q", "-m"} & set(sys.argv):  # `make test-upgrade` builds that release
+    CASES |= rig.by_name(release_1_0_0_keeps_the_drain)
+sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), ("the-drain-follows-the-name",)))
