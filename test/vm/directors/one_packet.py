@@ -88,6 +88,7 @@ def with_nat(s):
     rows = json.loads(s.d.expect("status -o json", 0))["virtualServers"]
     assert {row["protocol"]: row.get("onePacket") for row in rows} == {"UDP": True, "TCP": None}, rows
     assert s.reply() is None
+    s.d.expect(f"why {VIP}:{PORT}/udp", 0, "clients get no replies")
     s.d.write(logs(""))
     s.d.expect("reload", 0)
     assert s.reply() == b"!"
