@@ -77,7 +77,7 @@ static void export_conf(struct lvs_conf *conf, bool is_short, struct notes *note
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
-	static const struct lvs_lookups lookups = { no_files, no_host, no_port, any_command };
+	static const struct lvs_lookups lookups = { no_files, no_host, no_port, any_command, NULL };
 	CLEANUP(free_p) char *text = memcpy(xzalloc(n + 1), data, n);
 	CLEANUP(notes_fini) struct notes notes = { 0 };
 	CLEANUP(lvs_conf_fini) struct lvs_conf conf;
