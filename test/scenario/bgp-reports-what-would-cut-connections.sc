@@ -36,3 +36,13 @@ expect first-line needs an `address`; vs FWM:7 none
 service marked FWM:7 forwarding route address 203.0.113.30 marks 80,443
 pass
 expect problem none; fitness fit 203.0.113.10 203.0.113.20 203.0.113.30
+
+# Single datagrams make no connection that could be cut.
+service logs/udp 203.0.113.40:514/udp scheduler rr one-packet true
+endpoint logs/udp 10.1.0.8:514
+pass
+expect problem none
+service logs/tcp 203.0.113.40:514/tcp
+endpoint logs/tcp 10.1.0.8:514
+pass
+expect first-line with NAT, connections are cut
