@@ -1,7 +1,7 @@
 kernel = static_library('kernel',
   'empty.c', 'gap_keys.c', 'kernel.c', 'module.c', 'netlink.c', 'netlink_attr.c', 'route_lookup.c', 'sockets.c', 'sysctl.c',
   'address/address.c', 'address/binding.c', 'address/calico.c', 'address/node_addresses.c', 'address/route.c',
-  'address/leases.c', 'address/neighbours.c', 'address/support.c',
+  'address/arp.c', 'address/leases.c', 'address/neighbours.c', 'address/support.c',
   'conntrack/flows.c', 'conntrack/forget.c', 'conntrack/idle_time.c', 'conntrack/reports.c', 'conntrack/tuple.c',
   'conntrack/dump.c', 'conntrack/entry.c', 'conntrack/one_way.c', 'conntrack/stats.c', 'conntrack/walk.c',
   'filter/expr.c', 'filter/filter.c', 'filter/messages.c', 'filter/read.c', 'filter/rules.c', 'filter/sets.c',

@@ -1,4 +1,4 @@
-/* Tells the kernel why each service address is local: see use_addrs() in kernel/kernel.h. */
+/* Tells the kernel why each service address is local: see use_addrs() in kernel/kernel.h. Tells the daemon which are bound. */
 #include "reconcile/pass.h"
 
 struct uses {
@@ -77,4 +77,24 @@ void address_use_after(const struct reconcile *r, const struct op *ops, size_t n
 			add_use(r, addr, &uses);
 	}
 	tell(r, &uses);
+}
+
+void reconcile_note_bindings(struct reconcile *r)
+{
+	r->observed.notes_bindings = true;
+}
+
+bool reconcile_take_bindings(struct reconcile *r, void (*take)(void *ctx, const struct ip *ip, bool bound), void *ctx)
+{
+	struct observed *o = &r->observed;
+
+	if (!o->bindings.n || !reconcile_ready(r))
+		return false;
+	for (size_t i = 0; i < o->bindings.n; i++) {
+		const struct seen_addr *addr = observed_addr(o, &o->bindings.v[i]);
+
+		take(ctx, &o->bindings.v[i], addr && addr->bound && addr->ours);
+	}
+	o->bindings.n = 0;
+	return true;
 }

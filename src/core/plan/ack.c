@@ -254,6 +254,8 @@ static void settle_addr(struct observed *o, struct seen_addr *addr, const struct
 	} else {
 		addr->guarded = op->kind == OP_GUARD;
 	}
+	if (bind)
+		observed_note_binding(o, addr);
 	if (op->kind == OP_ADDR_DEL || op->kind == OP_UNGUARD)
 		addr->linger_until = MONO_NEVER;
 	retry_done(&addr->retry);

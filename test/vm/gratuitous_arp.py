@@ -1,0 +1,144 @@
+#!/usr/bin/env python3
+"""A director announces the addresses that it binds, unless another machine answers for them. $SLUICE is the program.
+
+    router 192.0.2.1 -- one LAN -- director .2, rival .3, server .21
+
+The router is the client. It keeps a MAC address for 20 minutes."""
+import os
+import socket
+import sys
+import threading
+import time
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+import rig  # noqa: E402
+
+VIP, ALL_PORTS, MARKED, ELSEWHERE = "192.0.2.10", "192.0.2.11", "192.0.2.12", "203.0.113.10"
+FIRST_MAC, SECOND_MAC, RIVAL_MAC = "02:00:00:00:00:02", "02:00:00:00:00:22", "02:00:00:00:00:03"
+ETH_P_ARP, SO_RCVBUFFORCE, STEPS_S = 0x806, 33, 6
+
+
+def service(address, more="ports: 80"):
+    return f"  at-{address.replace('.', '-')}: {{address: {address}, servers: [192.0.2.21], {more}}}\n"
+
+
+class World:
+    def __init__(self, folder):
+        rig.run("modprobe -a ip_vs dummy")
+        self.folder, self.router = folder, rig.host()
+        rig.add_bridge(self.router, "lan", ["192.0.2.1/24"], "address 2:0:0:0:0:1")
+        rig.sysctl("ipv4/neigh/lan/base_reachable_time_ms", 1200000)
+        self.server, self.rival, self.director = (self.machine(n) for n in (21, 3, 2))
+        rig.serve(self.server, 80, "server")
+        rig.serve(self.rival, 80, "rival")
+        self.director.enter()
+        self.sluice, self.probes, self.announcements = rig.Daemon(folder), [], []
+        tap = self.router.socket(socket.AF_PACKET, socket.SOCK_DGRAM)
+        tap.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 1 << 24)
+        tap.bind(("lan", ETH_P_ARP))
+        threading.Thread(target=self.capture, args=[tap], daemon=True).start()
+
+    def machine(self, n):
+        made = rig.host()
+        rig.plug(self.router, f"to{n}", made, [f"192.0.2.{n}/24"], bridge="lan")
+        made.ip([f"link set eth0 address 2:0:0:0:0:{n}"])
+        return made
+
+    def capture(self, tap):
+        while packet := tap.recv(99):
+            sender, target = socket.inet_ntoa(packet[14:18]), socket.inet_ntoa(packet[24:28])
+            if sender == "0.0.0.0":
+                self.probes.append(target)
+            elif sender == target:
+                self.announcements.append((target, packet[8:14].hex(":")))
+
+    def write(self, *services):
+        with open(self.folder + "/new", "w") as f:
+            f.write("apiVersion: sluice/v1\nservices:\n" + "".join(services))
+        os.rename(self.folder + "/new", self.folder + "/lvs.yaml")
+
+    def start(self, options="", before=()):
+        self.sluice.start(f"--manifests {self.folder}/lvs.yaml --masquerade-all {options}", before=before)
+        self.sluice.await_ready()
+
+    def await_announced(self, addresses, mac):
+        wanted = sorted(2 * [(address, mac) for address in addresses])
+        rig.until(lambda: sorted(self.announcements) == wanted, lambda: f"announced: {self.announcements[:9]}", 30, 0.1)
+        self.announcements.clear()
+
+    def call(self):
+        with rig.connect(self.router, (VIP, 80)) as client:
+            return rig.ask(client)
+
+    def stop(self):
+        self.sluice.kill()
+
+
+def changes_are_announced(w):
+    w.router.ip([f"link add second up master lan type veth peer name eth1 netns {w.director.path}"])
+    w.director.ip(["link set eth1 up"])  # it answers the probes of eth0
+    w.write(service(VIP), service(ELSEWHERE))
+    w.start()
+    w.await_announced([VIP], FIRST_MAC)
+    w.director.ip(["link delete eth1"])
+    w.write(service(VIP), service(ELSEWHERE), service(ALL_PORTS, "ports: all, persistence: 1m"),
+            service(MARKED, "ports: [80, 443], firewall-mark: 7"))
+    w.await_announced([ALL_PORTS, MARKED], FIRST_MAC)
+    assert w.call() == "server"
+    w.director.ip([f"link set eth0 address {SECOND_MAC}"])
+    w.await_announced([VIP, ALL_PORTS, MARKED], SECOND_MAC)
+    assert SECOND_MAC in w.router.run("ip neigh show " + VIP)
+    w.director.ip(["address add 203.0.113.2/24 dev eth0"])
+    w.await_announced([ELSEWHERE], SECOND_MAC)
+    w.sluice.stop()
+    w.start("--bind-mode=route")
+    w.await_announced([VIP, ALL_PORTS, MARKED, ELSEWHERE], SECOND_MAC)
+    assert "0806" not in w.director.run("cat /proc/net/packet"), "an idle director listens to ARP"
+
+
+def a_rival_keeps_its_clients(w):
+    w.rival.ip([f"address add {VIP}/32 dev eth0"])
+    assert w.call() == "rival"
+    w.write(service(VIP))
+    w.start()
+    rig.until(lambda: len(w.probes) == 3, "no further probes", 30, 0.1)
+    assert not w.announcements and w.call() == "rival"
+    assert RIVAL_MAC in w.sluice.says("status"), w.sluice.says("status")
+    assert w.sluice.command("status --brief").returncode == 0
+    w.rival.ip([f"address delete {VIP}/32 dev eth0"])
+    w.await_announced([VIP], FIRST_MAC)
+    assert w.call() == "server" and RIVAL_MAC not in w.sluice.says("status")
+
+
+def some_directors_send_nothing(w):
+    def stays_silent(options, before=()):
+        w.start(options, before)
+        time.sleep(STEPS_S)
+        assert not w.probes and not w.announcements, options
+        w.sluice.stop()
+
+    w.write(service(VIP))
+    stays_silent("", ["setpriv", "--bounding-set", "-net_raw"])
+    assert w.sluice.log().count("gratuitous ARP") == 1
+    rig.sysctl("ipv4/conf/eth0/arp_ignore", 1)
+    stays_silent("")
+    rig.sysctl("ipv4/conf/eth0/arp_ignore", 0)
+    stays_silent("--bind-mode=vrrp")
+
+
+def many_addresses_are_paced(w):
+    addresses = [f"10.1.{n // 250}.{n % 250 + 1}" for n in range(10000)]
+    rig.write_manifest(w.folder + "/lvs.yaml", [thing for n, address in enumerate(addresses)
+                                                for thing in rig.service(f"s{n}", address, ["192.0.2.21"])])
+    w.start()
+    began = time.monotonic()
+    w.director.ip(["address add 10.1.255.1/16 dev eth0"])
+    rig.until(lambda: len(w.announcements) == 2 * len(addresses), lambda: f"{len(w.announcements)} announcements", 400, 1)
+    packets, seconds = len(w.probes) + len(w.announcements), time.monotonic() - began
+    print(f"# {packets} packets in {seconds:.0f} s")
+    assert packets == 6 * len(addresses) and packets / seconds <= 500
+
+
+CASES = rig.by_name(changes_are_announced, a_rival_keeps_its_clients, some_directors_send_nothing, many_addresses_are_paced)
+sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), quick=list(CASES)[:3]))
