@@ -73,6 +73,7 @@ A director before the move
 Network
 	Bridges, hairpin mode in a cluster, IPv6 forwarding, ARP, route_localnet, early demux, network managers that remove addresses, and local
 	ports that overlap the node ports. Also policy routing and IPsec, except for rules by mark and policies with a mark or a device.
+	A VRF is a warning if its rule precedes the table local and its table has a route for a Service (_id_ *VrfBeforeLocal*).
 
 Addresses
 	In a cluster, an external IP in the node's own network, for which each node answers ARP (_id_ *ExternalIpClaimed*). With

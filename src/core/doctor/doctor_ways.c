@@ -27,7 +27,7 @@ static const struct host_info_route *best_route(const struct host_info_ways *way
 	for (size_t i = 0; i < ways->routes.n; i++) {
 		const struct host_info_route *route = &ways->routes.v[i];
 
-		if ((route->kind == ROUTE_FOR_ALL) == for_all && cidr_has(&route->to, to) &&
+		if (route->kind != ROUTE_BY_VRF && (route->kind == ROUTE_FOR_ALL) == for_all && cidr_has(&route->to, to) &&
 		    (!best || route->to.bits > best->to.bits))
 			best = route;
 	}
@@ -57,9 +57,11 @@ static void add_missed(const struct host_info_route *route, const struct ip *bac
 			  ip_format(&range.ip, first), range.bits, route->table));
 }
 
-static bool is_local_first(const struct host_info_ways *ways, const struct ip *ip)
+static bool is_local_first(const struct host_info_ways *ways, const struct host_info_route *route, const struct ip *ip)
 {
-	for (size_t i = 0; i < ways->local_first.n; i++)
+	const size_t n = route->kind == ROUTE_BY_VRF ? route->n_local_first : ways->local_first.n;
+
+	for (size_t i = 0; i < n; i++)
 		if (cidr_has(&ways->local_first.v[i], ip))
 			return true;
 	return false;
@@ -72,7 +74,7 @@ static bool takes_services(const struct host_info *host_info, const struct host_
 		const struct ip *ip = &host_info->services.v[i].ip;
 
 		if (cidr_has(&route->to, ip) && !host_info_is_own(host_info, ip) && !ips_have(&host_info->steered, ip) &&
-		    !is_local_first(&host_info->ways, ip))
+		    !is_local_first(&host_info->ways, route, ip))
 			return true;
 	}
 	return !host_info->services.n && !route->to.bits && !host_info->ways.local_first.n;
@@ -85,7 +87,7 @@ static void judge_rules_before_local(const struct host_info *host_info, struct f
 		const struct host_info_route *route = &host_info->ways.routes.v[i];
 		const char *tool = route->to.ip.family == AF_INET6 ? "ip -6" : "ip";
 
-		if (!route->before_local || !takes_services(host_info, route))
+		if (!route->before_local || route->kind == ROUTE_BY_VRF || !takes_services(host_info, route))
 			continue;
 		findings_add(ret, DOCTOR_PROBLEM, xfmt("%s rule %u", tool, route->rule),
 			     xfmt("precedes the table local, so its packets to Services leave by table %u and never reach IPVS",
@@ -98,12 +100,33 @@ static void judge_rules_before_local(const struct host_info *host_info, struct f
 	}
 }
 
+/* Only a warning: no client may come through that VRF, as with one for management. */
+static void judge_vrfs_before_local(const struct host_info *host_info, struct findings *ret)
+{
+	for (size_t i = 0; i < host_info->ways.routes.n; i++) {
+		const struct host_info_route *route = &host_info->ways.routes.v[i];
+		const char *tool = route->to.ip.family == AF_INET6 ? "ip -6" : "ip";
+
+		if (route->kind != ROUTE_BY_VRF || !takes_services(host_info, route))
+			continue;
+		findings_add(ret, DOCTOR_WARNING, xfmt("%s rule %u", tool, route->rule),
+			     xfmt("precedes the table local, so clients that arrive in the VRF with table %u never reach IPVS",
+				  route->table),
+			     xfmt("if clients come that way: %s rule add pref %u to SERVICE_RANGE lookup local; the table main "
+				  "needs routes to the servers and, with NAT, to those clients",
+				  tool, route->rule ? route->rule - 1 : 0));
+		findings_name(ret, "VrfBeforeLocal");
+		return;
+	}
+}
+
 void doctor_judge_routes(const struct host_info *host_info, struct findings *ret)
 {
 	const struct host_info_ways *ways = &host_info->ways;
 	const struct ip *backend;
 
 	judge_rules_before_local(host_info, ret);
+	judge_vrfs_before_local(host_info, ret);
 	for (size_t i = 0; ways->routes.n && i < STEPS_MAX / ways->routes.n && (backend = backend_at(host_info, i)); i++) {
 		const struct host_info_route *special = best_route(ways, backend, false);
 		const struct host_info_route *usual = special ? best_route(ways, backend, true) : NULL;

@@ -21,6 +21,7 @@ struct rules {
 	VEC(struct host_info_route) rows; /* .to: the destinations that the rule is for */
 	struct host_info_ways *ways;
 	bool passed_local, any_before_local;
+	struct host_info_route for_vrfs; /* the rule "l3mdev", without a table; only if it is before_local */
 };
 
 static int get_range(const struct nlattr *attr, uint8_t family, uint8_t bits, struct cidr *ret)
@@ -34,7 +35,7 @@ static int rule_row(void *ctx, const struct nlmsghdr *nlh)
 {
 	static const struct nl_rule rules[] = {
 		[FRA_DST] = { 4, true, false }, [FRA_IIFNAME] = { 1, true, false }, [FRA_PRIORITY] = { 4, true, false },
-		[FRA_FWMARK] = { 4, true, false }, [FRA_TABLE] = { 4, true, false },
+		[FRA_FWMARK] = { 4, true, false }, [FRA_TABLE] = { 4, true, false }, [FRA_L3MDEV] = { 1, true, false },
 	};
 	const struct nlattr *at[ARRAY_SIZE(rules)];
 	struct host_info_route rule = { .kind = ROUTE_FOR_ALL };
@@ -48,6 +49,12 @@ static int rule_row(void *ctx, const struct nlmsghdr *nlh)
 	inverted = head.flags & FIB_RULE_INVERT;
 	rule.rule = nl_u32(at[FRA_PRIORITY]);
 	rule.table = at[FRA_TABLE] ? nl_u32(at[FRA_TABLE]) : head.table;
+	if (nl_u8(at[FRA_L3MDEV]) && !ret->passed_local && !ret->for_vrfs.before_local) {
+		ret->for_vrfs = (struct host_info_route){
+			.to.ip.family = head.family, .kind = ROUTE_BY_VRF, .before_local = true, .rule = rule.rule,
+			.n_local_first = (uint32_t)ret->ways->local_first.n,
+		};
+	}
 	if (head.action != FR_ACT_TO_TBL || !rule.table || (nl_u32(at[FRA_FWMARK]) && !inverted))
 		return 0;
 	if (get_range(at[FRA_DST], head.family, inverted ? 0 : head.dst_len, &rule.to) < 0)
@@ -72,6 +79,32 @@ static int rule_row(void *ctx, const struct nlmsghdr *nlh)
 	return 0;
 }
 
+/* The rule for VRFs counts as one rule for each VRF's table. */
+static int vrf_row(void *ctx, const struct nlmsghdr *nlh)
+{
+	static const struct nl_rule of_link[] = { [IFLA_LINKINFO] = { 0, true, false } };
+	static const struct nl_rule of_info[] = { [IFLA_INFO_KIND] = { 1, true, true }, [IFLA_INFO_DATA] = { 0, true, true } };
+	static const struct nl_rule of_vrf[] = { [IFLA_VRF_TABLE] = { 4, true, true } };
+	const struct nlattr *link[ARRAY_SIZE(of_link)], *info[ARRAY_SIZE(of_info)], *vrf[ARRAY_SIZE(of_vrf)];
+	struct rules *ret = ctx;
+
+	if (nl_attrs_of(nlh, sizeof(struct ifinfomsg), of_link, ARRAY_SIZE(of_link), link) < 0)
+		return -EBADMSG;
+	if (!link[IFLA_LINKINFO] || nl_attrs_in(link[IFLA_LINKINFO], of_info, ARRAY_SIZE(of_info), info) < 0 ||
+	    !nl_is(info[IFLA_INFO_KIND], "vrf") || nl_attrs_in(info[IFLA_INFO_DATA], of_vrf, ARRAY_SIZE(of_vrf), vrf) < 0)
+		return 0;
+	ret->for_vrfs.table = nl_u32(vrf[IFLA_VRF_TABLE]);
+	*vec_push(&ret->rows) = ret->for_vrfs;
+	return 0;
+}
+
+/* The table of a VRF usually ends with a route that refuses everything. */
+static bool route_counts(uint8_t type, const struct host_info_route *rule)
+{
+	return type == RTN_UNICAST ||
+	       (rule->kind == ROUTE_BY_VRF && (type == RTN_UNREACHABLE || type == RTN_BLACKHOLE || type == RTN_PROHIBIT));
+}
+
 struct route_reading {
 	const struct rules *rules;
 	struct host_info_ways *ret;
@@ -93,7 +126,7 @@ static int route_row(void *ctx, const struct nlmsghdr *nlh)
 	if (nl_attrs_of(nlh, sizeof(head), rules, ARRAY_SIZE(rules), at) < 0)
 		return -EBADMSG;
 	memcpy(&head, mnl_nlmsg_get_payload(nlh), sizeof(head));
-	if (head.rtm_type != RTN_UNICAST || head.rtm_flags & RTM_F_CLONED)
+	if (head.rtm_type == RTN_LOCAL || head.rtm_flags & RTM_F_CLONED)
 		return 0;
 	if (get_range(at[RTA_DST], head.rtm_family, head.rtm_dst_len, &to) < 0 ||
 	    (at[RTA_GATEWAY] && nl_ip(at[RTA_GATEWAY], head.rtm_family, &gateway) < 0))
@@ -101,7 +134,8 @@ static int route_row(void *ctx, const struct nlmsghdr *nlh)
 	for (size_t i = 0; i < r->rules->rows.n; i++) {
 		struct host_info_route route = r->rules->rows.v[i];
 
-		if (route.table != (at[RTA_TABLE] ? nl_u32(at[RTA_TABLE]) : head.rtm_table) ||
+		if (!route_counts(head.rtm_type, &route) ||
+		    route.table != (at[RTA_TABLE] ? nl_u32(at[RTA_TABLE]) : head.rtm_table) ||
 		    !(route.to.bits > to.bits ? cidr_has(&to, &route.to.ip) : cidr_has(&route.to, &to.ip)))
 			continue;
 		if (r->ret->routes.n == ROUTES_MAX)
@@ -137,9 +171,13 @@ void ways_read_routes(struct nl_sock *nl, uint8_t family, struct host_info_ways 
 	const struct rtmsg any_route = { .rtm_family = family };
 	struct rules rules = { .ways = ret };
 	struct route_reading reading = { &rules, ret };
+	const struct ifinfomsg any_link = { 0 };
+	const int code = nl_dump(nl, RTM_GETRULE, &any_rule, sizeof(any_rule), rule_row, &rules, &rules.rows.n, NULL);
 
-	if (nl_dump(nl, RTM_GETRULE, &any_rule, sizeof(any_rule), rule_row, &rules, &rules.rows.n, NULL) == 0 &&
-	    (rules.any_before_local || has_kind(&rules, ROUTE_BY_DEVICE) ||
+	if (code == 0 && rules.for_vrfs.before_local)
+		(void)!nl_dump(nl, RTM_GETLINK, &any_link, sizeof(any_link), vrf_row, &rules, &rules.rows.n, NULL);
+	if (code == 0 &&
+	    (rules.any_before_local || has_kind(&rules, ROUTE_BY_DEVICE) || has_kind(&rules, ROUTE_BY_VRF) ||
 	     (has_kind(&rules, ROUTE_BY_SOURCE) && !has_default_route(nl, family))))
 		(void)!nl_dump(nl, RTM_GETROUTE, &any_route, sizeof(any_route), route_row, &reading, &ret->routes.n, NULL);
 	free(rules.rows.v);
