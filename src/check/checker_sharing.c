@@ -9,7 +9,7 @@
 
 uint64_t sharing_hash(const struct target *t)
 {
-	const char *const texts[] = { t->check.host, t->check.path, t->check.host_header, t->check.text };
+	const char *const texts[] = { t->check.host, t->check.path, t->check.host_header, t->check.text, t->check.bytes };
 	const struct rs_key to = target_destination(t);
 	uint64_t hash = hash_bytes(HASH_START, &to, sizeof(to));
 

@@ -96,9 +96,13 @@ static enum datagram_verdict dns_judge(const struct check *check, uint16_t id, c
 enum datagram_verdict datagram_judge(const struct check *check, uint16_t id, const uint8_t *bytes, size_t n,
 				     char ret_says[DATAGRAM_SAYS])
 {
+	const char *lacks;
+
 	if (check_request(check) == REQUEST_DNS)
 		return dns_judge(check, id, bytes, n, ret_says);
-	if (check->text && !memmem(bytes, n, check->text, strlen(check->text)))
-		return say(false, "a response without the text", ret_says);
-	return say(true, "responded", ret_says);
+	lacks = check_response_lacks(check, bytes, n);
+	if (!lacks)
+		return say(true, "responded", ret_says);
+	(void)snprintf(ret_says, DATAGRAM_SAYS, "a response without %s", lacks);
+	return DATAGRAM_FAILS;
 }

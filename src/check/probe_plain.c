@@ -34,7 +34,7 @@ struct plain_probe {
 	uint16_t id;     /* of the DNS query */
 	bool old;        /* the connection served a check before */
 	bool asked;      /* the HTTP request or the payload, if any, was sent; dns: the second query */
-	bool responded;  /* tcp: bytes have come, but not the text */
+	bool responded;  /* tcp: a response has begun, but does not pass yet */
 	bool ready;      /* in the list ready, because of events or error */
 	uint32_t events; /* of epoll */
 	int error;       /* of connect() */
@@ -56,7 +56,9 @@ static const char *missing_at_timeout(const struct check *check, const struct pl
 		return "no error";
 	if (check_request(check) != REQUEST_PAYLOAD || !probe->asked)
 		return "no answer";
-	return probe->responded ? "a response, but not the text" : "connected, but no answer";
+	if (!probe->responded)
+		return "connected, but no answer";
+	return check->bytes ? "a response, but not the expected one" : "a response, but not the text";
 }
 
 enum probe_end probe_timed_out(const struct check *check, const struct plain_probe *probe, char *ret_answer, size_t size)
@@ -463,8 +465,8 @@ static void read_answer(struct plain_probe *probe)
  * never go into the result, which logs and terminals show. */
 static void read_response(struct plain_probe *probe)
 {
-	const char *text = probe->check->text;
-	char bytes[ANSWER_MAX];
+	char bytes[ANSWER_MAX], says[80];
+	const char *lacks;
 	const ssize_t n = recv(probe->fd, bytes, sizeof(bytes), MSG_PEEK);
 
 	if (n < 0) {
@@ -472,16 +474,18 @@ static void read_response(struct plain_probe *probe)
 			fail(probe, errno);
 		return;
 	}
-	if (n == 0)
+	lacks = check_response_lacks(probe->check, bytes, (size_t)n);
+	if (n == 0) {
 		end(probe, PROBE_FAILED, "closed without an answer");
-	else if (!text || memmem(bytes, (size_t)n, text, strlen(text)))
+	} else if (!lacks) {
 		end(probe, PROBE_PASSED, "responded");
-	else if ((size_t)n == sizeof(bytes))
-		end(probe, PROBE_FAILED, "a response without the text in its first 4 kB");
-	else if (probe->events & EPOLLRDHUP)
-		end(probe, PROBE_FAILED, "a response without the text");
-	else
+	} else if ((size_t)n == sizeof(bytes) || probe->events & EPOLLRDHUP) {
+		(void)snprintf(says, sizeof(says), "a response without %s%s", lacks,
+			       (size_t)n == sizeof(bytes) ? " in its first 4 kB" : "");
+		end(probe, PROBE_FAILED, says);
+	} else {
 		probe->responded = true;
+	}
 }
 
 /* A payload fits into the smallest send buffer, so the kernel takes less only if this machine is short of memory. A backend that

@@ -17,7 +17,7 @@ void trials_fini(struct trials *trials)
 /* All that decides the result of one check. Only the text can have a newline, so it comes last. owned: free() */
 static char *name_of(const struct check *check, const struct rs_key *server)
 {
-	const char *const parts[] = { check->host_header, check->statuses, check->text };
+	const char *const parts[] = { check->host_header, check->statuses, check->bytes, check->text };
 	CLEANUP(free_p) char *url = check_format(check);
 	struct text name = { 0 };
 	char address[RS_TEXT];

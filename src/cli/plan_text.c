@@ -215,7 +215,7 @@ static void add_summary(const struct dry_run_result *plan, size_t room, struct t
 /* "every 5s, timeout 2s, fall 3, rise 2", and what else the response needs. */
 static void add_check_settings(const struct check *check, struct text *ret)
 {
-	const char *const more[][2] = { { "status", check->statuses }, { "text", check->text }, { "Host", check->host_header } };
+	const char *const more[][2] = { { "status", check->statuses }, { "text", check->text }, { "bytes", check->bytes }, { "Host", check->host_header } };
 
 	text_add(ret, "every ");
 	text_add_span(ret, check->interval_ms);
@@ -415,11 +415,12 @@ static void add_check(const void *of, size_t i, struct text *ret)
 	CLEANUP(free_p) char *url = check_format(c);
 
 	status_add_json(ret, JSON_COMPACT, json_pack(
-		"{s:s, s:s, s:o, s:o, s:o, s:i, s:i, s:o, s:o, s:o, s:b, s:b}", "service", plan->checks[i].service, "check", url,
+		"{s:s, s:s, s:o, s:o, s:o, s:i, s:i, s:o, s:o, s:o, s:o, s:b, s:b}", "service", plan->checks[i].service, "check", url,
 		"intervalSeconds", status_seconds(c->interval_ms), "timeoutSeconds", status_seconds(c->timeout_ms),
 		"retrySeconds", c->retry_ms ? status_seconds(c->retry_ms) : json_null(),
 		"fall", (int)c->fall, "rise", (int)c->rise, "status", status_word(c->statuses), "text", status_word(c->text),
-		"host", status_word(c->host_header), "first", plan->checks[i].first, "made", !plan->checks_off));
+		"bytes", status_word(c->bytes), "host", status_word(c->host_header),
+		"first", plan->checks[i].first, "made", !plan->checks_off));
 }
 
 static size_t n_sysctls(const void *of) { return ((const struct dry_run_result *)of)->sysctls.n; }

@@ -39,13 +39,13 @@ class World:
     def __init__(self, folder: str) -> None:
         self.folder, self.node, self.sluice = folder, rig.host(forwards=True), rig.Daemon(folder)
 
-    def start(self, family: int, check: str, text: str, greeting: bytes = b"") -> list[Backend]:
+    def start(self, family: int, check: str, text: str, greeting: bytes = b"", key: str = "text") -> list[Backend]:
         self.family, self.client = family, rig.host()
         rig.link(self.node, "client", self.client, NETWORKS[family] % 9)
         backends = [Backend(self.node, i, family) for i in range(2)]
         for backend in backends:
             backend.greeting = greeting
-        annotations = {"sluice/health-check": check, "sluice/health-check-text": text, "sluice/health-check-interval": "500ms"}
+        annotations = {"sluice/health-check": check, f"sluice/health-check-{key}": text, "sluice/health-check-interval": "500ms"}
         rig.write_manifest(self.folder + "/db.json",
                            rig.service("db", SERVICE[family], [b.address for b in backends], annotations=annotations))
         with self.node.entered():
@@ -88,6 +88,14 @@ def a_missing_greeting_takes_a_backend_out(world: World) -> None:
     assert second.received == {b"?"}, second.received
 
 
+def a_wrong_byte_takes_a_backend_out(world: World) -> None:
+    """The bytes differ only after a NUL."""
+    first, second = world.start(4, "tcp:///%00%ff", "%0a%00%01", key="bytes")
+    first.reply, second.reply = b"\n\0\2", b"\n\0\1"
+    world.expect("backend=10.244.0.2:8080 check=tcp: a response, but not the expected one within 2s", "pod1")
+    assert second.received == {b"\0\xff", b"?"}, second.received
+
+
 def a_drain_sends_no_path_as_a_payload(world: World) -> None:
     """`sluice drain` probes the backends of an https check with a SYN."""
     backends = world.start(4, "https:///healthz", "up")
@@ -98,5 +106,5 @@ def a_drain_sends_no_path_as_a_payload(world: World) -> None:
 
 
 CASES = rig.by_name(a_wrong_response_takes_a_backend_out, a_missing_greeting_takes_a_backend_out,
-                    a_drain_sends_no_path_as_a_payload)
+                    a_wrong_byte_takes_a_backend_out, a_drain_sends_no_path_as_a_payload)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name])))

@@ -197,14 +197,19 @@ static bool take_hex(const struct setting *s, struct text *ret)
 
 static void take_reply(struct keepalived_reading *r, const struct setting *reply, struct check *check)
 {
-	CLEANUP(text_fini) struct text bytes = { 0 };
-	bool is_text = take_hex(reply, &bytes) && bytes.n <= CHECK_TEXT_MAX;
+	CLEANUP(text_fini) struct text bytes = { 0 }, encoded = { 0 };
+	bool is_text = true;
 
+	if (!take_hex(reply, &bytes) || bytes.n > CHECK_TEXT_MAX) {
+		keepalived_lose(r, reply, "sluice/health-check-bytes finds up to 1024 bytes, without wildcards");
+		return;
+	}
+	lvs_add_payload(&encoded, bytes.s, bytes.n);
 	for (size_t i = 0; i < bytes.n; i++)
 		if (!bytes.s[i] || (unsigned char)bytes.s[i] > '~')
 			is_text = false;
 	if (!is_text)
-		keepalived_lose(r, reply, "sluice/health-check-text finds only a text, without wildcards");
+		check->bytes = arena_strdup(r->arena, encoded.s);
 	else if (bytes.n)
 		check->text = arena_strdup(r->arena, bytes.s);
 }

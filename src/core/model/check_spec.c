@@ -123,6 +123,25 @@ size_t check_payload(const struct check *check, uint8_t ret[CHECK_PAYLOAD_MAX])
 	return (size_t)unescape(check->path, ret);
 }
 
+bool check_bytes_valid(const char *text)
+{
+	uint8_t bytes[CHECK_PAYLOAD_MAX];
+
+	return is_path(text) && unescape(text, bytes) > 0;
+}
+
+const char *check_response_lacks(const struct check *check, const void *response, size_t n)
+{
+	uint8_t bytes[CHECK_PAYLOAD_MAX];
+	const int n_bytes = check->bytes ? unescape(check->bytes, bytes) : 0;
+
+	if (check->text && !memmem(response, n, check->text, strlen(check->text)))
+		return "the text";
+	if (n_bytes < 0 || (n_bytes && !memmem(response, n, bytes, (size_t)n_bytes)))
+		return "the expected bytes";
+	return NULL;
+}
+
 /* "example.org", "example.org.", "." or nothing. */
 static bool is_dns_name(const char *text, size_t n)
 {
@@ -334,7 +353,7 @@ bool check_is_datagram(const struct check *check)
 
 static bool is_bare(const struct check *check)
 {
-	return takes_payload(check->kind) && !*check->path && !check->text;
+	return takes_payload(check->kind) && !*check->path && !check->text && !check->bytes;
 }
 
 bool check_is_half_open(const struct check *check)
@@ -345,6 +364,11 @@ bool check_is_half_open(const struct check *check)
 bool check_takes_text(const struct check *check)
 {
 	return kinds[check->kind].takes_text;
+}
+
+bool check_takes_bytes(const struct check *check)
+{
+	return takes_payload(check->kind);
 }
 
 bool check_silence_passes(const struct check *check)
@@ -361,6 +385,7 @@ struct check check_copy(const struct check *check, struct arena *arena)
 	copy.host_header = arena_strdup(arena, check->host_header);
 	copy.statuses = arena_strdup(arena, check->statuses);
 	copy.text = arena_strdup(arena, check->text);
+	copy.bytes = arena_strdup(arena, check->bytes);
 	return copy;
 }
 
@@ -371,9 +396,9 @@ static bool texts_equal(const char *a, const char *b)
 
 bool check_equal(const struct check *a, const struct check *b)
 {
-	_Static_assert(sizeof(void *) != 8 || sizeof(struct check) == 80, "compare the new member too, and change test_model.c");
+	_Static_assert(sizeof(void *) != 8 || sizeof(struct check) == 88, "compare the new member too, and change test_model.c");
 	return a->kind == b->kind && a->port == b->port && a->rise == b->rise && a->fall == b->fall && a->interval_ms == b->interval_ms &&
 	       a->timeout_ms == b->timeout_ms && strcmp(a->host, b->host) == 0 && strcmp(a->path, b->path) == 0 &&
 	       a->retry_ms == b->retry_ms && a->dns_type == b->dns_type && texts_equal(a->host_header, b->host_header) &&
-	       texts_equal(statuses_of(a), statuses_of(b)) && texts_equal(a->text, b->text);
+	       texts_equal(statuses_of(a), statuses_of(b)) && texts_equal(a->text, b->text) && texts_equal(a->bytes, b->bytes);
 }

@@ -32,6 +32,7 @@ struct check {
 	const char *host_header; /* sent as it is, in place of host; NULL: none */
 	const char *statuses;    /* those that pass: "200,300-399"; NULL: CHECK_STATUSES */
 	const char *text;        /* the page or the response has to contain it; NULL: none */
+	const char *bytes;       /* tcp, udp: the response has to contain these too, with escapes like %00; NULL: none */
 };
 #define CHECK_STANDARD CHECK_OF_KIND(CHECK_NONE)
 #define CHECK_OF_KIND(k) \
@@ -43,6 +44,7 @@ MUST_CHECK int check_parse(const char *text, struct arena *arena, struct check *
 char *check_format(const struct check *check); /* the inverse; owned: free() */
 bool check_payload_is_wrong(const char *text); /* of a text that check_parse() refuses */
 bool script_name_valid(const char *text, size_t n); /* of a file in SCRIPT_FOLDER: the first n bytes of text */
+bool check_bytes_valid(const char *text);
 bool check_statuses_valid(const char *text);
 bool check_host_header_valid(const char *text); /* a name or an address, with or without a port */
 struct check check_copy(const struct check *check, struct arena *arena);
@@ -54,8 +56,11 @@ enum check_request check_request(const struct check *check);
 bool check_is_http(const struct check *check);     /* or https */
 bool check_connects(const struct check *check);    /* by TCP */
 bool check_is_datagram(const struct check *check); /* dns or udp */
-bool check_is_half_open(const struct check *check); /* tcp without a payload or a text: it sends only a SYN */
+bool check_is_half_open(const struct check *check); /* tcp that neither sends nor expects anything: it sends only a SYN */
 bool check_takes_text(const struct check *check);   /* its kind has a use for sluice/health-check-text */
+bool check_takes_bytes(const struct check *check);  /* the same for sluice/health-check-bytes */
 bool check_status_passes(const struct check *check, unsigned status);
 bool check_silence_passes(const struct check *check); /* it expects no response, so only an error fails it */
 size_t check_payload(const struct check *check, uint8_t ret[CHECK_PAYLOAD_MAX]); /* of a tcp or udp check; returns the size */
+/* What the response to a tcp or udp check lacks: "the text" or "the expected bytes". NULL: it passes. */
+const char *check_response_lacks(const struct check *check, const void *response, size_t n);

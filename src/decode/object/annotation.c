@@ -73,6 +73,8 @@ static const struct annotation {
 	  "The statuses with which an `http` or `https` check passes." },
 	{ PREFIX "health-check-text", SERVICE(check.text), &a_text, NULL, SUSPEND,
 	  "The page, or the response to a `tcp` or `udp` check, has to contain this text." },
+	{ PREFIX "health-check-bytes", SERVICE(check.bytes), &some_bytes, NULL, SUSPEND,
+	  "The response to a `tcp` or `udp` check has to contain these bytes, which are written like its payload." },
 	{ PREFIX "health-check-host", SERVICE(check.host_header), &a_host, NULL, SUSPEND,
 	  "The `Host` header of an `http` or `https` check, sent as it is written." },
 	{ PREFIX "health-check-interval", SERVICE(check.interval_ms), &a_span, "5s", NULL,
@@ -297,7 +299,10 @@ static void fit_to_check(const struct field *annotations, const struct check *ch
 	const struct field status = field_key(annotations, PREFIX "health-check-status");
 	const struct field host = field_key(annotations, PREFIX "health-check-host");
 	const struct field text = field_key(annotations, PREFIX "health-check-text");
+	const struct field bytes = field_key(annotations, PREFIX "health-check-bytes");
 
+	if (check->kind != CHECK_NONE && check->bytes && !check_takes_bytes(check))
+		object_mistake(&bytes, mistake, "needs a tcp or udp check", "ignored");
 	if (check->kind == CHECK_NONE || check_is_http(check))
 		return;
 	if (check->statuses || check->host_header)
@@ -312,6 +317,8 @@ static bool is_used_by(const struct syntax *syntax, const struct check *check)
 		return true;
 	if (syntax == &a_text)
 		return check_takes_text(check);
+	if (syntax == &some_bytes)
+		return check_takes_bytes(check);
 	return check_is_http(check);
 }
 

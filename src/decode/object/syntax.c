@@ -153,6 +153,11 @@ static bool parse_text(const char *text, void *member, struct arena *arena)
 	return keep_if(*text && strlen(text) <= CHECK_TEXT_MAX, text, member, arena);
 }
 
+static bool parse_bytes(const char *text, void *member, struct arena *arena)
+{
+	return keep_if(check_bytes_valid(text), text, member, arena);
+}
+
 /* owned: free() */
 static char *in_lower_case(const char *text)
 {
@@ -254,6 +259,8 @@ const struct syntax
 		     .list = true },
 	a_host = { "a host name, with or without a port", parse_host, .copy = copy_text, .format = format_text },
 	a_text = { "a text of 1 to 1024 bytes", parse_text, .copy = copy_text, .format = format_text, .exact = true },
+	some_bytes = { "1 to 1024 percent-encoded bytes in quotes, like '%0a%01%00'", parse_bytes, .copy = copy_text,
+		       .format = format_text, .exact = true },
 	a_count = { "a number from 1 to 100", parse_times, .format = format_times },
 	a_weight = { "a number from 0 to 65535", parse_weight, .copy = copy_weight, .format = format_weight },
 	a_port = { "a port from 1 to 65535", parse_port, .format = format_port },

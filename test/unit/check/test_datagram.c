@@ -139,6 +139,22 @@ static void every_code_of_a_name_server(void **state)
 	}
 }
 
+static void a_datagram_needs_the_bytes(void **state)
+{
+	static const char *const bad[] = { "", "%", "%0", "%0g", "a b", "\xc3\xa4" };
+	struct check check = CHECK_OF_KIND(CHECK_UDP);
+	char says[DATAGRAM_SAYS];
+
+	check.bytes = "%00%Ffa";
+	assert_true(check_bytes_valid(check.bytes));
+	assert_false(check_silence_passes(&check));
+	assert_int_equal(datagram_judge(&check, 0, (const uint8_t[]){ 0, 0, 0xff, 'a' }, 4, says), DATAGRAM_PASSES);
+	assert_int_equal(datagram_judge(&check, 0, (const uint8_t[]){ 0, 0, 0xff, 'a' }, 3, says), DATAGRAM_FAILS);
+	assert_string_equal(says, "a response without the expected bytes");
+	for (size_t i = 0; i < ARRAY_SIZE(bad); i++)
+		assert_false(check_bytes_valid(bad[i]));
+}
+
 static void random_lists_of_statuses(void **state)
 {
 	static const char *const bad[] = { "", " ", "200,", ",200", "200-", "-200", "300-200", "199", "600", "2000", "20",
@@ -192,6 +208,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(queries_are_those_of_the_rfc), cmocka_unit_test(random_names),
 		cmocka_unit_test(random_payloads),		cmocka_unit_test(every_code_of_a_name_server),
+		cmocka_unit_test(a_datagram_needs_the_bytes),
 		cmocka_unit_test(random_lists_of_statuses),	cmocka_unit_test(host_headers),
 		cmocka_unit_test(only_a_chosen_question_asks_for_recursion),
 	};

@@ -54,6 +54,7 @@ static void checks_are_translated(void **state)
 		  NULL },
 		{ "UDP_CHECK {\n payload 01\n}", "udp" USUAL, NULL },
 		{ "UDP_CHECK {\n require_reply\n}", "udp:///ping" USUAL, NULL },
+		{ "UDP_CHECK {\n payload 01\n require_reply 00ff\n}", "udp:///%01 bytes=%00%ff" USUAL, NULL },
 		{ "UDP_CHECK {\n payload 4125f 0 23\n require_reply 4f4B\n}", "udp:///A%25%0f%00%23 text=OK" USUAL, NULL },
 		{ "SMTP_CHECK {\n helo_name a\n}", "tcp text=220" USUAL, NULL },
 		{ "SMTP_CHECK {\n host {\n connect_port 25\n connect_timeout 8\n}\n}", "tcp://:25 text=220 60000/8000/2", NULL },

@@ -103,6 +103,11 @@ static void wrong_annotations_are_warnings(void **state)
 		  "metadata.annotations.sluice/health-check-status needs an http or https check, is \"200\": ignored" },
 		{ ANNOTATED("sluice/health-check: dns, sluice/health-check-text: ok"),
 		  "metadata.annotations.sluice/health-check-text needs an http, https, tcp or udp check, is \"ok\": ignored" },
+		{ ANNOTATED("sluice/health-check: http, sluice/health-check-bytes: '%00'"),
+		  "metadata.annotations.sluice/health-check-bytes needs a tcp or udp check, is \"%00\": ignored" },
+		{ ANNOTATED("sluice/health-check: tcp, sluice/health-check-bytes: '%0'"),
+		  "metadata.annotations.sluice/health-check-bytes must be 1 to 1024 percent-encoded bytes in quotes, "
+		  "like '%0a%01%00', is \"%0\": " SUSPENDED },
 		{ ANNOTATED("sluice/health-check: tcp, sluice/health-check-text: ''"),
 		  "metadata.annotations.sluice/health-check-text must be a text of 1 to 1024 bytes, is \"\": " SUSPENDED },
 		{ ANNOTATED("sluice/health-check-rise: 0"), "metadata.annotations.sluice/health-check-rise must be a number from 1 to 100, is \"0\": using 2" },

@@ -273,6 +273,7 @@ static void every_field_and_setting_is_saved(void **state)
 		" sluice/drain-limit: 0, sluice/failed-drain-limit: none, sluice/service-drain-limit: 3d,\n"
 		" sluice/dead-drain-limit: 1m, sluice/silence-limit: 9s, sluice/drain-until: empty, sluice/drain-udp: false,\n"
 		" sluice/second-try: off, sluice/health-check: 'https://a:8/b?c', sluice/health-check-status: 2xx,\n"
+		" sluice/health-check-bytes: '%00%ff',"
 		" sluice/health-check-text: \" \xc3\xa4\\n\", sluice/health-check-host: h, sluice/health-check-interval: 5m,\n"
 		" sluice/health-check-timeout: 1s, sluice/health-check-rise: 7, sluice/health-check-fall: 8,\n"
 		" sluice/health-check-retry: 3s, sluice/health-check-first: true, sluice/if-all-fail: refuse,\n"
