@@ -138,6 +138,7 @@ command that removes each. *unclaimedCount*: their number.++
 *connectionSync*: {device, id, sends, receives}: the kernel's sync daemons; only with *--connection-sync*.++
 *bgp*: {state, text, addresses, learningSeconds}: whether this director asks for traffic; only with *--bind-mode=bgp*. *addresses*
 has a number for each state of *docs/reference/bgp.md*.++
+*restartNeeded*: true if the last reload has found changed options, otherwise missing.++
 *vrrp*, *masqueradeAll*: true with *--bind-mode=vrrp* and *--masquerade-all*, otherwise missing.++
 *countedNow*: true if the connections were counted for this request, otherwise missing.++
 *synced*: all sources have been read once. Before that, the kernel is not changed.++

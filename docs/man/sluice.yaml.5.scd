@@ -133,6 +133,10 @@ The first three are required, unless it has a *firewall-mark*. A single value ne
 	The page, or the response to a *tcp* or *udp* check, has to contain this text.
 	Value: a text of 1 to 1024 bytes.
 
+*health-check-bytes*
+	The response to a *tcp* or *udp* check has to contain these bytes, which are written like its payload.
+	Value: 1 to 1024 percent-encoded bytes in quotes, like '%0a%01%00'.
+
 *health-check-host*
 	The *Host* header of an *http* or *https* check, sent as it is written.
 	Value: a host name, with or without a port.

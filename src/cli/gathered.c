@@ -2,6 +2,7 @@
 #include "cli/gathered.h"
 
 #include "cli/command.h"
+#include "core/wanted/wide.h"
 #include "daemon/sources.h"
 #include "kernel/empty.h"
 #include "kernel/linux/linux.h"
@@ -17,6 +18,8 @@ static void on_object(void *ctx, const struct change *object)
 	struct gathered *gathered = ctx;
 
 	gathered->n_services += object->kind == CHANGE_SERVICE;
+	if (object->service && !gathered->needs_vrrp && wide_needs_vrrp(object->service))
+		gathered->needs_vrrp = xfmt("%s/%s", object->service->ns, object->service->name);
 	gathered->wrong = gathered->wrong || change_wrong(object);
 }
 
@@ -73,6 +76,7 @@ int gathered_read(const struct config *config, struct gathered *gathered, struct
 void gathered_fini(struct gathered *gathered)
 {
 	model_free(gathered->model);
+	free(gathered->needs_vrrp);
 	log_sink(NULL, NULL);
 }
 
@@ -98,6 +102,10 @@ int gathered_plan(const struct config *config, struct gathered *gathered, struct
 	reconcile = config_reconcile(config, node);
 	if (gathered->no_kernel && !has_bind_mode(config)) /* only the files are checked, perhaps for another machine */
 		reconcile.facts.serves_wide = true;
+	if (gathered->no_kernel && !has_bind_mode(config) && gathered->needs_vrrp)
+		say("advice: %s: its `firewall-mark` has no `address`, so it is served only with --bind-mode=vrrp: add the address "
+		    "that its clients connect to",
+		    gathered->needs_vrrp);
 	if (gathered->no_kernel)
 		kernel = kernel_empty();
 	else

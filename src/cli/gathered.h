@@ -9,7 +9,8 @@ struct gathered {
 	struct model *model;
 	size_t n_services;
 	bool partial;
-	bool wrong; /* an annotation cannot be understood */
+	bool wrong;       /* an annotation cannot be understood */
+	char *needs_vrrp; /* owned: the first Service that no other bind mode serves; NULL: none */
 	size_t n_warnings;
 };
 

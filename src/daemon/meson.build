@@ -1,5 +1,5 @@
 daemon = static_library('daemon',
-  'announcer.c',
+  'announcer.c', 'edited_options.c',
   'cleanup.c', 'complete.c', 'health.c', 'history_saver.c', 'kube_events.c', 'listeners.c', 'problem_sources.c', 'process.c',
   'file_problems.c', 'given_up_file.c', 'rollouts.c', 'run.c', 'run_dir.c', 'sources.c', 'start.c', 'systemd.c',
   'host/connection_sync.c', 'host/dns_timeout.c', 'host/firewall_fit.c', 'host/large_requests.c', 'host/mtu_errors.c',

@@ -4,7 +4,7 @@ kube_proto = custom_target('kube_proto', input: 'kube.proto', output: ['kube.pb-
     '--c_out=' + meson.project_build_root() / 'src', meson.current_source_dir() / 'kube.proto'])
 decode = static_library('decode', kube_proto,
   'object/annotation.c', 'object/dns_name.c', 'object/encode.c', 'object/endpoints.c', 'object/external.c', 'object/field.c',
-  'object/node.c', 'object/object.c', 'object/parts.c', 'object/rfc3339.c', 'object/service.c',
+  'object/daemon_option.c', 'object/node.c', 'object/object.c', 'object/parts.c', 'object/rfc3339.c', 'object/service.c',
   'object/slice.c', 'object/no_effect.c', 'object/syntax.c', 'object/typed.c', 'object/unknown_fields.c',
   'short/claims.c', 'short/document.c', 'short/objects.c', 'short/servers.c', 'short/service.c', 'short/words.c',
   'stream/json_split.c', 'stream/protobuf_message.c', 'stream/protobuf_split.c', 'stream/stream.c',

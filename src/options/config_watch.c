@@ -36,6 +36,7 @@ void config_watch_init(struct config_watch *watch, const struct config *running)
 {
 	watch->running = running;
 	identify(running->file, watch->seen);
+	unit_file_init(&watch->unit);
 	set_log(watch, running);
 }
 
@@ -66,6 +67,7 @@ static void take(struct config_watch *watch, const struct config *now)
 		log_info("config file=%s v=%d logging-format=%s", now->file, now->verbosity, now->logging_format);
 	}
 	add_differences(watch->running, now, &names);
+	watch->needs_restart = names.n;
 	if (names.n)
 		log_warn("config file=%s has changed: a restart is needed for %s", now->file, text_str(&names));
 	if (strcmp(running_mode, next_mode) != 0)

@@ -1,6 +1,7 @@
 /* Follows the file given with --config while the daemon runs. */
 #pragma once
 #include "options/config.h"
+#include "options/unit_file.h"
 
 #include <uv.h>
 
@@ -9,6 +10,8 @@ struct config_watch {
 	char seen[96];                /* identifies the file's last version: device, inode, size, time */
 	int verbosity;                /* current settings of the log */
 	bool json;
+	bool needs_restart; /* the last readable version differs in more than those */
+	struct unit_file unit;
 };
 
 /* running must outlive watch. Sets up the log. */

@@ -68,8 +68,10 @@ void reconcile_set_plugin(struct reconcile *r, enum policy_plugin plugin)
 static bool masquerading_would_help(const struct reconcile *r, const struct seen_vs *vs)
 {
 	const bool is_unknown_to_filter = vs_is_wide(&vs->key) && !vs->elements.list.n;
+	const char *service;
+	const struct wanted_vs *wanted = wanted_find(r->wanted, &vs->key, &service);
 
-	return !r->facts.traffic.masquerade_all && !is_unknown_to_filter;
+	return !r->facts.traffic.masquerade_all && !is_unknown_to_filter && wanted && wanted->exposure == EXPOSURE_CLUSTER;
 }
 
 /* --masquerade-all would hide all clients from NetworkPolicy. owned: free() */

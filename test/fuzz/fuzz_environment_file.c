@@ -2,7 +2,7 @@
 #include "fuzz.h"
 
 #include "base/text.h"
-#include "cli/switch/environment_file.h"
+#include "options/environment_file.h"
 
 #include <assert.h>
 #include <string.h>

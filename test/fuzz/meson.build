@@ -5,7 +5,7 @@ fuzz_targets = {
   'check': [check, core, base],
   'config_file': [options, reconcile, kernel, decode, store, core, base],
   'document': [decode, base],
-  'environment_file': [cli, base],
+  'environment_file': [options, base],
   'http_answer': [check, http, core, base],
   'kube_json': [decode, core, base],
   'kube_object': [decode, core, base],
@@ -27,8 +27,7 @@ foreach name, libs : fuzz_targets
   if fuzz_clang.found()
     sources = run_command('sh', '-c', 'cd "$0"/src && find "$PWD"/base "$PWD"/core "$PWD"/decode "$PWD"/source/files "$PWD"/kernel ' +
       '"$PWD"/store "$PWD"/options "$PWD"/http/response.c "$PWD"/http/line_parser.c "$PWD"/check/script_request.c ' +
-      '"$PWD"/cli/export "$PWD"/cli/draft.c "$PWD"/check/datagram.c "$PWD"/check/trials.c ' +
-      '"$PWD"/cli/switch/environment_file.c -name "*.c"',
+      '"$PWD"/cli/export "$PWD"/cli/draft.c "$PWD"/check/datagram.c "$PWD"/check/trials.c -name "*.c"',
       meson.project_source_root(), check: true).stdout().strip().split('\n')
     custom_target('fuzz_' + name, output: 'fuzz_' + name, build_by_default: false, depend_files: sources, depends: kube_proto,
       command: [fuzz_clang, '-g', '-O1', '-fsanitize=fuzzer,address,undefined', '-fno-sanitize-recover=undefined', '-D_GNU_SOURCE', '-std=gnu11',

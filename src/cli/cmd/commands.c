@@ -91,9 +91,10 @@ static const char *near_command(const char *word)
 {
 	static const char *const habits[][2] = {
 		{ "configtest", "check" }, { "validate", "check" }, { "test", "check" }, { "diff", "plan" },
-		{ "list", "status" }, { "get", "status" }, { "show", "status" }, { "start", "run" }, { "apply", "reload" },
+		{ "list", "status" }, { "get", "status" }, { "show", "status" }, { "apply", "reload" },
 		{ "save", "export" }, { "import", "export" }, { "stats", "traffic" }, { "top", "traffic" },
-		{ "restart", "roll" },
+		{ "disable", "drain" }, { "maint", "drain" }, { "cordon", "drain" }, { "quiesce", "drain" },
+		{ "enable", "undrain" }, { "ready", "undrain" }, { "uncordon", "undrain" }, { "resume", "undrain" },
 	};
 	const char *near = NULL;
 	size_t least = SIZE_MAX;
@@ -107,6 +108,22 @@ static const char *near_command(const char *word)
 			least = word_distance(word, near);
 		}
 	return near;
+}
+
+static int say_unknown(const char *word)
+{
+	static const char *const of_systemd[][2] = {
+		{ "start", "`sluice run` runs it in the foreground" },
+		{ "stop", "the kernel then goes on forwarding. `sluice drain` takes a server out" },
+		{ "restart", "`sluice roll` restarts the servers of a Service" },
+	};
+	const char *near = near_command(word);
+
+	for (size_t i = 0; i < ARRAY_SIZE(of_systemd); i++)
+		if (strcmp(word, of_systemd[i][0]) == 0)
+			return say_usage("", "unknown command %s: for the daemon, use `systemctl %s sluice`; %s", word, word,
+					 of_systemd[i][1]);
+	return say_usage("", "unknown command %s%s%s%s", word, near ? ": did you mean " : "", near ? near : "", near ? "?" : "");
 }
 
 int command_main(int argc, char **argv)
@@ -129,11 +146,7 @@ int command_main(int argc, char **argv)
 		return say_usage("", "unknown option %s", word);
 	while (*command && strcmp((*command)->name, word) != 0)
 		command++;
-	if (!*command) {
-		const char *near = near_command(word);
-
-		return say_usage("", "unknown command %s%s%s%s", word, near ? ": did you mean " : "",
-				 near ? near : "", near ? "?" : "");
-	}
+	if (!*command)
+		return say_unknown(word);
 	return help ? help_one(*command) : run_one(*command, argc - 1, argv + 1);
 }

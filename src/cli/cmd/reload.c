@@ -5,6 +5,7 @@
 #include "cli/client.h"
 #include "cli/screen.h"
 #include "core/problem/catalogue.h"
+#include "options/unit_file.h"
 #include "serve/status_json.h"
 
 #include <errno.h>
@@ -34,11 +35,16 @@ static int await_files(const char *run_dir, json_t **ret, struct err *err)
 	return r;
 }
 
-static bool is_mistake(const json_t *problem)
-{
-	static const enum problem_kind kinds[] = { PROBLEM_FILE, PROBLEM_DEFINED_TWICE, PROBLEM_UNREAD };
+static const enum problem_kind mistakes[] = { PROBLEM_FILE, PROBLEM_DEFINED_TWICE, PROBLEM_UNREAD };
+/* The files are read, but a part of them is not in use. These do not fail the command. */
+static const enum problem_kind unused[] = {
+	PROBLEM_ADDRESS_REFUSED, PROBLEM_CONFLICT,   PROBLEM_MASQUERADE,
+	PROBLEM_FOREIGN,       PROBLEM_NO_SCHEDULER,    PROBLEM_NO_SERVICE,
+};
 
-	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
+static bool is_among(const json_t *problem, const enum problem_kind *kinds, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
 		if (strcmp(member_text(problem, "reason"), problem_info(kinds[i])->reason) == 0)
 			return true;
 	return false;
@@ -50,14 +56,22 @@ static int say_mistakes(const json_t *status)
 	int code = EXIT_DONE;
 	size_t i;
 
+	if (member_is_true(status, "restartNeeded"))
+		say("warning: the options in " UNIT_FILE " or in the file of --config have changed, but a reload keeps the old "
+		    "ones: run " UNIT_RESTART);
 	if (json_is_number(json_object_get(source, "troubleSeconds"))) {
 		say("%s cannot be read: the known Services stay", member_text(source, "name"));
 		return EXIT_FAILED;
 	}
 	json_array_foreach(json_object_get(status, "problems"), i, problem)
-		if (is_mistake(problem)) {
+		if (is_among(problem, mistakes, ARRAY_SIZE(mistakes))) {
 			say("%s: %s", member_text(problem, "object"), member_text(problem, "text"));
 			code = EXIT_FAILED;
+		} else if (is_among(problem, unused, ARRAY_SIZE(unused))) {
+			const char *advice = member_text(problem, "advice");
+
+			say("warning: %s: %s%s%s", member_text(problem, "object"), member_text(problem, "text"), *advice ? "; " : "",
+			    advice);
 		}
 	return code;
 }
@@ -93,7 +107,8 @@ const struct command command_reload = {
 	.brief = "read the files again, and fail if one has a mistake",
 	.text = "Does what SIGHUP does, waits until all files are read, and names their mistakes. Exit code 1 if there is one;\n"
 		"what cannot be read keeps its last good version. sluice notices changed files by itself, so you need this only\n"
-		"to learn the result, or to confirm that all files are deleted. `systemctl reload sluice` runs it.",
+		"to learn the result, or to confirm that all files are deleted. `systemctl reload sluice` runs it.\n"
+		"Changed options need `systemctl restart sluice`; this command only warns of them.",
 	.options.rows = rows,
 	.size = sizeof(struct reload_options),
 	.run = run,

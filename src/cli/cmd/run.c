@@ -29,7 +29,7 @@ static int run(void *target, const char *const *args, size_t n)
 	if (config_check(config, CONFIG_RUN, &err) < 0)
 		return say_usage("run", "%s", err.text);
 	if (!config->init_only && sources_check(config, &err) < 0)
-		return say_usage("run", "%s", err.text);
+		return say_usage("run", "%s. With systemd, add options to " UNIT_FILE ", and run " UNIT_RESTART, err.text);
 	log_begin_backlog(); /* while it has the capability to open another user's terminal */
 	r = start(config, &err);
 	if (r < 0)

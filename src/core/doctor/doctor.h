@@ -31,6 +31,8 @@ void findings_fini(struct findings *findings);
 /* Takes the three texts. */
 void findings_add(struct findings *findings, enum doctor_level level, char *entry, char *found, char *advice);
 void findings_name(struct findings *findings, const char *id); /* gives the last one its id */
+/* Appends the sentence to each advice that names an option of `sluice run`. */
+void findings_explain_options(struct findings *findings, const char *sentence);
 
 /* Runs all checks and appends their findings. device: the one with the service addresses. */
 void doctor_judge(const struct host_info *host_info, const char *device, struct findings *ret);

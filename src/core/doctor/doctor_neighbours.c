@@ -12,8 +12,14 @@
  * kube-proxy's port. So does sluice. */
 void doctor_judge_proxy(const struct host_info *host_info, struct findings *ret)
 {
+	const char *advice = "`kubectl sluice take-over` replaces it. Without the chart, stop it before "
+			     "you start sluice, and keep its rules and virtual servers";
 	char *found = NULL;
 
+	if (host_info->sluice_runs)
+		advice = "stop it: it changes the same virtual servers as sluice";
+	else if (host_info->no_cluster)
+		advice = "stop it before you start sluice";
 	if (host_info->proxy_port)
 		found = xfmt("runs: it answers at port %u", host_info->proxy_port);
 	else if (host_info->proxy_writes)
@@ -23,9 +29,7 @@ void doctor_judge_proxy(const struct host_info *host_info, struct findings *ret)
 	if (!found)
 		return;
 	findings_add(ret, host_info->sluice_runs ? DOCTOR_WARNING : DOCTOR_NOTE, xstrdup("kube-proxy"), found,
-		     xstrdup(host_info->sluice_runs ? "stop it: it changes the same virtual servers as sluice"
-						 : "`kubectl sluice take-over` replaces it. Without the chart, stop it before "
-						   "you start sluice, and keep its rules and virtual servers"));
+		     xstrdup(advice));
 	findings_name(ret, "ProxyRuns");
 }
 
@@ -104,8 +108,8 @@ void doctor_judge_leftovers(const struct host_info *host_info, struct findings *
 		return;
 	findings_add(ret, DOCTOR_WARNING, xstrdup("kube-proxy's rules"),
 		     xfmt("still there (%s): they block ports and source ranges of Services that changed since kube-proxy stopped", name),
-		     xstrdup("once sluice serves: `kubectl sluice take-over NODE`, or on the node "
-			     "kube-proxy-leftovers --remove (in /usr/share/doc/sluice/examples)"));
+		     xfmt("once sluice serves: %skube-proxy-leftovers --remove (in /usr/share/doc/sluice/examples)",
+			  host_info->no_cluster ? "" : "`kubectl sluice take-over NODE`, or on the node "));
 	findings_name(ret, "ProxyRules");
 }
 

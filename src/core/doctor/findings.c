@@ -1,6 +1,8 @@
 /* The list of what the checks have found. */
 #include "core/doctor/doctor.h"
 
+#include "base/text.h"
+
 #include <string.h>
 
 const char *doctor_level_word(enum doctor_level level)
@@ -54,4 +56,17 @@ void findings_take(struct findings *all, enum doctor_level level, struct finding
 		findings_name(ret, f->id);
 	}
 	findings_fini(all);
+}
+
+void findings_explain_options(struct findings *findings, const char *sentence)
+{
+	for (size_t i = 0; i < findings->rows.n; i++) {
+		char **advice = &findings->rows.v[i].advice;
+
+		if (*advice && (strstr(*advice, "sluice run --") || strstr(*advice, "run sluice with --"))) {
+			CLEANUP(free_p) char *first = TAKE(*advice);
+
+			*advice = xfmt("%s. %s", first, sentence);
+		}
+	}
 }

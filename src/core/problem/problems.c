@@ -70,7 +70,7 @@ static struct problem *begin(struct problems *problems, const struct key *key, s
 	*problem = *key->problem;
 	problem->object = xstrdup(problem->object);
 	problem->subject = xstrdup(problem->subject);
-	problem->advice = problem_advice(problem->kind, problem->object);
+	problem->advice = problem_advice_for(problem->kind, problem->object, problems->from_files);
 	problem->since = now;
 	LL_PREPEND2(problem->area->first, problem, next_in_area);
 	DL_APPEND(problems->open, problem);

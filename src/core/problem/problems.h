@@ -43,6 +43,7 @@ struct problems { /* {0} is empty */
 	struct problem *open; /* by next, the oldest first */
 	uint64_t counts[PROBLEM_KINDS];
 	struct problem *waiting; /* for the rate limit; NULL: none */
+	bool from_files;         /* no advice speaks of a cluster then. The owner sets it */
 	/* Private */
 	struct map areas, index;
 	struct mono paid_until;

@@ -116,7 +116,8 @@ static void add_remark(struct view *view, const struct problem *p)
 	CLEANUP(free_p) char *line = xfmt("%s: %s%s%s", p->object, p->text, remedy ? "; to fix it: " : "", remedy ? remedy : "");
 
 	if (!warns) {
-		if (!view->n_advice++)
+		view->needs_restart |= p->kind == PROBLEM_NEEDS_RESTART;
+		if (!view->n_advice++ || p->kind == PROBLEM_NEEDS_RESTART)
 			view->advice = arena_strdup(view->arena, line);
 	} else if (p->kind == PROBLEM_NODE_WARNING || p->kind == PROBLEM_LONG_CHAINS) {
 		if (!view->n_node_warnings++)

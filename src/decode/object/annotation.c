@@ -6,6 +6,7 @@
 
 #include "base/near_word.h"
 #include "base/text.h"
+#include "decode/object/daemon_option.h"
 #include "decode/object/syntax.h"
 
 #include <assert.h>
@@ -227,6 +228,8 @@ static void take(const struct reading *r, const struct field *f)
 	const char *meant = a ? NULL : annotation_translate(f->key + strlen(PREFIX));
 	CLEANUP(free_p) char *hint = meant ? xfmt("%s (did you mean %s?)", unknown, meant) : NULL;
 
+	if (!a && !hint)
+		hint = daemon_option_complaint(f->key + strlen(PREFIX));
 	if (hint)
 		object_mistake(f, r->mistake, hint, "ignored");
 	else if (!a || !r->objects[a->on] || (strcmp(a->name, f->key) != 0 && has_key(r, a->name)))

@@ -1,6 +1,8 @@
 /* Reads the top level of a short file: its keys, its size, and then its Services. */
 #include "decode/short/parts.h"
 
+#include "decode/object/daemon_option.h"
+
 #include <string.h>
 
 #define VERSION "sluice/v1"
@@ -49,6 +51,7 @@ const char *short_cut_off_key(const json_t *json)
 static bool check_key(struct short_document *d, const struct field *f)
 {
 	static const char *const keys[] = { "apiVersion", "servers", "maintenance", "services", "$schema" };
+	CLEANUP(free_p) char *option = is_setting(f->key) ? NULL : daemon_option_complaint(f->key);
 	const char *meant = NULL;
 
 	if (strncmp(f->key, "x-", 2) == 0)
@@ -60,6 +63,8 @@ static bool check_key(struct short_document *d, const struct field *f)
 	}
 	if (meant)
 		return short_bad_key(d, f, "is unknown (did you mean %s?)", meant);
+	if (option)
+		return short_bad_key(d, f, "%s", option);
 	return short_bad_key(d, f, "is unknown: only apiVersion, servers, maintenance, services and x-NAME are not indented");
 }
 

@@ -26,6 +26,8 @@ static const struct {
 	{ OBJECT("labels: {sluice/forwarding: route}", TCP, ""), "as a label: write sluice/forwarding under", true },
 	{ OBJECT("labels: {weight: heavy, app: sluice}", TCP, ""), NULL, false },
 	{ NOTED("sluice/scheduler: wrrr"), "is wrrr, which is no scheduler of Linux: did you mean wrr?", true },
+	{ NOTED("sluice/scheduler: leastconn"), "did you mean lc, or wlc with weights?", true },
+	{ NOTED("sluice/scheduler: Round_Robin"), "did you mean rr, or wrr with weights?", true },
 	{ NOTED("sluice/scheduler: loadbalance"), "no scheduler of Linux: the usual ones are", true },
 	{ NOTED("sluice/scheduler: twos"), NULL, false },
 	{ NOTED("sluice/health-check-interval: 6s, sluice/health-check-fall: '1'"), "without sluice/health-check", true },

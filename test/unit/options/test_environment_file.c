@@ -1,6 +1,6 @@
 /* The words of a variable. test/vm/pair/options.py compares more forms with the real systemd. */
 #include "base/text.h"
-#include "cli/switch/environment_file.h"
+#include "options/environment_file.h"
 #include "test/unit/support/unit.h"
 
 #include <errno.h>

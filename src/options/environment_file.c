@@ -1,5 +1,5 @@
 /* The syntax of an environment file, and how systemd splits a value into words. Nothing is expanded. */
-#include "cli/switch/environment_file.h"
+#include "options/environment_file.h"
 
 #include "base/text.h"
 
