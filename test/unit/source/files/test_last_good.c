@@ -273,7 +273,6 @@ static void every_field_and_setting_is_saved(void **state)
 		" sluice/drain-limit: 0, sluice/failed-drain-limit: none, sluice/service-drain-limit: 3d,\n"
 		" sluice/dead-drain-limit: 1m, sluice/silence-limit: 9s, sluice/drain-until: empty, sluice/drain-udp: false,\n"
 		" sluice/second-try: off, sluice/health-check: 'https://a:8/b?c', sluice/health-check-status: 2xx,\n"
-		" sluice/health-check-bytes: '%00%ff',"
 		" sluice/health-check-text: \" \xc3\xa4\\n\", sluice/health-check-host: h, sluice/health-check-interval: 5m,\n"
 		" sluice/health-check-timeout: 1s, sluice/health-check-rise: 7, sluice/health-check-fall: 8,\n"
 		" sluice/health-check-retry: 3s, sluice/health-check-first: true, sluice/if-all-fail: refuse,\n"
@@ -288,7 +287,8 @@ static void every_field_and_setting_is_saved(void **state)
 		" {addresses: ['fd00::5'], hostname: a, nodeName: n1, hints: {forZones: [{name: z}], forNodes: [{name: n1}]},\n"
 		" conditions: {ready: false, serving: false, terminating: true}}]}\n---\n"
 		"{apiVersion: v1, kind: Endpoints, metadata: {name: web}, subsets: [{addresses: [{ip: 10.1.0.5}]}]}\n---\n"
-		"{apiVersion: v1, kind: Service, metadata: {name: x, annotations: {sluice/one-packet: true}},\n"
+		"{apiVersion: v1, kind: Service, metadata: {name: x, annotations: {sluice/one-packet: true,\n"
+		" sluice/health-check: udp, sluice/health-check-bytes: '%00%ff'}},\n"
 		" spec: {clusterIP: 10.0.0.2, ports: [{port: 514, protocol: UDP}]}}\n";
 	struct world *w = start_with(state, all);
 	struct service_setting setting;
