@@ -103,8 +103,8 @@ int gathered_plan(const struct config *config, struct gathered *gathered, struct
 	if (gathered->no_kernel && !has_bind_mode(config)) /* only the files are checked, perhaps for another machine */
 		reconcile.facts.serves_wide = true;
 	if (gathered->no_kernel && !has_bind_mode(config) && gathered->needs_vrrp)
-		say("advice: %s: its `firewall-mark` has no `address`, so it is served only with --bind-mode=vrrp: add the address "
-		    "that its clients connect to",
+		say("advice: %s: its `firewall-mark` has no `address`, so it is served only with --bind-mode=vrrp: add the "
+		    "address that its clients connect to",
 		    gathered->needs_vrrp);
 	if (gathered->no_kernel)
 		kernel = kernel_empty();

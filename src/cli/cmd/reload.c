@@ -70,8 +70,8 @@ static int say_mistakes(const json_t *status)
 		} else if (is_among(problem, unused, ARRAY_SIZE(unused))) {
 			const char *advice = member_text(problem, "advice");
 
-			say("warning: %s: %s%s%s", member_text(problem, "object"), member_text(problem, "text"), *advice ? "; " : "",
-			    advice);
+			say("warning: %s: %s%s%s", member_text(problem, "object"), member_text(problem, "text"),
+			    *advice ? "; " : "", advice);
 		}
 	return code;
 }
