@@ -7,11 +7,12 @@
 
 #define STAY "its options have changed, but the old ones stay in use until a restart"
 
-void edited_options_report(const struct config_watch *watch, struct reconcile *reconcile)
+void edited_options_report(struct config_watch *watch, struct reconcile *reconcile)
 {
 	const bool is_edited = unit_file_is_edited(&watch->unit);
 	struct problem_check check;
 
+	config_watch_look(watch);
 	if (is_edited)
 		log_warn(UNIT_FILE ": " STAY ": run " UNIT_RESTART);
 	if (!reconcile)

@@ -4,5 +4,5 @@
 
 struct reconcile;
 
-/* Call it at each reload. reconcile: NULL while the daemon only watches; then it only logs. */
-void edited_options_report(const struct config_watch *watch, struct reconcile *reconcile);
+/* Reads both files again, for a reload. reconcile: NULL while the daemon only watches; then it only logs. */
+void edited_options_report(struct config_watch *watch, struct reconcile *reconcile);

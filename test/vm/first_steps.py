@@ -81,6 +81,15 @@ def a_wait_asks_for_a_drain(world: World) -> None:
     assert "still in service: use `sluice drain` first" in done.stderr, done.stderr
 
 
+def doctor_says_where_options_go(world: World) -> None:
+    DEFAULTS.write_text("")
+    world.write(WEB)
+    world.start()
+    with world.node.entered():
+        said = world.sluice.says("doctor -o json")
+    assert "sluice run --ipvs-strict-arp. Add options to /etc/default/sluice" in said and "kubectl" not in said, said
+
+
 CASES = rig.by_name(an_empty_folder_needs_a_file, edited_options_need_a_restart, another_daemons_options_do_not_count,
-                    a_reload_names_a_mark_that_is_not_served, a_wait_asks_for_a_drain)
+                    a_reload_names_a_mark_that_is_not_served, a_wait_asks_for_a_drain, doctor_says_where_options_go)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name])))
