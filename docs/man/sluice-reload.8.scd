@@ -17,8 +17,8 @@ cluster, the command does not wait for the new lists.
 sluice notices changed files by itself. Use this command to learn the result in a script, or to confirm that files which
 vanished at once are deleted. *systemctl reload sluice* runs it.
 
-The command warns, without failing, if a Service's address is refused or belongs to another Service or program, or if its
-scheduler is missing. It also warns if the options in _/etc/default/sluice_ or in the file of *--config* have changed: those need
+The command warns, without failing, if a Service's address is refused or belongs to another Service or program.
+It also warns if the options in _/etc/default/sluice_ or in the file of *--config* have changed: those need
 *systemctl restart sluice*. *systemctl reload sluice* shows the warnings only in the journal.
 
 # EXIT STATUS

@@ -73,6 +73,15 @@ def a_reload_names_a_mark_that_is_not_served(world: World) -> None:
     assert "default/shop: it is not served" in said, said
 
 
+def status_translates_a_scheduler(world: World) -> None:
+    world.write(WEB)
+    world.start()
+    world.write(WEB.replace("}", ", scheduler: leastconn}"))
+    rig.until(lambda: "has no scheduler" in world.sluice.says("status"), "the scheduler is not missed", pause_s=0.2)
+    said = world.sluice.says("status")
+    assert "set `scheduler` to lc, or wlc" in said and "modprobe" not in said, said
+
+
 def a_wait_asks_for_a_drain(world: World) -> None:
     world.write(WEB)
     world.start()
@@ -91,5 +100,6 @@ def doctor_says_where_options_go(world: World) -> None:
 
 
 CASES = rig.by_name(an_empty_folder_needs_a_file, edited_options_need_a_restart, another_daemons_options_do_not_count,
-                    a_reload_names_a_mark_that_is_not_served, a_wait_asks_for_a_drain, doctor_says_where_options_go)
+                    a_reload_names_a_mark_that_is_not_served, a_wait_asks_for_a_drain, doctor_says_where_options_go,
+                    status_translates_a_scheduler)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name])))

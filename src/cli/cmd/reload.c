@@ -39,7 +39,7 @@ static const enum problem_kind mistakes[] = { PROBLEM_FILE, PROBLEM_DEFINED_TWIC
 /* The files are read, but a part of them is not in use. These do not fail the command. */
 static const enum problem_kind unused[] = {
 	PROBLEM_ADDRESS_REFUSED, PROBLEM_CONFLICT,   PROBLEM_MASQUERADE,
-	PROBLEM_FOREIGN,       PROBLEM_NO_SCHEDULER,    PROBLEM_NO_SERVICE,
+	PROBLEM_FOREIGN,       PROBLEM_NO_SERVICE,
 };
 
 static bool is_among(const json_t *problem, const enum problem_kind *kinds, size_t n)

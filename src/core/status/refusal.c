@@ -82,9 +82,13 @@ void refusal_scheduler(const struct vs_key *vs, const char *sched, const char *o
 	CLEANUP(free_p) char *text = xfmt("%s: this kernel has no scheduler %s%s%s%s", vs_format(vs, name), sched,
 					  old ? "; it is served with " : ": connections are refused", old ? old : "",
 					  loses_weights ? ", without weights or slow start" : "");
-	CLEANUP(free_p) char *advice = xfmt("choose another with the annotation sluice/scheduler, or load the module: "
-					    "modprobe ip_vs_%s", sched);
+	const char *meant = sched_translate(sched);
+	CLEANUP(free_p) char *advice = NULL;
 
+	if (meant)
+		advice = xfmt("set the annotation sluice/scheduler to %s", meant);
+	else
+		advice = xfmt("choose another with the annotation sluice/scheduler, or load the module: modprobe ip_vs_%s", sched);
 	ret->kind = old ? PROBLEM_OLD_SCHEDULER : PROBLEM_NO_SCHEDULER;
 	ret->text = arena_strdup(arena, text);
 	ret->advice = arena_strdup(arena, advice);
