@@ -1,13 +1,19 @@
 /* A check that silence passes needs the backend's ICMP error. Linux sends one address six of them at once, and then one a second,
- * for all its ports together. So while a machine refuses such a check, all such checks of that machine take turns. */
+ * for all its ports together. So while the closed ports of a backend's address need more than half of that, all such checks of
+ * that address take turns. */
 #include "check/checker_parts.h"
 
 #define TURN_MS 1100
 
+struct closed_port {
+	uint16_t port;
+	struct mono until; /* if it is still closed, it has refused again by then */
+};
+
 struct turns {
 	struct ip ip;
-	struct mono next;  /* the first turn that is free */
-	struct mono until; /* a port that is still closed has refused again by then */
+	struct mono next; /* the first turn that is free */
+	VEC(struct closed_port) closed;
 };
 
 static bool has_ip(const void *turns, const void *ip)
@@ -20,14 +26,27 @@ static struct turns *turns_of(const struct target *t)
 	return map_find(&t->checker->turns, &t->key.rs.ip, sizeof(struct ip), has_ip);
 }
 
+/* end MONO_NEVER: all. */
+static void forget_ports(struct turns *turns, struct mono end)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; mono_set(end) && i < turns->closed.n; i++)
+		if (!mono_reached(turns->closed.v[i].until, end))
+			turns->closed.v[kept++] = turns->closed.v[i];
+	turns->closed.n = kept;
+}
+
 static void forget_before(struct checker *checker, struct mono end)
 {
 	struct turns *turns;
 
 	MAP_EACH(&checker->turns, turns) {
-		if (mono_set(end) && !mono_reached(turns->until, end))
+		forget_ports(turns, end);
+		if (turns->closed.n)
 			continue;
 		map_remove(&checker->turns, &turns->ip, sizeof(turns->ip), turns);
+		free(turns->closed.v);
 		free(turns);
 	}
 }
@@ -38,13 +57,24 @@ void turns_fini(struct checker *checker)
 	map_fini(&checker->turns);
 }
 
-/* at: when this check of a closed port runs. Its next one may pass by mistake, so the turns last for two. */
-static void prolong(struct turns *turns, const struct target *t, struct mono at)
+/* at: when this check of a closed port runs. Its next one may pass by mistake, so the port counts for two. */
+static void note_closed(struct turns *turns, const struct target *t, struct mono at)
 {
-	const struct mono until = mono_after(at, 2 * (t->check.interval_ms + t->check.timeout_ms));
+	const struct closed_port closed = { target_destination(t).port,
+					    mono_after(at, 2 * (t->check.interval_ms + t->check.timeout_ms)) };
+	size_t i = 0;
 
-	if (until.ms > turns->until.ms)
-		turns->until = until;
+	while (i < turns->closed.n && turns->closed.v[i].port != closed.port)
+		i++;
+	if (i == turns->closed.n)
+		(void)vec_push(&turns->closed);
+	turns->closed.v[i] = closed;
+}
+
+static bool errors_are_scarce(struct turns *turns, const struct target *t)
+{
+	forget_ports(turns, t->checker->now);
+	return turns->closed.n > 1 && (int64_t)turns->closed.n * 2 * TURN_MS > t->check.interval_ms;
 }
 
 void turns_note_refusal(const struct target *t)
@@ -58,7 +88,7 @@ void turns_note_refusal(const struct target *t)
 		*turns = (struct turns){ .ip = t->key.rs.ip, .next = mono_after(checker->now, TURN_MS) };
 		map_add(&checker->turns, &turns->ip, sizeof(turns->ip), turns);
 	}
-	prolong(turns, t, checker->now);
+	note_closed(turns, t, checker->now);
 }
 
 /* Now, or later. */
@@ -68,12 +98,12 @@ static struct mono take_turn(const struct target *t)
 	struct turns *turns = check_silence_passes(&t->check) ? turns_of(t) : NULL;
 	struct mono at;
 
-	if (!turns || mono_reached(turns->until, now))
+	if (!turns || !errors_are_scarce(turns, t))
 		return now;
 	at = mono_reached(turns->next, now) ? now : turns->next;
 	turns->next = mono_after(at, TURN_MS);
 	if (!mono_set(t->passed) && mono_set(t->failed))
-		prolong(turns, t, at);
+		note_closed(turns, t, at);
 	return at;
 }
 

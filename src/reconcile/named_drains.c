@@ -1,18 +1,19 @@
 /* Moves an operator drain that was ordered by a server's name to the addresses that the files give that name.
  *
+ * A drain moves only within its IP family, so that an operator can end it for one. Two files may use a name for different
+ * machines, so where it has several addresses, only one that replaces the drained address in a Service counts.
+ *
  * A name that has left the files keeps its drain where it was, because the server may have been renamed, or its file may be
- * unreadable. That ends if the address has been unused, and comes back with another name. */
+ * unreadable. That ends if the address has been unused, and comes back with another name.
+ *
+ * Throughout, the virtual servers still show the files as they were before the change. */
 #include "reconcile/pass.h"
 
 #include "base/log.h"
+#include "base/text.h"
+#include "core/model/model.h"
 
 #include <string.h>
-
-enum name_fate {
-	NAME_STAYS,
-	NAME_MOVES,    /* the name has other addresses now */
-	NAME_REPLACED, /* the name is gone, and another server has its address */
-};
 
 static bool has_address(const struct server_names *names, const char *name, const struct ip *ip)
 {
@@ -32,27 +33,77 @@ void named_drains_take_name(const struct server_names *names, const char *word, 
 		strcpy(drain->name, word); /* the files have no longer name */
 }
 
-/* The virtual servers still show the files as they were before the change. */
-static enum name_fate fate_of(const struct reconcile *r, const struct server_names *names, const struct operator_drain *drain)
-{
-	const struct named_address *all;
+/* The search for the new addresses of one drain. */
+struct search {
+	const struct reconcile *r;
+	const struct operator_drain *drain;
+	struct ips found;
+};
 
-	if (!*drain->name || has_address(names, drain->name, &drain->backend.at.ip))
-		return NAME_STAYS;
-	if (server_names_resolve(names, drain->name, &all))
-		return NAME_MOVES;
-	if (r->phase == PHASE_RUN && server_names_find(names, &drain->backend.at.ip) && !operator_knows(r, &drain->backend))
-		return NAME_REPLACED;
-	return NAME_STAYS;
+static bool has_server(const struct compiled *service, const struct ip *ip)
+{
+	for (size_t i = 0; service && i < service->n_vss; i++)
+		for (size_t k = 0; k < service->vss[i].n_rs; k++)
+			if (ip_equal(&service->vss[i].rs[k].key.ip, ip))
+				return true;
+	return false;
 }
 
-static void leave_address(struct reconcile *r, struct operator_drain drain, enum name_fate fate)
+static void find_replacement(void *ctx, const struct slice *slice)
+{
+	struct search *search = ctx;
+	const struct ip *old = &search->drain->backend.at.ip;
+
+	for (size_t i = 0; slice->hostnames && slice->family == old->family && i < slice->n_endpoints; i++) {
+		CLEANUP(free_p) char *service = NULL;
+		const struct compiled *before;
+
+		if (!slice->hostnames[i] || strcmp(slice->hostnames[i], search->drain->name) != 0)
+			continue;
+		service = xfmt("%s/%s", slice->ns, slice->service);
+		before = wanted_compiled(search->r->wanted, service);
+		if (has_server(before, old) && !has_server(before, &slice->endpoints[i].ip))
+			ips_set(&search->found, &slice->endpoints[i].ip, true);
+	}
+}
+
+/* owned: free(list.v) */
+static struct ips new_addresses(const struct reconcile *r, const struct server_names *names, const struct operator_drain *drain)
+{
+	struct search search = { .r = r, .drain = drain };
+	const struct named_address *all;
+	const size_t n = server_names_resolve(names, drain->name, &all);
+
+	for (size_t i = 0; i < n; i++)
+		if (all[i].ip.family == drain->backend.at.ip.family)
+			ips_set(&search.found, &all[i].ip, true);
+	if (search.found.list.n > 1) {
+		search.found.list.n = 0;
+		model_each_slice(r->model, NULL, find_replacement, &search);
+	}
+	ips_set(&search.found, &drain->backend.at.ip, false);
+	return search.found;
+}
+
+/* Why the drain leaves its address; NULL: it stays. */
+static const char *why_it_leaves(const struct reconcile *r, const struct server_names *names, const struct operator_drain *drain,
+				 const struct ips *next)
+{
+	if (has_address(names, drain->name, &drain->backend.at.ip))
+		return NULL;
+	if (next->list.n)
+		return "the server has another address";
+	if (r->phase == PHASE_RUN && server_names_find(names, &drain->backend.at.ip) && !operator_knows(r, &drain->backend))
+		return "another server has its address";
+	return NULL;
+}
+
+static void leave_address(struct reconcile *r, struct operator_drain drain, const char *why)
 {
 	char at[BACKEND_TEXT];
 
 	if (!r->dry)
-		log_info("drain-leaves name=%s backend=%s (%s)", drain.name, backend_format(&drain.backend.at, at),
-			 fate == NAME_MOVES ? "the server has another address" : "another server has its address");
+		log_info("drain-leaves name=%s backend=%s (%s)", drain.name, backend_format(&drain.backend.at, at), why);
 	*drain.name = 0;
 	if (drain.by_address)
 		operator_store(r, &drain);
@@ -60,33 +111,53 @@ static void leave_address(struct reconcile *r, struct operator_drain drain, enum
 		operator_unstore(r, &drain);
 }
 
-static void reach_addresses(struct reconcile *r, const struct server_names *names, struct operator_drain drain)
+static void reach_address(struct reconcile *r, struct operator_drain drain, const struct ip *ip)
 {
-	const struct named_address *all;
-	const size_t n = server_names_resolve(names, drain.name, &all);
+	const struct operator_drain *there;
 	char at[BACKEND_TEXT];
 
-	for (size_t i = 0; i < n; i++) {
-		const struct operator_drain *there;
+	drain.backend.at.ip = *ip;
+	there = operator_drains_get(&r->overrides.drains, &drain.backend);
+	if (there && *there->name)
+		return;
+	drain.by_address = there;
+	if (!r->dry)
+		log_info("drain-follows name=%s backend=%s (an operator has drained that name)", drain.name,
+			 backend_format(&drain.backend.at, at));
+	operator_store(r, &drain);
+}
 
-		drain.backend.at.ip = all[i].ip;
-		there = operator_drains_get(&r->overrides.drains, &drain.backend);
-		if (there && *there->name)
-			continue;
-		drain.by_address = there;
-		if (!r->dry)
-			log_info("drain-follows name=%s backend=%s (an operator has drained that name)", drain.name,
-				 backend_format(&drain.backend.at, at));
-		operator_store(r, &drain);
+struct move {
+	struct operator_drain drain;
+	struct ips next;
+};
+
+/* All leave first, because two servers may have swapped their addresses. */
+static void move_all(struct reconcile *r, struct move *moves, size_t n)
+{
+	struct arena *arena = arena_new();
+	const struct server_names names = pass_server_names(r, arena);
+
+	for (size_t i = 0; i < n; i++) {
+		const char *why;
+
+		moves[i].next = new_addresses(r, &names, &moves[i].drain);
+		why = why_it_leaves(r, &names, &moves[i].drain, &moves[i].next);
+		if (why)
+			leave_address(r, moves[i].drain, why);
 	}
+	for (size_t i = 0; i < n; i++) {
+		for (size_t k = 0; k < moves[i].next.list.n; k++)
+			reach_address(r, moves[i].drain, &moves[i].next.list.v[k]);
+		free(moves[i].next.list.v);
+	}
+	arena_free(arena);
 }
 
 void named_drains_follow(struct reconcile *r)
 {
 	const struct operator_drains *drains = &r->overrides.drains;
-	VEC(struct operator_drain) named = { 0 };
-	struct server_names names;
-	struct arena *arena;
+	VEC(struct move) moves = { 0 };
 	struct err err;
 
 	if (!r->names_may_differ)
@@ -94,21 +165,11 @@ void named_drains_follow(struct reconcile *r)
 	r->names_may_differ = false;
 	for (size_t i = 0; i < drains->list.n; i++)
 		if (*drains->list.v[i].name)
-			*vec_push(&named) = drains->list.v[i];
-	if (!named.n)
+			*vec_push(&moves) = (struct move){ .drain = drains->list.v[i] };
+	if (!moves.n)
 		return;
-	arena = arena_new();
-	names = pass_server_names(r, arena);
-	for (size_t i = 0; i < named.n; i++) { /* all leave first, because two servers may have swapped their addresses */
-		const enum name_fate fate = fate_of(r, &names, &named.v[i]);
-
-		if (fate != NAME_STAYS)
-			leave_address(r, named.v[i], fate);
-	}
-	for (size_t i = 0; i < named.n; i++)
-		reach_addresses(r, &names, named.v[i]);
+	move_all(r, moves.v, moves.n);
+	free(moves.v);
 	if (r->journal && !r->dry)
 		(void)!journal_write(r->journal, &err); /* the next pass tries again, and reports a failure */
-	arena_free(arena);
-	free(named.v);
 }

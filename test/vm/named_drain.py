@@ -1,7 +1,9 @@
 #!/usr/bin/python3 -B
 """named_drain.py [CASE...]: a server that was drained by its name is rebuilt with another address. $SLUICE is the program."""
 import os
+import subprocess
 import sys
+import time
 
 import rig
 
@@ -61,6 +63,20 @@ def the_drain_follows_the_name(w: World) -> None:
     w.await_reached(STEADY, OLD, NEW)
 
 
+def a_wait_goes_on_at_the_old_address(w: World) -> None:
+    clients = [rig.connect(w.client, (ADDRESS, 80)) for _ in range(2)]
+    assert {rig.ask(client) for client in clients} == {OLD, STEADY}
+    wait = subprocess.Popen(w.sluice.words("drain web1 --wait --timeout 60s"))
+    w.await_reached(STEADY)
+    w.write(web1=NEW, web2=STEADY)
+    rig.until(lambda: "drain-follows" in w.sluice.log(), w.sluice.log, 10, 0.2)
+    time.sleep(2)
+    assert wait.poll() is None
+    for client in clients:
+        client.close()
+    assert wait.wait() == 0
+
+
 def release_1_0_0_keeps_the_drain(w: World) -> None:
     w.order("drain web1")
     w.restart(rig.run(f"{ROOT}/tools/released {RELEASE_1_0_0}").strip())
@@ -73,7 +89,7 @@ def release_1_0_0_keeps_the_drain(w: World) -> None:
     w.await_reached(STEADY, NEW)
 
 
-CASES = rig.by_name(the_drain_follows_the_name)
+CASES = rig.by_name(the_drain_follows_the_name, a_wait_goes_on_at_the_old_address)
 if not {"-q", "-m"} & set(sys.argv):  # `make test-upgrade` builds that release
     CASES |= rig.by_name(release_1_0_0_keeps_the_drain)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), ("the-drain-follows-the-name",)))

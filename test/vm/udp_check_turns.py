@@ -1,6 +1,7 @@
 #!/usr/bin/python3 -B
 """udp_check_turns.py [CASE...]: plain `udp` checks of many ports of one machine, which sends one ICMP error a second.
 $SLUICE is the program."""
+import contextlib
 import socket
 import sys
 import time
@@ -46,5 +47,18 @@ def closed_ports_fail_until_they_open(w: World) -> None:
     w.await_all("check-passes")
 
 
-CASES = rig.by_name(closed_ports_fail_until_they_open)
+def one_closed_port_slows_no_other_check(w: World) -> None:
+    """In the time of ten checks of one port, turns would allow four."""
+    w.listeners[0].close()
+    rig.until(lambda: "check-fails" in w.sluice.log(), w.sluice.log, 60, 1)
+    time.sleep(50)
+    w.listeners[1].setblocking(False)
+    n = 0
+    with contextlib.suppress(BlockingIOError):
+        while w.listeners[1].recvfrom(9):
+            n += 1
+    assert n >= 10, n
+
+
+CASES = rig.by_name(closed_ports_fail_until_they_open, one_closed_port_slows_no_other_check)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), ()))

@@ -254,6 +254,8 @@ static void note_source(struct keepalived_reading *r, const struct setting *bind
 
 	if (ip_parse(setting_word(bindto, 0), &named) < 0)
 		keepalived_lose(r, bindto, LVS_UNREADABLE);
+	else if (ip_equal(&named, &(struct ip){ .family = named.family }))
+		return; /* any address */
 	else if (!r->lookups || !r->lookups->source || !r->lookups->source(server, &picked) || !ip_equal(&named, &picked))
 		keepalived_lose(r, bindto,
 				"sluice checks from the address that the route to the server picks (ip route get), which is "

@@ -162,7 +162,7 @@ bool gap_of_advice(const struct gap_ask *ask, const char *sched, const struct no
 			       "replies: remove it");
 	else if (has_backslash_escape(&service->check))
 		text = xstrdup("sluice/health-check sends a backslash as it is: for CR and LF, write %0d and %0a");
-	else if (facts->from_files && facts->untracked && !forwarding_is_direct(&service->forwarding))
+	else if (facts->from_files && facts->untracked && !forwarding_is_direct(&service->forwarding) && !service->one_packet)
 		text = xstrdup("NAT without connection tracking can fail behind a stateful firewall, such as firewalld: "
 			       "run sluice with --connection-tracking=on");
 	if (text)
