@@ -48,7 +48,7 @@ class World:
     def capture(self, tap):
         while packet := tap.recv(99):
             sender, target = socket.inet_ntoa(packet[14:18]), socket.inet_ntoa(packet[24:28])
-            if sender == "0.0.0.0":
+            if sender == "0.0.0.0" or (sender, target) == ("192.0.2.2", VIP) or sender == "10.1.255.1":
                 self.probes.append(target)
             elif sender == target:
                 self.announcements.append((target, packet[8:14].hex(":")))
@@ -64,7 +64,7 @@ class World:
 
     def await_announced(self, addresses, mac):
         wanted = sorted(2 * [(address, mac) for address in addresses])
-        rig.until(lambda: sorted(self.announcements) == wanted, lambda: f"announced: {self.announcements[:9]}", 30, 0.1)
+        rig.until(lambda: sorted(self.announcements) == wanted, lambda: f"announced: {self.announcements[:9]}", 60, 0.1)
         self.announcements.clear()
 
     def call(self):
@@ -111,6 +111,18 @@ def a_rival_keeps_its_clients(w):
     assert w.call() == "server" and RIVAL_MAC not in w.sluice.says("status")
 
 
+def a_proxy_keeps_its_clients(w):
+    behind = rig.host()
+    rig.link(w.rival, "back", behind, "10.9.9.")
+    w.rival.run("sysctl -w net.ipv4.ip_forward=1 net.ipv4.conf.eth0.proxy_arp=1")
+    w.rival.ip([f"route add {VIP} via 10.9.9.2"])
+    w.director.enter()
+    w.write(service(VIP))
+    w.start()
+    time.sleep(2 * STEPS_S)
+    assert not w.announcements and RIVAL_MAC in w.sluice.says("status")
+
+
 def some_directors_send_nothing(w):
     def stays_silent(options, before=()):
         w.start(options, before)
@@ -140,5 +152,6 @@ def many_addresses_are_paced(w):
     assert packets == 6 * len(addresses) and packets / seconds <= 500
 
 
-CASES = rig.by_name(changes_are_announced, a_rival_keeps_its_clients, some_directors_send_nothing, many_addresses_are_paced)
+CASES = rig.by_name(changes_are_announced, a_rival_keeps_its_clients, some_directors_send_nothing, a_proxy_keeps_its_clients,
+                    many_addresses_are_paced)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), quick=list(CASES)[:3]))

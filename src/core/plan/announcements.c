@@ -14,12 +14,9 @@ static const struct {
 	enum arp_packet packet;
 	enum step next;
 } steps[ARP_STEPS] = {
-	[RETRY] = { ARP_RETRY_MS, ARP_PROBE, SECOND_PROBE },
-	[FIRST_PROBE] = { 0, ARP_PROBE, SECOND_PROBE },
-	[SECOND_PROBE] = { 1000, ARP_PROBE, THIRD_PROBE },
-	[THIRD_PROBE] = { 1000, ARP_PROBE, FIRST_ANNOUNCEMENT },
-	[FIRST_ANNOUNCEMENT] = { 500, ARP_ANNOUNCEMENT, LAST_PROBE },
-	[LAST_PROBE] = { 1500, ARP_PROBE, LAST_ANNOUNCEMENT },
+	[RETRY] = { ARP_RETRY_MS, ARP_PROBE, SECOND_PROBE },          [FIRST_PROBE] = { 0, ARP_PROBE, SECOND_PROBE },
+	[SECOND_PROBE] = { 1000, ARP_REQUEST, THIRD_PROBE },          [THIRD_PROBE] = { 1000, ARP_PROBE, FIRST_ANNOUNCEMENT },
+	[FIRST_ANNOUNCEMENT] = { 500, ARP_ANNOUNCEMENT, LAST_PROBE }, [LAST_PROBE] = { 1500, ARP_PROBE, LAST_ANNOUNCEMENT },
 	[LAST_ANNOUNCEMENT] = { 500, ARP_ANNOUNCEMENT, IDLE },
 };
 
@@ -29,6 +26,8 @@ struct announcement {
 	bool retried;     /* its steps began with RETRY */
 	enum step step;   /* the next one */
 	struct mono due;
+	struct mono
+		gone_at; /* while it is contested: when the rival counts as gone; MONO_NEVER: it has answered the last probe */
 	const struct arp_card *card; /* NULL: it lies in no card's network */
 	struct announcement *prev, *next;
 	struct announcement *prev_contested, *next_contested; /* the first is NULL unless it is contested */
@@ -97,15 +96,21 @@ static void begin(struct announcements *a, struct announcement *entry)
 		give_up(a, entry);
 }
 
-/* The first of those with the smallest network. */
+/* The one with the smallest network. NULL if two have that: with rp_filter or arp_filter, only one of them answers. */
 static const struct arp_card *card_for(const struct arp_cards *cards, const struct ip *ip)
 {
 	const struct arp_card *best = NULL;
+	bool is_tie = false;
 
-	for (size_t i = 0; i < cards->list.n; i++)
-		if (cidr_has(&cards->list.v[i].network, ip) && (!best || cards->list.v[i].network.bits > best->network.bits))
-			best = &cards->list.v[i];
-	return best;
+	for (size_t i = 0; i < cards->list.n; i++) {
+		const struct arp_card *card = &cards->list.v[i];
+
+		if (!cidr_has(&card->network, ip) || (best && card->network.bits < best->network.bits))
+			continue;
+		is_tie = best && card->network.bits == best->network.bits;
+		best = card;
+	}
+	return is_tie ? NULL : best;
 }
 
 void announcements_set_bound(struct announcements *a, const struct ip *ip, bool bound)
@@ -161,6 +166,7 @@ void announcements_take_reply(struct announcements *a, int index, const struct i
 		a->n_contested++;
 	}
 	entry->rival = *from;
+	entry->gone_at = MONO_NEVER;
 	move_to(a, entry, RETRY, now);
 }
 
@@ -175,19 +181,28 @@ struct mono announcements_due(const struct announcements *a)
 }
 
 /* Retries are slow. A rival that has left one address has probably left its others too. */
-static void hasten_retries(struct announcements *a, const struct mac *rival)
+static void hasten_retries(struct announcements *a, const struct mac *rival, struct mono now)
 {
 	struct announcement *entry, *next;
 
-	DL_FOREACH_SAFE(a->queues[RETRY], entry, next)
-		if (entry->prev_contested && mac_equal(&entry->rival, rival))
-			begin(a, entry);
+	DL_FOREACH_SAFE(a->queues[RETRY], entry, next) {
+		if (!entry->prev_contested || !mac_equal(&entry->rival, rival))
+			continue;
+		entry->gone_at = now;
+		begin(a, entry);
+	}
 }
 
 static void take_step(struct announcements *a, struct announcement *entry, const struct arp_sender *sender, struct mono now)
 {
 	const enum step step = entry->step;
 
+	if (entry->prev_contested && !mono_set(entry->gone_at))
+		entry->gone_at = mono_after(now, ARP_SILENCE_MS);
+	if (step == FIRST_ANNOUNCEMENT && entry->prev_contested && !mono_reached(entry->gone_at, now)) {
+		move_to(a, entry, SECOND_PROBE, now);
+		return;
+	}
 	switch (sender->send(sender->ctx, steps[step].packet, entry->card, &entry->ip)) {
 	case ARP_SENT:
 		move_to(a, entry, steps[step].next, now);
@@ -204,7 +219,7 @@ static void take_step(struct announcements *a, struct announcement *entry, const
 	if (step == FIRST_ANNOUNCEMENT && entry->prev_contested) {
 		forget_rival(a, entry);
 		if (entry->retried)
-			hasten_retries(a, &entry->rival);
+			hasten_retries(a, &entry->rival, now);
 	}
 }
 

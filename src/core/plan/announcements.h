@@ -3,9 +3,10 @@
  *
  * An address takes these steps when it is bound, and when its card comes up or gets another MAC address:
  *
- *     probe, probe, probe, announce, probe, announce
+ *     probe, request, probe, announce, probe, announce
  *
- * A reply from another machine, the *rival*, ends them. They begin again after ARP_RETRY_MS.
+ * A reply from another machine, the *rival*, ends them. They begin again after ARP_RETRY_MS, and then the probes go on until
+ * the rival has been silent for ARP_SILENCE_MS: it would not announce the address again after a short fault of its link.
  * After the last step, nothing is due. */
 #pragma once
 #include "base/cidr.h"
@@ -16,6 +17,7 @@
 #define ARP_TICK_MS 100
 #define ARP_PER_TICK 50 /* packets, of which only one is for an address that waited for its rival */
 #define ARP_RETRY_MS 5000
+#define ARP_SILENCE_MS 30000
 #define ARP_RIVALS_LISTED 10 /* as problems */
 #define ARP_STEPS 7
 
@@ -28,6 +30,7 @@ struct arp_card {
 	struct mac mac;
 	int index;
 	char name[16];
+	struct ip address; /* its own in that network */
 };
 struct arp_cards {
 	VEC(struct arp_card) list;
@@ -35,7 +38,11 @@ struct arp_cards {
 };
 void arp_cards_fini(struct arp_cards *cards);
 
-enum arp_packet { ARP_PROBE, ARP_ANNOUNCEMENT };
+enum arp_packet {
+	ARP_PROBE,   /* from 0.0.0.0 */
+	ARP_REQUEST, /* from the card's own address: a proxy answers no probe */
+	ARP_ANNOUNCEMENT,
+};
 enum arp_result {
 	ARP_SENT,
 	ARP_FAILED, /* begin again later: a probe that was not sent proves nothing */

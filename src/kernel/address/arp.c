@@ -64,12 +64,14 @@ static int address_row(void *ctx, const struct nlmsghdr *nlh)
 	struct reading *r = ctx;
 	struct ifaddrmsg head;
 	struct cidr network;
+	struct ip own;
 
 	if (nl_attrs_of(nlh, sizeof(head), rules, ARRAY_SIZE(rules), at) < 0)
 		return -EBADMSG;
 	memcpy(&head, mnl_nlmsg_get_payload(nlh), sizeof(head));
 	if (head.ifa_prefixlen >= 32 || nl_ip(at[IFA_ADDRESS], AF_INET, &network.ip) < 0)
 		return 0;
+	own = network.ip;
 	network.bits = head.ifa_prefixlen;
 	for (unsigned bit = network.bits; bit < 32; bit++)
 		network.ip.bytes[bit / 8] &= (uint8_t) ~(0x80 >> bit % 8);
@@ -78,6 +80,7 @@ static int address_row(void *ctx, const struct nlmsghdr *nlh)
 
 		if (device->usable && device->card.index == (int)head.ifa_index && !(head.ifa_flags & IFA_F_SECONDARY)) {
 			device->card.network = network;
+			device->card.address = own;
 			*vec_push(&r->cards.list) = device->card;
 		}
 	}
@@ -175,6 +178,8 @@ bool arp_send(int fd, enum arp_packet kind, const struct arp_card *card, const s
 	memcpy(packet.arp_tpa, ip->bytes, sizeof(packet.arp_tpa));
 	if (kind == ARP_ANNOUNCEMENT)
 		memcpy(packet.arp_spa, ip->bytes, sizeof(packet.arp_spa));
+	else if (kind == ARP_REQUEST)
+		memcpy(packet.arp_spa, card->address.bytes, sizeof(packet.arp_spa));
 	return sendto(fd, &packet, sizeof(packet), 0, (const struct sockaddr *)&everybody, sizeof(everybody)) == sizeof(packet);
 }
 

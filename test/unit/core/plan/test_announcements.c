@@ -38,7 +38,7 @@ static void set_card(struct lan *lan, const struct mac *mac)
 
 	*vec_push(&cards.own) = own;
 	if (mac)
-		*vec_push(&cards.list) = (struct arp_card){ { { AF_INET, { 10, 1 } }, 16 }, *mac, CARD, "eth0" };
+		*vec_push(&cards.list) = (struct arp_card){ { { AF_INET, { 10, 1 } }, 16 }, *mac, CARD, "eth0", { 0 } };
 	announcements_set_cards(&lan->a, &cards);
 }
 
@@ -47,10 +47,10 @@ static enum arp_result record(void *ctx, enum arp_packet packet, const struct ar
 	struct lan *lan = ctx;
 
 	if (lan->n_sent < sizeof(lan->sent) - 1)
-		lan->sent[lan->n_sent] = packet == ARP_PROBE ? 'p' : 'A';
+		lan->sent[lan->n_sent] = packet == ARP_ANNOUNCEMENT ? 'A' : 'p';
 	lan->n_sent++;
 	lan->n_announced += packet == ARP_ANNOUNCEMENT;
-	if (packet == ARP_PROBE)
+	if (packet != ARP_ANNOUNCEMENT)
 		*vec_push(&lan->probed) = *ip;
 	return lan->result;
 }
@@ -115,9 +115,27 @@ static void a_rival_is_reported_until_it_has_gone(void **state)
 	assert_string_equal(run(&lan, 4), "p");
 	assert_false(lan.a.rivals_changed);
 	lan.answers = NULL;
-	assert_string_equal(run(&lan, 10), "pppApA");
+	assert_null(strchr(run(&lan, 25), 'A'));
+	lan.answers = &other; /* its link was down */
+	assert_string_equal(run(&lan, 3), "p");
+	lan.answers = NULL;
+	assert_null(strchr(run(&lan, 30), 'A'));
+	(void)run(&lan, 10);
+	assert_int_equal(lan.n_announced, 2);
 	assert_true(lan.a.rivals_changed);
 	assert_int_equal(rivals(&lan), 0);
+}
+
+static void two_cards_in_one_network_send_nothing(void **state)
+{
+	CLEANUP(lan_fini) struct lan lan = { 0 };
+	struct arp_cards cards = { 0 };
+
+	for (int i = 0; i < 2; i++)
+		*vec_push(&cards.list) = (struct arp_card){ .network = { { AF_INET, { 10, 1 } }, 16 }, .index = CARD + i };
+	announcements_set_cards(&lan.a, &cards);
+	bind_nth(&lan, 1, true);
+	assert_string_equal(run(&lan, 5), "");
 }
 
 static void a_probe_that_was_not_sent_does_not_count(void **state)
@@ -147,7 +165,7 @@ static void many_addresses_do_not_flood(void **state)
 	(void)run(&lan, 10);
 	assert_int_equal(lan.n_sent, 100);
 	lan.answers = NULL;
-	(void)run(&lan, 130);
+	(void)run(&lan, 170);
 	assert_int_equal(lan.n_announced, 2 * MANY);
 	assert_false(mono_set(announcements_due(&lan.a)));
 }
@@ -157,6 +175,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_a_change_is_announced),
 		cmocka_unit_test(a_rival_is_reported_until_it_has_gone),
+		cmocka_unit_test(two_cards_in_one_network_send_nothing),
 		cmocka_unit_test(a_probe_that_was_not_sent_does_not_count),
 		cmocka_unit_test(many_addresses_do_not_flood),
 	};
