@@ -108,19 +108,3 @@ int server_to_backend(const json_t *server, struct backend *ret, struct err *err
 	*ret = (struct backend){ .at.ip = address_at(server, 0), .twin = address_at(server, 1), .name = name };
 	return 0;
 }
-
-bool server_has_moved(const char *run_dir, const struct backend *backend)
-{
-	CLEANUP(free_p) char *name = backend->name ? xfmt("%.*s", (int)strcspn(backend->name, ":"), backend->name) : NULL;
-	json_auto_t *all = NULL;
-	const json_t *server;
-	struct backend now;
-	struct err err;
-
-	if (!name || servers_fetch(run_dir, NULL, &all, &err) < 0)
-		return false;
-	server = servers_find(all, name);
-	if (!server || server_to_backend(server, &now, &err) < 0)
-		return false;
-	return !ip_equal(&now.at.ip, &backend->at.ip) || !ip_equal(&now.twin, &backend->twin);
-}

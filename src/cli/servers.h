@@ -12,5 +12,3 @@ const struct json_t *servers_find(const struct json_t *answer, const char *word)
 const char *servers_near_name(const struct json_t *answer, const char *word); /* what a misspelt name may mean; NULL: none */
 /* All ports of a server, in all Services. ret borrows its name. -EINVAL: the name has two addresses of one family. */
 MUST_CHECK int server_to_backend(const struct json_t *server, struct backend *ret, struct err *err);
-/* Was the backend given by a name, which the files give another address now? Its drain has then moved there. */
-bool server_has_moved(const char *run_dir, const struct backend *backend);

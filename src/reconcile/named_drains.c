@@ -1,7 +1,8 @@
 /* Moves an operator drain that was ordered by a server's name to the addresses that the files give that name.
  *
  * A drain moves only within its IP family, so that an operator can end it for one. Two files may use a name for different
- * machines, so where it has several addresses, only one that replaces the drained address in a Service counts.
+ * machines. So a new address counts only in a Service that had the drained server: its *witness*, which the journal keeps, or
+ * one in which it has just replaced the drained address.
  *
  * A name that has left the files keeps its drain where it was, because the server may have been renamed, or its file may be
  * unreadable. That ends if the address has been unused, and comes back with another name.
@@ -10,9 +11,9 @@
 #include "reconcile/pass.h"
 
 #include "base/log.h"
-#include "base/text.h"
 #include "core/model/model.h"
 
+#include <stdio.h>
 #include <string.h>
 
 static bool has_address(const struct server_names *names, const char *name, const struct ip *ip)
@@ -26,19 +27,68 @@ static bool has_address(const struct server_names *names, const char *name, cons
 	return false;
 }
 
-void named_drains_take_name(const struct server_names *names, const char *word, struct operator_drain *drain)
+bool named_drains_is_called(const struct server_names *names, const struct operator_drain *drain, const char *name)
 {
-	drain->by_address = !word || !has_address(names, word, &drain->backend.at.ip);
-	if (!drain->by_address)
-		strcpy(drain->name, word); /* the files have no longer name */
+	return name && strcmp(drain->name, name) == 0 && has_address(names, name, &drain->backend.at.ip);
 }
 
-/* The search for the new addresses of one drain. */
-struct search {
-	const struct reconcile *r;
-	const struct operator_drain *drain;
-	struct ips found;
+struct mention {
+	struct ip ip;
+	char service[SERVICE_TEXT];
 };
+
+/* Where the Services list the name of one drain, in its IP family. */
+struct mentions {
+	const struct operator_drain *drain;
+	VEC(struct mention) list;
+};
+
+static void add_mentions(void *ctx, const struct slice *slice)
+{
+	struct mentions *all = ctx;
+
+	if (!slice->hostnames || slice->family != all->drain->backend.at.ip.family)
+		return;
+	for (size_t i = 0; i < slice->n_endpoints; i++) {
+		struct mention *mention;
+
+		if (!slice->hostnames[i] || strcmp(slice->hostnames[i], all->drain->name) != 0)
+			continue;
+		mention = vec_push(&all->list);
+		mention->ip = slice->endpoints[i].ip;
+		(void)snprintf(mention->service, sizeof(mention->service), "%s/%s", slice->ns, slice->service);
+	}
+}
+
+/* owned: free(list.v) */
+static struct mentions mentions_of(const struct reconcile *r, const struct operator_drain *drain)
+{
+	struct mentions all = { .drain = drain };
+
+	if (r->options.facts.from_files)
+		model_each_slice(r->model, NULL, add_mentions, &all);
+	return all;
+}
+
+void named_drains_take_name(const struct reconcile *r, const char *name, struct operator_drain *drain)
+{
+	struct mentions all;
+
+	drain->by_address = true;
+	if (!name || !server_name_valid(name))
+		return;
+	strcpy(drain->name, name); /* server_name_valid() checks the length */
+	all = mentions_of(r, drain);
+	for (size_t i = 0; drain->by_address && i < all.list.n; i++) {
+		if (!ip_equal(&all.list.v[i].ip, &drain->backend.at.ip) || !service_valid(all.list.v[i].service))
+			continue;
+		strcpy(drain->witness, all.list.v[i].service);
+		drain->by_address = false;
+	}
+	if (drain->by_address)
+		*drain->name = 0;
+	free(all.list.v);
+}
 
 static bool has_server(const struct compiled *service, const struct ip *ip)
 {
@@ -49,40 +99,31 @@ static bool has_server(const struct compiled *service, const struct ip *ip)
 	return false;
 }
 
-static void find_replacement(void *ctx, const struct slice *slice)
+static bool lists(const struct mentions *all, const char *service, const struct ip *ip)
 {
-	struct search *search = ctx;
-	const struct ip *old = &search->drain->backend.at.ip;
-
-	for (size_t i = 0; slice->hostnames && slice->family == old->family && i < slice->n_endpoints; i++) {
-		CLEANUP(free_p) char *service = NULL;
-		const struct compiled *before;
-
-		if (!slice->hostnames[i] || strcmp(slice->hostnames[i], search->drain->name) != 0)
-			continue;
-		service = xfmt("%s/%s", slice->ns, slice->service);
-		before = wanted_compiled(search->r->wanted, service);
-		if (has_server(before, old) && !has_server(before, &slice->endpoints[i].ip))
-			ips_set(&search->found, &slice->endpoints[i].ip, true);
-	}
+	for (size_t i = 0; i < all->list.n; i++)
+		if (ip_equal(&all->list.v[i].ip, ip) && strcmp(all->list.v[i].service, service) == 0)
+			return true;
+	return false;
 }
 
 /* owned: free(list.v) */
-static struct ips new_addresses(const struct reconcile *r, const struct server_names *names, const struct operator_drain *drain)
+static struct ips new_addresses(const struct reconcile *r, const struct operator_drain *drain)
 {
-	struct search search = { .r = r, .drain = drain };
-	const struct named_address *all;
-	const size_t n = server_names_resolve(names, drain->name, &all);
+	const struct mentions all = mentions_of(r, drain);
+	const struct ip *old = &drain->backend.at.ip;
+	struct ips found = { 0 };
 
-	for (size_t i = 0; i < n; i++)
-		if (all[i].ip.family == drain->backend.at.ip.family)
-			ips_set(&search.found, &all[i].ip, true);
-	if (search.found.list.n > 1) {
-		search.found.list.n = 0;
-		model_each_slice(r->model, NULL, find_replacement, &search);
+	for (size_t i = 0; i < all.list.n; i++) {
+		const struct mention *now = &all.list.v[i];
+		const struct compiled *before = wanted_compiled(r->wanted, now->service);
+		const bool is_replacement = has_server(before, old) && !has_server(before, &now->ip);
+
+		if ((is_replacement || strcmp(now->service, drain->witness) == 0) && !lists(&all, now->service, old))
+			ips_set(&found, &now->ip, true);
 	}
-	ips_set(&search.found, &drain->backend.at.ip, false);
-	return search.found;
+	free(all.list.v);
+	return found;
 }
 
 /* Why the drain leaves its address; NULL: it stays. */
@@ -141,7 +182,7 @@ static void move_all(struct reconcile *r, struct move *moves, size_t n)
 	for (size_t i = 0; i < n; i++) {
 		const char *why;
 
-		moves[i].next = new_addresses(r, &names, &moves[i].drain);
+		moves[i].next = new_addresses(r, &moves[i].drain);
 		why = why_it_leaves(r, &names, &moves[i].drain, &moves[i].next);
 		if (why)
 			leave_address(r, moves[i].drain, why);

@@ -25,4 +25,19 @@ expect journal hand 10.1.0.7; journal hand 10.1.0.5 none; rs 10.2.0.5:80 weight 
 restart
 pass
 expect journal hand 10.1.0.7; rs 10.2.0.5:80 weight 1
-operator undrain 10.1.0.7
+
+# It leaves its Service, so the name has only the other machine.
+remove endpoint web 10.1.0.7:80
+pass
+restart
+pass
+expect rs 10.2.0.5:80 weight 1
+
+# It returns while sluice is stopped. Another director still knows it by its first address.
+endpoint web 10.1.0.8:80 name web1
+restart
+pass
+expect journal hand 10.1.0.8
+operator undrain 10.1.0.5 as web1
+pass
+expect rs 10.1.0.8:80 weight 1

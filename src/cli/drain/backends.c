@@ -1,6 +1,7 @@
 /* Reads backends from the command line, and writes them into requests. */
 #include "cli/drain/backends.h"
 
+#include "cli/client.h"
 #include "cli/screen.h"
 #include "cli/servers.h"
 #include "core/model/policy.h"
@@ -135,13 +136,13 @@ char *backend_state_path(const struct backend *backend, enum condition until)
 }
 
 /* A roll gives a server without a name its address as one. */
-static void add_names(const struct backend_list *backends, struct text *path)
+static void add_names(const struct backend *backends, size_t n, struct text *path)
 {
 	CLEANUP(text_fini) struct text list = { 0 };
 	bool any = false;
 
-	for (size_t i = 0; i < backends->n; i++) {
-		const char *word = backends->v[i].name ? backends->v[i].name : "";
+	for (size_t i = 0; i < n; i++) {
+		const char *word = backends[i].name ? backends[i].name : "";
 		CLEANUP(free_p) char *name = xfmt("%.*s", (int)strcspn(word, ":"), word);
 		struct rs_key at;
 		const bool is_name = server_name_valid(name) && backend_parse(word, &at) < 0;
@@ -165,13 +166,38 @@ char *drain_order_path(const struct drain_order *order)
 		text_add(&path, "&" LIMIT_KEY "=%" PRId64 "ms", order->limit_ms);
 	if (order->force)
 		text_add(&path, "&" FORCE_KEY "=1");
-	add_names(&order->backends, &path);
+	add_names(order->backends.v, order->backends.n, &path);
 	return path.s;
 }
 
 char *undrain_order_path(const struct backend *backend, int64_t drained_at_ms)
 {
 	CLEANUP(free_p) char *plain = backends_path(UNDRAIN_PATH, backend, 1);
+	struct text path = { 0 };
 
-	return xfmt("%s&" DRAINED_AT_KEY "=%" PRId64, plain, drained_at_ms);
+	text_add(&path, "%s&" DRAINED_AT_KEY "=%" PRId64, plain, drained_at_ms);
+	add_names(backend, 1, &path);
+	return path.s;
+}
+
+bool drain_has_moved(const char *run_dir, const struct backend *backend)
+{
+	CLEANUP(free_p) char *name = backend->name ? xfmt("%.*s", (int)strcspn(backend->name, ":"), backend->name) : NULL;
+	CLEANUP(free_p) char *path = NULL;
+	json_auto_t *all = NULL, *state = NULL;
+	const json_t *server;
+	struct backend now;
+	struct err err;
+
+	if (!name || servers_fetch(run_dir, NULL, &all, &err) < 0)
+		return false;
+	server = servers_find(all, name);
+	if (!server || server_to_backend(server, &now, &err) < 0)
+		return false;
+	if (ip_equal(&now.at.ip, &backend->at.ip) && ip_equal(&now.twin, &backend->twin))
+		return false;
+	now.at.port = backend->at.port;
+	strcpy(now.service, backend->service);
+	path = backend_state_path(&now, CONDITION_QUIET);
+	return client_get(run_dir, path, NULL, &state, &err) == 0 && json_is_true(json_object_get(state, "byHand"));
 }

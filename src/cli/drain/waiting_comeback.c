@@ -2,7 +2,6 @@
 #include "cli/drain/waiting.h"
 
 #include "cli/screen.h"
-#include "cli/servers.h"
 #include "cli/drain/comeback_rows.h"
 #include "serve/status_json.h"
 
@@ -99,7 +98,7 @@ static bool is_after(const struct awaited *a, int64_t ago_ms, struct mono time)
 static enum awaited_state yield_to_later_command(const struct awaited *a)
 {
 	waiting_clear();
-	if (server_has_moved(a->options->run_dir, a->backend))
+	if (drain_has_moved(a->options->run_dir, a->backend))
 		say("%s has another address now, where it stays drained: run `sluice undrain %s --wait`", a->name, a->name);
 	else
 		say("%s: another command has changed its drain: see `sluice drains`", a->name);

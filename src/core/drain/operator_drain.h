@@ -51,6 +51,7 @@ struct operator_drain {
 	struct lost_flows lost; /* a repeated command that finds none keeps it too. Not in the journal */
 	/* It was ordered by this name, and follows it (reconcile/named_drains.c). "": by no name */
 	char name[SERVER_NAME_MAX + 1];
+	char witness[SERVICE_TEXT]; /* with a name: a Service that had this server */
 	bool by_address; /* it was ordered by the address, perhaps by both, so it stays there */
 };
 struct operator_drains {

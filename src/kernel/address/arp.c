@@ -59,7 +59,7 @@ static int device_row(void *ctx, const struct nlmsghdr *nlh)
 
 static int address_row(void *ctx, const struct nlmsghdr *nlh)
 {
-	static const struct nl_rule rules[] = { [IFA_ADDRESS] = { 4, true, false } };
+	static const struct nl_rule rules[] = { [IFA_ADDRESS] = { 4, true, false }, [IFA_LOCAL] = { 4, true, false } };
 	const struct nlattr *at[ARRAY_SIZE(rules)];
 	struct reading *r = ctx;
 	struct ifaddrmsg head;
@@ -71,7 +71,8 @@ static int address_row(void *ctx, const struct nlmsghdr *nlh)
 	memcpy(&head, mnl_nlmsg_get_payload(nlh), sizeof(head));
 	if (head.ifa_prefixlen >= 32 || nl_ip(at[IFA_ADDRESS], AF_INET, &network.ip) < 0)
 		return 0;
-	own = network.ip;
+	if (nl_ip(at[IFA_LOCAL], AF_INET, &own) < 0) /* IFA_ADDRESS may be a peer's */
+		return 0;
 	network.bits = head.ifa_prefixlen;
 	for (unsigned bit = network.bits; bit < 32; bit++)
 		network.ip.bytes[bit / 8] &= (uint8_t) ~(0x80 >> bit % 8);
