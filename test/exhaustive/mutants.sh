@@ -39,7 +39,7 @@ mutant() { # NAME FILES SED INVARIANT WORLD; FILES: names below src/core
 
 mutant "deletes on the first zero" drain.c 's/>= DRAIN_TWICE_MS;$/>= 0;/' I1 clients
 mutant "trusts a count from the same millisecond as weight 0" drain.c 's/counted_at.ms > drain->zeroed_at.ms/counted_at.ms >= drain->zeroed_at.ms/;/counted_at.ms <= drain->zeroed_at.ms)/s/<=/</' I1 clients
-mutant "keeps the limit of a Service that came back" plan.c '/even if planning has to wait/s/vs->gone_until = //' I1 limit
+mutant "keeps the limit of a Service that came back" plan.c '/even if planning has to wait/{n;s/vs->gone_until = //}' I1 limit
 mutant "deletes by a count from before weight 0" "plan.c plan_ready.c" 's/rs->attrs.weight != 0 || rs->missed) {$/(rs->attrs.weight != 0 \&\& rs->active) || rs->missed) {/;s/return rs->attrs.weight == 0 && (rs->drain->verdict/return (rs->drain->verdict/;s/rs->drain->verdict = drain_judge.*/rs->drain->verdict = rs->active ? DRAIN_KEEP : DRAIN_DELETE;/' I2 clients
 mutant "sets no wake-up for a retry" plan.c '/retry_waits(&vs->retry, p->now)) {/,/observed_dirty/{/wake_at/d}' I3 failures
 mutant "lets an address linger for ever" plan_addr.c '/wake_at(p, addr->linger_until);/d' I3 clients

@@ -138,7 +138,7 @@ mutant "counts a standby's time while it sheds" plan_limit.c 's/some_server_pass
 mutant "keeps a standby's stale sessions" plan_limit.c 's/some_server_passes ||//'
 mutant "leaves a mark's flows at a failing server" plan_limit.c 's/&& drain_limits_failure/\&\& 0 \&\& drain_limits_failure/'
 mutant "cuts a mark's backup" plan_limit.c 's/weight.why == WEIGHT_FAILING &&/p->weights.vs \&\&/'
-mutant "counts a standby's time for a mark" plan_limit.c 's/role == ROLE_ACTIVE ||/role != ROLE_NONE ||/'
+mutant "counts a standby's time for a mark" plan_limit.c 's/: !director_is_standby(w));/: true);/'
 mutant "sheds clients that the scheduler refuses" plan_shedding.c 's/if (!sched_skips/if (0 \&\& !sched_skips/'
 mutant "sheds beyond the drain's limit" plan_limit.c 's/mono_min(drain->limit_at, /mono_min(MONO_NEVER, /'
 mutant "keeps sessions on the sorry page" plan_sessions.c 's/return want->backup && /return 0 \&\& /'

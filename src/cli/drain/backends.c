@@ -166,7 +166,8 @@ char *drain_order_path(const struct drain_order *order)
 		text_add(&path, "&" LIMIT_KEY "=%" PRId64 "ms", order->limit_ms);
 	if (order->force)
 		text_add(&path, "&" FORCE_KEY "=1");
-	add_names(order->backends.v, order->backends.n, &path);
+	if (!order->ignores_names)
+		add_names(order->backends.v, order->backends.n, &path);
 	return path.s;
 }
 

@@ -8,7 +8,7 @@ struct json_t;
 bool limit_take(const char *command, const char *text, struct drain_order *ret);
 
 MUST_CHECK int order_drain(const char *run_dir, const struct drain_order *order, struct json_t **ret_answer, struct err *err);
-/* The same, but err does not advise --force, which a roll does not have. */
+/* The same, but the drain stays with the addresses that the roll watches, and err does not advise --force, which it lacks. */
 MUST_CHECK int order_drain_in_roll(const char *run_dir, const struct drain_order *order, struct err *err);
 /* drained_at_ms: as in struct drain_order. */
 MUST_CHECK int order_undrain(const char *run_dir, const struct backend *backend, int64_t drained_at_ms, struct err *err);
