@@ -1,13 +1,7 @@
-/* Moves an operator drain that was ordered by a server's name to the addresses that the files give that name.
+/* Moves an operator drain that was ordered by a server's name to the new address of that name.
  *
- * A drain moves only within its IP family, so that an operator can end it for one. Two files may use a name for different
- * machines. So a new address counts only in a Service that had the drained server: its *witness*, which the journal keeps, or
- * one in which it has just replaced the drained address.
- *
- * A name that has left the files keeps its drain where it was, because the server may have been renamed, or its file may be
- * unreadable. That ends if the address has been unused, and comes back with another name.
- *
- * Throughout, the virtual servers still show the files as they were before the change. */
+ * It moves only if the files leave no doubt. In each other case it stays, like a drain by address, and may move later.
+ * Two files may use a name for different machines, so the drain keeps a *witness*: a Service that had the drained server. */
 #include "reconcile/pass.h"
 
 #include "base/log.h"
@@ -16,51 +10,39 @@
 #include <stdio.h>
 #include <string.h>
 
-static bool has_address(const struct server_names *names, const char *name, const struct ip *ip)
-{
-	const struct named_address *all;
-	const size_t n = server_names_resolve(names, name, &all);
-
-	for (size_t i = 0; i < n; i++)
-		if (ip_equal(&all[i].ip, ip))
-			return true;
-	return false;
-}
-
-bool named_drains_is_called(const struct server_names *names, const struct operator_drain *drain, const char *name)
-{
-	return name && strcmp(drain->name, name) == 0 && has_address(names, name, &drain->backend.at.ip);
-}
-
-struct mention {
-	struct ip ip;
-	char service[SERVICE_TEXT];
-};
-
-/* Where the Services list the name of one drain, in its IP family. */
+/* What the files say about the name and the address of one drain, in its IP family. */
 struct mentions {
 	const struct operator_drain *drain;
-	VEC(struct mention) list;
+	char service[SERVICE_TEXT]; /* one that has the name at the drained address; "": none */
+	struct ips addresses;       /* of the name */
+	bool in_witness;            /* the witness has the name */
+	bool is_used_unnamed;       /* a Service has the drained address without a name, so it may be the same machine */
 };
 
 static void add_mentions(void *ctx, const struct slice *slice)
 {
 	struct mentions *all = ctx;
+	const struct operator_drain *drain = all->drain;
+	char service[SERVICE_TEXT];
 
-	if (!slice->hostnames || slice->family != all->drain->backend.at.ip.family)
+	if (slice->family != drain->backend.at.ip.family)
 		return;
+	(void)snprintf(service, sizeof(service), "%s/%s", slice->ns, slice->service);
 	for (size_t i = 0; i < slice->n_endpoints; i++) {
-		struct mention *mention;
+		const char *name = slice->hostnames ? slice->hostnames[i] : NULL;
+		const bool is_drained = ip_equal(&slice->endpoints[i].ip, &drain->backend.at.ip);
 
-		if (!slice->hostnames[i] || strcmp(slice->hostnames[i], all->drain->name) != 0)
+		all->is_used_unnamed |= is_drained && !name;
+		if (!name || strcmp(name, drain->name) != 0)
 			continue;
-		mention = vec_push(&all->list);
-		mention->ip = slice->endpoints[i].ip;
-		(void)snprintf(mention->service, sizeof(mention->service), "%s/%s", slice->ns, slice->service);
+		ips_set(&all->addresses, &slice->endpoints[i].ip, true);
+		all->in_witness |= strcmp(service, drain->witness) == 0;
+		if (is_drained && (!*all->service || strcmp(service, drain->backend.service) == 0))
+			strcpy(all->service, service);
 	}
 }
 
-/* owned: free(list.v) */
+/* owned: free(addresses.list.v) */
 static struct mentions mentions_of(const struct reconcile *r, const struct operator_drain *drain)
 {
 	struct mentions all = { .drain = drain };
@@ -79,138 +61,77 @@ void named_drains_take_name(const struct reconcile *r, const char *name, struct 
 		return;
 	strcpy(drain->name, name); /* server_name_valid() checks the length */
 	all = mentions_of(r, drain);
-	for (size_t i = 0; drain->by_address && i < all.list.n; i++) {
-		if (!ip_equal(&all.list.v[i].ip, &drain->backend.at.ip) || !service_valid(all.list.v[i].service))
-			continue;
-		strcpy(drain->witness, all.list.v[i].service);
-		drain->by_address = false;
-	}
+	free(all.addresses.list.v);
+	strcpy(drain->witness, all.service);
+	drain->by_address = !service_valid(all.service);
 	if (drain->by_address)
 		*drain->name = 0;
-	free(all.list.v);
 }
 
-static bool has_server(const struct compiled *service, const struct ip *ip)
-{
-	for (size_t i = 0; service && i < service->n_vss; i++)
-		for (size_t k = 0; k < service->vss[i].n_rs; k++)
-			if (ip_equal(&service->vss[i].rs[k].key.ip, ip))
-				return true;
-	return false;
-}
-
-static bool lists(const struct mentions *all, const char *service, const struct ip *ip)
-{
-	for (size_t i = 0; i < all->list.n; i++)
-		if (ip_equal(&all->list.v[i].ip, ip) && strcmp(all->list.v[i].service, service) == 0)
-			return true;
-	return false;
-}
-
-/* owned: free(list.v) */
-static struct ips new_addresses(const struct reconcile *r, const struct operator_drain *drain)
+/* The drained address is a drain's own, so it never counts as new. */
+static bool find_new_address(const struct reconcile *r, const struct operator_drain *drain, struct backend *ret)
 {
 	const struct mentions all = mentions_of(r, drain);
-	const struct ip *old = &drain->backend.at.ip;
-	struct ips found = { 0 };
+	const bool is_clear = all.addresses.list.n == 1 && all.in_witness && !all.is_used_unnamed;
 
-	for (size_t i = 0; i < all.list.n; i++) {
-		const struct mention *now = &all.list.v[i];
-		const struct compiled *before = wanted_compiled(r->wanted, now->service);
-		const bool is_replacement = has_server(before, old) && !has_server(before, &now->ip);
-
-		if ((is_replacement || strcmp(now->service, drain->witness) == 0) && !lists(&all, now->service, old))
-			ips_set(&found, &now->ip, true);
-	}
-	free(all.list.v);
-	return found;
+	*ret = drain->backend;
+	if (is_clear)
+		ret->at.ip = all.addresses.list.v[0];
+	free(all.addresses.list.v);
+	return is_clear && !operator_drains_get(&r->overrides.drains, ret);
 }
 
-/* Why the drain leaves its address; NULL: it stays. */
-static const char *why_it_leaves(const struct reconcile *r, const struct server_names *names, const struct operator_drain *drain,
-				 const struct ips *next)
+static void move(struct reconcile *r, struct operator_drain old, const struct backend *to)
 {
-	if (has_address(names, drain->name, &drain->backend.at.ip))
-		return NULL;
-	if (next->list.n)
-		return "the server has another address";
-	if (r->phase == PHASE_RUN && server_names_find(names, &drain->backend.at.ip) && !operator_knows(r, &drain->backend))
-		return "another server has its address";
-	return NULL;
-}
+	struct operator_drain moved = old;
+	char from[BACKEND_TEXT], at[BACKEND_TEXT];
+	struct err err;
 
-static void leave_address(struct reconcile *r, struct operator_drain drain, const char *why)
-{
-	char at[BACKEND_TEXT];
-
-	if (!r->dry)
-		log_info("drain-leaves name=%s backend=%s (%s)", drain.name, backend_format(&drain.backend.at, at), why);
-	*drain.name = 0;
-	if (drain.by_address)
-		operator_store(r, &drain);
+	moved.backend = *to;
+	moved.by_address = false;
+	*old.name = 0;
+	if (old.by_address)
+		operator_store(r, &old);
 	else
-		operator_unstore(r, &drain);
-}
-
-static void reach_address(struct reconcile *r, struct operator_drain drain, const struct ip *ip)
-{
-	const struct operator_drain *there;
-	char at[BACKEND_TEXT];
-
-	drain.backend.at.ip = *ip;
-	there = operator_drains_get(&r->overrides.drains, &drain.backend);
-	if (there && *there->name)
+		operator_unstore(r, &old);
+	operator_store(r, &moved);
+	if (r->dry)
 		return;
-	drain.by_address = there;
-	if (!r->dry)
-		log_info("drain-follows name=%s backend=%s (an operator has drained that name)", drain.name,
-			 backend_format(&drain.backend.at, at));
-	operator_store(r, &drain);
+	log_info("drain-follows name=%s backend=%s was=%s (an operator has drained that name)", moved.name,
+		 backend_format(&to->at, at), backend_format(&old.backend.at, from));
+	if (r->journal)
+		(void)!journal_write(r->journal, &err); /* the next pass tries again, and reports a failure */
 }
 
-struct move {
-	struct operator_drain drain;
-	struct ips next;
-};
-
-/* All leave first, because two servers may have swapped their addresses. */
-static void move_all(struct reconcile *r, struct move *moves, size_t n)
+static void find_unread(void *ret, const struct slice *slice)
 {
-	struct arena *arena = arena_new();
-	const struct server_names names = pass_server_names(r, arena);
+	*(bool *)ret |= slice->unread;
+}
 
-	for (size_t i = 0; i < n; i++) {
-		const char *why;
+/* What cannot be read may have the drained address. */
+static bool files_are_read(const struct reconcile *r)
+{
+	bool any_unread = r->lists.partial;
 
-		moves[i].next = new_addresses(r, &moves[i].drain);
-		why = why_it_leaves(r, &names, &moves[i].drain, &moves[i].next);
-		if (why)
-			leave_address(r, moves[i].drain, why);
-	}
-	for (size_t i = 0; i < n; i++) {
-		for (size_t k = 0; k < moves[i].next.list.n; k++)
-			reach_address(r, moves[i].drain, &moves[i].next.list.v[k]);
-		free(moves[i].next.list.v);
-	}
-	arena_free(arena);
+	model_each_slice(r->model, NULL, find_unread, &any_unread);
+	return !any_unread;
 }
 
 void named_drains_follow(struct reconcile *r)
 {
 	const struct operator_drains *drains = &r->overrides.drains;
-	VEC(struct move) moves = { 0 };
-	struct err err;
+	struct backend to;
+	size_t i = 0;
 
 	if (!r->names_may_differ)
 		return;
 	r->names_may_differ = false;
-	for (size_t i = 0; i < drains->list.n; i++)
-		if (*drains->list.v[i].name)
-			*vec_push(&moves) = (struct move){ .drain = drains->list.v[i] };
-	if (!moves.n)
-		return;
-	move_all(r, moves.v, moves.n);
-	free(moves.v);
-	if (r->journal && !r->dry)
-		(void)!journal_write(r->journal, &err); /* the next pass tries again, and reports a failure */
+	while (i < drains->list.n) {
+		const struct operator_drain *drain = &drains->list.v[i++];
+
+		if (!*drain->name || !find_new_address(r, drain, &to) || !files_are_read(r))
+			continue;
+		move(r, *drain, &to);
+		i = 0; /* the list has changed, and another drain may have waited for that address */
+	}
 }

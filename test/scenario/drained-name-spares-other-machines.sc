@@ -17,27 +17,24 @@ endpoint shop 10.2.0.5:80 name web1
 pass
 expect rs [fd00::5]:80 weight 1; rs 10.2.0.5:80 weight 1
 
-# The drained machine is rebuilt.
-remove endpoint web 10.1.0.5:80
-endpoint web 10.1.0.7:80 name web1
-pass
-expect journal hand 10.1.0.7; journal hand 10.1.0.5 none; rs 10.2.0.5:80 weight 1
-restart
-pass
-expect journal hand 10.1.0.7; rs 10.2.0.5:80 weight 1
-
 # It leaves its Service, so the name has only the other machine.
-remove endpoint web 10.1.0.7:80
+remove endpoint web 10.1.0.5:80
 pass
 restart
 pass
-expect rs 10.2.0.5:80 weight 1
+expect rs 10.2.0.5:80 weight 1; journal hand 10.1.0.5
 
-# It returns while sluice is stopped. Another director still knows it by its first address.
+# While the name has two addresses, the drain stays.
 endpoint web 10.1.0.8:80 name web1
-restart
 pass
-expect journal hand 10.1.0.8
-operator undrain 10.1.0.5 as web1
+expect journal hand 10.1.0.5; journal hand 10.1.0.8 none; rs 10.2.0.5:80 weight 1
+
+# So it does while the old machine serves without a name.
+endpoint shop 10.2.0.5:80 name shop1
+endpoint shop 10.1.0.5:80
 pass
-expect rs 10.1.0.8:80 weight 1
+expect journal hand 10.1.0.5; journal hand 10.1.0.8 none
+remove endpoint shop 10.1.0.5:80
+pass
+expect journal hand 10.1.0.5 none; rs 10.1.0.8:80 weight 0
+operator undrain 10.1.0.8

@@ -174,11 +174,8 @@ char *drain_order_path(const struct drain_order *order)
 char *undrain_order_path(const struct backend *backend, int64_t drained_at_ms)
 {
 	CLEANUP(free_p) char *plain = backends_path(UNDRAIN_PATH, backend, 1);
-	struct text path = { 0 };
 
-	text_add(&path, "%s&" DRAINED_AT_KEY "=%" PRId64, plain, drained_at_ms);
-	add_names(backend, 1, &path);
-	return path.s;
+	return xfmt("%s&" DRAINED_AT_KEY "=%" PRId64, plain, drained_at_ms);
 }
 
 bool drain_has_moved(const char *run_dir, const struct backend *backend)
