@@ -68,7 +68,6 @@ void named_drains_take_name(const struct reconcile *r, const char *name, struct 
 		*drain->name = 0;
 }
 
-/* The drained address is a drain's own, so it never counts as new. */
 static bool find_new_address(const struct reconcile *r, const struct operator_drain *drain, struct backend *ret)
 {
 	const struct mentions all = mentions_of(r, drain);
@@ -78,14 +77,21 @@ static bool find_new_address(const struct reconcile *r, const struct operator_dr
 	if (is_clear)
 		ret->at.ip = all.addresses.list.v[0];
 	free(all.addresses.list.v);
-	return is_clear && !operator_drains_get(&r->overrides.drains, ret);
+	return is_clear && !ip_equal(&ret->at.ip, &drain->backend.at.ip);
+}
+
+/* For good: a later move would undo the undrain of the other address. */
+static void stay(struct reconcile *r, struct operator_drain drain)
+{
+	*drain.name = 0;
+	drain.by_address = true;
+	operator_store(r, &drain);
 }
 
 static void move(struct reconcile *r, struct operator_drain old, const struct backend *to)
 {
 	struct operator_drain moved = old;
 	char from[BACKEND_TEXT], at[BACKEND_TEXT];
-	struct err err;
 
 	moved.backend = *to;
 	moved.by_address = false;
@@ -99,8 +105,6 @@ static void move(struct reconcile *r, struct operator_drain old, const struct ba
 		return;
 	log_info("drain-follows name=%s backend=%s was=%s (an operator has drained that name)", moved.name,
 		 backend_format(&to->at, at), backend_format(&old.backend.at, from));
-	if (r->journal)
-		(void)!journal_write(r->journal, &err); /* the next pass tries again, and reports a failure */
 }
 
 static void find_unread(void *ret, const struct slice *slice)
@@ -121,6 +125,7 @@ void named_drains_follow(struct reconcile *r)
 {
 	const struct operator_drains *drains = &r->overrides.drains;
 	struct backend to;
+	struct err err;
 	size_t i = 0;
 
 	if (!r->names_may_differ)
@@ -131,7 +136,12 @@ void named_drains_follow(struct reconcile *r)
 
 		if (!*drain->name || !find_new_address(r, drain, &to) || !files_are_read(r))
 			continue;
-		move(r, *drain, &to);
-		i = 0; /* the list has changed, and another drain may have waited for that address */
+		if (operator_drains_get(drains, &to))
+			stay(r, *drain);
+		else
+			move(r, *drain, &to);
+		if (r->journal && !r->dry)
+			(void)!journal_write(r->journal, &err); /* the next pass tries again, and reports a failure */
+		i = 0;                                          /* the list has changed */
 	}
 }
