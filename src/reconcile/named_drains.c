@@ -1,6 +1,7 @@
 /* Moves an operator drain that was ordered by a server's name to the new address of that name.
  *
- * It moves only if the files leave no doubt. In each other case it stays, like a drain by address, and may move later.
+ * A move never gives clients to a server: it frees only an address that has left the files. If the drain cannot move when the
+ * name has one new address, it becomes a drain by address.
  * Two files may use a name for different machines, so the drain keeps a *witness*: a Service that had the drained server. */
 #include "reconcile/pass.h"
 
@@ -16,7 +17,7 @@ struct mentions {
 	char service[SERVICE_TEXT]; /* one that has the name at the drained address; "": none */
 	struct ips addresses;       /* of the name */
 	bool in_witness;            /* the witness has the name */
-	bool is_used_unnamed;       /* a Service has the drained address without a name, so it may be the same machine */
+	bool has_drained_address;   /* a Service has it, under any name */
 };
 
 static void add_mentions(void *ctx, const struct slice *slice)
@@ -32,7 +33,7 @@ static void add_mentions(void *ctx, const struct slice *slice)
 		const char *name = slice->hostnames ? slice->hostnames[i] : NULL;
 		const bool is_drained = ip_equal(&slice->endpoints[i].ip, &drain->backend.at.ip);
 
-		all->is_used_unnamed |= is_drained && !name;
+		all->has_drained_address |= is_drained;
 		if (!name || strcmp(name, drain->name) != 0)
 			continue;
 		ips_set(&all->addresses, &slice->endpoints[i].ip, true);
@@ -68,21 +69,34 @@ void named_drains_take_name(const struct reconcile *r, const char *name, struct 
 		*drain->name = 0;
 }
 
-static bool find_new_address(const struct reconcile *r, const struct operator_drain *drain, struct backend *ret)
+enum next_step { STEP_NONE, STEP_MOVE, STEP_STAY };
+
+/* ret_to: the name's new address, unless STEP_NONE */
+static enum next_step next_step_of(const struct reconcile *r, const struct operator_drain *drain, struct backend *ret_to)
 {
 	const struct mentions all = mentions_of(r, drain);
-	const bool is_clear = all.addresses.list.n == 1 && all.in_witness && !all.is_used_unnamed;
 
-	*ret = drain->backend;
-	if (is_clear)
-		ret->at.ip = all.addresses.list.v[0];
+	*ret_to = drain->backend;
+	if (all.addresses.list.n == 1 && all.in_witness)
+		ret_to->at.ip = all.addresses.list.v[0];
 	free(all.addresses.list.v);
-	return is_clear && !ip_equal(&ret->at.ip, &drain->backend.at.ip);
+	if (ip_equal(&ret_to->at.ip, &drain->backend.at.ip))
+		return STEP_NONE;
+	if (all.has_drained_address || operator_drains_get(&r->overrides.drains, ret_to))
+		return STEP_STAY;
+	return STEP_MOVE;
 }
 
-/* For good: a later move would undo the undrain of the other address. */
-static void stay(struct reconcile *r, struct operator_drain drain)
+/* For good: a later move could undo an undrain of the new address. */
+static void stay(struct reconcile *r, struct operator_drain drain, const struct backend *to)
 {
+	char at[BACKEND_TEXT], other[BACKEND_TEXT];
+
+	(void)backend_format(&drain.backend.at, at);
+	if (!r->dry)
+		log_warn("the drain of %s stays at %s, because a Service still has that address or %s is drained already: "
+			 "see `sluice drains`, and end it with `sluice undrain %s`",
+			 drain.name, at, backend_format(&to->at, other), at);
 	*drain.name = 0;
 	drain.by_address = true;
 	operator_store(r, &drain);
@@ -133,11 +147,12 @@ void named_drains_follow(struct reconcile *r)
 	r->names_may_differ = false;
 	while (i < drains->list.n) {
 		const struct operator_drain *drain = &drains->list.v[i++];
+		const enum next_step step = *drain->name ? next_step_of(r, drain, &to) : STEP_NONE;
 
-		if (!*drain->name || !find_new_address(r, drain, &to) || !files_are_read(r))
+		if (step == STEP_NONE || !files_are_read(r))
 			continue;
-		if (operator_drains_get(drains, &to))
-			stay(r, *drain);
+		if (step == STEP_STAY)
+			stay(r, *drain, &to);
 		else
 			move(r, *drain, &to);
 		if (r->journal && !r->dry)

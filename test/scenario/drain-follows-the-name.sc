@@ -7,8 +7,10 @@ pass
 operator drain 10.1.0.5 as web1
 pass
 
-# web1 is rebuilt, and a new server gets its address in the same edit.
+# web1 is rebuilt, and a new server then gets its address.
+remove endpoint web 10.1.0.5:80
 endpoint web 10.1.0.8:80 name web1
+pass
 endpoint web 10.1.0.5:80 name web4
 pass
 expect row 10.1.0.5:80 serves; journal hand 10.1.0.5 none; journal hand 10.1.0.8; journal named 10.1.0.8

@@ -29,12 +29,8 @@ endpoint web 10.1.0.8:80 name web1
 pass
 expect journal hand 10.1.0.5; journal hand 10.1.0.8 none; rs 10.2.0.5:80 weight 1
 
-# So it does while the old machine serves without a name.
+# It moves once the other file has renamed its machine.
 endpoint shop 10.2.0.5:80 name shop1
-endpoint shop 10.1.0.5:80
-pass
-expect journal hand 10.1.0.5; journal hand 10.1.0.8 none
-remove endpoint shop 10.1.0.5:80
 pass
 expect journal hand 10.1.0.5 none; rs 10.1.0.8:80 weight 0
 operator undrain 10.1.0.8

@@ -123,6 +123,12 @@ def a_proxy_keeps_its_clients(w):
     assert not w.announcements and RIVAL_MAC in w.sluice.says("status")
 
 
+def a_proxy_that_is_the_peer_keeps_its_clients(w):
+    """It would ignore a request from its own address."""
+    w.director.ip(["address flush dev eth0", "address add 192.0.2.2 peer 192.0.2.3/24 dev eth0"])
+    a_proxy_keeps_its_clients(w)
+
+
 def some_directors_send_nothing(w):
     def stays_silent(options, before=()):
         w.start(options, before)
@@ -153,5 +159,5 @@ def many_addresses_are_paced(w):
 
 
 CASES = rig.by_name(changes_are_announced, a_rival_keeps_its_clients, some_directors_send_nothing, a_proxy_keeps_its_clients,
-                    many_addresses_are_paced)
+                    a_proxy_that_is_the_peer_keeps_its_clients, many_addresses_are_paced)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), quick=list(CASES)[:3]))

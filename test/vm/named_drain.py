@@ -56,10 +56,21 @@ class World:
 def the_drain_follows_the_name(w: World) -> None:
     w.order("drain web1")
     w.restart()
+    w.write(web1=NEW, web2=STEADY)
+    w.order("reload")
     w.write(web1=NEW, web2=STEADY, web3=OLD)
     w.await_reached(STEADY, OLD)
     assert f"rs={NEW}:80 weight=1" not in w.sluice.log()
     w.order("undrain web1")
+    w.await_reached(STEADY, OLD, NEW)
+
+
+def a_drain_stays_at_an_address_that_is_in_use(w: World) -> None:
+    w.order("drain web1")
+    w.write(web1=NEW, web2=STEADY, web3=OLD)
+    w.await_reached(STEADY, NEW)
+    assert f"the drain of web1 stays at {OLD}" in w.sluice.log()
+    w.order("undrain " + OLD)
     w.await_reached(STEADY, OLD, NEW)
 
 
@@ -85,11 +96,11 @@ def release_1_0_0_keeps_the_drain(w: World) -> None:
     w.order("undrain web1")
     w.order("drain " + OLD)
     w.restart()
-    w.write(web1=NEW, web2=STEADY, web3=OLD)
+    w.write(web1=NEW, web2=STEADY)
     w.await_reached(STEADY, NEW)
 
 
-CASES = rig.by_name(the_drain_follows_the_name, a_wait_goes_on_at_the_old_address)
+CASES = rig.by_name(the_drain_follows_the_name, a_drain_stays_at_an_address_that_is_in_use, a_wait_goes_on_at_the_old_address)
 if not {"-q", "-m"} & set(sys.argv):  # `make test-upgrade` builds that release
     CASES |= rig.by_name(release_1_0_0_keeps_the_drain)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), ("the-drain-follows-the-name",)))

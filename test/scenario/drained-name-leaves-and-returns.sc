@@ -6,20 +6,16 @@ endpoint web 10.1.0.7:80 name web3
 pass
 operator drain 10.1.0.5 as web1 limit 1h
 pass
-endpoint web 10.1.0.5:80 name web2
-endpoint web 10.1.0.6:80 name web1
-pass
-expect rs 10.1.0.5:80 weight 1; rs 10.1.0.6:80 weight 0
 
 # A server that is renamed stays drained.
-endpoint web 10.1.0.6:80 name one
+endpoint web 10.1.0.5:80 name one
 pass
-expect rs 10.1.0.6:80 weight 0
+expect rs 10.1.0.5:80 weight 0
 
 # One that leaves the files is drained again when it returns.
-remove endpoint web 10.1.0.6:80
+remove endpoint web 10.1.0.5:80
 run 10s
 endpoint web 10.1.0.8:80 name web1
 pass
-expect journal hand 10.1.0.8; journal hand 10.1.0.6 none
+expect journal hand 10.1.0.8; journal hand 10.1.0.5 none
 operator undrain 10.1.0.8
