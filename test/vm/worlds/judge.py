@@ -1,8 +1,9 @@
-"""The rules that the run with the second try has to keep, beside the one without. Each yields its complaints."""
+"""The rules that the run with the second try has to keep, beside the one without. Each yields its complaints.
+The counts of failures() depend on chance, so chance.py judges them."""
 import bisect
 import collections
-import math
 
+from chance import Failures, noise
 from world import ALWAYS, CALM_S, POLICIES, REPEATING, RETURN_S, SHORT_S, describe, node_of
 
 PROBE_PAUSE_S = 10  # between two probes of a pod or node, on average, while all is well
@@ -48,11 +49,6 @@ def is_kept_out(world, service, clients):
     return any(fault.kind == kind and set(fault.pods) & set(service.backends()) for fault in world.faults)
 
 
-def noise(service, count):
-    """Chance decides which attempts meet a failed backend, and whose. In an overload, it also decides how many fail."""
-    return 1 + (2 if len(service.clients) == 1 else 3) * math.sqrt(count) + (3 + count / 4 if service.capacity else 0)
-
-
 def arp_decides(world, begin, end):
     """ARP gives up three seconds after the first packet, and then fails all waiting clients at once. In a short pause, chance
     decides whether that happens, also without the second try."""
@@ -78,17 +74,16 @@ def steered_to_closed_pods(world, service, clients, on, attempts):
     return [attempt for attempt in attempts if any(other.pod in (*closed, None) for other in neighbours(attempt))]
 
 
-def no_more_failures(world, on, off, peer="without the second try"):
+def failures(world, on, other):
     """In all, and between each two changes: a gain in an outage does not excuse a loss afterwards. Members and pools are judged
     only in all, because one that has rightly moved meets other faults from then on."""
-    for name, service, clients, with_it, without in streams(world, on, off):
+    for name, service, clients, with_it, without in streams(world, on, other):
         steered = steered_to_closed_pods(world, service, clients, on, with_it)
         times = sorted({0, world.end()} | {t for fault in world.faults_of(service) for t in (fault.begin, fault.end)} - {ALWAYS})
         periods = () if clients.members or clients.pool else (p for p in zip(times, times[1:]) if not arp_decides(world, *p))
         for begin, end in sorted({(0, world.end()), *periods}):
-            ours, theirs = failed(with_it, begin, end), failed(without, begin, end)
-            if ours > max(theirs + noise(service, theirs), len(between(steered, begin, end))):
-                yield "%s: %d fail from %g to %g s, and %d %s" % (name, ours, begin, end, theirs, peer)
+            yield Failures("%s, from %g to %g s" % (name, begin, end), service, failed(with_it, begin, end),
+                           failed(without, begin, end), len(between(steered, begin, end)))
 
 
 def slowest_failure(clients, attempts):
@@ -272,16 +267,12 @@ def the_world_works(world, on, off):
             yield "%s: %d fail in the calm end without the second try" % (name, failed(without, world.calm()))
 
 
-RULES = (the_world_works, no_more_failures, failures_are_prompt, it_helps, a_lost_node_is_noticed, nothing_moves,
+RULES = (the_world_works, failures_are_prompt, it_helps, a_lost_node_is_noticed, nothing_moves,
          probes_are_unseen, probes_are_rare, only_the_faulty_are_ejected, backends_return)
 
 
-def complaints(world, on, off, released=None):
-    """released: the record of the previous release, with the second try."""
-    found = ["%s: %s" % (rule.__name__.replace("_", " "), text) for rule in RULES for text in rule(world, on, off)]
-    if released:
-        found += ["no worse than before: " + text for text in no_more_failures(world, on, released, "with the previous release")]
-    return found
+def complaints(world, on, off):
+    return ["%s: %s" % (rule.__name__.replace("_", " "), text) for rule in RULES for text in rule(world, on, off)]
 
 
 def spans(times):

@@ -12,6 +12,7 @@ import tempfile
 import time
 import traceback
 
+import chance
 import judge
 import network
 import rig
@@ -19,6 +20,8 @@ from draw import Draw
 from named import NAMED
 from play import Play
 from world import describe
+
+ON = "on", None  # the mode and the program of the run that is judged
 
 
 def play(world, mode, program):
@@ -48,15 +51,43 @@ def begin(world, mode, program):
     return open(result, "rb")
 
 
-def passes(name, world, verbosity):
-    runs = [("on", None), ("off", None)]
-    if "RELEASED" in os.environ:
-        runs.append(("on", os.environ["RELEASED"]))
-    on, off, *released = records = [pickle.load(pipe) for pipe in [begin(world, *run) for run in runs]]
+def play_all(world, runs):
+    records = [pickle.load(pipe) for pipe in [begin(world, *run) for run in runs]]
     for _ in runs:
         os.wait()
+    return records
+
+
+def more_failures(world, on, other, run, peer):
+    """Yields complaints, and prints the counts that it has judged. run: how the other record was played."""
+    suspects = [(n, play) for n, play in enumerate(judge.failures(world, on, other)) if chance.is_suspicious(play)]
+    replays = []
+    for _ in range(chance.REPLAYS if suspects else 0):
+        records = play_all(world, [ON, run])
+        if broken := [record for record in records if isinstance(record, str)]:
+            yield from broken
+            return
+        replays.append(list(judge.failures(world, *records)))
+    for n, first in suspects:
+        plays = [replay[n] for replay in replays]
+        counts = "%s: %d fail, and %d %s; in further plays %s" % (
+            first.what, first.ours, first.theirs, peer, ", ".join("%d and %d" % (play.ours, play.theirs) for play in plays))
+        if chance.is_worse(plays):
+            yield "no more failures: " + counts
+        else:
+            print("     by chance: " + counts)
+
+
+def passes(name, world, verbosity):
+    peers = {"without the second try": ("off", None)}
+    if "RELEASED" in os.environ:
+        peers["with the previous release"] = "on", os.environ["RELEASED"]
+    on, off, *released = records = play_all(world, [ON, *peers.values()])
     broken = [record for record in records if isinstance(record, str)]
-    lines = wrong = broken or judge.complaints(world, on, off, *released)
+    lines = wrong = broken or judge.complaints(world, on, off)
+    if not broken:
+        for (peer, run), other in zip(peers.items(), records[1:]):
+            wrong.extend(more_failures(world, on, other, run, peer))
     head = "%s %s" % ("FAIL" if wrong else "ok  ", name)
     if not broken:
         failures = [sum(map(judge.failed, record.attempts.values())) for record in records]
