@@ -14,6 +14,7 @@ import struct
 import sys
 import tempfile
 import time
+from pathlib import Path
 
 import rig
 from node import FAMILIES, OUTSIDE, new_socket
@@ -29,7 +30,8 @@ HABITS = ("idle", "chatting", "uploading", "trickling", "half-closed", "asleep",
 PLACES = {"pod": "free", "node": "node", "outside": "far", "router": "home", "dropping": "listed", "rejecting": "stranger"}
 FIREWALLS = {"dropping": "drop", "rejecting": "reject with tcp reset"}
 
-World = collections.namedtuple("World", "options seconds backends spread_s", defaults=[0])  # between two overloads
+# spread_s: between two overloads. has_reports: see turn_on_reports().
+World = collections.namedtuple("World", "options seconds backends spread_s has_reports", defaults=[0, True])
 Backend = collections.namedtuple("Backend", "fault family clients")  # clients: (place, habit)
 
 
@@ -51,10 +53,15 @@ NAMED = {
     "busy": World("", 60, BUSY + DROPPING),
     "busy-without-keepalives": World("--notify-clients off", 60, BUSY),
     "overloaded-without-keepalives": World("--notify-clients off", 45, OVERLOADED, 0.5),
+    "overloaded-without-reports": World("--notify-clients off", 45, OVERLOADED, 0.5, has_reports=False),
     "forgotten": World("", 25, FORGOTTEN),
     "forgotten-liberal": World("--conntrack-tcp-be-liberal", 25, FORGOTTEN),
     "lagged": World("", 150, in_both(("none", ("pod", "lagged")))),
 }
+# In these, sluice has to lose connections to overloaded backends, until it loses this gap of docs/next.md.
+EXPECTED_FAILURES = {"overloaded-without-reports": "can cut an overloaded backend that has just sent a packet"}
+PLAYS_TO_FAIL = 12  # the phase of the kernel's counters hides that failure in some plays
+GAPS = Path(__file__).resolve().parents[3] / "docs/next.md"
 
 
 def draw(seed):
@@ -241,7 +248,7 @@ def play(world, bare):
         try:
             add_router(node)
             node.begin_to_serve("%s --dead-drain-limit %s" % (world.options, "none" if bare else "%ds" % LIMIT_S))
-            if any(may_fall_silent(world, backend) for backend in world.backends):
+            if world.has_reports and any(may_fall_silent(world, backend) for backend in world.backends):
                 turn_on_reports(node)
             game = Play(world, node)
             return game.run(bare), game.cuts()
@@ -254,23 +261,43 @@ def survives_by_chance(backend, client):
     return backend.fault == "lossy" and client == ("router", "chatting")
 
 
-def passes(name):
-    world, wrong = NAMED.get(name) or draw(int(name)), []
+def compare(name):
+    """Returns the complaints, and apart from them the expected ones."""
+    world, wrong, expected = NAMED.get(name) or draw(int(name)), [], []
     with concurrent.futures.ProcessPoolExecutor(2) as pool:
         (ours, cuts), (bare, _) = pool.map(play, [world] * 2, [False, True])
     for i, backend in enumerate(world.backends):
         lost = [client for client, here, there in zip(backend.clients, ours[i], bare[i])
                 if there and not here and not survives_by_chance(backend, client)]
         if lost and not cuts.get(i):
-            wrong.append("%s loses %s" % (backend, lost))
+            is_expected = name in EXPECTED_FAILURES and i in cuts
+            (expected if is_expected else wrong).append("%s loses %s" % (backend, lost))
         if name in NAMED and not may_fall_silent(world, backend) and (i in cuts) != (backend.fault == "dead"):
             wrong.append("%s is %s" % (backend, "cut" if i in cuts else "not cut"))
         if name in NAMED and not all(bare[i]):
             wrong.append("%s loses a connection with bare IPVS" % (backend,))
-    print("%s %s: of %d connections, %d survive with bare IPVS and %d with sluice; cut as silent: %s" % (
-        "FAIL" if wrong else "ok  ", name, sum(map(len, bare)), sum(map(sum, bare)), sum(map(sum, ours)),
-        ", ".join(world.backends[i].fault for i in cuts) or "no backend"), *wrong, sep="\n     ", flush=True)
-    return not wrong
+    print("     of %d connections, %d survive with bare IPVS and %d with sluice; cut as silent: %s" % (
+        sum(map(len, bare)), sum(map(sum, bare)), sum(map(sum, ours)),
+        ", ".join(world.backends[i].fault for i in cuts) or "no backend"), flush=True)
+    return wrong, expected
+
+
+def complaints(name):
+    for _ in range(PLAYS_TO_FAIL):
+        wrong, expected = compare(name)
+        yield from wrong
+        if name not in EXPECTED_FAILURES:
+            return
+        if expected:
+            print("     expected failure: %d backends are cut before they were silent for the limit" % len(expected))
+            if EXPECTED_FAILURES[name] not in " ".join(GAPS.read_text().split()):
+                yield "docs/next.md does not list this failure"
+            return
+    yield "the expected failure is gone: make this an ordinary world, and delete its gap in docs/next.md"
+
+
+def passes(name):
+    return rig.report(name, complaints(name))
 
 
 def expand(word):
