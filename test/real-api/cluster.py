@@ -167,6 +167,14 @@ class Cluster:
         if answer.status != 200:
             raise SystemExit("FAIL etcd does not compact: %d" % answer.status)
 
+    def report_ended(self, processes):
+        """For those that no test ends. processes: by the name of their log. Returns whether one has ended."""
+        ended = [name for name, process in processes.items() if process.poll() is not None]
+        for name in ended:
+            print("broken rig: %s has ended, so failures from then on say nothing about sluice. Its log ends:\n%s"
+                  % (name, self.tail(name)), flush=True)
+        return bool(ended)
+
     def tail(self, name, lines=25):
         with open(self.path(name + ".log"), errors="replace") as f:
             return "".join(f.readlines()[-lines:])
