@@ -76,22 +76,40 @@ def only_a_failed_step_is_repeated():
 
 def ctrl_c_ends_the_step_and_loses_no_other():
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # a background job inherits it as ignored
-    write("out/test-cluster", "trap 'rm out/busy; exit 1' TERM; touch out/busy; while :; do sleep 1; done")
+    for step in "test-first-run", "test-long":
+        write("out/" + step, f"trap 'rm out/busy/{step}; exit 1' TERM; touch out/busy/{step}; while :; do sleep 1; done")
+    os.mkdir("out/busy")
     with subprocess.Popen("tools/release-check", stdout=subprocess.DEVNULL) as check:
         try:
-            rig.until(lambda: os.path.exists("out/busy"), "the step does not begin")
+            rig.until(lambda: len(os.listdir("out/busy")) == 2, "the steps do not begin")
             expect(2, says="another one")
         finally:
             check.send_signal(signal.SIGINT)
-    assert check.returncode == 130 and not os.path.exists("out/busy")
+    assert check.returncode == 130 and not os.listdir("out/busy")
+    os.remove("out/test-first-run")
+    os.remove("out/test-long")
+    assert sorted(expect(0)) == ["test-cluster", "test-first-run", "test-long"]
+
+
+def virtual_machines_yield_to_the_steps_beside_them():
+    write("out/test-moves", "nice >out/moves; timeout 60 sh -c 'until [ -e out/long ]; do sleep 0.1; done' || exit 1")
+    write("out/test-long", "nice >out/long")
+    ran = expect(0, says="10 of 10")
+    assert ran[:2] == ["lint", "test"] and ran[-1] == "test-cluster", ran
+    assert int(Path("out/long").read_text()) == min(19, int(Path("out/moves").read_text()) + 15)
+
+
+def a_broken_rig_is_neither_passed_nor_failed():
+    write("out/test-cluster", "echo 'broken rig: node1 has ended'; exit 1")
+    expect(1, says="test-cluster could not judge sluice")
     os.remove("out/test-cluster")
-    assert expect(0) == ["test-cluster", "test-first-run"]
+    assert expect(0) == ["test-cluster"]
 
 
 def a_change_of_the_product_repeats_all():
     expect(0)
     commit("notes.txt", "new")
-    assert expect(0) == ["lint", "test", "test-upgrade", "test-switch", "test-long", "test-kernels"]
+    assert expect(0) == ["lint", "test", "test-upgrade", "test-switch", "test-kernels", "test-long"]
     commit("tools/build-deb", "new")
     assert "test-packages" in expect(0)
     commit("src/main.c", "new")
@@ -162,7 +180,7 @@ def only_a_newer_kernel_of_experimental_runs():
     assert run(experimental="7.3~rc1-1~exp1") == ["packets@7.3~rc1-1~exp1"]
     assert run() == []
     assert run(experimental="7.3~rc2-1~exp1") == ["packets@7.3~rc2-1~exp1"]
-    assert run(says=skipped, sid="7.3-1", experimental="none") == ["kernels@7.3-1"]
+    assert run(says=skipped, sid="7.3-1", experimental="none") == ["packets@7.3-1", "kernels@7.3-1"]
 
 
 def passes(name):
@@ -187,5 +205,6 @@ def passes(name):
 
 CASES = rig.by_name(only_a_failed_step_is_repeated, ctrl_c_ends_the_step_and_loses_no_other, a_change_of_the_product_repeats_all,
                     a_changing_tree_proves_nothing, only_a_failed_program_is_repeated, only_a_newer_kernel_of_experimental_runs,
-                    kernels_are_refreshed_once_for_each_product, a_failed_refresh_stops_the_check_and_keeps_the_kernel)
+                    kernels_are_refreshed_once_for_each_product, a_failed_refresh_stops_the_check_and_keeps_the_kernel,
+                    virtual_machines_yield_to_the_steps_beside_them, a_broken_rig_is_neither_passed_nor_failed)
 sys.exit(rig.main(__doc__, CASES, passes))

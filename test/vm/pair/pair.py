@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""pair.py [-l] [CASE...]: two directors with the real keepalived and systemd, as docs/directors.md describes them.
+"""pair.py [-l | PART/PARTS | CASE...]: two directors with the real keepalived and systemd, as docs/directors.md describes them.
 
+2/6 runs every sixth case, beginning with the second.
 $SLUICE is the program, or $SYSTEM a folder with a system that has it installed. $KEEPALIVED: see boot.
 Only for a virtual machine: it leaves control groups behind."""
 import os
@@ -459,6 +460,8 @@ def passes(name):
 
 
 def main(names):
+    if part := re.fullmatch(r"([1-9])/([1-9])", " ".join(names)):
+        names = list(CASES)[int(part[1]) - 1::int(part[2])]
     if not set(names) <= set(CASES):
         print("\n".join(CASES) if names == ["-l"] else __doc__)
         return names != ["-l"]
