@@ -403,28 +403,35 @@ def a_roll_survives_power_failures(s):
 
 
 def restart_web1(s, script):
+    """Returns what the script prints."""
     restarts = s.servers[0].restarts
     with Visitors(s.client):
-        shown(s.workstation.sh(script))
+        said = shown(s.workstation.sh(script))
     assert s.servers[0].restarts == restarts + 1 and not s.drained_on()
     s.assert_both_serve()
+    return said
 
 
 def the_loops_of_the_manual_work(s):
     """With each director as the active one, because the loops begin with lb1."""
+    def only_the_active_director_waits():
+        said = restart_web1(s, "set -x\nexec 2>&1\n" + block("docs/drain.md", "Several active directors"))
+        assert re.findall(r"(?m)^\+ ssh (\w+) sluice wait", said) == [s.active.host], said
+
     stop, bring_back = s.failover_blocks
-    restart_web1(s, block("docs/drain.md", "Several active directors"))
+    only_the_active_director_waits()
     s.active.sh(stop)
     s.active, s.standby = s.standby, s.active
     s.await_roles()
     s.standby.sh(bring_back)
-    restart_web1(s, block("docs/drain.md", "Several active directors"))
+    only_the_active_director_waits()
 
 
 def the_playbook_of_the_manual_works(s):
     Path(s.folder, "hosts").write_text("[web]\nweb1\n[directors]\nlb1\nlb2\n")
     Path(s.folder, "play").write_text(block("docs/restarts.md", "Ansible"))
-    restart_web1(s, f"cd {s.folder}; HOME={s.folder} {ANSIBLE} -i hosts play")
+    said = restart_web1(s, f"cd {s.folder}; HOME={s.folder} {ANSIBLE} -i hosts play")
+    assert re.findall(r"skipping: .*item=(\w+)", said) == [s.standby.host], said
 
 
 def the_scripts_of_the_manual_work(s):
