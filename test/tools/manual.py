@@ -1,5 +1,6 @@
 #!/usr/bin/python3 -B
-"""Tests tools/site/build.py on a small tree: its pages, the mistakes that fail it, and the search in a real browser."""
+"""Tests tools/site/build.py on a small tree: its pages, the mistakes that fail it, and the search in a real browser.
+It also searches the real manual for the words of new operators."""
 import re
 import shutil
 import subprocess
@@ -20,6 +21,20 @@ FILES = {
     "docs/man/sluice.8.scd": "sluice(8)\n\n# OPTIONS\n\n*--drain-limit* script://x, *docs/drain.md*\n\n```\na:\n  b: 1\n```\n",
     "examples/lab": "# --drain-limit <x>\n",
 }
+
+# The page that each search has to find first.
+SEARCHES = {
+    "minimal config": "docs/for-directors", "x-forwarded-for": "docs/manifests", "hostname dns": "docs/manifests",
+    "one-arm": "docs/manifests", "snat": "docs/manifests", "websocket": "docs/drain", "rocky linux": "docs/operations",
+    "expected status": "docs/health-checks", "haproxy": "index", "quic": "docs/applications", "galera": "docs/health-checks",
+    "ldap": "docs/health-checks", "syslog": "docs/manifests", "making a release": "docs/dev/releasing",
+}
+
+
+def results(page, site, query):
+    page.open(f"{site.as_uri()}/search.html?q={quote(query)}")
+    page.wait("document.getElementById('count').innerText")
+    return page.run("[...document.querySelectorAll('article a')].map(a => a.getAttribute('href'))")
 
 
 class Manual(unittest.TestCase):
@@ -59,10 +74,18 @@ class Manual(unittest.TestCase):
         for query, found in (("--drain-limit", options), ("SCRIPT://x limit", options), ("limit absent", []),
                              ("How do I stop?", ["docs/drain.html#1-stop--go"]), ("drainlimits", options), ("imit", []),
                              ("((", []), ("guide", ["docs/drain.html#guide", "docs/drain.html#1-stop--go"])):
-            page.open(f"{self.site.as_uri()}/search.html?q={quote(query)}")
-            page.wait("document.getElementById('count').innerText")
-            self.assertEqual(page.run("[...document.querySelectorAll('article a')].map(a => a.getAttribute('href'))"), found)
+            self.assertEqual(results(page, self.site, query), found)
         self.assertEqual(page.problems, [])
+
+    @unittest.skipUnless(browser.find(), "no browser: tools/install-deps viewers")
+    def test_operators_find_a_guide_first(self):
+        subprocess.run([ROOT / "tools/site/build.py"], check=True, stdout=subprocess.DEVNULL)
+        page = browser.Browser()
+        self.addCleanup(page.close)
+        for query, wanted in SEARCHES.items():
+            with self.subTest(query):
+                found = [url.partition(".html")[0] for url in results(page, ROOT / "out/site", query)]
+                self.assertEqual(found[:1], [wanted], found)
 
 
 unittest.main(warnings="ignore")

@@ -15,6 +15,7 @@ import pages
 
 HERE = Path(__file__).resolve().parent
 SITE = HERE.parents[1] / "out/site"
+FOR_DEVELOPERS = "docs/dev/", "test/", "tools/", "bench/"
 
 
 def run_mkdocs(work: Path) -> None:
@@ -31,6 +32,11 @@ def menu_pages(config: str) -> set[Path]:
     return {Path(name) for name in re.findall(r"(?m)^ +-.* (\S+\.md)$", config)}
 
 
+def kind_of(url: str, guides: set[str]) -> str:
+    """A key of FACTORS in theme/search.js."""
+    return "guide" if url in guides else "development" if url.startswith(FOR_DEVELOPERS) else "reference"
+
+
 def write_search_index(urls: set[str], guides: set[str]) -> None:
     """The sections of these pages, as a script: a browser lets a local page load no JSON."""
     index = SITE / "search/search_index.json"
@@ -41,7 +47,7 @@ def write_search_index(urls: set[str], guides: set[str]) -> None:
         url, _, anchor = entry["location"].partition("#")
         if anchor and url in urls:
             text = re.sub(r" (?=[.,;:)]+( |$))", "", " ".join(entry["text"].split()))  # MkDocs puts a blank for each tag
-            sections.append({**entry, "page": titles[url], "text": text, "guide": url in guides})
+            sections.append({**entry, "page": titles[url], "text": text, "kind": kind_of(url, guides)})
     index.with_name("sections.js").write_text(f"const SECTIONS = {json.dumps(sections)};\n", "utf-8")
     index.unlink()
 

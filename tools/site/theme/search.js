@@ -2,6 +2,7 @@
 "use strict";
 /* global SECTIONS */
 const SHOWN = 50, BEFORE = 80, AFTER = 160;
+const FACTORS = { guide: 1.5, reference: 1, development: 0.3 };
 const FILLERS = new Set("a an and are can do does for from how i in is it my of on the to what when with".split(" "));
 const input = document.querySelector("input[name=q]");
 
@@ -24,15 +25,14 @@ function terms(query) {
 }
 
 // 0 if a word is missing. A heading counts most, above all a short one, and the whole query counts like one more word.
-// A guide comes before a reference page that fits as well.
+// A guide comes before a reference page that fits as well. A developers' page has to fit much better than both.
 function score(section, [whole, ...words]) {
 	const count = (text, term) => text.match(term)?.length ?? 0;
 	const heading = 4 + 2 / section.title.split(" ").length;
 	const points = term => heading * (count(section.title, term) > 0) + 2 * (count(section.page, term) > 0) +
 		Math.log2(1 + count(section.text, term));
-	const factor = section.guide ? 1.5 : 1;
 
-	return words.every(points) ? factor * words.reduce((sum, word) => sum + points(word), points(whole)) : 0;
+	return words.every(points) ? FACTORS[section.kind] * words.reduce((sum, word) => sum + points(word), points(whole)) : 0;
 }
 
 function element(tag, ...children) {
