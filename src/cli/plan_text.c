@@ -215,7 +215,12 @@ static void add_summary(const struct dry_run_result *plan, size_t room, struct t
 /* "every 5s, timeout 2s, fall 3, rise 2", and what else the response needs. */
 static void add_check_settings(const struct check *check, struct text *ret)
 {
-	const char *const more[][2] = { { "status", check->statuses }, { "text", check->text }, { "bytes", check->bytes }, { "Host", check->host_header } };
+	const char *const more[][2] = {
+		{ "status", check->statuses },
+		{ "text", check->text },
+		{ "bytes", check->bytes },
+		{ "Host", check->host_header },
+	};
 
 	text_add(ret, "every ");
 	text_add_span(ret, check->interval_ms);

@@ -54,5 +54,15 @@ def the_daemon_goes_on_and_counts_lost_lines(w: World) -> None:
     assert counts() == [w.dropped()]
 
 
-CASES = rig.by_name(the_daemon_goes_on_and_counts_lost_lines)
+def closed_descriptors_are_not_reused(w: World) -> None:
+    """The log would go to the socket or file that gets descriptor 2."""
+    w.sluice.stop()
+    daemon = w.sluice.start(f"--manifests {w.file}", before=["sh", "-c", 'exec "$@" <&- >&- 2>&-', "sh"])
+    w.sluice.await_ready()
+    assert [os.readlink(f"/proc/{daemon.pid}/fd/{fd}") for fd in range(3)] == ["/dev/null"] * 3
+    daemon.terminate()
+    assert daemon.wait() == 0
+
+
+CASES = rig.by_name(the_daemon_goes_on_and_counts_lost_lines, closed_descriptors_are_not_reused)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), ()))

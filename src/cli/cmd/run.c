@@ -7,6 +7,17 @@
 #include "daemon/sources.h"
 #include "options/config_watch.h"
 
+#include <fcntl.h>
+#include <unistd.h>
+
+/* A socket or file would get the number of a closed one, and with it the log. libuv aborts when it closes such a descriptor. */
+static void open_standard_descriptors(void)
+{
+	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
+		if (fcntl(fd, F_GETFD) < 0)
+			(void)!open("/dev/null", O_RDWR); /* it gets the lowest free number */
+}
+
 static int start(const struct config *config, struct err *err)
 {
 	struct err warning;
@@ -30,6 +41,7 @@ static int run(void *target, const char *const *args, size_t n)
 		return say_usage("run", "%s", err.text);
 	if (!config->init_only && sources_check(config, &err) < 0)
 		return say_usage("run", "%s. With systemd, add options to " UNIT_FILE ", and run " UNIT_RESTART, err.text);
+	open_standard_descriptors();
 	log_begin_backlog(); /* while it has the capability to open another user's terminal */
 	r = start(config, &err);
 	if (r < 0)
