@@ -34,7 +34,7 @@ def is_worse(plays):
     ours, theirs = [play.ours for play in plays], [play.theirs for play in plays]
     if median(ours) <= median(play.excused for play in plays):
         return False
-    if min(ours) > max(theirs) + noise(plays[0].service, 0):
+    if min(ours) > max(theirs):
         return True
     bound = noise(plays[0].service, (median(ours) + median(theirs)) / 2)
     spread = max(theirs) - min(theirs)  # failures that come in bursts vary more than noise() knows
