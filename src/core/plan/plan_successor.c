@@ -42,7 +42,9 @@ static bool is_regrouped_as(const struct seen_vs *vs, const struct wanted_vs *w)
 
 bool successor_regroups(const struct seen_vs *vs, const struct compiled *service)
 {
-	for (size_t i = 0; service && i < service->n_vss; i++)
+	if (!service || (vs_kind(&vs->key) != KEY_MARK && !service->n_marked)) /* a Service may have thousands of ports */
+		return false;
+	for (size_t i = 0; i < service->n_vss; i++)
 		if (is_regrouped_as(vs, &service->vss[i]))
 			return true;
 	return false;
