@@ -110,6 +110,7 @@ static void move(struct reconcile *r, struct operator_drain old, const struct ba
 	moved.backend = *to;
 	moved.by_address = false;
 	*old.name = 0;
+	old.by_address = old.by_address || old.limited; /* its limit is for the connections at the old address */
 	if (old.by_address)
 		operator_store(r, &old);
 	else

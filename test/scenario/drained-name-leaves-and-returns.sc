@@ -17,5 +17,9 @@ remove endpoint web 10.1.0.5:80
 run 10s
 endpoint web 10.1.0.8:80 name web1
 pass
-expect journal hand 10.1.0.8; journal hand 10.1.0.5 none
+expect journal hand 10.1.0.8
+
+# The old address keeps the limit for its connections.
+expect journal hand 10.1.0.5; journal named 10.1.0.5 none
 operator undrain 10.1.0.8
+operator undrain 10.1.0.5
