@@ -33,7 +33,7 @@ static void write_lines(const char *path, const struct text *lines)
 {
 	CLEANUP(close_p) int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
 
-	if (fd < 0 || file_write(fd, lines->s, strlen(lines->s)) < 0)
+	if (fd < 0 || file_write(fd, text_str(lines), strlen(text_str(lines))) < 0)
 		log_warn("cannot write %s: %m. After a restart, `sluice status` will not report AddressGivenUp", path);
 }
 
