@@ -59,7 +59,7 @@ static bool shares_server(const struct seen_vs *vs, const struct wanted_vs *w)
 	return false;
 }
 
-/* The ports of a site's rule are unknown, and with VRRP so is its address. */
+/* The ports of a site's rule are unknown, and with VRRP so is its address. Then only the Service's name shows a successor. */
 static void find_behind_mark(void *ctx, const struct wanted_vs *w, const char *service)
 {
 	struct search *search = ctx;
@@ -70,7 +70,7 @@ static void find_behind_mark(void *ctx, const struct wanted_vs *w, const char *s
 		return;
 	if (address && !ip_equal(address, &w->key.ip))
 		return;
-	if (is_of_service(mark, service) || (is_new(search->p, w) && shares_server(mark, w)))
+	if (is_of_service(mark, service) || (address && is_new(search->p, w) && shares_server(mark, w)))
 		search->found = true;
 }
 
