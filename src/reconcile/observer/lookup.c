@@ -90,13 +90,13 @@ const struct kernel_flows *observer_wide_flows(const struct observer *o, const s
 	return l && l->has_flows ? &l->flows : NULL;
 }
 
-/* False also for UDP and SCTP to all ports, unless they drain. */
+/* False also for UDP and SCTP to one port or all ports, unless they drain: a copy can arrive after its server was deleted. */
 static bool may_hold_wide_drain(const struct observer *o, const struct connection *c)
 {
 	const struct vs_key all_ports = { .ip = c->vs.ip, .proto = c->vs.proto };
 	const struct seen_vs *vs = observed_vs(o->observed, &c->vs);
 
-	if (vs && vs->present && seen_rs_find(vs, &c->rs))
+	if (vs && vs->present && (seen_rs_find(vs, &c->rs) || (vs->ours && !vs->policy.drains)))
 		return false;
 	vs = observed_vs(o->observed, &all_ports);
 	return !vs || !vs->present || !vs->ours || vs->policy.drains;

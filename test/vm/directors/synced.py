@@ -4,7 +4,7 @@ import os
 import sys
 
 import rig
-from lab import CHECK, PORTS, SYNC_S, VIP, Site, keep_busy
+from lab import CHECK, PORTS, SERVERS, SYNC_S, VIP, Site, keep_busy
 
 UNCUT = "no limit can cut them"
 
@@ -89,6 +89,22 @@ def directors_that_are_servers(s):
     assert_held_until_closed(d, held, "lb1")
 
 
+def a_late_copy_for_a_single_port_holds_no_wait(s):
+    """UDP does not drain there, also if a mark has the same server."""
+    for d in s.directors:
+        d.mark(7, "meta l4proto tcp")
+        d.write(marked(7), f"sip: {{address: {VIP}, ports: [80/udp], servers: [web1, web2], forwarding: route}}")
+        d.start()
+    first, second = s.directors
+    s.activate(first)
+    second.expect("drain web1", 0)
+    for _ in range(4):
+        rig.connect_udp(s.client, (VIP, 80)).send(b"?")
+    rig.until(lambda: SERVERS["web1"] in second.space.run("ipvsadm -Lnc"), "the standby gets no copy", pause_s=1)
+    s.activate(second)
+    second.expect("wait drained web1 --timeout 20s", 0)
+
+
 def a_mark_of_another_program(s):
     d, plain = s.directors[1], f"plain: {{address: {VIP}, ports: [22], servers: [web3]}}"
     d.mark(7)
@@ -108,6 +124,6 @@ def a_mark_of_another_program(s):
 
 
 CASES = rig.by_name(different_marks, a_server_in_maintenance_that_left_the_table, a_server_with_a_port,
-                    directors_that_are_servers, a_mark_of_another_program)
+                    directors_that_are_servers, a_late_copy_for_a_single_port_holds_no_wait, a_mark_of_another_program)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, Site, CASES[name]),
                   ["different-marks", "a-mark-of-another-program"]))
