@@ -11,6 +11,8 @@ pass
 endpoint web 10.1.0.8:80 name web1
 endpoint web 10.1.0.5:80 name web4
 endpoint web 10.1.0.9:80 name web2
+remove endpoint web 10.1.0.6:80
+pass
 endpoint web 10.1.0.6:80 name web5
 pass
 expect rs 10.1.0.8:80 weight 1; rs 10.1.0.5:80 weight 0
