@@ -269,7 +269,7 @@ def the_director_is_a_server(s):
         rig.serve(d.space, port, d.name)
     d.write(service("ports: [all]", DIRECT, servers="lb1, web1"))
     d.start("")
-    d.expect("status --brief", 1, "one of its servers")
+    d.expect("status --brief", 1, "this director is a server too")
     d.edit(service("firewall-mark: 7, ports: [80, 443]", DIRECT, servers="lb1, web1"))
     s.assert_together([80, 443], servers=["lb1", "web1"])
     d.expect("status --brief", 0)
@@ -321,6 +321,8 @@ KINDS = {"ports": "ports: [80, 443]", "all": "ports: [all]", "site": "firewall-m
 MAIN = "ports", "all", "site", "own"
 EDITS = [(old, new) for old in MAIN for new in MAIN if old != new] + [("own", "other"), ("site", "same"), ("same", "site")]
 CUT_AT_ONCE = {("ports", "all"), ("site", "ports"), ("site", "all")}
+# IPVS prefers the new virtual server, also in the moment before it has servers. The kernel cannot add both in one step.
+BEGIN_EMPTY = {("all", "ports"), ("all", "site"), ("ports", "site")}
 
 
 def outlasts_the_limit(edit, renamed):
@@ -355,7 +357,7 @@ def check_edits(s, edits, more="", renamed=False, first=20):
     with s.load(addresses) as failed:
         d.edit(*after)
     failed = {(addresses[address], error): n for (address, error), n in failed.items()}
-    assert all(edit in CUT_AT_ONCE and n <= 2 for (edit, _), n in failed.items()), failed  # those that arrive during the cut
+    assert all(edit in CUT_AT_ONCE | BEGIN_EMPTY and n <= 2 for (edit, _), n in failed.items()), failed  # in those milliseconds
     assert_cut(CUT_AT_ONCE & set(edits))
     assert re.search(rf'"connectionsCut": *{len(CUT_AT_ONCE & set(edits))}\b', plan.said), plan.said[-1500:]
     for address, (_, new) in addresses.items():
