@@ -3,6 +3,8 @@
 
 #include <errno.h>
 
+#define DUMPS_MAX 5 /* of the virtual servers, if they keep coming */
+
 static int take_vs(void *ctx, const struct nlmsghdr *nlh)
 {
 	struct survey *survey = ctx;
@@ -37,6 +39,41 @@ static int dump(struct ipvs *ipvs, struct survey *survey, struct survey_vs *vs, 
 		    nl_list(&ipvs->nl, &ask, take_vs, survey, &survey->list.n, err);
 }
 
+static int by_key(const void *a, const void *b)
+{
+	return vs_cmp(&((const struct survey_vs *)a)->entry.key, &((const struct survey_vs *)b)->entry.key);
+}
+
+/* Before they have their servers. */
+static void drop_repeats(struct survey *survey)
+{
+	struct survey_vs *rows = survey->list.v;
+	size_t n = 0;
+
+	sort_rows(rows, survey->list.n, sizeof(*rows), by_key);
+	for (size_t i = 0; i < survey->list.n; i++)
+		if (n == 0 || by_key(&rows[n - 1], &rows[i]) != 0)
+			rows[n++] = rows[i];
+	survey->list.n = n;
+}
+
+/* A dump skips or repeats rows if a virtual server goes or comes meanwhile, even in another network namespace. The kernel does
+ * not report that, so this dumps until it finds no new row. */
+static int list_vss(struct ipvs *ipvs, struct survey *survey, struct err *err)
+{
+	for (int i = 0; i < DUMPS_MAX; i++) {
+		const size_t known = survey->list.n;
+		const int r = dump(ipvs, survey, NULL, err);
+
+		if (r < 0)
+			return r;
+		drop_repeats(survey);
+		if (survey->list.n == known)
+			break;
+	}
+	return 0;
+}
+
 int survey_read(struct survey *ret, struct err *err)
 {
 	struct ipvs ipvs = { 0 };
@@ -45,7 +82,7 @@ int survey_read(struct survey *ret, struct err *err)
 	if (r < 0)
 		return r;
 	ipvs_read_timeouts(&ipvs, &ret->timeouts);
-	r = dump(&ipvs, ret, NULL, err);
+	r = list_vss(&ipvs, ret, err);
 	for (size_t i = 0; r == 0 && i < ret->list.n; i++)
 		r = dump(&ipvs, ret, &ret->list.v[i], err);
 	if (r < 0)
