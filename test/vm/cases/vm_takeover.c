@@ -20,6 +20,7 @@
 #define TOGETHER_MS 35000 /* kube-proxy checks everything every 30 s */
 #define FORGET_MS 30000   /* the kernel needs 10 s after a reset */
 #define EVERY_MS 400      /* a client's pause between two connections */
+#define FIRST_PORT 11000  /* of those connections; above the node's listeners, and below conn_to_stay() */
 #define INGRESS BACKEND3
 
 #define HTTP "{name: http, port: 80, protocol: TCP}"
@@ -251,7 +252,8 @@ static void clients_start(struct node *n)
 		use->to = (struct target){ world_ip(routes[i].ip), routes[i].port, routes[i].via };
 		if (routes[i].servers && routes[i].via == VIA_TCP)
 			use->held = stream_start(conn_to_stay(n->w, routes[i].from, &use->to, 0), EVERY_MS);
-		use->prober = prober_start(n->w, routes[i].from, &use->to, EVERY_MS);
+		use->prober = prober_start_at(n->w, routes[i].from, &use->to, EVERY_MS,
+					      (uint16_t)(FIRST_PORT + i * PROBER_PORTS));
 	}
 }
 

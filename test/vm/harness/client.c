@@ -218,6 +218,7 @@ static void most(_Atomic int64_t *p, int64_t value)
 
 static int one_try(struct prober *p, int fd, char *ret_who)
 {
+	const uint16_t port = p->first_port ? (uint16_t)(p->first_port + atomic_load(&p->tried) % PROBER_PORTS) : 0;
 	struct conn c;
 	int code;
 
@@ -226,7 +227,7 @@ static int one_try(struct prober *p, int fd, char *ret_who)
 		*ret_who = (char)code;
 		return code < 0 ? code : 0;
 	}
-	code = conn_open(p->w, p->from, &p->to, 0, CONNECT_MS, &c);
+	code = conn_open(p->w, p->from, &p->to, port, CONNECT_MS, &c);
 	if (code < 0)
 		return code;
 	*ret_who = c.who;
@@ -266,12 +267,18 @@ static void *probe(void *ctx)
 
 struct prober *prober_start(const struct world *w, enum place from, const struct target *to, int every_ms)
 {
+	return prober_start_at(w, from, to, every_ms, 0);
+}
+
+struct prober *prober_start_at(const struct world *w, enum place from, const struct target *to, int every_ms, uint16_t port)
+{
 	struct prober *p = xzalloc(sizeof(*p));
 	pthread_t thread;
 
 	p->w = w;
 	p->from = from;
 	p->to = *to;
+	p->first_port = port;
 	p->every_ms = every_ms;
 	need(pthread_create(&thread, NULL, probe, p) == 0, "no thread");
 	return p;

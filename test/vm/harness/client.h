@@ -51,6 +51,7 @@ struct prober {
 	const struct world *w;
 	enum place from;
 	struct target to;
+	uint16_t first_port;             /* of its PROBER_PORTS client ports for TCP; 0: the kernel chooses */
 	atomic_int every_ms;             /* pause between two connections; 0 = none */
 	atomic_uint tried, refused, failed; /* failed: neither served nor refused (timed out, reset, unreachable) */
 	atomic_uint served[4];           /* [0] by the node itself or an unknown server, [1…3] by that backend */
@@ -60,6 +61,9 @@ struct prober {
 	atomic_bool stop, stopped;
 };
 struct prober *prober_start(const struct world *w, enum place from, const struct target *to, int every_ms);
+/* Probers whose ports do not overlap never meet the stall that conn_to_stay() describes. */
+#define PROBER_PORTS 400
+struct prober *prober_start_at(const struct world *w, enum place from, const struct target *to, int every_ms, uint16_t port);
 void prober_stop(struct prober *p); /* returns after the thread has stopped */
 /* Returns after a connection that began after this call has ended. */
 void prober_turn(struct prober *p);
