@@ -56,7 +56,7 @@ mutant "keeps the deadline of a Service that came back" plan.c 's/^\trs->drain->
 mutant "ignores a drain's own limit" plan.c 's/rs->drain->deadline = mono_min(.*/rs->drain->deadline = vs->gone_until;/' I9 own-limit
 mutant "starts the limit of a drain again" plan.c '/^static void plan_drain/,/^}/s/if (!rs->drain->on)/if (!rs->drain->on || mono_reached(rs->drain->limit_at, p->now))/' I9 own-limit-restart
 mutant "keeps a limit after its drain" drain.c '/^void drain_begin/,/^}/s/\.limit_at = limit_ms/.limit_at = mono_set(drain->limit_at) ? drain->limit_at : limit_ms/' I2 own-limit
-mutant "misses a Service that was back only during a retry" plan.c '/even if planning has to wait/s/.*/\t\t(void)w;/;s/^\tvs->policy = w->drain;$/&\n\tvs->gone_since = vs->gone_until = MONO_NEVER;/' I2 own-limit-failures
+mutant "misses a Service that was back only during a retry" plan.c '/even if planning has to wait/{n;d};s/^\tvs->policy = w->drain;$/&\n\tvs->gone_since = vs->gone_until = MONO_NEVER;/' I2 own-limit-failures
 mutant "serves a key whose last server an operator drains" plan.c '/^static bool will_serve/,/^}/s/if (weight_wanted(/if (1 || weight_wanted(/' I6 operator
 mutant "ends an operator drain at once" plan.c '/^static void plan_wanted_rs/,/^}/s/= weight_wanted(/= !rs->attrs.weight ? (struct weight){ want->weight } : weight_wanted(/' I7 operator
 mutant "takes an unreadable Service for deleted" plan.c '/^static void plan_unwanted_vs/,/^}/s/if (vs->service && wanted_unread_keys(.*/if (0)/' I2 unread-limit
