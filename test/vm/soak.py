@@ -48,13 +48,13 @@ def read(path):
 
 @functools.lru_cache(1)  # most readings find no change, and parsing them would be most of the test's work
 def weights_in(table):
-    rows = (line.split() for line in table.splitlines()[3:])
-    return {socket.inet_ntoa(bytes.fromhex(row[1][:8])): int(row[3]) for row in rows if row[0] == "->"}
+    return {ip: int(weight) for ip, weight in re.findall(r" -r ([\d.]+):.* -w (\d+)", table)}
 
 
 def weights():
-    """Of all backends that the kernel has. No address is used twice."""
-    return weights_in(read("/proc/self/net/ip_vs"))
+    """Of all backends that the kernel has. No address is used twice.
+    /proc/net/ip_vs skips rows after its first page if another network namespace has virtual servers."""
+    return weights_in(run("ipvsadm -Sn"))
 
 
 def serve(listener):
