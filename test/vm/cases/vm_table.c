@@ -434,6 +434,8 @@ static void a_renamed_device_opens_nothing(void)
 	need(log_count(s->w, "another dummy device") >= 2, "the log does not give the reason");
 	world_must(s->w, NODE, "ip link del old0");
 	await(START_MS, log_count(s->w, "info  unguard address=203.0.113.10") == 1, "the address is still guarded after the old device was deleted");
+	manifest_web(s->w, 10); /* in either order, there is a new device afterwards */
+	scene_await_served(s);
 	daemon_end(s->daemon, SIGTERM);
 	said = world_output(s->w, NODE, "timeout 20 %s run --manifests %s --run-dir %s --ipvs-device other0 2>&1; echo status=$?", sluice_path(), s->w->manifests,
 			    s->w->run_dir);
@@ -441,7 +443,6 @@ static void a_renamed_device_opens_nothing(void)
 	world_must(s->w, NODE, "ip link set kube-ipvs0 name other0");
 	free(s->daemon->options);
 	s->daemon->options = xstrdup("--ipvs-device other0");
-	manifest_web(s->w, 10);
 	daemon_restart(s->daemon);
 	scene_await_served(s);
 }
