@@ -17,7 +17,7 @@ spec:
   - operator: Exists
   containers:
   - name: hand-over
-    image: registry.example/sluice:1.1.0
+    image: registry.example/sluice:2.0.0
     args: [cleanup, --hand-over]
     securityContext:
       allowPrivilegeEscalation: false

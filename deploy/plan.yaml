@@ -17,7 +17,7 @@ spec:
   - operator: Exists
   containers:
   - name: plan
-    image: registry.example/sluice:1.1.0
+    image: registry.example/sluice:2.0.0
     args: [plan, --config=/var/lib/kube-proxy/config.conf, --hostname-override=NODE]
     securityContext:
       capabilities:
