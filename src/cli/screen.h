@@ -73,7 +73,7 @@ void screen_add_table(struct table *table, const char *title, const char *const 
 /* Fetches and shows the answer, once or until SIGINT. Returns an enum exit_code. */
 int screen_run(const struct screen *screen, const struct screen_options *options, const char *service);
 
-/* Members of an answer; "" or 0 if they are missing, because the daemon may be older or newer. Borrowed. */
+/* Members of an answer; "" or 0 if they are missing. Borrowed. */
 const char *member_text(const struct json_t *object, const char *key);
 double member_number(const struct json_t *object, const char *key);
 bool member_is_true(const struct json_t *object, const char *key);
@@ -87,6 +87,6 @@ void add_waits(const struct json_t *answer, struct text *ret); /* the pods that 
 void add_standing(const struct json_t *object, struct text *ret);
 /* "10.1.0.5:80 (web1)" if object has a name, but not with --no-headers, where scripts count columns. owned: free() */
 char *backend_cell(const char *address, const struct json_t *object, const struct screen_options *options);
-double open_connections(const struct json_t *drain); /* for an older daemon: as the kernel counts */
+double open_connections(const struct json_t *drain);
 /* Seconds as "12s"; "" for null. */
 const char *seconds_format(const struct json_t *seconds, char ret[SPAN_TEXT]);

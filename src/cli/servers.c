@@ -18,9 +18,6 @@ static int fetch_once(const char *run_dir, const char *path, json_t **ret, struc
 	json_auto_t *answer = NULL;
 	const int r = client_get(run_dir, path, NULL, &answer, err);
 
-	if (r == -EREMOTEIO)
-		return err_set(err, -ENOTSUP,
-			       "the running daemon is too old to know servers: restart it, which cuts no connection");
 	if (r < 0)
 		return r;
 	if (!member_is_true(answer, "fromFiles"))

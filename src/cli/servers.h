@@ -5,7 +5,7 @@
 struct json_t;
 
 /* The answer of SERVERS_PATH. service NULL: all servers that have a name. Waits while the daemon reads its files for the first
- * time. -ENOTSUP: the daemon serves a cluster, or is too old. owned: json_decref(*ret) */
+ * time. -ENOTSUP: the daemon serves a cluster. owned: json_decref(*ret) */
 MUST_CHECK int servers_fetch(const char *run_dir, const char *service, struct json_t **ret, struct err *err);
 /* The server with this name or address in that answer; NULL: none. Borrowed. */
 const struct json_t *servers_find(const struct json_t *answer, const char *word);

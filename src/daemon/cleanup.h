@@ -7,7 +7,7 @@ struct cleanup_options {
 	const char *run_dir;
 	const char *device; /* looked at if no journal names another */
 	bool force;         /* also while a sluice runs here; with hand_over, also before kube-proxy is there */
-	bool hand_over;     /* virtual servers and addresses stay, for kube-proxy; those of firewall marks, the packet filter and the journal go */
+	bool hand_over;     /* virtual servers and addresses stay, for kube-proxy; the packet filter and the journal go */
 	bool wait;          /* the caller tries again by itself */
 };
 enum { CLEANUP_STAYS = 1 /* something stays, and its line says why */, CLEANUP_LATER /* only what has connections stays */ };

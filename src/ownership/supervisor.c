@@ -359,7 +359,7 @@ enum ownership_mode supervisor_mode(const struct supervisor *s)
 	return s ? ownership_mode(&s->machine) : MODE_SERVES;
 }
 
-/* A journal without a saved state is from an older version, or from --serve=always. */
+/* A journal without a saved state is from --serve=always. */
 struct supervisor *supervisor_new(const struct config *config, const char *node)
 {
 	struct supervisor *s = xmalloc(sizeof(*s));

@@ -44,8 +44,7 @@ static void serve_at_start(struct reconcile *r, struct seen_vs *vs)
 	seen_elements_set(&vs->elements, &(struct element){ .kind = ELEMENT_NO_LOCAL, .key = vs->key }, drops);
 	seen_elements_set(&vs->elements, &(struct element){ .kind = ELEMENT_STEERED, .key = vs->key }, steered);
 	vs->exposure = w ? w->exposure : vs->meant;
-	vs->served = vs->present && vs->exposure != EXPOSURE_MARK && (vs->addr->guarded || (w && w->by_key)) &&
-		     (!vs->ours || (seen_vs_can_serve(vs) && w));
+	vs->served = vs->present && (vs->addr->guarded || (w && w->by_key)) && (!vs->ours || (seen_vs_can_serve(vs) && w));
 }
 
 /* Writes the whole packet filter from what we know: guarded addresses, and keys that are open to new connections.

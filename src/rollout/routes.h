@@ -2,10 +2,10 @@
  *
  *   /quiet, /drained          from a pod or its hook: is the whole cluster done with that pod? The connection tells which pod
  *   CLUSTER_PATH              from an operator: the same for any address
- *   /node/hello?name=NODE     from a node that has missed this one, or an older one that has just started
+ *   /node/hello?name=NODE     from a node that has missed this one
  *   /node/quiet, /node/drained?at=ADDR[:PORT]&at=…&version=N&name=NODE
  *                             from other nodes: is this one, and has it heard of that version of the slices? A line for each
- *                             backend when it is. Older nodes neither send nor read version and name
+ *                             backend when it is
  */
 #pragma once
 #include "rollout/hooks.h"

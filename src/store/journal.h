@@ -64,11 +64,8 @@ void journal_adopted(struct journal *journal);       /* from now on only what th
 enum journal_loss journal_loss(const struct journal *journal); /* that this process has met */
 MUST_CHECK int journal_missed(struct journal *journal, struct err *err); /* notes that an earlier run must have left a journal */
 
-bool journal_has_verdicts(const struct journal *journal); /* false: new, or last written by a version without JOURNAL_FAILING */
+bool journal_has_verdicts(const struct journal *journal); /* false: no run has begun to check backends */
 void journal_begin_verdicts(struct journal *journal);     /* from now on, it has all failing backends */
-/* The same for wide keys (core/model/types.h), whose lines a version before 1.0.0 drops. */
-bool journal_has_wide_keys(const struct journal *journal);
-void journal_begin_wide_keys(struct journal *journal);
 
 char *journal_identity(void); /* names this boot and this network namespace. owned: free() */
 

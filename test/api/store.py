@@ -4,7 +4,7 @@ import json
 import threading
 
 KINDS = {"services": ("Service", "v1"), "endpointslices": ("EndpointSlice", "discovery.k8s.io/v1"), "nodes": ("Node", "v1"),
-         "daemonsets": ("DaemonSet", "apps/v1"), "controllerrevisions": ("ControllerRevision", "apps/v1"), "pods": ("Pod", "v1"),
+         "daemonsets": ("DaemonSet", "apps/v1"), "pods": ("Pod", "v1"),
          "servicecidrs": ("ServiceCIDR", "networking.k8s.io/v1")}  # only kube-proxy asks for these
 
 lock = threading.Condition()

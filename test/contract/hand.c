@@ -115,7 +115,7 @@ void hand_rs_del(struct contract *c, const char *vs, const char *rs)
 
 void hand_fwmark_add(struct contract *c, unsigned mark)
 {
-	const struct vs_key key = vs_of_site_mark(AF_INET, mark);
+	const struct vs_key key = vs_of_mark(AF_INET, mark);
 
 	if (c->fake)
 		must(fake_vs_add(c->fake, &key, &(struct vs_attrs){ .sched = "rr" }));

@@ -30,7 +30,7 @@ static void check_kinds(struct contract *c, const char *const all[], const struc
 
 static void a_virtual_server_of_each_kind_is_listed_as_made(struct contract *c)
 {
-	static const char *const all[] = { VS,	   "10.96.0.10:80/udp", "10.96.0.10:80/sctp", "FWM:1543503873/tcp", "[fd00::10]:80/tcp", "[fd00::10]:80/udp",
+	static const char *const all[] = { VS,	   "10.96.0.10:80/udp", "10.96.0.10:80/sctp", "FWM:9", "[fd00::10]:80/tcp", "[fd00::10]:80/udp",
 					   "[fd00::10]:80/sctp" };
 	static const struct vs_attrs want[] = { { .sched = "rr" },
 						{ .sched = "wrr", .flags = VS_FLAG_PERSISTENT, .timeout_s = 601 },
@@ -356,32 +356,6 @@ static void lists_append(struct contract *c)
 	CHECK_INT(c, n_vss, 2);
 }
 
-/* Of both families, because IPv4 and IPv6 are read in different ways. */
-static void a_firewall_mark_of_ours_is_a_virtual_server_like_others(struct contract *c)
-{
-	static const char *const marks[] = { "FWM:1543503873/tcp", "FWM:1553989633/udp" }, *const servers[] = { RS, "[fd00:1::5]:8080" };
-	struct vs_attrs is;
-	size_t n;
-
-	for (size_t i = 0; i < ARRAY_SIZE(marks); i++) {
-		struct op op = op_vs(OP_VS_ADD, marks[i]);
-
-		CHECK_INT(c, seen_rss(c, marks[i], &n), -ESRCH);
-		CHECK_INT(c, do_op(c, op), 0);
-		CHECK_INT(c, do_op(c, op), -EEXIST);
-		CHECK_INT(c, seen_rss(c, marks[i], &n), 0);
-		CHECK_INT(c, do_rs(c, OP_RS_ADD, marks[i], servers[i], 1), 0);
-		CHECK_INT(c, do_rs(c, OP_RS_ZERO, marks[i], servers[i], 0), 0);
-		CHECK_INT(c, seen_weight(c, marks[i], servers[i]), 0);
-		op = (struct op){ .kind = OP_VS_SET, .vs = op.vs, .attrs = { .sched = "wlc" } };
-		CHECK_INT(c, do_op(c, op), 0);
-		CHECK(c, seen_vs(c, marks[i], &is) && vs_attrs_equal(&is, &op.attrs));
-		CHECK_INT(c, do_rs(c, OP_RS_DEL, marks[i], servers[i], 0), 0);
-		CHECK_INT(c, do_vs(c, OP_VS_DEL, marks[i]), 0);
-		CHECK(c, !seen_vs(c, marks[i], NULL));
-	}
-}
-
 /* One number is another mark in each family. The first four are read by socket options, if the kernel has no others. */
 static void marks_and_all_ports_come_change_and_go(struct contract *c)
 {
@@ -474,7 +448,6 @@ const struct contract_test contract_ipvs[] = {
 	CONTRACT_TEST(the_largest_batch_has_every_answer),
 	CONTRACT_TEST(many_real_servers_are_listed_exactly),
 	CONTRACT_TEST(lists_append),
-	CONTRACT_TEST(a_firewall_mark_of_ours_is_a_virtual_server_like_others),
 	CONTRACT_TEST(marks_and_all_ports_come_change_and_go),
 	CONTRACT_TEST(others_are_listed_with_their_firewall_marks),
 	CONTRACT_TEST(what_others_did_is_answered_for),

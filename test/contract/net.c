@@ -176,7 +176,7 @@ static void an_address_on_another_dummy_stays_guarded(struct contract *c)
 static struct op op_marked(enum op_kind kind, enum element_kind set, const char *ip, uint16_t port, uint32_t mark)
 {
 	const struct vs_key key = { ip_of(ip), PROTO_UDP, port };
-	struct op op = { .kind = kind, .vs = mark ? vs_of_site_mark(key.ip.family, mark) : key };
+	struct op op = { .kind = kind, .vs = mark ? vs_of_mark(key.ip.family, mark) : key };
 
 	op.element = (struct element){ .kind = (uint8_t)set, .key = key };
 	if (mark)

@@ -292,7 +292,7 @@ static bool is_bound(const struct fake_kernel *f, const struct ip *ip)
 /* A rule of the site brings the packets of a firewall mark to IPVS, at any address. */
 bool table_reaches(const struct fake_kernel *f, const struct vs_key *vs, bool is_new)
 {
-	if (vs_is_site_mark(vs) || is_bound(f, &vs->ip) || table_is_own(f, &vs->ip))
+	if (vs_mark(vs) || is_bound(f, &vs->ip) || table_is_own(f, &vs->ip))
 		return true;
 	return f->table && table_has_element(f, ELEMENT_STEERED, vs) && is_bound(f, anchor_of(vs->ip.family)) &&
 	       (!is_new || table_has_element(f, ELEMENT_NODE_PORT, vs));

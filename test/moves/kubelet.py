@@ -2,8 +2,7 @@
 
 sluice's pod runs the real program, with the chart's arguments and rights. So whether it watches or serves is its own decision.
 Its daemon then cannot start, because this file holds the instance lock; from there on, serving is imitated, until
-kube-proxy is back. Of kube-proxy, there are only its ports and one rule.
-An image with the digest DIGEST_0_3 has the program of 0.3.0, and only its init containers are run."""
+kube-proxy is back. Of kube-proxy, there are only its ports and one rule."""
 import itertools
 import json
 import os
@@ -20,7 +19,6 @@ from rig import Namespace
 RULES = "*nat\n:PREROUTING ACCEPT\n:KUBE-SERVICES -\n-A PREROUTING -j KUBE-SERVICES\nCOMMIT\n"
 ADDRESS = "192.0.2.99"
 LINKS = itertools.count()
-DIGEST_0_3 = "sha256:" + "3" * 64
 WITH_MODPROBE_D = """mount -t tmpfs none /etc; mkdir /etc/modprobe.d; mount --bind "$0" /etc/modprobe.d
 mount -t tmpfs none /run
 mount -t tmpfs none /sys; mkdir -p /sys/module/ip_vs/parameters; cd /sys/module/ip_vs
@@ -44,10 +42,6 @@ def end(process, how=signal.SIGTERM):
         except ProcessLookupError:
             pass
         process.wait()
-
-
-def is_0_3(pod):
-    return bool(pod) and pod["spec"]["containers"][0]["image"].endswith(DIGEST_0_3)
 
 
 def says(value, code=0, err=""):
@@ -74,7 +68,6 @@ class Node:
         self.proxy = self.proxy_pod = self.watcher = self.sluice_pod = None
         self.serves = self.leaves = self.checked = self.proxy_rules = self.sluice_rules = False
         self.alone_since = None
-        self.init_error = ""  # of the last init container that failed
         # What a case may set
         self.no_image, self.full, self.down, self.cut_off = set(), False, False, False
         self.read_only = False  # /etc, which has no modprobe.d
@@ -128,29 +121,19 @@ class Node:
             self.proxy.close()
         self.proxy = self.proxy_pod = None
 
-    def program(self, pod):
-        return [*self.enter, os.environ["SLUICE_0_3"] if is_0_3(pod) else self.plane.sluice]
-
-    def initializes(self, pod):
-        for container in pod["spec"].get("initContainers", []) if is_0_3(pod) else []:
-            done = subprocess.run([*self.program(pod), *container["args"]], capture_output=True, text=True)
-            if done.returncode:
-                self.init_error = done.stderr
-                return False
-        return True
+    def program(self):
+        return [*self.enter, self.plane.sluice]
 
     def start_watcher(self):
         pod = self.sluice_pod
         words = self.words(pod)
-        if not any(word.startswith("--serve=") for word in words):
-            return self.begin_serving()
         account = f"/api/v1/namespaces/{pod['metadata']['namespace']}/serviceaccounts/sluice/token"
         self.write("/run/secrets/kubernetes.io/serviceaccount/token", self.plane.call("POST", account, {})["status"]["token"])
         self.write("/run/secrets/kubernetes.io/serviceaccount/namespace", pod["metadata"]["namespace"])
         with open(self.plane.path("ca.crt")) as f:
             self.write("/run/secrets/kubernetes.io/serviceaccount/ca.crt", f.read())
         with open(self.log, "w") as log:
-            self.watcher = subprocess.Popen([*self.program(pod), *words], stderr=log)
+            self.watcher = subprocess.Popen([*self.program(), *words], stderr=log)
 
     def begin_serving(self):
         if self.proxy:
@@ -167,8 +150,6 @@ class Node:
             return "Failed", None
         if kind in self.no_image:
             return "Pending", {"waiting": {"reason": "ImagePullBackOff"}}
-        if not self.initializes(pod):
-            return "Pending", {"waiting": {"reason": "PodInitializing"}}
         if job == "doctor":
             return "Succeeded", {"terminated": {"exitCode": 0}}
         if job == "table":
@@ -229,7 +210,7 @@ class Node:
             self.serves, self.leaves = False, True
         if self.proxy or "sluice/back" not in labels:
             self.leaves = False
-        if self.sluice_pod and not (self.serves or self.leaves or self.watcher) and "--serve=" in json.dumps(self.sluice_pod):
+        if self.sluice_pod and not (self.serves or self.leaves or self.watcher):
             self.start_watcher()
         if self.watcher and self.proxy:
             self.sluice_rules = False
@@ -259,5 +240,5 @@ class Node:
             return says({"state": "watching", "reason": "HandedBack", "text": "no kube-proxy works", "handOver": "waiting"})
         if words[1] == "status" and self.serves:
             return says({"summary": {"ok": True}, "problems": []}) if "--output=json" in words else (0, "OK", "")
-        done = subprocess.run([*self.program(self.sluice_pod), *words[1:]], input=text, capture_output=True, text=True)
+        done = subprocess.run([*self.program(), *words[1:]], input=text, capture_output=True, text=True)
         return done.returncode, done.stdout, done.stderr

@@ -10,12 +10,10 @@ from plane import TREE
 
 CHART = TREE + "/deploy/chart"
 DIGEST = "sha256:" + "1" * 64
-# Every pod may have these, whatever its release gave. The release notes of 0.3.0 and 0.5.0 announce them.
-ANNOUNCED = {"NET_ADMIN", "NET_RAW", "NET_BIND_SERVICE", "list daemonsets", "list controllerrevisions"}
 API_SERVER = {"apiServer": "https://192.0.2.10:6443"}
 # By the first release whose manual or values.yaml described them. VERSION stands for the release under test.
 VARIATIONS = {
-    "0.2.0": [
+    "1.1.0": [
         {},
         {"image": {"digest": DIGEST}},
         {"image": {"tag": "VERSION"}},
@@ -27,21 +25,16 @@ VARIATIONS = {
          "podMonitor": {"enabled": True, "labels": {"release": "monitoring"}},
          "prometheusRule": {"enabled": True, "labels": {"release": "monitoring"}, "without": ["SluiceDrainOld"]}},
         {"updateStrategy": {"type": "OnDelete"}, "priorityClassName": "", "resources": {"limits": {"memory": "1Gi"}},
-         "nodeSelector": {"pool": "a"}, "podLabels": {"a": "b"}, "podAnnotations": {"a": "b"}}],
-    "0.3.0": [
+         "nodeSelector": {"pool": "a"}, "podLabels": {"a": "b"}, "podAnnotations": {"a": "b"}},
         {**API_SERVER, "kubeProxy": {"configMap": "kube-proxy-config", "configKey": "config"}},
         {"extraVolumes": [{"name": "a", "hostPath": {"path": "/etc/a"}}],
-         "extraVolumeMounts": [{"name": "a", "mountPath": "/a"}]}],
-    "0.4.0": [
+         "extraVolumeMounts": [{"name": "a", "mountPath": "/a"}]},
         {"priorityFrom": "take-over", "podMonitor": {"enabled": True, "job": "kube-proxy"}},
         {"keepKernelTableSize": True},
         {"keepKernelTableSize": True, "image": {"digest": DIGEST}},
         {"securityContext": {"seLinuxOptions": {"type": "my_t"}}},
         {"securityContext": {"capabilities": {"add": ["NET_ADMIN", "NET_RAW", "NET_BIND_SERVICE"]}}},
-        {"image": {"tag": "0.3.0", "digest": DIGEST}}],
-    "0.5.0": [
-        {"securityContext": {"capabilities": {"add": ["DAC_OVERRIDE"]}}}],
-    "0.7.0": [
+        {"securityContext": {"capabilities": {"add": ["DAC_OVERRIDE"]}}},
         {"flowSchema": True}],
 }
 
@@ -87,27 +80,16 @@ def powers(spec):
 
 
 def gains(before, now):
-    had, has = powers(pod_of(before)), powers(pod_of(now))
-    if "privileged" in had:  # that includes all but the host's namespaces
-        has = {power for power in has if power.startswith("host")}
-    allowed = had | rights(before) | ANNOUNCED | {right.replace("list ", "get ") for right in ANNOUNCED}
-    if "list daemonsets" not in rights(before):  # 0.3.0 began to read Pods
-        allowed.add("get pods")
-    return (has | rights(now)) - allowed
+    return (powers(pod_of(now)) | rights(now)) - powers(pod_of(before)) - rights(before)
 
 
 def complaint(old_chart, values, chart, *flags):
     """Empty if the chart does with these values what it must."""
-    before, tag = render(old_chart, values), values.get("image", {}).get("tag", "")
+    before = render(old_chart, values)
     try:
         now = render(chart, values, *flags)
     except AssertionError as refusal:
-        return "" if tag == "0.2.0" and "image.tag 0.2.0 is too old" in str(refusal) else f"refused: {refusal}"
-    if tag == "0.3.0":
-        needed = {"privileged", "hostPID", "list pods"} <= powers(pod_of(now)) | rights(now)
-        return "" if needed and "initContainers" not in pod_of(now) else "0.3.0 cannot run in this pod"
-    if "privileged" in powers(pod_of(now)) or "hostPID" in powers(pod_of(now)):
-        return "privileged, or with hostPID, although nothing shows an old image"
+        return f"refused: {refusal}"
     return ", ".join("gains " + gain for gain in sorted(gains(before, now)))
 
 
@@ -123,7 +105,7 @@ def released_charts(folder):
 
 
 def released_values():
-    """Each release's values work with this chart, and gain no privilege, unless the tag shows an old image."""
+    """Each release's values work with this chart, and gain no privilege."""
     complaints, variations = [], []
     with tempfile.TemporaryDirectory() as folder:
         charts = released_charts(folder)
@@ -142,7 +124,7 @@ def released_values():
 
 
 def capabilities():
-    """Values that worked with the privileged pod get what they need, and no more."""
+    """The pod gets the capabilities that its values need, and no more."""
     for values, added in (("minReadySeconds=10", "NET_ADMIN NET_RAW NET_BIND_SERVICE"),
                           ("securityContext.capabilities.add={NET_BIND_SERVICE}", "NET_ADMIN NET_RAW NET_BIND_SERVICE"),
                           ("securityContext.capabilities.add={NET_ADMIN}", "NET_ADMIN NET_BIND_SERVICE"),

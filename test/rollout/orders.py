@@ -373,9 +373,6 @@ def many_questions_of_pods_do_not_stall_hooks(world):
 
 def released_nodes_and_new_ones_understand_each_other(world):
     """RELEASED: an earlier sluice, for n3."""
-    if b"--hook-port" not in subprocess.check_output([os.environ["RELEASED"], "run", "--help"]):
-        print("    this version has no hooks")
-        return
     world.stop(3)
     world.start(3, program=os.environ["RELEASED"])
     old, new = served_pod_on(world, 3), served_pod_on(world, 1)

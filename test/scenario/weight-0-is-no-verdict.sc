@@ -20,7 +20,7 @@ restart
 quietly rs-set 10.96.0.12:80/tcp 10.1.0.7:80 0
 pass
 expect rs 10.1.0.7:80 weight 1
-# Without recorded verdicts, as after a released version, the weight is all there is.
+# Without recorded verdicts, as after keepalived, the weight is all there is.
 check 10.1.0.7:80 of db fails
 pass
 restart without-journal

@@ -7,8 +7,6 @@ import time
 
 import rig
 
-ROOT = os.path.dirname(os.path.realpath(__file__)) + "/../.."
-RELEASE_1_0_0 = "59fade03"
 ADDRESS, OLD, STEADY, NEW = "203.0.113.10", "10.1.1.2", "10.1.2.2", "10.1.3.2"
 
 
@@ -88,19 +86,5 @@ def a_wait_goes_on_at_the_old_address(w: World) -> None:
     assert wait.wait() == 0
 
 
-def release_1_0_0_keeps_the_drain(w: World) -> None:
-    w.order("drain web1")
-    w.restart(rig.run(f"{ROOT}/tools/released {RELEASE_1_0_0}").strip())
-    w.await_reached(STEADY)
-    w.order("status --brief")
-    w.order("undrain web1")
-    w.order("drain " + OLD)
-    w.restart()
-    w.write(web1=NEW, web2=STEADY)
-    w.await_reached(STEADY, NEW)
-
-
 CASES = rig.by_name(the_drain_follows_the_name, a_drain_stays_at_an_address_that_is_in_use, a_wait_goes_on_at_the_old_address)
-if not {"-q", "-m"} & set(sys.argv):  # `make test-upgrade` builds that release
-    CASES |= rig.by_name(release_1_0_0_keeps_the_drain)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), ("the-drain-follows-the-name",)))

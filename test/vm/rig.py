@@ -21,7 +21,7 @@ from typing import Any, Callable, Collection, Iterable, Iterator, Protocol, Sequ
 CLONE_NEWNET, SIOCSIFFLAGS, IFF_UP = 0x40000000, 0x8914, 1
 LIBC = ctypes.CDLL(None, use_errno=True)
 FAMILIES = (4, 6)
-API_VERSIONS = {"EndpointSlice": "discovery.k8s.io/v1", "DaemonSet": "apps/v1", "ControllerRevision": "apps/v1"}
+API_VERSIONS = {"EndpointSlice": "discovery.k8s.io/v1", "DaemonSet": "apps/v1"}
 
 T = TypeVar("T")
 Object = dict[str, Any]  # of Kubernetes, or a part of one

@@ -280,14 +280,12 @@ def stands_in_if_the_way_back_fails(w):
     assert w.passes() == "k" and "KubeProxyReturned" not in w.events
 
 
-def avoid_this_node(w, variable):
-    w.api.put(proxy_daemonset(nodeSelector={"pool": "other"}),
-              {"kind": "ControllerRevision", "metadata": {"name": "sluice-1"},
-               "data": {"spec": {"template": {"spec": {"containers": [{"env": [{"name": variable}]}]}}}}})
+def avoid_this_node(w):
+    w.api.put(proxy_daemonset(nodeSelector={"pool": "other"}))
 
 
 def leaves_a_node_that_kube_proxy_avoids(w):
-    avoid_this_node(w, "SLUICE_SYSCTL_ROOT")
+    avoid_this_node(w)
     before = kernel()
     w.start_sluice()
     until(lambda: w.events == ["NoServiceProxy"], "there is no Event", 120, 1)
@@ -312,7 +310,7 @@ def forbid_everything(w, seconds):
 
 
 def a_restart_of_the_api_server_gives_no_node_away(w):
-    avoid_this_node(w, "SLUICE_SYSCTL_ROOT")
+    avoid_this_node(w)
     w.start_sluice()
     keeps_watching(w, "Avoided")
     forbid_everything(w, 60)
@@ -360,7 +358,7 @@ def a_static_pod_is_not_overlooked(w):
 
 
 def a_deleted_node_is_not_given_away(w):
-    avoid_this_node(w, "SLUICE_SYSCTL_ROOT")
+    avoid_this_node(w)
     w.start_sluice()
     w.becomes(reason="Avoided")
     w.api.say("del nodes n1")
@@ -372,12 +370,6 @@ def serves_with_only_the_permissions_of_kube_proxy(w):
     w.api.say("next pods get 403 1000")
     w.start_sluice()
     w.becomes(reason="Unsure")
-    w.becomes(state="serving")
-
-
-def an_older_install_serves_that_node(w):
-    avoid_this_node(w, "NODE_NAME")
-    w.start_sluice()
     w.becomes(state="serving")
 
 
@@ -526,7 +518,7 @@ def removes_tables_beside_a_newer_set(w):
 CASES = rig.by_name(
     changes_nothing, hands_back, serves_again_after_kube_proxy_left, the_same_with_iptables_legacy, the_same_with_nftables,
     yields_only_to_a_proxy_that_works, stands_in_if_the_way_back_fails, leaves_a_node_that_kube_proxy_avoids,
-    saved_rules_are_no_proxy, an_older_install_serves_that_node, boots_with_a_dead_name_server, boots_with_a_slow_api_server,
+    saved_rules_are_no_proxy, boots_with_a_dead_name_server, boots_with_a_slow_api_server,
     boots_while_daemonsets_get_no_answer, boots_while_the_api_server_throttles_and_flaps, answers_while_all_name_servers_are_dead,
     drops_capabilities, goes_on_after_an_upgrade, sees_a_proxy_inside_another_program, removes_tables_beside_a_newer_set,
     a_restart_of_the_api_server_gives_no_node_away, starts_while_the_api_server_does, a_static_pod_is_not_overlooked,

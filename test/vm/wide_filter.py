@@ -15,7 +15,6 @@ from typing import Callable, Iterator
 import rig
 
 ROOT = os.path.dirname(os.path.realpath(__file__)) + "/../.."
-RELEASE_1_0_0 = "59fade03"
 ADDRESS, ADDRESS6, SERVER, SERVER6 = "203.0.113.10", "2001:db8:5::10", "10.1.0.2", "fd00::2"
 SINGLE, IN_BLOCK, UNMARKED = 500, 10500, 9999
 MARK = f"firewall-mark: 7, ports: [{SINGLE}, {SINGLE}/udp, 10000-20000, 10000-20000/udp]"
@@ -274,30 +273,6 @@ def a_saved_ruleset_serves(w: World) -> None:
     assert "retrying" not in w.sluice.log()
 
 
-def rules_of(w: World, services: list[str], options: str, program: str | None = None) -> str:
-    w.start(*services, options=options, program=program)
-    rules = ruleset()
-    w.stop()
-    assert w.sluice.command("cleanup").returncode == 0
-    return rules
-
-
-def other_directors_keep_the_rules_of_1_0_0(w: World) -> None:
-    released = rig.run(f"{ROOT}/tools/released {RELEASE_1_0_0}").strip()
-    plain = [shop("ports: [80, 53/udp]", "nat", "203.0.113.11"), shop("ports: [80]" + DIRECT, "direct", "203.0.113.12")]
-    of_site = [shop("firewall-mark: 7"), shop(ALL + DIRECT, "all", "203.0.113.13"), "bare: {firewall-mark: 8, servers: [web]}"]
-    for services, options in (plain + of_site, "--bind-mode=vrrp --masquerade-all"), (plain + of_site, "--bind-mode=vrrp"):
-        assert rules_of(w, services, options) == rules_of(w, services, options, released), options
-    expected = rules_of(w, plain[:1], "", released)
-    w.start(plain[0], options="--address-linger 1s --service-drain-limit 1s")
-    assert ruleset() == expected
-    w.edit(plain[0], shop(MARK), shop(ALL + DIRECT, "all", "203.0.113.13"))
-    rig.until(lambda: " : 0x00000007" in ruleset(), ruleset, 10, 0.2)
-    w.expect_served()
-    w.edit(plain[0])
-    rig.until(lambda: ruleset() == expected, ruleset, 60, 1)
-
-
 def mac_of(space: rig.Namespace, device: str = "eth0") -> str:
     return re.findall(r"link/ether (\S+)", space.run(f"ip link show {device}"))[0]
 
@@ -346,7 +321,5 @@ CASES = rig.by_name(a_routing_mark_lasts_until_the_route_is_found, replies_to_th
                     flows_from_before_the_mark_are_served, other_flows_keep_their_entries,
                     connections_from_a_flush_pass_a_firewall, connections_with_nat_outlast_a_change_to_direct_routing,
                     a_locked_table_keeps_its_marks, a_saved_ruleset_serves)
-if not {"-q", "-m"} & set(sys.argv):  # `make test-upgrade` builds that release
-    CASES |= rig.by_name(other_directors_keep_the_rules_of_1_0_0)
 QUICK = "a-mark-serves", "flows-from-a-flush-are-served", "a-saved-ruleset-serves"
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))

@@ -1,12 +1,6 @@
 {{- $key := include "sluice.configKey" . }}
 {{- $later := include "sluice.laterPriority" . }}
-{{- $old := include "sluice.needsPrivileges" . }}
-{{- $prepare := not (or $old .Values.keepKernelTableSize) }}
-{{- /* An unprivileged 0.3 gets Ready where it has served, but fails after a reboot. The init container stops it first. */}}
-{{- $init := or $prepare (not (or $old (include "sluice.versionIsKnown" .))) }}
-{{- if and (regexMatch "^v?0\\.[012]\\.[0-9]+$" .Values.image.tag) (ne .Values.image.tag .Chart.AppVersion) }}
-{{- fail (printf "image.tag %s is too old for this chart, which needs the option --serve: set image.tag=\"\"" .Values.image.tag) }}
-{{- end -}}
+{{- $prepare := not .Values.keepKernelTableSize -}}
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -20,7 +14,6 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: sluice
-  revisionHistoryLimit: 10000 # the first revision decides about nodes that kube-proxy avoids
   minReadySeconds: {{ .Values.minReadySeconds }}
   updateStrategy:
     type: {{ .Values.updateStrategy.type }}
@@ -39,9 +32,6 @@ spec:
     spec:
       serviceAccountName: sluice
       hostNetwork: true
-      {{- if $old }}
-      hostPID: true
-      {{- end }}
       {{- if and .Values.priorityClassName (not $later) }}
       priorityClassName: {{ .Values.priorityClassName }}
       {{- end }}
@@ -68,16 +58,12 @@ spec:
       tolerations:
       {{- toYaml . | nindent 6 }}
       {{- end }}
-      {{- if $init }}
+      {{- if $prepare }}
       initContainers:
       - name: prepare
         image: {{ include "sluice.image" . }}
         imagePullPolicy: {{ .Values.image.pullPolicy }}
-        {{- if $prepare }}
         args: [prepare] # writes one file, which gives ip_vs a large connection table when it is loaded
-        {{- else }}
-        args: [prepare, --help] # changes nothing, and fails with an image older than 0.4.0
-        {{- end }}
         securityContext:
           allowPrivilegeEscalation: false
           capabilities: {drop: [ALL]}
@@ -91,11 +77,9 @@ spec:
         resources:
           {{- toYaml . | nindent 10 }}
         {{- end }}
-        {{- if $prepare }}
         volumeMounts:
         - name: modprobe
           mountPath: /run/modprobe.d
-        {{- end }}
       {{- end }}
       containers:
       - name: sluice

@@ -57,42 +57,21 @@ rules: # to find out whether a node is meant to have kube-proxy, before that has
 - apiGroups: [apps]
   resources: [daemonsets]
   verbs: [list]
-{{- if include "sluice.needsPrivileges" . }}
-- apiGroups: [""]
-  resources: [pods]
-  verbs: [list]
-{{- else if .Values.apiServer }}
+{{- if .Values.apiServer }}
 - apiGroups: [""] # without kubeadm's ConfigMap, it may be the static pod kube-proxy-NODE
   resources: [pods]
   verbs: [get]
 {{- end }}
-{{- if ne .Release.Namespace "kube-system" }}
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
-metadata:
-  name: sluice
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "sluice.labels" . | nindent 4 }}
-  annotations:
-    {{- include "sluice.keep" . | nindent 4 }}
-rules:
-{{- end }}
-- apiGroups: [apps] # an install that began before 0.4.0 also serves the nodes that kube-proxy avoids
-  resources: [controllerrevisions]
-  verbs: [list]
-{{- range uniq (list "kube-system" .Release.Namespace) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: sluice
-  namespace: {{ . }}
+  namespace: kube-system
   labels:
-    {{- include "sluice.labels" $ | nindent 4 }}
+    {{- include "sluice.labels" . | nindent 4 }}
   annotations:
-    {{- include "sluice.keep" $ | nindent 4 }}
+    {{- include "sluice.keep" . | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -100,5 +79,4 @@ roleRef:
 subjects:
 - kind: ServiceAccount
   name: sluice
-  namespace: {{ $.Release.Namespace }}
-{{- end }}
+  namespace: {{ .Release.Namespace }}

@@ -3,7 +3,7 @@ While sluice serves a node, the pre-delete hooks fail. They need no pod, so an i
   1. An admission policy refuses the first ConfigMap, and says why. That needs Kubernetes 1.30.
   2. The second one exists and cannot be changed, and Helm shows its name.
 `kubectl sluice take-over` creates both obstacles (deploy/kubectl/guard.py), and `hand-back` deletes them. The post-install hooks
-create them where sluice serves without a move, or since one by an earlier version.
+create them where sluice serves without a move.
 Only with a cluster: the output of `helm template` may be applied as it is.
 */ -}}
 {{- if lookup "v1" "Namespace" "" "kube-system" }}

@@ -154,8 +154,8 @@ static const struct option_row rows[] = {
 	{ "force", 0, OPTION_BOOL, 0, offsetof(struct cleanup_options, force), NULL, NULL, NULL,
 	  "clean up even if sluice is running; with --hand-over, even if kube-proxy has no rules yet" },
 	{ "hand-over", 0, OPTION_BOOL, 0, offsetof(struct cleanup_options, hand_over), NULL, NULL, NULL,
-	  "return to kube-proxy or keepalived: remove only what it cannot take over (packet filter, firewall mark virtual "
-	  "servers, journal); cuts no connection" },
+	  "return to kube-proxy or keepalived: remove only what it cannot take over (packet filter, journal); "
+	  "cuts no connection" },
 	{ "wait", 0, OPTION_BOOL, 0, offsetof(struct cleanup_options, wait), NULL, NULL, NULL,
 	  "with --hand-over: wait until sluice has stopped, kube-proxy has its rules, and nothing stays for connections" },
 	{ "kube-proxy-tables", 0, OPTION_BOOL, 0, offsetof(struct command_options, proxy_tables), NULL, NULL, NULL,

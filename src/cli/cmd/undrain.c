@@ -51,8 +51,6 @@ static bool can_wait_for(const char *run_dir, const struct backend *backend, int
 	json_auto_t *answer = NULL;
 	const int r = client_get(run_dir, path, NULL, &answer, &err);
 
-	if (r == -EREMOTEIO)
-		(void)err_set(&err, r, "the running daemon is too old for --wait: restart it, which cuts no connection");
 	if (r < 0) {
 		(void)say_failed(&err);
 		return false;

@@ -10,7 +10,7 @@ struct json_t;
 struct comeback rows_read(const struct json_t *answer); /* owned: rows_fini() */
 void rows_fini(struct comeback *rows);                  /* {0} is fine */
 void rows_keep(struct comeback *rows, bool (*keeps)(const struct comeback_rs *row, const void *ctx), const void *ctx);
-int64_t rows_drained_at(const struct comeback *rows); /* as in struct drain_order; 0: it has no drain, or the daemon is older */
+int64_t rows_drained_at(const struct comeback *rows); /* as in struct drain_order; 0: it has no drain */
 
 bool row_is_checked(const struct comeback_rs *row); /* by the daemon */
 bool row_is_of(const struct comeback_rs *row, const struct backend *backend);

@@ -190,7 +190,7 @@ void directors_keep_logins(void)
 	directors_get(ALL_DIRECTORS & ~DIRECTOR(0), DIRECTORS_PATH, &replies);
 }
 
-/* The query shows whether its daemon runs, and is as new as its relay. */
+/* The query shows whether its daemon runs. */
 static int reach(enum directors_need need, struct err *err)
 {
 	CLEANUP(replies_fini) struct replies replies = { 0 };
@@ -204,11 +204,6 @@ static int reach(enum directors_need need, struct err *err)
 	for (size_t i = 1; i < directors.names.n; i++) {
 		struct reply *reply = &replies.of[i];
 
-		if (reply->kind == REPLY_REFUSAL)
-			return err_set(err, -EPROTO,
-				       "director %s still runs an older sluice: restart it there, or run the command "
-				       "with --here on each director",
-				       directors_name(i));
 		if (reply->kind == REPLY_ANSWER)
 			continue;
 		if (need >= DIRECTORS_ALL || directors.logins[i].fault == SSH_FAULT_OTHER)
@@ -251,7 +246,7 @@ static int fetch_names(const char *run_dir, json_t **ret, struct err *err)
 	const int r = client_get(is_trusted && resolved ? resolved : run_dir, DIRECTORS_PATH, NULL, &answer, err);
 
 	if (r < 0)
-		return r == -EREMOTEIO ? 0 : r; /* an older daemon has no such option */
+		return r;
 	*ret = json_incref(json_object_get(answer, "directors"));
 	if (json_array_size(*ret) && !is_trusted)
 		return err_set(err, -EPERM,

@@ -22,10 +22,7 @@ static void warn_of_failure(size_t i, const struct reply *reply, struct findings
 	const char *name = directors_name(i), *why = reply->why.text;
 	char *advice;
 
-	if (reply->kind == REPLY_REFUSAL) {
-		why = "it still runs an older sluice";
-		advice = xfmt("restart sluice on %s", name);
-	} else if (reply->may_be_off) {
+	if (reply->may_be_off) {
 		advice = xfmt("check its sshd, its firewall and its sluice. While it is off, give the commands --without %s",
 			      name);
 	} else if (reply->kind == REPLY_UNSENT) {

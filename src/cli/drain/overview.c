@@ -34,15 +34,12 @@ static void read_addresses(const json_t *list, struct ips *ret)
 	}
 }
 
-/* An older daemon leaves out its part, and so stays silent. */
 static void read_report(struct overview *overview, size_t i, enum condition until)
 {
 	struct reply *reply = &overview->replies.of[i];
 	const json_t *part = json_object_get(reply->answer, "director");
 	struct director_report *report = &overview->reports[i];
 
-	if (reply->answer && !part)
-		(void)err_set(&reply->why, -1, "it runs an older sluice");
 	if (!part)
 		return;
 	report->state = member_is_true(reply->answer, condition_word(until)) ? REPORT_DONE : REPORT_BUSY;

@@ -5,7 +5,7 @@
 struct json_t;
 
 enum { FATE_TCP, FATE_UDP, FATE_SCTP, FATE_PROTOCOLS };
-struct protocol_fates { /* {0}: none is known. A daemon up to 0.6.0 does not tell */
+struct protocol_fates { /* {0}: none is known */
 	struct protocol_fate {
 		bool drains, deletes; /* in some of its virtual servers */
 		double lost;          /* flows that the deletion has ended; 0: none, or unknown */

@@ -226,9 +226,6 @@ static void explain_end(struct ssh *ssh)
 	error = last_line(&ssh->errors);
 	if (ssh->is_up)
 		why = xfmt("the connection has ended%s%s", *error ? ": " : "", error);
-	else if (code == EXIT_USAGE)
-		why = xstrdup(
-			"its sluice is too old for --directors: upgrade it, or run the command with --here on each director");
 	else if (code == NOT_FOUND)
 		why = xfmt("sluice is not in the PATH of a login there (%s)", error);
 	else

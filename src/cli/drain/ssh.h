@@ -9,7 +9,7 @@ struct json_t;
 enum ssh_fault {
 	SSH_FAULT_NONE,
 	SSH_FAULT_SILENT, /* no connection, or no response in time: the machine may be off */
-	SSH_FAULT_OTHER,  /* it would fail again: a wrong key, an older sluice */
+	SSH_FAULT_OTHER,  /* it would fail again: a wrong key, no sluice */
 };
 
 struct ssh { /* {0} but for host and greeting: not logged in */

@@ -19,7 +19,7 @@ static bool is_relay(pid_t pid)
 	return n > (ssize_t)second && strcmp(words + second, "relay") == 0;
 }
 
-/* A roll of 0.8.0, or one in another PID namespace, shows no process. */
+/* A roll in another PID namespace shows no process. */
 static int name_holder(int fd, const char *path, struct err *err)
 {
 	struct flock holder = { .l_type = F_WRLCK };

@@ -2,7 +2,7 @@
  * keepalived, and invalid if the flags are shown (kernel/filter/one_way.c). Most firewalls drop invalid packets. Some drop new
  * ones without a SYN, or count them towards a rate limit for connections.
  *
- * This is a guess, which stays only because users of 0.7.0 may rely on it. Teach it no further case. */
+ * This is a guess. Teach it no further case. */
 #pragma once
 #include "core/doctor/doctor.h"
 
@@ -10,7 +10,7 @@ enum flags_choice {
 	FLAGS_EITHER, /* neither state fares worse */
 	FLAGS_HIDDEN,
 	FLAGS_SHOWN,
-	FLAGS_SHOWN_IN_DOUBT, /* new packets meet a limit, and invalid ones perhaps a drop. Until 0.6.0 they were invalid */
+	FLAGS_SHOWN_IN_DOUBT, /* new packets meet a limit, and invalid ones perhaps a drop */
 	FLAGS_NEITHER,        /* a limit, and a certain drop. Hide them: a limit may be generous, but a drop is final */
 };
 #define FLAGS_ENTRY "rule against new packets"

@@ -84,7 +84,7 @@ static void find_rules(const struct lost_marks *marks, const struct foreign *for
 
 		if (rule->verdict != FOREIGN_MARK || !rule->mark || !takes_family(foreign, rule, family))
 			continue;
-		mark = find(marks, vs_of_site_mark(family, rule->mark));
+		mark = find(marks, vs_of_mark(family, rule->mark));
 		if (mark)
 			ret[mark - marks->list.v] = true;
 	}

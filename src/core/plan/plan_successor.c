@@ -30,7 +30,7 @@ static bool is_regrouped_as(const struct seen_vs *vs, const struct wanted_vs *w)
 	const struct ip *address = seen_vs_address(vs), *now = wanted_address(w);
 	const uint16_t last = vs_kind(&vs->key) == KEY_ALL_PORTS ? UINT16_MAX : vs->key.port;
 
-	if (!address && vs_is_site_mark(&vs->key)) /* with VRRP, the filter does not know it */
+	if (!address && vs_mark(&vs->key)) /* with VRRP, the filter does not know it */
 		return w->sets_mark && w->key.ip.family == vs->key.ip.family;
 	if (!address || !now || !ip_equal(address, now))
 		return false;
@@ -77,7 +77,7 @@ static void find_behind_mark(void *ctx, const struct wanted_vs *w, const char *s
 /* One that drains already may have been sluice's own, if the filter was flushed while sluice was stopped. */
 static bool is_site_mark_in_use(const struct seen_vs *vs)
 {
-	return vs_is_site_mark(&vs->key) && !seen_vs_sets_mark(vs) && !mono_set(vs->gone_since) && seen_vs_has_weight(vs);
+	return vs_mark(&vs->key) && !seen_vs_sets_mark(vs) && !mono_set(vs->gone_since) && seen_vs_has_weight(vs);
 }
 
 bool successor_is_blocked(const struct planner *p, const struct seen_vs *vs)

@@ -6,7 +6,7 @@
 /* A copy for a single port finds its real server by that key alone, so it is counted, also on a standby. */
 bool zero_count_misses_synced(const struct vs_key *key)
 {
-	return vs_is_wide(key) && !vs_is_earlier_mark(key);
+	return vs_is_wide(key);
 }
 
 enum drain_hold zero_count_doubt(const struct seen_vs *vs, const struct wanted_vs *w)

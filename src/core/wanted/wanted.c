@@ -142,11 +142,11 @@ static void replace_first(struct wanted *wanted, struct wanted_vs *old, struct w
 		return;
 	if (old)
 		map_remove(&wanted->claims, &old->key, sizeof(old->key), old);
-	if (old && vs_is_site_mark(&old->key))
+	if (old && vs_mark(&old->key))
 		map_remove(&wanted->marks, &old->key, sizeof(old->key), old);
 	if (now)
 		map_add(&wanted->claims, &now->key, sizeof(now->key), now);
-	if (now && vs_is_site_mark(&now->key))
+	if (now && vs_mark(&now->key))
 		map_add(&wanted->marks, &now->key, sizeof(now->key), now);
 }
 

@@ -189,7 +189,7 @@ static bool read_endpoints(const struct field *endpoints, struct slice *slice, s
 }
 
 /* Call it for files only, where read_endpoints() has skipped no endpoint that has an address. A hostname that cannot be a
- * server's name is no mistake, because released versions accept any. */
+ * server's name is no mistake, because Kubernetes allows more. */
 static void read_hostnames(const struct field *endpoints, struct slice *slice)
 {
 	for (size_t i = 0, kept = 0; kept < slice->n_endpoints; i++) {

@@ -155,10 +155,8 @@ bool ipvs_get_key(uint16_t family, uint32_t mark, uint16_t proto, uint16_t port,
 {
 	if (family != AF_INET && family != AF_INET6)
 		return false;
-	if ((mark & MARK_MASK) == MARK_OURS)
-		return vs_of_mark(mark, ret) && ret->ip.family == family;
 	if (mark) {
-		*ret = vs_of_site_mark((uint8_t)family, mark);
+		*ret = vs_of_mark((uint8_t)family, mark);
 		return true;
 	}
 	if (proto != PROTO_TCP && proto != PROTO_UDP && proto != PROTO_SCTP)

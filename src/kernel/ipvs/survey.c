@@ -13,7 +13,7 @@ static int take_vs(void *ctx, const struct nlmsghdr *nlh)
 	if (ipvs_get_vs_entry(nlh, &vs.entry) != 0)
 		return -EBADMSG;
 	if (vs.entry.mark)
-		vs.entry.key = vs_of_site_mark(vs.entry.key.ip.family, vs.entry.mark);
+		vs.entry.key = vs_of_mark(vs.entry.key.ip.family, vs.entry.mark);
 	*vec_push(&survey->list) = vs;
 	return 0;
 }

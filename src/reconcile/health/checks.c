@@ -174,7 +174,7 @@ static void inherit_one(struct detectors *d, const char *service, const struct s
 		write_down(d, service, rs, true);
 }
 
-/* Released versions keep no verdicts. After them, a weight of 0 is the only trace of one. */
+/* After keepalived, or without a journal, a weight of 0 is the only trace of a failed check. */
 static void inherit(void *ctx, const char *service, const struct compiled *compiled)
 {
 	struct detectors *d = ctx;

@@ -82,9 +82,9 @@ void closing_check(struct observer *o, const struct seen_vs *vs, const struct se
 		return;
 	if (forwarding_is_direct(&rs->attrs.forwarding)) {
 		drain->progress.hold = HOLD_DIRECT;
-	} else if (vs_is_wide(&vs->key) && !vs_is_earlier_mark(&vs->key)) {
+	} else if (vs_is_wide(&vs->key)) {
 		drain->progress.hold = HOLD_WIDE;
-	} else if (!o->wire || vs_is_wide(&vs->key)) {
+	} else if (!o->wire) {
 		drain->progress.hold = HOLD_UNTRACKED;
 	} else if (w && has_census(o, w)) {
 		after_count(o, w);

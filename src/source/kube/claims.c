@@ -1,9 +1,7 @@
 /* The requests behind claims.h. With resourceVersion=0, the server answers from its cache. */
 #include "source/kube/claims.h"
 
-#include "base/file.h"
 #include "base/text.h"
-#include "source/kube/discover.h"
 #include "source/kube/http.h"
 
 #include <errno.h>
@@ -14,8 +12,6 @@
 #define BODY_BYTES_MAX (32u << 20)
 #define DAEMONSETS "/apis/apps/v1/namespaces/kube-system/daemonsets?resourceVersion=0"
 #define STATIC_POD "/api/v1/namespaces/kube-system/pods/kube-proxy-%s?resourceVersion=0"
-#define REVISIONS \
-	"/apis/apps/v1/namespaces/%s/controllerrevisions?resourceVersion=0&labelSelector=app.kubernetes.io/name%%3Dsluice"
 
 struct fetch {
 	struct claims_query *query;
@@ -86,32 +82,22 @@ int claims_query_get(struct claims_query *query, const struct node *self, struct
 		     struct err *err)
 {
 	int r = fetch_since(&query->fetches[CLAIM_DAEMONSETS], since, err);
-	struct kube_claims claims;
 
 	/* One role has both permissions. Once the server has allowed the first request, a refusal of the second one is meant. */
 	if (r == 0)
 		r = fetch_since(&query->fetches[CLAIM_POD], since, err);
-	if (r < 0)
-		return r;
-	kube_claims_read(self, query->objects, &claims);
-	if (claims.avoided && !query->objects[CLAIM_REVISIONS]) /* the past does not change */
-		r = fetch_since(&query->fetches[CLAIM_REVISIONS], since, err);
 	if (r == 0)
-		*ret = claims;
+		kube_claims_read(self, query->objects, ret);
 	return r;
 }
 
 struct claims_query *claims_query_new(struct kube_http *http, const char *node)
 {
 	struct claims_query *query = xzalloc(sizeof(*query));
-	char ns[64];
 
-	if (file_read(ns, sizeof(ns), KUBE_POD_FOLDER "/namespace") < 0)
-		strcpy(ns, "kube-system");
 	query->http = http;
 	query->fetches[CLAIM_DAEMONSETS] = (struct fetch){ .query = query, .target = xstrdup(DAEMONSETS) };
 	query->fetches[CLAIM_POD] = (struct fetch){ .query = query, .target = xfmt(STATIC_POD, node) };
-	query->fetches[CLAIM_REVISIONS] = (struct fetch){ .query = query, .target = xfmt(REVISIONS, ns) };
 	return query;
 }
 

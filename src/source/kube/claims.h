@@ -10,13 +10,13 @@ struct node;
 struct kube_claims {
 	bool given, back;   /* the Node has the label sluice/serve, or sluice/back */
 	bool left_out;      /* only the lack of sluice/back keeps kube-proxy off this node, as after a move */
-	bool avoided;       /* a DaemonSet of kube-proxy keeps off this node for a reason of its own, and so does this install */
+	bool avoided;       /* a DaemonSet of kube-proxy keeps off this node for a reason of its own */
 	bool unsure;        /* there is no such Node, or sluice has no permission to list the DaemonSets */
 	char claimant[300]; /* what gives the node a kube-proxy: "the DaemonSet kube-proxy"; "": nothing does */
 };
 
-/* The DaemonSets of kube-system, the pod kube-proxy-NODE, and the earlier versions of sluice's DaemonSet. */
-enum claim_kind { CLAIM_DAEMONSETS, CLAIM_POD, CLAIM_REVISIONS, CLAIM_KINDS };
+/* The DaemonSets of kube-system, and the pod kube-proxy-NODE. */
+enum claim_kind { CLAIM_DAEMONSETS, CLAIM_POD, CLAIM_KINDS };
 
 struct claims_query;
 struct claims_query *claims_query_new(struct kube_http *http, const char *node); /* owned: claims_query_free() */

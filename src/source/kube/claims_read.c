@@ -126,22 +126,6 @@ static bool is_in_use(const json_t *daemonset, const json_t *spec)
 	return !has_no_pods || (text && strstr(text, "\"" NODE_LABEL_BACK "\""));
 }
 
-/* Before 0.4.0, sluice served nodes that kube-proxy avoids, and an install of that time goes on doing so. Only the history of its
- * DaemonSet tells, whatever tool has upgraded it: the pods of all later charts have this variable. */
-static bool began_before_0_4(const json_t *revisions)
-{
-	const json_t *item;
-	size_t i;
-
-	json_array_foreach(at(revisions, "items"), i, item) {
-		CLEANUP(free_p) char *text = json_dumps(at(item, "data.spec.template.spec"), JSON_COMPACT);
-
-		if (text && !strstr(text, "\"SLUICE_SYSCTL_ROOT\""))
-			return true;
-	}
-	return false;
-}
-
 void kube_claims_read(const struct node *self, json_t *const objects[CLAIM_KINDS], struct kube_claims *ret)
 {
 	json_t *node = self ? node_json(self, false) : NULL, *handed_back = self ? node_json(self, true) : NULL;
@@ -163,7 +147,7 @@ void kube_claims_read(const struct node *self, json_t *const objects[CLAIM_KINDS
 		else if (selects(spec, handed_back))
 			ret->left_out = true;
 		else if (is_in_use(item, spec))
-			ret->avoided = !began_before_0_4(objects[CLAIM_REVISIONS]);
+			ret->avoided = true;
 	}
 	if (json_object_get(at(pod, "metadata.annotations"), "kubernetes.io/config.mirror") && runs_proxy(at(pod, "spec")))
 		claim("static pod", pod, ret);

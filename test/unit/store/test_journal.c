@@ -142,16 +142,6 @@ static void remembers_what_people_said(void **state)
 	}
 }
 
-/* Older versions take a line with an unknown word for damage. They masquerade nobody who uses this one, either. */
-static void older_versions_read_how_clients_are_answered(void **state)
-{
-	const struct journal_entry e = { .kind = JOURNAL_VS, .vs = vs_of("10.96.0.10:80/tcp"), .service = "default/web", .policy_known = true,
-					 .policy = { true, UNTIL_EMPTY, -1, 60000, LIMIT_NODE, LIMIT_NONE }, .exposure = EXPOSURE_DIRECT };
-	CLEANUP(free_p) char *line = journal_line("+", &e);
-
-	assert_string_equal(line, "+vs 10.96.0.10:80/tcp default/web 1 -1 -1 60000 external-ip-local 0");
-}
-
 static void what_was_not_written_is_not_remembered(void **state)
 {
 	struct journal *j = opened(NULL);
@@ -268,7 +258,7 @@ static void good_lines_outlast_damage(void **state)
 	}
 	j = opened(&warning);
 	assert_string_equal(warning, "");
-	expect(j, ORDER WEB);
+	expect(j, WEB ORDER);
 	journal_close(j);
 }
 
@@ -339,25 +329,22 @@ static void a_pipe_in_its_place_does_not_block(void **state)
 	journal_close(j);
 }
 
-/* To released versions, each new line removes the linger of an address that no Service can have. */
-static void verdicts_are_hidden_from_older_versions(void **state)
+static void optional_lines_are_read_or_skipped(void **state)
 {
-	struct journal_entry e = { .kind = JOURNAL_FAILING, .rs = rs_of("10.1.0.5:8080"), .service = "default/web" }, other = e;
+	const struct journal_entry other = { .kind = JOURNAL_FAILING, .rs = rs_of("10.1.0.5:8080"), .service = "default/db" };
 	struct journal *j = opened(NULL);
 	const char *warning;
 
-	other.service = "default/db";
 	assert_false(journal_has_verdicts(j));
 	journal_begin_verdicts(j);
-	journal_put(j, &e);
 	journal_put(j, &other);
 	journal_drop(j, &other);
 	written(j);
 	journal_close(j);
+	append_line(JOURNAL_OPTIONAL "wide-keys"); /* these two as 1.1.0 writes them */
+	append_line(JOURNAL_OPTIONAL "+failing 10.1.0.5:8080 default/web");
 	append_line(JOURNAL_OPTIONAL "+something of a later version");
 	for (int times = 0; times < 2; times++) {
-		for (const char *line = strchr(content("journal"), '\n') + 1; *line; line = strchr(line, '\n') + 1)
-			assert_memory_equal(line, "-linger 0.0.0.0 -1 ", 19);
 		j = opened(&warning);
 		assert_string_equal(warning, "");
 		assert_true(journal_has_verdicts(j));
@@ -366,11 +353,11 @@ static void verdicts_are_hidden_from_older_versions(void **state)
 	}
 }
 
-/* Released versions stop reading after 64 MiB. Long names make the file that large with few lines. */
-static void a_large_journal_is_read_whole_and_begins_with_operator_drains(void **state)
+/* Long names make the file larger than 64 MiB with few lines. */
+static void a_large_journal_is_read_whole(void **state)
 {
 	static char name[60000];
-	struct journal_entry vs = vs_entry("10.96.0.10:1/tcp", "default/web"), drained = order("10.1.0.5:8080");
+	struct journal_entry vs = vs_entry("10.96.0.10:1/tcp", "default/web");
 	struct journal *j = opened(NULL);
 	struct vs_keys keys = { 0 };
 
@@ -378,10 +365,7 @@ static void a_large_journal_is_read_whole_and_begins_with_operator_drains(void *
 	for (; vs.vs.port <= 1130; vs.vs.port++)
 		journal_put(j, &vs);
 	written(j);
-	journal_put(j, &drained);
-	written(j);
 	journal_close(j);
-	assert_non_null(strstr(content("journal"), ORDER_LINE));
 	assert_int_equal(journal_peek(dir, &j, NULL), 0);
 	journal_keys(j, &keys);
 	assert_int_equal(keys.list.n, 1130);
@@ -580,11 +564,11 @@ int main(void)
 {
 #define T(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 	const struct CMUnitTest tests[] = {
-		T(remembers_over_a_restart), T(remembers_what_people_said), T(older_versions_read_how_clients_are_answered), T(what_was_not_written_is_not_remembered), T(one_instance_by_the_lock),
+		T(remembers_over_a_restart), T(remembers_what_people_said), T(what_was_not_written_is_not_remembered), T(one_instance_by_the_lock),
 		T(a_torn_last_line_is_left_out), T(good_lines_outlast_damage), T(an_empty_file_is_damage), T(another_boot_means_none), T(a_folder_in_its_place_is_moved_aside),
 		T(removed_under_us_it_is_written_anew), T(does_not_grow_with_churn),
 		T(no_damaged_byte_goes_unnoticed), T(a_newer_format_is_kept), T(a_pipe_in_its_place_does_not_block),
-		T(verdicts_are_hidden_from_older_versions), T(a_large_journal_is_read_whole_and_begins_with_operator_drains),
+		T(optional_lines_are_read_or_skipped), T(a_large_journal_is_read_whole),
 		T(what_another_process_does_to_the_directory_is_undone), T(a_directory_that_another_sluice_has_taken_is_left_alone),
 		T(shrinks_in_place_if_no_other_file_can_be_made), T(starts_on_a_full_file_system),
 	};

@@ -173,20 +173,10 @@ static void replies_still_pass_where_forward_drops(void)
 	need(world_run(s->w, NODE, "grep -q nat /proc/net/ip_tables_names") == 1, "the script creates a legacy table");
 }
 
-/* All virtual servers except those of firewall marks, and the addresses. */
+/* The virtual servers and the addresses. */
 static char *what_kube_proxy_takes_over(const struct world *w)
 {
-	return world_output(w, NODE, "ipvsadm -S -n | grep -v -e ' -f '; ip -o address show kube-ipvs0 | sort");
-}
-
-static size_t count_marks(const struct world *w)
-{
-	CLEANUP(free_p) char *text = table_text(w);
-	size_t n = 0;
-
-	for (const char *at = text; (at = strstr(at, "FWM ")) != NULL; at++)
-		n++;
-	return n;
+	return world_output(w, NODE, "ipvsadm -S -n; ip -o address show kube-ipvs0 | sort");
 }
 
 static int hands_over(const struct world *w)
@@ -212,9 +202,8 @@ static void what_is_handed_over_to_kube_proxy_keeps_its_connections(void)
 {
 	struct world *w = world_new();
 	struct server *servers[BACKENDS];
-	const struct target web = target_vip(AF_INET, 10, 80), web6 = target_vip(AF_INET6, 10, 80), balancer = target_vip(AF_INET, 30, 80);
-	struct stream *held, *held6, *marked;
-	struct conn inside;
+	const struct target web = target_vip(AF_INET, 10, 80), web6 = target_vip(AF_INET6, 10, 80);
+	struct stream *held, *held6;
 	struct daemon *d;
 	char *before, *plan;
 
@@ -224,13 +213,6 @@ static void what_is_handed_over_to_kube_proxy_keeps_its_connections(void)
 	await(START_MS, log_count(w, " serve ") >= 8, "not all is served");
 	held = stream_start(conn_must(w, CLIENT, &web), 20);
 	held6 = stream_start(conn_must(w, CLIENT, &web6), 20);
-	/* As an earlier version has left them */
-	world_must(w, NODE, "ipvsadm -A -f 1543503873 && ipvsadm -a -f 1543503873 -r 192.0.2.13:8080 -m && ipvsadm -A -f 1543503874 && "
-			    "nft 'table ip old { chain c { type filter hook input priority 97; "
-			    "ip daddr 203.0.113.30 meta mark set 1543503873; }; }'");
-	inside = conn_must(w, BACKEND2, &balancer);
-	world_must(w, NODE, "nft delete table ip old");
-	marked = stream_start(inside, 20);
 	need(hands_over(w) == 1 && strstr(said(w), "stop it first"), "while sluice runs, cleanup prints:\n%s", said(w));
 	daemon_end(d, SIGTERM);
 	world_must(w, NODE, "for i in iptables-nft ip6tables-nft; do $i -t nat -N KUBE-SERVICES; done");
@@ -240,18 +222,11 @@ static void what_is_handed_over_to_kube_proxy_keeps_its_connections(void)
 	world_must(w, NODE, "nft list table inet sluice >/dev/null && test -e %s/journal", w->run_dir);
 	world_must(w, NODE, KUBE_PROXY_WRITES("ip6tables-nft") "; ipvsadm -e -t 203.0.113.10:80 -r 192.0.2.13:8080 -m -w 0");
 	before = what_kube_proxy_takes_over(w);
-	need(count_marks(w) == 2, "there are %zu virtual servers of firewall marks, not 2", count_marks(w));
 
-	need(hands_over(w) == 1 && strstr(said(w), "1 stay because"), "with a connection through a firewall mark, cleanup prints:\n%s", said(w));
+	need(hands_over(w) == 0, "cleanup prints:\n%s", said(w));
 	need(strstr(said(w), "at weight 0: 192.0.2.13:8080 behind 203.0.113.10:80/tcp."), "cleanup prints:\n%s", said(w));
 	need(strcmp(what_kube_proxy_takes_over(w), before) == 0, "before:\n%s\nafter:\n%s", before, what_kube_proxy_takes_over(w));
-	need(count_marks(w) == 1, "%zu virtual servers of firewall marks remain", count_marks(w));
 	need(world_run(w, NODE, "nft list table inet sluice >/dev/null 2>&1") != 0 && access(w->run_dir, F_OK) < 0, "the filter or the journal remains:\n%s", said(w));
-	stream_check(marked, "through a firewall mark");
-	stream_stop(marked);
-	conn_reset(&inside);
-	await(FORGET_MS + NOTICE_MS, hands_over(w) == 0, "after the end of that connection, cleanup prints:\n%s", said(w));
-	need(count_marks(w) == 0 && strcmp(what_kube_proxy_takes_over(w), before) == 0, "after the last cleanup the table is:\n%s", what_kube_proxy_takes_over(w));
 	stream_check(held, "IPv4");
 	stream_check(held6, "IPv6");
 

@@ -34,13 +34,13 @@ static void fill_sets(struct kernel_filter *content, int family)
 
 	*vec_push(&content->guarded) = key.ip;
 	*vec_push(&content->pinged) = key.ip;
-	for (int exposure = 0; exposure < EXPOSURE_MARK; exposure++)
+	for (int exposure = 0; exposure < EXPOSURE_COUNT; exposure++)
 		*vec_push(&content->served) = (struct served){ .key = key, .exposure = (uint8_t)exposure };
 	for (int kind = 0; kind < ELEMENT_COUNT; kind++) {
 		struct element element = { .kind = (uint8_t)kind, .key = key, .range = range_of(family) };
 
 		if (element_admits_wide(&element) || element_sets_mark(&element))
-			element.range = (struct cidr){ .ip = vs_of_site_mark((uint8_t)family, MARK).ip };
+			element.range = (struct cidr){ .ip = vs_of_mark((uint8_t)family, MARK).ip };
 		if (kind == ELEMENT_MARKED_BLOCK) {
 			element.key.port = 39 * PORT_BLOCK;
 			*vec_push(&content->elements) = element;

@@ -121,68 +121,6 @@ static void an_upgrade_is_not_noticed(void)
 	stream_check(streams[1], "after the operator drain");
 }
 
-#define TABLE_HANDLE "nft -a list table inet sluice | sed -n '1s/.*handle //p'"
-
-#define FAR_IS_SERVED " serve vs=203.0.113.32:80/tcp"
-
-/* Versions before 0.2.0 serve pods and the node by a firewall mark if the policy is Local. The Service 11 has an
- * endpoint on this node, which later versions prefer; the Service 12 has none. */
-static void connections_from_inside_survive(void)
-{
-	CLEANUP(free_p) char *current = xstrdup(sluice_path()), *handle = NULL, *handle_now = NULL;
-	const struct target far = target_vip(AF_INET, 32, 80);
-	struct target dns = { .port = 53, .via = VIA_UDP };
-	struct stream *streams[8];
-	struct prober *probers[2];
-	struct scene *s;
-	size_t marks;
-	int udp;
-
-	need(getenv("RELEASED") && setenv("SLUICE", getenv("RELEASED"), 1) == 0, "RELEASED is not set");
-	s = reach_begin(PODS " --drain-limit 1s --service-drain-limit 1s --ipvs-sync-period 2s");
-	await(START_MS, log_count(s->w, " serve vs=FWM:") >= 8 || log_count(s->w, FAR_IS_SERVED), "not all is served");
-	pause_ms(1000); /* for the rest of that pass */
-	marks = log_count(s->w, " serve vs=FWM:");
-	for (unsigned i = 0; i < ARRAY_SIZE(streams); i++) {
-		const struct target to = target_vip(FAMILY(i & 1), i & 2 ? 31 : 32, 80);
-
-		streams[i] = stream_start(conn_to_stay(s->w, i & 4 ? NODE : BACKEND2, &to, !marks && i & 2 ? '1' : '3'), 50);
-	}
-	dns.ip = world_vip(AF_INET, marks ? 31 : 32);
-	do
-		udp = world_socket(s->w, BACKEND2, AF_INET, SOCK_DGRAM);
-	while (datagram_echo(udp, &dns, 2000) == '1');
-	probers[0] = prober_start(s->w, BACKEND2, &far, 5);
-	probers[1] = prober_start(s->w, NODE, &far, 5);
-	handle = world_output(s->w, NODE, TABLE_HANDLE);
-	daemon_end(s->daemon, SIGTERM);
-
-	need(setenv("SLUICE", current, 1) == 0, "setenv");
-	daemon_restart(s->daemon);
-	await(START_MS, log_count(s->w, " start version") == 2 && log_count(s->w, FAR_IS_SERVED),
-	      "the new version does not serve the address");
-	pause_ms(4000); /* longer than all limits */
-	for (size_t i = 0; i < ARRAY_SIZE(streams); i++)
-		stream_check(streams[i], "after the upgrade");
-	need(datagram_echo(udp, &dns, 2000) == '3', "a UDP flow has lost its backend");
-	for (size_t i = 0; i < ARRAY_SIZE(probers); i++) {
-		prober_turn(probers[i]);
-		prober_stop(probers[i]);
-		need(!probers[i]->refused && !probers[i]->failed, "of %u new connections, %u were refused and %u failed",
-		     probers[i]->tried, probers[i]->refused, probers[i]->failed);
-	}
-	handle_now = world_output(s->w, NODE, TABLE_HANDLE);
-	need(strcmp(handle, handle_now) == 0, "the table of the packet filter was created again");
-	for (size_t i = 0; i < ARRAY_SIZE(streams); i++) {
-		stream_stop(streams[i]);
-		conn_reset(&streams[i]->conn);
-	}
-	if (marks)
-		await(FORGET_MS + 2 * CHANGE_MS, log_count(s->w, " vs-del vs=FWM:") == marks - 1,
-		      "only the mark with the UDP flow may stay");
-}
-
-/* Released versions discard a journal with a line that they do not know. Those before 0.2.0 keep no verdicts. */
 static void going_back_and_forth_loses_nothing(void)
 {
 	CLEANUP(free_p) char *current = xstrdup(sluice_path());
@@ -211,16 +149,12 @@ static void going_back_and_forth_loses_nothing(void)
 	}
 	need(!log_count(s->w, "damaged") && !log_count(s->w, "took over"), "a version could not read the journal");
 	need(watch_weight_at(drained, 1, 0) < 0, "the drained backend has returned to service");
-	if (log_count(s->w, "sluice/health-check is no annotation")) /* a version without health checks serves every backend */
-		await(START_MS, table_rs(s->w, &s->vs[0], &s->first[0]).weight == 0, "the failing backend stays in service");
-	else
-		need(watch_weight_at(failing, 1, 0) < 0, "the failing backend has returned to service");
+	need(watch_weight_at(failing, 1, 0) < 0, "the failing backend has returned to service");
 }
 
 static const struct check_test tests[] = {
 	{ "going-back-and-forth-loses-nothing", going_back_and_forth_loses_nothing, 0, false },
 	{ "an-upgrade-is-not-noticed", an_upgrade_is_not_noticed, 0, false },
-	{ "connections-from-inside-survive", connections_from_inside_survive, 0, false },
 };
 
 int main(int argc, char **argv)

@@ -63,10 +63,9 @@ def both_get_each_order(s):
 def a_fault_of_ssh_changes_nothing(s):
     lb1, lb2 = start(s)
     relay = " ".join(lb2.daemon.words("relay"))
-    for script, words in (("echo unknown command relay >&2; exit 2", "too old"), ("nothing-like-sluice", "not in the PATH")):
-        lb2.set_login(script)
-        for line in "drain web1", "undrain web1", "wait quiet web1":
-            lb1.expect(line, 1, "director lb2: .*" + words)
+    lb2.set_login("nothing-like-sluice")
+    for line in "drain web1", "undrain web1", "wait quiet web1":
+        lb1.expect(line, 1, "director lb2: .*not in the PATH")
     lb2.set_login("echo Welcome; printf 'no end of line'; " + relay)
     os.rename("/run/authorized_keys", "/run/away")
     assert "--without" not in lb1.expect("drain web1", 1, "director lb2: .*Permission denied")

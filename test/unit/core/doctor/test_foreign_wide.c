@@ -72,10 +72,10 @@ static void a_mark_counts_where_services_get_it(void **state)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
-		if (judge(vs_of_site_mark(AF_INET, 7), cases[i].rules, 2, "-D -f 7") != cases[i].level)
+		if (judge(vs_of_mark(AF_INET, 7), cases[i].rules, 2, "-D -f 7") != cases[i].level)
 			fail_msg("case %zu", i);
-	assert_int_equal(judge(vs_of_site_mark(AF_INET6, 7), cases[0].rules, 2, ""), NONE);
-	assert_int_equal(judge(vs_of_site_mark(AF_INET6, 7), cases[1].rules, 2, "-f 7 -6"), DOCTOR_PROBLEM);
+	assert_int_equal(judge(vs_of_mark(AF_INET6, 7), cases[0].rules, 2, ""), NONE);
+	assert_int_equal(judge(vs_of_mark(AF_INET6, 7), cases[1].rules, 2, "-f 7 -6"), DOCTOR_PROBLEM);
 }
 
 static enum doctor_level judge_port_0(const char *text, const char *advice)

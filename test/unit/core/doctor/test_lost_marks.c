@@ -20,7 +20,7 @@ static struct host_info firewall(struct foreign_rule *rule, size_t computed_mark
 /* For both families. mark 0: none. */
 static bool watch(struct lost_marks *marks, uint32_t mark)
 {
-	const struct vs_key keys[] = { vs_of_site_mark(AF_INET6, mark), vs_of_site_mark(AF_INET, mark) };
+	const struct vs_key keys[] = { vs_of_mark(AF_INET6, mark), vs_of_mark(AF_INET, mark) };
 	struct lost_marks wanted = { 0 };
 
 	for (size_t i = 0; mark && i < ARRAY_SIZE(keys); i++)

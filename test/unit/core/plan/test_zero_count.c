@@ -11,7 +11,6 @@ static void each_kind_of_key_has_its_doubt(void **state)
 		enum drain_hold doubt;
 	} cases[] = {
 		{ "10.96.0.10:80/tcp", true, true, ROLE_STANDBY, HOLD_NONE },
-		{ "FWM:1543503873/tcp", true, false, ROLE_NONE, HOLD_NONE },
 		{ "FWM:7", true, true, ROLE_ACTIVE, HOLD_SYNCED },
 		{ "FWM:7", true, false, ROLE_NONE, HOLD_SYNCED },
 		{ "FWM:7", true, true, ROLE_STANDBY, HOLD_STANDBY },

@@ -127,7 +127,7 @@ static void a_firewall_mark_takes_the_place_of_the_address(void **state)
 
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
 		CLEANUP(nl_batch_fini) struct nl_batch batch = { 0 };
-		struct op op = op_of(kinds[i], "FWM:1551892481/tcp", kinds[i] == OP_RS_ADD ? "[fd00::5]:8080" : NULL);
+		struct op op = op_of(kinds[i], "FWM:1551892481/ipv6", kinds[i] == OP_RS_ADD ? "[fd00::5]:8080" : NULL);
 		struct flat f;
 
 		ipvs_put_op(&batch, FAMILY, &op);
@@ -268,9 +268,8 @@ static void firewall_marks_are_read(void **state)
 
 	assert_int_equal(get_marked(AF_INET6, 7, &row), 0);
 	assert_string_equal(vs_format(&row.key, text), "FWM:7/ipv6");
-	assert_int_equal(get_marked(AF_INET6, 0x5c000001, &row), 1); /* ours say their family */
 	assert_int_equal(get_marked(AF_INET, 0x5c000001, &row), 0);
-	assert_string_equal(vs_format(&row.key, text), "FWM:1543503873/tcp");
+	assert_string_equal(vs_format(&row.key, text), "FWM:1543503873");
 	assert_string_equal(row.attrs.sched, "rr");
 }
 
@@ -480,7 +479,7 @@ static void virtual_servers_end_with_an_empty_one(void **state)
 	const struct ip_vs_service_entry entries[] = {
 		{ .protocol = PROTO_TCP, .addr = htonl(0x0a60000a), .port = htons(80), .sched_name = "wrr", .flags = VS_FLAG_PERSISTENT, .timeout = 600 },
 		{ .protocol = PROTO_TCP, .fwmark = 7, .sched_name = "rr" }, /* another program's */
-		{ .protocol = PROTO_TCP, .fwmark = MARK_OURS | 1, .sched_name = "a_name_of_16_byt" },
+		{ .protocol = PROTO_TCP, .fwmark = 8, .sched_name = "a_name_of_16_byt" },
 		{ .protocol = PROTO_TCP, .addr = htonl(0x0a60000a), .sched_name = "rr" }, /* any port */
 		{ 0 },
 	};
@@ -493,7 +492,7 @@ static void virtual_servers_end_with_an_empty_one(void **state)
 	assert_int_equal(vss.rows.n, 4);
 	assert_memory_equal(&vss.rows.v[0], &want, sizeof(want));
 	assert_string_equal(vs_format(&vss.rows.v[1].key, text), "FWM:7");
-	assert_int_equal(vs_mark(&vss.rows.v[2].key), MARK_OURS | 1);
+	assert_int_equal(vs_mark(&vss.rows.v[2].key), 8);
 	assert_string_equal(vss.rows.v[2].attrs.sched, "a_name_of_16_by");
 	assert_string_equal(vs_format(&vss.rows.v[3].key, text), "10.96.0.10:0/tcp");
 	assert_int_equal(ipvs_sockopt_take_vs(entries, 1, &vss), 1);

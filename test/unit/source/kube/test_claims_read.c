@@ -37,26 +37,20 @@ static json_t *daemonset_of(const char *spec)
 }
 
 /* Takes the lists. */
-static struct kube_claims claims_after(json_t *nodes, json_t *daemonsets, json_t *pods, json_t *revisions)
+static struct kube_claims claims_of(json_t *nodes, json_t *daemonsets, json_t *pods)
 {
 	const json_t *node = json_array_get(json_object_get(nodes, "items"), 0);
 	const json_t *labels = json_object_get(json_object_get(node, "metadata"), "labels");
 	CLEANUP(free_p) char *text = json_dumps(labels, 0);
 	const struct node self = { .name = "n1", .labels = text ? text : "", .back = json_object_get(labels, NODE_LABEL_BACK) };
-	json_t *const objects[] = { daemonsets, json_array_get(json_object_get(pods, "items"), 0), revisions };
+	json_t *const objects[] = { daemonsets, json_array_get(json_object_get(pods, "items"), 0) };
 	struct kube_claims claims;
 
 	kube_claims_read(node ? &self : NULL, objects, &claims);
 	json_decref(nodes);
 	json_decref(daemonsets);
 	json_decref(pods);
-	json_decref(revisions);
 	return claims;
-}
-
-static struct kube_claims claims_of(json_t *nodes, json_t *daemonsets, json_t *pods)
-{
-	return claims_after(nodes, daemonsets, pods, NULL);
 }
 
 static void a_daemonset_counts_by_what_it_runs_and_where(void **state)
@@ -130,17 +124,6 @@ static void a_node_that_kube_proxy_avoids_is_not_given(void **state)
 	}
 }
 
-#define REVISION(variable) "{'data': {'spec': {'template': {'spec': {'containers': [{'env': [{'name': '" variable "'}]}]}}}}}"
-
-static void an_older_install_keeps_the_nodes_that_kube_proxy_avoids(void **state)
-{
-	const char *avoids = PROXY ", 'nodeSelector': {'pool': 'b'}";
-
-	assert_true(claims_after(list_of(NODE), daemonset_of(avoids), NULL, list_of(REVISION("SLUICE_SYSCTL_ROOT"))).avoided);
-	assert_false(claims_after(list_of(NODE), daemonset_of(avoids), NULL,
-				  list_of(REVISION("SLUICE_SYSCTL_ROOT") "," REVISION("NODE_NAME"))).avoided);
-}
-
 /* Puts a value of another type in one place of the tree. */
 static void damage(json_t *tree, unsigned *seed)
 {
@@ -185,7 +168,6 @@ int main(void)
 		cmocka_unit_test(a_daemonset_counts_by_what_it_runs_and_where),
 		cmocka_unit_test(labels_static_pods_and_missing_lists),
 		cmocka_unit_test(a_node_that_kube_proxy_avoids_is_not_given),
-		cmocka_unit_test(an_older_install_keeps_the_nodes_that_kube_proxy_avoids),
 		cmocka_unit_test(no_damaged_list_gives_the_node_to_sluice),
 	};
 
