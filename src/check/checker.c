@@ -12,7 +12,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define MANY 1000     /* http checks a second from which on connections serve two checks; with fewer, that would save less than 1 % of a CPU */
 #define QUICK 10      /* an answer is quick within a tenth of the time-out */
 /* Checks come late rather than changes: a step begins them only for a part of its time. libcurl takes its time later. */
 #define BEGIN_MS (WHEEL_STEP_MS / 2)
@@ -139,8 +138,6 @@ static void on_ended(void *ctx, enum probe_end end, const char *answer)
 {
 	struct target *t = ctx;
 
-	if (mono_reached(quick_end(t), t->checker->now))
-		plain_probe_drop(t->kept); /* the next answer would be too late for an old connection, too */
 	t->plain = NULL;
 	t->tls = NULL;
 	t->script = NULL;
@@ -169,24 +166,8 @@ static void cancel_probe(struct target *t)
 static void cancel(struct target *t)
 {
 	cancel_probe(t);
-	plain_probe_drop(t->kept);
 	queue_close(&t->checker->queue, &t->queued);
 	sharing_withdraw(t);
-}
-
-static int64_t http_rate_of(const struct check *check)
-{
-	return check_is_http(check) && !probe_needs_curl(check) ? 1000000000 / check->interval_ms + 1 : 0;
-}
-
-/* This check may leave its connection to the next one. In each interval half of the backends may, so that the load is even. Those that are new, fail or
- * have just failed may not. */
-static bool may_keep(const struct target *t)
-{
-	bool turn = ((uint64_t)(t->began.ms / t->check.interval_ms) + (t->phase >> 32)) % 2;
-
-	return turn && !t->sharers && http_rate_of(&t->check) && t->checker->http_rate >= MANY * INT64_C(1000000) &&
-	       t->verdict.known && !t->verdict.failing && !t->verdict.against;
 }
 
 /* False: it cannot run, and err says why. */
@@ -208,7 +189,7 @@ static bool begin(struct target *t, struct err *err)
 	}
 	if (!checker->plain && plain_probes_new(checker->spare, &checker->plain, err) < 0)
 		return false;
-	return (t->plain = plain_probe_new(checker->plain, &t->check, &to, t->kept || may_keep(t) ? &t->kept : NULL, on_ended, t, err));
+	return (t->plain = plain_probe_new(checker->plain, &t->check, &to, on_ended, t, err));
 }
 
 /* When a running check needs attention, if no answer has come by then. */
@@ -292,9 +273,7 @@ static void on_script_late(struct target *t)
 	share_answer(t, how, answer);
 }
 
-/* An old connection may be dead although the backend is well, so it gets only the time of a quick answer. A new one gets the
- * rest of the time-out: a backend that hangs is noticed as soon as without the old one. The two queries of a plain dns check
- * share the time in the same way. */
+/* The first query of a plain dns check gets only the time of a quick answer, and the second the rest of the time-out. */
 static void on_late(struct target *t)
 {
 	const struct mono end = timeout_from(t, t->began);
@@ -453,7 +432,6 @@ static struct target *find(const struct checker *checker, const char *service, c
 
 static void set_check(struct target *t, const struct check *check)
 {
-	t->checker->http_rate += http_rate_of(check) - http_rate_of(&t->check);
 	arena_free(t->texts);
 	t->texts = arena_new();
 	t->check = check_copy(check, t->texts);
@@ -543,7 +521,6 @@ void checker_drop(struct checker *checker, const char *service, const struct rs_
 	if (!t)
 		return;
 	map_remove(&checker->targets, &t->key, CHECKED_KEY_HASHED, t);
-	checker->http_rate -= http_rate_of(&t->check);
 	if (t->verdict.failing)
 		checker->changed(checker->ctx, t->key.service, &t->key.rs, false);
 	close_target(t);

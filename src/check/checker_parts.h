@@ -42,7 +42,6 @@ struct target {
 	struct plain_probe *plain;            /* the running check; all three NULL: none */
 	struct tls_probe *tls;
 	struct script_probe *script;
-	struct plain_probe *kept; /* its connection, until the next check; NULL: none */
 	char answer[ANSWER_TEXT];
 };
 
@@ -60,8 +59,7 @@ struct checker {
 		char *service; /* NULL: none */
 		int64_t ms;
 		struct mono at;
-	} late;            /* the longest recent wait in the queue */
-	int64_t http_rate; /* checks in a million seconds */
+	} late; /* the longest recent wait in the queue */
 	uv_timer_t step;
 	struct wheel wheel;
 	struct mono now;            /* read once in each step: reading the clock for each check takes some percent of its cost */

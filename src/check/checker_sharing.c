@@ -33,7 +33,6 @@ void sharing_enqueue(struct target *t)
 
 	t->sender = map_find(&checker->unsent, &t->phase, sizeof(t->phase), sends_the_same);
 	if (t->sender) {
-		plain_probe_drop(t->kept);
 		DL_APPEND(t->sender->sharers, t);
 		return;
 	}

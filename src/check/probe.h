@@ -37,19 +37,15 @@ int plain_probes_fd(const struct plain_probes *probes); /* readable when there m
 bool plain_probes_ready(const struct plain_probes *probes); /* a new probe has its answer already */
 size_t plain_probes_open(const struct plain_probes *probes); /* NULL: 0 */
 /* NULL: the check cannot run, err and errno say why; ended() is not called then. Otherwise ended() is called once, unless the probe is cancelled before.
- * check: borrowed until then.
- * keep: where an http check that passes may leave its connection, for the next check of the same backend; NULL: nowhere. It becomes NULL again if the
- * backend closes the connection, so it has to stay in place until plain_probe_drop(). */
-struct plain_probe *plain_probe_new(struct plain_probes *probes, const struct check *check, const struct rs_key *to, struct plain_probe **keep,
+ * check: borrowed until then. */
+struct plain_probe *plain_probe_new(struct plain_probes *probes, const struct check *check, const struct rs_key *to,
 				    probe_ended_fn *ended, void *ctx, struct err *err);
 void plain_probe_cancel(struct plain_probe *probe);
-/* The probe has another way to ask, for when no quick answer comes: a new connection in place of that of the check before, or a
- * second DNS query. plain_probe_renew() takes it, if there is one. */
+/* The probe has a second DNS query, for when no quick answer comes. plain_probe_renew() sends it, if there is one. */
 bool plain_probe_can_renew(const struct plain_probe *probe);
 void plain_probe_renew(struct plain_probe *probe);
 void plain_probe_resend(struct plain_probe *probe);          /* dns, udp: a response to either datagram counts */
 bool plain_probe_connected(const struct plain_probe *probe); /* tcp, http */
-void plain_probe_drop(struct plain_probe *kept);   /* closes a connection that waits for the next check; NULL is fine */
 
 /* https, and http with a text, by libcurl. ended() is called from the loop; the rest as above. */
 struct tls_probes;

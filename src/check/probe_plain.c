@@ -2,9 +2,7 @@
  * epoll reads all answers that have come since the last look, and a TCP socket that has done its check is used again for the next
  * backend. A UDP socket is not: it could get a late response to the check before.
  *
- * A check makes a connection of its own, because only that shows whether the backend accepts new ones. The caller may let an http check leave its
- * connection open for the next one, which then needs half the time. So at least every second check makes a connection, and only those can fail: a
- * check on an old connection that does not pass, whatever the reason, begins again with a new one. */
+ * A check makes a connection of its own, because only that shows whether the backend accepts new ones. */
 #include "check/probe.h"
 
 #include "base/text.h"
@@ -27,12 +25,10 @@
 struct plain_probe {
 	struct plain_probes *probes;
 	int fd, family;
-	const struct check *check; /* NULL: idle, or kept for the next check */
+	const struct check *check; /* NULL: idle */
 	struct rs_key to;
-	struct plain_probe **keep; /* where the connection may wait for the next check; NULL: it ends with this one */
 	bool udp;
 	uint16_t id;     /* of the DNS query */
-	bool old;        /* the connection served a check before */
 	bool asked;      /* the HTTP request or the payload, if any, was sent; dns: the second query */
 	bool responded;  /* tcp: a response has begun, but does not pass yet */
 	bool ready;      /* in the list ready, because of events or error */
@@ -46,7 +42,7 @@ struct plain_probe {
 struct plain_probes {
 	int epoll;
 	struct plain_probe *ready, *idle;
-	size_t n_open, n_idle, n_kept, idle_max, kept_max;
+	size_t n_open, n_idle, idle_max;
 	uint16_t last_id;
 };
 
@@ -83,7 +79,6 @@ int plain_probes_new(size_t spare, struct plain_probes **ret, struct err *err)
 	*ret = xzalloc(sizeof(**ret));
 	(*ret)->epoll = epoll;
 	(*ret)->idle_max = spare / 2 < IDLE_MAX ? spare / 2 : IDLE_MAX;
-	(*ret)->kept_max = spare - (*ret)->idle_max;
 	return 0;
 }
 
@@ -199,7 +194,6 @@ static void put_back(struct plain_probe *probe)
 	struct plain_probes *probes = probe->probes;
 
 	probe->check = NULL;
-	probe->keep = NULL;
 	if (!probe->udp && probes->n_idle < probes->idle_max && disconnect(probe)) {
 		DL_PREPEND(probes->idle, probe);
 		probes->n_idle++;
@@ -210,22 +204,10 @@ static void put_back(struct plain_probe *probe)
 	free_probe(probe);
 }
 
-void plain_probe_drop(struct plain_probe *kept)
-{
-	if (!kept)
-		return;
-	*kept->keep = NULL;
-	kept->probes->n_kept--;
-	put_back(kept);
-}
-
 static void set_ready(struct plain_probe *probe, uint32_t events)
 {
-	if (!probe->check) {
-		if (probe->keep && (events & ~(uint32_t)EPOLLOUT))
-			plain_probe_drop(probe); /* the backend closed it, or sent data without a request */
+	if (!probe->check)
 		return;
-	}
 	probe->events = events;
 	if (probe->ready)
 		return;
@@ -270,7 +252,7 @@ static int begin(struct plain_probe *probe)
 	error = connect(probe->fd, (const struct sockaddr *)&address, size) < 0 ? errno : 0;
 	if (probe->udp)
 		return error ? -error : send_datagram(probe);
-	probe->old = probe->asked = probe->responded = false;
+	probe->asked = probe->responded = false;
 	probe->error = error == ECONNREFUSED ? error : 0;
 	if (probe->error)
 		set_ready(probe, 0);
@@ -285,9 +267,9 @@ static int ask(struct plain_probe *probe)
 	const char *address = rs_format(&probe->to, at);
 	const char *host = check->host_header ? check->host_header : *check->host ? check->host : address;
 	CLEANUP(free_p) char *request =
-		xfmt("GET %s HTTP/1.1\r\nHost: %s%s\r\nUser-Agent: sluice/" SLUICE_VERSION "\r\nAccept: */*\r\n%s\r\n",
-		     check->path, host, host == check->host ? strrchr(address, ':') : "",
-		     probe->keep ? "" : "Connection: close\r\n");
+		xfmt("GET %s HTTP/1.1\r\nHost: %s%s\r\nUser-Agent: sluice/" SLUICE_VERSION "\r\nAccept: */*\r\n"
+		     "Connection: close\r\n\r\n",
+		     check->path, host, host == check->host ? strrchr(address, ':') : "");
 	size_t n = strlen(request);
 	ssize_t sent = send(probe->fd, request, n, MSG_NOSIGNAL);
 
@@ -295,17 +277,11 @@ static int ask(struct plain_probe *probe)
 	return sent < 0 ? -errno : (size_t)sent < n ? -EMSGSIZE : 0;
 }
 
-static int begin_again(struct plain_probe *probe)
-{
-	return disconnect(probe) ? begin(probe) : -errno;
-}
-
-struct plain_probe *plain_probe_new(struct plain_probes *probes, const struct check *check, const struct rs_key *to, struct plain_probe **keep,
+struct plain_probe *plain_probe_new(struct plain_probes *probes, const struct check *check, const struct rs_key *to,
 				    probe_ended_fn *ended, void *ctx, struct err *err)
 {
-	struct plain_probe *probe = keep ? TAKE(*keep) : NULL;
-	bool old = probe;
-	int r = old ? 0 : take_socket(probes, to->ip.family, check_is_datagram(check), &probe);
+	struct plain_probe *probe = NULL;
+	int r = take_socket(probes, to->ip.family, check_is_datagram(check), &probe);
 
 	if (!probe) {
 		errno = -err_set(err, r, "%s", strerror(-r));
@@ -313,15 +289,9 @@ struct plain_probe *plain_probe_new(struct plain_probes *probes, const struct ch
 	}
 	probe->check = check;
 	probe->to = *to;
-	probe->keep = old ? NULL : keep;
-	probe->old = old;
 	probe->ended = ended;
 	probe->ctx = ctx;
-	probes->n_kept -= old;
-	if (!old)
-		r = begin(probe);
-	else if (ask(probe) < 0)
-		r = begin_again(probe);
+	r = begin(probe);
 	if (r < 0) {
 		put_back(probe);
 		errno = -err_set(err, r, "%s", strerror(-r));
@@ -344,17 +314,13 @@ static void end(struct plain_probe *probe, enum probe_end how, const char *answe
 	probe_ended_fn *ended = probe->ended;
 	void *ctx = probe->ctx;
 
-	if (probe->old && how != PROBE_PASSED) {
-		plain_probe_renew(probe);
-		return;
-	}
 	plain_probe_cancel(probe);
 	ended(ctx, how, answer);
 }
 
 bool plain_probe_can_renew(const struct plain_probe *probe)
 {
-	return probe->old || (!probe->asked && datagram_has_second(probe->check));
+	return !probe->asked && datagram_has_second(probe->check);
 }
 
 static void fail(struct plain_probe *probe, int error)
@@ -396,37 +362,8 @@ bool plain_probe_connected(const struct plain_probe *probe)
 
 void plain_probe_renew(struct plain_probe *probe)
 {
-	int r;
-
-	if (!plain_probe_can_renew(probe))
-		return;
-	if (probe->udp) {
+	if (plain_probe_can_renew(probe))
 		send_second_query(probe);
-		return;
-	}
-	if (probe->ready)
-		unset_ready(probe->probes, probe);
-	probe->old = false;
-	r = begin_again(probe);
-	if (r < 0)
-		end(probe, PROBE_NOT_RUN, strerror(-r));
-}
-
-/* The backend has passed. Its connection waits for the next check if it may, and if nothing on it is left to read. */
-static void pass(struct plain_probe *probe, const char *bytes, size_t n, const char *says)
-{
-	struct plain_probes *probes = probe->probes;
-
-	if (!probe->keep || (probe->events & EPOLLRDHUP) || probes->n_kept >= probes->kept_max || !http_response_keeps(bytes, n) ||
-	    recv(probe->fd, NULL, n, MSG_TRUNC) != (ssize_t)n) {
-		end(probe, PROBE_PASSED, says);
-		return;
-	}
-	probe->check = NULL;
-	*probe->keep = probe;
-	probes->n_kept++;
-	probes->n_open--;
-	probe->ended(probe->ctx, PROBE_PASSED, says);
 }
 
 /* Leaves the bytes in the socket, so that an answer in parts is read again from its beginning. */
@@ -444,10 +381,7 @@ static void read_answer(struct plain_probe *probe)
 	switch (http_response_read(bytes, (size_t)n, &status)) {
 	case HTTP_STATUS:
 		(void)snprintf(says, sizeof(says), "status %u", status);
-		if (check_status_passes(probe->check, status))
-			pass(probe, bytes, (size_t)n, says);
-		else
-			end(probe, PROBE_FAILED, says);
+		end(probe, check_status_passes(probe->check, status) ? PROBE_PASSED : PROBE_FAILED, says);
 		break;
 	case HTTP_MORE:
 		if (n == 0 || (probe->events & EPOLLRDHUP))

@@ -128,7 +128,7 @@ static enum answer probe(void *ctx, const struct rs_key *to)
 		return ANSWER_NOT_RUN;
 	open = xzalloc(sizeof(*open));
 	*open = (struct open_probe){ .owner = t, .to = *to, .until = mono_after(mono_now(), PROBE_LIFE_MS) };
-	open->probe = plain_probe_new(t->probes, &tcp, to, NULL, on_ended, open, NULL);
+	open->probe = plain_probe_new(t->probes, &tcp, to, on_ended, open, NULL);
 	if (open->probe) {
 		DL_APPEND(t->open, open);
 		return ANSWER_NONE;

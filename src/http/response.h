@@ -9,5 +9,3 @@ enum http_response {
 };
 /* The first n bytes that the server sent. Answers like "100 Continue", which come before the real one, are skipped. */
 enum http_response http_response_read(const char *bytes, size_t n, unsigned *ret_status);
-/* True: they are one whole answer, and the connection can be used for another request. When in doubt, false. */
-bool http_response_keeps(const char *bytes, size_t n);

@@ -63,66 +63,9 @@ static void a_zero_byte(void **state)
 	assert_int_equal(http_response_read(bytes, sizeof(bytes) - 1, &status), HTTP_NONE);
 }
 
-#define HEAD "HTTP/1.1 200 OK\r\n"
-#define CHUNKED HEAD "Transfer-Encoding: chunked\r\n\r\n"
-
-/* Whole answers after which the connection can be used again. */
-static const char *const keep[] = {
-	HEAD "Content-Length: 0\r\n\r\n",
-	HEAD "Server: x\r\ncontent-length:2\r\n\r\nok",
-	HEAD "Connection: Keep-Alive\r\nContent-Length: 10\r\n\r\n0123456789",
-	"HTTP/1.1 200\nContent-Length: 2\n\nok",
-	"HTTP/1.1 204 No Content\r\n\r\n",
-	"HTTP/1.1 304 Not Modified\r\nContent-Length: 100\r\n\r\n",
-	"HTTP/1.1 103 Early Hints\r\nConnection: close\r\n\r\n" HEAD "Content-Length: 2\r\n\r\nok",
-	CHUNKED "0\r\n\r\n",
-	CHUNKED "2\r\nok\r\n0A\r\n0123456789\r\n0\r\n\r\n",
-};
-static const char *const end_it[] = {
-	"",
-	HEAD "\r\n",
-	HEAD "\r\nok",
-	"HTTP/1.0 200 OK\r\nContent-Length: 2\r\n\r\nok",
-	HEAD "Connection: close\r\nContent-Length: 2\r\n\r\nok",
-	HEAD "Connection: keep-alive, close\r\nContent-Length: 2\r\n\r\nok",
-	HEAD "Content-Length: 2\r\nContent-Length: 2\r\n\r\nok",
-	HEAD "Content-Length: 2\r\nTransfer-Encoding: chunked\r\n\r\nok",
-	HEAD "Content-Length: +2\r\n\r\nok",
-	HEAD "Content-Length: \r\n\r\n",
-	HEAD "Content-Length: 18446744073709551618\r\n\r\nok",
-	HEAD "X: y\r\n Connection: close\r\nContent-Length: 2\r\n\r\nok",
-	HEAD "Transfer-Encoding: gzip, chunked\r\n\r\n0\r\n\r\n",
-	CHUNKED "\r\n\r\n",
-	CHUNKED "0\r\nTrailer: x\r\n\r\n",
-	CHUNKED "ffffffffffffffff\r\nok\r\n0\r\n\r\n",
-	"HTTP/1.1 204 No Content\r\n\r\nok",
-	"SSH-2.0-OpenSSH_9.2\r\n\r\n",
-};
-
-/* Nothing may be missing, and nothing may follow. */
-static void answers_that_keep_the_connection(void **state)
-{
-	(void)state;
-	for (size_t i = 0; i < ARRAY_SIZE(keep); i++) {
-		size_t n = strlen(keep[i]);
-
-		for (size_t part = 0; part <= n + 1; part++) { /* the last one has the zero byte, too */
-			char *bytes = memcpy(xmalloc(part + 1), keep[i], part);
-			bool keeps = http_response_keeps(bytes, part);
-
-			free(bytes);
-			if (keeps != (part == n))
-				fail_msg("%zu bytes of \"%s\": %d", part, keep[i], keeps);
-		}
-	}
-	for (size_t i = 0; i < ARRAY_SIZE(end_it); i++)
-		if (http_response_keeps(end_it[i], strlen(end_it[i])))
-			fail_msg("\"%s\" keeps it", end_it[i]);
-}
-
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(answers_in_parts), cmocka_unit_test(a_zero_byte), cmocka_unit_test(answers_that_keep_the_connection) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(answers_in_parts), cmocka_unit_test(a_zero_byte) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
