@@ -2,5 +2,5 @@ if is_variable('kernel') and is_variable('source')
   sluice = executable('sluice', 'main.c', include_directories: src, install: true,
     link_with: [cli, daemon, ownership, options, reconcile, rollout, serve, source, check,
       kernel, decode, store, http, core, base],
-    dependencies: [libuv, libmicrohttpd, libmnl, jansson, yaml, protobuf_c])
+    dependencies: [libuv, libcurl, libmicrohttpd, libmnl, jansson, yaml, protobuf_c])
 endif

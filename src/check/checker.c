@@ -183,8 +183,8 @@ static bool begin(struct target *t, struct err *err)
 	if (t->check.kind == CHECK_SCRIPT)
 		return (t->script = script_probe_new(checker->loop, &t->check, &to, on_ended_between_steps, t, err));
 	if (probe_needs_curl(&t->check)) {
-		if (!checker->tls && tls_probes_new(checker->loop, &checker->tls, err) < 0)
-			return false;
+		if (!checker->tls)
+			checker->tls = tls_probes_new(checker->loop);
 		return (t->tls = tls_probe_new(checker->tls, &t->check, &to, on_ended_between_steps, t));
 	}
 	if (!checker->plain && plain_probes_new(checker->spare, &checker->plain, err) < 0)

@@ -50,7 +50,7 @@ bool plain_probe_connected(const struct plain_probe *probe); /* tcp, http */
 /* https, and http with a text, by libcurl. ended() is called from the loop; the rest as above. */
 struct tls_probes;
 struct tls_probe;
-MUST_CHECK int tls_probes_new(struct uv_loop_s *loop, struct tls_probes **ret, struct err *err); /* loads libcurl */
+struct tls_probes *tls_probes_new(struct uv_loop_s *loop);
 void tls_probes_stop(struct tls_probes *probes); /* cancel all probes before; NULL is fine */
 void tls_probes_free(struct tls_probes *probes); /* after the loop has closed its handles; NULL is fine */
 struct tls_probe *tls_probe_new(struct tls_probes *probes, const struct check *check, const struct rs_key *to, probe_ended_fn *ended, void *ctx);

@@ -38,9 +38,9 @@ bool probe_needs_curl(const struct check *check)
 void tls_probe_cancel(struct tls_probe *probe)
 {
 	curl_loop_remove(probe->probes->curl, probe->easy);
-	libcurl.easy_cleanup(probe->easy);
-	libcurl.slist_free_all(probe->connect_to);
-	libcurl.slist_free_all(probe->headers);
+	curl_easy_cleanup(probe->easy);
+	curl_slist_free_all(probe->connect_to);
+	curl_slist_free_all(probe->headers);
 	text_fini(&probe->tail);
 	free(probe);
 }
@@ -69,8 +69,8 @@ static void on_ended(CURL *easy, CURLcode code)
 	long cause = 0;
 	void *ctx;
 
-	(void)libcurl.easy_getinfo(easy, CURLINFO_PRIVATE, &probe);
-	(void)libcurl.easy_getinfo(easy, CURLINFO_OS_ERRNO, &cause);
+	(void)curl_easy_getinfo(easy, CURLINFO_PRIVATE, &probe);
+	(void)curl_easy_getinfo(easy, CURLINFO_OS_ERRNO, &cause);
 	if (probe->status) {
 		const bool good = check_status_passes(probe->check, probe->status);
 		const bool missing = good && probe->check->text && !probe->found;
@@ -89,7 +89,7 @@ static void on_ended(CURL *easy, CURLcode code)
 		answer = xstrdup(cause == ECONNREFUSED ? "connection refused" : strerror((int)cause));
 	} else {
 		end = code != CURLE_COULDNT_CONNECT || probe_can_send(&probe->to) ? PROBE_FAILED : PROBE_NOT_RUN;
-		answer = xstrdup(libcurl.easy_strerror(code));
+		answer = xstrdup(curl_easy_strerror(code));
 	}
 	ended = probe->ended;
 	ctx = probe->ctx;
@@ -97,16 +97,12 @@ static void on_ended(CURL *easy, CURLcode code)
 	ended(ctx, end, answer);
 }
 
-int tls_probes_new(struct uv_loop_s *loop, struct tls_probes **ret, struct err *err)
+struct tls_probes *tls_probes_new(struct uv_loop_s *loop)
 {
-	struct curl_loop *curl;
-	int r = curl_loop_new(loop, on_ended, &curl, err);
+	struct tls_probes *probes = xzalloc(sizeof(*probes));
 
-	if (r < 0)
-		return r;
-	*ret = xzalloc(sizeof(**ret));
-	(*ret)->curl = curl;
-	return 0;
+	probes->curl = curl_loop_new(loop, on_ended);
+	return probes;
 }
 
 void tls_probes_stop(struct tls_probes *probes)
@@ -182,42 +178,42 @@ static void set_url(struct tls_probe *probe, const struct check *check)
 	CLEANUP(free_p) char *url = xfmt("%s://%s%s", check_word(check->kind), host, check->path);
 	CLEANUP(free_p) char *connect_to = xfmt("::%s", rs_format(&probe->to, at));
 
-	probe->connect_to = libcurl.slist_append(NULL, connect_to);
-	(void)libcurl.easy_setopt(probe->easy, CURLOPT_URL, url);
-	(void)libcurl.easy_setopt(probe->easy, CURLOPT_CONNECT_TO, probe->connect_to);
-	probe->headers = header ? libcurl.slist_append(NULL, header) : NULL;
-	(void)libcurl.easy_setopt(probe->easy, CURLOPT_HTTPHEADER, probe->headers);
+	probe->connect_to = curl_slist_append(NULL, connect_to);
+	(void)curl_easy_setopt(probe->easy, CURLOPT_URL, url);
+	(void)curl_easy_setopt(probe->easy, CURLOPT_CONNECT_TO, probe->connect_to);
+	probe->headers = header ? curl_slist_append(NULL, header) : NULL;
+	(void)curl_easy_setopt(probe->easy, CURLOPT_HTTPHEADER, probe->headers);
 }
 
 struct tls_probe *tls_probe_new(struct tls_probes *probes, const struct check *check, const struct rs_key *to, probe_ended_fn *ended, void *ctx)
 {
 	struct tls_probe *probe = xzalloc(sizeof(*probe));
-	CURL *easy = libcurl.easy_init();
+	CURL *easy = curl_easy_init();
 
 	if (!easy)
 		abort(); /* out of memory */
 	*probe = (struct tls_probe){ .probes = probes, .easy = easy, .check = check, .to = *to, .fd = -1,
 				     .ended = ended, .ctx = ctx };
 	set_url(probe, check);
-	(void)libcurl.easy_setopt(easy, CURLOPT_PRIVATE, probe);
-	(void)libcurl.easy_setopt(easy, CURLOPT_HEADERFUNCTION, on_header);
-	(void)libcurl.easy_setopt(easy, CURLOPT_HEADERDATA, probe);
-	(void)libcurl.easy_setopt(easy, CURLOPT_WRITEFUNCTION, on_body);
-	(void)libcurl.easy_setopt(easy, CURLOPT_WRITEDATA, probe);
-	(void)libcurl.easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, on_connecting);
-	(void)libcurl.easy_setopt(easy, CURLOPT_SOCKOPTDATA, probe);
-	(void)libcurl.easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
-	(void)libcurl.easy_setopt(easy, CURLOPT_PROXY, ""); /* not the one from the environment */
-	(void)libcurl.easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
-	(void)libcurl.easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
-	(void)libcurl.easy_setopt(easy, CURLOPT_PATH_AS_IS, 1L);
-	(void)libcurl.easy_setopt(easy, CURLOPT_USERAGENT, "sluice/" SLUICE_VERSION);
+	(void)curl_easy_setopt(easy, CURLOPT_PRIVATE, probe);
+	(void)curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, on_header);
+	(void)curl_easy_setopt(easy, CURLOPT_HEADERDATA, probe);
+	(void)curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, on_body);
+	(void)curl_easy_setopt(easy, CURLOPT_WRITEDATA, probe);
+	(void)curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, on_connecting);
+	(void)curl_easy_setopt(easy, CURLOPT_SOCKOPTDATA, probe);
+	(void)curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+	(void)curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* not the one from the environment */
+	(void)curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
+	(void)curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
+	(void)curl_easy_setopt(easy, CURLOPT_PATH_AS_IS, 1L);
+	(void)curl_easy_setopt(easy, CURLOPT_USERAGENT, "sluice/" SLUICE_VERSION);
 	/* As with the kubelet's probes: backends seldom have a certificate for their address. */
-	(void)libcurl.easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
-	(void)libcurl.easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
+	(void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
+	(void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
 	/* Before 7.80, libcurl would still load the CA bundle for each check. */
-	(void)libcurl.easy_setopt(easy, CURLOPT_CAINFO, NULL);
-	(void)libcurl.easy_setopt(easy, CURLOPT_CAPATH, NULL);
+	(void)curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);
+	(void)curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
 	curl_loop_add(probes->curl, easy);
 	return probe;
 }

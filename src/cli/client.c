@@ -1,7 +1,6 @@
 /* HTTP over the control socket, by libcurl. Explains why there is no answer. */
 #include "cli/client.h"
 
-#include "http/libcurl.h"
 #include "base/mono.h"
 #include "base/text.h"
 #include "cli/deferred.h"
@@ -10,6 +9,7 @@
 #include "serve/control.h"
 #include "store/journal.h"
 
+#include <curl/curl.h>
 #include <errno.h>
 #include <jansson.h>
 #include <stdio.h>
@@ -69,7 +69,7 @@ static int explain(CURL *curl, CURLcode result, const char *run_dir, const char 
 
 	if (result == CURLE_ABORTED_BY_CALLBACK)
 		return err_set(err, -EINTR, "interrupted");
-	(void)libcurl.easy_getinfo(curl, CURLINFO_OS_ERRNO, &number);
+	(void)curl_easy_getinfo(curl, CURLINFO_OS_ERRNO, &number);
 	if (result == CURLE_COULDNT_CONNECT && number == EACCES)
 		return err_set(err, -EACCES, "only root may talk to sluice (connect %s: %s)", socket_path, strerror((int)number));
 	if (result == CURLE_COULDNT_CONNECT && (number == 0 || number == EAGAIN))
@@ -85,7 +85,7 @@ static int explain(CURL *curl, CURLcode result, const char *run_dir, const char 
 			       strerror((int)number), start_command(run_dir));
 	if (result == CURLE_OPERATION_TIMEDOUT)
 		return err_set(err, -ETIMEDOUT, "sluice does not answer on %s: its process may be stopped or stuck. Restart it: that cuts no connection", socket_path);
-	return err_set(err, -EIO, "sluice on %s: %s", socket_path, libcurl.easy_strerror(result));
+	return err_set(err, -EIO, "sluice on %s: %s", socket_path, curl_easy_strerror(result));
 }
 
 /* Leaves err as it is unless a sluice watches here. */
@@ -106,7 +106,7 @@ static int parse(CURL *curl, struct text *body, const char *deferred, const char
 	long code = 0;
 	int r;
 
-	(void)libcurl.easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &code);
+	(void)curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &code);
 	*ret = deferred ? deferred_parse(body, deferred) : json_loadb(text_str(body), body->n, JSON_REJECT_DUPLICATES, &error);
 	if (code != 200) {
 		const char *sentence = json_string_value(json_object_get(*ret, "error"));
@@ -130,34 +130,32 @@ static int client_ask(const char *run_dir, const char *path, bool post, const ch
 	struct text body = { 0 };
 	CURL *curl;
 	CURLcode result;
-	int r = libcurl_load(err);
+	int r;
 
-	if (r < 0)
-		return r;
 	if (strlen(socket_path) >= sizeof(((struct sockaddr_un *)0)->sun_path))
 		return err_set(err, -ENAMETOOLONG, "%s: the path is too long for a unix socket", socket_path);
-	curl = libcurl.easy_init();
+	curl = curl_easy_init();
 	if (!curl)
 		return err_set(err, -EIO, "libcurl does not start");
-	(void)libcurl.easy_setopt(curl, CURLOPT_URL, url);
-	(void)libcurl.easy_setopt(curl, CURLOPT_UNIX_SOCKET_PATH, socket_path);
-	(void)libcurl.easy_setopt(curl, CURLOPT_PROXY, ""); /* ignore http_proxy */
-	(void)libcurl.easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, TIMEOUT_S);
-	(void)libcurl.easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
-	(void)libcurl.easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, TIMEOUT_S);
-	(void)libcurl.easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-	(void)libcurl.easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_data);
-	(void)libcurl.easy_setopt(curl, CURLOPT_WRITEDATA, &body);
+	(void)curl_easy_setopt(curl, CURLOPT_URL, url);
+	(void)curl_easy_setopt(curl, CURLOPT_UNIX_SOCKET_PATH, socket_path);
+	(void)curl_easy_setopt(curl, CURLOPT_PROXY, ""); /* ignore http_proxy */
+	(void)curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, TIMEOUT_S);
+	(void)curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
+	(void)curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, TIMEOUT_S);
+	(void)curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+	(void)curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_data);
+	(void)curl_easy_setopt(curl, CURLOPT_WRITEDATA, &body);
 	if (post)
-		(void)libcurl.easy_setopt(curl, CURLOPT_POSTFIELDS, "");
-	(void)libcurl.easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
-	(void)libcurl.easy_setopt(curl, CURLOPT_XFERINFODATA, &progress);
-	(void)libcurl.easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
-	result = libcurl.easy_perform(curl);
+		(void)curl_easy_setopt(curl, CURLOPT_POSTFIELDS, "");
+	(void)curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
+	(void)curl_easy_setopt(curl, CURLOPT_XFERINFODATA, &progress);
+	(void)curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
+	result = curl_easy_perform(curl);
 	r = result == CURLE_OK ? parse(curl, &body, deferred, socket_path, ret, err) : explain(curl, result, run_dir, socket_path, err);
 	if (r == -ENOENT)
 		r = explain_standby(run_dir, err);
-	libcurl.easy_cleanup(curl);
+	curl_easy_cleanup(curl);
 	text_fini(&body);
 	return r;
 }

@@ -42,7 +42,7 @@ static void end_requests(struct curl_loop *loop)
 	const CURLMsg *msg;
 	int left;
 
-	while (!loop->stopped && (msg = libcurl.multi_info_read(loop->multi, &left)))
+	while (!loop->stopped && (msg = curl_multi_info_read(loop->multi, &left)))
 		if (msg->msg == CURLMSG_DONE)
 			loop->ended(msg->easy_handle, msg->data.result);
 }
@@ -51,7 +51,7 @@ static void act(struct curl_loop *loop, curl_socket_t fd, int events)
 {
 	int running;
 
-	(void)libcurl.multi_socket_action(loop->multi, fd, events, &running);
+	(void)curl_multi_socket_action(loop->multi, fd, events, &running);
 	end_requests(loop);
 }
 
@@ -73,7 +73,7 @@ static void run_all(struct curl_loop *loop)
 	int running;
 
 	loop->runs_all = false;
-	(void)libcurl.multi_socket_all(loop->multi, &running);
+	(void)curl_multi_socket_all(loop->multi, &running);
 }
 
 /* With HTTP/2, one request reads for all. If that fills another's buffer, libcurl 7.88 stops in the middle of a TLS record, and
@@ -121,12 +121,12 @@ static int on_want_sock(CURL *easy, curl_socket_t fd, int what, void *ctx, void 
 	if (what == CURL_POLL_REMOVE) {
 		if (sock)
 			close_sock(loop, sock);
-		(void)libcurl.multi_assign(loop->multi, fd, NULL);
+		(void)curl_multi_assign(loop->multi, fd, NULL);
 		return 0;
 	}
 	if (!sock) {
 		sock = open_sock(loop, fd);
-		(void)libcurl.multi_assign(loop->multi, fd, sock);
+		(void)curl_multi_assign(loop->multi, fd, sock);
 	}
 	if (sock)
 		(void)uv_poll_start(&sock->poll, events, on_sock);
@@ -148,30 +148,26 @@ static int on_want_timer(CURLM *multi, long ms, void *ctx)
 	return 0;
 }
 
-int curl_loop_new(struct uv_loop_s *loop, curl_ended_fn *ended, struct curl_loop **ret, struct err *err)
+struct curl_loop *curl_loop_new(struct uv_loop_s *loop, curl_ended_fn *ended)
 {
 	struct curl_loop *l;
-	int r = libcurl_load(err);
 
-	if (r < 0)
-		return r;
-	if (libcurl.global_init(CURL_GLOBAL_DEFAULT) != 0)
+	if (curl_global_init(CURL_GLOBAL_DEFAULT) != 0)
 		abort(); /* out of memory */
 	l = xzalloc(sizeof(*l));
 	l->loop = loop;
 	l->ended = ended;
-	l->multi = libcurl.multi_init();
+	l->multi = curl_multi_init();
 	if (!l->multi)
 		abort();
 	(void)uv_timer_init(loop, &l->timer);
 	(void)uv_timer_init(loop, &l->soon);
 	l->timer.data = l->soon.data = l;
-	(void)libcurl.multi_setopt(l->multi, CURLMOPT_SOCKETFUNCTION, on_want_sock);
-	(void)libcurl.multi_setopt(l->multi, CURLMOPT_SOCKETDATA, l);
-	(void)libcurl.multi_setopt(l->multi, CURLMOPT_TIMERFUNCTION, on_want_timer);
-	(void)libcurl.multi_setopt(l->multi, CURLMOPT_TIMERDATA, l);
-	*ret = l;
-	return 0;
+	(void)curl_multi_setopt(l->multi, CURLMOPT_SOCKETFUNCTION, on_want_sock);
+	(void)curl_multi_setopt(l->multi, CURLMOPT_SOCKETDATA, l);
+	(void)curl_multi_setopt(l->multi, CURLMOPT_TIMERFUNCTION, on_want_timer);
+	(void)curl_multi_setopt(l->multi, CURLMOPT_TIMERDATA, l);
+	return l;
 }
 
 void curl_loop_expect_http2(struct curl_loop *loop)
@@ -181,12 +177,12 @@ void curl_loop_expect_http2(struct curl_loop *loop)
 
 void curl_loop_add(struct curl_loop *loop, CURL *easy)
 {
-	(void)libcurl.multi_add_handle(loop->multi, easy);
+	(void)curl_multi_add_handle(loop->multi, easy);
 }
 
 void curl_loop_remove(struct curl_loop *loop, CURL *easy)
 {
-	(void)libcurl.multi_remove_handle(loop->multi, easy);
+	(void)curl_multi_remove_handle(loop->multi, easy);
 }
 
 void curl_loop_run_all(struct curl_loop *loop)
@@ -202,7 +198,7 @@ int curl_loop_socket(const struct curl_loop *loop, CURL *easy)
 	const struct curl_sock *sock;
 	long port = 0;
 
-	(void)libcurl.easy_getinfo(easy, CURLINFO_LOCAL_PORT, &port);
+	(void)curl_easy_getinfo(easy, CURLINFO_LOCAL_PORT, &port);
 	DL_FOREACH(loop->socks, sock) {
 		struct sockaddr_in6 at = { 0 }; /* IPv4 has the port in the same place */
 
@@ -233,7 +229,7 @@ void curl_loop_free(struct curl_loop *loop)
 {
 	if (!loop)
 		return;
-	(void)libcurl.multi_cleanup(loop->multi);
-	libcurl.global_cleanup();
+	(void)curl_multi_cleanup(loop->multi);
+	curl_global_cleanup();
 	free(loop);
 }

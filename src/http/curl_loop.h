@@ -1,6 +1,9 @@
 /* Runs requests of libcurl on a libuv loop. */
 #pragma once
-#include "http/libcurl.h"
+#include "base/mem.h"
+
+#define CURL_DISABLE_DEPRECATION /* nothing replaces curl_multi_socket_all() */
+#include <curl/curl.h>
 
 struct curl_loop;
 struct uv_loop_s;
@@ -8,8 +11,8 @@ struct uv_loop_s;
 /* A request has ended. It still has to be removed; ended() may also add and remove others, and stop the loop. */
 typedef void curl_ended_fn(CURL *easy, CURLcode code);
 
-/* Loads libcurl. owned: curl_loop_stop(), then curl_loop_free(). */
-MUST_CHECK int curl_loop_new(struct uv_loop_s *loop, curl_ended_fn *ended, struct curl_loop **ret, struct err *err);
+/* owned: curl_loop_stop(), then curl_loop_free(). */
+struct curl_loop *curl_loop_new(struct uv_loop_s *loop, curl_ended_fn *ended);
 /* Call it before requests share a connection. From then on, all sockets are read once more after libcurl's urgent work. */
 void curl_loop_expect_http2(struct curl_loop *loop);
 void curl_loop_add(struct curl_loop *loop, CURL *easy);

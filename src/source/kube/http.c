@@ -15,6 +15,7 @@
 #include <netinet/tcp.h>
 #include <string.h>
 #include <unistd.h>
+#include <sys/mman.h>
 #include <utlist.h>
 #include <uv.h>
 
@@ -36,7 +37,7 @@ struct kube_http {
 	uint64_t silent_ms; /* when the last request ended in silence, on the loop's clock; 0: none has */
 	uint64_t pong_ms;   /* when the last ping was answered */
 	struct requests requests;
-	int ca_file; /* for libcurl_set_ca() */
+	int ca_file; /* for set_ca() */
 };
 
 struct kube_call {
@@ -63,9 +64,9 @@ static void free_call(uv_handle_t *handle)
 static void release_easy(struct kube_call *call)
 {
 	curl_loop_remove(call->http->curl, call->easy);
-	libcurl.easy_cleanup(call->easy);
-	libcurl.slist_free_all(call->headers);
-	libcurl.slist_free_all(call->connect_to);
+	curl_easy_cleanup(call->easy);
+	curl_slist_free_all(call->headers);
+	curl_slist_free_all(call->connect_to);
 }
 
 /* free_call() frees the memory when the timer is closed. */
@@ -90,7 +91,7 @@ static void count(struct kube_call *call, int status)
 {
 	double seconds = 0;
 
-	(void)libcurl.easy_getinfo(call->easy, CURLINFO_STARTTRANSFER_TIME, &seconds);
+	(void)curl_easy_getinfo(call->easy, CURLINFO_STARTTRANSFER_TIME, &seconds);
 	requests_add(&call->http->requests, status, call->posts, seconds);
 }
 
@@ -105,7 +106,7 @@ static int64_t silence_limit_ms(const struct kube_call *call)
 {
 	double connected_s = 0;
 
-	(void)libcurl.easy_getinfo(call->easy, CURLINFO_PRETRANSFER_TIME, &connected_s);
+	(void)curl_easy_getinfo(call->easy, CURLINFO_PRETRANSFER_TIME, &connected_s);
 	if (call->resolves || call->begun || connected_s > 0 || call->request.silence_ms < CONNECT_MS)
 		return call->request.silence_ms;
 	return CONNECT_MS;
@@ -120,8 +121,8 @@ static void end_call(struct kube_call *call, CURLcode code)
 	curl_off_t wait_s = 0;
 	long status = 0;
 
-	(void)libcurl.easy_getinfo(call->easy, CURLINFO_RESPONSE_CODE, &status);
-	(void)libcurl.easy_getinfo(call->easy, CURLINFO_RETRY_AFTER, &wait_s);
+	(void)curl_easy_getinfo(call->easy, CURLINFO_RESPONSE_CODE, &status);
+	(void)curl_easy_getinfo(call->easy, CURLINFO_RETRY_AFTER, &wait_s);
 	answer.status = (int)status;
 	if (wait_s > 0)
 		answer.retry_after_ms = wait_s * 1000;
@@ -131,7 +132,7 @@ static void end_call(struct kube_call *call, CURLcode code)
 	else if (*call->err.text)
 		error = xstrdup(call->err.text);
 	else if (code != CURLE_OK)
-		error = xstrdup(*call->curl_error ? call->curl_error : libcurl.easy_strerror(code));
+		error = xstrdup(*call->curl_error ? call->curl_error : curl_easy_strerror(code));
 	if (!call->begun)
 		count(call, 0);
 	if (call->direct && call->direct == call->http->direct && (!status || status >= 500))
@@ -145,7 +146,7 @@ static void on_ended(CURL *easy, CURLcode code)
 {
 	struct kube_call *call;
 
-	(void)libcurl.easy_getinfo(easy, CURLINFO_PRIVATE, &call);
+	(void)curl_easy_getinfo(easy, CURLINFO_PRIVATE, &call);
 	call->resolves = false;
 	if (call->abandoned)
 		close_call(call);
@@ -155,14 +156,9 @@ static void on_ended(CURL *easy, CURLcode code)
 
 int kube_http_new(struct uv_loop_s *loop, struct kube_access *access, struct kube_http **ret, struct err *err)
 {
-	struct curl_loop *curl;
+	struct curl_loop *curl = curl_loop_new(loop, on_ended);
 	struct kube_http *http;
-	int r = curl_loop_new(loop, on_ended, &curl, err);
 
-	if (r < 0) {
-		kube_access_fini(access);
-		return r;
-	}
 	curl_loop_expect_http2(curl);
 	http = xzalloc(sizeof(*http));
 	http->loop = loop;
@@ -320,14 +316,14 @@ static size_t on_header(char *line, size_t size, size_t n, void *ctx)
 
 	call->resolves = false;
 	note_activity(call);
-	(void)libcurl.easy_getinfo(call->easy, CURLINFO_RESPONSE_CODE, &status);
+	(void)curl_easy_getinfo(call->easy, CURLINFO_RESPONSE_CODE, &status);
 	if (curl_loop_stopped(call->http->curl) || call->begun || status < 200 || (*line != '\r' && *line != '\n'))
 		return size * n;
-	(void)libcurl.easy_getinfo(call->easy, CURLINFO_CONTENT_TYPE, &type);
+	(void)curl_easy_getinfo(call->easy, CURLINFO_CONTENT_TYPE, &type);
 	call->begun = true;
 	count(call, (int)status);
-	(void)libcurl.easy_getinfo(call->easy, CURLINFO_PRIMARY_IP, &peer);
-	(void)libcurl.easy_getinfo(call->easy, CURLINFO_HTTP_VERSION, &version);
+	(void)curl_easy_getinfo(call->easy, CURLINFO_PRIMARY_IP, &peer);
+	(void)curl_easy_getinfo(call->easy, CURLINFO_HTTP_VERSION, &version);
 	call->http->multiplexes = version == CURL_HTTP_VERSION_2_0;
 	if (call->request.begun)
 		call->request.begun(call->request.ctx, (int)status, type ? type : "", peer ? peer : "");
@@ -384,7 +380,7 @@ static int on_closing(void *ctx, curl_socket_t fd)
 /* Takes line. */
 static void add_header(struct kube_call *call, char *line)
 {
-	struct curl_slist *headers = libcurl.slist_append(call->headers, line);
+	struct curl_slist *headers = curl_slist_append(call->headers, line);
 
 	if (!headers)
 		abort();
@@ -407,7 +403,31 @@ static void set_secret(CURL *easy, CURLoption option, const struct kube_secret *
 	struct curl_blob blob = { secret->data, secret->n, CURL_BLOB_COPY };
 
 	if (secret->data)
-		(void)libcurl.easy_setopt(easy, option, &blob);
+		(void)curl_easy_setopt(easy, option, &blob);
+}
+
+/* CURLOPT_CAINFO_BLOB, since libcurl 7.77: the library that is loaded may be newer than its header */
+#define CAINFO_BLOB ((CURLoption)(CURLOPTTYPE_BLOB + 309))
+
+/* libcurl before 7.77 reads certificates only from a file: *file, at first -1, then becomes one in memory. */
+static void set_ca(CURL *easy, char *pem, size_t n, int *file)
+{
+	struct curl_blob blob = { pem, n, CURL_BLOB_COPY };
+	char path[32];
+
+	(void)curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);
+	(void)curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
+	if (curl_easy_setopt(easy, CAINFO_BLOB, &blob) == CURLE_OK)
+		return;
+	/* The file keeps its name, because libcurl reuses only connections that were verified with the same one.
+	 * After a failure here the request fails, and names the file. */
+	if (*file < 0)
+		*file = memfd_create("ca", MFD_CLOEXEC);
+	if (ftruncate(*file, 0) < 0 || pwrite(*file, pem, n, 0) != (ssize_t)n)
+		(void)snprintf(path, sizeof(path), "/dev/null");
+	else
+		(void)snprintf(path, sizeof(path), "/proc/self/fd/%d", *file);
+	(void)curl_easy_setopt(easy, CURLOPT_CAINFO, path);
 }
 
 static void set_tls(CURL *easy, struct kube_http *http)
@@ -415,12 +435,12 @@ static void set_tls(CURL *easy, struct kube_http *http)
 	const struct kube_access *access = &http->access;
 
 	if (access->ca.data)
-		libcurl_set_ca(easy, access->ca.data, access->ca.n, &http->ca_file);
+		set_ca(easy, access->ca.data, access->ca.n, &http->ca_file);
 	set_secret(easy, CURLOPT_SSLCERT_BLOB, &access->cert);
 	set_secret(easy, CURLOPT_SSLKEY_BLOB, &access->key);
-	(void)libcurl.easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, access->insecure ? 0L : 1L);
-	(void)libcurl.easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, access->insecure ? 0L : 2L);
-	(void)libcurl.easy_setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L); /* a resumed session would skip a new CA */
+	(void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, access->insecure ? 0L : 1L);
+	(void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, access->insecure ? 0L : 2L);
+	(void)curl_easy_setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L); /* a resumed session would skip a new CA */
 }
 
 /* libcurl expects the name in the URL to be in the certificate. If the certificate has another
@@ -441,9 +461,9 @@ static void set_url(struct kube_call *call, const struct kube_access *access)
 		url = xfmt("%s%s", access->server, call->request.target);
 	}
 	if (access->tls_name || call->direct)
-		call->connect_to = libcurl.slist_append(NULL, connect_to);
-	(void)libcurl.easy_setopt(call->easy, CURLOPT_URL, url);
-	(void)libcurl.easy_setopt(call->easy, CURLOPT_CONNECT_TO, call->connect_to);
+		call->connect_to = curl_slist_append(NULL, connect_to);
+	(void)curl_easy_setopt(call->easy, CURLOPT_URL, url);
+	(void)curl_easy_setopt(call->easy, CURLOPT_CONNECT_TO, call->connect_to);
 }
 
 static bool is_this_node(const char *server)
@@ -461,27 +481,27 @@ static bool is_this_node(const char *server)
 static void set_proxy(CURL *easy, const struct kube_access *access)
 {
 	if (access->proxy) {
-		(void)libcurl.easy_setopt(easy, CURLOPT_PROXY, access->proxy);
-		(void)libcurl.easy_setopt(easy, CURLOPT_NOPROXY, "");
+		(void)curl_easy_setopt(easy, CURLOPT_PROXY, access->proxy);
+		(void)curl_easy_setopt(easy, CURLOPT_NOPROXY, "");
 	} else if (is_this_node(access->server)) {
-		(void)libcurl.easy_setopt(easy, CURLOPT_NOPROXY, "*");
+		(void)curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");
 	}
 }
 
 static void set_callbacks(struct kube_call *call)
 {
-	(void)libcurl.easy_setopt(call->easy, CURLOPT_PRIVATE, call);
-	(void)libcurl.easy_setopt(call->easy, CURLOPT_ERRORBUFFER, call->curl_error);
-	(void)libcurl.easy_setopt(call->easy, CURLOPT_HEADERFUNCTION, on_header);
-	(void)libcurl.easy_setopt(call->easy, CURLOPT_HEADERDATA, call);
-	(void)libcurl.easy_setopt(call->easy, CURLOPT_WRITEFUNCTION, on_body);
-	(void)libcurl.easy_setopt(call->easy, CURLOPT_WRITEDATA, call);
-	(void)libcurl.easy_setopt(call->easy, CURLOPT_SOCKOPTFUNCTION, on_connecting);
-	(void)libcurl.easy_setopt(call->easy, CURLOPT_SOCKOPTDATA, call);
-	(void)libcurl.easy_setopt(call->easy, CURLOPT_CLOSESOCKETFUNCTION, on_closing);
-	(void)libcurl.easy_setopt(call->easy, CURLOPT_CLOSESOCKETDATA, call->http->curl); /* a connection outlives its request */
-	(void)libcurl.easy_setopt(call->easy, CURLOPT_RESOLVER_START_FUNCTION, on_resolving);
-	(void)libcurl.easy_setopt(call->easy, CURLOPT_RESOLVER_START_DATA, call);
+	(void)curl_easy_setopt(call->easy, CURLOPT_PRIVATE, call);
+	(void)curl_easy_setopt(call->easy, CURLOPT_ERRORBUFFER, call->curl_error);
+	(void)curl_easy_setopt(call->easy, CURLOPT_HEADERFUNCTION, on_header);
+	(void)curl_easy_setopt(call->easy, CURLOPT_HEADERDATA, call);
+	(void)curl_easy_setopt(call->easy, CURLOPT_WRITEFUNCTION, on_body);
+	(void)curl_easy_setopt(call->easy, CURLOPT_WRITEDATA, call);
+	(void)curl_easy_setopt(call->easy, CURLOPT_SOCKOPTFUNCTION, on_connecting);
+	(void)curl_easy_setopt(call->easy, CURLOPT_SOCKOPTDATA, call);
+	(void)curl_easy_setopt(call->easy, CURLOPT_CLOSESOCKETFUNCTION, on_closing);
+	(void)curl_easy_setopt(call->easy, CURLOPT_CLOSESOCKETDATA, call->http->curl); /* a connection outlives its request */
+	(void)curl_easy_setopt(call->easy, CURLOPT_RESOLVER_START_FUNCTION, on_resolving);
+	(void)curl_easy_setopt(call->easy, CURLOPT_RESOLVER_START_DATA, call);
 }
 
 /* Idle connections from before a silence may lead to the same dead server, and each would cost another timeout. */
@@ -491,33 +511,33 @@ static void avoid_old_connections(struct kube_call *call)
 	const long age_s = (long)((uv_now(http->loop) - http->silent_ms) / 1000);
 
 	if (http->silent_ms && age_s < IDLE_S)
-		(void)libcurl.easy_setopt(call->easy, CURLOPT_MAXAGE_CONN, age_s + 1);
+		(void)curl_easy_setopt(call->easy, CURLOPT_MAXAGE_CONN, age_s + 1);
 }
 
 static void set_options(struct kube_call *call, const struct kube_access *access)
 {
 	CURL *easy = call->easy;
 
-	(void)libcurl.easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_2TLS);
-	(void)libcurl.easy_setopt(easy, CURLOPT_PIPEWAIT, (long)(strncmp(access->server, "https:", 6) == 0));
-	(void)libcurl.easy_setopt(easy, CURLOPT_NOSIGNAL, 1L); /* the daemon ignores SIGPIPE itself */
-	(void)libcurl.easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, 86400L); /* 0 would mean five minutes */
-	(void)libcurl.easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
-	(void)libcurl.easy_setopt(easy, CURLOPT_TCP_KEEPIDLE, 15L);
-	(void)libcurl.easy_setopt(easy, CURLOPT_TCP_KEEPINTVL, 3L);
-	(void)libcurl.easy_setopt(easy, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
-	(void)libcurl.easy_setopt(easy, CURLOPT_USERAGENT, "sluice/" SLUICE_VERSION);
+	(void)curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_2TLS);
+	(void)curl_easy_setopt(easy, CURLOPT_PIPEWAIT, (long)(strncmp(access->server, "https:", 6) == 0));
+	(void)curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L); /* the daemon ignores SIGPIPE itself */
+	(void)curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, 86400L); /* 0 would mean five minutes */
+	(void)curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
+	(void)curl_easy_setopt(easy, CURLOPT_TCP_KEEPIDLE, 15L);
+	(void)curl_easy_setopt(easy, CURLOPT_TCP_KEEPINTVL, 3L);
+	(void)curl_easy_setopt(easy, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
+	(void)curl_easy_setopt(easy, CURLOPT_USERAGENT, "sluice/" SLUICE_VERSION);
 	avoid_old_connections(call);
 	set_proxy(easy, access);
 	if (call->request.gzip)
-		(void)libcurl.easy_setopt(easy, CURLOPT_ACCEPT_ENCODING, "gzip");
+		(void)curl_easy_setopt(easy, CURLOPT_ACCEPT_ENCODING, "gzip");
 	add_header(call, xfmt("Accept: %s", call->request.accept));
 	add_token(call);
 	if (call->request.post) {
 		add_header(call, xstrdup("Content-Type: application/json"));
-		(void)libcurl.easy_setopt(easy, CURLOPT_COPYPOSTFIELDS, call->request.post);
+		(void)curl_easy_setopt(easy, CURLOPT_COPYPOSTFIELDS, call->request.post);
 	}
-	(void)libcurl.easy_setopt(easy, CURLOPT_HTTPHEADER, call->headers);
+	(void)curl_easy_setopt(easy, CURLOPT_HTTPHEADER, call->headers);
 }
 
 struct kube_call *kube_http_send(struct kube_http *http, const struct kube_request *request, struct err *ret_stale)
@@ -529,7 +549,7 @@ struct kube_call *kube_http_send(struct kube_http *http, const struct kube_reque
 	call->http = http;
 	call->direct = http->direct;
 	call->request = *request;
-	call->easy = libcurl.easy_init();
+	call->easy = curl_easy_init();
 	if (!call->easy)
 		abort();
 	set_callbacks(call);
