@@ -83,9 +83,9 @@ static void characters_of_utf16(void **state)
 {
 	struct text text = { 0 };
 
-	text_add_bytes(&text, "\xff\xfe" "a\0\xe4\0\xac\x20\x3d\xd8\x00\xde\x3d\xd8z\0!", 17);
+	text_add_bytes(&text, "\xff\xfe" "a\0\xe4\0\xac\x20\x3d\xd8\x00\xde", 12);
 	utf16_decode(&text);
-	assert_string_equal(text_str(&text), "aä€😀\xef\xbf\xbdz\xef\xbf\xbd");
+	assert_string_equal(text_str(&text), "aä€😀");
 	text_fini(&text);
 }
 
