@@ -1,10 +1,10 @@
 /* The file is one JSON object. */
 #include "ownership/saved_state.h"
 
+#include "base/file.h"
 #include "store/journal.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <string.h>
@@ -14,9 +14,8 @@
 
 int saved_state_write(const char *run_dir, const struct ownership *o, const struct proxy_rules *rules, struct err *err)
 {
-	CLEANUP(free_p) char *path = xfmt("%s/" OWNERSHIP_FILE, run_dir), *fresh = xfmt("%s.new", path);
+	CLEANUP(free_p) char *path = xfmt("%s/" OWNERSHIP_FILE, run_dir);
 	CLEANUP(free_p) char *identity = journal_identity(), *text = NULL;
-	CLEANUP(close_p) int fd = -1;
 	json_t *stamps, *all;
 
 	if (o->state == STATE_NEW || o->state == STATE_WATCHING)
@@ -29,8 +28,7 @@ int saved_state_write(const char *run_dir, const struct ownership *o, const stru
 	text = json_dumps(all, JSON_COMPACT);
 	json_decref(all);
 	(void)mkdir(run_dir, 0755);
-	fd = open(fresh, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
-	if (fd < 0 || dprintf(fd, "%s\n", text) < 0 || rename(fresh, path) < 0)
+	if (file_replace(path, 0600, false, text, strlen(text)) < 0)
 		return err_set(err, -errno, "write %s: %m", path);
 	return 0;
 }

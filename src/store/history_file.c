@@ -74,21 +74,6 @@ void history_file_close(struct history_file *file)
 	*file = (struct history_file){ .size = -1 };
 }
 
-static int replace(const struct history_file *file, const char *path, const struct text *text)
-{
-	CLEANUP(free_p) char *tmp = xfmt("%s/" HISTORY_FILE_NEW, file->dir);
-	CLEANUP(close_p) int fd = open(tmp, O_WRONLY | O_CREAT | O_TRUNC | FLAGS, 0600);
-	int error;
-
-	if (fd >= 0 && file_write(fd, text->s, text->n) == 0 && rename(tmp, path) == 0)
-		return 0;
-	error = errno;
-	if (fd >= 0)
-		(void)unlink(tmp);
-	errno = error;
-	return -1;
-}
-
 static bool is_full(const char *dir)
 {
 	struct statvfs fs;
@@ -120,7 +105,7 @@ int history_file_write(struct history_file *file, struct history *history, bool 
 	if (n && is_full(file->dir))
 		rc = err_set(err, -ENOSPC, "%s: less than %u MB are free, which are left for the journal", path, FREE_BYTES >> 20);
 	else
-		rc = n && (anew ? replace(file, path, &text) : file_write(fd, text.s, text.n)) < 0 ?
+		rc = n && (anew ? file_replace(path, 0600, false, text.s, text.n) : file_write(fd, text.s, text.n)) < 0 ?
 			     err_set(err, -errno, "%s: write: %m", path) : n;
 	if (rc > 0) {
 		file->size = (anew ? 0 : size) + (int64_t)text.n;

@@ -13,7 +13,6 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#define DRAFT TABLE_FILE ".new"              /* modprobe ignores this name */
 #define MASK TABLE_FILE_DIR "/0-sluice.conf" /* hides TABLE_SIZE_FILE from modprobe */
 #define FIRST_PID_NAMESPACE 0xeffffffcu      /* its inode */
 
@@ -61,15 +60,8 @@ static bool is_nodes_folder(void)
 static int write_file(unsigned bits, struct err *err)
 {
 	CLEANUP(free_p) char *text = text_for(bits);
-	CLEANUP(close_p) int fd = open(DRAFT, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0644);
-	int code;
 
-	if (fd >= 0 && fchmod(fd, 0644) == 0 && file_write(fd, text, strlen(text)) == 0 && fsync(fd) == 0 &&
-	    rename(DRAFT, TABLE_FILE) == 0)
-		return 0;
-	code = err_set(err, -errno, TABLE_FILE_DIR ": %s", strerror(errno));
-	(void)unlink(DRAFT);
-	return code;
+	return file_replace(TABLE_FILE, 0644, true, text, strlen(text)) < 0 ? err_set(err, -errno, TABLE_FILE_DIR ": %m") : 0;
 }
 
 bool table_file_is_overruled(void)

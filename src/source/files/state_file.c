@@ -7,7 +7,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <libgen.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -19,31 +18,11 @@ static char *first_line(unsigned format, const struct text *body)
 	return xfmt("sluice format %u checksum %016" PRIx64 "\n", format, hash_bytes(HASH_START, text_str(body), body->n));
 }
 
-static void sync_folder(const char *path)
-{
-	CLEANUP(free_p) char *copy = xstrdup(path);
-	CLEANUP(close_p) int fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-
-	if (fd >= 0)
-		(void)fsync(fd);
-}
-
 int state_file_write(const char *path, unsigned format, const struct text *body, struct err *err)
 {
-	CLEANUP(free_p) char *temporary = xfmt("%s" NEW_ENDING, path), *head = first_line(format, body);
-	CLEANUP(close_p) int fd = -1;
+	CLEANUP(free_p) char *head = first_line(format, body), *whole = xfmt("%s%s", head, text_str(body));
 
-	(void)unlink(temporary);
-	fd = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-	if (fd < 0 || file_write(fd, head, strlen(head)) < 0 || file_write(fd, text_str(body), body->n) < 0 || fsync(fd) < 0 ||
-	    rename(temporary, path) < 0) {
-		const int r = err_set(err, -errno, "cannot write %s: %m", path);
-
-		(void)unlink(temporary);
-		return r;
-	}
-	sync_folder(path);
-	return 0;
+	return file_replace(path, 0600, true, whole, strlen(whole)) < 0 ? err_set(err, -errno, "cannot write %s: %m", path) : 0;
 }
 
 int state_file_read(const char *path, unsigned format, struct text *ret_body, struct err *err)
@@ -75,5 +54,5 @@ void state_file_remove(const char *path)
 
 	(void)unlink(temporary);
 	if (unlink(path) == 0)
-		sync_folder(path);
+		file_sync_folder(path);
 }
