@@ -353,6 +353,58 @@ static void optional_lines_are_read_or_skipped(void **state)
 	}
 }
 
+static void take_only(void *ret, const struct journal_entry *e)
+{
+	*(struct journal_entry *)ret = *e;
+}
+
+static void a_policy_without_an_exposure_is_read(void **state)
+{
+	struct journal_entry e = { 0 };
+	const char *warning;
+	struct journal *j;
+
+	journal_close(opened(NULL));
+	append_line("+vs 10.96.0.10:80/tcp default/web 1 1 30000 60000");
+	j = opened(&warning);
+	assert_string_equal(warning, "");
+	expect(j, "0 10.96.0.10:80/tcp - -1 -1 default/web;");
+	journal_each(j, take_only, &e);
+	assert_true(e.policy_known && e.policy.drains && !e.ranged);
+	assert_int_equal(e.policy.until, UNTIL_IGNORE_TIME_WAIT);
+	assert_int_equal(e.policy.limit_ms, 30000);
+	assert_int_equal(e.policy.gone_limit_ms, 60000);
+	assert_int_equal(e.exposure, EXPOSURE_LOCAL);
+	journal_close(j);
+}
+
+static void marks_with_a_protocol_are_skipped_and_no_damage(void **state)
+{
+	struct journal_entry e = { 0 };
+	const char *warning;
+	char key[VS_TEXT];
+	struct journal *j;
+
+	journal_close(opened(NULL));
+	append_line("+vs FWM:1543503873/tcp default/web 1 0 -1 60000 internal-mark 0");
+	append_line("+drain FWM:1543503873/tcp 10.1.0.5:8080 123 -1 5e1f");
+	append_line("+gone FWM:1543503873/tcp 123 60123");
+	append_line("-vs FWM:1545601026/udp -");
+	append_line("+vs FWM:1547698179/sctp default/signal 0 0 -1 60000 internal-mark 0");
+	j = opened(&warning);
+	assert_string_equal(warning, "");
+	assert_int_equal(journal_loss(j), JOURNAL_NO_LOSS);
+	expect(j, "");
+	journal_close(j);
+
+	append_line("+vs FWM:7/ipv6 default/voice 1 0 -1 60000 direct-ip 0"); /* a family is no protocol */
+	j = opened(&warning);
+	assert_string_equal(warning, "");
+	journal_each(j, take_only, &e);
+	assert_string_equal(vs_format(&e.vs, key), "FWM:7/ipv6");
+	journal_close(j);
+}
+
 /* Long names make the file larger than 64 MiB with few lines. */
 static void a_large_journal_is_read_whole(void **state)
 {
@@ -569,6 +621,7 @@ int main(void)
 		T(removed_under_us_it_is_written_anew), T(does_not_grow_with_churn),
 		T(no_damaged_byte_goes_unnoticed), T(a_newer_format_is_kept), T(a_pipe_in_its_place_does_not_block),
 		T(optional_lines_are_read_or_skipped), T(a_large_journal_is_read_whole),
+		T(a_policy_without_an_exposure_is_read), T(marks_with_a_protocol_are_skipped_and_no_damage),
 		T(what_another_process_does_to_the_directory_is_undone), T(a_directory_that_another_sluice_has_taken_is_left_alone),
 		T(shrinks_in_place_if_no_other_file_can_be_made), T(starts_on_a_full_file_system),
 	};
