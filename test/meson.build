@@ -1,6 +1,7 @@
 subdir('fake')
 subdir('unit')
 subdir('wanted')
+subdir('stored')
 subdir('api')
 subdir('scenario')
 subdir('exhaustive')

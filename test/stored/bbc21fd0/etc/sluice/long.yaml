@@ -1,0 +1,1 @@
+long.yaml: [is cut off

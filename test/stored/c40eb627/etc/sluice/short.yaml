@@ -1,0 +1,1 @@
+short.yaml: [is cut off

@@ -1,0 +1,1 @@
+twice.yaml: [is cut off

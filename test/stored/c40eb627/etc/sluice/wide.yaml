@@ -1,0 +1,1 @@
+wide.yaml: [is cut off
