@@ -1,6 +1,8 @@
 /* Compares words letter by letter, for messages about misspelt names. */
 #include "base/near_word.h"
 
+#include "base/printable.h"
+
 #include <string.h>
 
 #define WORD_MAX 48
@@ -23,14 +25,14 @@ static bool same(char a, char b)
 /* Keyboards for East Asian languages also type wide letters, U+FF01 to U+FF5E. Gives them as ASCII. */
 static void narrow(const char *text, char ret[3 * WORD_MAX + 1])
 {
-	const unsigned char *s = (const unsigned char *)text;
 	size_t n = 0;
 
-	while (*s && n < 3 * WORD_MAX) {
-		bool wide = s[0] == 0xef && (s[1] == 0xbc || s[1] == 0xbd) && s[2];
+	while (*text && n < 3 * WORD_MAX) {
+		const unsigned rune = utf8_rune(text);
+		const bool wide = rune >= 0xff01 && rune <= 0xff5e;
 
-		ret[n++] = wide ? (char)((s[1] - 0xbc) * 0x40 + s[2] - 0x80 + 0x20) : (char)*s;
-		s += wide ? 3 : 1;
+		ret[n++] = (char)(wide ? rune - 0xff01 + '!' : (unsigned char)*text);
+		text += wide ? utf8_length(text) : 1;
 	}
 	ret[n] = 0;
 }

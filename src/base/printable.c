@@ -32,11 +32,11 @@ size_t utf8_length(const char *text)
 	return n;
 }
 
-/* n: its utf8_length(), above 0. */
-static unsigned rune_at(const char *text, size_t n)
+unsigned utf8_rune(const char *text)
 {
 	const unsigned char *s = (const unsigned char *)text;
-	unsigned rune = n == 1 ? s[0] : s[0] & (0x7fU >> n);
+	const size_t n = utf8_length(text);
+	unsigned rune = n <= 1 ? s[0] : s[0] & (0x7fU >> n);
 
 	for (size_t i = 1; i < n; i++)
 		rune = rune << 6 | (s[i] & 0x3fU);
@@ -72,7 +72,7 @@ void printable_replace(char *text, char by)
 			if (is_control((unsigned char)*text))
 				*text = '?';
 			*to++ = *text++;
-		} else if (is_control(rune_at(text, n))) {
+		} else if (is_control(utf8_rune(text))) {
 			*to++ = by;
 			text += n;
 		} else {
@@ -91,8 +91,8 @@ size_t printable_escape_first(const char *text, char ret[PRINTABLE_TEXT])
 		(void)snprintf(ret, PRINTABLE_TEXT, "\\x%02x", (unsigned char)*text);
 		return 1;
 	}
-	if (is_invisible(rune_at(text, n))) {
-		(void)snprintf(ret, PRINTABLE_TEXT, "\\u%04x", rune_at(text, n) & 0xffffU);
+	if (is_invisible(utf8_rune(text))) {
+		(void)snprintf(ret, PRINTABLE_TEXT, "\\u%04x", utf8_rune(text) & 0xffffU);
 		return n;
 	}
 	memcpy(ret, text, n);

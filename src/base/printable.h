@@ -4,6 +4,7 @@
 
 /* The length of the UTF-8 character at text; 0 if it is invalid or cut off. */
 size_t utf8_length(const char *text);
+unsigned utf8_rune(const char *text); /* its code point; the first byte if it is invalid */
 
 /* For whole lines. Each control character becomes `by`; a byte that would be one in an 8-bit character set becomes '?'. */
 void printable_replace(char *text, char by);

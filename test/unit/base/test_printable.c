@@ -25,9 +25,21 @@ static void no_control_character_is_left(void **state)
 	}
 }
 
+static void a_rune_is_a_code_point_or_an_invalid_byte(void **state)
+{
+	assert_int_equal(utf8_rune("ab"), 'a');
+	assert_int_equal(utf8_rune("\xc3\xa4"), 0xe4);
+	assert_int_equal(utf8_rune("\xe2\x82\xac"), 0x20ac);
+	assert_int_equal(utf8_rune("\xf0\x9f\x98\x80"), 0x1f600);
+	assert_int_equal(utf8_rune("\xe4z"), 0xe4);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(no_control_character_is_left) };
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(no_control_character_is_left),
+		cmocka_unit_test(a_rune_is_a_code_point_or_an_invalid_byte),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
