@@ -1,12 +1,12 @@
 /* The checks that libcurl makes: https, and http if the page has to be read. Without a text, they end at the status line. */
 #include "check/probe.h"
 
+#include "base/sockaddr.h"
 #include "http/curl_loop.h"
 #include "http/response.h"
 #include "base/text.h"
 
 #include <errno.h>
-#include <netinet/in.h>
 #include <string.h>
 
 #define PAGE_MAX (1 << 20) /* bytes that are searched for the text */
@@ -49,13 +49,9 @@ void tls_probe_cancel(struct tls_probe *probe)
 bool probe_can_send(const struct rs_key *to)
 {
 	CLEANUP(close_p) int fd = socket(to->ip.family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	struct sockaddr_in v4 = { .sin_family = AF_INET, .sin_port = htons(to->port) };
-	struct sockaddr_in6 v6 = { .sin6_family = AF_INET6, .sin6_port = htons(to->port) };
+	union sockaddr_ip address;
 
-	memcpy(&v4.sin_addr, to->ip.bytes, sizeof(v4.sin_addr));
-	memcpy(&v6.sin6_addr, to->ip.bytes, sizeof(v6.sin6_addr));
-	return fd >= 0 && (to->ip.family == AF_INET ? connect(fd, (struct sockaddr *)&v4, sizeof(v4)) :
-						      connect(fd, (struct sockaddr *)&v6, sizeof(v6))) == 0;
+	return fd >= 0 && connect(fd, &address.sa, sockaddr_make(&to->ip, to->port, &address)) == 0;
 }
 
 #define TOO_LARGE 100 /* CURLE_TOO_LARGE, since libcurl 8.6: the library that is loaded may be newer than its header */

@@ -5,12 +5,12 @@
  * A check makes a connection of its own, because only that shows whether the backend accepts new ones. */
 #include "check/probe.h"
 
+#include "base/sockaddr.h"
 #include "base/text.h"
 #include "check/datagram.h"
 #include "http/response.h"
 
 #include <errno.h>
-#include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <stdio.h>
 #include <string.h>
@@ -113,23 +113,6 @@ bool plain_probes_ready(const struct plain_probes *probes)
 size_t plain_probes_open(const struct plain_probes *probes)
 {
 	return probes ? probes->n_open : 0;
-}
-
-static socklen_t address_of(const struct rs_key *to, struct sockaddr_storage *ret)
-{
-	struct sockaddr_in *v4 = (struct sockaddr_in *)ret;
-	struct sockaddr_in6 *v6 = (struct sockaddr_in6 *)ret;
-
-	memset(ret, 0, sizeof(*ret));
-	ret->ss_family = to->ip.family;
-	if (to->ip.family == AF_INET) {
-		memcpy(&v4->sin_addr, to->ip.bytes, sizeof(v4->sin_addr));
-		v4->sin_port = htons(to->port);
-		return sizeof(*v4);
-	}
-	memcpy(&v6->sin6_addr, to->ip.bytes, sizeof(v6->sin6_addr));
-	v6->sin6_port = htons(to->port);
-	return sizeof(*v6);
 }
 
 /* A closed connection would stay in conntrack and in the kernel for up to two minutes, so it is reset: by SO_LINGER, or by
@@ -243,13 +226,13 @@ static void hold_back_ack(const struct plain_probe *probe)
 /* Fails at once only if this machine cannot even begin, because it has no route. What the network or the backend says comes later. */
 static int begin(struct plain_probe *probe)
 {
-	struct sockaddr_storage address;
-	socklen_t size = address_of(&probe->to, &address);
+	union sockaddr_ip address;
+	const socklen_t size = sockaddr_make(&probe->to.ip, probe->to.port, &address);
 	int error;
 
 	if (check_is_half_open(probe->check))
 		hold_back_ack(probe);
-	error = connect(probe->fd, (const struct sockaddr *)&address, size) < 0 ? errno : 0;
+	error = connect(probe->fd, &address.sa, size) < 0 ? errno : 0;
 	if (probe->udp)
 		return error ? -error : send_datagram(probe);
 	probe->asked = probe->responded = false;

@@ -2,11 +2,11 @@
 #include "http/line_client.h"
 
 #include "base/descriptors.h"
+#include "base/sockaddr.h"
 #include "base/text.h"
 #include "http/line_parser.h"
 
 #include <errno.h>
-#include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <string.h>
 #include <uv.h>
@@ -128,23 +128,13 @@ static void notice_death(uv_tcp_t *tcp)
 int line_client_new(struct uv_loop_s *loop, const struct rs_key *to, const char *target, const struct line_client_callbacks *callbacks, struct line_client **ret)
 {
 	struct line_client *request = xzalloc(sizeof(*request));
-	union {
-		struct sockaddr sa;
-		struct sockaddr_in in;
-		struct sockaddr_in6 in6;
-	} at = { .sa.sa_family = to->ip.family };
+	union sockaddr_ip at;
 	char host[RS_TEXT];
 	int r;
 
 	request->callbacks = *callbacks;
 	request->text = xfmt("GET %s HTTP/1.0\r\nHost: %s\r\nUser-Agent: sluice/" SLUICE_VERSION "\r\n\r\n", target, rs_format(to, host));
-	if (to->ip.family == AF_INET6) {
-		at.in6.sin6_port = htons(to->port);
-		memcpy(&at.in6.sin6_addr, to->ip.bytes, 16);
-	} else {
-		at.in.sin_port = htons(to->port);
-		memcpy(&at.in.sin_addr, to->ip.bytes, 4);
-	}
+	(void)sockaddr_make(&to->ip, to->port, &at);
 	r = uv_tcp_init_ex(loop, &request->tcp, to->ip.family);
 	if (r < 0) {
 		free(request->text);

@@ -2,6 +2,7 @@
 #include "http/port.h"
 
 #include "base/log.h"
+#include "base/sockaddr.h"
 #include "base/timer.h"
 #include "http/probe_thread.h"
 
@@ -17,7 +18,7 @@
 
 struct accepted {
 	int fd;
-	union http_address from;
+	union sockaddr_ip from;
 	unsigned size;
 };
 

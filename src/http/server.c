@@ -5,6 +5,7 @@
  * tries again without a pause, or accepts no client until one of its connections ends (0.9.75). */
 #include "http/server.h"
 
+#include "base/sockaddr.h"
 #include "base/timer.h"
 #include "core/model/types.h"
 
@@ -49,30 +50,21 @@ struct http_server {
 int http_listen(int family, const struct rs_key *at, bool v6only, bool freebind, int *ret_fd)
 {
 	CLEANUP(close_p) int fd = socket(family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	union http_address address = { .sa.sa_family = (sa_family_t)family };
+	struct ip ip = at->ip;
+	union sockaddr_ip address;
 	const int on = 1, only = v6only, nonlocal = freebind;
 
 	if (fd < 0)
 		return -errno;
 	(void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
 	(void)setsockopt(fd, SOL_IP, IP_FREEBIND, &nonlocal, sizeof(nonlocal));
-	if (family == AF_INET6) {
+	if (family == AF_INET6)
 		(void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &only, sizeof(only));
-		address.in6.sin6_port = htons(at->port);
-		memcpy(&address.in6.sin6_addr, at->ip.bytes, 16);
-	} else {
-		address.in.sin_port = htons(at->port);
-		memcpy(&address.in.sin_addr, at->ip.bytes, 4);
-	}
-	if (bind(fd, &address.sa, family == AF_INET6 ? sizeof(address.in6) : sizeof(address.in)) < 0 || listen(fd, BACKLOG) < 0)
+	ip.family = (uint8_t)family;
+	if (bind(fd, &address.sa, sockaddr_make(&ip, at->port, &address)) < 0 || listen(fd, BACKLOG) < 0)
 		return -errno;
 	*ret_fd = TAKE_FD(fd);
 	return 0;
-}
-
-uint16_t http_address_port(const union http_address *address)
-{
-	return ntohs(address->sa.sa_family == AF_INET6 ? address->in6.sin6_port : address->in.sin_port);
 }
 
 /* ---- clients ---- */

@@ -9,16 +9,10 @@
 struct rs_key;
 struct uv_loop_s;
 
-union http_address {
-	struct sockaddr sa;
-	struct sockaddr_in in;
-	struct sockaddr_in6 in6;
-};
 /* Opens a non-blocking socket that listens at this address and port. family: AF_INET6 with an
  * unspecified address and without v6only means both families. freebind: the address need not be on
  * a device. Returns 0 or a negative errno. */
 MUST_CHECK int http_listen(int family, const struct rs_key *at, bool v6only, bool freebind, int *ret_fd);
-uint16_t http_address_port(const union http_address *address);
 
 struct http_server_options {
 	int fd;               /* a listening socket, which the server takes; -1: http_server_add() brings the connections */

@@ -1,9 +1,10 @@
 /* Checks the list of directors, and finds this one in it. */
 #include "options/directors.h"
 
+#include "base/sockaddr.h"
+
 #include <errno.h>
 #include <ifaddrs.h>
-#include <netinet/in.h>
 #include <stdio.h>
 #include <strings.h>
 
@@ -36,14 +37,9 @@ static bool is_own_address(const char *name)
 	if (ip_parse(name, &ip) < 0 || getifaddrs(&all) < 0)
 		return false;
 	for (const struct ifaddrs *each = all; each && !found; each = each->ifa_next) {
-		const void *address = each->ifa_addr;
+		const struct ip own = sockaddr_to_ip(each->ifa_addr);
 
-		if (!address || each->ifa_addr->sa_family != ip.family)
-			continue;
-		if (ip.family == AF_INET)
-			found = memcmp(&((const struct sockaddr_in *)address)->sin_addr, ip.bytes, ip_size(&ip)) == 0;
-		else
-			found = memcmp(&((const struct sockaddr_in6 *)address)->sin6_addr, ip.bytes, ip_size(&ip)) == 0;
+		found = ip_equal(&own, &ip);
 	}
 	freeifaddrs(all);
 	return found;

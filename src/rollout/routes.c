@@ -1,13 +1,13 @@
 /* Who asks, and what for. */
 #include "rollout/routes.h"
 
+#include "base/sockaddr.h"
 #include "base/text.h"
 #include "core/drain/operator_drain.h"
 #include "rollout/hooks.h"
 #include "rollout/peer_server.h"
 #include "serve/status_json.h"
 
-#include <netinet/in.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -51,22 +51,8 @@ size_t rollout_routes_waiting(const struct rollout_routes *answers)
 
 static bool ip_of(const struct sockaddr *sa, struct ip *ret)
 {
-	static const uint8_t mapped[12] = { [10] = 0xff, 0xff };
-	const struct sockaddr_in6 *in6 = (const void *)sa;
-	const struct sockaddr_in *in = (const void *)sa;
-
-	*ret = (struct ip){ .family = (uint8_t)sa->sa_family };
-	if (sa->sa_family == AF_INET) {
-		memcpy(ret->bytes, &in->sin_addr, 4);
-	} else if (sa->sa_family == AF_INET6 && memcmp(&in6->sin6_addr, mapped, sizeof(mapped)) == 0) {
-		ret->family = AF_INET;
-		memcpy(ret->bytes, in6->sin6_addr.s6_addr + 12, 4);
-	} else if (sa->sa_family == AF_INET6) {
-		memcpy(ret->bytes, &in6->sin6_addr, 16);
-	} else {
-		return false;
-	}
-	return true;
+	*ret = sockaddr_to_unmapped_ip(sa);
+	return ret->family;
 }
 
 static bool client_ip(struct MHD_Connection *connection, struct ip *ret)

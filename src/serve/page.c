@@ -4,6 +4,7 @@
 
 #include "base/hash.h"
 #include "base/mono.h"
+#include "base/sockaddr.h"
 #include "base/timer.h"
 #include "core/status/named_text.h"
 #include "http/port.h"
@@ -46,16 +47,14 @@ struct page {
  * which ends on the node. */
 static bool is_local(struct MHD_Connection *connection)
 {
-	union http_address peer = { .sa.sa_family = AF_UNSPEC };
+	union sockaddr_ip peer = { .sa.sa_family = AF_UNSPEC };
 	socklen_t size = sizeof(peer);
+	struct ip ip;
 
 	if (getpeername(http_client_fd(connection), &peer.sa, &size) < 0)
 		return false;
-	if (peer.sa.sa_family == AF_INET)
-		return ntohl(peer.in.sin_addr.s_addr) >> 24 == IN_LOOPBACKNET;
-	if (peer.sa.sa_family != AF_INET6)
-		return false;
-	return IN6_IS_ADDR_LOOPBACK(&peer.in6.sin6_addr) || (IN6_IS_ADDR_V4MAPPED(&peer.in6.sin6_addr) && peer.in6.sin6_addr.s6_addr[12] == IN_LOOPBACKNET);
+	ip = sockaddr_to_unmapped_ip(&peer.sa);
+	return ip_is_loopback(&ip);
 }
 
 /* Prevents DNS rebinding, where a website's name points to this address and its scripts read the

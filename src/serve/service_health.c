@@ -6,6 +6,7 @@
 #include "base/descriptors.h"
 #include "base/log.h"
 #include "base/map.h"
+#include "base/sockaddr.h"
 #include "base/text.h"
 #include "base/timer.h"
 #include "core/model/types.h"
@@ -70,7 +71,7 @@ static void body_text(const struct check *check, size_t ready, bool healthy, str
 static enum MHD_Result answer(void *ctx, struct MHD_Connection *connection, const char *method, const char *path)
 {
 	const struct service_health *h = ctx;
-	union http_address at = { .sa.sa_family = AF_UNSPEC };
+	union sockaddr_ip at = { .sa.sa_family = AF_UNSPEC };
 	socklen_t size = sizeof(at);
 	const struct check *check;
 	struct text body = { 0 };
@@ -84,7 +85,7 @@ static enum MHD_Result answer(void *ctx, struct MHD_Connection *connection, cons
 	size_t ready;
 
 	(void)getsockname(http_client_fd(connection), &at.sa, &size);
-	check = find(h, http_address_port(&at));
+	check = find(h, sockaddr_port(&at));
 	if (!check)
 		return MHD_NO; /* its Service is gone since the client connected */
 	ready = check->ready[at.sa.sa_family == AF_INET6];

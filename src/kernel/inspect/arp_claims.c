@@ -3,12 +3,12 @@
 #include "kernel/inspect/arp_claims.h"
 
 #include "base/mono.h"
+#include "base/sockaddr.h"
 #include "kernel/inspect/director.h"
 #include "kernel/ipvs/proc.h"
 
 #include <ifaddrs.h>
 #include <netinet/if_ether.h>
-#include <netinet/in.h>
 #include <netpacket/packet.h>
 #include <poll.h>
 
@@ -57,7 +57,7 @@ static bool is_own(const struct link *link, const struct ip *address)
 
 		if (!is_on_link(a, AF_INET))
 			continue;
-		own = director_ip_of(a->ifa_addr);
+		own = sockaddr_to_ip(a->ifa_addr);
 		if (ip_equal(&own, address))
 			return true;
 	}

@@ -3,6 +3,7 @@
 #include "kernel/inspect/unannounced.h"
 
 #include "base/file.h"
+#include "base/sockaddr.h"
 #include "kernel/inspect/director.h"
 
 #include <ifaddrs.h>
@@ -46,7 +47,7 @@ static const struct own_device *find_network(const struct links *links, const st
 
 static void add_address(const struct ifaddrs *a, struct links *links)
 {
-	const struct ip ip = director_ip_of(a->ifa_addr);
+	const struct ip ip = sockaddr_to_ip(a->ifa_addr);
 	struct own_device device = { .network = director_network_of(a) };
 
 	*vec_push(&links->addresses.list) = ip;

@@ -2,6 +2,7 @@
  * there may be very many, are read only if a rule or a policy makes them matter. */
 #include "kernel/inspect/ways.h"
 
+#include "base/sockaddr.h"
 #include "core/doctor/doctor.h"
 #include "kernel/route_lookup.h"
 
@@ -254,15 +255,10 @@ static void read_own(const char *device, struct host_info_ways *ret)
 	if (getifaddrs(&all) < 0)
 		return;
 	for (const struct ifaddrs *a = all; a; a = a->ifa_next) {
-		struct ip ip = { .family = a->ifa_addr ? (uint8_t)a->ifa_addr->sa_family : 0 };
-		const size_t at = ip.family == AF_INET ? offsetof(struct sockaddr_in, sin_addr) :
-							 offsetof(struct sockaddr_in6, sin6_addr);
+		const struct ip ip = sockaddr_to_ip(a->ifa_addr);
 
-		if ((ip.family != AF_INET && ip.family != AF_INET6) || strcmp(a->ifa_name, device) == 0 ||
-		    strcmp(a->ifa_name, "kube-ipvs0") == 0)
-			continue;
-		memcpy(ip.bytes, (const char *)a->ifa_addr + at, ip_size(&ip));
-		*vec_push(&ret->own) = ip;
+		if (ip.family && strcmp(a->ifa_name, device) != 0 && strcmp(a->ifa_name, "kube-ipvs0") != 0)
+			*vec_push(&ret->own) = ip;
 	}
 	freeifaddrs(all);
 }

@@ -1,12 +1,13 @@
 /* Raw sockets, and a packet socket with a filter. Knows nothing of connections. */
 #include "kernel/segment/raw.h"
 
+#include "base/sockaddr.h"
+
 #include <assert.h>
 #include <errno.h>
 #include <linux/filter.h>
 #include <linux/if_ether.h>
 #include <linux/if_packet.h>
-#include <netinet/in.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -48,12 +49,11 @@ void raw_close(struct raw *raw)
 static ssize_t transmit(const struct raw *raw, const struct ip *from, const struct ip *to, struct iovec packet, int flags)
 {
 	const bool v4 = to->family == AF_INET;
-	struct sockaddr_in to4 = { .sin_family = AF_INET };
-	struct sockaddr_in6 to6 = { .sin6_family = AF_INET6 };
+	union sockaddr_ip address;
 	_Alignas(struct cmsghdr) uint8_t control[CMSG_SPACE(sizeof(struct in6_pktinfo))] = { 0 };
 	const struct msghdr msg = {
-		.msg_name = v4 ? (void *)&to4 : (void *)&to6,
-		.msg_namelen = v4 ? sizeof(to4) : sizeof(to6),
+		.msg_name = &address,
+		.msg_namelen = sockaddr_make(to, 0, &address),
 		.msg_iov = &packet,
 		.msg_iovlen = 1,
 		.msg_control = control,
@@ -63,8 +63,6 @@ static ssize_t transmit(const struct raw *raw, const struct ip *from, const stru
 
 	*source = (struct cmsghdr){ msg.msg_controllen, v4 ? IPPROTO_IP : IPPROTO_IPV6, v4 ? IP_PKTINFO : IPV6_PKTINFO };
 	memcpy(CMSG_DATA(source) + (v4 ? offsetof(struct in_pktinfo, ipi_spec_dst) : 0), from->bytes, ip_size(from));
-	memcpy(&to4.sin_addr, to->bytes, sizeof(to4.sin_addr));
-	memcpy(&to6.sin6_addr, to->bytes, sizeof(to6.sin6_addr));
 	return sendmsg(v4 ? raw->v4 : raw->v6, &msg, flags);
 }
 
