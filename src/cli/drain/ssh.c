@@ -11,10 +11,10 @@
 #include <jansson.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/param.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
+#include <uv.h>
 
 #define CALL_S 10  /* for a response, ... */
 #define LOGIN_S 15 /* ... and for the first one, of which the connection may take 5 s */
@@ -59,21 +59,6 @@ static bool is_for_another_user(void)
 	return getenv("SUDO_USER") || getenv("DOAS_USER");
 }
 
-static int spawn_in_system_path(pid_t *ret, const posix_spawn_file_actions_t *files, const posix_spawnattr_t *attributes,
-				char *const *argv)
-{
-	char folders[] = SYSTEM_PATH, path[] = "PATH=" SYSTEM_PATH;
-	char *const environment[] = { path, NULL };
-	int code = ENOENT;
-
-	for (char *rest = folders; rest && code == ENOENT;) {
-		CLEANUP(free_p) char *program = xfmt("%s/%s", strsep(&rest, ":"), argv[0]);
-
-		code = posix_spawn(ret, program, files, attributes, argv, environment);
-	}
-	return code;
-}
-
 /* In a session of its own, it has no terminal to prompt at, and Ctrl-C spares it for the orders that a roll takes back. */
 static int spawn(struct ssh *ssh, int fd, int error_fd)
 {
@@ -101,28 +86,33 @@ static int spawn(struct ssh *ssh, int fd, int error_fd)
 		"relay",
 		NULL,
 	};
-	char *const *argv = (char *const *)words;
-	posix_spawn_file_actions_t files;
-	posix_spawnattr_t attributes;
-	sigset_t none;
-	int code;
+	const char *const system_environment[] = { "PATH=" SYSTEM_PATH, NULL };
+	uv_stdio_container_t stdio[] = {
+		{ .flags = UV_INHERIT_FD, .data.fd = fd },
+		{ .flags = UV_INHERIT_FD, .data.fd = fd },
+		{ .flags = UV_INHERIT_FD, .data.fd = error_fd },
+	};
+	const uv_process_options_t options = {
+		.file = words[0], /* libuv searches the PATH of env */
+		.args = (char **)words,
+		.env = is_for_another_user() ? (char **)system_environment : NULL,
+		.flags = UV_PROCESS_DETACHED,
+		.stdio_count = ARRAY_SIZE(stdio),
+		.stdio = stdio,
+	};
+	uv_process_t process;
+	uv_loop_t loop;
+	int r = uv_loop_init(&loop);
 
-	(void)signal(SIGCHLD, SIG_DFL); /* if it were ignored, the exit code would be lost */
-	(void)sigemptyset(&none);
-	(void)posix_spawnattr_init(&attributes);
-	(void)posix_spawnattr_setsigmask(&attributes, &none);
-	(void)posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSID);
-	(void)posix_spawn_file_actions_init(&files);
-	(void)posix_spawn_file_actions_adddup2(&files, fd, STDIN_FILENO);
-	(void)posix_spawn_file_actions_adddup2(&files, fd, STDOUT_FILENO);
-	(void)posix_spawn_file_actions_adddup2(&files, error_fd, STDERR_FILENO);
-	if (is_for_another_user())
-		code = spawn_in_system_path(&ssh->pid, &files, &attributes, argv);
-	else
-		code = posix_spawnp(&ssh->pid, argv[0], &files, &attributes, argv, environ);
-	(void)posix_spawn_file_actions_destroy(&files);
-	(void)posix_spawnattr_destroy(&attributes);
-	return -code;
+	if (r < 0)
+		return r;
+	r = uv_spawn(&loop, &process, &options);
+	ssh->pid = r < 0 ? 0 : process.pid;
+	/* libuv would miss the exit, because a roll takes SIGCHLD for its own command. Closing restores SIG_DFL; stop() reaps. */
+	uv_close((uv_handle_t *)&process, NULL);
+	(void)uv_run(&loop, UV_RUN_DEFAULT);
+	(void)uv_loop_close(&loop);
+	return r;
 }
 
 static int start(struct ssh *ssh)
@@ -139,10 +129,8 @@ static int start(struct ssh *ssh)
 	our_errors = ends[0];
 	their_errors = ends[1];
 	r = spawn(ssh, theirs, their_errors);
-	if (r < 0) {
-		ssh->pid = 0;
+	if (r < 0)
 		return r;
-	}
 	ssh->fd = TAKE_FD(ours);
 	ssh->error_fd = TAKE_FD(our_errors);
 	return 0;
