@@ -2,7 +2,6 @@
 #include "cli/table.h"
 
 #include <assert.h>
-#include <assert.h>
 #include <string.h>
 
 void table_row(struct table *table, const char *const *cells)
