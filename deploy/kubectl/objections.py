@@ -87,7 +87,7 @@ class Verdict:
                             for line, problem in problems.items()
                             if not re.fullmatch(NO_OBJECTION, problem["reason"]) and not self.is_left_to_its_node(problem)]
         self.policy_gaps += [problem["text"] for problem in plan["problems"] if problem["reason"] == "PolicyGap"]
-        self.warnings += ["plan: " + line for line in said if line not in problems and "/proc/net/ip_vs" not in line]
+        self.warnings += ["plan: " + line for line in said if line not in problems and "IPVS is not loaded" not in line]
 
     def ask_forward_consent(self, given: bool) -> None:
         if self.forward_drops and given:

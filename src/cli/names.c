@@ -1,9 +1,9 @@
-/* Reads Services and their addresses from the journal, and backends from /proc/net/ip_vs: a shell must not wait for a busy
- * daemon. Only the daemon knows the names of servers, so they are left out if it does not answer within a second. */
+/* Reads Services and their addresses from the journal, and backends from the kernel: a shell must not wait for a busy
+ * daemon. What only the daemon can tell is left out if it does not answer within a second. */
 #include "cli/names.h"
 
 #include "cli/client.h"
-#include "kernel/ipvs/proc.h"
+#include "cli/real_servers.h"
 #include "serve/status_json.h"
 #include "store/journal.h"
 
@@ -11,9 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define IPVS_FILE "/proc/net/ip_vs"
-#define BACKENDS_MAX 50000 /* for each page of that file, the kernel walks its table from the start */
-#define PATIENCE_MS 500    /* client_get() notices its end up to a second later */
+#define PATIENCE_MS 500 /* client_get() notices its end up to a second later */
 
 enum { SERVICES = 1, ADDRESSES = 2, BACKENDS = 4, SERVERS = 8 };
 static const struct {
@@ -52,23 +50,24 @@ static void add_entry(void *ctx, const struct journal_entry *e)
 		add(names, ip_format(&e->vs.ip, ip));
 }
 
-static void add_backends(struct names *names)
-{
-	FILE *file = fopen(IPVS_FILE, "re");
-	char text[IP_TEXT];
-	struct ip ip;
-
-	for (int i = 0; file && i < BACKENDS_MAX && ipvs_backend_next(file, &ip); i++)
-		add(names, ip_format(&ip, text));
-	if (file)
-		(void)fclose(file);
-}
-
 static struct mono give_up_at;
 
 static bool is_late(void)
 {
 	return mono_reached(give_up_at, mono_now());
+}
+
+static void add_backends(struct names *names, const char *run_dir)
+{
+	CLEANUP(ipvs_servers_fini) struct ipvs_servers table = { 0 };
+	char ip[IP_TEXT];
+	struct err err;
+
+	give_up_at = mono_after(mono_now(), PATIENCE_MS);
+	if (real_servers_read(run_dir, is_late, &table, &err) < 0)
+		return;
+	for (size_t i = 0; i < table.list.n; i++)
+		add(names, ip_format(&table.list.v[i].rs.key.ip, ip));
 }
 
 /* A server without a name is offered by its address. */
@@ -117,7 +116,7 @@ void names_offer(const char *command, const char *prefix, const char *run_dir, s
 		journal_each(journal, add_entry, &names);
 	journal_close(journal);
 	if (names.takes & BACKENDS)
-		add_backends(&names);
+		add_backends(&names, run_dir);
 	if (names.takes & SERVERS)
 		add_servers(&names, run_dir, SERVERS_PATH);
 	put_and_free(&names, ret);

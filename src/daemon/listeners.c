@@ -10,6 +10,7 @@
 #include "daemon/rollouts.h"
 #include "http/probe_thread.h"
 #include "kernel/linux/linux.h"
+#include "kernel/ipvs/survey.h"
 #include "kernel/ipvs/table_size.h"
 #include "kernel/ipvs/totals.h"
 #include "http/server.h"
@@ -267,18 +268,44 @@ static json_t *directors_json(const struct director_names *names)
 	return json_pack("{s:o}", "directors", list);
 }
 
+/* False: ret has a refusal instead. */
+static bool real_servers_text(struct text *ret)
+{
+	CLEANUP(ipvs_servers_fini) struct ipvs_servers table = { 0 };
+	char vs[VS_TEXT], rs[RS_TEXT];
+	struct err err;
+
+	if (survey_read_servers(&table, &err) < 0) {
+		refusal_text(err.text, ret);
+		return false;
+	}
+	text_add(ret, "{\"servers\":[");
+	for (size_t i = 0; i < table.list.n; i++) {
+		const struct ipvs_server *s = &table.list.v[i];
+
+		text_add(ret, "%s{\"virtualServer\":\"%s\",\"backend\":\"%s\",\"weight\":%u,\"active\":%u,\"inactive\":%u}",
+			 i ? "," : "", vs_format(&s->vs, vs), rs_format(&s->rs.key, rs), s->rs.attrs.weight, s->rs.active,
+			 s->rs.inactive);
+	}
+	text_add(ret, "]}\n");
+	return true;
+}
+
 static bool on_operator(void *ctx, struct MHD_Connection *connection, const char *path, enum MHD_Result *ret)
 {
 	const struct listeners_options *o = &((const struct listeners *)ctx)->options;
+	unsigned status = MHD_HTTP_OK;
 	struct text body = { 0 };
 
 	if (strcmp(path, FLAGS_PATH) == 0)
 		status_add_json(&body, JSON_COMPACT, config_flags_json(o->config));
 	else if (strcmp(path, DIRECTORS_PATH) == 0)
 		status_add_json(&body, JSON_COMPACT, directors_json(&o->config->cluster.directors));
+	else if (strcmp(path, REAL_SERVERS_PATH) == 0)
+		status = real_servers_text(&body) ? MHD_HTTP_OK : MHD_HTTP_INTERNAL_SERVER_ERROR;
 	else
 		return rollouts_answer(o->rollouts, connection, path, LISTENER_CONTROL, ret);
-	*ret = http_answer(connection, MHD_HTTP_OK, "application/json", &body, NULL);
+	*ret = http_answer(connection, status, "application/json", &body, NULL);
 	return true;
 }
 

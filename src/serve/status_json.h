@@ -26,6 +26,7 @@ struct view_traces;
 #define WHY_PATH "/v1/why"         /* ?to=TARGET&from=IP: where connections end */
 #define HISTORY_PATH "/v1/history" /* ?service=NAMESPACE/NAME. With NAMESPACE/, or without a Service: the latest of all */
 #define FLAGS_PATH "/v1/flags" /* config_flags_json() */
+#define REAL_SERVERS_PATH "/v1/real-servers" /* of all programs, fresh from the kernel: for users who may not read it */
 #define DIRECTORS_PATH "/v1/directors" /* {"directors": […]}: those of --directors, this one first */
 #define POLICY_GAPS_PATH "/v1/policy-gaps" /* {"hostBackend": "default/a, default/b", …} */
 #define TO_KEY "to"

@@ -26,7 +26,7 @@ def daemonset(name, label, container):
             "status": {"observedGeneration": 1}}
 
 
-def plan(cut, *problems, warning="IPVS is not loaded (/proc/net/ip_vs is missing)"):
+def plan(cut, *problems, warning="IPVS is not loaded yet; `sluice run` loads it"):
     """Its exit code, output and errors."""
     problems = [{"object": name, "reason": reason, "text": "is not served"} for name, reason in problems]
     said = [warning] + ["%(object)s: %(text)s" % problem for problem in problems]

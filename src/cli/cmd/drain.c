@@ -151,12 +151,12 @@ static void warn_of_backups(const json_t *answer)
 		say("warning: only a backup is left in %s, and gets all its new connections", service);
 }
 
-static void warn_of_bypass(const struct backend *backend, const json_t *answer)
+static void warn_of_bypass(const char *run_dir, const struct backend *backend, const json_t *answer)
 {
 	CLEANUP(text_fini) struct text bypass = { 0 };
 	char at[BACKEND_TEXT];
 
-	bypass_describe(backend, answer, &bypass);
+	bypass_describe(run_dir, backend, answer, &bypass);
 	if (bypass.n)
 		say("warning: %s is still in use: %s", backend_title(backend, at), text_str(&bypass));
 }
@@ -201,7 +201,7 @@ static int print_results(const struct drain_options *o, const struct backend_lis
 		result = await_result(o, backend, end);
 		code = is_unconfirmed(o, &result) ? print_unconfirmed(backend) : print_result(backend, &result);
 		if (result.out && !o->wait) /* the wait has it in its verdict */
-			warn_of_bypass(backend, result.answer);
+			warn_of_bypass(o->run_dir, backend, result.answer);
 		warn_of_backups(result.answer);
 		warn_of_other_family(backend, backends, result.answer);
 		json_decref(result.answer);

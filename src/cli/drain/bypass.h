@@ -7,4 +7,4 @@ struct json_t;
 
 /* Writes "another program's virtual server ... has 5 open connections to it, and sends it new ones", or nothing.
  * answer: of BACKEND_PATH, once sluice's own virtual servers give the backend no new connections. */
-void bypass_describe(const struct backend *backend, const struct json_t *answer, struct text *ret);
+void bypass_describe(const char *run_dir, const struct backend *backend, const struct json_t *answer, struct text *ret);

@@ -5,7 +5,7 @@
 #include "base/mono.h"
 #include "base/sockaddr.h"
 #include "kernel/inspect/director.h"
-#include "kernel/ipvs/proc.h"
+#include "kernel/ipvs/survey.h"
 
 #include <ifaddrs.h>
 #include <netinet/if_ether.h>
@@ -119,9 +119,11 @@ static void ask(struct link *link, struct ips *addresses)
 
 static bool may_claim(const struct link *link, const struct ipvs_server *server)
 {
-	if (server->method == FORWARD_MASQUERADE || server->vs.ip.family != AF_INET || server->rs.ip.family != AF_INET)
+	if (!forwarding_is_direct(&server->rs.attrs.forwarding) || vs_mark(&server->vs))
 		return false;
-	return asks_for(link, &server->vs.ip) && !is_own(link, &server->rs.ip);
+	if (server->vs.ip.family != AF_INET || server->rs.key.ip.family != AF_INET)
+		return false;
+	return asks_for(link, &server->vs.ip) && !is_own(link, &server->rs.key.ip);
 }
 
 /* A standby hears one answer from the active director, which may be a server too. */
@@ -134,7 +136,7 @@ static bool is_contested(const struct link *link, const struct ip *address, bool
 
 static void add_claim(const struct link *link, const struct ipvs_server *server, struct arp_claims *ret)
 {
-	struct arp_claim claim = { .address = server->vs.ip, .server = server->rs.ip };
+	struct arp_claim claim = { .address = server->vs.ip, .server = server->rs.key.ip };
 
 	for (size_t i = 0; i < ret->list.n; i++)
 		if (ip_equal(&ret->list.v[i].server, &claim.server))
@@ -166,7 +168,7 @@ static void search_link(struct link *link, const struct ipvs_servers *table, boo
 
 		if (may_claim(link, server) && is_contested(link, &server->vs.ip, answers_itself)) {
 			*vec_push(&suspects.list) = *server;
-			*vec_push(&addresses.list) = server->rs.ip;
+			*vec_push(&addresses.list) = server->rs.key.ip;
 		}
 	}
 	ask(link, &addresses);
@@ -177,11 +179,12 @@ static void search_link(struct link *link, const struct ipvs_servers *table, boo
 
 struct arp_claims arp_claims_find(bool answers_itself)
 {
-	CLEANUP(ipvs_servers_fini) struct ipvs_servers table = ipvs_servers_read(IPVS_SERVERS_FILE);
+	CLEANUP(ipvs_servers_fini) struct ipvs_servers table = { 0 };
 	struct arp_claims claims = { 0 };
 	struct ifaddrs *all;
+	struct err err;
 
-	if (!table.list.n || getifaddrs(&all) < 0)
+	if (survey_read_servers(&table, &err) < 0 || !table.list.n || getifaddrs(&all) < 0)
 		return claims;
 	for (const struct ifaddrs *a = all; a; a = a->ifa_next) {
 		struct link link = { .name = a->ifa_name, .all = all };

@@ -522,6 +522,17 @@ int ipvs_get_family(void *ret, const struct nlmsghdr *nlh)
 	return 0;
 }
 
+static int get_buckets(void *ret, const struct nlmsghdr *nlh)
+{
+	static const struct nl_rule rules[] = { [IPVS_INFO_ATTR_CONN_TAB_SIZE] = { 4, true, true } };
+	const struct nlattr *at[ARRAY_SIZE(rules)];
+
+	if (nl_attrs_of(nlh, sizeof(struct genlmsghdr), rules, ARRAY_SIZE(rules), at) < 0)
+		return -EBADMSG;
+	*(uint32_t *)ret = nl_u32(at[IPVS_INFO_ATTR_CONN_TAB_SIZE]);
+	return 0;
+}
+
 int ipvs_open(struct ipvs *ipvs, struct err *err)
 {
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
@@ -533,7 +544,7 @@ int ipvs_open(struct ipvs *ipvs, struct err *err)
 	code = ipvs_load(ipvs, err);
 	if (!code) {
 		nl_batch_end(&ask, ipvs_put(&ask, ipvs->family, NLM_F_ACK, IPVS_CMD_GET_INFO, IPVS_GENL_VERSION));
-		code = nl_read(&ipvs->nl, &ask, &ignore, err);
+		code = nl_read(&ipvs->nl, &ask, &(struct nl_reader){ get_buckets, NULL, &ipvs->buckets }, err);
 	}
 	if (code) {
 		err_wrap(err, "IPVS");

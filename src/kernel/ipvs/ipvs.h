@@ -27,6 +27,7 @@ struct ipvs {
 	struct nl_sock nl;
 	int sockopt_fd;  /* an IPv4 socket for sockopt.h; -1: none */
 	int refcount_fd; /* for module_refcount() */
+	uint32_t buckets; /* of the connection table, when it was opened */
 	uint16_t family; /* the message type of IPVS; 0: the kernel has no IPVS, so its table reads as empty */
 };
 

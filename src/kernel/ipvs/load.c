@@ -75,6 +75,11 @@ static int family_resolve(struct nl_sock *nl, uint16_t *ret, struct err *err)
 				  "/etc/modules-load.d/sluice.conf to have it after a reboot");
 }
 
+bool ipvs_is_loaded(void)
+{
+	return access("/proc/net/ip_vs", F_OK) == 0;
+}
+
 /* The chart and the package have proposed a size already, with `sluice prepare`. */
 int ipvs_load(struct ipvs *ipvs, struct err *err)
 {

@@ -1,6 +1,8 @@
 /* Dumps IPVS by generic netlink, and keeps every entry. */
 #include "kernel/ipvs/survey.h"
 
+#include "kernel/ipvs/load.h"
+
 #include <errno.h>
 
 #define DUMPS_MAX 5 /* of the virtual servers, if they keep coming */
@@ -77,8 +79,11 @@ static int list_vss(struct ipvs *ipvs, struct survey *survey, struct err *err)
 int survey_read(struct survey *ret, struct err *err)
 {
 	struct ipvs ipvs = { 0 };
-	int r = ipvs_open(&ipvs, err);
+	int r;
 
+	if (!ipvs_is_loaded())
+		return 0;
+	r = ipvs_open(&ipvs, err);
 	if (r < 0)
 		return r;
 	ipvs_read_timeouts(&ipvs, &ret->timeouts);
@@ -97,4 +102,20 @@ void survey_fini(struct survey *survey)
 		free(survey->list.v[i].servers.v);
 	free(survey->list.v);
 	*survey = (struct survey){ 0 };
+}
+
+int survey_read_servers(struct ipvs_servers *ret, struct err *err)
+{
+	CLEANUP(survey_fini) struct survey survey = { 0 };
+	const int r = survey_read(&survey, err);
+
+	for (size_t i = 0; r == 0 && i < survey.list.n; i++)
+		for (size_t k = 0; k < survey.list.v[i].servers.n; k++)
+			*vec_push(&ret->list) = (struct ipvs_server){ survey.list.v[i].entry.key, survey.list.v[i].servers.v[k].row };
+	return r;
+}
+
+void ipvs_servers_fini(struct ipvs_servers *servers)
+{
+	free(servers->list.v);
 }

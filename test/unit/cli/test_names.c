@@ -1,7 +1,6 @@
 #include "test/unit/support/unit.h"
 
 #include "cli/names.h"
-#include "kernel/ipvs/proc.h"
 #include "store/journal.h"
 
 #include <string.h>
@@ -74,32 +73,11 @@ static void a_stopped_daemon_does_not_hang_the_shell(void **state)
 	assert_int_equal(rmdir(dir), 0);
 }
 
-/* Lines as Linux 6.1 writes them. */
-static void backends_are_read_from_the_table(void **state)
-{
-	static char lines[] =
-		"IP Virtual Server version 1.2.1 (size=4096)\nProt LocalAddress:Port Scheduler Flags\n  -> RemoteAddress:Port Forward Weight ActiveConn InActConn\n"
-		"TCP  0A600010:0050 rr  \n  -> 0A010005:1F90      Masq    1      0          2         \n"
-		"TCP  [fd00:0096:0000:0000:0000:0000:0000:0010]:0050 rr \n  -> [fd00:0001:0000:0000:0000:0000:0000:0005]:1F90      Masq    1      0          0         \n";
-	FILE *file = fmemopen(lines, strlen(lines), "r");
-	char text[IP_TEXT];
-	struct ip ip;
-
-	(void)state;
-	assert_true(ipvs_backend_next(file, &ip));
-	assert_string_equal(ip_format(&ip, text), "10.1.0.5");
-	assert_true(ipvs_backend_next(file, &ip));
-	assert_string_equal(ip_format(&ip, text), "fd00:1::5");
-	assert_false(ipvs_backend_next(file, &ip));
-	(void)fclose(file);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_command_is_offered_what_it_takes),
 		cmocka_unit_test(a_stopped_daemon_does_not_hang_the_shell),
-		cmocka_unit_test(backends_are_read_from_the_table),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,14 +1,18 @@
 #!/usr/bin/python3 -B
 """Commands name the connections that reach a server past sluice. $SLUICE is the program. SHOW=1 prints what it says."""
+import contextlib
 import json
+import os
 import re
 import sys
 
 import rig
-from lan import DIRECT, IPV4, IPV6, SERVERS, World, site
+from lan import DIRECT, IPV4, IPV6, SERVERS, SERVICE, World, site
 from roll import DONE, Roll
 
 ON_LINK = "10.1.0.10"
+WITHOUT_NET_ADMIN = ["setpriv", "--bounding-set=-net_admin"]  # as a member of a group that may use the socket
+AS_USUAL_RUN_DIR = 'mount -t tmpfs none /run && ln -s "$0" /run/sluice && exec "$@"'
 
 
 def another_virtual_server_is_named(world):
@@ -25,10 +29,34 @@ def another_virtual_server_is_named(world):
     for line in "drain web1 --wait", "wait drained web1", "wait quiet web1:80":
         world.expect(line, 0, "through sluice.*, but " + named)
     assert "another" not in world.expect("wait drained web1 --service web", 0)
-    world.expect("drain web2:80 --wait", 0, "FWM:7 has 0 open")
+    world.expect("drain web2:80 --wait", 0, "FWM:7/ipv6 has 0 open")
     rig.run(f"ipvsadm -e -t 10.1.0.1:81 -r {IPV4['web1']}:80 -m -w 0")
     world.expect("undrain web2", 0)
     Roll(world, "web web1 --graceful --watch 0").runs("web1").ends(DONE, named + "\n", "connections are still open")
+
+
+def a_crowded_kernel_hides_no_server(world):
+    """Beside another namespace's virtual servers, as with Docker Swarm, /proc/net/ip_vs skips rows after its first page."""
+    ports, theirs = range(1000, 1060), range(1, 61)
+    world.serve([rig.service_object("web", [SERVICE], [{"name": f"p{port}", "port": port} for port in ports]),
+                 rig.slice_object("web", [{"name": f"p{port}", "port": 80} for port in ports],
+                                  [rig.endpoint(ip) | {"hostname": name} for name, ip in IPV4.items()])])
+    world.client.run("ipvsadm --restore", "".join(f"-A -t 10.{i // 250}.{i % 250}.1:80 -s rr\n" for i in range(1000)))
+    rig.run("ipvsadm --restore", "".join(f"-A -t 10.1.0.1:{n} -s rr\n-a -t 10.1.0.1:{n} -r {IPV4['web1']}:81 -m\n"
+                                         f"-a -t 10.1.0.1:{n} -r 10.2.0.{n}:80 -m\n" for n in theirs))
+    with contextlib.ExitStack() as held:
+        for port in ports:
+            held.enter_context(world.connection_to("web1", port=port))
+        for user in [], WITHOUT_NET_ADMIN:
+            roll = [*user, *world.sluice.words("roll web web1 --graceful --watch 0"), "--", "true", "{}"]
+            world.launch(roll).expect(0, f" {len(ports)} connections are still open", f"shows {len(theirs) - 3} more")
+            names = world.launch(["unshare", "--mount", "sh", "-c", AS_USUAL_RUN_DIR, world.sluice.run_dir, *user,
+                                  os.environ["SLUICE"], "completion", "names", "drain", "10.2."]).expect(0)
+            assert set(names.split()) == {f"10.2.0.{n}" for n in theirs}, names
+        counted = sum(int(row[4]) + int(row[5]) for row in map(str.split, rig.run("ipvsadm -Ln").splitlines()[3:])
+                      if row[0] == "->")
+        said = world.sluice.says("doctor")
+        assert f" {counted} connections in " in said or "has only 4096 buckets" in said, said  # if ipvsadm has loaded ip_vs
 
 
 def claims(world):
@@ -69,5 +97,6 @@ def the_active_director_is_no_fault(world):
     assert list(claims(world)) == ["server web3"]
 
 
-CASES = rig.by_name(another_virtual_server_is_named, a_server_that_answers_arp_is_named, the_active_director_is_no_fault)
+CASES = rig.by_name(another_virtual_server_is_named, a_crowded_kernel_hides_no_server, a_server_that_answers_arp_is_named,
+                    the_active_director_is_no_fault)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name])))

@@ -131,26 +131,6 @@ static void only_sysctls_that_differ(void **state)
 	assert_true(s->sysctls.v[0].writable);
 }
 
-static void virtual_servers_and_the_sum_of_their_connections(void **state)
-{
-	struct world *w = *state;
-	const struct host_info *s;
-	char text[VS_TEXT];
-
-	put(w, "proc/net/ip_vs", "IP Virtual Server version 1.2.1 (size=4096)\nProt LocalAddress:Port Scheduler Flags\n"
-				 "  -> RemoteAddress:Port Forward Weight ActiveConn InActConn\nTCP  CB00710A:0050 rr  \n"
-				 "  -> C000020C:1F90      Masq    1      3          20        \n"
-				 "FWM  5C000001 rr \n"
-				 "TCP  [2001:0db8:0002:0000:0000:0000:0000:0010]:0050 rr persistent 10800 FFFFFFFF\n"
-				 "  -> [2001:0db8:0001:0000:0000:0000:0000:0011]:1F90      Masq    0      1          0         \n");
-	s = look(w);
-	assert_int_equal(s->ipvs_rows, 4096);
-	assert_int_equal(s->ipvs_connections, 24);
-	assert_int_equal(s->services.n, 2);
-	assert_string_equal(vs_format(&s->services.v[0], text), "203.0.113.10:80/tcp");
-	assert_string_equal(vs_format(&s->services.v[1], text), "[2001:db8:2::10]:80/tcp");
-}
-
 static void managers_by_what_they_write_down(void **state)
 {
 	struct world *w = *state;
@@ -178,7 +158,6 @@ int main(void)
 		TEST(texts_are_one_line),
 		TEST(modules_in_all_states),
 		TEST(only_sysctls_that_differ),
-		TEST(virtual_servers_and_the_sum_of_their_connections),
 		TEST(managers_by_what_they_write_down),
 	};
 
