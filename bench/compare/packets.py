@@ -12,17 +12,6 @@ sys.dont_write_bytecode = True
 from main import HERE, TREE, output, prepare, version
 from results import TITLES
 
-# Thousands of instructions that 0.10.0 adds in some rows that docs/performance.md leaves out, to compare new rules with:
-#                                            no proxy  nftables  ipvs  sluice  --second-try=off
-#   round trip: pod to a port of the node        29.9       4.8   9.4     8.9   8.8
-#   connection: pod to Service with IPv6          227        36    74      75    64
-#               pod to Service with UDP           112        12    19      20    18
-#               pod to Service, while steering    218        30    65      88    79
-#               node to Service                   191        41    73      81    71
-#               outside to a node port            217        36    77      73    64
-#               pod to pod                        218        26    33      34    28
-#               pod to a port of the node         188        26    47      42    40
-
 # The clock skips the waits for a proxy. main.py explains the processor.
 MACHINE = ["--skip-idle", "--cpu", "max,-erms,-fsrm", "--mem", "2048", "--timeout", "0"]
 
@@ -46,7 +35,7 @@ def main() -> None:
     names = {proxy.partition(":")[0] for proxy in args.proxies}
     programs, titles = prepare(names - {"release"}), dict(TITLES)
     if "release" in names:
-        programs["release"] = output(TREE / "tools/released", output(TREE / "tools/released", "--list").split()[-1])
+        programs["release"] = output(TREE / "tools/released")
         titles["release"] = version("sluice", programs["release"])
     columns = [{"title": titles[name] + (f" `{options}`" if options else ""), "program": programs[name],
                 "mode": name if name in ("nftables", "ipvs") else "", "options": options}

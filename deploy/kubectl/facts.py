@@ -83,12 +83,9 @@ def why(answer: Json, _: AbstractSet[str]) -> Found:
 def drains(answer: Json, _: AbstractSet[str]) -> Found:
     for drain in answer["drains"]:
         name = f"{drain['service'] or drain['virtualServer']}: {drain['realServer']}"
-        progress = drain.get("server", {}).get("progress")
-        if progress:
-            state = f"{name} {'is drained' if progress['drained'] else 'drains'}"
-            yield state, f"{state}: {progress['text']}"
-        else:  # an older version
-            yield plain(name + " drains")
+        progress = drain["server"]["progress"]
+        state = f"{name} {'is drained' if progress['drained'] else 'drains'}"
+        yield state, f"{state}: {progress['text']}"
     for drain in answer["byHand"]:
         yield plain(f"{drain['service'] or 'all Services'}: an operator has drained {drain['backend']}")
     for wait in answer.get("waits", []):

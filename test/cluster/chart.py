@@ -6,7 +6,7 @@ import subprocess
 TREE = os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
 CHART = os.path.join(TREE, "deploy/chart")
 IMAGES = ("registry.example/sluice", "registry.example/other/sluice")  # the nodes have the image under both names
-RELEASED = os.environ.get("RELEASED")  # with FROM: the tree of that version
+RELEASED = os.environ.get("RELEASED")  # with FROM: the tree of the last release
 OLD_IMAGE = "registry.example/released/sluice"
 WHERE = "--namespace=kube-system"
 LIMIT = "--timeout=10m"

@@ -358,7 +358,7 @@ class Moves(unittest.TestCase):
         self.cluster.sluice, self.cluster.pods = None, []
         self.expect("take-over", 1, "- - -", "not installed")
         self.expect("hand-back n1", 0, "k - -", "without a working proxy: n2, n3")
-        del self.cluster.proxy["metadata"]["annotations"]["sluice/cleanup-pod"]  # as after a move by 0.3.0
+        del self.cluster.proxy["metadata"]["annotations"]["sluice/cleanup-pod"]  # as if another program had rewritten it
         self.expect("hand-back", 1, "k - -", "--image")
         self.assertNotIn("helm", self.expect("hand-back --image=other:2", 0, "k k k"))
         self.assertEqual([pod["spec"]["containers"][0]["image"] for pod in self.made("hand-over")],

@@ -1,6 +1,5 @@
 """The cases of test/moves/run that only render the chart, without a cluster, as Argo CD does."""
 import json
-import os
 import re
 import shutil
 import subprocess
@@ -11,32 +10,30 @@ from plane import TREE
 CHART = TREE + "/deploy/chart"
 DIGEST = "sha256:" + "1" * 64
 API_SERVER = {"apiServer": "https://192.0.2.10:6443"}
-# By the first release whose manual or values.yaml described them. VERSION stands for the release under test.
-VARIATIONS = {
-    "1.1.0": [
-        {},
-        {"image": {"digest": DIGEST}},
-        {"image": {"tag": "VERSION"}},
-        {"image": {"tag": "VERSION", "digest": DIGEST}},
-        {"image": {"repository": "example.test:5000/sluice", "tag": "ours"}, "imagePullSecrets": [{"name": "ours"}]},
-        {"image": {"tag": "ours", "digest": DIGEST}},
-        {**API_SERVER, "kubeProxy": {"antiAffinity": False}},
-        {"options": ["--cluster-cidr=10.244.0.0/16,fd00:244::/48"], "dashboard": {"enabled": True},
-         "podMonitor": {"enabled": True, "labels": {"release": "monitoring"}},
-         "prometheusRule": {"enabled": True, "labels": {"release": "monitoring"}, "without": ["SluiceDrainOld"]}},
-        {"updateStrategy": {"type": "OnDelete"}, "priorityClassName": "", "resources": {"limits": {"memory": "1Gi"}},
-         "nodeSelector": {"pool": "a"}, "podLabels": {"a": "b"}, "podAnnotations": {"a": "b"}},
-        {**API_SERVER, "kubeProxy": {"configMap": "kube-proxy-config", "configKey": "config"}},
-        {"extraVolumes": [{"name": "a", "hostPath": {"path": "/etc/a"}}],
-         "extraVolumeMounts": [{"name": "a", "mountPath": "/a"}]},
-        {"priorityFrom": "take-over", "podMonitor": {"enabled": True, "job": "kube-proxy"}},
-        {"keepKernelTableSize": True},
-        {"keepKernelTableSize": True, "image": {"digest": DIGEST}},
-        {"securityContext": {"seLinuxOptions": {"type": "my_t"}}},
-        {"securityContext": {"capabilities": {"add": ["NET_ADMIN", "NET_RAW", "NET_BIND_SERVICE"]}}},
-        {"securityContext": {"capabilities": {"add": ["DAC_OVERRIDE"]}}},
-        {"flowSchema": True}],
-}
+# What the last release's manual or values.yaml describes. VERSION stands for its version.
+VARIATIONS = [
+    {},
+    {"image": {"digest": DIGEST}},
+    {"image": {"tag": "VERSION"}},
+    {"image": {"tag": "VERSION", "digest": DIGEST}},
+    {"image": {"repository": "example.test:5000/sluice", "tag": "ours"}, "imagePullSecrets": [{"name": "ours"}]},
+    {"image": {"tag": "ours", "digest": DIGEST}},
+    {**API_SERVER, "kubeProxy": {"antiAffinity": False}},
+    {"options": ["--cluster-cidr=10.244.0.0/16,fd00:244::/48"], "dashboard": {"enabled": True},
+     "podMonitor": {"enabled": True, "labels": {"release": "monitoring"}},
+     "prometheusRule": {"enabled": True, "labels": {"release": "monitoring"}, "without": ["SluiceDrainOld"]}},
+    {"updateStrategy": {"type": "OnDelete"}, "priorityClassName": "", "resources": {"limits": {"memory": "1Gi"}},
+     "nodeSelector": {"pool": "a"}, "podLabels": {"a": "b"}, "podAnnotations": {"a": "b"}},
+    {**API_SERVER, "kubeProxy": {"configMap": "kube-proxy-config", "configKey": "config"}},
+    {"extraVolumes": [{"name": "a", "hostPath": {"path": "/etc/a"}}],
+     "extraVolumeMounts": [{"name": "a", "mountPath": "/a"}]},
+    {"priorityFrom": "take-over", "podMonitor": {"enabled": True, "job": "kube-proxy"}},
+    {"keepKernelTableSize": True},
+    {"keepKernelTableSize": True, "image": {"digest": DIGEST}},
+    {"securityContext": {"seLinuxOptions": {"type": "my_t"}}},
+    {"securityContext": {"capabilities": {"add": ["NET_ADMIN", "NET_RAW", "NET_BIND_SERVICE"]}}},
+    {"securityContext": {"capabilities": {"add": ["DAC_OVERRIDE"]}}},
+    {"flowSchema": True}]
 
 
 def run(words, text=None):
@@ -93,33 +90,21 @@ def complaint(old_chart, values, chart, *flags):
     return ", ".join("gains " + gain for gain in sorted(gains(before, now)))
 
 
-def released_charts(folder):
-    """By version."""
-    charts = {}
-    for commit in run(["tools/released", "--list"]).split():
-        if run(["git", "ls-tree", commit, "deploy/chart"]):
-            run(["sh", "-c", f"mkdir {folder}/{commit} && git archive {commit}:deploy/chart | tar -x -C {folder}/{commit}"])
-            with open(f"{folder}/{commit}/Chart.yaml") as f:
-                charts[re.search(r"^version: (.*)", f.read(), re.M)[1]] = f"{folder}/{commit}"
-    return charts
-
-
 def released_values():
-    """Each release's values work with this chart, and gain no privilege."""
-    complaints, variations = [], []
+    """The last release's values work with this chart, and gain no privilege."""
+    complaints = []
     with tempfile.TemporaryDirectory() as folder:
-        charts = released_charts(folder)
-        assert set(VARIATIONS) <= set(charts), charts
-        reused = shutil.copytree(CHART, os.path.join(folder, "reused"))
-        for version, old_chart in charts.items():
-            variations += VARIATIONS.get(version, [])
-            shutil.copy(old_chart + "/values.yaml", reused)
-            for variation in variations:
-                values = json.loads(json.dumps(variation).replace("VERSION", version))
-                # An edited copy of the old values.yaml; and the old defaults in place of the new, as with --reuse-values.
-                for how, *chart in (("copied", CHART, f"--values={old_chart}/values.yaml"), ("reused", reused)):
-                    if text := complaint(old_chart, values, *chart):
-                        complaints.append(f"{version}, {how}, {json.dumps(values)}: {text}")
+        run(["sh", "-c", f'git archive --prefix=old/ "$(tools/released --commit):deploy/chart" | tar -x -C {folder}'])
+        old_chart, reused = folder + "/old", shutil.copytree(CHART, folder + "/reused")
+        with open(old_chart + "/Chart.yaml") as f:
+            version = re.search(r"^version: (.*)", f.read(), re.M)[1]
+        shutil.copy(old_chart + "/values.yaml", reused)
+        for variation in VARIATIONS:
+            values = json.loads(json.dumps(variation).replace("VERSION", version))
+            # An edited copy of the old values.yaml; and the old defaults in place of the new, as with --reuse-values.
+            for how, *chart in (("copied", CHART, f"--values={old_chart}/values.yaml"), ("reused", reused)):
+                if text := complaint(old_chart, values, *chart):
+                    complaints.append(f"{how}, {json.dumps(values)}: {text}")
     assert not complaints, "\n".join(complaints)
 
 

@@ -372,7 +372,7 @@ def many_questions_of_pods_do_not_stall_hooks(world):
 # ---- an upgrade ----
 
 def released_nodes_and_new_ones_understand_each_other(world):
-    """RELEASED: an earlier sluice, for n3."""
+    """RELEASED: the last release, for n3."""
     world.stop(3)
     world.start(3, program=os.environ["RELEASED"])
     old, new = served_pod_on(world, 3), served_pod_on(world, 1)

@@ -165,7 +165,7 @@ def a_first_flow_survives_a_crash(w: World) -> None:
 
 
 def a_start_finds_open_flows(w: World) -> None:
-    """They have begun without a daemon, like those of an earlier release or of kube-proxy."""
+    """They have begun without a daemon, like those of kube-proxy."""
     w.add_streams()
     w.start()
     w.sluice.stop()

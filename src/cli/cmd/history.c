@@ -75,8 +75,6 @@ static int run(void *target, const char *const *args, size_t n)
 		return code;
 	path = *service ? xfmt(HISTORY_PATH "?" SERVICE_KEY "=%s", service) : xstrdup(HISTORY_PATH);
 	code = client_get(o->run_dir, path, NULL, &answer, &err);
-	if (code == -EREMOTEIO && !n)
-		return say_usage("history", "the running sluice is too old to show all Services: name one");
 	if (code < 0) {
 		answer = history_of_file(o->run_dir, service);
 		if (!answer)

@@ -9,7 +9,7 @@ struct filter_reading {
 	uint32_t flags;   /* NFT_TABLE_F_* */
 	uint64_t digest;  /* of table, sets, chains and rules; equal digests: they do the same */
 	bool sets[SET_COUNT]; /* the set exists and has our type, so its elements can be read */
-	char unknown[8][FILTER_SET_NAME]; /* the first few sets that are not ours now; an earlier version may have made them */
+	char unknown[8][FILTER_SET_NAME]; /* the first few sets that are not ours now; another version may have made them */
 	size_t n_unknown;
 	char old_chains[12][FILTER_SET_NAME]; /* the same for chains */
 	size_t n_old_chains;

@@ -109,7 +109,7 @@ def backup_only_needs_a_choice():
         assert (got := calls(p.client, WEB, 8)) == {"d1": 4, "d2": 4}, got
     p.await_roles(p.d1, p.d2)
     p.d2.sh("systemctl stop sluice; sysctl -w net.ipv4.vs.backup_only=1; sed -i s/--bind-mode=vrrp// /etc/default/sluice")
-    p.d2.sh("systemctl start sluice")  # as 0.10.0 has left such a standby
+    p.d2.sh("systemctl start sluice")  # without that mode, it leaves the sysctl alone
     assert (got := calls(p.client, WEB, 8)) == {"d1": 4, "d2": 4}, got
 
 
