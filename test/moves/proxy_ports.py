@@ -1,1 +1,1 @@
-../vm/proxy_ports.py
+../vm/cluster/proxy_ports.py

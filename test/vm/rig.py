@@ -1,4 +1,4 @@
-"""Networks, objects, the daemon, servers, clients and cases for kernel tests; example.py is a whole test.
+"""Networks, objects, the daemon, servers, clients and cases for kernel tests; forwarding/example.py is a whole test.
 A rig in another folder has a link to this file.
 
 A thread is in one network namespace at a time. A socket, or a new process, belongs to the one in which it was made."""

@@ -34,7 +34,7 @@ def transcript(commands: list[str]) -> str:
 
 
 def main() -> int:
-    page = (HERE / "../../docs/drain.md").read_text("utf-8")
+    page = (HERE / "../../../docs/drain.md").read_text("utf-8")
     for line, commands in BEFORE.items():
         start = f"```console\n{line}\n"
         assert page.count(start) == 1, "the page needs one transcript that begins with: " + line

@@ -23,7 +23,7 @@ from typing import Iterator
 
 import rig
 
-ROOT = os.path.realpath(os.path.dirname(os.path.realpath(__file__)) + "/../..")
+ROOT = os.path.realpath(os.path.dirname(os.path.realpath(__file__)) + "/../../..")
 CLONE_NEWNS = 0x20000
 LIMIT_S = 180
 GAP = "…"

@@ -7,7 +7,7 @@ from typing import Callable, Iterable
 
 import rig
 
-sys.path.append(os.path.dirname(os.path.realpath(__file__)) + "/../api")
+sys.path.append(os.path.dirname(os.path.realpath(__file__)) + "/../../api")
 import front  # noqa: E402
 
 CLONE_NEWNS = 0x20000

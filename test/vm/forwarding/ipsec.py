@@ -7,8 +7,7 @@ import socket
 import sys
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import rig  # noqa: E402
+import rig
 
 VIP, OTHER, VIP6, IKE = "203.0.113.10", "203.0.113.11", "2001:db8:2::10", 500
 SERVERS = {VIP: "192.0.2.2", OTHER: "192.0.2.2", VIP6: "2001:db8:1::2"}

@@ -3,14 +3,12 @@
 
     client 198.51.100.2 -- (VRF red) director -- server 192.0.2.2"""
 import json
-import os
 import re
 import socket
 import sys
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import rig  # noqa: E402
+import rig
 
 VIP, VIP6 = "203.0.113.10", "2001:db8:2::10"
 

@@ -23,8 +23,8 @@ SLUICE = os.environ.get("SLUICE", "sluice")
 MODULE = Path("/sys/module/ip_vs")
 PROPOSAL, OWN_SETTING = Path("/run/modprobe.d/0-sluice.conf"), Path("/etc/modprobe.d/00-ipvs.conf")
 LASTING = Path("/etc/modprobe.d/0-0-sluice.conf")
-POSTRM = Path(__file__).resolve().parents[2] / "debian/sluice.postrm"
-BOOT = Path(__file__).resolve().parent / "pair/boot"
+POSTRM = Path(__file__).resolve().parents[3] / "debian/sluice.postrm"
+BOOT = Path(__file__).resolve().parents[1] / "pair/boot"
 SERVICE, BACKEND = "10.96.0.10", "10.244.0.2"
 
 

@@ -11,8 +11,7 @@ import threading
 import time
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import rig  # noqa: E402
+import rig
 
 VIP, ALL_PORTS, MARKED, ELSEWHERE = "192.0.2.10", "192.0.2.11", "192.0.2.12", "203.0.113.10"
 FIRST_MAC, SECOND_MAC, RIVAL_MAC = "02:00:00:00:00:02", "02:00:00:00:00:22", "02:00:00:00:00:03"

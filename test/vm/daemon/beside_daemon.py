@@ -140,7 +140,7 @@ def a_warning_fails_only_a_strict_plan(world: World) -> None:
 
 def the_unit_has_no_capability_to_drop(world: World) -> None:
     """The unit forbids capset(2), so the daemon would warn."""
-    with open(os.path.dirname(os.path.realpath(__file__)) + "/../../deploy/sluice.service") as unit:
+    with open(os.path.dirname(os.path.realpath(__file__)) + "/../../../deploy/sluice.service") as unit:
         names = re.search(r"^CapabilityBoundingSet=(.*)", unit.read(), re.MULTILINE)[1].split()
     bounds = "--bounding-set=-all" + "".join(",+" + name.removeprefix("CAP_").lower() for name in names)
     for source in "--manifests .", "--master http://127.0.0.1:1":

@@ -11,7 +11,7 @@ from typing import Callable
 
 import rig
 
-sys.path += [os.path.dirname(os.path.realpath(__file__)) + folder for folder in ("/differential", "/plugins")]
+sys.path += [os.path.dirname(os.path.realpath(__file__)) + folder for folder in ("/../differential", "/../plugins")]
 import rules  # noqa: E402
 from ufw import Ufw  # noqa: E402
 

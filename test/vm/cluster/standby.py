@@ -19,7 +19,7 @@ from proxy_ports import ProxyPorts  # noqa: E402
 import rig  # noqa: E402
 from rig import ask, run, until  # noqa: E402
 
-LEFTOVERS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../deploy/kube-proxy-leftovers")
+LEFTOVERS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../../deploy/kube-proxy-leftovers")
 SERVICE, BACKEND = ("10.96.0.80", 80), "10.244.1.2"
 PORTS = {"s": 8080, "k": 8081, "m": 8082}  # sluice's, kube-proxy's, and sluice's after a change
 HEALTH_CHECK = 900

@@ -14,7 +14,7 @@ from typing import Callable, Iterator
 
 import rig
 
-ROOT = os.path.dirname(os.path.realpath(__file__)) + "/../.."
+ROOT = os.path.dirname(os.path.realpath(__file__)) + "/../../.."
 ADDRESS, ADDRESS6, SERVER, SERVER6 = "203.0.113.10", "2001:db8:5::10", "10.1.0.2", "fd00::2"
 SINGLE, IN_BLOCK, UNMARKED = 500, 10500, 9999
 MARK = f"firewall-mark: 7, ports: [{SINGLE}, {SINGLE}/udp, 10000-20000, 10000-20000/udp]"

@@ -12,8 +12,7 @@ import sys
 import tempfile
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import rig  # noqa: E402
+import rig
 
 PLAIN, EXTERNAL, OWN, STICKY, DIRECT = ("203.0.113.%d" % n for n in range(1, 6))  # OWN is on a device, as with VRRP
 PLAIN6, EXTERNAL6 = "2001:db8:2::1", "2001:db8:2::2"
