@@ -1,5 +1,6 @@
 golden_daemon = executable('golden_daemon', 'daemon.c', 'scenes.c', include_directories: test_inc,
-  link_with: [serve, http, core, base], dependencies: [libuv, libmicrohttpd, jansson])
+  link_with: [options, serve, source, kernel, decode, store, http, core, base],
+  dependencies: [libuv, libmicrohttpd, libmnl, jansson, yaml, protobuf_c])
 golden_metrics = executable('golden_metrics', 'metrics.c', include_directories: test_inc, link_with: [serve, http, core, base])
 golden_annotations = executable('golden_annotations', 'annotations.c', include_directories: test_inc,
   link_with: [decode, core, base], dependencies: jansson)
