@@ -359,6 +359,17 @@ static void a_slip_in_a_hook_does_not_end_the_pod_early(void **state)
 	end(&c);
 }
 
+/* The end of a request is no response: a hook must not take it for one. */
+static bool has_ended(int fd)
+{
+	char bytes[4096];
+	ssize_t n;
+
+	while ((n = read(fd, bytes, sizeof(bytes))) > 0)
+		assert_null(memmem(bytes, (size_t)n, POD, strlen(POD)));
+	return n == 0 || errno == ECONNRESET;
+}
+
 static void open_requests_end_with_the_daemon(void **state)
 {
 	struct cluster c;
@@ -369,9 +380,13 @@ static void open_requests_end_with_the_daemon(void **state)
 	fds[0] = client(&c, "GET /quiet HTTP/1.0\r\n\r\n");
 	fds[1] = client(&c, "GET /node/quiet?at=" POD "&at=10.1.0.6:80 HTTP/1.0\r\n\r\n");
 	run_for(&c, 100);
+	for (size_t i = 0; i < ARRAY_SIZE(fds); i++)
+		assert_false(has_ended(fds[i]));
 	end(&c);
-	(void)close(fds[0]);
-	(void)close(fds[1]);
+	for (size_t i = 0; i < ARRAY_SIZE(fds); i++) {
+		assert_true(has_ended(fds[i]));
+		(void)close(fds[i]);
+	}
 }
 
 int main(void)
