@@ -223,12 +223,12 @@ static void a_request_that_crosses_a_goaway_does_not_hang(void **state)
 static int setup(void **state)
 {
 	struct kube_access access = { .insecure = true };
-	struct err err = { 0 };
 
 	(void)world_setup_tls(state);
 	world = *state;
 	access.server = xfmt("https://127.0.0.1:%d", world->port);
-	return kube_http_new(&world->loop, &access, &http, &err);
+	http = kube_http_new(&world->loop, &access);
+	return 0;
 }
 
 static int teardown(void **state)

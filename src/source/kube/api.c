@@ -418,9 +418,7 @@ static int api_start(struct source *source, struct uv_loop_s *loop, const struct
 	free(api->name);
 	api->name = xfmt("API server %s", access.server);
 	api->silence = xfmt("%s has not answered yet", api->name);
-	r = kube_http_new(loop, &access, &api->http, err);
-	if (r < 0)
-		return r;
+	api->http = kube_http_new(loop, &access);
 	api->loop = loop;
 	api->sink = *sink;
 	api->burst = (struct burst){ .model = sink->model, .pass_on = pass_on, .ctx = api };

@@ -14,8 +14,8 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <string.h>
-#include <unistd.h>
 #include <sys/mman.h>
+#include <unistd.h>
 #include <utlist.h>
 #include <uv.h>
 
@@ -154,7 +154,7 @@ static void on_ended(CURL *easy, CURLcode code)
 		end_call(call, code);
 }
 
-int kube_http_new(struct uv_loop_s *loop, struct kube_access *access, struct kube_http **ret, struct err *err)
+struct kube_http *kube_http_new(struct uv_loop_s *loop, struct kube_access *access)
 {
 	struct curl_loop *curl = curl_loop_new(loop, on_ended);
 	struct kube_http *http;
@@ -170,8 +170,7 @@ int kube_http_new(struct uv_loop_s *loop, struct kube_access *access, struct kub
 		next_direct(http);
 	http->requests.host = strstr(access->server, "://") + 3;
 	*access = (struct kube_access){ 0 };
-	*ret = http;
-	return 0;
+	return http;
 }
 
 const char *kube_http_server(const struct kube_http *http)

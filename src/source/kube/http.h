@@ -22,9 +22,8 @@ struct kube_request {
 	void (*ended)(void *ctx, const struct kube_answer *answer);           /* once, unless cancelled; the call is gone */
 };
 
-/* Takes the content of access, also on failure. Fails only if libcurl cannot be loaded. owned:
- * kube_http_free(*ret) */
-MUST_CHECK int kube_http_new(struct uv_loop_s *loop, struct kube_access *access, struct kube_http **ret, struct err *err);
+/* Takes the content of access. owned: kube_http_free() */
+struct kube_http *kube_http_new(struct uv_loop_s *loop, struct kube_access *access);
 void kube_http_stop(struct kube_http *http); /* closes its handles; no callback is called afterwards */
 void kube_http_free(struct kube_http *http); /* after stop and after the loop has run its closing callbacks; NULL is fine */
 

@@ -111,11 +111,11 @@ static void only_a_real_redirect_has_a_note(void **state)
 
 static void a_check_that_cannot_run_is_a_loss(void **state)
 {
-	CLEANUP(exported_fini) struct exported in = export_with(IN, VIRTUAL(""), TRIAL_NOT_RUN, "no libcurl");
-	CLEANUP(exported_fini) struct exported out = export_with(VS, VIRTUAL(""), TRIAL_NOT_RUN, "no libcurl");
+	CLEANUP(exported_fini) struct exported in = export_with(IN, VIRTUAL(""), TRIAL_NOT_RUN, "no socket");
+	CLEANUP(exported_fini) struct exported out = export_with(VS, VIRTUAL(""), TRIAL_NOT_RUN, "no socket");
 
 	assert_true(in.loses && out.loses);
-	assert_has(&in.notes, "not tried (no libcurl)");
+	assert_has(&in.notes, "not tried (no socket)");
 }
 
 static void sorry_servers_are_not_tried(void **state)
