@@ -63,7 +63,6 @@ static void add_backends(struct names *names, const char *run_dir)
 	char ip[IP_TEXT];
 	struct err err;
 
-	give_up_at = mono_after(mono_now(), PATIENCE_MS);
 	if (real_servers_read(run_dir, is_late, &table, &err) < 0)
 		return;
 	for (size_t i = 0; i < table.list.n; i++)
@@ -79,7 +78,6 @@ static void add_servers(struct names *names, const char *run_dir, const char *pa
 	struct err err;
 	size_t i;
 
-	give_up_at = mono_after(mono_now(), PATIENCE_MS);
 	if (client_get(run_dir, path, is_late, &answer, &err) < 0)
 		return;
 	json_array_foreach(json_object_get(answer, "servers"), i, server)
@@ -115,10 +113,11 @@ void names_offer(const char *command, const char *prefix, const char *run_dir, s
 	if (names.takes & (SERVICES | ADDRESSES) && journal_peek(run_dir, &journal, NULL) == 0)
 		journal_each(journal, add_entry, &names);
 	journal_close(journal);
-	if (names.takes & BACKENDS)
-		add_backends(&names, run_dir);
+	give_up_at = mono_after(mono_now(), PATIENCE_MS);
 	if (names.takes & SERVERS)
 		add_servers(&names, run_dir, SERVERS_PATH);
+	if (names.takes & BACKENDS)
+		add_backends(&names, run_dir);
 	put_and_free(&names, ret);
 }
 
@@ -133,6 +132,7 @@ void names_offer_servers(const char *service, const char *prefix, const char *ru
 	if (!service_valid(service))
 		return;
 	path = xfmt(SERVERS_PATH "?" SERVICE_KEY "=%s", service);
+	give_up_at = mono_after(mono_now(), PATIENCE_MS);
 	add_servers(&names, run_dir, path);
 	put_and_free(&names, ret);
 }

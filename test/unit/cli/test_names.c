@@ -3,6 +3,7 @@
 #include "cli/names.h"
 #include "store/journal.h"
 
+#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
