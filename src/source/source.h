@@ -55,8 +55,7 @@ struct source_vtbl {
 	 * has that: ask again. All are NULL if the model is always complete. */
 	/* This Node as it was at about since, if it exists? */
 	bool (*has_node)(struct source *source, const char *name, struct mono since);
-	/* The Node of the client at ip, which claims to be a node? name: NULL if it sends none. Also true when it is no use
-	 * waiting. */
+	/* The Node of the client at ip, which claims to be the node with this name? Also true when it is no use waiting. */
 	bool (*has_peer)(struct source *source, const char *name, const struct ip *ip);
 	/* All Nodes as they were at since, or later? That is expensive in a large cluster. if_few: there, any
 	 * earlier list will do. */

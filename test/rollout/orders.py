@@ -347,7 +347,7 @@ def a_masqueraded_pod_does_not_stall_hooks(world):
                   "add rule ip other post ip saddr 10.2.1.0/24 ip daddr 10.9.0.0/24 masquerade"), contextlib.ExitStack() as held:
         for _ in range(110):
             s = held.enter_context(w.connect("client1", ("10.9.0.2", w.HEALTH_PORT), 30))
-            s.sendall(b"GET /node/quiet?at=%s HTTP/1.0\r\n\r\n" % world.pods[0].ip.encode())
+            s.sendall(b"GET /node/quiet?at=%s&name=n1 HTTP/1.0\r\n\r\n" % world.pods[0].ip.encode())
             assert b" 200 " in s.recv(1000)
         world.end_pod(pod, w.ask_hook("/quiet?timeout=30s"))
     assert_quiet(pod)

@@ -219,7 +219,7 @@ def only_the_pod_itself_can_ask(world):
     assert status == 200 and text.startswith("no Service has this pod"), text
     status, text = w.get("client%d" % pod.node, outside, "/node/quiet?at=" + pod.ip)
     assert status == 403, text
-    status, text = w.get("n%d" % other.node, outside, "/node/quiet?at=bad")
+    status, text = w.get("n%d" % other.node, outside, "/node/quiet?at=bad&name=n%d" % other.node)
     assert status == 400, text
     try:
         w.connect("client%d" % pod.node, (pod.ip, w.HOOK_PORT), 5)
