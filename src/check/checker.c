@@ -211,7 +211,7 @@ static void run(struct target *t)
 		share_answer(t, PROBE_NOT_RUN, err.text);
 		return;
 	}
-	watch_until(t, t->plain && plain_probe_can_renew(t->plain) ? quick_end(t) : mono_after(t->began, t->check.timeout_ms));
+	watch_until(t, t->plain && plain_probe_has_second(t->plain) ? quick_end(t) : mono_after(t->began, t->check.timeout_ms));
 }
 
 static bool is_connected(const struct target *t)
@@ -282,8 +282,8 @@ static void on_late(struct target *t)
 
 	if (!mono_reached(end, t->checker->now)) {
 		watch_until(t, end);
-		if (t->plain && plain_probe_can_renew(t->plain))
-			plain_probe_renew(t->plain);
+		if (t->plain && plain_probe_has_second(t->plain))
+			plain_probe_send_second(t->plain);
 		else if (is_awaited(t) && !mono_set(t->answers_since))
 			resend(t);
 		return;

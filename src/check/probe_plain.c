@@ -301,7 +301,7 @@ static void end(struct plain_probe *probe, enum probe_end how, const char *answe
 	ended(ctx, how, answer);
 }
 
-bool plain_probe_can_renew(const struct plain_probe *probe)
+bool plain_probe_has_second(const struct plain_probe *probe)
 {
 	return !probe->asked && datagram_has_second(probe->check);
 }
@@ -323,7 +323,7 @@ static void send_another(struct plain_probe *probe, const uint8_t *bytes, size_t
 		fail(probe, errno);
 }
 
-static void send_second_query(struct plain_probe *probe)
+void plain_probe_send_second(struct plain_probe *probe)
 {
 	uint8_t bytes[CHECK_PAYLOAD_MAX];
 
@@ -341,12 +341,6 @@ void plain_probe_resend(struct plain_probe *probe)
 bool plain_probe_connected(const struct plain_probe *probe)
 {
 	return probe->asked;
-}
-
-void plain_probe_renew(struct plain_probe *probe)
-{
-	if (plain_probe_can_renew(probe))
-		send_second_query(probe);
 }
 
 /* Leaves the bytes in the socket, so that an answer in parts is read again from its beginning. */

@@ -182,23 +182,21 @@ int ipvs_get_vs_entry(const struct nlmsghdr *nlh, struct vs_entry *ret)
 	const struct nlattr *nest, *at[ARRAY_SIZE(rules)];
 	struct vs_entry vs = { 0 };
 	uint16_t family, proto;
+	uint32_t mark;
 
 	if (get_nest(nlh, IPVS_CMD_ATTR_SERVICE, &nest) < 0 || nl_attrs_in(nest, rules, ARRAY_SIZE(rules), at) < 0)
 		return -EBADMSG;
 	family = nl_u16(at[IPVS_SVC_ATTR_AF]);
 	proto = nl_u16(at[IPVS_SVC_ATTR_PROTOCOL]);
-	vs.mark = nl_u32(at[IPVS_SVC_ATTR_FWMARK]);
-	if (!vs.mark && (!at[IPVS_SVC_ATTR_PROTOCOL] || !at[IPVS_SVC_ATTR_ADDR] || !at[IPVS_SVC_ATTR_PORT]))
+	mark = nl_u32(at[IPVS_SVC_ATTR_FWMARK]);
+	if (!mark && (!at[IPVS_SVC_ATTR_PROTOCOL] || !at[IPVS_SVC_ATTR_ADDR] || !at[IPVS_SVC_ATTR_PORT]))
 		return -EBADMSG;
-	if ((family != AF_INET && family != AF_INET6) || proto > UINT8_MAX)
+	if (!ipvs_get_key(family, mark, proto, nl_u16(at[IPVS_SVC_ATTR_PORT]), &vs.key))
 		return 1;
-	vs.key.ip.family = (uint8_t)family;
-	vs.key.proto = (uint8_t)proto;
-	vs.key.port = ntohs(nl_u16(at[IPVS_SVC_ATTR_PORT]));
 	vs.attrs.flags = nl_u32(at[IPVS_SVC_ATTR_FLAGS]); /* the first field; the mask follows */
 	vs.attrs.timeout_s = nl_u32(at[IPVS_SVC_ATTR_TIMEOUT]);
 	vs.by_network = vs.attrs.flags & VS_FLAG_PERSISTENT && nl_u32(at[IPVS_SVC_ATTR_NETMASK]) != one_client(family);
-	if ((!vs.mark && nl_ip(at[IPVS_SVC_ATTR_ADDR], (uint8_t)family, &vs.key.ip) < 0) ||
+	if ((!mark && nl_ip(at[IPVS_SVC_ATTR_ADDR], (uint8_t)family, &vs.key.ip) < 0) ||
 	    nl_str(at[IPVS_SVC_ATTR_SCHED_NAME], vs.attrs.sched, sizeof(vs.attrs.sched)) < 0 ||
 	    (at[IPVS_SVC_ATTR_PE_NAME] && nl_str(at[IPVS_SVC_ATTR_PE_NAME], vs.engine, sizeof(vs.engine)) < 0))
 		return -EBADMSG;
@@ -209,15 +207,11 @@ int ipvs_get_vs_entry(const struct nlmsghdr *nlh, struct vs_entry *ret)
 int ipvs_get_vs(const struct nlmsghdr *nlh, struct vs_row *ret)
 {
 	struct vs_entry vs;
-	struct vs_key key;
 	const int code = ipvs_get_vs_entry(nlh, &vs);
 
-	if (code)
-		return code;
-	if (!ipvs_get_key(vs.key.ip.family, vs.mark, vs.key.proto, htons(vs.key.port), &key))
-		return 1;
-	*ret = (struct vs_row){ .key = vs.mark ? key : vs.key, .attrs = vs.attrs };
-	return 0;
+	if (!code)
+		*ret = (struct vs_row){ .key = vs.key, .attrs = vs.attrs };
+	return code;
 }
 
 /* stats: IPVS_SVC_ATTR_STATS64 or IPVS_DEST_ATTR_STATS64. */

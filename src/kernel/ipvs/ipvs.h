@@ -11,8 +11,7 @@ struct ipvs_timeouts {
 
 /* All that the kernel says of a virtual or real server, also what rows leave out because sluice never sets it. */
 struct vs_entry {
-	struct vs_key key;      /* port 0: all ports. With a mark, only ip.family is set */
-	uint32_t mark;          /* any firewall mark; 0: none */
+	struct vs_key key;
 	struct vs_attrs attrs;
 	bool by_network;        /* persistence treats the clients of a network as one */
 	char engine[SCHED_MAX]; /* of persistence: "sip"; "": none */

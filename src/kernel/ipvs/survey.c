@@ -11,13 +11,11 @@ static int take_vs(void *ctx, const struct nlmsghdr *nlh)
 {
 	struct survey *survey = ctx;
 	struct survey_vs vs = { 0 };
+	const int code = ipvs_get_vs_entry(nlh, &vs.entry);
 
-	if (ipvs_get_vs_entry(nlh, &vs.entry) != 0)
-		return -EBADMSG;
-	if (vs.entry.mark)
-		vs.entry.key = vs_of_mark(vs.entry.key.ip.family, vs.entry.mark);
-	*vec_push(&survey->list) = vs;
-	return 0;
+	if (code == 0)
+		*vec_push(&survey->list) = vs;
+	return code < 0 ? code : 0;
 }
 
 static int take_rs(void *ctx, const struct nlmsghdr *nlh)
