@@ -13,21 +13,19 @@
 #include "options/config.h"
 #include "reconcile/reconcile.h"
 
-#include <fcntl.h>
 #include <inttypes.h>
 #include <sys/param.h>
 
 #define LOOK_MS 1000
 #define RENEW_MS 3000 /* each renewal wakes the routing daemon */
 
-/* Without the file, the director only learns again. So it needs neither a version nor an atomic write. */
+/* Without the file, the director only learns again. So it needs no version. */
 static void save_learning(const struct announcer *a)
 {
 	CLEANUP(free_p) char *path = xfmt("%s/" LEARNING_FILE, a->config->run_dir);
 	CLEANUP(free_p) char *line = xfmt("%" PRId64 " %" PRId64 "\n", a->learning.since.ms, a->learning.cut_off_at.ms);
-	CLEANUP(close_p) int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
 
-	if (fd < 0 || file_write(fd, line, strlen(line)) < 0)
+	if (file_replace(path, 0600, false, line, strlen(line)) < 0)
 		log_debug("write %s: %m", path); /* daemon/run_dir.c reports that directory */
 }
 

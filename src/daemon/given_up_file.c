@@ -6,7 +6,6 @@
 #include "base/text.h"
 #include "reconcile/reconcile.h"
 
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -29,14 +28,6 @@ void given_up_file_load(struct given_up_file *file, struct reconcile *reconcile)
 	(void)fclose(f);
 }
 
-static void write_lines(const char *path, const struct text *lines)
-{
-	CLEANUP(close_p) int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
-
-	if (fd < 0 || file_write(fd, text_str(lines), strlen(text_str(lines))) < 0)
-		log_warn("cannot write %s: %m. After a restart, `sluice status` will not report AddressGivenUp", path);
-}
-
 void given_up_file_save(struct given_up_file *file, const struct reconcile *reconcile)
 {
 	const struct ips *now = reconcile_given_up(reconcile);
@@ -52,8 +43,8 @@ void given_up_file_save(struct given_up_file *file, const struct reconcile *reco
 		*vec_push(&file->saved.list) = now->list.v[i];
 		text_add(&lines, "%s\n", ip_format(&now->list.v[i], ip));
 	}
-	if (now->list.n)
-		write_lines(path, &lines);
-	else
+	if (!now->list.n)
 		(void)unlink(path);
+	else if (file_replace(path, 0600, false, lines.s, lines.n) < 0)
+		log_warn("cannot write %s: %m. After a restart, `sluice status` will not report AddressGivenUp", path);
 }

@@ -6,7 +6,6 @@
 #include "base/text.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/utsname.h>
@@ -40,12 +39,10 @@ int table_size_propose(struct err *err)
 	const unsigned bits = table_size_bits();
 	CLEANUP(free_p) char *text =
 		xfmt("# Written by sluice. A setting in /etc/modprobe.d wins.\noptions ip_vs conn_tab_bits=%u\n", bits);
-	CLEANUP(close_p) int fd = -1;
 
 	if (mkdir(TABLE_SIZE_DIR, 0755) == 0)
 		(void)chmod(TABLE_SIZE_DIR, 0755); /* whatever the umask: all users' modprobe reads it */
-	fd = open(TABLE_SIZE_FILE, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0644);
-	if (fd < 0 || file_write(fd, text, strlen(text)) < 0)
+	if (file_replace(TABLE_SIZE_FILE, 0644, false, text, strlen(text)) < 0)
 		return err_set(err, -errno, "write " TABLE_SIZE_FILE ": %s", strerror(errno));
 	return (int)bits;
 }
