@@ -286,12 +286,7 @@ static int proxy_service_row(void *ctx, const struct nlattr *elem)
 
 static int proxy_services_row(void *ctx, const struct nlmsghdr *nlh)
 {
-	static const struct nl_rule rules[] = { [NFTA_SET_ELEM_LIST_ELEMENTS] = { 0, true, false } };
-	const struct nlattr *at[ARRAY_SIZE(rules)];
-
-	if (nl_attrs_of(nlh, sizeof(struct nfgenmsg), rules, ARRAY_SIZE(rules), at) < 0)
-		return -EBADMSG;
-	return at[NFTA_SET_ELEM_LIST_ELEMENTS] ? nl_each(at[NFTA_SET_ELEM_LIST_ELEMENTS], proxy_service_row, ctx) : 0;
+	return filter_each_element(nlh, proxy_service_row, ctx);
 }
 
 void foreign_read_proxy_services(struct nl_sock *nl, uint8_t family, struct host_info *ret)

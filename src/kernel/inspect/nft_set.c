@@ -72,12 +72,7 @@ static int element_row(void *ctx, const struct nlattr *elem)
 
 static int elements_row(void *ctx, const struct nlmsghdr *nlh)
 {
-	static const struct nl_rule rules[] = { [NFTA_SET_ELEM_LIST_ELEMENTS] = { 0, true, false } };
-	const struct nlattr *at[ARRAY_SIZE(rules)];
-
-	if (nl_attrs_of(nlh, sizeof(struct nfgenmsg), rules, ARRAY_SIZE(rules), at) < 0)
-		return -EBADMSG;
-	return at[NFTA_SET_ELEM_LIST_ELEMENTS] ? nl_each(at[NFTA_SET_ELEM_LIST_ELEMENTS], element_row, ctx) : 0;
+	return filter_each_element(nlh, element_row, ctx);
 }
 
 static void restart(void *ctx)
