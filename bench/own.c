@@ -245,13 +245,13 @@ static void held_drains(struct own *o)
 		printf("%-38s%9.3f ms\n", what, took[SHOWN / 2]);                             \
 	} while (0)
 
-static void show(struct own *o, const struct status_query *query, void (*write)(const struct view *view, struct text *ret))
+static void show(struct own *o, const struct status_query *query, const struct json_section *json)
 {
 	struct view *view = reconcile_status(o->reconcile, query);
 	struct text text = { 0 };
 
-	if (write)
-		write(view, &text);
+	if (json)
+		json_whole(json, view, &text);
 	text_fini(&text);
 	view_free(view);
 }
@@ -268,9 +268,9 @@ static void measure(struct own *o)
 static void shown(struct own *o)
 {
 	SHOW("to see all of it", show(o, &(struct status_query){ 0 }, NULL));
-	SHOW("... and to write it as JSON", show(o, &(struct status_query){ 0 }, status_text));
-	SHOW("to see one Service, as JSON", show(o, &(struct status_query){ .service = "default/s1" }, status_text));
-	SHOW("to see the problems, as JSON", show(o, &(struct status_query){ .scope = STATUS_PROBLEMS }, status_text));
+	SHOW("... and to write it as JSON", show(o, &(struct status_query){ 0 }, status_sections));
+	SHOW("to see one Service, as JSON", show(o, &(struct status_query){ .service = "default/s1" }, status_sections));
+	SHOW("to see the problems, as JSON", show(o, &(struct status_query){ .scope = STATUS_PROBLEMS }, status_sections));
 	SHOW("to count all for the metrics", measure(o));
 }
 

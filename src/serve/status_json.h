@@ -60,8 +60,6 @@ extern const struct json_section status_sections[], drains_sections[]; /* of a s
 extern const struct json_section backend_sections[];                   /* of a struct view_backend */
 
 /* Each writes one JSON object on one line. */
-void status_text(const struct view *view, struct text *ret);
-void drains_text(const struct view *view, struct text *ret);
 void traces_text(const struct view_traces *view, struct text *ret);   /* {"ways": […]} */
 void history_text(const struct view_history *view, struct text *ret); /* {"records": […]} */
 void policy_gaps_text(const struct policy_gaps *gaps, struct text *ret);

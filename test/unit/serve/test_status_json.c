@@ -48,23 +48,23 @@ static void expect(json_t *json, const char *wanted)
 	json_decref(json);
 }
 
-static void expect_page(void (*page)(const struct view *view, struct text *ret), const struct view *view, const char *wanted)
+static void expect_page(const struct json_section *page, const struct view *view, const char *wanted)
 {
 	struct text text = { 0 };
 
-	page(view, &text);
+	json_whole(page, view, &text);
 	assert_string_equal(text_str(&text), wanted);
 	text_fini(&text);
 }
 
 /* The page must be valid JSON, whatever the view contains. owned: json_decref(). */
-static json_t *page_json(void (*page)(const struct view *view, struct text *ret), const struct view *view)
+static json_t *page_json(const struct json_section *page, const struct view *view)
 {
 	struct text text = { 0 };
 	json_error_t error;
 	json_t *json;
 
-	page(view, &text);
+	json_whole(page, view, &text);
 	json = json_loads(text_str(&text), JSON_REJECT_DUPLICATES, &error);
 	if (!json)
 		fail_msg("%s: %s", error.text, text_str(&text));
@@ -83,7 +83,7 @@ static void status_has_its_promised_form(void **state)
 {
 	struct view view = full();
 
-	expect_page(status_text, &view,
+	expect_page(status_sections, &view,
 	       "{\"version\":\"" SLUICE_VERSION "\",\"summary\":{\"ok\":false,\"text\":\"default/copy: 10.96.0.10:80/tcp belongs to "
 	       "default/web\",\"refusingServices\":0},\"source\":{\"name\":\"API server https://a\",\"troubleSeconds\":null,\"heardSecondsAgo\":{"
 	       "\"Service\":2.5,\"Node\":null}},\"synced\":true,\"partial\":false,\"totalsFrozen\":false,\"auditAgeSeconds\":12.345,\"virtualServers\":["
@@ -121,7 +121,7 @@ static void drains_have_their_promised_form(void **state)
 	view.operator_drains = &(struct view_operator_drain){ rs_of("10.1.0.9:80"), "default/web", 1500, true, -1, { 0 }, NULL, NULL };
 	view.n_operator_drains = 1;
 	view.outcome_counts[OUTCOME_LIMIT] = 9;
-	expect_page(drains_text, &view,
+	expect_page(drains_sections, &view,
 	       "{\"version\":\"" SLUICE_VERSION "\",\"drains\":[],\"byHand\":[{\"backend\":\"10.1.0.9:80\",\"service\":\"default/web\",\"ageSeconds\":1.5,"
 	       "\"limited\":true,\"limitSecondsLeft\":null}],\"failing\":[],\"waits\":[],"
 	       "\"outcomes\":[{\"virtualServer\":\"10.96.0.10:80/tcp\","
@@ -165,7 +165,7 @@ static void who_holds_a_drain_is_shown_where_it_was_asked(void **state)
 	drains[0].by_state[FLOW_FIN_WAIT] = 1;
 	drains[0].holders = held;
 	drains[0].n_holders = 2;
-	json = page_json(drains_text, &view);
+	json = page_json(drains_sections, &view);
 	expect(json_incref(json_object_get(json_array_get(json_object_get(json, "drains"), 0), "states")), "{\"established\":4,\"fin-wait\":1}");
 	expect(json_incref(json_object_get(json_array_get(json_object_get(json, "drains"), 0), "holders")),
 	       "[{\"client\":\"198.51.100.7\",\"port\":40000,\"state\":\"established\",\"forgottenInSeconds\":431},"
@@ -178,7 +178,7 @@ static void an_empty_view_has_all_lists(void **state)
 {
 	struct view view = { .source.trouble_ms = -1, .audit_age_ms = -1 };
 
-	expect_page(status_text, &view,
+	expect_page(status_sections, &view,
 	       "{\"version\":\"" SLUICE_VERSION "\",\"summary\":{\"ok\":false,\"text\":\"the Services are still being read, and the kernel is not changed before that "
 	       "is complete\",\"refusingServices\":0},\"source\":{\"name\":\"\",\"troubleSeconds\":null,\"heardSecondsAgo\":{}},\"synced\":false,\"partial\":false,\"totalsFrozen\":false,\"auditAgeSeconds\":null,\"virtualServers\":[],"
 	       "\"drains\":[],\"waits\":[],\"problems\":[],\"unclaimed\":[],\"unclaimedCount\":0,\"addresses\":[],"
@@ -198,8 +198,8 @@ static void bytes_that_are_no_utf8_are_replaced(void **state)
 	problems[0].text = "\xc3";
 	virtuals[0].service = "\x80";
 	drains[0].verdict = NULL;
-	json_decref(page_json(status_text, &view));
-	json_decref(page_json(drains_text, &view));
+	json_decref(page_json(status_sections, &view));
+	json_decref(page_json(drains_sections, &view));
 }
 
 static void every_protocol_has_its_name(void **state)
@@ -212,7 +212,7 @@ static void every_protocol_has_its_name(void **state)
 		json_t *json;
 
 		virtuals[0].key.proto = protos[i];
-		json = page_json(status_text, &view);
+		json = page_json(status_sections, &view);
 		assert_string_equal(
 			json_string_value(json_object_get(json_array_get(json_object_get(json, "virtualServers"), 0), "protocol")), names[i]);
 		json_decref(json);
