@@ -53,9 +53,9 @@ static void nothing_waits_long_for_other_nodes_that_cannot_be_listed(void **stat
 	w->options.nodes_ms = 1000;
 	follow_three(w);
 	say(w, "next nodes list 500 1000");
-	assert_false(w->source->v->has_peer(w->source, NULL, &(struct ip){ 0 }));
+	assert_false(w->source->v->has_peer(w->source, "m", &(struct ip){ 0 }));
 	run_for(w, 1100);
-	assert_true(w->source->v->has_peer(w->source, NULL, &(struct ip){ 0 }));
+	assert_true(w->source->v->has_peer(w->source, "m", &(struct ip){ 0 }));
 	assert_false(w->source->v->has_nodes(w->source, mono_now(), false));
 }
 

@@ -1,4 +1,4 @@
-/* Writes to a second name, syncs, and renames. */
+/* A first line with the format and a checksum, and then the text. */
 #include "source/files/state_file.h"
 
 #include "base/file.h"
