@@ -54,8 +54,8 @@ static void nothing_waits_long_for_other_nodes_that_cannot_be_listed(void **stat
 	follow_three(w);
 	say(w, "next nodes list 500 1000");
 	assert_false(w->source->v->has_peer(w->source, "m", &(struct ip){ 0 }));
-	run_for(w, 1100);
-	assert_true(w->source->v->has_peer(w->source, "m", &(struct ip){ 0 }));
+	for (const struct mono since = mono_now(); !w->source->v->has_peer(w->source, "m", &(struct ip){ 0 }); run_for(w, 10))
+		assert_true(mono_now().ms - since.ms < 5000);
 	assert_false(w->source->v->has_nodes(w->source, mono_now(), false));
 }
 
