@@ -3,6 +3,7 @@
 
 #include "decode/yaml/document_error.h"
 #include "decode/yaml/tree.h"
+#include "decode/yaml/utf16.h"
 
 #include <errno.h>
 #include <jansson.h>
@@ -102,6 +103,8 @@ static int check_bytes(const char *text, size_t n, struct document_error *ret_er
 
 	if (n > DOCUMENT_BYTES_MAX)
 		return document_fail(ret_error, -E2BIG, 1, 1, "the file has %zu bytes, more than %u", n, DOCUMENT_BYTES_MAX);
+	if (utf16_has_mark(text, n))
+		return document_fail(ret_error, -EINVAL, 1, 1, "the file is not valid UTF-16: save it again, as UTF-8");
 	nul = n ? memchr(text, 0, n) : NULL;
 	return nul ? document_fail_at(ret_error, -EINVAL, text, (size_t)(nul - text), "the file has a NUL byte: it is not a text file") : 0;
 }

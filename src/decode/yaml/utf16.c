@@ -4,6 +4,11 @@
 #include <iconv.h>
 #include <string.h>
 
+bool utf16_has_mark(const char *text, size_t n)
+{
+	return n >= 2 && (memcmp(text, "\xfe\xff", 2) == 0 || memcmp(text, "\xff\xfe", 2) == 0);
+}
+
 void utf16_decode(struct text *text)
 {
 	CLEANUP(free_p) char *utf8 = NULL;
@@ -11,7 +16,7 @@ void utf16_decode(struct text *text)
 	char *from = text->s, *to;
 	iconv_t converter;
 
-	if (text->n < 2 || (memcmp(text->s, "\xfe\xff", 2) != 0 && memcmp(text->s, "\xff\xfe", 2) != 0))
+	if (!utf16_has_mark(text->s, text->n))
 		return;
 	converter = iconv_open("UTF-8", "UTF-16");
 	if (converter == (iconv_t)-1)

@@ -76,6 +76,10 @@ static void files_from_windows(void **state)
 		write_bytes(w, "a.yaml", text.s, text.n);
 		once(w);
 		assert_true(shows(w, "a=10.0.0.1 "));
+		text_add(&text, "\n"); /* as by `echo >>` */
+		write_bytes(w, "a.yaml", text.s, text.n);
+		once(w);
+		assert_true(said(w, "a.yaml:1:1: the file is not valid UTF-16"));
 	}
 }
 
