@@ -45,7 +45,7 @@ static void direct_servers_are_tried_in_turn(void **state)
 	stop(w);
 }
 
-static void nothing_waits_long_for_other_nodes_that_cannot_be_listed(void **state)
+static void a_failing_server_makes_no_peer_a_stranger(void **state)
 {
 	struct api *w = *state;
 
@@ -54,8 +54,8 @@ static void nothing_waits_long_for_other_nodes_that_cannot_be_listed(void **stat
 	follow_three(w);
 	say(w, "next nodes list 500 1000");
 	assert_false(w->source->v->has_peer(w->source, "m", &(struct ip){ 0 }));
-	for (const struct mono since = mono_now(); !w->source->v->has_peer(w->source, "m", &(struct ip){ 0 }); run_for(w, 10))
-		assert_true(mono_now().ms - since.ms < 5000);
+	run_for(w, 1100);
+	assert_false(w->source->v->has_peer(w->source, "m", &(struct ip){ 0 }));
 	assert_false(w->source->v->has_nodes(w->source, mono_now(), false));
 }
 
@@ -241,7 +241,7 @@ int main(int argc, char **argv)
 		CLEAR(nodes_that_we_may_not_see),
 		CLEAR(an_outage_does_not_count_against_the_node),
 		CLEAR(direct_servers_are_tried_in_turn),
-		CLEAR(nothing_waits_long_for_other_nodes_that_cannot_be_listed),
+		CLEAR(a_failing_server_makes_no_peer_a_stranger),
 		TLS(tokens_and_certificates),
 		TLS(whom_we_do_not_trust),
 		CLEAR(proxies),
