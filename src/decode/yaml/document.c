@@ -104,7 +104,7 @@ static int check_bytes(const char *text, size_t n, struct document_error *ret_er
 	if (n > DOCUMENT_BYTES_MAX)
 		return document_fail(ret_error, -E2BIG, 1, 1, "the file has %zu bytes, more than %u", n, DOCUMENT_BYTES_MAX);
 	if (utf16_has_mark(text, n))
-		return document_fail(ret_error, -EINVAL, 1, 1, "the file is not valid UTF-16: save it again, as UTF-8");
+		return document_fail(ret_error, -EINVAL, 1, 1, "its UTF-16 cannot be read: save the file as UTF-8");
 	nul = n ? memchr(text, 0, n) : NULL;
 	return nul ? document_fail_at(ret_error, -EINVAL, text, (size_t)(nul - text), "the file has a NUL byte: it is not a text file") : 0;
 }

@@ -79,7 +79,7 @@ static void files_from_windows(void **state)
 		text_add(&text, "\n"); /* as by `echo >>` */
 		write_bytes(w, "a.yaml", text.s, text.n);
 		once(w);
-		assert_true(said(w, "a.yaml:1:1: the file is not valid UTF-16"));
+		assert_true(said(w, "a.yaml:1:1: its UTF-16 cannot be read"));
 	}
 }
 
