@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "base/text.h"
 #include "base/timer.h"
+#include "http/curl_loop.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -394,7 +395,8 @@ void checker_stop(struct checker *checker)
 	map_fini(&checker->targets);
 	turns_fini(checker);
 	queue_fini(&checker->queue);
-	tls_probes_stop(checker->tls);
+	if (checker->tls)
+		curl_loop_stop(checker->tls);
 	uv_close((uv_handle_t *)&checker->step, NULL);
 }
 
@@ -403,7 +405,7 @@ void checker_free(struct checker *checker)
 	if (!checker)
 		return;
 	plain_probes_free(checker->plain);
-	tls_probes_free(checker->tls);
+	curl_loop_free(checker->tls);
 	free(checker->late.service);
 	free(checker);
 }

@@ -64,7 +64,7 @@ struct checker {
 	struct wheel wheel;
 	struct mono now;            /* read once in each step: reading the clock for each check takes some percent of its cost */
 	struct plain_probes *plain; /* NULL until it is needed */
-	struct tls_probes *tls;     /* the same */
+	struct curl_loop *tls;      /* the same */
 	struct mono next_script;    /* the earliest start of the next script that is out of turn */
 	bool any_not_run;           /* false: all checks can run */
 };

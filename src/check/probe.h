@@ -48,12 +48,10 @@ void plain_probe_resend(struct plain_probe *probe);          /* dns, udp: a resp
 bool plain_probe_connected(const struct plain_probe *probe); /* tcp, http */
 
 /* https, and http with a text, by libcurl. ended() is called from the loop; the rest as above. */
-struct tls_probes;
+struct curl_loop;
 struct tls_probe;
-struct tls_probes *tls_probes_new(struct uv_loop_s *loop);
-void tls_probes_stop(struct tls_probes *probes); /* cancel all probes before; NULL is fine */
-void tls_probes_free(struct tls_probes *probes); /* after the loop has closed its handles; NULL is fine */
-struct tls_probe *tls_probe_new(struct tls_probes *probes, const struct check *check, const struct rs_key *to, probe_ended_fn *ended, void *ctx);
+struct curl_loop *tls_probes_new(struct uv_loop_s *loop); /* owned, as in http/curl_loop.h. Cancel all probes before its stop */
+struct tls_probe *tls_probe_new(struct curl_loop *probes, const struct check *check, const struct rs_key *to, probe_ended_fn *ended, void *ctx);
 void tls_probe_cancel(struct tls_probe *probe);
 bool tls_probe_connected(const struct tls_probe *probe); /* by TCP */
 

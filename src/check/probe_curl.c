@@ -11,12 +11,8 @@
 
 #define PAGE_MAX (1 << 20) /* bytes that are searched for the text */
 
-struct tls_probes {
-	struct curl_loop *curl;
-};
-
 struct tls_probe {
-	struct tls_probes *probes;
+	struct curl_loop *curl;
 	CURL *easy;
 	struct curl_slist *connect_to, *headers;
 	const struct check *check;
@@ -37,7 +33,7 @@ bool probe_needs_curl(const struct check *check)
 
 void tls_probe_cancel(struct tls_probe *probe)
 {
-	curl_loop_remove(probe->probes->curl, probe->easy);
+	curl_loop_remove(probe->curl, probe->easy);
 	curl_easy_cleanup(probe->easy);
 	curl_slist_free_all(probe->connect_to);
 	curl_slist_free_all(probe->headers);
@@ -93,26 +89,9 @@ static void on_ended(CURL *easy, CURLcode code)
 	ended(ctx, end, answer);
 }
 
-struct tls_probes *tls_probes_new(struct uv_loop_s *loop)
+struct curl_loop *tls_probes_new(struct uv_loop_s *loop)
 {
-	struct tls_probes *probes = xzalloc(sizeof(*probes));
-
-	probes->curl = curl_loop_new(loop, on_ended);
-	return probes;
-}
-
-void tls_probes_stop(struct tls_probes *probes)
-{
-	if (probes)
-		curl_loop_stop(probes->curl);
-}
-
-void tls_probes_free(struct tls_probes *probes)
-{
-	if (!probes)
-		return;
-	curl_loop_free(probes->curl);
-	free(probes);
+	return curl_loop_new(loop, on_ended);
 }
 
 /* One line of the head. Returning 0 ends the request. */
@@ -181,14 +160,14 @@ static void set_url(struct tls_probe *probe, const struct check *check)
 	(void)curl_easy_setopt(probe->easy, CURLOPT_HTTPHEADER, probe->headers);
 }
 
-struct tls_probe *tls_probe_new(struct tls_probes *probes, const struct check *check, const struct rs_key *to, probe_ended_fn *ended, void *ctx)
+struct tls_probe *tls_probe_new(struct curl_loop *curl, const struct check *check, const struct rs_key *to, probe_ended_fn *ended, void *ctx)
 {
 	struct tls_probe *probe = xzalloc(sizeof(*probe));
 	CURL *easy = curl_easy_init();
 
 	if (!easy)
 		abort(); /* out of memory */
-	*probe = (struct tls_probe){ .probes = probes, .easy = easy, .check = check, .to = *to, .fd = -1,
+	*probe = (struct tls_probe){ .curl = curl, .easy = easy, .check = check, .to = *to, .fd = -1,
 				     .ended = ended, .ctx = ctx };
 	set_url(probe, check);
 	(void)curl_easy_setopt(easy, CURLOPT_PRIVATE, probe);
@@ -210,6 +189,6 @@ struct tls_probe *tls_probe_new(struct tls_probes *probes, const struct check *c
 	/* Before 7.80, libcurl would still load the CA bundle for each check. */
 	(void)curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);
 	(void)curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
-	curl_loop_add(probes->curl, easy);
+	curl_loop_add(curl, easy);
 	return probe;
 }
