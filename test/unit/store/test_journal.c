@@ -341,8 +341,8 @@ static void optional_lines_are_read_or_skipped(void **state)
 	journal_drop(j, &other);
 	written(j);
 	journal_close(j);
-	append_line(JOURNAL_OPTIONAL "wide-keys"); /* these two as 1.1.0 writes them */
-	append_line(JOURNAL_OPTIONAL "+failing 10.1.0.5:8080 default/web");
+	assert_non_null(strstr(content("journal"), JOURNAL_OPTIONAL "wide-keys")); /* or 1.1.0 takes other programs' marks */
+	append_line(JOURNAL_OPTIONAL "+failing 10.1.0.5:8080 default/web"); /* as 1.1.0 writes it */
 	append_line(JOURNAL_OPTIONAL "+something of a later version");
 	for (int times = 0; times < 2; times++) {
 		j = opened(&warning);
