@@ -10,8 +10,8 @@ sluice-doctor - find what prevents connections to Services on this node
 
 # DESCRIPTION
 
-Checks this node for whatever can keep sluice from working, or cut connections to Services, and says how to fix it. Changes nothing, loads no module, and does not need a running sluice. Needs root to read packet
-filters.
+Checks this node for whatever can keep sluice from working, or cut connections to Services, and says how to fix it. Changes nothing, loads no module, and does not need a running sluice. Needs root to read IPVS and
+packet filters.
 
 Each line begins with its level:
 
