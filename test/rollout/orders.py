@@ -345,6 +345,10 @@ def a_masqueraded_pod_does_not_stall_hooks(world):
     pod = served_pod_on(world, 1)
     with rules(1, "add chain ip other post { type nat hook postrouting priority 101; }; "
                   "add rule ip other post ip saddr 10.2.1.0/24 ip daddr 10.9.0.0/24 masquerade"), contextlib.ExitStack() as held:
+        for _ in range(20):  # n2 may have to read the Node first
+            if w.get("client1", ("10.9.0.2", w.HEALTH_PORT), "/node/quiet?at=bad&name=n1")[0] != 503:
+                break
+            time.sleep(0.5)
         for _ in range(110):
             s = held.enter_context(w.connect("client1", ("10.9.0.2", w.HEALTH_PORT), 30))
             s.sendall(b"GET /node/quiet?at=%s&name=n1 HTTP/1.0\r\n\r\n" % world.pods[0].ip.encode())
