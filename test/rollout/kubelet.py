@@ -166,8 +166,8 @@ def try_hooks():
     addresses = running()
     for name in PODS:
         publish(name, addresses[name], terminating=name != "liveness")  # the last endpoint stays in use
-    start("sluice", "%s run --manifests %s/manifests --hostname-override node1 --run-dir %s/run"
-          % (os.environ["SLUICE"], FOLDER, FOLDER))
+    start("sluice", "%s run --manifests %s/manifests --hostname-override node1 --run-dir %s/run "
+          "--healthz-bind-address 0.0.0.0:10256" % (os.environ["SLUICE"], FOLDER, FOLDER))
     until("sluice serves", lambda: logged("sluice", "hook-pods", addresses["liveness"]["IPv4"]))
     write("out/sick", "")
     for name in {**HELD, **NOT_REACHED}:

@@ -209,6 +209,9 @@ static void addresses_may_lack_their_port(void **state)
 		{ "", "0.0.0.0:10256", "127.0.0.1:10249" },
 		{ "--healthz-bind-address 10.0.0.1 --metrics-bind-address [::]:80", "10.0.0.1:10256", "[::]:80" },
 		{ "--healthz-bind-address= --metrics-bind-address ::1", NULL, "[::1]:10249" },
+		{ "--manifests /m", "127.0.0.1:10256", "127.0.0.1:10249" },
+		{ "--manifests /m --healthz-port=10256", "127.0.0.1:10256", "127.0.0.1:10249" },
+		{ "--manifests /m --healthz-bind-address 0.0.0.0:10256", "0.0.0.0:10256", "127.0.0.1:10249" },
 		/* the port option counts if the address has no port, and 0 always counts */
 		{ "--healthz-port=0 --metrics-port 9000", NULL, "127.0.0.1:10249" },
 		{ "--healthz-port=9001 --healthz-bind-address 10.0.0.1 --metrics-port=0", "10.0.0.1:9001", NULL },
@@ -218,7 +221,7 @@ static void addresses_may_lack_their_port(void **state)
 		CLEANUP(config_fini) struct config config;
 		char text[RS_TEXT];
 
-		assert_int_equal(configure(cases[i].line, CONFIG_RUN, &config, NULL), 0);
+		assert_int_equal(configure_by(config_parse, cases[i].line, CONFIG_RUN, &config, NULL), 0);
 		if (cases[i].health)
 			assert_string_equal(rs_format(&config.healthz_at, text), cases[i].health);
 		else

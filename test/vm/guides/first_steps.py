@@ -99,7 +99,14 @@ def doctor_says_where_options_go(world: World) -> None:
     assert "sluice run --ipvs-strict-arp. Add options to /etc/default/sluice" in said and "kubectl" not in said, said
 
 
+def no_port_is_open_to_clients(world: World) -> None:
+    world.write(WEB)
+    world.start()
+    listeners = [line.split()[3] for line in world.node.run("ss -Hltn").splitlines()]
+    assert "127.0.0.1:10256" in listeners and all(at.startswith(("127.0.0.1:", "[::1]:")) for at in listeners), listeners
+
+
 CASES = rig.by_name(an_empty_folder_needs_a_file, edited_options_need_a_restart, another_daemons_options_do_not_count,
                     a_reload_names_a_mark_that_is_not_served, a_wait_asks_for_a_drain, doctor_says_where_options_go,
-                    status_translates_a_scheduler)
+                    status_translates_a_scheduler, no_port_is_open_to_clients)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name])))
