@@ -77,7 +77,7 @@ def hanging_scripts_leave_no_process():
 def a_script_checks_as_in_the_manual():
     s = Site()
     d = s.director
-    facts = 'echo $(id) $(umask) $(env | sort) $(readlink /proc/$$/fd/0) $(grep -E "^(.id|Cap[PEA])" /proc/$$/status) "$@"'
+    facts = 'echo $(id) $(umask) $(env | sort) $(readlink /proc/$$/fd/0) $(grep -E "^([UG]id|Cap[PEA])" /proc/$$/status) "$@"'
     install(d, CHECKS + "/db", f"{facts} | tee -a /run/ran; {FLAG}")
     d.sh("install -m 666 /dev/null /run/ran; touch /run/sick-192.0.2.12")
     start(s, "db")
