@@ -56,7 +56,8 @@ int file_replace(const char *path, mode_t mode, bool durable, const char *bytes,
 
 	(void)unlink(draft);
 	fd = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-	if (fd < 0 || fchmod(fd, mode) < 0 || file_write(fd, bytes, n) < 0 || (durable && fsync(fd) < 0) || rename(draft, path) < 0) {
+	if (fd < 0 || fchmod(fd, mode) < 0 || file_write(fd, bytes, n) < 0 || (durable && fsync(fd) < 0) ||
+	    rename(draft, path) < 0) {
 		const int error = errno;
 
 		(void)unlink(draft);

@@ -41,7 +41,7 @@ size_t plain_probes_open(const struct plain_probes *probes); /* NULL: 0 */
 struct plain_probe *plain_probe_new(struct plain_probes *probes, const struct check *check, const struct rs_key *to,
 				    probe_ended_fn *ended, void *ctx, struct err *err);
 void plain_probe_cancel(struct plain_probe *probe);
-/* The probe has a second DNS query, for when no quick answer comes. Only then call the next function. */
+/* A plain dns check has a second query, for when no quick answer comes. Send it only if there is one. */
 bool plain_probe_has_second(const struct plain_probe *probe);
 void plain_probe_send_second(struct plain_probe *probe);
 void plain_probe_resend(struct plain_probe *probe);          /* dns, udp: a response to either datagram counts */

@@ -106,10 +106,11 @@ int survey_read_servers(struct ipvs_servers *ret, struct err *err)
 {
 	CLEANUP(survey_fini) struct survey survey = { 0 };
 	const int r = survey_read(&survey, err);
+	const struct survey_vs *vss = survey.list.v;
 
 	for (size_t i = 0; r == 0 && i < survey.list.n; i++)
-		for (size_t k = 0; k < survey.list.v[i].servers.n; k++)
-			*vec_push(&ret->list) = (struct ipvs_server){ survey.list.v[i].entry.key, survey.list.v[i].servers.v[k].row };
+		for (size_t k = 0; k < vss[i].servers.n; k++)
+			*vec_push(&ret->list) = (struct ipvs_server){ vss[i].entry.key, vss[i].servers.v[k].row };
 	return r;
 }
 

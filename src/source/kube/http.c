@@ -157,10 +157,9 @@ static void on_ended(CURL *easy, CURLcode code)
 struct kube_http *kube_http_new(struct uv_loop_s *loop, struct kube_access *access)
 {
 	struct curl_loop *curl = curl_loop_new(loop, on_ended);
-	struct kube_http *http;
+	struct kube_http *http = xzalloc(sizeof(*http));
 
 	curl_loop_expect_http2(curl);
-	http = xzalloc(sizeof(*http));
 	http->loop = loop;
 	http->curl = curl;
 	http->ca_file = -1;
