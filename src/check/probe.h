@@ -51,7 +51,8 @@ bool plain_probe_connected(const struct plain_probe *probe); /* tcp, http */
 struct curl_loop;
 struct tls_probe;
 struct curl_loop *tls_probes_new(struct uv_loop_s *loop); /* owned, as in http/curl_loop.h. Cancel all probes before its stop */
-struct tls_probe *tls_probe_new(struct curl_loop *probes, const struct check *check, const struct rs_key *to, probe_ended_fn *ended, void *ctx);
+struct tls_probe *tls_probe_new(struct curl_loop *curl, const struct check *check, const struct rs_key *to,
+				probe_ended_fn *ended, void *ctx);
 void tls_probe_cancel(struct tls_probe *probe);
 bool tls_probe_connected(const struct tls_probe *probe); /* by TCP */
 

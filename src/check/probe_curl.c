@@ -160,7 +160,8 @@ static void set_url(struct tls_probe *probe, const struct check *check)
 	(void)curl_easy_setopt(probe->easy, CURLOPT_HTTPHEADER, probe->headers);
 }
 
-struct tls_probe *tls_probe_new(struct curl_loop *curl, const struct check *check, const struct rs_key *to, probe_ended_fn *ended, void *ctx)
+struct tls_probe *tls_probe_new(struct curl_loop *curl, const struct check *check, const struct rs_key *to,
+				probe_ended_fn *ended, void *ctx)
 {
 	struct tls_probe *probe = xzalloc(sizeof(*probe));
 	CURL *easy = curl_easy_init();

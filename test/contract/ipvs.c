@@ -30,8 +30,8 @@ static void check_kinds(struct contract *c, const char *const all[], const struc
 
 static void a_virtual_server_of_each_kind_is_listed_as_made(struct contract *c)
 {
-	static const char *const all[] = { VS,	   "10.96.0.10:80/udp", "10.96.0.10:80/sctp", "FWM:9", "[fd00::10]:80/tcp", "[fd00::10]:80/udp",
-					   "[fd00::10]:80/sctp" };
+	static const char *const all[] = { VS, "10.96.0.10:80/udp", "10.96.0.10:80/sctp", "FWM:9",
+					   "[fd00::10]:80/tcp", "[fd00::10]:80/udp", "[fd00::10]:80/sctp" };
 	static const struct vs_attrs want[] = { { .sched = "rr" },
 						{ .sched = "wrr", .flags = VS_FLAG_PERSISTENT, .timeout_s = 601 },
 						{ .sched = "lc" },

@@ -616,7 +616,8 @@ int main(void)
 {
 #define T(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 	const struct CMUnitTest tests[] = {
-		T(remembers_over_a_restart), T(remembers_what_people_said), T(what_was_not_written_is_not_remembered), T(one_instance_by_the_lock),
+		T(remembers_over_a_restart), T(remembers_what_people_said),
+		T(what_was_not_written_is_not_remembered), T(one_instance_by_the_lock),
 		T(a_torn_last_line_is_left_out), T(good_lines_outlast_damage), T(an_empty_file_is_damage), T(another_boot_means_none), T(a_folder_in_its_place_is_moved_aside),
 		T(removed_under_us_it_is_written_anew), T(does_not_grow_with_churn),
 		T(no_damaged_byte_goes_unnoticed), T(a_newer_format_is_kept), T(a_pipe_in_its_place_does_not_block),
