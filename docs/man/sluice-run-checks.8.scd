@@ -39,7 +39,7 @@ exec /usr/lib/nagios/plugins/check_pgsql -H "$1" -P "$2"
 - First checks begin 100 ms apart, so those of 200 servers take up to 20 s. With *health-check-first*, a server that
   fails its first one is checked again after pauses of 5, 15 and 45 s, or its interval if that is shorter.
 - Scripts that need more CPU time than the machine has time out, and fail their servers.
-- The time-out begins to apply once the script has started. While its interpreter is on a file system that hangs, each check leaves
+- The time-out ends only a script that has started. While its interpreter is on a file system that hangs, each check leaves
   two waiting processes, and the servers stay as they are.
 - A script that ignores SIGTERM can overlap its next run by 2 s.
 - Before *sluice drain* and *roll* take a server out, they run the script for the others. For a user outside the group root, they send
