@@ -173,3 +173,5 @@ struct reconcile_options config_reconcile(const struct config *config, const cha
 
 /* Does IPVS have to keep idle TCP connections for as long as conntrack does? */
 bool config_keeps_idle(const struct config *config);
+/* The value of --drain-sessions that applies. given: NULL or "" if the command line has none. */
+const char *config_drain_sessions(const char *given, bool has_manifests);

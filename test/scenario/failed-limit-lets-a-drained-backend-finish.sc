@@ -12,6 +12,6 @@ check 10.1.0.5:8080 of web fails
 run 1m
 expect conn c1 open
 reset c1
-run 2s
+run 12s # until the kernel forgets it
 expect rs 10.1.0.5:8080 none
 connect c2 10.96.0.10:80/tcp to 10.1.0.6:8080 from alice

@@ -12,5 +12,5 @@ connect c2 10.96.0.10:80/tcp to 10.1.0.5:8080 from alice
 connect c3 10.96.0.10:80/tcp to 10.1.0.6:8080 from bob
 check 10.1.0.5:8080 of web passes
 run 1s
-expect conn c1 open; cut c3
+expect conn c1 open; conn c3 open
 connect c4 10.96.0.10:80/tcp to 10.1.0.5:8080 from bob

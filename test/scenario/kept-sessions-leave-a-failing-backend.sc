@@ -1,7 +1,6 @@
 # They move at once, and a demoted database loses its writers after 30 s.
 # They do not return with the backend, and a restart adds no failing one.
-option drain-sessions keep
-option source manifests
+option drain-sessions keep # in a cluster
 service web/http 10.96.0.10:80/tcp affinity 600s health-check tcp
 endpoint web/http 10.1.0.5:8080
 endpoint web/http 10.1.0.6:8080

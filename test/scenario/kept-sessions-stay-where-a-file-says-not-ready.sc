@@ -16,4 +16,8 @@ expect checked 10.1.0.5:8080 yes
 connect c2 10.96.0.10:80/tcp to 10.1.0.5:8080 from alice
 check 10.1.0.5:8080 of web fails
 run 1s
-expect ops rs-del 10.1.0.5:8080; cut c1; cut c2; checked 10.1.0.5:8080 no
+connect c3 10.96.0.10:80/tcp to 10.1.0.6:8080 from alice
+reset c1
+reset c2
+run 12s
+expect ops rs-del 10.1.0.5:8080; checked 10.1.0.5:8080 no

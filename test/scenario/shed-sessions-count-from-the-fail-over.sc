@@ -3,7 +3,7 @@ option pair vrrp
 option connection-sync on
 option drain-sessions keep
 option source manifests
-service web 203.0.113.10:80/tcp affinity 600s health-check tcp if-all-fail refuse
+service web 203.0.113.10:80/tcp affinity 600s health-check tcp if-all-fail refuse failed-drain-limit 30s
 endpoint web 10.1.0.5:80
 endpoint web 10.1.0.6:80
 pass

@@ -1,6 +1,5 @@
 # Its sessions end with it, so they are no reason to delete the server that still fails.
-option drain-sessions keep
-option source manifests
+option drain-sessions keep # in a cluster
 option notify off
 service web/http 10.96.0.10:80/tcp affinity 600s health-check tcp
 endpoint web/http 10.1.0.5:8080

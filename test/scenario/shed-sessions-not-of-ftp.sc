@@ -1,6 +1,5 @@
 # A data connection would move the client to the other server, while its control connection stays.
-option drain-sessions keep
-option source manifests
+option drain-sessions keep # in a cluster
 service web/ftp 10.96.0.10:21/tcp affinity 600s health-check tcp
 endpoint web/ftp 10.1.0.5:21
 endpoint web/ftp 10.1.0.6:21

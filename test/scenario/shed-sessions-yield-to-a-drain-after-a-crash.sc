@@ -1,6 +1,5 @@
-# The server leaves its file while sluice is down, so the next start finds a failure and a new drain.
-option drain-sessions keep
-option source manifests
+# The pod terminates while sluice is down, so the next start finds a failure and a new drain.
+option drain-sessions keep # in a cluster
 service web/http 10.96.0.10:80/tcp affinity 600s health-check tcp
 endpoint web/http 10.1.0.5:8080
 endpoint web/http 10.1.0.6:8080
@@ -13,7 +12,7 @@ connect m1 10.96.0.11:25/tcp to 10.1.0.8:25 from bob
 check 10.1.0.5:8080 of web fails
 run 1s
 expect shedding on
-remove endpoint mail 10.1.0.8:25
+endpoint mail 10.1.0.8:25 terminating
 restart
 pass
 connect m2 10.96.0.11:25/tcp to 10.1.0.8:25 from bob

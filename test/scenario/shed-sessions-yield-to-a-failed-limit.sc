@@ -1,6 +1,5 @@
 # With the limit none, as with inhibit_on_failure, clients stay. So the other Service cannot shed its own.
-option drain-sessions keep
-option source manifests
+option drain-sessions keep # in a cluster
 service web/http 10.96.0.10:80/tcp affinity 600s health-check tcp
 endpoint web/http 10.1.0.5:8080
 endpoint web/http 10.1.0.6:8080

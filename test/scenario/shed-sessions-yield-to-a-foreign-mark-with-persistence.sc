@@ -1,6 +1,5 @@
 # The sysctl would move its clients too.
-option drain-sessions keep
-option source manifests
+option drain-sessions keep # in a cluster
 foreign vs-add FWM:7 rr affinity 600s
 service web/http 10.96.0.10:80/tcp affinity 600s health-check tcp
 endpoint web/http 10.1.0.5:8080

@@ -1,6 +1,5 @@
 # Also after a restart, which has to count the drain's sessions again.
-option drain-sessions keep
-option source manifests
+option drain-sessions keep # in a cluster
 service web/http 10.96.0.10:80/tcp affinity 600s health-check tcp
 endpoint web/http 10.1.0.5:8080
 endpoint web/http 10.1.0.6:8080

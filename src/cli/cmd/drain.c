@@ -273,7 +273,7 @@ const struct command command_drain = {
 		"and applies to Services that are created later. It affects this node only, unless the daemon has --directors.\n"
 		"UDP flows move at once, unless the Service sets drain-udp. SCTP associations are cut, unless the daemon's\n"
 		"--drain-protocols includes sctp.\n"
-		"If the daemon has --drain-sessions=keep, clients with session affinity stay, and hold the wait.\n"
+		"On a director, clients with session affinity stay, and hold the wait: see the daemon's --drain-sessions.\n"
 		"A server's name stands for all its addresses. If one of several backends is refused, none is drained.",
 	.options.rows = rows,
 	.size = sizeof(struct drain_options),

@@ -56,7 +56,7 @@ const struct command command_wait = {
 	.text = "quiet: this node gives the backend no new connections. drained: and none is open on it.\n"
 		"With --cluster, the same holds for all nodes, and if the daemon has --directors, for all of those.\n"
 		"With several backends, it waits for all of them.\n"
-		"If the daemon has --drain-sessions=keep, both also wait until no client has affinity to it.\n"
+		"On a director, both also wait until no client has affinity to it: see the daemon's --drain-sessions.\n"
 		"It does not start a drain: the files or the cluster do, or `sluice drain`. Exit code 0: done; 3: not before\n"
 		"--timeout, or not all nodes have answered; 1: sluice does not run, or does not know this backend.",
 	.options.rows = rows,

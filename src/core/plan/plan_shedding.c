@@ -1,14 +1,17 @@
 /* Decides whether the node sheds the sessions of failing servers (--drain-sessions=keep).
  *
  * While the sysctl expire_quiescent_template is 1, a client that connects leaves a server of weight 0, and nothing is cut
- * (ip_vs_check_template()). But that holds for all virtual servers of the node. So planned drains come first: while one keeps
- * clients, a failing server is deleted instead (plan_sessions.c). Nothing is stored; each plan derives the state again. */
+ * (ip_vs_check_template()). But that holds for all virtual servers of the node. On a director, no failure may cut a
+ * connection, so the clients of planned drains move too. A cluster drains all the time, so there planned drains come first: while
+ * one keeps clients, a failing server is deleted instead (plan_sessions.c). A standby's forgotten servers yield to them too.
+ * Nothing is stored; each plan derives the state again. */
 #include "core/plan/plan_parts.h"
 
 #define REVIEW_MS 1000 /* another program may reset the sysctl, or add a virtual server */
 
 struct census {
 	bool sheds;    /* a failing or forgotten server has sessions to shed */
+	bool first;    /* ... whatever other drains want */
 	bool keeps;    /* another server of weight 0 has sessions that must stay */
 	bool may_keep; /* ... or may have some: its drain begins, or is not counted yet */
 	bool deletes;  /* this plan deletes a server that may have sessions */
@@ -44,6 +47,7 @@ static void count_drains(struct seen_vs *vs, struct census *census)
 	SEEN_EACH_DRAIN(vs, rs) {
 		if (!seen_rs_keeps_clients(vs, rs))
 			continue;
+		census->first |= rs->drain->sheds_first && rs->drain->sessions;
 		if (rs->drain->sheds)
 			census->sheds |= rs->drain->sessions > 0;
 		else if (rs->drain->sessions)
@@ -85,6 +89,8 @@ static enum shedding next_state(const struct planner *p, const struct census *ce
 		return SHEDDING_OFF;
 	if (now == SHEDDING_REFUSED)
 		return SHEDDING_REFUSED;
+	if (census->first)
+		return SHEDDING_ON;
 	if (others_may_keep_clients(p))
 		return SHEDDING_BARRED;
 	if (!census->keeps)
@@ -95,11 +101,11 @@ static enum shedding next_state(const struct planner *p, const struct census *ce
 
 static void enter(struct observed *observed, enum shedding state)
 {
-	const bool was_possible = shedding_is_possible(observed);
+	const enum shedding was = observed->shedding;
 	struct seen_vs *vs;
 
 	observed->shedding = state;
-	if (!was_possible || shedding_is_possible(observed))
+	if (state == was || shedding_is_possible(observed))
 		return;
 	DL_FOREACH2(observed->draining, vs, next_draining)
 		observed_dirty(observed, vs);
@@ -125,4 +131,15 @@ void plan_shedding(struct planner *p)
 void plan_refuse_shedding(struct observed *observed)
 {
 	enter(observed, SHEDDING_REFUSED);
+}
+
+void plan_always_shed(struct observed *observed)
+{
+	struct seen_vs *vs;
+
+	observed->shedding = SHEDDING_ON;
+	MAP_EACH(&observed->vss, vs) {
+		vs->keeps_sessions = false;
+		observed_dirty(observed, vs);
+	}
 }

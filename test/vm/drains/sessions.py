@@ -51,9 +51,9 @@ class World:
                                            suffix="-sorry", annotations={"sluice/backup": "true"}))
         rig.write_manifest(self.manifest, things)
 
-    def start(self, sessions: str = "keep") -> None:
+    def start(self, sessions: str = "") -> None:
         self.sluice.stop()
-        self.sluice.start(f"--manifests {self.manifest} --drain-sessions={sessions}")
+        self.sluice.start(f"--manifests {self.manifest}" + (f" --drain-sessions={sessions}" if sessions else ""))
         self.sluice.await_ready()
 
     def connect(self, source: str, kind: int = socket.SOCK_STREAM) -> socket.socket:
@@ -122,7 +122,7 @@ def copied_sessions(standby: rig.Namespace) -> str:
     return "".join(sorted(names[row[5]] for row in rows if row[3].endswith(":0")))
 
 
-def start_shedding(w: World, sessions: str = "keep") -> str:
+def start_shedding(w: World, sessions: str = "") -> str:
     """Server a fails its check. Returns the servers of the old clients."""
     w.write()
     w.start(sessions)
@@ -138,16 +138,17 @@ def clients_stay_until_their_server_fails(w: World) -> None:
     before = w.settle()
     w.must(f"drain {A}", "gets no new clients", "Clients with affinity stay")
     assert w.reached(OLD + NEW) == before + "bbbb"
-    w.must(f"wait quiet {A} --timeout 1s", "2 clients have affinity", code=NOT_REACHED)
+    sticky = [client for client, server in zip(OLD, before) if server == "a"]
+    w.must(f"wait quiet {A} --timeout 1s", "2 clients have affinity", *sticky, "--limit", code=NOT_REACHED)
+    assert "expire_quiescent_template" not in w.sluice.command("doctor").stdout
     w.fail("a")
     w.must(f"wait drained {A} --timeout 20s", "is drained")
     assert w.reached(OLD) == "bbbb"
 
 
-def clients_move_by_default(w: World) -> None:
+def clients_move_if_asked(w: World) -> None:
     w.write()
-    w.sluice.start(f"--manifests {w.manifest}")
-    w.sluice.await_ready()
+    w.start("move")
     w.settle()
     w.must(f"drain {A}", "gets no new connections")
     assert w.reached(OLD) == "bbbb"
@@ -183,7 +184,7 @@ def a_limit_moves_them_for_good(w: World) -> None:
 
 
 def a_failing_server_loses_them_and_later_its_connections(w: World) -> None:
-    w.write()
+    w.write(annotations={"sluice/failed-drain-limit": "30s"})
     w.start()
     before = w.settle()
     idle = w.connect(OLD[before.index("a")])
@@ -206,7 +207,32 @@ def a_failing_server_loses_them_and_later_its_connections(w: World) -> None:
     assert w.reached(OLD) == "bbbb"
 
 
-def a_drained_server_that_crashes_holds_no_wait(w: World) -> None:
+def a_failure_during_a_drain_cuts_nothing(w: World) -> None:
+    w.write()
+    w.start()
+    before = w.settle()
+    with w.connect(OLD[before.index("a")]) as failing, w.connect(OLD[before.index("b")]) as drained:
+        w.must(f"drain {ADDRESSES['b']}")
+        w.must(f"drain {A} --force")
+        w.fail("a")
+        rig.until(lambda: switch() == "1", "the clients of a failing server stay", pause_s=0.3)
+        time.sleep(40)
+        assert rig.ask(failing) == "a" and rig.ask(drained) == "b"
+
+
+def a_synced_director_that_is_a_server_moves_them(w: World) -> None:
+    own = "198.51.100.1"
+    w.node.ip(rig.address_lines("lo", [SERVICE[0]]))
+    rig.write_manifest(w.manifest, rig.service("web", SERVICE[0], [own, A], target_port=SERVICE[1], sessionAffinity="ClientIP",
+                                               annotations={"sluice/forwarding": "route"}))
+    w.sluice.start(f"--manifests {w.manifest} --bind-mode=vrrp --connection-sync=client")
+    w.sluice.await_ready()
+    for _ in range(2):  # the daemon repairs its sysctls in between
+        assert switch() == "1" and "director and a backend" not in w.sluice.says("status")
+        time.sleep(40)
+
+
+def a_limit_ends_the_wait_for_a_drained_server_that_crashes(w: World) -> None:
     """With direct routing, IPVS would count its connections for 15 minutes."""
     for name, server in w.servers.items():
         rig.serve(server, SERVICE[1], name)
@@ -219,20 +245,20 @@ def a_drained_server_that_crashes_holds_no_wait(w: World) -> None:
     before = w.settle()
     with w.connect(OLD[before.index("a")]) as idle:
         assert rig.ask(idle) == "a"
-        w.must(f"drain {A}")
+        w.must(f"drain {A} --limit 30s")
         w.servers["a"].ip(["link set eth0 down"])
-        w.must(f"wait drained {A} --timeout 20s")
+        w.must(f"wait drained {A} --timeout 40s")
 
 
-def beside_a_firewall_mark_the_switch_stays(w: World) -> None:
+def they_leave_beside_another_program(w: World) -> None:
     w.write()
     w.start()
     w.settle()
     rig.run("ipvsadm -A -f 7 -s rr -p 600")
     time.sleep(3)
     w.fail("a")
-    w.await_weight("a", None)
-    assert "expire_quiescent_template" not in w.sluice.log()
+    rig.until(lambda: switch() == "1", "the clients of a failing server stay", pause_s=0.3)
+    assert w.reached(OLD) == "bbbb" and w.weight("a") == 0
 
 
 def a_removed_server_keeps_them_until_it_fails(w: World) -> None:
@@ -355,19 +381,18 @@ def a_standby_learns_that_they_have_left(w: World) -> None:
             w.settle()
             rig.until(lambda: copied_sessions(other) == "aabb", lambda: copied_sessions(other), 30, 1)
             w.fail("a")
-            w.await_weight("a", None)
+            rig.until(lambda: w.weight("a") is None, "a keeps its sessions", 60, 1)
             rig.until(lambda: w.reached(OLD) == "bbbb" == copied_sessions(other), lambda: copied_sessions(other), 60, 3)
         finally:
             standby.stop()
 
 
-def a_drain_after_a_crash_keeps_its_clients(w: World) -> None:
-    before = start_shedding(w)
+def they_go_on_leaving_after_a_crash(w: World) -> None:
+    start_shedding(w)
     w.sluice.kill()
-    w.write("a")
     w.start()
-    assert w.reached([client for client, server in zip(OLD, before) if server == "b"]) == "bb"
-    assert switch() == "0"
+    time.sleep(1)
+    assert w.reached(OLD) == "bbbb" and w.weight("a") == 0
 
 
 def a_reset_of_the_switch_is_undone(w: World) -> None:
@@ -390,6 +415,8 @@ def without_the_switch_a_failing_server_is_deleted(w: World) -> None:
 def a_drain_waits_for_the_switch(w: World) -> None:
     before = start_shedding(w)
     with read_only_switch():
+        w.heal("a")
+        w.await_weight("a", 1)
         w.must(f"drain {ADDRESSES['b']} --force --wait --timeout 2s", code=NOT_REACHED)
         assert w.weight("b") == 1
         w.must("status --brief", code=1)
@@ -419,14 +446,16 @@ def cleanup_restores_the_switch(w: World) -> None:
 
 
 CASES: dict[str, Callable[[World], None]] = rig.by_name(
-    clients_stay_until_their_server_fails, clients_move_by_default, the_wait_ends_when_the_affinity_expires,
+    clients_stay_until_their_server_fails, clients_move_if_asked, the_wait_ends_when_the_affinity_expires,
     a_limit_moves_them_for_good, a_failing_server_loses_them_and_later_its_connections,
     a_removed_server_keeps_them_until_it_fails,
     they_leave_the_sorry_page, they_reach_the_only_server, udp_clients_stay_with_drain_udp,
     a_weight_of_0_from_before_is_no_failure, a_standby_serves_what_it_gets, synced_sessions_hold_the_drain_of_a_standby,
-    beside_a_firewall_mark_the_switch_stays, they_go_on_leaving_until_a_hand_back, a_standby_learns_that_they_have_left,
-    a_drain_after_a_crash_keeps_its_clients, a_reset_of_the_switch_is_undone, without_the_switch_a_failing_server_is_deleted,
-    a_drain_waits_for_the_switch, a_drained_server_that_crashes_holds_no_wait, cleanup_restores_the_switch)
-QUICK = rig.by_name(clients_stay_until_their_server_fails, a_failing_server_loses_them_and_later_its_connections)
+    they_leave_beside_another_program, they_go_on_leaving_until_a_hand_back, a_standby_learns_that_they_have_left,
+    they_go_on_leaving_after_a_crash, a_reset_of_the_switch_is_undone, without_the_switch_a_failing_server_is_deleted,
+    a_drain_waits_for_the_switch, a_limit_ends_the_wait_for_a_drained_server_that_crashes, cleanup_restores_the_switch,
+    a_failure_during_a_drain_cuts_nothing, a_synced_director_that_is_a_server_moves_them)
+QUICK = rig.by_name(clients_stay_until_their_server_fails, a_failing_server_loses_them_and_later_its_connections,
+                    a_failure_during_a_drain_cuts_nothing)
 
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))

@@ -1,0 +1,16 @@
+option drain-sessions default
+option source manifests
+service web/http 10.96.0.10:80/tcp affinity 600s health-check tcp
+endpoint web/http 10.1.0.5:8080
+endpoint web/http 10.1.0.6:8080 slice sorry backup
+pass
+check 10.1.0.5:8080 of web fails
+run 1s
+connect c1 10.96.0.10:80/tcp to 10.1.0.6:8080 from alice
+check 10.1.0.5:8080 of web passes
+run 1m
+connect c2 10.96.0.10:80/tcp to 10.1.0.5:8080 from alice
+expect conn c1 open
+reset c1
+run 12s
+expect rs 10.1.0.6:8080 none; shedding off
