@@ -51,7 +51,7 @@ drain has ended. The command then waits for it to recover; at the timeout, it sa
 	Only on this director, although the daemon has *--directors*.
 
 *--without* _DIRECTOR,..._
-	Leave out these directors, because they are off. One that has not rebooted keeps its drain.
+	Leave out these directors, because they are off. They keep their drain: repeat the command when they are back.
 
 # EXIT STATUS
 

@@ -136,9 +136,12 @@ _/run/sluice/roll.lock_
 _/run/sluice/sluice.sock_
 	The control socket for the other commands. Only root can use it.
 
-_/var/lib/sluice/last-good-HASH_
-	The last good Services and EndpointSlices of files with a mistake, only while that lasts. A damaged one is ignored.
-	Purging the package removes it.
+_/var/lib/sluice/last-good-HASH_, _/var/lib/sluice/last-good-HASH-HASH_
+	The last good Services and EndpointSlices of files with a mistake, and the last good text of each file. A damaged one is
+	ignored. Purging the package removes them.
+
+_/var/lib/sluice/drains-HASH_
+	A director's operator drains, for its next boot. It counts only beside _last-good-HASH_. Purging the package removes it.
 
 _/usr/share/sluice/sluice.schema.json_
 	A JSON Schema of the short file, for editors. Without the package, it is under _/usr/local_.

@@ -12,7 +12,7 @@ _/etc/sluice/NAME.yaml_
 
 This page describes the configuration file in its short form. *docs/manifests.md* is the guide, and *docs/reference/files.md*
 has the long form. Edits apply at once, so test a copy with
-*sluice-check*(8). If the running sluice sees a mistake, that Service keeps its last good version, also after a boot.
+*sluice-check*(8). A Service with a mistake keeps its last good version, also after a boot.
 
 ```
 apiVersion: sluice/v1
@@ -208,8 +208,10 @@ These are the rare cases, also for long files.
 ## When there is no good version
 
 - The edit with the mistake also renames the file, or gives the Service's name to another Service.
-- You edit a mistaken file while sluice is stopped. Or, at the start, the file is unreadable or arrives later than the others.
-- *sluice status* says that saving has failed. A daemon without root must be able to write to _/var/lib/sluice_.
+- At the start, the file arrives later than the others.
+- You edit the file while sluice is stopped, and the last sluice was 1.1.0, or _/var/lib/sluice_ is read-only.
+- The log or *sluice status* says that saving has failed. A daemon without root must be able to write to _/var/lib/sluice_.
+  If that failure lasts until a boot, or the power fails within seconds of an edit, an older good version can return.
 - _/etc/machine-id_ has changed, as on a clone or a restored disk. An id on tmpfs or an overlay does not count, and neither does a
   clone that keeps the id: run *sluice cleanup* there.
 

@@ -49,6 +49,7 @@ static void on_look(uv_timer_t *timer)
 		(void)problem_raise(&check, PROBLEM_JOURNAL, "journal", "restore", "%s", socket_err.text);
 	raise_losses(dir, &check);
 	problems_commit(&check);
+	reconcile_retry_saving(dir->reconcile);
 	/* A probe may come only after a mistake. */
 	(void)!complete_check(dir->reconcile, dir->source, dir->checker, dir->path, NULL);
 	timer_once(timer, on_look, journal < 0 ? RETRY_MS : timer_step_ms(LOOK_MS));

@@ -156,6 +156,7 @@ void named_drains_follow(struct reconcile *r)
 			stay(r, *drain, &to);
 		else
 			move(r, *drain, &to);
+		restored_drains_save(r);
 		if (r->journal && !r->dry)
 			(void)!journal_write(r->journal, &err); /* the next pass tries again, and reports a failure */
 		i = 0;                                          /* the list has changed */

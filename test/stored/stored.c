@@ -4,16 +4,18 @@
  * A subfolder stands for the root of the machine that wrote it: the __wrap_ functions lead absolute paths there.
  * Only the journal is changed for the test: its copy gets this boot and network namespace. */
 #include "base/file.h"
+#include "base/state_file.h"
 #include "cli/export/keepalived.h"
 #include "cli/switch/differences.h"
 #include "cli/switch/ignored_edits.h"
 #include "core/wanted/filter_element.h"
+#include "source/files/good_text.h"
 #include "source/files/last_good.h"
 #include "source/files/manifests.h"
-#include "source/files/state_file.h"
 #include "store/checked_line.h"
 #include "store/history_file.h"
 #include "store/journal.h"
+#include "store/lasting_drains.h"
 #include "test/stored/objects.h"
 
 #include <glob.h>
@@ -299,6 +301,34 @@ static void open_last_good(void)
 	free(saved.path);
 }
 
+static void open_lasting(void)
+{
+	CLEANUP(free_p) char *path = lasting_drains_path("/var/lib/sluice", "/run/sluice");
+	struct last_good saved = last_good_of("/var/lib/sluice", "/etc/sluice", NULL);
+	struct manifest_file *file = manifest_file_new("named.yaml");
+	CLEANUP(text_fini) struct text text = { 0 };
+	struct operator_drains drains = { 0 };
+	char at[BACKEND_TEXT];
+	struct err err;
+
+	text_add(&found, "current=%d\n", last_good_is_current(&saved));
+	if (lasting_drains_read(path, &drains, &err) < 0)
+		text_add(&found, "warning: %s\n", err.text);
+	for (size_t i = 0; i < drains.list.n; i++) {
+		const struct operator_drain *d = &drains.list.v[i];
+
+		text_add(&found, "drain %s service=%s name=%s witness=%s by_address=%d limited=%d boots=%" PRIu32 "\n",
+			 backend_format(&d->backend.at, at), d->backend.service, d->name, d->witness, d->by_address, d->limited,
+			 d->boots);
+	}
+	file->saved = &saved;
+	if (good_text_read(file, &text))
+		text_add(&found, "text of %s, seal=%016" PRIx64 "\n%s", file->rel, file->saved_seal, text_str(&text));
+	manifest_file_free(file);
+	free(drains.list.v);
+	free(saved.path);
+}
+
 static void open_trial(void)
 {
 	CLEANUP(free_p) char *sentence = ignored_edits_find();
@@ -312,9 +342,8 @@ static const struct kind {
 	const char *name, *stored; /* the latter is a path below root */
 	void (*open)(void);
 } kinds[] = {
-	{ "journal", "run/sluice/journal", open_journal },
-	{ "history", "run/sluice/history", open_history },
-	{ "last-good", "var/lib/sluice", open_last_good },
+	{ "journal", "run/sluice/journal", open_journal },        { "history", "run/sluice/history", open_history },
+	{ "last-good", "etc/sluice/short.yaml", open_last_good }, { "lasting", "etc/sluice/named.yaml", open_lasting },
 	{ "trial", "var/lib/sluice-trial", open_trial },
 };
 
@@ -383,7 +412,7 @@ int main(int argc, char **argv)
 	int status;
 
 	if (argc < 2 || argc > 3) {
-		(void)fputs("usage: stored FOLDER, or stored FOLDER/COMMIT journal|history|last-good|trial\n", stderr);
+		(void)fputs("usage: stored FOLDER, or stored FOLDER/COMMIT journal|history|last-good|lasting|trial\n", stderr);
 		return 2;
 	}
 	if (!mkdtemp(scratch)) {

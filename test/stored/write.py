@@ -3,14 +3,17 @@
 Run it only in a virtual machine, as README.md shows: it replaces /etc/sluice and /var/lib/sluice.
 
     journal, history, last-good, trial    the files to keep
+    lasting                               those that 2.0.0 adds: operator drains, and the texts of sound files
     routing                               the program has direct routing
     wide                                  it also has all that 1.1.0 has, such as marks, all ports and named drains"""
+import contextlib
 import os
 import shutil
 import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Iterator
 from pathlib import Path
 
 import rig
@@ -130,12 +133,19 @@ def write_journal_and_history() -> None:
         connection.close()
 
 
-def write_last_good() -> None:
-    empty_folders()
+@contextlib.contextmanager
+def own_machine_id() -> Iterator[None]:
     Path("/etc/machine-id").touch()
     with tempfile.NamedTemporaryFile("w", dir=folder) as machine_id:  # an id on the machine's overlay would not count
         print("0123456789abcdef" * 2, file=machine_id, flush=True)
         rig.run(f"mount --bind {machine_id.name} /etc/machine-id")
+        yield
+        rig.run("umount /etc/machine-id")
+
+
+def write_last_good() -> None:
+    empty_folders()
+    with own_machine_id():
         files = {name: (INPUTS / name).read_text() for name in ["long.yaml", "short.yaml"] + ["wide.yaml"] * ("wide" in words)}
         short = "apiVersion: sluice/v1\nservices:\n  %s: {address: %s, ports: 80, servers: 10.244.0.2%s}\n"
         files["scheduler.yaml"] = short % ("typo", "192.0.2.50", ", scheduler: lc")
@@ -153,7 +163,26 @@ def write_last_good() -> None:
         await_log(daemon, "never-good.yaml")
         daemon.stop()
         keep(*ETC.iterdir(), *STATE.glob("last-good-*"), Path("/etc/machine-id"))
-        rig.run("umount /etc/machine-id")
+
+
+def write_lasting() -> None:
+    """One drain outlasts a boot. At the end, an operator breaks a file while sluice is stopped."""
+    empty_folders()
+    with own_machine_id():
+        put(ETC / "named.yaml", NAMED)
+        os.environ["STATE_DIRECTORY"] = str(STATE)
+        daemon = start()
+        sluice("drain app2 --force")
+        daemon.stop()
+        shutil.rmtree(RUN)
+        daemon = start()
+        for line in ("drain app1 --service default/app", "drain 10.244.0.6 --service default/app", "drain 10.244.0.9",
+                     "drain 10.244.0.8:8080 --service default/web --limit 1h", "drain [fd00:244::8]:80 --limit none"):
+            sluice(line + " --force")
+        sluice("undrain 10.244.0.9")
+        daemon.stop()
+        put(ETC / "named.yaml", "named.yaml: [is cut off\n")
+        keep(*ETC.iterdir(), *STATE.iterdir(), Path("/etc/machine-id"))
 
 
 def write_trial() -> None:
@@ -181,5 +210,8 @@ if "journal" in words or "history" in words:
 if "last-good" in words:
     rig.host()
     write_last_good()
+if "lasting" in words:
+    rig.host()
+    write_lasting()
 if "trial" in words:
     write_trial()

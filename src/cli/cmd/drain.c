@@ -127,7 +127,7 @@ static int print_result(const struct backend *backend, const struct result *resu
 		text_add(&line, " from %s until `sluice undrain %s --service %s`", backend->service, name, backend->service);
 	else
 		text_add(&line, " until `sluice undrain %s`", name);
-	text_add(&line, "%s", directors_count() ? ". A director that reboots forgets that." : " or a reboot of this node.");
+	text_add(&line, "%s", result && !member_is_true(result->answer, "outlastsBoot") ? " or a reboot of this node." : ".");
 	if (!result)
 		text_add(&line, " No Service has it now.");
 	else if (result->keeps_clients)
@@ -137,9 +137,6 @@ static int print_result(const struct backend *backend, const struct result *resu
 		protocols_add_continuing(&result->fates, &line);
 	if (result)
 		protocols_add_deleted(&result->fates, &line);
-	if (result && result->fates.is_short && backend->name && !member_is_true(result->answer, "maintenance") &&
-	    !*backend->service && !backend->at.port)
-		text_add(&line, " To keep it out after a reboot, add it to `maintenance` in its file.");
 	return put_sentence(text_str(&line));
 }
 
@@ -269,8 +266,9 @@ const struct command command_drain = {
 	.max_args = SIZE_MAX,
 	.brief = "take a backend out of service; its open connections continue",
 	.text = "Takes a backend out of service on this node until `sluice undrain`. Its weight becomes 0:\n"
-		"new connections go to other backends, open ones continue. The drain survives restarts of sluice, but not of the node,\n"
-		"and applies to Services that are created later. It affects this node only, unless the daemon has --directors.\n"
+		"new connections go to other backends, open ones continue. The drain survives restarts of sluice,\n"
+		"on a director also a boot, and applies to Services that are created later. It affects this node only,\n"
+		"unless the daemon has --directors.\n"
 		"UDP flows move at once, unless the Service sets drain-udp. SCTP associations are cut, unless the daemon's\n"
 		"--drain-protocols includes sctp.\n"
 		"On a director, clients with session affinity stay, and hold the wait: see the daemon's --drain-sessions.\n"

@@ -99,7 +99,7 @@ static int send_drain(struct drain_order order, unsigned set, bool force, struct
 	return failed ? explain_first(replies, failed, err) : 0;
 }
 
-/* The holders judge whether the backends may leave. A standby may have forgotten drains, or see all checks fail. */
+/* The holders judge whether the backends may leave. A standby may have missed an undrain, or see all checks fail. */
 int directors_drain(const struct drain_order *order, json_t **ret_answer, struct err *err)
 {
 	CLEANUP(replies_fini) struct replies replies = { 0 };

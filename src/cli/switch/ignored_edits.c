@@ -1,11 +1,11 @@
 /* Keeps the record of keepalived's servers. Format 1 is {"conf": path, "manifests": path, "servers": see differences.h}. */
 #include "cli/switch/ignored_edits.h"
 
+#include "base/state_file.h"
 #include "cli/export/keepalived.h"
 #include "cli/screen.h"
 #include "cli/switch/differences.h"
 #include "source/files/manifests.h"
-#include "source/files/state_file.h"
 
 #include <errno.h>
 #include <jansson.h>
@@ -28,7 +28,7 @@ static int write_record(const json_t *record, struct err *err)
 	CLEANUP(text_fini) struct text body = { 0 };
 
 	text_add(&body, "%s\n", line ? line : "");
-	return state_file_write(RECORD, FORMAT, &body, err);
+	return state_file_write(RECORD, FORMAT, true, &body, err);
 }
 
 /* NULL: there is none. owned: json_decref() */

@@ -53,6 +53,7 @@ struct operator_drain {
 	char name[SERVER_NAME_MAX + 1];
 	char witness[SERVICE_TEXT]; /* with a name: a Service that had this server */
 	bool by_address; /* it was ordered by the address, perhaps by both, so it stays there */
+	uint32_t boots;  /* that it has outlasted since the last order. Not in the journal, but in store/lasting_drains.h */
 };
 struct operator_drains {
 	VEC(struct operator_drain) list; /* the newest last; free(list.v) */

@@ -1,6 +1,8 @@
 /* The one place that decides the weight of a real server. */
 #include "core/weight/weight.h"
 
+#include <sys/param.h>
+
 static bool has_turn(const struct weights *weights, const struct wanted_rs *rs)
 {
 	return rs->backup == weights->on_backups;
@@ -53,11 +55,35 @@ static struct weight in_service(const struct weights *weights, const struct want
 	return (struct weight){ .value = want->weight, .why = want->backup ? WEIGHT_BACKUP : WEIGHT_WANTED };
 }
 
+/* NULL: it has none, or that yields. */
+static const struct operator_drain *drain_of(const struct weights *weights, const struct rs_key *rs)
+{
+	const struct operator_drains *drains = &weights->overrides->drains;
+	const struct operator_drain *drain = drains->list.n ? operator_drains_find(drains, weights->service, rs) : NULL;
+
+	return drain && weights->yielding_boots && drain->boots == weights->yielding_boots ? NULL : drain;
+}
+
+/* A director that was off may have missed the undrain of the oldest ones. Health plays no part. */
+static uint32_t find_yielding_boots(const struct weights *weights)
+{
+	uint32_t least = UINT32_MAX, most = 0;
+
+	for (size_t i = 0; weights->vs && i < weights->vs->n_rs; i++) {
+		const struct operator_drain *drain = drain_of(weights, &weights->vs->rs[i].key);
+
+		if (!drain)
+			return 0;
+		least = MIN(least, drain->boots);
+		most = MAX(most, drain->boots);
+	}
+	return most > least ? most : 0;
+}
+
 /* The first case that applies wins. want NULL: no Service is known to want it. */
 static struct weight decide(const struct weights *weights, const struct rs_key *rs, const struct wanted_rs *want, bool held)
 {
-	const struct operator_drains *drains = &weights->overrides->drains;
-	const struct operator_drain *by_operator = drains->list.n ? operator_drains_find(drains, weights->service, rs) : NULL;
+	const struct operator_drain *by_operator = drain_of(weights, rs);
 	const struct verdict *verdict;
 	const struct ejected *ejected;
 
@@ -198,6 +224,7 @@ static struct weights choose_turn(const struct weight_overrides *overrides, cons
 	struct weights plain = { .overrides = overrides ? overrides : &no_overrides, .service = service, .vs = vs };
 	struct weights backups, others;
 
+	plain.yielding_boots = find_yielding_boots(&plain);
 	plain.verdicts = verdicts_of(&plain.overrides->verdicts, service);
 	if (vs && vs->slow_start_ms)
 		plain.ramps = slow_starts_find(&plain.overrides->slow_starts, &vs->key);

@@ -53,6 +53,7 @@ struct weights {
 	const struct wanted_vs *vs; /* NULL: not wanted */
 	const struct ramps *ramps;  /* NULL: none */
 	const struct service_verdicts *verdicts; /* NULL: none */
+	uint32_t yielding_boots;    /* later drains leave no backend, so those with this many boots do not count; 0: all do */
 	bool on_backups;            /* it is the backups' turn. The next two are then about them, else about the others */
 	bool all_fail;              /* every backend that no operator drained fails its checks, and there is one */
 	bool all_ejected;           /* ejections would leave no backend in service, so they do not count */

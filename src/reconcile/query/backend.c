@@ -90,6 +90,7 @@ static void add_operator_drains(const struct reconcile *r, const struct backend 
 	const size_t n = backend_split(backend, each);
 
 	ret->by_operator = true;
+	ret->outlasts_boot = r->options.drains_file && !r->drains_unsaved;
 	for (size_t i = 0; i < n; i++) {
 		const struct operator_drain *drain = operator_drains_find(&r->overrides.drains, backend->service, &each[i].at);
 

@@ -9,6 +9,7 @@
  * kept until rescan() confirms it. 0: not at all. walk_ms: how often to look for changes without events,
  * as on network file systems. state_dir: for last_good.h; may be NULL. owned: v->free(). */
 struct source *manifests_new(const char *dir, const char *state_dir, int64_t brake_ms, int64_t walk_ms);
+bool manifests_state_is_current(const struct source *source); /* last_good_is_current(); ask before start() */
 
 /* For `sluice plan`: reads the directory once, without a loop, and calls the sink before it
  * returns. -ENOENT, … if the directory itself cannot be read. */

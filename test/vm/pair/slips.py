@@ -34,10 +34,9 @@ def a_slip_survives_a_boot():
     """A second machine gets the disk of the first. This case also runs with the installed package, so it needs no ipvsadm."""
     first = Site().director
     first.start_sluice("", GOOD)
-    assert not first.sh("ls " + STATE)
     first.write(FILE, IN_THE_HEAD)
     first.sh("systemctl stop sluice")
-    assert first.sh(f"stat -c %a {STATE} {STATE}/*").split() == ["700", "600"]
+    assert first.sh(f"stat -c %a {STATE} {STATE}/*").split() == ["700", "600", "600"]
     disk = first.sh(f"tar -C / -cz etc/sluice etc/default/sluice .{STATE} | base64")
 
     site = Site()
@@ -51,7 +50,6 @@ def a_slip_survives_a_boot():
     until(lambda: set(calls(site.client, NAT, 2)) == set(servers), "nothing checks the servers")
     site.director.write(FILE, GOOD)
     site.director.sh("sluice check; sluice reload; sluice probe complete --timeout 20s")
-    assert not site.director.sh("ls " + STATE)
 
 
 def slips_survive_without_root():
@@ -70,7 +68,7 @@ def slips_survive_without_root():
 def status_tells_what_an_unseen_slip_does():
     site = Serving()
     for slip, part in (IN_THE_HEAD, "what this hides"), (IN_THE_SERVICE, "the Service"):
-        site.director.sh("systemctl stop sluice")
+        site.director.sh(f"systemctl stop sluice; rm {STATE}/*")
         site.director.write(FILE, slip)
         site.director.sh("systemctl start sluice")
         site.await_status(part + " is kept in the kernel without health checks")

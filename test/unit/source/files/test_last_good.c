@@ -2,6 +2,7 @@
 #include "test/unit/support/manifest_world.h"
 
 #include "base/file.h"
+#include "base/state_file.h"
 #include "decode/object/encode.h"
 #include "decode/object/object.h"
 
@@ -56,6 +57,40 @@ static char *saved_path(const struct world *w)
 	CLEANUP(globfree) glob_t found = { 0 };
 
 	return glob(pattern, 0, NULL, &found) == 0 ? xstrdup(found.gl_pathv[0]) : NULL;
+}
+
+static size_t n_saved_texts(const struct world *w)
+{
+	CLEANUP(free_p) char *pattern = xfmt("%s/last-good-*-*", w->top);
+	CLEANUP(globfree) glob_t found = { 0 };
+
+	return glob(pattern, 0, NULL, &found) == 0 ? found.gl_pathc : 0;
+}
+
+/* NULL: none. owned: free() */
+static char *saved_objects(const struct world *w)
+{
+	CLEANUP(free_p) char *path = saved_path(w);
+	CLEANUP(text_fini) struct text body = { 0 };
+	const char *after_stamp;
+	struct err err;
+
+	assert_int_equal(state_file_read(path, 1, &body, &err), 0);
+	after_stamp = strchr(body.s, '\n') + 1;
+	return *after_stamp ? xstrdup(after_stamp) : NULL;
+}
+
+/* 1.1.0 saves the same objects without the stamp, or removes their file. It leaves the texts alone. */
+static void run_older_version(const struct world *w)
+{
+	CLEANUP(free_p) char *path = saved_path(w);
+	struct text body = { .s = saved_objects(w) };
+	struct err err;
+
+	state_file_remove(path);
+	body.n = body.s ? strlen(body.s) : 0;
+	assert_true(!body.n || state_file_write(path, 1, false, &body, &err) == 0);
+	free(body.s);
 }
 
 /* The list of wrong values is only for messages. */
@@ -121,13 +156,13 @@ static struct world *stop_after_a_slip(void **state)
 {
 	struct world *w = start_with(state, GOOD);
 
-	assert_null(saved_path(w));
+	assert_null(saved_objects(w));
 	put(w, "a.yaml", SLIP);
 	stop(w);
 	return w;
 }
 
-static void it_is_saved_only_while_the_mistake_stands(void **state)
+static void objects_are_saved_only_while_the_mistake_stands(void **state)
 {
 	struct world *w = stop_after_a_slip(state);
 	CLEANUP(free_p) char *path = saved_path(w);
@@ -140,17 +175,101 @@ static void it_is_saved_only_while_the_mistake_stands(void **state)
 	put(w, "a.yaml", GOOD);
 	reload(w);
 	assert_false(state_of(w).uses_saved);
-	assert_null(saved_path(w));
+	assert_null(saved_objects(w));
 }
 
-static void it_counts_only_for_the_same_text(void **state)
+static void after_a_downgrade_it_counts_only_for_the_same_text(void **state)
 {
 	struct world *w = stop_after_a_slip(state);
 
+	run_older_version(w);
+	start(w);
+	assert_true(shows(w, SERVED));
+	stop(w);
+	run_older_version(w);
 	put(w, "a.yaml", SLIP "\n");
 	start(w);
 	assert_true(shows(w, "web? ") && w->partial);
 	assert_true(survives_a_start(w) && w->partial);
+}
+
+static void a_mistake_made_while_stopped_ends_no_service(void **state)
+{
+	static const char *const slips[] = { SLIP, "{", "", SLIP "\n" };
+	struct world *w = start_with(state, GOOD);
+
+	for (size_t i = 0; i < ARRAY_SIZE(slips); i++) {
+		stop(w);
+		put(w, "a.yaml", slips[i]);
+		start(w);
+		assert_true(shows(w, SERVED) && !w->partial && state_of(w).uses_saved);
+		assert_true(said(w, "last good version"));
+		if (i % 2 == 0)
+			continue;
+		put(w, "a.yaml", GOOD);
+		reload(w);
+	}
+}
+
+static void a_sound_edit_made_while_stopped_applies(void **state)
+{
+	struct world *w = start_with(state, GOOD);
+
+	stop(w);
+	put(w, "a.yaml", SVC("api", "10.0.0.2"));
+	start(w);
+	assert_true(shows(w, "api=10.0.0.2 ") && !state_of(w).uses_saved);
+	stop(w);
+	put(w, "a.yaml", "{");
+	start(w);
+	assert_true(shows(w, "api=10.0.0.2 "));
+}
+
+/* The older version may have seen edits that retired servers. */
+static void a_downgrade_outdates_the_texts(void **state)
+{
+	struct world *w = start_with(state, GOOD);
+
+	stop(w);
+	run_older_version(w);
+	put(w, "a.yaml", SLIP);
+	start(w);
+	assert_true(shows(w, "web? "));
+	assert_int_equal(n_saved_texts(w), 0);
+}
+
+static void a_deleted_file_leaves_no_text(void **state)
+{
+	struct world *w = start_with(state, GOOD);
+
+	put(w, "b.yaml", SVC("b", "10.0.0.2"));
+	put(w, "c.yaml", SVC("c", "10.0.0.3"));
+	reload(w);
+	assert_int_equal(n_saved_texts(w), 3);
+	del(w, "b.yaml");
+	reload(w);
+	assert_int_equal(n_saved_texts(w), 2);
+	stop(w);
+	del(w, "c.yaml");
+	start(w);
+	assert_true(shows(w, SERVED));
+	assert_int_equal(n_saved_texts(w), 1);
+}
+
+/* A replaced file has another inode. */
+static void only_a_changed_text_is_written(void **state)
+{
+	struct world *w = start_with(state, GOOD);
+	CLEANUP(free_p) char *pattern = xfmt("%s/last-good-*-*", w->top), *link_path = xfmt("%s/link", w->top);
+	CLEANUP(globfree) glob_t found = { 0 };
+	struct stat st;
+
+	assert_int_equal(glob(pattern, 0, NULL, &found), 0);
+	assert_int_equal(link(found.gl_pathv[0], link_path), 0);
+	put(w, "b.yaml", SVC("b", "10.0.0.2"));
+	reload(w);
+	assert_true(survives_a_start(w));
+	assert_true(stat(link_path, &st) == 0 && st.st_nlink == 2);
 }
 
 static void files_may_arrive_late(void **state)
@@ -233,7 +352,7 @@ static void a_foreign_document_holds_back_only_until_a_start(void **state)
 	stop(w);
 	start(w);
 	await(w, "api=10.0.0.2 ");
-	assert_null(saved_path(w));
+	assert_null(saved_objects(w));
 }
 
 /* Later versions have to read this. Never change it. */
@@ -296,7 +415,7 @@ static void every_field_and_setting_is_saved(void **state)
 	for (size_t i = 0; service_setting_at(i, &setting); i++)
 		assert_non_null(strstr(all, setting.name));
 	assert_true(shows(w, "web=10.0.0.1 web-1/2 web-endpoints-1/1 x=10.0.0.2 "));
-	assert_null(saved_path(w));
+	assert_null(saved_objects(w));
 	put(w, "a.yaml", "{");
 	assert_true(survives_a_start(w));
 }
@@ -417,8 +536,13 @@ static void no_start_changes_anything(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		world_test(it_is_saved_only_while_the_mistake_stands),
-		world_test(it_counts_only_for_the_same_text),
+		world_test(objects_are_saved_only_while_the_mistake_stands),
+		world_test(after_a_downgrade_it_counts_only_for_the_same_text),
+		world_test(a_mistake_made_while_stopped_ends_no_service),
+		world_test(a_sound_edit_made_while_stopped_applies),
+		world_test(a_downgrade_outdates_the_texts),
+		world_test(a_deleted_file_leaves_no_text),
+		world_test(only_a_changed_text_is_written),
 		world_test(files_may_arrive_late),
 		world_test(any_damage_is_reported_once),
 		world_test(a_failed_write_is_reported_and_repeated),

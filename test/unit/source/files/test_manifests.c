@@ -428,7 +428,7 @@ static void unreadable_files_and_folders_keep_what_they_defined(void **state)
 	start(w);
 	await(w, "a=10.0.0.1 b=10.0.0.2 ");
 	assert_int_equal(chmod(file, 0), 0);
-	await_said(w, "/m/a.yaml: cannot be read: Permission denied; until a restart, its last good version stays in use\n");
+	await_said(w, "/m/a.yaml: cannot be read: Permission denied; its last good version stays in use\n");
 	assert_int_equal(chmod(sub, 0), 0);
 	await_said(w, "/m/sub: cannot be read: Permission denied; the earlier definitions in its files stay in use\n");
 	w->source->v->rescan(w->source);

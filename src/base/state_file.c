@@ -1,5 +1,5 @@
 /* A first line with the format and a checksum, and then the text. */
-#include "source/files/state_file.h"
+#include "base/state_file.h"
 
 #include "base/file.h"
 #include "base/hash.h"
@@ -17,11 +17,14 @@ static char *first_line(unsigned format, const struct text *body)
 	return xfmt("sluice format %u checksum %016" PRIx64 "\n", format, hash_bytes(HASH_START, text_str(body), body->n));
 }
 
-int state_file_write(const char *path, unsigned format, const struct text *body, struct err *err)
+int state_file_write(const char *path, unsigned format, bool durable, const struct text *body, struct err *err)
 {
-	CLEANUP(free_p) char *head = first_line(format, body), *whole = xfmt("%s%s", head, text_str(body));
+	CLEANUP(free_p) char *head = first_line(format, body);
+	CLEANUP(text_fini) struct text whole = { 0 };
 
-	return file_replace(path, 0600, true, whole, strlen(whole)) < 0 ? err_set(err, -errno, "cannot write %s: %m", path) : 0;
+	text_add(&whole, "%s", head);
+	text_add_bytes(&whole, text_str(body), body->n);
+	return file_replace(path, 0600, durable, whole.s, whole.n) < 0 ? err_set(err, -errno, "cannot write %s: %m", path) : 0;
 }
 
 int state_file_read(const char *path, unsigned format, struct text *ret_body, struct err *err)
