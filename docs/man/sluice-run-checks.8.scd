@@ -36,7 +36,7 @@ exec /usr/lib/nagios/plugins/check_pgsql -H "$1" -P "$2"
 
 # LIMITS
 
-- First checks begin 100 ms apart, so those of 200 servers take up to 20 s. With *health-check-first*, a server that
+- First checks begin 100 ms apart, so those of 200 servers take up to 20 s. A new server that
   fails its first one is checked again after pauses of 5, 15 and 45 s, or its interval if that is shorter.
 - Scripts that need more CPU time than the machine has time out, and fail their servers.
 - The time-out ends only a script that has started. While its interpreter is on a file system that hangs, each check leaves

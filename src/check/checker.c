@@ -97,6 +97,8 @@ static void take_answer(struct target *t, enum probe_end end, const char *answer
 	if (end == PROBE_NOT_RUN) {
 		t->not_run = mono_set(t->not_run) ? t->not_run : now;
 		checker->any_not_run = true;
+		if (t->verdict.first && checker->not_run)
+			checker->not_run(checker->ctx, t->key.service, &t->key.rs);
 	} else {
 		t->not_run = MONO_NEVER;
 		if (end != PROBE_PASSED)
@@ -376,6 +378,11 @@ struct checker *checker_new(struct uv_loop_s *loop, checker_changed_fn *changed,
 	(void)uv_timer_init(loop, &checker->step);
 	checker->step.data = checker;
 	return checker;
+}
+
+void checker_report_not_run(struct checker *checker, checker_not_run_fn *not_run)
+{
+	checker->not_run = not_run;
 }
 
 void checker_widen(struct checker *checker, size_t descriptors)

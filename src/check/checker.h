@@ -22,6 +22,10 @@ struct checker *checker_new(struct uv_loop_s *loop, checker_changed_fn *changed,
 void checker_stop(struct checker *checker); /* closes all handles; run the loop afterwards; NULL is fine */
 void checker_free(struct checker *checker); /* NULL is fine */
 
+/* Calls not_run, with the ctx of checker_new(), whenever the check that checker_ask() asked for cannot run. */
+typedef void checker_not_run_fn(void *ctx, const char *service, const struct rs_key *rs);
+void checker_report_not_run(struct checker *checker, checker_not_run_fn *not_run);
+
 /* Before the first check: it may use this many descriptors, in place of its share and of CHECKS_OPEN_MAX. */
 void checker_widen(struct checker *checker, size_t descriptors);
 

@@ -48,6 +48,7 @@ struct target {
 struct checker {
 	uv_loop_t *loop;
 	checker_changed_fn *changed;
+	checker_not_run_fn *not_run; /* NULL: none */
 	void *ctx;
 	struct map targets;
 	struct map unsent; /* the targets that wait in the queue, by their phase */

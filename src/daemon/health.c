@@ -46,6 +46,14 @@ static void on_check_result(void *ctx, const char *service, const struct rs_key 
 	health->wake(health->ctx);
 }
 
+static void on_first_check_not_run(void *ctx, const char *service, const struct rs_key *rs)
+{
+	struct health *health = ctx;
+
+	if (first_checks_not_run(health->detectors, service, rs))
+		health->wake(health->ctx);
+}
+
 static void put_check(void *ctx, const char *service, const struct check *check, const struct rs_key *rs,
 		      enum check_verdict verdict)
 {
@@ -56,7 +64,7 @@ static void put_check(void *ctx, const char *service, const struct check *check,
 		return;
 	}
 	checker_put(health->checker, service, check, rs, verdict == VERDICT_FAILS);
-	if (verdict == VERDICT_UNCHECKED)
+	if (verdict_waits(verdict))
 		checker_await(health->checker, service, rs);
 }
 
@@ -245,6 +253,7 @@ void health_start(struct health *health, uv_loop_t *loop, struct reconcile *reco
 {
 	health->detectors = reconcile_detectors(reconcile);
 	health->checker = checker_new(loop, on_check_result, health);
+	checker_report_not_run(health->checker, on_first_check_not_run);
 	if (health->second_try)
 		second_try_start(health, loop, source);
 }

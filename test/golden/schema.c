@@ -33,6 +33,7 @@ static const struct shape {
 	{ &a_status, NULL, "[2-5]([0-9, -]|x)+", 200, 599, "200 200-299" },
 	{ &a_count, NULL, NUMBER, 1, CHECK_TIMES_MAX, NULL },
 	{ &a_port, NULL, NUMBER, 1, UINT16_MAX, NULL },
+	{ &a_check_first, .words = TYPED_YES " " TYPED_NO },
 	{ &a_udp_drain, .words = TYPED_YES " " TYPED_NO },
 	{ &a_last_resort, "keep refuse backup-or-refuse", .examples = "keep refuse backup-or-refuse" },
 };

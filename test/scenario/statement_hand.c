@@ -232,7 +232,7 @@ bool st_operator(struct play *p, char **a, size_t n)
 	return EVENTUALLY(p, obey(p, &order, &err) == 0) ? true : play_fail(p, "the order was refused: %s", err.text);
 }
 
-/* check RS of SERVICE fails|passes: the result of its health checks */
+/* check RS of SERVICE fails|passes|cannot-run: the result of its health checks */
 bool st_check(struct play *p, char **a, size_t n)
 {
 	CLEANUP(free_p) char *service = NULL;
@@ -242,6 +242,9 @@ bool st_check(struct play *p, char **a, size_t n)
 		return false;
 	service = xfmt("default/%s", a[2]);
 	world_start(&p->w);
-	checks_result(reconcile_detectors(p->w.r), service, &rs, word_is(a[3], "fails"));
+	if (word_is(a[3], "cannot-run"))
+		(void)first_checks_not_run(reconcile_detectors(p->w.r), service, &rs);
+	else
+		checks_result(reconcile_detectors(p->w.r), service, &rs, word_is(a[3], "fails"));
 	return true;
 }

@@ -80,7 +80,7 @@ bool ejected_fails(const struct ejected *ejected)
 /* sign: 1 or -1. */
 static void count(struct service_verdicts *of, const struct verdict *verdict, int sign)
 {
-	of->n_unchecked += (size_t)(sign * (verdict->check == VERDICT_UNCHECKED));
+	of->n_unchecked += (size_t)(sign * verdict_waits(verdict->check));
 	of->n_failing += (size_t)(sign * (verdict->check == VERDICT_FAILS));
 	of->n_ejected += (size_t)(sign * (ejected_fails(&verdict->tcp) + ejected_fails(&verdict->udp)));
 }

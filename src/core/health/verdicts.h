@@ -8,8 +8,13 @@
 enum check_verdict {
 	VERDICT_PASSES, /* or it is not checked */
 	VERDICT_UNCHECKED, /* it is new, and has to pass a check first */
+	VERDICT_NOT_RUN,   /* the same, but that check cannot run */
 	VERDICT_FAILS,
 };
+static inline bool verdict_waits(enum check_verdict verdict)
+{
+	return verdict == VERDICT_UNCHECKED || verdict == VERDICT_NOT_RUN;
+}
 
 /* Why a backend is ejected. The words are part of the JSON output. */
 #define EJECTIONS(X)                          \

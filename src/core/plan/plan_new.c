@@ -74,7 +74,8 @@ void plan_new_rss(struct planner *p, struct seen_vs *vs, const struct wanted_vs 
 			list_wanted(p, vs, want, changes, &all);
 	}
 	for (size_t i = 0; w->parked && i < w->parked->n; i++)
-		list_parked(p, vs, &w->parked->v[i], &all);
+		if (!wanted_vs_find(w, &w->parked->v[i].key))
+			list_parked(p, vs, &w->parked->v[i], &all);
 	for (size_t i = 0; shuffles && i < all.list.n; i++)
 		all.list.v[i].rank = hash_bytes(seed, &all.list.v[i].rs->key, sizeof(struct rs_key));
 	sort_rows(all.list.v, all.list.n, sizeof(*all.list.v), by_rank_and_key);

@@ -44,6 +44,14 @@ static bool is_last_resort(const struct weights *weights, const struct wanted_rs
 	return has_turn(weights, want) && !(want->stand_in && weights->near_only);
 }
 
+/* If no first check can run, if-all-fail decides. */
+static bool waits_for_check(const struct weights *weights, const struct wanted_rs *want, enum check_verdict verdict)
+{
+	if (want->backup || !verdict_waits(verdict))
+		return false;
+	return verdict == VERDICT_UNCHECKED || !weights->none_checked || weights_refuse(weights, false);
+}
+
 static struct weight in_service(const struct weights *weights, const struct wanted_rs *want)
 {
 	const struct ramp *ramp;
@@ -100,7 +108,7 @@ static struct weight decide(const struct weights *weights, const struct rs_key *
 	if (!weights->verdicts)
 		return in_service(weights, want);
 	verdict = verdict_find(weights->verdicts, rs);
-	if (verdict->check == VERDICT_UNCHECKED && !want->backup)
+	if (waits_for_check(weights, want, verdict->check))
 		return none(WEIGHT_UNCHECKED, NULL);
 	if (verdict->check == VERDICT_FAILS &&
 	    (weights_refuse(weights, want->backup) || !weights->all_fail || !is_last_resort(weights, want)))
@@ -176,24 +184,35 @@ static bool any_serves(const struct weights *weights)
 
 /* Why the backends whose turn it is are out of service. All false if any backend serves. */
 struct outage {
-	bool failing, ejected, may_pause;
+	bool failing, ejected, may_pause, not_run;
 };
 
 static struct outage outage_of(const struct weights *weights)
 {
+	struct mono failed_at = MONO_NEVER, awaited_at = MONO_NEVER; /* the earliest of each */
 	struct outage found = { 0 };
 
 	for (const struct wanted_rs *rs = weights->vs->rs; rs && rs < weights->vs->rs + weights->vs->n_rs; rs++) {
 		const struct weight weight = weight_wanted(weights, rs);
+		const struct verdict *verdict;
 
 		if (serves(weight))
 			return (struct outage){ 0 };
 		if (!has_turn(weights, rs))
 			continue;
+		verdict = verdict_find(weights->verdicts, &rs->key);
+		if (weight.why == WEIGHT_FAILING)
+			failed_at = mono_min(failed_at, verdict->check_since);
+		if (weight.why == WEIGHT_UNCHECKED && verdict->check == VERDICT_UNCHECKED)
+			awaited_at = mono_min(awaited_at, verdict->check_since);
+		found.not_run = found.not_run || (weight.why == WEIGHT_UNCHECKED && verdict->check == VERDICT_NOT_RUN);
 		found.failing = found.failing || weight.why == WEIGHT_FAILING;
 		found.ejected = found.ejected || weight.ejected;
 		found.may_pause = found.may_pause || (weight.ejected && !weight.ejected->firm);
 	}
+	/* The first to answer may be a replica, so it must not serve before the others have. One that failed earlier serves on. */
+	if (mono_set(awaited_at) && failed_at.ms > awaited_at.ms)
+		found.failing = false;
 	return found;
 }
 
@@ -207,7 +226,8 @@ static struct weights with_turn(struct weights weights, bool on_backups)
 		return weights;
 	outage = outage_of(&weights);
 	weights.all_fail = outage.failing && !outage.ejected;
-	if (weights.all_fail)
+	weights.none_checked = outage.not_run && !outage.ejected;
+	if (weights.all_fail || weights.none_checked)
 		outage = outage_of(&weights);
 	weights.all_ejected = outage.ejected;
 	weights.may_pause = outage.may_pause;

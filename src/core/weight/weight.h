@@ -56,6 +56,7 @@ struct weights {
 	uint32_t yielding_boots;    /* later drains leave no backend, so those with this many boots do not count; 0: all do */
 	bool on_backups;            /* it is the backups' turn. The next two are then about them, else about the others */
 	bool all_fail;              /* every backend that no operator drained fails its checks, and there is one */
+	bool none_checked;          /* no backend passes, and the first check of some cannot run */
 	bool all_ejected;           /* ejections would leave no backend in service, so they do not count */
 	bool may_pause;             /* some of those are not firm: only these do not count */
 	bool none_works;            /* clients fail at each backend in service, so all ejected ones are on trial */

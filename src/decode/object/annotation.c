@@ -88,8 +88,9 @@ static const struct annotation {
 	  "Failures in a row that take a backend out of service." },
 	{ PREFIX "health-check-retry", SERVICE(check.retry_ms), &a_span, NULL, NULL,
 	  "The pause after a failed check, until the backend is out of service. Without it, the next check is due within 1 s." },
-	{ PREFIX "health-check-first", SERVICE(check_first), &a_truth, "false", "true",
-	  "A new backend gets no connections before it has passed a check." },
+	{ PREFIX "health-check-first", SERVICE(check_first), &a_check_first, NULL, "true",
+	  "A new backend gets no connections before it has passed a check. If it is unset, that holds on a director, "
+	  "but not in a cluster." },
 	{ PREFIX "if-all-fail", SERVICE(if_all_fail), &a_last_resort, "--if-all-fail", "backup-or-refuse",
 	  "What serves while all backends fail their checks: all of them, none, or only backups." },
 	{ PREFIX "forwarding", WAY(method), &a_method, "masquerade", REFUSE,

@@ -93,6 +93,16 @@ static bool parse_udp_drain(const char *text, void *member, struct arena *arena)
 	return true;
 }
 
+static bool parse_check_first(const char *text, void *member, struct arena *arena)
+{
+	const bool on = typed_is(text, TYPED_YES);
+
+	if (!on && !typed_is(text, TYPED_NO))
+		return false;
+	*(uint8_t *)member = on ? CHECK_FIRST_ON : CHECK_FIRST_OFF;
+	return true;
+}
+
 static const char *const last_resorts[] = {
 	[ALL_FAIL_KEEP] = "keep",
 	[ALL_FAIL_REFUSE] = "refuse",
@@ -241,6 +251,13 @@ static char *format_udp_drain(const void *member)
 	return xstrdup(words[*(const uint8_t *)member]);
 }
 
+static char *format_check_first(const void *member)
+{
+	static const char *const words[] = { [CHECK_FIRST_OFF] = "false", [CHECK_FIRST_ON] = "true" };
+
+	return xstrdup(words[*(const uint8_t *)member]);
+}
+
 static char *format_if_all_fail(const void *member)
 {
 	return xstrdup(last_resorts[*(const uint8_t *)member]);
@@ -268,6 +285,7 @@ const struct syntax
 	a_switch = { "\"on\" or \"off\"", .words = { TYPED_YES, TYPED_NO } },
 	a_truth = { "\"true\" or \"false\"", .words = { TYPED_NO, TYPED_YES } },
 	a_udp_drain = { "\"true\" or \"false\"", parse_udp_drain, .format = format_udp_drain },
+	a_check_first = { "\"true\" or \"false\"", parse_check_first, .format = format_check_first },
 	a_last_resort = { "keep, refuse or backup-or-refuse", parse_if_all_fail, .format = format_if_all_fail },
 	a_method = { "masquerade, route or tunnel", .words = { "masquerade masq nat", "route dr", "tunnel tun" } },
 	a_tunnel = { "ipip, gue or gre", .words = { "ipip", "gue", "gre" } },

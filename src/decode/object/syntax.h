@@ -14,7 +14,8 @@ struct syntax {
 	bool list;  /* a list stands for its items with commas between them */
 };
 extern const struct syntax a_scheduler, a_flags, a_ramp, a_limit, a_span, a_check, a_status, a_host, a_text, a_count, a_weight,
-	a_port, an_end, a_switch, a_truth, a_udp_drain, a_last_resort, a_method, a_tunnel, a_checksum, some_bytes;
+	a_port, an_end, a_switch, a_truth, a_udp_drain, a_last_resort, a_method, a_tunnel, a_checksum, some_bytes,
+	a_check_first;
 
 /* False: the value is wrong, and nothing has changed. */
 MUST_CHECK bool syntax_parse(const struct syntax *syntax, const char *text, void *member, struct arena *arena);

@@ -24,9 +24,13 @@ static void reconsider(void *d, const char *service, const struct compiled *comp
 		detectors_reconsider(d, service);
 }
 
-static void begin_first_checks(void *d, const char *service, const struct compiled *compiled)
+static void begin_first_checks(void *ctx, const char *service, const struct compiled *compiled)
 {
+	struct detectors *d = ctx;
+
 	(void)first_checks_compare(d, service, NULL, compiled);
+	if (d->facts->from_files && first_checks_apply(compiled) && verdicts_of(d->verdicts, service))
+		model_touch_one(d->model, service); /* for first_checks_keep_replaced() */
 }
 
 void detectors_start(struct detectors *d, bool dry)

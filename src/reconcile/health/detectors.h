@@ -82,8 +82,14 @@ void leavers_review(struct detectors *d, void (*ended)(struct detectors *d, cons
 void leavers_replan(struct detectors *d, const char *service, const struct rs_key *rs); /* its verdict has changed */
 void leavers_fini(struct detectors *d);
 
-/* first_check.c. Returns whether a backend begins to wait. */
+/* first_check.c */
+bool first_checks_apply(const struct compiled *compiled); /* compiled may be NULL */
+/* Returns whether a backend begins to wait. */
 bool first_checks_compare(struct detectors *d, const char *service, const struct compiled *was, const struct compiled *now);
+/* The first check of a backend cannot run. Returns whether that changes its verdict. */
+bool first_checks_not_run(struct detectors *d, const char *service, const struct rs_key *rs);
+/* Before detectors_compare(): adds the servers that an edit has replaced to now, as stand-ins, while no new one passes. */
+void first_checks_keep_replaced(struct detectors *d, const char *service, const struct compiled *was, struct compiled *now);
 
 /* ejections.c. After a report, the answer to a probe, or a change of Nodes, call ejections_run(). */
 void ejections_report(struct detectors *d, const struct report *report, const struct prober *prober);

@@ -1,8 +1,12 @@
-/* sluice/health-check-first: finds the backends that are new, and have to wait for a check. checks_result() ends the wait. */
+/* sluice/health-check-first: finds the backends that are new, and have to wait for a check. checks_result() ends the wait.
+ * On a director, the servers that they replace stay wanted until then. */
 #include "reconcile/health/detectors.h"
 
 #include "core/plan/observed.h"
 #include "core/wanted/backends.h"
+
+#include <string.h>
+#include <sys/param.h>
 
 /* The two versions of a Service. */
 struct comparison {
@@ -12,7 +16,7 @@ struct comparison {
 	bool any_begins;
 };
 
-static bool asks_for_it(const struct compiled *compiled)
+bool first_checks_apply(const struct compiled *compiled)
 {
 	for (size_t i = 0; compiled && compiled->checked && i < compiled->n_vss; i++)
 		if (compiled->vss[i].check_first)
@@ -21,8 +25,10 @@ static bool asks_for_it(const struct compiled *compiled)
 }
 
 /* A virtual server whose real servers are not read yet may have it in service, and must not lose it. */
-static bool may_serve(const struct seen_vs *vs, struct rs_key key)
+static bool may_serve(const struct wanted_vs *w, const struct seen_vs *vs, struct rs_key key)
 {
+	if (w->role == ROLE_STANDBY_SERVER && seen_rs_find(vs, &key)) /* its weight is 0 even if it works */
+		return true;
 	return seen_vs_gives_weight(vs, key) || (vs->present && !vs->known);
 }
 
@@ -37,7 +43,7 @@ static bool is_new(const struct comparison *c, const struct wanted_rs *rs)
 	for (size_t at = 0; (w = backends_next_vs(c->now, &rs->key, &at));) {
 		const struct seen_vs *vs = observed_vs(c->d->observed, &w->key);
 
-		if (vs && may_serve(vs, rs->key))
+		if (vs && may_serve(w, vs, rs->key))
 			return false;
 	}
 	return true;
@@ -47,7 +53,7 @@ static void end_wait(void *ctx, const struct wanted_vs *vs, const struct wanted_
 {
 	const struct comparison *c = ctx;
 
-	if (!backends_find(c->now, &rs->key) && verdicts_check(c->d->verdicts, c->service, &rs->key) == VERDICT_UNCHECKED)
+	if (!backends_find(c->now, &rs->key) && verdict_waits(verdicts_check(c->d->verdicts, c->service, &rs->key)))
 		(void)verdicts_set_check(c->d->verdicts, c->service, &rs->key, VERDICT_PASSES, MONO_NEVER);
 }
 
@@ -61,11 +67,99 @@ static void begin_wait(void *ctx, const struct wanted_vs *vs, const struct wante
 
 bool first_checks_compare(struct detectors *d, const char *service, const struct compiled *was, const struct compiled *now)
 {
-	struct comparison c = { d, service, was, asks_for_it(now) ? now : NULL, false };
+	struct comparison c = { d, service, was, first_checks_apply(now) ? now : NULL, false };
 	const struct service_verdicts *of = verdicts_of(d->verdicts, service);
 
 	if (of && of->n_unchecked)
 		backends_each_beyond(was, c.now, end_wait, &c);
 	backends_each_beyond(c.now, was, begin_wait, &c);
 	return c.any_begins;
+}
+
+bool first_checks_not_run(struct detectors *d, const char *service, const struct rs_key *rs)
+{
+	if (!d->facts->from_files || verdicts_check(d->verdicts, service, rs) != VERDICT_UNCHECKED)
+		return false;
+	(void)verdicts_set_check(d->verdicts, service, rs, VERDICT_NOT_RUN, detectors_now(d));
+	detectors_changed(d, service, rs, false);
+	return true;
+}
+
+/* What the servers that a virtual server wants can do, without backups and operator drains. The best one counts. */
+enum successors { SUCCESSORS_NONE, SUCCESSORS_FAIL, SUCCESSORS_WAIT, SUCCESSORS_PASS };
+
+static enum successors successors_of(const struct comparison *c, const struct wanted_vs *w)
+{
+	enum successors best = SUCCESSORS_NONE;
+
+	for (const struct wanted_rs *rs = w->rs; rs && rs < w->rs + w->n_rs; rs++) {
+		const enum check_verdict verdict = verdicts_check(c->d->verdicts, c->service, &rs->key);
+
+		if (rs->backup || operator_drains_find(c->d->facts->drains, c->service, &rs->key))
+			continue;
+		if (verdict == VERDICT_PASSES && !is_new(c, rs))
+			return SUCCESSORS_PASS;
+		best = MAX(best, verdict == VERDICT_FAILS ? SUCCESSORS_FAIL : SUCCESSORS_WAIT);
+	}
+	return best;
+}
+
+/* An operator may remove the only server that passes. It then goes, unless the others have yet to be checked. */
+static bool stays(const struct comparison *c, const struct wanted_vs *w, const struct seen_rs *rs, enum successors successors)
+{
+	const struct rs_key backend = rs_first(&rs->key);
+	const struct wanted_rs *old = backends_find(c->was, &backend);
+	const bool stood_in = old ? old->stand_in : !rs->listed; /* one from an earlier run may have */
+
+	if (!rs->attrs.weight || wanted_vs_find(w, &rs->key) || (old && old->backup))
+		return false;
+	if (!forwarding_equal(&rs->attrs.forwarding, &w->forwarding))
+		return false;
+	if (successors == SUCCESSORS_WAIT)
+		return old || stood_in;
+	return stood_in && verdicts_check(c->d->verdicts, c->service, &backend) != VERDICT_FAILS;
+}
+
+static int rs_order(const void *a, const void *b)
+{
+	return rs_cmp(&((const struct wanted_rs *)a)->key, &((const struct wanted_rs *)b)->key);
+}
+
+/* Returns whether it has added any. */
+static bool keep_replaced(const struct comparison *c, struct wanted_vs *w, struct arena *arena)
+{
+	const struct seen_vs *vs = observed_vs(c->d->observed, &w->key);
+	const enum successors successors = vs && vs->ours ? successors_of(c, w) : SUCCESSORS_NONE;
+	struct wanted_rs *all;
+	size_t n = w->n_rs;
+
+	if (successors == SUCCESSORS_NONE || successors == SUCCESSORS_PASS)
+		return false;
+	all = arena_alloc(arena, (w->n_rs + vs->n_rs) * sizeof(*all));
+	memcpy(all, w->rs, w->n_rs * sizeof(*all));
+	for (const struct seen_rs *rs = vs->rs; rs && rs < vs->rs + vs->n_rs; rs++)
+		if (stays(c, w, rs, successors))
+			all[n++] = (struct wanted_rs){ .key = rs_first(&rs->key), .weight = rs->attrs.weight, .stand_in = true };
+	if (n == w->n_rs)
+		return false;
+	qsort(all, n, sizeof(*all), rs_order);
+	w->rs = all;
+	w->n_rs = (uint32_t)n;
+	w->any_stand_in = true;
+	return true;
+}
+
+void first_checks_keep_replaced(struct detectors *d, const char *service, const struct compiled *was, struct compiled *now)
+{
+	const struct comparison c = { d, service, was, now, false };
+	bool any = false;
+
+	if (!d->started || !d->makes_checks || !d->facts->from_files || !first_checks_apply(now) || now->unread)
+		return;
+	for (size_t i = 0; i < now->n_vss; i++)
+		any |= keep_replaced(&c, &now->vss[i], now->arena);
+	if (!any)
+		return;
+	now->fitness_counts = true; /* so each verdict compiles it again */
+	now->checked = checked_new(now, &now->checked->check);
 }
