@@ -122,7 +122,7 @@ The first three are required, unless it has a *firewall-mark*. A single value ne
 	Value: "on" or "off". Default: *on*.
 
 *health-check*
-	Check each backend, and give it weight 0 while it fails.
+	Check each backend, and give it weight 0 while it fails. If it is unset, a director sends SYNs to the servers of a TCP Service without a second try. *none* turns that off.
 	Value: tcp, http, udp, dns, a path like /healthz, or a URL like http://:8080/healthz, dns://example.org or script://db.
 
 *health-check-status*
@@ -162,8 +162,8 @@ The first three are required, unless it has a *firewall-mark*. A single value ne
 	Value: a duration like 5s or 500ms.
 
 *health-check-first*
-	A new backend gets no connections before it has passed a check.
-	Value: "true" or "false". Default: *false*.
+	A new backend gets no connections before it has passed a check. If it is unset, that holds on a director, but not in a cluster.
+	Value: "true" or "false".
 
 *if-all-fail*
 	What serves while all backends fail their checks: all of them, none, or only backups.

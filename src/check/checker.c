@@ -22,6 +22,7 @@
 #define RESEND_MS 2000     /* the kernel's pauses between SYNs would double; this leaves time for the first repetition */
 #define SCRIPT_GAP_MS 100  /* scripts that start together starve each other, and would all time out */
 #define SCRIPT_CALM_MS 2000 /* added to the early pauses of an awaited backend: 5, 15, 45 s */
+#define IMPLIED_GAP_MS 250  /* each first probe may cause an ARP request, which switches limit */
 #define ICMP_GAP_MS 1000   /* Linux sends one address one error in this time (icmp_ratelimit) */
 
 const char *checked_state_word(enum checked_state state)
@@ -62,12 +63,25 @@ static struct mono next_script_check(const struct target *t)
 	return early;
 }
 
+/* It counts only once it has passed, so the first one comes before its turn too. */
+static struct mono first_implied_check(struct checker *checker, struct mono turn)
+{
+	const struct mono early = checker->next_implied.ms > checker->now.ms ? checker->next_implied : checker->now;
+
+	if (turn.ms < early.ms)
+		return turn;
+	checker->next_implied = mono_after(early, IMPLIED_GAP_MS);
+	return early;
+}
+
 static void plan_next(struct target *t)
 {
 	struct mono next = rise_fall_next(&t->verdict, &t->check, t->phase, t->began, t->checker->now);
 
 	if (t->check.kind == CHECK_SCRIPT)
 		next = next_script_check(t);
+	else if (t->check.implied && !mono_set(t->began))
+		next = first_implied_check(t->checker, next);
 	else if (is_awaited(t) && mono_set(t->began))
 		next = mono_min(next, rise_fall_early(t->began, t->answers_since));
 	wheel_set(&t->checker->wheel, &t->timer, next);
@@ -99,7 +113,7 @@ static void take_answer(struct target *t, enum probe_end end, const char *answer
 		checker->any_not_run = true;
 		if (t->verdict.first && checker->not_run)
 			checker->not_run(checker->ctx, t->key.service, &t->key.rs);
-	} else {
+	} else if (end == PROBE_PASSED || target_counts(t)) {
 		t->not_run = MONO_NEVER;
 		if (end != PROBE_PASSED)
 			t->failed = now;
@@ -454,6 +468,11 @@ void checker_put(struct checker *checker, const char *service, const struct chec
 
 	assert(service);
 	checker->now = mono_now();
+	if (t && check->implied && !check_equal(&t->check, check)) { /* what it has passed or failed was another check */
+		checker_drop(checker, service, rs);
+		t = NULL;
+		failing = false;
+	}
 	if (t) {
 		if (check_equal(&t->check, check))
 			return;
@@ -539,7 +558,7 @@ bool checker_result(const struct checker *checker, const char *service, const st
 {
 	const struct target *t = find(checker, service, rs);
 
-	if (!t)
+	if (!t || !target_counts(t))
 		return false;
 	*ret = (struct checked_result){
 		.check = &t->check, .state = state_of(t), .since = t->verdict.since, .contradicted = t->verdict.against > 0,
@@ -554,5 +573,5 @@ void checker_count(const struct checker *checker, uint64_t ret[CHECKED_STATES])
 
 	memset(ret, 0, CHECKED_STATES * sizeof(*ret));
 	MAP_EACH(&checker->targets, t)
-		ret[state_of(t)]++;
+		ret[state_of(t)] += target_counts(t);
 }

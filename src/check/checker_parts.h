@@ -67,12 +67,19 @@ struct checker {
 	struct plain_probes *plain; /* NULL until it is needed */
 	struct curl_loop *tls;      /* the same */
 	struct mono next_script;    /* the earliest start of the next script that is out of turn */
+	struct mono next_implied;   /* the same for first implied checks */
 	bool any_not_run;           /* false: all checks can run */
 };
 
 static inline struct target *target_of(struct queue_entry *entry)
 {
 	return (struct target *)(void *)((char *)entry - offsetof(struct target, queued));
+}
+
+/* An implied check says nothing about a server that has never passed it: that may listen only at the service address. */
+static inline bool target_counts(const struct target *t)
+{
+	return !t->check.implied || t->verdict.known || t->verdict.failing;
 }
 
 static inline struct rs_key target_destination(const struct target *t)

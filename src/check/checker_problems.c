@@ -20,7 +20,7 @@ void checker_note_wait(struct queue_entry *entry)
 	struct checker *checker = t->checker;
 	const int64_t ms = checker->now.ms - entry->since.ms;
 
-	if (ms < LATE_MIN_MS || ms < t->check.interval_ms)
+	if (t->check.implied || ms < LATE_MIN_MS || ms < t->check.interval_ms)
 		return;
 	if (has_late(checker) && ms <= checker->late.ms && checker->now.ms - checker->late.at.ms < LATE_SHOWN_MS / 2)
 		return;
@@ -82,7 +82,7 @@ void checker_problems(struct checker *checker, const struct problem_check *check
 	if (!checker->any_not_run)
 		return;
 	MAP_EACH(&checker->targets, t)
-		if (mono_set(t->not_run) && t->check.kind != CHECK_SUSPENDED) /* the wrong value is the problem */
+		if (mono_set(t->not_run) && !t->check.implied && t->check.kind != CHECK_SUSPENDED) /* a wrong value has its own */
 			*vec_push(&list) = t;
 	checker->any_not_run = list.n;
 	if (!list.n)

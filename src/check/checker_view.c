@@ -87,6 +87,8 @@ void checker_comeback(const struct checker *checker, struct comeback *comeback, 
 
 		if (!checker_result(checker, server->service, &server->rs, &last) || last.check->kind == CHECK_SUSPENDED)
 			continue;
+		if (last.check->implied) /* the command's own probes decide */
+			continue;
 		server->test = check_silence_passes(last.check) ? TEST_WEAK_CHECK : TEST_CHECK;
 		if (mono_set(last.passed) && last.state == CHECKED_PASSING)
 			server->passed_ms = mono_now().ms - last.passed.ms;

@@ -130,7 +130,7 @@ mutant "strands sessions beside a planned drain" plan_sessions.c 's/ && shedding
 mutant "cuts beside a drain without sessions" plan_shedding.c 's/may_keep ? SHEDDING_PAUSED/may_keep ? SHEDDING_BARRED/'
 mutant "cuts beside a backup that leaves" plan_shedding.c 's/census->deletes && now/0 \&\& now/'
 mutant "sheds another program's sessions" plan_shedding.c 's/if (others_may_keep/if (0 \&\& others_may_keep/'
-mutant "sheds in spite of a limit" plan_shedding.c 's/return p->weights.vs->drain.failed_limit_ms == LIMIT_NODE/return true/'
+mutant "sheds in spite of a limit" plan_shedding.c 's/ p->weights.vs->drain.failed_limit_ms == LIMIT_NODE/ true/'
 mutant "strands sessions if the sysctl is stuck" plan_shedding.c 's/enter(observed, SHEDDING_REFUSED);//'
 mutant "drains although the sysctl is stuck" reconcile/apply.c 's/return r->sheds && op_drains/return 0 \&\& op_drains/'
 mutant "cuts a failing backend without sessions" plan_limit.c 's/ || !drain->sessions//'

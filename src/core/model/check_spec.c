@@ -396,9 +396,10 @@ static bool texts_equal(const char *a, const char *b)
 
 bool check_equal(const struct check *a, const struct check *b)
 {
-	_Static_assert(sizeof(void *) != 8 || sizeof(struct check) == 88, "compare the new member too, and change test_model.c");
+	_Static_assert(sizeof(void *) != 8 || sizeof(struct check) == 96, "compare the new member too, and change test_model.c");
 	return a->kind == b->kind && a->port == b->port && a->rise == b->rise && a->fall == b->fall && a->interval_ms == b->interval_ms &&
 	       a->timeout_ms == b->timeout_ms && strcmp(a->host, b->host) == 0 && strcmp(a->path, b->path) == 0 &&
 	       a->retry_ms == b->retry_ms && a->dns_type == b->dns_type && texts_equal(a->host_header, b->host_header) &&
-	       texts_equal(statuses_of(a), statuses_of(b)) && texts_equal(a->text, b->text) && texts_equal(a->bytes, b->bytes);
+	       texts_equal(statuses_of(a), statuses_of(b)) && texts_equal(a->text, b->text) && texts_equal(a->bytes, b->bytes) &&
+	       a->off == b->off && a->implied == b->implied;
 }

@@ -33,6 +33,8 @@ struct check {
 	const char *statuses;    /* those that pass: "200,300-399"; NULL: CHECK_STATUSES */
 	const char *text;        /* the page or the response has to contain it; NULL: none */
 	const char *bytes;       /* tcp, udp: the response has to contain these too, with escapes like %00; NULL: none */
+	bool off;                /* the Service says "none", so it gets no implied check either */
+	bool implied;            /* no Service has asked for it: see check_implied(). Never set in a struct service */
 };
 #define CHECK_STANDARD CHECK_OF_KIND(CHECK_NONE)
 #define CHECK_OF_KIND(k) \

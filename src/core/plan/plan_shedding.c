@@ -32,7 +32,7 @@ bool shedding_applies(const struct planner *p, const struct seen_vs *vs, enum we
 {
 	if (why != WEIGHT_FAILING || !shedding_suits(vs))
 		return false;
-	return p->weights.vs->drain.failed_limit_ms == LIMIT_NODE;
+	return p->weights.vs->check_implied || p->weights.vs->drain.failed_limit_ms == LIMIT_NODE;
 }
 
 bool shedding_is_possible(const struct observed *observed)

@@ -54,6 +54,9 @@ char *refusal_checks_sentence(const struct weights *ask, bool refuse)
 {
 	char text[VS_TEXT];
 
+	if (ask->vs->check_implied)
+		return xfmt("all backends of %s%s have stopped accepting sluice's probes: they stay in service",
+			    vs_format(&ask->vs->key, text), find_spare(ask) ? " that are not drained" : "");
 	return xfmt("all backends of %s%s fail their health checks: %s (%s decides that)",
 		    vs_format(&ask->vs->key, text), find_spare(ask) ? " that are not drained" : "",
 		    refuse ? "new connections are refused" : "they stay in service",

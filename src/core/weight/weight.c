@@ -254,6 +254,8 @@ static struct weights choose_turn(const struct weight_overrides *overrides, cons
 	if (!vs->any_backup || (others.may_pause && !others.all_fail))
 		return others;
 	backups = with_turn(plain, true);
+	if (vs->check_implied && backups.all_fail && any_serves(&others)) /* a firewall may drop all probes */
+		return others;
 	return any_serves(&others) && (backups.all_ejected || !any_serves(&backups)) ? others : backups;
 }
 

@@ -121,7 +121,10 @@ static bool parse_if_all_fail(const char *text, void *member, struct arena *aren
 
 static bool parse_check(const char *text, void *member, struct arena *arena)
 {
-	return typed_is(text, TYPED_NONE) || check_parse(text, arena, member) == 0;
+	struct check *check = member;
+
+	check->off = typed_is(text, TYPED_NONE);
+	return check->off || check_parse(text, arena, check) == 0;
 }
 
 static void copy_check(void *member, const void *from, struct arena *arena)
@@ -130,6 +133,7 @@ static void copy_check(void *member, const void *from, struct arena *arena)
 	const struct check *other = from;
 
 	check->kind = other->kind;
+	check->off = other->off;
 	check->port = other->port;
 	check->dns_type = other->dns_type;
 	check->host = arena_strdup(arena, other->host);
@@ -224,7 +228,9 @@ static char *format_slow_start(const void *member)
 
 static char *format_check(const void *member)
 {
-	return check_format(member);
+	const struct check *check = member;
+
+	return check->off ? xstrdup("none") : check_format(check);
 }
 
 static char *format_times(const void *member)

@@ -16,14 +16,16 @@ static void add_vs(const struct reconcile *r, const struct seen_vs *vs, const st
 
 		if (w->rs[i].backup)
 			continue;
-		if (verdict == VERDICT_FAILS)
+		if (verdict == VERDICT_FAILS && w->check_implied) /* only the operator's checks move traffic between directors */
+			works = works || vs->served;
+		else if (verdict == VERDICT_FAILS)
 			to->fails_check = true;
 		else if (vs->served && seen_vs_gives_weight(vs, w->rs[i].key))
 			works = true;
 	}
 	if (!works)
 		to->has_outage = true;
-	else if (checked && checked->check.kind != CHECK_SUSPENDED)
+	else if (checked && checked->check.kind != CHECK_SUSPENDED && !w->check_implied)
 		to->passes = true;
 }
 

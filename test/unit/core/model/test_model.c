@@ -144,7 +144,7 @@ static void every_field_of_a_service_counts(void **state)
 	struct cidr ranges[] = { { ips[0], 32 } };
 
 	(void)state;
-	for (int field = 0; field <= 54; field++) {
+	for (int field = 0; field <= 56; field++) {
 		struct service *b = a_service("web", "10.96.0.10");
 
 		switch (field) {
@@ -201,6 +201,8 @@ static void every_field_of_a_service_counts(void **state)
 		case 38: b->check.statuses = "200"; break;
 		case 39: b->check.text = "x"; break;
 		case 54: b->check.bytes = "%00"; break;
+		case 55: b->check.off = true; break;
+		case 56: b->check.implied = true; break;
 		case 49: b->is_short = true; break;
 		case 48: b->check.retry_ms = 1; break;
 		}

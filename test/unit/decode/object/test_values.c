@@ -74,7 +74,7 @@ static void each_has_its_plain_meaning(void **state)
 		{ "health-check: http /healthz", "health-check: http:///healthz" },
 		{ "health-check: :8080/a", "health-check: http://:8080/a" },
 		{ "health-check: tcp:22", "health-check: tcp://:22" },
-		{ "health-check: none", "second-try: 'on'" },
+		{ "health-check: off", "health-check: none" },
 		{ "health-check-text: true", "health-check-text: 'true'" },
 		{ "health-check-text: 1.0", "health-check-text: '1.0'" },
 		{ "health-check-text: 007", "health-check-text: '007'" },

@@ -1,0 +1,116 @@
+#!/usr/bin/python3 -B
+"""A director's checks without any option: the first check, and the implied one. $SLUICE is the program."""
+import contextlib
+import re
+import socket
+import sys
+import threading
+import time
+
+import rig
+
+SERVICE = "10.96.0.10"
+
+
+class Server:
+    """Greets with its name, and counts what accept() returns."""
+
+    def __init__(self, node: rig.Namespace, number: int) -> None:
+        self.name, self.address, self.accepted = f"web{number}", f"10.244.{number}.2", list[socket.socket]()
+        self.host = rig.host()
+        rig.link(node, self.name, self.host, f"10.244.{number}.")
+        with self.host.entered():
+            self.listener = socket.create_server(("", 80))
+        threading.Thread(target=self.accept, daemon=True).start()
+
+    def accept(self) -> None:
+        with contextlib.suppress(OSError):
+            while True:
+                self.accepted.append(self.listener.accept()[0])
+                self.accepted[-1].send(self.name.encode())
+
+    def drop_checks(self) -> None:
+        self.host.run("nft -f -", "table ip t { chain c { type filter hook input priority 0; "
+                                  f"ip saddr {self.address[:-1]}1 tcp dport 80 drop; }}; }}\n")
+
+
+class World:
+    def __init__(self, folder: str) -> None:
+        self.file, self.node, self.sluice = folder + "/web.yaml", rig.host(forwards=True), rig.Daemon(folder)
+        self.client = rig.host()
+        rig.link(self.node, "client", self.client, "10.244.9.")
+        self.servers = [Server(self.node, number) for number in range(3)]
+        self.node.enter()
+
+    def write(self, settings: str, *servers: Server) -> None:
+        with open(self.file, "w") as file:
+            file.write(f"apiVersion: sluice/v1\nservices:\n  web: {{address: {SERVICE}, ports: 80, {settings}, "
+                       f"servers: [{', '.join(server.address for server in servers)}]}}\n")
+
+    def start(self, settings: str, *servers: Server) -> None:
+        self.write(settings, *servers)
+        self.sluice.start("--manifests " + self.file)
+        self.sluice.await_ready()
+
+    def in_service(self) -> set[str]:
+        return set(re.findall(r"-> ([\d.]+):80 +\w+ +[1-9]", rig.run("ipvsadm -Ln")))
+
+    def await_service(self, *servers: Server) -> None:
+        rig.until(lambda: self.in_service() == {server.address for server in servers}, self.sluice.log, 40, 0.5)
+
+    def call(self) -> str:
+        with rig.connect(self.client, (SERVICE, 80)) as client:
+            return client.recv(9).decode()
+
+    def stop(self) -> None:
+        self.sluice.stop()
+
+
+def old_servers_serve_until_a_new_one_passes(w: World) -> None:
+    old, silent, new = w.servers
+    silent.drop_checks()
+    new.drop_checks()
+    w.start("health-check: tcp", old, silent)
+    w.await_service(old)
+    w.write("health-check: tcp", silent, new)
+    assert w.sluice.command("reload").returncode == 0
+    for _ in range(8):
+        assert w.call() == old.name
+        time.sleep(0.5)
+    new.host.run("nft flush ruleset")
+    w.await_service(new)
+    assert not silent.accepted
+
+
+def a_missing_script_is_no_outage(w: World) -> None:
+    w.start("health-check: 'script://missing'", *w.servers)
+    w.await_service(*w.servers)
+
+
+def the_implied_check_leaves_no_trace(w: World) -> None:
+    dies, works, hidden = w.servers
+    hidden.drop_checks()
+    w.start("second-try: off", *w.servers)
+    time.sleep(35)
+    assert w.sluice.says("status").count("check passing") == 2, w.sluice.says("status")
+    assert w.sluice.command("status --brief").returncode == 0
+    assert not any(server.accepted for server in w.servers)
+    dies.listener.shutdown(socket.SHUT_RDWR)
+    w.await_service(works, hidden)
+    assert w.sluice.command("status --brief").returncode == 1
+    w.write("second-try: off, health-check: none", *w.servers)
+    w.await_service(*w.servers)
+
+
+def a_removed_check_leaves_no_verdict(w: World) -> None:
+    works, hidden, _ = w.servers
+    hidden.drop_checks()
+    w.start("second-try: off, health-check: tcp", works, hidden)
+    rig.until(lambda: "check-fails" in w.sluice.log(), w.sluice.log, 20, 0.5)
+    w.write("second-try: off", works, hidden)
+    w.await_service(works, hidden)
+
+
+CASES = rig.by_name(old_servers_serve_until_a_new_one_passes, a_missing_script_is_no_outage, the_implied_check_leaves_no_trace,
+                    a_removed_check_leaves_no_verdict)
+sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name])))
