@@ -85,7 +85,7 @@ Firewall marks and all ports
 
 Servers that answer ARP
 	Outside a cluster, the doctor sends one ARP request for each IPv4 address with direct routing or a tunnel in a network of this
-	machine, up to 256. Its sender is 0.0.0.0, so no cache changes. If a machine answers besides the active director, further requests
+	machine, up to 256, and at most four a second. Its sender is 0.0.0.0, so no cache changes. If a machine answers besides the active director, further requests
 	find out which server it is (_id_ *ServerAnswersArp*). This misses a server on which only *arp_announce* is missing.
 
 Other programs' rules

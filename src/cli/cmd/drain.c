@@ -153,7 +153,7 @@ static void warn_of_bypass(const char *run_dir, const struct backend *backend, c
 	CLEANUP(text_fini) struct text bypass = { 0 };
 	char at[BACKEND_TEXT];
 
-	bypass_describe(run_dir, backend, answer, &bypass);
+	(void)bypass_describe(run_dir, backend, answer, &bypass);
 	if (bypass.n)
 		say("warning: %s is still in use: %s", backend_title(backend, at), text_str(&bypass));
 }

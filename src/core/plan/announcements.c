@@ -226,16 +226,14 @@ static void take_step(struct announcements *a, struct announcement *entry, const
 /* Later steps go first, so that no announcement rests on an old probe. */
 void announcements_send(struct announcements *a, const struct arp_sender *sender, struct mono now)
 {
-	size_t left = ARP_PER_TICK;
-
 	if (!mono_reached(announcements_due(a), now))
 		return;
 	a->next_tick = mono_after(now, ARP_TICK_MS);
 	for (size_t step = ARP_STEPS; step-- > 0;) {
-		if (step == RETRY && left)
-			left = 1;
-		for (; left && a->queues[step] && mono_reached(a->queues[step]->due, now); left--)
-			take_step(a, a->queues[step], sender, now);
+		if (!a->queues[step] || !mono_reached(a->queues[step]->due, now))
+			continue;
+		take_step(a, a->queues[step], sender, now);
+		return;
 	}
 }
 

@@ -14,8 +14,8 @@
 #include "base/mono.h"
 #include "core/problem/problems.h"
 
-#define ARP_TICK_MS 100
-#define ARP_PER_TICK 50 /* packets, of which only one is for an address that waited for its rival */
+/* Between two packets. Commands add up to four a second (inspect/arp_claims.c), and some switches disable a port above 15. */
+#define ARP_TICK_MS 210
 #define ARP_RETRY_MS 5000
 #define ARP_SILENCE_MS 30000
 #define ARP_RIVALS_LISTED 10 /* as problems */

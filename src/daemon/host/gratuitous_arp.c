@@ -129,7 +129,7 @@ static enum arp_result send_packet(void *ctx, enum arp_packet packet, const stru
 	struct gratuitous_arp *g = ctx;
 	enum arp_result opened;
 
-	if (!arp_card_answers(card))
+	if (!arp_device_answers(card->name))
 		return ARP_BARRED;
 	opened = g->packets ? ARP_SENT : open_packets(g);
 	if (!g->packets)

@@ -134,9 +134,9 @@ static bool ignores_nothing(const char *device)
 	return file_read(value, sizeof(value), "/proc/sys/net/ipv4/conf/%s/arp_ignore", device) > 0 && *value == '0';
 }
 
-bool arp_card_answers(const struct arp_card *card)
+bool arp_device_answers(const char *device)
 {
-	return ignores_nothing("all") && ignores_nothing(card->name);
+	return ignores_nothing("all") && ignores_nothing(device);
 }
 
 int arp_open(void)

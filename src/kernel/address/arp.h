@@ -8,7 +8,7 @@ MUST_CHECK int arp_cards_read(struct arp_cards *ret, struct err *err);
 /* The socket becomes readable when a device changes. owned: nl_close(), also after a failure */
 MUST_CHECK int arp_cards_watch(struct nl_sock *nl, struct err *err);
 void arp_cards_drop_events(struct nl_sock *nl);
-bool arp_card_answers(const struct arp_card *card); /* also for the addresses of other devices: arp_ignore is 0 */
+bool arp_device_answers(const char *device); /* also for the addresses of other devices: arp_ignore is 0 */
 
 /* Returns a socket that never blocks, or a negative errno. Needs CAP_NET_RAW. owned: close() */
 MUST_CHECK int arp_open(void);

@@ -4,16 +4,22 @@
 
 #include "base/mono.h"
 #include "base/sockaddr.h"
+#include "base/text.h"
+#include "kernel/address/arp.h"
 #include "kernel/inspect/director.h"
 #include "kernel/ipvs/survey.h"
 
+#include <fcntl.h>
 #include <ifaddrs.h>
 #include <netinet/if_ether.h>
 #include <netpacket/packet.h>
 #include <poll.h>
+#include <sys/file.h>
 
 #define WAIT_MS 400
-#define REQUESTS_MAX 256 /* in one burst */
+#define GAP_MS 260         /* between the requests of all commands; the daemon adds five a second (ARP_TICK_MS) */
+#define QUEUE_MAX_MS 60000 /* a later turn is from before a boot */
+#define REQUESTS_MAX 256   /* in one round */
 #define REPLIES_MAX 1024
 
 struct reply {
@@ -21,8 +27,15 @@ struct reply {
 	uint8_t mac[ETH_ALEN];
 };
 
+/* Commands that run at the same time take turns. */
+struct turns {
+	int fd;           /* of ARP_TURNS_FILE, which holds next; -1: there is no run directory */
+	struct mono next; /* the earliest time for another request */
+};
+
 /* One Ethernet device. */
 struct link {
+	struct turns *turns;
 	const char *name;
 	struct sockaddr_ll own;
 	const struct ifaddrs *all; /* of this machine */
@@ -50,12 +63,13 @@ static bool asks_for(const struct link *link, const struct ip *address)
 	return false;
 }
 
-static bool is_own(const struct link *link, const struct ip *address)
+/* anywhere: also on lo or a dummy. */
+static bool is_own(const struct link *link, const struct ip *address, bool anywhere)
 {
 	for (const struct ifaddrs *a = link->all; a; a = a->ifa_next) {
 		struct ip own;
 
-		if (!is_on_link(a, AF_INET))
+		if (anywhere ? !a->ifa_addr || a->ifa_addr->sa_family != AF_INET : !is_on_link(a, AF_INET))
 			continue;
 		own = sockaddr_to_ip(a->ifa_addr);
 		if (ip_equal(&own, address))
@@ -99,9 +113,33 @@ static void receive_reply(int fd, struct link *link, const struct ips *asked)
 		*vec_push(&link->replies) = reply;
 }
 
+static void receive_until(int fd, struct link *link, const struct ips *asked, struct mono end)
+{
+	for (int64_t left_ms; (left_ms = end.ms - mono_now().ms) > 0;)
+		if (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, (int)left_ms) > 0)
+			receive_reply(fd, link, asked);
+}
+
+/* Returns when this command may send one request. */
+static struct mono take_turn(struct turns *turns)
+{
+	const bool is_shared = turns->fd >= 0 && flock(turns->fd, LOCK_EX) == 0;
+	struct mono turn = mono_now();
+
+	if (is_shared && pread(turns->fd, &turns->next, sizeof(turns->next), 0) < 0)
+		turns->next = turn;
+	if (turns->next.ms > turn.ms && turns->next.ms < turn.ms + QUEUE_MAX_MS)
+		turn = turns->next;
+	turns->next = mono_after(turn, GAP_MS);
+	if (is_shared && (pwrite(turns->fd, &turns->next, sizeof(turns->next), 0) < 0 || flock(turns->fd, LOCK_UN) < 0)) {
+		close(turns->fd); /* it goes on alone */
+		turns->fd = -1;
+	}
+	return turn;
+}
+
 static void ask(struct link *link, struct ips *addresses)
 {
-	const struct mono end = mono_after(mono_now(), WAIT_MS);
 	CLEANUP(close_p) int fd = -1;
 
 	if (!addresses->list.n)
@@ -110,11 +148,11 @@ static void ask(struct link *link, struct ips *addresses)
 	if (fd < 0 || bind(fd, (const struct sockaddr *)&link->own, sizeof(link->own)) < 0)
 		return;
 	ips_sort(addresses);
-	for (size_t i = 0; i < addresses->list.n && i < REQUESTS_MAX; i++)
+	for (size_t i = 0; i < addresses->list.n && i < REQUESTS_MAX; i++) {
+		receive_until(fd, link, addresses, take_turn(link->turns));
 		send_request(fd, link, &addresses->list.v[i]);
-	for (int64_t left_ms = WAIT_MS; left_ms > 0; left_ms = end.ms - mono_now().ms)
-		if (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, (int)left_ms) > 0)
-			receive_reply(fd, link, addresses);
+	}
+	receive_until(fd, link, addresses, mono_after(mono_now(), WAIT_MS));
 }
 
 static bool may_claim(const struct link *link, const struct ipvs_server *server)
@@ -123,15 +161,17 @@ static bool may_claim(const struct link *link, const struct ipvs_server *server)
 		return false;
 	if (server->vs.ip.family != AF_INET || server->rs.key.ip.family != AF_INET)
 		return false;
-	return asks_for(link, &server->vs.ip) && !is_own(link, &server->rs.key.ip);
+	return asks_for(link, &server->vs.ip) && !is_own(link, &server->rs.key.ip, false);
 }
 
 /* A standby hears one answer from the active director, which may be a server too. */
 static bool is_contested(const struct link *link, const struct ip *address, bool answers_itself)
 {
-	const size_t expected = answers_itself || is_own(link, address) ? 0 : 1;
+	const size_t replies = count_replies(link, address, NULL);
 
-	return count_replies(link, address, NULL) > expected;
+	if (replies != 1)
+		return replies > 1;
+	return answers_itself || is_own(link, address, arp_device_answers(link->name));
 }
 
 static void add_claim(const struct link *link, const struct ipvs_server *server, struct arp_claims *ret)
@@ -177,17 +217,36 @@ static void search_link(struct link *link, const struct ipvs_servers *table, boo
 	free(addresses.list.v);
 }
 
-struct arp_claims arp_claims_find(bool answers_itself)
+/* A server that has left the table may still have any of its addresses. */
+static void keep_server(struct ipvs_servers *table, const struct ip *server)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < table->list.n; i++)
+		if (ip_equal(&table->list.v[i].rs.key.ip, server))
+			table->list.v[n++] = table->list.v[i];
+	if (n)
+		table->list.n = n;
+	for (size_t i = 0; i < table->list.n; i++)
+		table->list.v[i].rs.key.ip = *server;
+}
+
+struct arp_claims arp_claims_find(const char *run_dir, bool answers_itself, const struct ip *only)
 {
 	CLEANUP(ipvs_servers_fini) struct ipvs_servers table = { 0 };
+	CLEANUP(free_p) char *path = xfmt("%s/" ARP_TURNS_FILE, run_dir);
+	struct turns turns = { 0 };
 	struct arp_claims claims = { 0 };
 	struct ifaddrs *all;
 	struct err err;
 
 	if (survey_read_servers(&table, &err) < 0 || !table.list.n || getifaddrs(&all) < 0)
 		return claims;
+	if (only)
+		keep_server(&table, only);
+	turns.fd = open(path, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
 	for (const struct ifaddrs *a = all; a; a = a->ifa_next) {
-		struct link link = { .name = a->ifa_name, .all = all };
+		struct link link = { .turns = &turns, .name = a->ifa_name, .all = all };
 
 		if (!is_on_link(a, AF_PACKET))
 			continue;
@@ -197,6 +256,7 @@ struct arp_claims arp_claims_find(bool answers_itself)
 			search_link(&link, &table, answers_itself, &claims);
 		free(link.replies.v);
 	}
+	close_p(&turns.fd);
 	freeifaddrs(all);
 	return claims;
 }

@@ -5,6 +5,8 @@
 #include <net/ethernet.h>
 #include <net/if.h>
 
+#define ARP_TURNS_FILE "arp-turns" /* in the run directory */
+
 struct arp_claim {
 	struct ip address, server;
 	uint8_t mac[ETH_ALEN];
@@ -14,6 +16,6 @@ struct arp_claims {
 	VEC(struct arp_claim) list;
 };
 
-/* Sends ARP requests, and takes up to a second for each device. Lists each server once, and none without CAP_NET_RAW.
+/* Sends ARP requests, at most four a second. Lists each server once, and none without CAP_NET_RAW. only NULL: all servers.
  * answers_itself: this machine answers also for service addresses that are on no real device. owned: free(list.v) */
-struct arp_claims arp_claims_find(bool answers_itself);
+struct arp_claims arp_claims_find(const char *run_dir, bool answers_itself, const struct ip *only);

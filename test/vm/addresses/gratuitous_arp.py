@@ -6,6 +6,8 @@
 The router is the client. It keeps a MAC address for 20 minutes."""
 import os
 import socket
+import struct
+import subprocess
 import sys
 import threading
 import time
@@ -15,7 +17,7 @@ import rig
 
 VIP, ALL_PORTS, MARKED, ELSEWHERE = "192.0.2.10", "192.0.2.11", "192.0.2.12", "203.0.113.10"
 FIRST_MAC, SECOND_MAC, RIVAL_MAC = "02:00:00:00:00:02", "02:00:00:00:00:22", "02:00:00:00:00:03"
-ETH_P_ARP, SO_RCVBUFFORCE, STEPS_S = 0x806, 33, 6
+ETH_P_ARP, SO_RCVBUFFORCE, SO_TIMESTAMP, STEPS_S = 0x806, 33, 29, 6
 
 
 def service(address, more="ports: 80"):
@@ -33,8 +35,10 @@ class World:
         rig.serve(self.rival, 80, "rival")
         self.director.enter()
         self.sluice, self.probes, self.announcements = rig.Daemon(folder), [], []
+        self.times = []  # of the requests for service addresses
         tap = self.router.socket(socket.AF_PACKET, socket.SOCK_DGRAM)
         tap.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 1 << 24)
+        tap.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMP, 1)
         tap.bind(("lan", ETH_P_ARP))
         threading.Thread(target=self.capture, args=[tap], daemon=True).start()
 
@@ -45,9 +49,13 @@ class World:
         return made
 
     def capture(self, tap):
-        while packet := tap.recv(99):
+        while True:
+            packet, [(_, _, stamp)], _, _ = tap.recvmsg(99, 99)
             sender, target = socket.inet_ntoa(packet[14:18]), socket.inet_ntoa(packet[24:28])
-            if sender == "0.0.0.0" or (sender, target) == ("192.0.2.2", VIP) or sender == "10.1.255.1":
+            if packet[24:] >= socket.inet_aton("192.0.2.100"):
+                seconds, microseconds = struct.unpack("ll", stamp)
+                self.times.append(seconds + microseconds / 1e6)
+            if sender == "0.0.0.0" or (sender, target) == ("192.0.2.2", VIP):
                 self.probes.append(target)
             elif sender == target:
                 self.announcements.append((target, packet[8:14].hex(":")))
@@ -144,19 +152,20 @@ def some_directors_send_nothing(w):
     stays_silent("--bind-mode=vrrp")
 
 
-def many_addresses_are_paced(w):
-    addresses = [f"10.1.{n // 250}.{n % 250 + 1}" for n in range(10000)]
-    rig.write_manifest(w.folder + "/lvs.yaml", [thing for n, address in enumerate(addresses)
-                                                for thing in rig.service(f"s{n}", address, ["192.0.2.21"])])
+def the_daemon_and_commands_share_one_limit(w):
+    addresses = [f"192.0.2.{100 + n}" for n in range(12)]
+    w.write(*(service(address, "ports: 80, forwarding: route") for address in addresses))
     w.start()
-    began = time.monotonic()
-    w.director.ip(["address add 10.1.255.1/16 dev eth0"])
-    rig.until(lambda: len(w.announcements) == 2 * len(addresses), lambda: f"{len(w.announcements)} announcements", 400, 1)
-    packets, seconds = len(w.probes) + len(w.announcements), time.monotonic() - began
-    print(f"# {packets} packets in {seconds:.0f} s")
-    assert packets == 6 * len(addresses) and packets / seconds <= 500
+    commands = [subprocess.Popen(w.sluice.words("doctor"), stdout=subprocess.DEVNULL) for _ in range(3)]
+    for command in commands:
+        command.wait()
+    w.await_announced(addresses, FIRST_MAC)
+    most = max(sum(at <= other < at + 1 for other in w.times) for at in w.times)
+    print(f"# {len(w.times)} packets, at most {most} in a second")
+    assert len(w.times) == (6 + len(commands)) * len(addresses) and most < 10
 
 
-CASES = rig.by_name(changes_are_announced, a_rival_keeps_its_clients, some_directors_send_nothing, a_proxy_keeps_its_clients,
-                    a_proxy_that_is_the_peer_keeps_its_clients, many_addresses_are_paced)
-sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), quick=list(CASES)[:3]))
+CASES = rig.by_name(changes_are_announced, a_rival_keeps_its_clients, some_directors_send_nothing,
+                    the_daemon_and_commands_share_one_limit, a_proxy_keeps_its_clients,
+                    a_proxy_that_is_the_peer_keeps_its_clients)
+sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), quick=list(CASES)[:4]))

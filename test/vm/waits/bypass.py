@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""Commands name the connections that reach a server past sluice. $SLUICE is the program. SHOW=1 prints what it says."""
+"""Waits fail while clients reach a server past sluice. $SLUICE is the program. SHOW=1 prints what it says."""
 import contextlib
 import json
 import os
@@ -27,11 +27,13 @@ def another_virtual_server_is_named(world):
     named = f"another program's virtual server 10.1.0.1:81/tcp has {len(held)} open connections to it"
     world.expect("drain web1", 0, named + ", and sends it new ones")
     for line in "drain web1 --wait", "wait drained web1", "wait quiet web1:80":
-        world.expect(line, 0, "through sluice.*, but " + named)
+        world.expect(line, 1, "still in use: " + named)
     assert "another" not in world.expect("wait drained web1 --service web", 0)
-    world.expect("drain web2:80 --wait", 0, "FWM:7/ipv6 has 0 open")
+    world.expect("drain web2:80 --wait", 1, "FWM:7/ipv6 has 0 open")
     rig.run(f"ipvsadm -e -t 10.1.0.1:81 -r {IPV4['web1']}:80 -m -w 0")
     world.expect("undrain web2", 0)
+    world.expect("wait drained web1", 1, named)
+    world.expect("wait quiet web1", 0, "through sluice, but " + named)
     Roll(world, "web web1 --graceful --watch 0").runs("web1").ends(DONE, named + "\n", "connections are still open")
 
 
@@ -42,14 +44,16 @@ def a_crowded_kernel_hides_no_server(world):
                  rig.slice_object("web", [{"name": f"p{port}", "port": 80} for port in ports],
                                   [rig.endpoint(ip) | {"hostname": name} for name, ip in IPV4.items()])])
     world.client.run("ipvsadm --restore", "".join(f"-A -t 10.{i // 250}.{i % 250}.1:80 -s rr\n" for i in range(1000)))
-    rig.run("ipvsadm --restore", "".join(f"-A -t 10.1.0.1:{n} -s rr\n-a -t 10.1.0.1:{n} -r {IPV4['web1']}:81 -m\n"
+    rig.run("ipvsadm --restore", "".join(f"-A -t 10.1.0.1:{n} -s rr\n-a -t 10.1.0.1:{n} -r {IPV4['web2']}:81 -m\n"
                                          f"-a -t 10.1.0.1:{n} -r 10.2.0.{n}:80 -m\n" for n in theirs))
     with contextlib.ExitStack() as held:
         for port in ports:
             held.enter_context(world.connection_to("web1", port=port))
         for user in [], WITHOUT_NET_ADMIN:
             roll = [*user, *world.sluice.words("roll web web1 --graceful --watch 0"), "--", "true", "{}"]
-            world.launch(roll).expect(0, f" {len(ports)} connections are still open", f"shows {len(theirs) - 3} more")
+            world.launch(roll).expect(0, f" {len(ports)} connections are still open")
+            roll = [*user, *world.sluice.words("roll web web2 --graceful --watch 0"), "--", "true", "{}"]
+            world.launch(roll).expect(1, f"shows {len(theirs) - 3} more", "web2 is untouched")
             names = world.launch(["unshare", "--mount", "sh", "-c", AS_USUAL_RUN_DIR, world.sluice.run_dir, *user,
                                   os.environ["SLUICE"], "completion", "names", "drain", "10.2."]).expect(0)
             assert set(names.split()) == {f"10.2.0.{n}" for n in theirs}, names
@@ -82,19 +86,25 @@ def a_server_that_answers_arp_is_named(world):
     found = claims(world)
     assert list(found) == ["server web2"] and found["server web2"]["level"] == "warning", found
     assert director in world.router.run("ip neigh show " + ON_LINK)
+    world.expect("drain web2 --wait", 1, "web2.* answers ARP for " + ON_LINK)
+    world.expect("drain web3 --wait --limit 1s", 0)
     server.run(re.search("sysctl .*", found["server web2"]["advice"])[0])
     assert not claims(world)
+    world.expect("wait drained web2", 0)
 
 
 def the_active_director_is_no_fault(world):
     serve_on_link(world, "--bind-mode=vrrp")
     world.servers[IPV4["web1"]].ip([f"address add {ON_LINK}/32 dev eth0"])  # it is a director too
     assert not claims(world)
+    world.expect("drain web1 --here", 0)
+    world.expect("wait drained web1 --here", 0)
     world.servers[IPV4["web1"]].ip([f"address delete {ON_LINK}/32 dev eth0"])
     world.router.ip([f"address add {ON_LINK}/32 dev lan"])
     assert not claims(world)
     world.servers[IPV4["web3"]].run("sysctl -w net.ipv4.conf.all.arp_ignore=0")
     assert list(claims(world)) == ["server web3"]
+    world.expect("drain web3 --here --wait", 1, "answers ARP")
 
 
 CASES = rig.by_name(another_virtual_server_is_named, a_crowded_kernel_hides_no_server, a_server_that_answers_arp_is_named,

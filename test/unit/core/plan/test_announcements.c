@@ -5,7 +5,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#define MANY 10000
+#define MANY 100
 #define CARD 2
 
 static const struct mac own = { { 2, 0, 0, 0, 0, 1 } }, other = { { 2, 0, 0, 0, 0, 2 } };
@@ -159,13 +159,13 @@ static void many_addresses_do_not_flood(void **state)
 	set_card(&lan, &own);
 	for (unsigned i = 0; i < MANY; i++)
 		bind_nth(&lan, i, true);
-	(void)run(&lan, 20);
-	assert_int_equal(lan.n_sent, MANY);
+	for (int second = 0; second < 30; second++) {
+		(void)run(&lan, 1);
+		assert_in_range(lan.n_sent, 4, 5);
+	}
 	assert_int_equal(rivals(&lan), ARP_RIVALS_LISTED);
-	(void)run(&lan, 10);
-	assert_int_equal(lan.n_sent, 100);
 	lan.answers = NULL;
-	(void)run(&lan, 170);
+	(void)run(&lan, 200);
 	assert_int_equal(lan.n_announced, 2 * MANY);
 	assert_false(mono_set(announcements_due(&lan.a)));
 }
