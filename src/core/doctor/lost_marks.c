@@ -92,9 +92,9 @@ static void find_rules(const struct lost_marks *marks, const struct foreign *for
 
 static void see_no_rule(struct mark_rule *rule, const struct foreign *foreign, struct mono now)
 {
-	if (rule->state == MARK_RULE_UNSEEN)
-		return;
-	if (foreign->computed_marks > rule->computed_marks) { /* a map, for example, may have replaced the rule */
+	if (rule->state == MARK_RULE_UNSEEN || rule->state == MARK_RULE_ABSENT) {
+		rule->state = foreign->computed_marks ? MARK_RULE_UNSEEN : MARK_RULE_ABSENT;
+	} else if (foreign->computed_marks > rule->computed_marks) { /* a map, for example, may have replaced the rule */
 		rule->state = MARK_RULE_SEEN;
 	} else if (rule->state == MARK_RULE_SEEN) {
 		rule->state = MARK_RULE_MISSING;
@@ -124,16 +124,35 @@ void lost_marks_see(struct lost_marks *marks, const struct host_info *host_info,
 	}
 }
 
+void lost_marks_see_clients(struct lost_marks *marks, bool (*is_idle)(void *ctx, const struct vs_key *key), void *ctx)
+{
+	for (size_t i = 0; i < marks->list.n; i++) {
+		struct watched_mark *mark = &marks->list.v[i];
+
+		mark->rule.is_idle = mark->rule.state == MARK_RULE_ABSENT && is_idle(ctx, &mark->key);
+	}
+}
+
+/* A site may use only one of the mark's IP families. */
+static bool is_unset(const struct lost_marks *marks, const struct watched_mark *mark)
+{
+	const uint8_t other_family = mark->key.ip.family == AF_INET ? AF_INET6 : AF_INET;
+	const struct watched_mark *other = find(marks, vs_of_mark(other_family, vs_mark(&mark->key)));
+
+	return mark->rule.is_idle && (!other || other->rule.is_idle);
+}
+
 void lost_marks_raise(const struct lost_marks *marks, const struct problem_check *check)
 {
 	for (size_t i = 0; i < marks->list.n; i++) {
 		const struct watched_mark *mark = &marks->list.v[i];
 		char vs[VS_TEXT];
 
-		if (mark->rule.state != MARK_RULE_LOST)
-			continue;
-		(void)vs_format(&mark->key, vs);
-		(void)problem_raise(check, PROBLEM_MARK_LOST, mark->service, vs,
-				    "%s gets no new connections: the firewall rule that set its mark has gone", vs);
+		if (mark->rule.state == MARK_RULE_LOST)
+			(void)problem_raise(check, PROBLEM_MARK_LOST, mark->service, vs_format(&mark->key, vs),
+					    "%s gets no new connections: the firewall rule that set its mark has gone", vs);
+		else if (is_unset(marks, mark))
+			(void)problem_raise(check, PROBLEM_MARK_UNSET, mark->service, vs_format(&mark->key, vs),
+					    "%s gets no connections: no firewall rule sets its mark", vs);
 	}
 }

@@ -1,11 +1,13 @@
-/* Reports a Service whose firewall mark a rule has set, once that rule has gone. Pure.
+/* Reports a Service whose firewall mark no rule sets. Pure.
  *
+ *   UNSEEN   no rule can set the mark           ABSENT, which is a problem while the mark is idle
+ *   ABSENT   a rule computes a mark             UNSEEN
  *   UNSEEN   a rule sets the mark               SEEN
  *   SEEN     none does                          MISSING
- *   MISSING  none does, after the grace time    LOST, which is the problem
+ *   MISSING  none does, after the grace time    LOST, which is a problem
  *   any      a rule sets the mark               SEEN
  *
- * An unseen rule is only a warning of the doctor, because sluice cannot read every way to set a mark. */
+ * sluice cannot read every way to set a mark, so an absent rule alone is only a warning of the doctor. */
 #pragma once
 #include "core/doctor/host_info.h"
 #include "core/problem/problems.h"
@@ -17,7 +19,8 @@ struct watched_mark {
 	char *service;
 	/* Private */
 	struct mark_rule {
-		enum { MARK_RULE_UNSEEN, MARK_RULE_SEEN, MARK_RULE_MISSING, MARK_RULE_LOST } state;
+		enum { MARK_RULE_UNSEEN, MARK_RULE_ABSENT, MARK_RULE_SEEN, MARK_RULE_MISSING, MARK_RULE_LOST } state;
+		bool is_idle; /* with ABSENT: clients should have come, but none has */
 		struct mono missing_since;
 		size_t computed_marks; /* of struct foreign, when the rule was last seen */
 	} rule;
@@ -32,4 +35,6 @@ void lost_marks_add(struct lost_marks *wanted, const struct vs_key *key, const c
 bool lost_marks_watch(struct lost_marks *marks, struct lost_marks *wanted);
 /* host_info: with all rules. If some could not be read, nothing changes. */
 void lost_marks_see(struct lost_marks *marks, const struct host_info *host_info, struct mono now);
+/* After lost_marks_see(): asks is_idle() about each mark without a rule. */
+void lost_marks_see_clients(struct lost_marks *marks, bool (*is_idle)(void *ctx, const struct vs_key *key), void *ctx);
 void lost_marks_raise(const struct lost_marks *marks, const struct problem_check *check);

@@ -37,6 +37,7 @@ enum problem_kind {
 	PROBLEM_NOT_FOR_BGP,
 	PROBLEM_NO_ROLE,
 	PROBLEM_MARK_LOST,
+	PROBLEM_MARK_UNSET,
 	PROBLEM_GIVEN_UP,
 	PROBLEM_ADDRESS_UNVERIFIED,
 	PROBLEM_FOREIGN,
@@ -67,6 +68,7 @@ enum problem_kind {
 	PROBLEM_LOCALHOST_PORTS,
 	PROBLEM_HEALTH_PORT_LOCAL,
 	PROBLEM_UNANNOUNCED,
+	PROBLEM_UNREACHED,
 	PROBLEM_ARP_RIVAL,
 	PROBLEM_DEFINED_TWICE,
 	PROBLEM_KERNEL_BLOCKS,
@@ -92,8 +94,7 @@ enum problem_kind {
 };
 #define PROBLEM_REFUSALS PROBLEM_NO_SERVICE /* the number of kinds in the first group */
 
-/* The only thing that decides what fails. A new remark on input that a release has accepted is advice: anything more would
- * break scripts that work. */
+/* The only thing that decides what fails. A fault that keeps all clients from a Service is an error. */
 enum problem_severity {
 	SEVERITY_NORMAL,  /* explains a virtual server, but is never raised */
 	SEVERITY_ADVICE,  /* nothing fails, and no metric or Event has it */

@@ -4,7 +4,7 @@
 
 /* For a port with backends. sched: its scheduler. from_files: people have written the slices. */
 bool gap_of_no_effect(const struct gap_ask *ask, const char *sched, bool from_files, struct arena *arena, struct gap *ret);
-/* The same for remarks that fail nothing. New remarks go here, because releases have accepted their input. */
+/* The same for remarks that fail nothing. */
 bool gap_of_advice(const struct gap_ask *ask, const char *sched, const struct node_facts *facts, struct arena *arena,
 		   struct gap *ret);
 

@@ -1,6 +1,7 @@
 /* Traffic of single Services for the metrics. The kernel is asked for each of their virtual servers, but only when metrics are read. */
 #include "reconcile/pass.h"
 
+#include "core/wanted/director.h"
 #include "serve/metrics.h"
 
 #include <errno.h>
@@ -82,4 +83,21 @@ void reconcile_traffic(struct reconcile *r, struct metrics *m)
 		if (service_traffic && service_traffic->vss.n)
 			m->services.v[i].traffic_count = &service_traffic->sum;
 	}
+}
+
+/* The count of packets lags by 2 s, but that of connections does not. */
+bool reconcile_is_idle(struct reconcile *r, const struct vs_key *key)
+{
+	const struct wanted_vs *w = wanted_find(r->wanted, key, NULL);
+	struct kernel_rss servers = { 0 };
+	struct traffic_count count;
+	bool is_idle;
+
+	if (!w || director_is_standby(w) || r->kernel->v->read_traffic(r->kernel, key, &count, NULL) < 0 || count.packets[0])
+		return false;
+	is_idle = r->kernel->v->list_rs(r->kernel, key, &servers, NULL) == 0;
+	for (size_t i = 0; i < servers.rows.n; i++)
+		is_idle = is_idle && !servers.rows.v[i].active && !servers.rows.v[i].inactive;
+	free(servers.rows.v);
+	return is_idle;
 }

@@ -104,6 +104,23 @@ def changes_are_announced(w):
     assert "0806" not in w.director.run("cat /proc/net/packet"), "an idle director listens to ARP"
 
 
+def exit_codes(w, address):
+    lines = "status --brief", "probe ready", "probe complete", f"why {address}:80"
+    return [w.sluice.command(line).returncode for line in lines]
+
+
+def an_unannounced_address_fails_unless_it_is_routed(w):
+    rig.sysctl("ipv4/conf/eth0/arp_ignore", 1)
+    w.write(service(VIP), service(ELSEWHERE))
+    w.start()
+    time.sleep(3)
+    assert exit_codes(w, VIP) == [1, 0, 0, 0] and "none has come" in w.sluice.says("status"), w.sluice.says("status")
+    w.router.ip([f"route add {VIP} via 192.0.2.2"])
+    assert w.call() == "server"
+    time.sleep(3)
+    assert exit_codes(w, VIP) == [0, 0, 0, 0], w.sluice.says("status")
+
+
 def a_rival_keeps_its_clients(w):
     w.rival.ip([f"address add {VIP}/32 dev eth0"])
     assert w.call() == "rival"
@@ -112,7 +129,7 @@ def a_rival_keeps_its_clients(w):
     rig.until(lambda: len(w.probes) == 3, "no further probes", 30, 0.1)
     assert not w.announcements and w.call() == "rival"
     assert RIVAL_MAC in w.sluice.says("status"), w.sluice.says("status")
-    assert w.sluice.command("status --brief").returncode == 0
+    assert exit_codes(w, VIP) == [1, 0, 0, 0]
     w.rival.ip([f"address delete {VIP}/32 dev eth0"])
     w.await_announced([VIP], FIRST_MAC)
     assert w.call() == "server" and RIVAL_MAC not in w.sluice.says("status")
@@ -166,6 +183,6 @@ def the_daemon_and_commands_share_one_limit(w):
 
 
 CASES = rig.by_name(changes_are_announced, a_rival_keeps_its_clients, some_directors_send_nothing,
-                    the_daemon_and_commands_share_one_limit, a_proxy_keeps_its_clients,
-                    a_proxy_that_is_the_peer_keeps_its_clients)
-sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), quick=list(CASES)[:4]))
+                    the_daemon_and_commands_share_one_limit, an_unannounced_address_fails_unless_it_is_routed,
+                    a_proxy_keeps_its_clients, a_proxy_that_is_the_peer_keeps_its_clients)
+sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), quick=list(CASES)[:5]))

@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""`sluice status` reports a marking rule that has gone. $SLUICE is the program. SHOW=1 prints what it says."""
+"""`sluice status` reports a marking rule that is missing. $SLUICE is the program. SHOW=1 prints what it says."""
 import sys
 import time
 
@@ -69,7 +69,18 @@ def a_flushed_rule_is_reported(world):
     expect_ok(world)
     write(world, PLAIN + SHOP)
     world.expect("reload", 0)
-    expect_no_loss(world)
+    time.sleep(2)
+    world.expect("status --brief", 1, "default/shop: FWM:7 gets no connections: no firewall rule sets its mark")
+    for line in "why shop", "probe ready", "probe complete":
+        world.expect(line, 0)
+    load("meta mark set 7")
+    expect_ok(world)
+
+
+def a_standby_needs_no_rule_yet(world):
+    start(world)
+    rig.run(f"ip addr delete {SERVICE}/32 dev eth0")
+    expect_ok(world)
 
 
 def rules_of_iptables_count(world):
@@ -95,7 +106,7 @@ def a_large_firewall_is_watched_without_a_command(world):
     rig.until(lambda: "has gone" in world.sluice.log(), world.sluice.log, 90, 2)
 
 
-QUICK = rig.by_name(a_flushed_rule_is_reported)
+QUICK = rig.by_name(a_flushed_rule_is_reported, a_standby_needs_no_rule_yet)
 CASES = QUICK | rig.by_name(rules_of_iptables_count, a_large_firewall_is_watched_without_a_command)
 if __name__ == "__main__":
     sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))

@@ -76,6 +76,34 @@ static void a_rule_that_was_never_seen_is_not_lost(void **state)
 	assert_int_equal(lost_with(&marks, 60, firewall(NULL, 0)), 0);
 }
 
+static bool idle_if(void *is_idle, const struct vs_key *key)
+{
+	return *(const bool *)is_idle;
+}
+
+static uint64_t unset_with(struct host_info host_info, bool is_idle)
+{
+	CLEANUP(problems_fini) struct problems problems = { 0 };
+	CLEANUP(lost_marks_fini) struct lost_marks marks = { 0 };
+	const struct problem_check check = problems_check(&problems, "marks", (struct mono){ 1000 });
+
+	assert_true(watch(&marks, 7));
+	lost_marks_see(&marks, &host_info, check.now);
+	lost_marks_see_clients(&marks, idle_if, &is_idle);
+	lost_marks_raise(&marks, &check);
+	problems_commit(&check);
+	return problems.counts[PROBLEM_MARK_UNSET];
+}
+
+static void a_mark_needs_a_rule_or_a_packet(void **state)
+{
+	assert_int_equal(unset_with(firewall(RULE(.mark = 8), 0), true), 2);
+	assert_int_equal(unset_with(firewall(NULL, 0), false), 0);
+	assert_int_equal(unset_with(firewall(RULE(.mark = 7), 0), true), 0);
+	assert_int_equal(unset_with(firewall(RULE(.mark = 7, .chain = IP6), 0), true), 0);
+	assert_int_equal(unset_with(firewall(NULL, 1), true), 0);
+}
+
 static void a_mark_is_forgotten_with_its_service(void **state)
 {
 	CLEANUP(lost_marks_fini) struct lost_marks marks = seen(0);
@@ -122,11 +150,9 @@ static void a_failed_read_changes_nothing(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_rule_is_lost_until_it_returns),
-		cmocka_unit_test(a_rule_that_was_never_seen_is_not_lost),
-		cmocka_unit_test(a_mark_is_forgotten_with_its_service),
-		cmocka_unit_test(each_family_needs_a_rule),
-		cmocka_unit_test(only_a_new_computed_mark_replaces_a_rule),
+		cmocka_unit_test(a_rule_is_lost_until_it_returns), cmocka_unit_test(a_rule_that_was_never_seen_is_not_lost),
+		cmocka_unit_test(a_mark_needs_a_rule_or_a_packet), cmocka_unit_test(a_mark_is_forgotten_with_its_service),
+		cmocka_unit_test(each_family_needs_a_rule),        cmocka_unit_test(only_a_new_computed_mark_replaces_a_rule),
 		cmocka_unit_test(a_failed_read_changes_nothing),
 	};
 
