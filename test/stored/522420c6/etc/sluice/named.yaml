@@ -1,0 +1,1 @@
+named.yaml: [is cut off
