@@ -330,7 +330,7 @@ def outlasts_the_limit(edit, renamed):
 
 
 def check_edits(s, edits, more="", renamed=False, first=20):
-    """All in one change of the file, each at its own address."""
+    """All in one change of the file, each at its own address. Those that would cut follow in a second one."""
     d, numbers = s.d, dict(enumerate(edits, first))
     addresses = {f"203.0.113.{n}": edit for n, edit in numbers.items()}
     before, after = ([service(KINDS[edit[i]].format(n), more, f"{'new' if i and renamed else 'old'}{n}", f"203.0.113.{n}")
@@ -355,9 +355,13 @@ def check_edits(s, edits, more="", renamed=False, first=20):
     plan = d.begin(f"plan --manifests {d.folder}/next.yaml {d.bind_option} {LIMITS} -o json")
     plan.process.wait()
     with s.load(addresses) as failed:
-        d.edit(*after)
+        d.edit(*(old if edit in CUT_AT_ONCE else new for edit, old, new in zip(edits, before, after)))
     failed = {(addresses[address], error): n for (address, error), n in failed.items()}
-    assert all(edit in CUT_AT_ONCE | BEGIN_EMPTY and n <= 2 for (edit, _), n in failed.items()), failed  # in those milliseconds
+    assert all(edit in BEGIN_EMPTY and n <= 2 for (edit, _), n in failed.items()), failed  # in those milliseconds
+    d.write(*after)
+    d.expect("reload", 1, "from single ports to `all` would cut", "from your own rule's mark")
+    assert_cut(set())
+    d.run(*after, options=LIMITS)  # a start applies them
     assert_cut(CUT_AT_ONCE & set(edits))
     assert re.search(rf'"connectionsCut": *{len(CUT_AT_ONCE & set(edits))}\b', plan.said), plan.said[-1500:]
     for address, (_, new) in addresses.items():

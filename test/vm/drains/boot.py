@@ -3,6 +3,7 @@
 the kernel's tables go. $SLUICE is the program, and $RELEASED is 1.1.0."""
 import os
 import shutil
+import subprocess
 import sys
 
 import rig
@@ -79,6 +80,20 @@ def a_drain_lasts_until_undrain(w: World) -> None:
     w.await_reached(WEB1, WEB2)
 
 
+def a_new_file_takes_no_port(w: World) -> None:
+    w.write("web.yaml", WEB.replace("[web1, web2]", "[web1]"))
+    w.write("staging.yaml", WEB.replace("  web:", "  staging:").replace("[web1, web2]", "[web2]"))
+    assert "in use by default/web, of web.yaml" in w.order("reload", 1)
+    assert subprocess.run([os.environ["SLUICE"], "check", w.files], capture_output=True).returncode == 1
+    w.await_reached(WEB1)
+    w.boot()
+    w.order("reload", 1)
+    w.await_reached(WEB1)
+    os.remove(w.files + "/web.yaml")
+    w.await_reached(WEB2)
+    w.order("reload")
+
+
 def cleanup_ends_a_drain(w: World) -> None:
     w.order("drain web1")
     w.stop()
@@ -148,6 +163,7 @@ def a_downgrade_revives_nothing(w: World) -> None:
     assert "damaged" not in w.sluice.log()
 
 
-CASES = rig.by_name(a_drain_lasts_until_undrain, cleanup_ends_a_drain, a_clone_ignores_a_drain, a_bad_disk_stops_no_drain,
-                    a_downgrade_revives_nothing)
-sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), ("a-drain-lasts-until-undrain",)))
+CASES = rig.by_name(a_drain_lasts_until_undrain, a_new_file_takes_no_port, cleanup_ends_a_drain, a_clone_ignores_a_drain,
+                    a_bad_disk_stops_no_drain, a_downgrade_revives_nothing)
+QUICK = "a-drain-lasts-until-undrain", "a-new-file-takes-no-port"
+sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))

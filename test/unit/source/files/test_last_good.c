@@ -1,5 +1,5 @@
 /* After any edits that the daemon has seen, a start changes nothing. */
-#include "test/unit/support/manifest_world.h"
+#include "test/unit/support/manifest_restarts.h"
 
 #include "base/file.h"
 #include "base/state_file.h"
@@ -16,39 +16,6 @@
 #define SLIP SHORT("severs: [10.1.0.5]")
 #define SERVED "web=10.0.0.1 web#1/2 "
 #define ONE_OF(...) one_of((const char *const[]){ __VA_ARGS__, NULL })
-
-static struct view_source state_of(const struct world *w)
-{
-	struct view_source state;
-
-	w->source->v->state(w->source, &state);
-	return state;
-}
-
-static bool has_read(const struct world *w, const char *arg)
-{
-	return !state_of(w).reading;
-}
-
-static void reload(struct world *w)
-{
-	(void)uv_run(&w->loop, UV_RUN_NOWAIT); /* otherwise the events delay the scan */
-	w->source->v->rescan(w->source);
-	assert_true(run_until(w, has_read, NULL, LIMIT_MS));
-}
-
-static void stop(struct world *w)
-{
-	w->source->v->stop(w->source);
-	(void)uv_run(&w->loop, UV_RUN_DEFAULT);
-	w->source->v->free(w->source);
-	w->source = NULL;
-	while (w->n_known)
-		change_fini(&w->known[--w->n_known]);
-	w->n_bursts = w->n_synced = 0;
-	text_fini(&w->reports);
-	world_model(w);
-}
 
 /* NULL: there is none. owned: free() */
 static char *saved_path(const struct world *w)
