@@ -233,6 +233,30 @@ static void addresses_may_lack_their_port(void **state)
 	}
 }
 
+static void only_a_director_drains_more_by_default(void **state)
+{
+	static const struct {
+		const char *line;
+		bool sctp, checked_udp, keeps_sessions;
+	} cases[] = {
+		{ "", false, false, false },
+		{ "--health-checks=on", false, false, false },
+		{ "--manifests /m", true, true, true },
+		{ "--manifests /m --health-checks=off", true, false, true },
+		{ "--manifests /m --drain-protocols=tcp --drain-sessions=move", false, false, false },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		CLEANUP(config_fini) struct config config;
+
+		assert_int_equal(configure_by(config_parse, cases[i].line, CONFIG_RUN, &config, NULL), 0);
+		assert_int_equal(config.drain.sctp, cases[i].sctp);
+		assert_int_equal(config.drain.checked_udp, cases[i].checked_udp);
+		assert_int_equal(config.drain.keeps_sessions, cases[i].keeps_sessions);
+		assert_false(config.drain.udp);
+	}
+}
+
 /* Command lines of units and static pods for kube-proxy 1.14 to 1.25. */
 static void flags_that_kube_proxy_had_once_are_taken(void **state)
 {
@@ -356,6 +380,7 @@ int main(void)
 		cmocka_unit_test(the_seed_is_of_the_node),
 		cmocka_unit_test(addresses_may_lack_their_port),
 		cmocka_unit_test(the_api_server_is_not_behind_a_service_of_ours),
+		cmocka_unit_test(only_a_director_drains_more_by_default),
 		cmocka_unit_test(flags_that_kube_proxy_had_once_are_taken),
 		cmocka_unit_test(what_holds_is_shown_by_both_names),
 	};

@@ -120,21 +120,36 @@ def udp_flows_stay_if_asked(w: World) -> None:
     assert servers(flows) == {OTHER}
 
 
+def udp_flows_stay_beside_a_check(w: World) -> None:
+    w.start("udp", annotations={"sluice/health-check": "tcp"})
+    flows = w.clients("udp", 2)
+    w.expect(f"drain {BACKEND}", "UDP flows continue")
+    assert servers(flows) == {BACKEND}
+
+
+def kube_proxys_rule_ignores_the_check(w: World) -> None:
+    w.start("udp", annotations={"sluice/health-check": "tcp"}, options="--drain-protocols tcp")
+    flows = w.clients("udp", 2)
+    w.expect(f"drain {BACKEND}", "2 flows were moved")
+    assert servers(flows) == {OTHER}
+
+
 def sctp_associations_are_cut(w: World) -> None:
-    w.start("sctp")
+    w.start("sctp", options="--drain-protocols tcp")
     held = w.clients("sctp", 2)
     w.expect(f"drain {BACKEND} {WAIT}", "2 associations were cut", "--drain-protocols")
     assert servers(held) == {"nobody"}
     w.expect("drains", "cut 2 SCTP associations")
 
 
-def sctp_associations_stay_if_asked(w: World) -> None:
-    w.start("sctp", options="--drain-protocols tcp,sctp")
+def sctp_associations_stay(w: World) -> None:
+    w.start("sctp")
     held = w.clients("sctp", 1)
     w.expect(f"drain {BACKEND}", "SCTP associations continue")
     assert servers(held) == {BACKEND}
 
 
 CASES = rig.by_name(udp_flows_are_moved, tcp_stays_beside_udp, udp_flows_stay_if_asked, sctp_associations_are_cut,
-                    sctp_associations_stay_if_asked)
-sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), quick=["tcp-stays-beside-udp"]))
+                    sctp_associations_stay, udp_flows_stay_beside_a_check, kube_proxys_rule_ignores_the_check)
+sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]),
+                  quick=["tcp-stays-beside-udp", "udp-flows-stay-beside-a-check"]))

@@ -139,7 +139,7 @@ static void drains_stay_as_they_were(void **state)
 		      "192.0.2.1:53 unchecked\n 10.0.0.1:53 1\n192.0.2.1:443 drain-udp unchecked\n 10.0.0.1:443 1\n",
 		      "no configuration defines it");
 	assert_export("192.0.2.1:9/sctp wrr\n 10.0.0.1:9 nat 1", "", COMPLETE, "192.0.2.1:9 unchecked\n 10.0.0.1:9 1\n",
-		      "--drain-protocols=tcp,sctp");
+		      "no configuration defines it");
 }
 
 static void what_a_failed_server_would_lose_is_named(void **state)
