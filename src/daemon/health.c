@@ -18,14 +18,15 @@
 #define NODE_FRESH_MS 60000 /* for a Node that is gone while its endpoints are still listed */
 
 struct open_probe {
-	struct second_try *owner;
+	struct probing *owner;
 	struct plain_probe *probe;
 	struct rs_key to;
 	struct mono until;
 	struct open_probe *prev, *next;
 };
 
-struct second_try {
+struct probing {
+	bool has_second_try; /* false: it only sends the probes of drains, and reads no reports */
 	struct reports reports;
 	struct plain_probes *probes;
 	struct open_probe *open; /* the oldest first */
@@ -77,32 +78,43 @@ static void report_to_checker(const struct health *health, const struct report *
 		checker_refused(health->checker, service, &report->rs);
 }
 
-static void second_try_free(struct second_try *t)
+static void probing_free(struct probing *t)
 {
 	plain_probes_free(t->probes);
-	reports_close(&t->reports);
+	if (t->has_second_try)
+		reports_close(&t->reports);
 	free(t);
+}
+
+int health_open_probes(struct health *health, struct err *err)
+{
+	const size_t open_max = descriptors_of(DESCRIPTORS_SECOND_TRY) / 2; /* the other half may be idle */
+	struct plain_probes *probes = NULL;
+	const int code = health->probing ? 0 : plain_probes_new(open_max, &probes, err);
+
+	if (probes) {
+		health->probing = xmalloc(sizeof(*health->probing));
+		*health->probing = (struct probing){ .probes = probes, .open_max = open_max };
+	}
+	return code;
 }
 
 int health_open_second_try(struct health *health, struct kernel *kernel, struct err *err)
 {
-	struct second_try *t = xzalloc(sizeof(*t));
 	int code = kernel_linux_try_second_try(kernel, err);
 
-	t->open_max = descriptors_of(DESCRIPTORS_SECOND_TRY) / 2; /* the other half may be idle */
 	if (!code)
-		code = reports_open(&t->reports, err);
-	if (!code)
-		code = plain_probes_new(t->open_max, &t->probes, err);
-	if (code) {
-		second_try_free(t);
+		code = health_open_probes(health, err);
+	if (code)
 		return code;
-	}
-	health->second_try = t;
-	return 0;
+	code = reports_open(&health->probing->reports, err);
+	health->probing->has_second_try = !code;
+	if (code)
+		reports_close(&health->probing->reports);
+	return code;
 }
 
-static void forget(struct second_try *t, struct open_probe *open)
+static void forget(struct probing *t, struct open_probe *open)
 {
 	DL_DELETE(t->open, open);
 	free(open);
@@ -117,6 +129,7 @@ static void on_ended(void *ctx, enum probe_end end, const char *text)
 	};
 
 	ejections_probed(open->owner->health->detectors, &open->to, answers[end]);
+	reachability_probed(open->owner->health->detectors, &open->to, answers[end]);
 	forget(open->owner, open);
 }
 
@@ -128,7 +141,7 @@ static bool has_route(void *ctx, const struct rs_key *to)
 static enum answer probe(void *ctx, const struct rs_key *to)
 {
 	static const struct check tcp = { .kind = CHECK_TCP, .host = "", .path = "" };
-	struct second_try *t = ctx;
+	struct probing *t = ctx;
 	struct open_probe *open;
 	bool no_route;
 
@@ -147,7 +160,7 @@ static enum answer probe(void *ctx, const struct rs_key *to)
 }
 
 /* until MONO_NEVER: all. */
-static void cancel_probes(struct second_try *t, struct mono until)
+static void cancel_probes(struct probing *t, struct mono until)
 {
 	struct open_probe *open, *next;
 
@@ -161,7 +174,7 @@ static void cancel_probes(struct second_try *t, struct mono until)
 
 static void take_report(void *ctx, const struct report *report)
 {
-	struct second_try *t = ctx;
+	struct probing *t = ctx;
 
 	if (report->sign != SIGN_SENT && report->sign != SIGN_HEARD && report->sign != SIGN_SERVED)
 		t->failure_reported = true;
@@ -171,7 +184,7 @@ static void take_report(void *ctx, const struct report *report)
 
 static void on_timer(uv_timer_t *timer);
 
-static void run_by(struct second_try *t, struct mono due)
+static void run_by(struct probing *t, struct mono due)
 {
 	if (mono_min(t->due, due).ms == t->due.ms)
 		return;
@@ -180,19 +193,22 @@ static void run_by(struct second_try *t, struct mono due)
 }
 
 /* Probe results are read before the reconciler judges, so none that has arrived counts as missing. */
-static void run(struct second_try *t)
+static void run(struct probing *t)
 {
-	struct mono due;
-	bool changed;
+	struct mono due = MONO_NEVER;
+	bool changed = false;
 
-	reports_read(&t->reports, take_report, t);
+	if (t->has_second_try)
+		reports_read(&t->reports, take_report, t);
 	t->failure_reported = false;
 	t->ran_at = mono_now();
 	plain_probes_read(t->probes);
 	cancel_probes(t, mono_now());
-	due = ejections_run(t->health->detectors, &t->prober, &changed);
-	if (changed)
+	if (t->has_second_try)
+		due = ejections_run(t->health->detectors, &t->prober, &changed);
+	if (reachability_run(t->health->detectors, &t->prober) || changed)
 		t->health->wake(t->health->ctx);
+	due = mono_min(due, reachability_due(t->health->detectors));
 	if (plain_probes_ready(t->probes))
 		due = mono_now();
 	if (t->open)
@@ -215,7 +231,7 @@ static void on_answers(uv_poll_t *poll, int status, int events)
 /* A run visits each backend that has a state, which is too much for each sample. */
 static void on_reports(uv_poll_t *poll, int status, int events)
 {
-	struct second_try *t = poll->data;
+	struct probing *t = poll->data;
 	const struct mono tick = mono_after(t->ran_at, SAMPLE_TICK_MS);
 
 	reports_read(&t->reports, take_report, t);
@@ -232,21 +248,24 @@ static void find_node(void *ctx, const char *name)
 	(void)source->v->has_node(source, name, mono_after(mono_now(), -NODE_FRESH_MS));
 }
 
-static void second_try_start(struct health *health, uv_loop_t *loop, struct source *source)
+static void probing_start(struct health *health, uv_loop_t *loop, struct source *source)
 {
-	struct second_try *t = health->second_try;
+	struct probing *t = health->probing;
 
 	t->health = health;
 	t->due = MONO_NEVER;
-	health->detectors->find_node = source->v->has_node ? find_node : NULL;
-	health->detectors->find_node_ctx = source;
 	t->prober = (struct prober){ probe, has_route, t };
 	(void)uv_timer_init(loop, &t->timer);
-	(void)uv_poll_init(loop, &t->reports_poll, t->reports.nl.fd);
 	(void)uv_poll_init(loop, &t->answers_poll, plain_probes_fd(t->probes));
-	t->timer.data = t->reports_poll.data = t->answers_poll.data = t;
-	(void)uv_poll_start(&t->reports_poll, UV_READABLE, on_reports);
+	t->timer.data = t->answers_poll.data = t;
 	(void)uv_poll_start(&t->answers_poll, UV_READABLE, on_answers);
+	if (!t->has_second_try)
+		return;
+	health->detectors->find_node = source->v->has_node ? find_node : NULL;
+	health->detectors->find_node_ctx = source;
+	(void)uv_poll_init(loop, &t->reports_poll, t->reports.nl.fd);
+	t->reports_poll.data = t;
+	(void)uv_poll_start(&t->reports_poll, UV_READABLE, on_reports);
 }
 
 void health_start(struct health *health, uv_loop_t *loop, struct reconcile *reconcile, struct source *source)
@@ -254,34 +273,38 @@ void health_start(struct health *health, uv_loop_t *loop, struct reconcile *reco
 	health->detectors = reconcile_detectors(reconcile);
 	health->checker = checker_new(loop, on_check_result, health);
 	checker_report_not_run(health->checker, on_first_check_not_run);
-	if (health->second_try)
-		second_try_start(health, loop, source);
+	if (health->probing)
+		probing_start(health, loop, source);
 }
 
 void health_update(struct health *health)
 {
 	if (checks_take_news(health->detectors, put_check, health))
 		checker_wake(health->checker);
-	if (health->second_try && ejections_want_run(health->detectors))
-		run_by(health->second_try, mono_now());
+	if (!health->probing)
+		return;
+	if (health->probing->has_second_try && ejections_want_run(health->detectors))
+		run_by(health->probing, mono_now());
+	run_by(health->probing, reachability_due(health->detectors));
 }
 
 void health_stop(struct health *health)
 {
-	struct second_try *t = health->second_try;
+	struct probing *t = health->probing;
 
 	checker_stop(health->checker);
 	if (!t || !t->health)
 		return;
 	cancel_probes(t, MONO_NEVER);
 	uv_close((uv_handle_t *)&t->timer, NULL);
-	uv_close((uv_handle_t *)&t->reports_poll, NULL);
+	if (t->has_second_try)
+		uv_close((uv_handle_t *)&t->reports_poll, NULL);
 	uv_close((uv_handle_t *)&t->answers_poll, NULL);
 }
 
 void health_fini(struct health *health)
 {
 	checker_free(health->checker);
-	if (health->second_try)
-		second_try_free(health->second_try);
+	if (health->probing)
+		probing_free(health->probing);
 }

@@ -6,14 +6,14 @@
 
 struct detectors;
 struct kernel;
+struct probing;
 struct reconcile;
-struct second_try;
 struct source;
 
 struct health {
 	struct detectors *detectors;
 	struct checker *checker;
-	struct second_try *second_try; /* NULL: it is off */
+	struct probing *probing;       /* NULL: neither the second try nor a drain sends probes */
 	void (*wake)(void *ctx);       /* the reconciler needs a turn */
 	void *ctx;
 };
@@ -21,6 +21,8 @@ struct health {
 /* Turns the second try on, if this kernel can hold refusals back and lets sluice read its reports. Changes nothing in the
  * kernel. Call it on a zeroed struct, before health_start(). */
 MUST_CHECK int health_open_second_try(struct health *health, struct kernel *kernel, struct err *err);
+/* For the probes of a director's drains, which need no second try. Call it before health_start(). */
+MUST_CHECK int health_open_probes(struct health *health, struct err *err);
 /* Set wake and ctx first. source: only for the second try. */
 void health_start(struct health *health, struct uv_loop_s *loop, struct reconcile *reconcile, struct source *source);
 void health_update(struct health *health); /* call it after each turn */

@@ -63,13 +63,15 @@ struct reconcile *start_reconcile(const struct config *config, struct reconcile_
 				  struct journal *journal, struct health *health, struct calico_wait *ret_calico)
 {
 	struct kernel_traffic *traffic = &options->facts.traffic;
-	struct err no_second_try = { "" }, no_hooks = { "" };
+	struct err no_second_try = { "" }, no_hooks = { "" }, no_probes = { "" };
 	struct reconcile *reconcile;
 
 	if (options->second_try && health_open_second_try(health, kernel, &no_second_try) < 0) {
 		options->second_try = false;
 		err_wrap(&no_second_try, "connections get no second try (--second-try=off accepts that)");
 	}
+	if (config->manifests && health_open_probes(health, &no_probes) < 0)
+		err_wrap(&no_probes, "draining servers get no probes, and count as silent");
 	if (traffic->hook_port && kernel_linux_try_hooks(kernel, &no_hooks) < 0) {
 		traffic->hook_port = 0;
 		err_wrap(&no_hooks, "preStop hooks cannot reach sluice (--hook-port=0 accepts that)");
@@ -83,6 +85,7 @@ struct reconcile *start_reconcile(const struct config *config, struct reconcile_
 		open_wire(config, kernel, options);
 	reconcile = reconcile_new(options, kernel, journal);
 	warn_of_feature(reconcile, "second try", &no_second_try);
+	warn_of_feature(reconcile, "probes", &no_probes);
 	warn_of_feature(reconcile, "hook port", &no_hooks);
 	return reconcile;
 }

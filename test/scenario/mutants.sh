@@ -136,7 +136,7 @@ mutant "drains although the sysctl is stuck" reconcile/apply.c 's/return r->shed
 mutant "cuts a failing backend without sessions" plan_limit.c 's/ || !drain->sessions//'
 mutant "counts a standby's time while it sheds" plan_limit.c 's/some_server_passes ||/1 ||/'
 mutant "keeps a standby's stale sessions" plan_limit.c 's/some_server_passes ||//'
-mutant "leaves a mark's flows at a failing server" plan_limit.c 's/&& drain_limits_failure/\&\& 0 \&\& drain_limits_failure/'
+mutant "leaves a mark's flows at a failing server" plan_limit.c 's/&& needs_default_limit/\&\& 0 \&\& needs_default_limit/'
 mutant "cuts a mark's backup" plan_limit.c 's/weight.why == WEIGHT_FAILING &&/p->weights.vs \&\&/'
 mutant "counts a standby's time for a mark" plan_limit.c 's/: !director_is_standby(w));/: true);/'
 mutant "sheds clients that the scheduler refuses" plan_shedding.c 's/if (!sched_skips/if (0 \&\& !sched_skips/'

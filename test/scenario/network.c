@@ -47,12 +47,15 @@ struct mono network_turn(struct network *network, struct reconcile *r, struct mo
 
 	network->now = now;
 	for (size_t i = 0; i < network->answers.n; i++)
-		if (mono_reached(network->answers.v[i].at, now))
+		if (mono_reached(network->answers.v[i].at, now)) {
 			ejections_probed(reconcile_detectors(r), &network->answers.v[i].from, network->answers.v[i].answer);
-		else
+			reachability_probed(reconcile_detectors(r), &network->answers.v[i].from, network->answers.v[i].answer);
+		} else {
 			network->answers.v[left++] = network->answers.v[i];
+		}
 	network->answers.n = left;
 	due = ejections_run(reconcile_detectors(r), &(struct prober){ probe, has_route, network }, &changed);
+	(void)reachability_run(reconcile_detectors(r), &(struct prober){ probe, has_route, network });
 	for (size_t i = 0; i < network->answers.n; i++)
 		due = mono_min(due, network->answers.v[i].at);
 	return due;

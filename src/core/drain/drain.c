@@ -50,6 +50,11 @@ struct mono drain_limit(const struct drain *drain)
 	return drain->override == OVERRIDE_NONE ? drain->limit_at : drain->override_at;
 }
 
+bool drain_has_answered(const struct drain *drain, int64_t within_ms, struct mono now)
+{
+	return mono_set(drain->answered_at) && now.ms - drain->answered_at.ms <= within_ms;
+}
+
 bool drain_is_at_rest(const struct drain *drain)
 {
 	return drain->parked && !drain->wanted && drain->verdict == DRAIN_DRAINED;
@@ -85,6 +90,7 @@ void drain_begin(struct drain *drain, struct mono since, struct mono now, int64_
 		.limit_at = limit_ms == LIMIT_NONE ? MONO_NEVER : mono_after(now, limit_ms),
 		.deadline = MONO_NEVER,
 		.next_check = mono_after(now, DRAIN_TWICE_MS),
+		.answered_at = MONO_NEVER,
 		.expired_at = MONO_NEVER,
 		.verdict = DRAIN_SETTLE,
 	};

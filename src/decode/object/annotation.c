@@ -54,7 +54,8 @@ static const struct annotation {
 	  "Delete a draining backend after this time, and reset its connections." },
 	{ PREFIX "failed-drain-limit", SERVICE(drain.failed_limit_ms), &a_limit, NULL, "none",
 	  "The limit for a backend that fails its check, and for a backup that is no longer needed. "
-	  "It does not apply during `sluice drain`. If it is unset, a failing backend of a firewall mark gets 30 s." },
+	  "It does not apply during `sluice drain`. If it is unset, a failing backend gets 30 s if its firewall mark "
+	  "has UDP. With another mark or SCTP, that time runs only while its machine answers no probe." },
 	{ PREFIX "service-drain-limit", SERVICE(drain.gone_limit_ms), &a_limit, "--service-drain-limit", "none",
 	  "The limit for all backends once the Service or its port is deleted." },
 	{ PREFIX "dead-drain-limit", SERVICE(drain.dead_limit_ms), &a_limit, "--dead-drain-limit", "none",

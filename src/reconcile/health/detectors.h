@@ -45,6 +45,7 @@ struct detectors {
 	VEC(struct check_news) check_news; /* what the checker has not heard yet */
 	VEC(struct leaver) leavers;
 	struct outliers outliers;
+	struct mono probes_due;            /* the earliest time for those of reachability.c */
 	size_t next_route;                 /* where the search for backends without a route goes on */
 };
 
@@ -90,6 +91,11 @@ bool first_checks_compare(struct detectors *d, const char *service, const struct
 bool first_checks_not_run(struct detectors *d, const char *service, const struct rs_key *rs);
 /* Before detectors_compare(): adds the servers that an edit has replaced to now, as stand-ins, while no new one passes. */
 void first_checks_keep_replaced(struct detectors *d, const char *service, const struct compiled *was, struct compiled *now);
+
+/* reachability.c */
+struct mono reachability_due(const struct detectors *d); /* of the next run; a turn of the reconciler may change it */
+bool reachability_run(struct detectors *d, const struct prober *prober); /* true: it has sent probes, so take a turn */
+void reachability_probed(struct detectors *d, const struct rs_key *to, enum answer answer);
 
 /* ejections.c. After a report, the answer to a probe, or a change of Nodes, call ejections_run(). */
 void ejections_report(struct detectors *d, const struct report *report, const struct prober *prober);
