@@ -7,7 +7,8 @@
 /* TCP answers a segment outside its window with an ACK, and one with SYN too (RFC 5961). So nobody needs a sequence number. */
 enum wire_segment {
 	/* To the client of a connection that the node has forgotten, from the service address. The node resets the answer. */
-	WIRE_NOTICE,       /* with SYN and ACK, which Linux' conntrack passes whatever its numbers are */
+	WIRE_NOTICE,       /* with SYN and ACK, which Linux' conntrack passes whatever its numbers are. If the node still has the
+			    * connection, only the client's answer renews it */
 	WIRE_PLAIN_NOTICE, /* only ACK: before 6.1, Linux answers only 1,000 SYNs a second. Needs an entry from track() */
 	WIRE_SERVER_NOTICE, /* to its server, from the client as that knows it */
 	/* For a connection that IPVS and conntrack still have. */

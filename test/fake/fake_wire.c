@@ -140,9 +140,8 @@ static void mark(struct wire *w, const struct connection *connection)
 	c->client_quiet = c->server_quiet = true;
 }
 
-static void prompt(struct fake_kernel *f, struct fake_conn *c)
+static void ask_client(struct fake_kernel *f, struct fake_conn *c)
 {
-	conn_count(f, c, 1, 1, TCP_HEADER);
 	conn_count(f, c, 0, !c->deaf, TCP_ACK_SIZE);
 	if (c->deaf || c->state != CONN_OPEN)
 		return;
@@ -165,12 +164,15 @@ static bool send_segment(struct wire *w, const struct connection *connection, en
 	case WIRE_NOTICE:
 	case WIRE_PLAIN_NOTICE:
 		c->notified = c->notified || (gone && !c->deaf);
+		if (!gone)
+			ask_client(f, c);
 		break;
 	case WIRE_SERVER_NOTICE:
 		c->server_notified = gone;
 		break;
 	case WIRE_PROMPT:
-		prompt(f, c);
+		conn_count(f, c, 1, 1, TCP_HEADER);
+		ask_client(f, c);
 		break;
 	case WIRE_END:
 		if (!c->stalled && !c->blackholed)

@@ -18,7 +18,7 @@ struct observer {
 	const struct node_facts *facts;
 	struct counters *counters;
 	int64_t dead_limit_ms;
-	bool notifies, keeps_idle, synced; /* as in struct reconcile_options */
+	bool notifies, keeps_idle, renews_idle, synced; /* as in struct reconcile_options */
 
 	struct mono now;
 	struct map backends; /* the first struct watch of each, by address and port */

@@ -92,6 +92,9 @@ void closing_forget(struct watch *w);
 uint64_t closing_count_entries(struct observer *o); /* of the IPVS table, as far as the kernel counts them */
 /* lookup.c */
 void lookups_fini(struct observer *o);
+/* renewal.c */
+bool renewal_needs_scan(const struct observer *o, const struct seen_vs *vs);
+void renewal_consider(struct observer *o, const struct connection *c);
 /* rounds.c. If the connection has lost an earlier mark, the silent drains of its backend learn that first. */
 void rounds_mark(struct observer *o, const struct connection *c);
 /* scan.c */

@@ -1,0 +1,78 @@
+/* Keeps a director's idle connections in IPVS for as long as both ends have them. Shortly before IPVS would forget one, the scan
+ * asks its client for an ACK. That renews the entry, or gets the reset of a server that no longer has the connection.
+ *
+ * A longer timeout would not do: it is for the whole machine, and would also keep what direct routing never sees closed. */
+#include "reconcile/observer/watch.h"
+
+#include <utlist.h>
+
+#define RENEW_S 300 /* several scans, also if they are slow or a segment is lost */
+#define ANSWER_COUNTS_MS (3 * SCAN_PERIOD_S * INT64_C(1000))
+
+static bool is_renewed(const struct seen_vs *vs, const struct seen_rs *rs)
+{
+	return vs->present && vs->ours && rs->active && !forwarding_is_direct(&rs->attrs.forwarding);
+}
+
+bool renewal_needs_scan(const struct observer *o, const struct seen_vs *vs)
+{
+	const bool takes_tcp = vs->key.proto == PROTO_TCP || vs_kind(&vs->key) == KEY_MARK;
+
+	for (size_t i = 0; o->renews_idle && takes_tcp && i < vs->n_rs; i++)
+		if (is_renewed(vs, &vs->rs[i]))
+			return true;
+	return false;
+}
+
+/* A shorter timeout than the kernel's is the operator's choice. */
+static bool is_about_to_expire(const struct flow *flow)
+{
+	if (flow->state != FLOW_ESTABLISHED || flow->idle_s < IPVS_DEFAULT_IDLE_S - RENEW_S)
+		return false;
+	return flow->left_s > 0 && flow->left_s <= RENEW_S;
+}
+
+/* NULL: none. vs may be NULL. */
+static struct seen_rs *server_in(const struct seen_vs *vs, const struct connection *c)
+{
+	struct seen_rs *rs = vs ? seen_rs_find(vs, &c->rs) : NULL;
+
+	if (vs && !rs && vs_is_wide(&vs->key))
+		rs = seen_rs_find(vs, &(struct rs_key){ .ip = c->rs.ip });
+	return rs && is_renewed(vs, rs) ? rs : NULL;
+}
+
+/* conntrack does not show a packet's mark, so any mark with this server counts. NULL: the connection is not sluice's. */
+static const struct seen_vs *virtual_server_of(const struct observer *o, const struct connection *c)
+{
+	const struct seen_addr *marks = observed_addr(o->observed, &(struct ip){ 0 });
+	const struct seen_vs *vs = observed_vs(o->observed, &c->vs);
+
+	if (server_in(vs, c))
+		return vs;
+	vs = observed_vs(o->observed, &(struct vs_key){ .ip = c->vs.ip, .proto = PROTO_TCP });
+	if (server_in(vs, c))
+		return vs;
+	DL_FOREACH2(marks ? marks->vss : NULL, vs, next_on_ip)
+		if (server_in(vs, c))
+			return vs;
+	return NULL;
+}
+
+void renewal_consider(struct observer *o, const struct connection *c)
+{
+	const bool expires = o->renews_idle && c->vs.proto == PROTO_TCP && is_about_to_expire(&c->flow);
+	const struct seen_vs *vs = expires ? virtual_server_of(o, c) : NULL;
+	struct drain *drain = vs ? server_in(vs, c)->drain : NULL;
+
+	if (!vs || seen_vs_is_away(o->observed, vs))
+		return;
+	/* No server answers an ACK, so the clients of a dead one would hold its drain for ever. */
+	if (drain->on && !drain_has_answered(drain, ANSWER_COUNTS_MS, o->now)) {
+		observed_ask_probe(o->observed, drain, c->rs.port);
+		return;
+	}
+	/* A prompt passes a firewall that drops invalid output. But it renews the entry itself, also for a client that has gone. */
+	if (!o->wire->v->send(o->wire, c, WIRE_NOTICE))
+		(void)o->wire->v->send(o->wire, c, WIRE_PROMPT);
+}
