@@ -13,8 +13,8 @@ struct source;
 struct health {
 	struct detectors *detectors;
 	struct checker *checker;
-	struct probing *probing;       /* NULL: neither the second try nor a drain sends probes */
-	void (*wake)(void *ctx);       /* the reconciler needs a turn */
+	struct probing *probing; /* NULL: neither the second try nor a drain sends probes */
+	void (*wake)(void *ctx); /* the reconciler needs a turn */
 	void *ctx;
 };
 

@@ -3,6 +3,7 @@
 #include "reconcile/health/detectors.h"
 
 #include "core/plan/observed.h"
+#include "core/wanted/backends.h"
 #include "core/wanted/wanted.h"
 
 #include <utlist.h>

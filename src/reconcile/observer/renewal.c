@@ -42,34 +42,38 @@ static struct seen_rs *server_in(const struct seen_vs *vs, const struct connecti
 	return rs && is_renewed(vs, rs) ? rs : NULL;
 }
 
-/* conntrack does not show a packet's mark, so any mark with this server counts. NULL: the connection is not sluice's. */
-static const struct seen_vs *virtual_server_of(const struct observer *o, const struct connection *c)
+/* conntrack does not show a packet's mark, so any mark with this server counts. */
+static bool may_have_taken(const struct seen_vs *wide, const struct connection *c)
 {
-	const struct seen_addr *marks = observed_addr(o->observed, &(struct ip){ 0 });
+	return vs_kind(&wide->key) == KEY_MARK || (wide->key.proto == PROTO_TCP && ip_equal(&wide->key.ip, &c->vs.ip));
+}
+
+/* NULL: the connection is not sluice's, or its address has moved to another director. */
+static struct seen_rs *server_of(const struct observer *o, const struct connection *c)
+{
+	const struct seen_addr *wide = observed_addr(o->observed, &(struct ip){ 0 });
 	const struct seen_vs *vs = observed_vs(o->observed, &c->vs);
 
 	if (server_in(vs, c))
-		return vs;
-	vs = observed_vs(o->observed, &(struct vs_key){ .ip = c->vs.ip, .proto = PROTO_TCP });
-	if (server_in(vs, c))
-		return vs;
-	DL_FOREACH2(marks ? marks->vss : NULL, vs, next_on_ip)
-		if (server_in(vs, c))
-			return vs;
+		return seen_vs_is_away(o->observed, vs) ? NULL : server_in(vs, c);
+	if (!wide || (o->facts->vrrp && !ips_have(o->facts->own, &c->vs.ip)))
+		return NULL;
+	DL_FOREACH2(wide->vss, vs, next_on_ip)
+		if (may_have_taken(vs, c) && server_in(vs, c))
+			return server_in(vs, c);
 	return NULL;
 }
 
 void renewal_consider(struct observer *o, const struct connection *c)
 {
 	const bool expires = o->renews_idle && c->vs.proto == PROTO_TCP && is_about_to_expire(&c->flow);
-	const struct seen_vs *vs = expires ? virtual_server_of(o, c) : NULL;
-	struct drain *drain = vs ? server_in(vs, c)->drain : NULL;
+	const struct seen_rs *rs = expires ? server_of(o, c) : NULL;
 
-	if (!vs || seen_vs_is_away(o->observed, vs))
+	if (!rs)
 		return;
 	/* No server answers an ACK, so the clients of a dead one would hold its drain for ever. */
-	if (drain->on && !drain_has_answered(drain, ANSWER_COUNTS_MS, o->now)) {
-		observed_ask_probe(o->observed, drain, c->rs.port);
+	if (rs->drain->on && !drain_has_answered(rs->drain, ANSWER_COUNTS_MS, o->now)) {
+		observed_ask_probe(o->observed, rs->drain, c->rs.port);
 		return;
 	}
 	/* A prompt passes a firewall that drops invalid output. But it renews the entry itself, also for a client that has gone. */
