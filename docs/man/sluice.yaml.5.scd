@@ -94,7 +94,7 @@ The first three are required, unless it has a *firewall-mark*. A single value ne
 	Value: a duration like 30s or 1m30s, or none. Default: the daemon's *--drain-limit*.
 
 *failed-drain-limit*
-	The limit for a backend that fails its check, and for a backup that is no longer needed. It does not apply during *sluice drain*. If it is unset, a failing backend of a firewall mark gets 30 s.
+	The limit for a backend that fails its check, and for a backup that is no longer needed. It does not apply during *sluice drain*. If it is unset, a failing backend gets 30 s if its firewall mark has UDP. With another mark or SCTP, that time runs only while its machine answers no probe.
 	Value: a duration like 30s or 1m30s, or none.
 
 *service-drain-limit*
@@ -114,7 +114,7 @@ The first three are required, unless it has a *firewall-mark*. A single value ne
 	Value: "closed", "empty" or "ignore-time-wait". Default: *closed*.
 
 *drain-udp*
-	Drain UDP backends: flows stay while the endpoint is listed and serving.
+	Drain UDP backends: flows stay while the endpoint is listed and serving. Without that option, a director does so beside a health check that needs an answer, except for port 53 and *one-packet*.
 	Value: "true" or "false". Default: the daemon's *--drain-protocols*.
 
 *second-try*
