@@ -134,7 +134,6 @@ Checks that a move from kube-proxy depends on also have a stable _id_: *ProxyRun
 *NatRuleIgnored*, *RuleBeforeLocal*, *SmallTable*, *StrictArp*, *SysctlSetByRun*, *SysctlReadOnly* and *OtherNodes*.
 So do those for a move from keepalived: *ClientsMasqueraded*, *ClientsMayBeMasqueraded*, *MarkInUse*, *RuleForUntracked*,
 *ConnectionLimit*, *ManyConnections*, *VirtualServerLeftOut*, *FirewallReload*, *LimitOnNewPackets*,
-*ForwardingBegins*,
 *FtpInDrain*, *OwnConnections* and *OtherSysctls*.
 
 # SEE ALSO

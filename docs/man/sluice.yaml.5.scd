@@ -85,6 +85,10 @@ The first three are required, unless it has a *firewall-mark*. A single value ne
 	Choose a backend for each UDP datagram, not for each flow. With NAT, the backends' replies are lost. Only for directors, and not with persistence.
 	Value: "true" or "false". Default: *false*.
 
+*keep-client-address*
+	With NAT, a director does not masquerade the clients that are in their server's network. The servers then have to route that network through the director.
+	Value: "true" or "false". Default: *false*.
+
 *slow-start*
 	The weight of a new or returning backend rises over this time. *rr* becomes *wrr*, and *lc* becomes *wlc*.
 	Value: a duration from 1s to 24h, or none. Default: *none*.

@@ -27,6 +27,6 @@ core = static_library('core',
   'wanted/compile.c', 'wanted/filter_element.c', 'wanted/local_pods.c', 'wanted/locality.c', 'wanted/no_endpoints.c',
   'wanted/backends.c', 'wanted/bgp.c', 'wanted/director.c', 'wanted/listing.c', 'wanted/no_effect.c',
   'wanted/address_rule.c', 'wanted/pod_index.c', 'wanted/service_addresses.c', 'wanted/service_size.c',
-  'wanted/check_defaults.c', 'wanted/wanted.c', 'wanted/wide.c',
+  'wanted/check_defaults.c', 'wanted/sides.c', 'wanted/wanted.c', 'wanted/wide.c',
   'weight/slow_start.c', 'weight/weight.c',
   include_directories: src)

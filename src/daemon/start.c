@@ -63,7 +63,7 @@ struct reconcile *start_reconcile(const struct config *config, struct reconcile_
 				  struct journal *journal, struct health *health, struct calico_wait *ret_calico)
 {
 	struct kernel_traffic *traffic = &options->facts.traffic;
-	struct err no_second_try = { "" }, no_hooks = { "" }, no_probes = { "" };
+	struct err no_second_try = { "" }, no_hooks = { "" }, no_probes = { "" }, no_queue = { "" };
 	struct reconcile *reconcile;
 
 	if (options->second_try && health_open_second_try(health, kernel, &no_second_try) < 0) {
@@ -79,6 +79,9 @@ struct reconcile *start_reconcile(const struct config *config, struct reconcile_
 	traffic->yields = !traffic->untracked && proxy_translates(ret_calico);
 	if (config->manifests && !traffic->untracked) {
 		traffic->knows_own_sources = kernel_linux_knows_own_sources(kernel);
+		traffic->resolves_clashes = kernel_linux_resolve_clashes(kernel, &no_queue) == 0;
+		if (!traffic->resolves_clashes)
+			log_warn("%s: with NAT, a UDP server that sends first loses its client", no_queue.text);
 		firewall_fit_start(traffic->shows_flags);
 	}
 	if (!traffic->untracked)

@@ -68,7 +68,8 @@ bool kernel_traffic_equal(const struct kernel_traffic *a, const struct kernel_tr
 	return a->mark == b->mark && a->masquerade_all == b->masquerade_all && a->director == b->director &&
 	       a->untracked == b->untracked && a->before_5_10 == b->before_5_10 && a->hook_port == b->hook_port &&
 	       a->large.above == b->large.above && a->large.up_to == b->large.up_to &&
-	       a->knows_own_sources == b->knows_own_sources &&
+	       a->knows_own_sources == b->knows_own_sources && a->resolves_clashes == b->resolves_clashes &&
+	       memcmp(&a->sides, &b->sides, sizeof(a->sides)) == 0 &&
 	       a->yields == b->yields && memcmp(a->shows_flags, b->shows_flags, sizeof(a->shows_flags)) == 0 &&
 	       a->pod_device_prefix == b->pod_device_prefix && strncmp(a->pod_device, b->pod_device, sizeof(a->pod_device)) == 0 &&
 	       arrays_equal(a->pod_cidrs, a->n_pod_cidrs, b->pod_cidrs, b->n_pod_cidrs, sizeof(*a->pod_cidrs)) && same_binding(&a->binding, &b->binding);

@@ -455,3 +455,18 @@ int nl_transaction(struct nl_sock *nl, const struct nl_batch *batch, struct err 
 			return err_set(err, -ETIMEDOUT, "the kernel does not answer");
 	return 0;
 }
+
+void nl_receive(struct nl_sock *nl, void (*each)(void *ctx, const struct nlmsghdr *nlh), void *ctx)
+{
+	for (int i = 0; i < NL_RECEIVE_MOST; i++) {
+		struct nl_from from = { 0 };
+		int left = (int)nl->io.recv(nl->io.ctx, nl->buf, NL_BUF_SIZE, false, &from);
+
+		if (left < 0)
+			return;
+		if (from.port || from.truncated)
+			continue;
+		for (const struct nlmsghdr *nlh = (void *)nl->buf; mnl_nlmsg_ok(nlh, left); nlh = mnl_nlmsg_next(nlh, &left))
+			each(ctx, nlh);
+	}
+}

@@ -74,3 +74,7 @@ void nl_ask_each(struct nl_sock *nl, const struct nl_batch *batch, const struct 
 /* Sends a batch of nf_tables (begin, …, end) as one transaction. Returns 0, the kernel's first error, or
  * -ETIMEDOUT. */
 MUST_CHECK int nl_transaction(struct nl_sock *nl, const struct nl_batch *batch, struct err *err);
+
+/* Calls each for the messages that the kernel has sent unasked. Does not block. */
+#define NL_RECEIVE_MOST 256 /* datagrams in one call. If there are more, the descriptor stays readable */
+void nl_receive(struct nl_sock *nl, void (*each)(void *ctx, const struct nlmsghdr *nlh), void *ctx);

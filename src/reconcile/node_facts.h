@@ -4,6 +4,7 @@
 #include "kernel/kernel.h"
 
 struct model;
+struct wanted;
 
 /* From the options. */
 struct facts_options {
@@ -26,6 +27,9 @@ struct facts_options {
 struct facts {
 	const struct facts_options *options; /* borrowed */
 	struct kernel_node node;             /* as last read */
+	struct networks networks;            /* the same, if facts_need_networks() */
+	const struct wanted *wanted;         /* borrowed; set by the owner, or NULL */
+	enum forwarding_owner forwarding;
 	struct node *self;                   /* this node's Node as last seen, even if it was deleted; owned. NULL: never seen */
 	bool read, stale;                    /* it has been read, and may be outdated */
 	bool leads;                          /* options->traffic.yields is over */
@@ -46,6 +50,9 @@ void facts_fini(struct facts *facts);
 /* If this is a load balancer's address: has the node only been given it for that, as kube-vip's leader is? Then it has no node
  * ports, which would lead to every Service past its source ranges. */
 bool facts_is_lent(const struct facts *facts, const struct ip *ip);
+
+/* Only a director with NAT reads its routes. Those with direct routing may have a whole BGP table. */
+bool facts_need_networks(const struct facts *facts);
 
 /* What facts_update() found changed. */
 enum facts_change { FACTS_EXPOSURE = 1 /* how Services can be reached */, FACTS_NEAR = 2 /* which endpoints are near, or whether IPv6 is on */, FACTS_TRAFFIC = 4 };

@@ -129,6 +129,8 @@ int read_filter(struct reconcile *r)
 			log_warn("drift what=filter-sets: %zu entries were " DRIFT_TEXT "; correcting them", differ);
 		}
 	}
+	if (rc == 0 && r->reads.rules_change != RULES_SAME && r->phase == PHASE_RUN && r->options.on_filter)
+		r->options.on_filter(r->options.settings_ctx);
 	if (rc == 0)
 		r->reads.rules_change = RULES_SAME;
 	kernel_filter_fini(&f);

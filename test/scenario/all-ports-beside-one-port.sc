@@ -11,7 +11,7 @@ connect wide 203.0.113.10:0/tcp to 10.1.0.5:0
 connect narrow 203.0.113.10:80/tcp to 10.1.0.6:80
 remove service rest
 run 30s
-expect ops rs-zero 10.1.0.5:0; conn wide open
+expect ops filter none:0/?, rs-zero 10.1.0.5:0; element wide-neighbours { 10.1.0.5 } none; conn wide open
 reset wide
 run 20s
 expect vs 203.0.113.10:0/tcp none; served 203.0.113.10:80/tcp; conn narrow open

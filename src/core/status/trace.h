@@ -60,6 +60,7 @@ struct trace_query {
 	enum policy_plugin plugin;
 	bool from_files;
 	bool masquerade_all, pods_known; /* pods_known: pods can be told from other clients */
+	bool is_neighbour;               /* sides_masquerade() */
 };
 /* Texts are in arena. */
 void trace_find(const struct trace_query *ask, struct arena *arena, struct trace *ret);

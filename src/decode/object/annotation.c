@@ -48,6 +48,9 @@ static const struct annotation {
 	{ PREFIX "one-packet", SERVICE(one_packet), &a_truth, "false", NULL,
 	  "Choose a backend for each UDP datagram, not for each flow. With NAT, the backends' replies are lost. "
 	  "Only for directors, and not with persistence." },
+	{ PREFIX "keep-client-address", SERVICE(keeps_clients), &a_truth, "false", NULL,
+	  "With NAT, a director does not masquerade the clients that are in their server's network. "
+	  "The servers then have to route that network through the director." },
 	{ PREFIX "slow-start", SERVICE(slow_start_ms), &a_ramp, "none", NULL,
 	  "The weight of a new or returning backend rises over this time. `rr` becomes `wrr`, and `lc` becomes `wlc`." },
 	{ PREFIX "drain-limit", SERVICE(drain.limit_ms), &a_limit, "--drain-limit", "none",

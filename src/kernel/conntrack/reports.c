@@ -13,8 +13,6 @@
 #include <linux/netfilter/nfnetlink_log.h>
 #include <string.h>
 
-#define READ_MOST 256 /* datagrams in one call. If there are more, the descriptor stays readable */
-
 /* head_size 0: with the packet's entry in conntrack instead. */
 static int bind_group(struct reports *reports, uint16_t group, uint32_t head_size)
 {
@@ -122,22 +120,23 @@ int reports_get(const struct nlmsghdr *nlh, struct report *ret)
 }
 
 struct listener {
-	void (*take)(const struct nlmsghdr *nlh, const struct listener *to); /* it calls one of the next two */
 	void (*report)(void *ctx, const struct report *report);
 	head_fn *head;
 	void *ctx;
 };
 
-static void take_report(const struct nlmsghdr *nlh, const struct listener *to)
+static void take_report(void *ctx, const struct nlmsghdr *nlh)
 {
+	const struct listener *to = ctx;
 	struct report report;
 
 	if (reports_get(nlh, &report) == 0)
 		to->report(to->ctx, &report);
 }
 
-static void take_head(const struct nlmsghdr *nlh, const struct listener *to)
+static void take_head(void *ctx, const struct nlmsghdr *nlh)
 {
+	const struct listener *to = ctx;
 	static const struct nl_rule rules[] = { [NFULA_IFINDEX_INDEV] = { 4, true, true }, [NFULA_PAYLOAD] = { 1, true, true } };
 	const struct nlattr *at[ARRAY_SIZE(rules)];
 
@@ -147,27 +146,12 @@ static void take_head(const struct nlmsghdr *nlh, const struct listener *to)
 			 ntohl(nl_u32(at[NFULA_IFINDEX_INDEV])));
 }
 
-static void read_some(struct nl_sock *nl, const struct listener *to)
-{
-	for (int i = 0; i < READ_MOST; i++) {
-		struct nl_from from = { 0 };
-		int left = (int)nl->io.recv(nl->io.ctx, nl->buf, NL_BUF_SIZE, false, &from);
-
-		if (left < 0)
-			return;
-		if (from.port || from.truncated)
-			continue;
-		for (const struct nlmsghdr *nlh = (void *)nl->buf; mnl_nlmsg_ok(nlh, left); nlh = mnl_nlmsg_next(nlh, &left))
-			to->take(nlh, to);
-	}
-}
-
 void reports_read(struct reports *reports, void (*each)(void *ctx, const struct report *report), void *ctx)
 {
-	read_some(&reports->nl, &(struct listener){ .take = take_report, .report = each, .ctx = ctx });
+	nl_receive(&reports->nl, take_report, &(struct listener){ .report = each, .ctx = ctx });
 }
 
 void reports_read_heads(struct reports *reports, head_fn *each, void *ctx)
 {
-	read_some(&reports->nl, &(struct listener){ .take = take_head, .head = each, .ctx = ctx });
+	nl_receive(&reports->nl, take_head, &(struct listener){ .head = each, .ctx = ctx });
 }

@@ -50,6 +50,7 @@ bool filter_foreign(const struct filter *f, const struct nlmsghdr *nlh);
 
 MUST_CHECK int filter_try_second_try(struct filter *f, struct err *err); /* like filter_try(), for the rules of the second try */
 MUST_CHECK int filter_try_hooks(struct filter *f, struct err *err);      /* the same for those of hooks */
+MUST_CHECK int filter_try_queue(struct filter *f, struct err *err);      /* … and for the rule that holds datagrams */
 bool filter_knows_own_sources(struct filter *f); /* the kernel has nft_fib_inet */
 bool filter_keeps_dont_fragment(struct filter *f); /* do we steer, on a kernel that refuses to hide that flag? */
 uint64_t filter_count_held(struct filter *f); /* refusals that were held back; it never falls */

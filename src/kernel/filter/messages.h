@@ -26,8 +26,9 @@ void filter_put_flush_chain(struct nl_batch *batch, const char *chain);
 void filter_put_delete_chain(struct nl_batch *batch, const char *chain); /* it must be empty, and no rule may lead to it */
 void filter_put_yield(struct nl_batch *batch); /* deletes the chains that kernel_traffic.yields leaves out */
 /* Deletes the chains and sets that CONTENT_RENEW has left without a use. Source ranges keep their sets. */
-void filter_put_delete_unused(struct nl_batch *batch, const bool sets[SET_COUNT]);
+void filter_put_delete_unused(struct nl_batch *batch, const struct kernel_traffic *traffic, const bool sets[SET_COUNT]);
 
 void filter_put_second_try_trial(struct nl_batch *batch); /* like filter_put_trial() */
 void filter_put_hooks_trial(struct nl_batch *batch);
+void filter_put_queue_trial(struct nl_batch *batch);
 void filter_put_sources_trial(struct nl_batch *batch);

@@ -53,6 +53,13 @@ int filter_try_hooks(struct filter *f, struct err *err)
 	return code ? err_set(err, -EOPNOTSUPP, "this kernel lacks the module nft_redir (%s)", strerror(-code)) : 0;
 }
 
+int filter_try_queue(struct filter *f, struct err *err)
+{
+	const int code = try_out(f, filter_put_queue_trial);
+
+	return code ? err_set(err, -EOPNOTSUPP, "this kernel lacks the module nft_queue (%s)", strerror(-code)) : 0;
+}
+
 bool filter_knows_own_sources(struct filter *f)
 {
 	return try_out(f, filter_put_sources_trial) == 0;

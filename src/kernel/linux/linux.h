@@ -30,6 +30,8 @@ MUST_CHECK int kernel_linux_yield(struct kernel *k, struct err *err); /* as filt
 /* Does the kernel have all that the rules for ELEMENT_SECOND_TRY need? Loads modules if necessary. */
 MUST_CHECK int kernel_linux_try_second_try(struct kernel *k, struct err *err);
 MUST_CHECK int kernel_linux_try_hooks(struct kernel *k, struct err *err); /* the same for kernel_traffic.hook_port */
+/* From now on, events() also releases the datagrams of CLASH_QUEUE. Then kernel_traffic.resolves_clashes may be set. */
+MUST_CHECK int kernel_linux_resolve_clashes(struct kernel *k, struct err *err);
 bool kernel_linux_knows_own_sources(struct kernel *k); /* may kernel_traffic.knows_own_sources be set? */
 uint64_t kernel_linux_second_tries(struct kernel *k); /* refusals that were held back, and unanswered connections that were moved */
 bool kernel_linux_keeps_dont_fragment(struct kernel *k); /* as in kernel/filter/filter.h */

@@ -85,12 +85,25 @@ int monitor_open(struct monitor *e, const struct address *address, struct filter
 	return 0;
 }
 
+int monitor_resolve_clashes(struct monitor *e, struct err *err)
+{
+	struct epoll_event event = { .events = EPOLLIN };
+	int code = clashes_open(&e->clashes, err);
+
+	if (!code && epoll_ctl(e->poll, EPOLL_CTL_ADD, e->clashes.queue.fd, &event) < 0)
+		code = err_set(err, -errno, "listen to the packet filter's queue: %m");
+	if (code)
+		clashes_close(&e->clashes);
+	return code;
+}
+
 void monitor_close(struct monitor *e)
 {
 	if (e->poll > 0)
 		close(e->poll);
 	nl_close(&e->route);
 	nl_close(&e->nft);
+	clashes_close(&e->clashes);
 	e->poll = -1;
 }
 
@@ -155,5 +168,7 @@ static unsigned read_socket(struct monitor *e, struct nl_sock *nl)
 
 unsigned monitor_read(struct monitor *e)
 {
+	if (e->clashes.queue.buf)
+		clashes_resolve(&e->clashes);
 	return read_socket(e, &e->route) | read_socket(e, &e->nft);
 }

@@ -57,6 +57,7 @@ struct dry_run_result {
 	struct vs_keys foreign_wide; /* as in struct host_info */
 	struct policy_gaps policy_gaps;
 	VEC(struct dry_run_sysctl) sysctls; /* added by the caller */
+	bool has_nat4;   /* as in struct sides */
 	bool incomplete; /* some objects could not be read */
 };
 

@@ -13,7 +13,7 @@ static const struct {
 	const char *name;
 	struct kernel_traffic traffic;
 } variants[] = {
-	{ "a director", { .director = true, .knows_own_sources = true } },
+	{ "a director", { .director = true, .knows_own_sources = true, .resolves_clashes = true } },
 	{ "no tracking", { .director = true, .untracked = true, .binding.n_ranges = 2 } },
 	{ "ranges", { .n_pod_cidrs = 2, .binding = { .routes = true, .n_ranges = 2 }, .large = { 1400, 1500 } } },
 	{ "a bridge", { .pod_device = "cni0" } },
@@ -60,6 +60,9 @@ static void write_rules(struct filter *filter, struct kernel_traffic traffic)
 	traffic.hook_port = 10261;
 	traffic.pod_cidrs[0] = traffic.binding.ranges[0] = range_of(AF_INET);
 	traffic.pod_cidrs[1] = traffic.binding.ranges[1] = range_of(AF_INET6);
+	if (traffic.director)
+		traffic.sides =
+			(struct sides){ { range_of(AF_INET), range_of(AF_INET6) }, { "eth0" }, 2, 1, .has_udp_nat = true };
 	fill_sets(&content, AF_INET);
 	fill_sets(&content, AF_INET6);
 	rows = kernel_filter_rows(&content);

@@ -1,0 +1,200 @@
+#!/usr/bin/env python3
+"""A director with NAT is no router, serves its servers' neighbours, and lets a UDP server send first. $SLUICE is the program.
+
+    outside 198.51.100.2 -- wan, director, lan -- server 192.0.2.2, neighbour 192.0.2.3
+                                        guest -- 172.17.0.2, as a container or a VPN"""
+import contextlib
+import os
+import socket
+import sys
+import threading
+import time
+
+sys.dont_write_bytecode = True
+import rig
+
+VIP, VIP6 = "203.0.113.10", "2001:db8:2::10"
+OUTSIDE, SERVER, NEIGHBOUR, GUEST, GATEWAY = "198.51.100.2", "192.0.2.2", "192.0.2.3", "172.17.0.2", "192.0.2.1"
+OUTSIDE6, SERVER6, NEIGHBOUR6, GATEWAY6 = "2001:db8::2", "2001:db8:1::2", "2001:db8:1::3", "2001:db8:1::1"
+PRIVATE = 5432
+MASQUERADE = "table inet site { chain out { type nat hook postrouting priority srcnat; oifname wan masquerade; }; }"
+
+
+def family(address):
+    return socket.AF_INET6 if ":" in address else socket.AF_INET
+
+
+def tell_sources(space, port):
+    """A TCP server that answers each byte with its client's address."""
+    def talk(peer, address):
+        with peer, contextlib.suppress(OSError):
+            while peer.recv(1):
+                peer.send(address[0].removeprefix("::ffff:").encode())
+
+    def accept():
+        while True:
+            threading.Thread(target=talk, args=listener.accept(), daemon=True).start()
+
+    with space.entered():
+        listener = socket.create_server(("", port), family=socket.AF_INET6, dualstack_ipv6=True)
+    threading.Thread(target=accept, daemon=True).start()
+
+
+def seen_as(space, address, port=80):
+    """None if the call times out."""
+    with space.socket(family(address)) as client:
+        client.settimeout(2)
+        return None if client.connect_ex((address, port)) else rig.ask(client)
+
+
+class World:
+    def __init__(self, folder):
+        rig.run("modprobe -a ip_vs dummy")
+        self.outside, self.server, self.neighbour, self.guest, self.director = (rig.host() for _ in range(5))
+        rig.sysctl("ipv4/ip_forward", 0), rig.sysctl("ipv6/conf/all/forwarding", 1)
+        rig.link(self.director, "wan", self.outside, "198.51.100.", "2001:db8::")
+        rig.link(self.director, "guest", self.guest, "172.17.0.")
+        rig.add_bridge(self.director, "lan", rig.on_link([GATEWAY, GATEWAY6]))
+        rig.plug(self.director, "port1", self.server, rig.on_link([SERVER, SERVER6]), [GATEWAY, GATEWAY6], "lan")
+        rig.plug(self.director, "port2", self.neighbour, rig.on_link([NEIGHBOUR, NEIGHBOUR6]), [GATEWAY, GATEWAY6], "lan")
+        self.director.ip([f"route add default via {OUTSIDE}"])
+        with contextlib.suppress(OSError):
+            rig.sysctl("bridge/bridge-nf-call-iptables", 0), rig.sysctl("bridge/bridge-nf-call-ip6tables", 0)
+        for space in self.outside, self.server, self.guest:
+            tell_sources(space, 80), tell_sources(space, PRIVATE)
+        self.folder, self.sluice = folder, rig.Daemon(folder)
+
+    def write(self, *services):
+        with open(self.folder + "/new", "w") as f:
+            f.write(f"apiVersion: sluice/v1\nservers: {{web1: [{SERVER}, '{SERVER6}']}}\nservices:\n")
+            f.writelines(f"  s{i}: {{address: [{VIP}, '{VIP6}'], servers: [web1], {text}}}\n" for i, text in enumerate(services))
+        os.rename(self.folder + "/new", self.folder + "/lvs.yaml")
+
+    def start(self, *services, options=""):
+        self.write(*services)
+        self.sluice.start(f"--manifests {self.folder}/lvs.yaml {options}")
+        self.sluice.await_ready()
+
+    def edit(self, *services):
+        self.write(*services)
+        assert self.sluice.command("reload").returncode == 0
+
+    def is_open(self):
+        return seen_as(self.outside, SERVER, PRIVATE) is not None
+
+    def stop(self):
+        self.sluice.kill()
+
+
+def forwards():
+    return rig.run("cat /proc/sys/net/ipv4/ip_forward").strip() == "1"
+
+
+def only_nat_forwards(w):
+    w.start("ports: 80, forwarding: route")
+    assert not forwards()
+    assert "ip_forward" not in w.sluice.says("status --brief") + w.sluice.says("plan") + w.sluice.says("doctor")
+    w.edit("ports: 80")
+    assert seen_as(w.outside, VIP) == OUTSIDE and not w.is_open()
+    w.edit("ports: 80, forwarding: route")
+    w.sluice.stop(), w.start("ports: 80, forwarding: route")
+    assert not w.is_open()
+    w.sluice.stop(), w.sluice.command("cleanup --force")
+    assert not forwards()
+
+
+def clients_reach_only_services(w):
+    w.director.run("nft -f -", "table ip other { chain in { type nat hook prerouting priority dstnat; "
+                               f"tcp dport 8080 dnat to {GUEST}:80; }}; }}")
+    w.start("ports: 80")
+    assert seen_as(w.outside, VIP) == OUTSIDE
+    assert not w.is_open() and not seen_as(w.outside, GUEST, PRIVATE)
+    assert seen_as(w.outside, "198.51.100.1", 8080) == OUTSIDE, "a published port is closed"
+    for space, source in (w.server, SERVER), (w.neighbour, NEIGHBOUR), (w.guest, GUEST):
+        assert seen_as(space, OUTSIDE) == source
+    assert seen_as(w.guest, SERVER, PRIVATE) == GUEST
+    assert "drift" not in w.sluice.log()
+
+
+def a_virtual_mac_is_on_its_cards_side(w):
+    w.start("ports: 80")
+    for card, address, mac in ("wan", "198.51.100.9", "0:0:5e:0:1:1"), ("lan", "192.0.2.9", "0:0:5e:0:1:2"):
+        w.director.ip([f"link add vrrp-{card} link {card} up address {mac} type macvlan", f"address add {address} dev vrrp-{card}"])
+        space = w.outside if card == "wan" else w.server
+        space.ip([f"route replace default via {address}", f"neighbour replace {address} lladdr {mac} dev eth0"])
+    rig.until(lambda: "vrrp-wan" in rig.run("nft list ruleset"), "the new device is not closed", pause_s=0.3)
+    assert seen_as(w.outside, VIP) == OUTSIDE and seen_as(w.server, OUTSIDE) == SERVER
+    assert not w.is_open()
+
+
+def the_operators_router_stays_one(w):
+    rig.sysctl("ipv4/ip_forward", 1)
+    w.start("ports: 80")
+    assert w.is_open()
+
+
+def a_file_of_sysctls_makes_a_router(w):
+    rig.checked(rig.LIBC.unshare(0x20000), "unshare")  # CLONE_NEWNS
+    rig.run("mount --make-rprivate /"), rig.run("mount -t tmpfs none /etc/sysctl.d")
+    w.start("ports: 80", options="--ipvs-sync-period=2s")
+    assert not w.is_open()
+    with open("/etc/sysctl.d/50-router.conf", "w") as f:
+        f.write("# a comment\nnet.ipv4.ip_forward = 1\n")
+    rig.until(w.is_open, "the director is still closed")
+
+
+def without_tracking_no_connection_reaches_the_servers(w):
+    w.start("ports: 80", options="--connection-tracking=off")
+    assert seen_as(w.outside, VIP) == OUTSIDE and seen_as(w.server, OUTSIDE) == SERVER
+    assert not w.is_open()
+
+
+def neighbours_are_served(w, more=""):
+    w.start("ports: 80, " + more)
+    for address, outside, gateway in (VIP, OUTSIDE, GATEWAY), (VIP6, OUTSIDE6, GATEWAY6):
+        assert seen_as(w.outside, address) == outside
+        assert seen_as(w.neighbour, address) == gateway and seen_as(w.server, address) == gateway
+    assert seen_as(w.guest, VIP) == GUEST
+    assert "an address of this node" in w.sluice.says(f"why {VIP}:80 --from {NEIGHBOUR}")
+    w.server.ip([f"route add {NEIGHBOUR} via {GATEWAY}"]), w.neighbour.ip([f"route add {SERVER} via {GATEWAY}"])
+    rig.sysctl("ipv4/conf/all/send_redirects", 0), rig.sysctl("ipv4/conf/lan/send_redirects", 0)
+    assert seen_as(w.neighbour, SERVER) == NEIGHBOUR, "a routed connection is masqueraded"
+    w.edit("ports: 80, keep-client-address: true, " + more)
+    assert seen_as(w.neighbour, VIP) == NEIGHBOUR
+
+
+def received(s):
+    """The senders of the datagrams that wait."""
+    senders = []
+    s.settimeout(0.5)
+    with contextlib.suppress(TimeoutError):
+        while True:
+            senders.append(s.recvfrom(99)[1][:2])
+    return senders
+
+
+def server_sends_first(w, service, port, rule="", server_port=10002):
+    rule and w.director.run("nft -f -", rule)
+    w.start(service + ", drain-udp: true")
+    for address, outside in (VIP, OUTSIDE), (VIP6, OUTSIDE6):
+        near, far = (space.socket(family(address), socket.SOCK_DGRAM) for space in (w.outside, w.server))
+        near.bind(("", 4000)), far.bind(("", server_port))
+        with near, far:
+            far.sendto(b"early", (outside, 4000))
+            assert len(received(near)) == 1
+            for _ in range(5):
+                near.sendto(b"up", (address, port)), time.sleep(0.2), far.sendto(b"down", (outside, 4000))
+            assert received(far) == [(outside, 4000)] * 5 and received(near) == [(address, port)] * 5
+    assert w.sluice.command("drain web1 --force --wait --timeout 5s").returncode, "the wait overlooks the call"
+
+
+CASES = rig.by_name(only_nat_forwards, clients_reach_only_services, a_virtual_mac_is_on_its_cards_side,
+                    the_operators_router_stays_one, a_file_of_sysctls_makes_a_router,
+                    without_tracking_no_connection_reaches_the_servers, neighbours_are_served)
+CASES.update({
+    "neighbours-of-a-mark-are-served": lambda w: neighbours_are_served(w, "firewall-mark: 7"),
+    "server-sends-first": lambda w: server_sends_first(w, "ports: '443:1194/udp'", 443, server_port=1194),
+    "server-of-a-mark-sends-first": lambda w: server_sends_first(w, "ports: 10000-10100/udp, firewall-mark: 8", 10002, MASQUERADE),
+})
+QUICK = "clients-reach-only-services", "neighbours-are-served", "server-of-a-mark-sends-first"
+sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
