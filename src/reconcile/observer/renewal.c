@@ -7,7 +7,6 @@
 #include <utlist.h>
 
 #define RENEW_S 300 /* several scans, also if they are slow or a segment is lost */
-#define ANSWER_COUNTS_MS (3 * SCAN_PERIOD_S * INT64_C(1000))
 
 static bool is_renewed(const struct seen_vs *vs, const struct seen_rs *rs)
 {
@@ -25,11 +24,11 @@ bool renewal_needs_scan(const struct observer *o, const struct seen_vs *vs)
 }
 
 /* A shorter timeout than the kernel's is the operator's choice. */
-static bool is_about_to_expire(const struct flow *flow)
+static bool expires_within(const struct flow *flow, uint32_t seconds)
 {
-	if (flow->state != FLOW_ESTABLISHED || flow->idle_s < IPVS_DEFAULT_IDLE_S - RENEW_S)
+	if (flow->state != FLOW_ESTABLISHED || flow->idle_s < IPVS_DEFAULT_IDLE_S - seconds)
 		return false;
-	return flow->left_s > 0 && flow->left_s <= RENEW_S;
+	return flow->left_s > 0 && flow->left_s <= seconds;
 }
 
 /* NULL: none. vs may be NULL. */
@@ -66,16 +65,20 @@ static struct seen_rs *server_of(const struct observer *o, const struct connecti
 
 void renewal_consider(struct observer *o, const struct connection *c)
 {
-	const bool expires = o->renews_idle && c->vs.proto == PROTO_TCP && is_about_to_expire(&c->flow);
+	const bool expires = o->renews_idle && c->vs.proto == PROTO_TCP && expires_within(&c->flow, 2 * RENEW_S);
 	const struct seen_rs *rs = expires ? server_of(o, c) : NULL;
 
 	if (!rs)
 		return;
-	/* No server answers an ACK, so the clients of a dead one would hold its drain for ever. */
-	if (rs->drain->on && !drain_has_answered(rs->drain, ANSWER_COUNTS_MS, o->now)) {
+	/* No server answers an ACK, so the clients of a dead one would hold its drain for ever. The probes begin early, because
+	 * the scans of a large table are minutes apart. */
+	if (rs->drain->on) {
 		observed_ask_probe(o->observed, rs->drain, c->rs.port);
-		return;
+		if (!drain_has_answered(rs->drain, RENEW_S * INT64_C(1000), o->now))
+			return;
 	}
+	if (!expires_within(&c->flow, RENEW_S))
+		return;
 	/* A prompt passes a firewall that drops invalid output. But it renews the entry itself, also for a client that has gone. */
 	if (!o->wire->v->send(o->wire, c, WIRE_NOTICE))
 		(void)o->wire->v->send(o->wire, c, WIRE_PROMPT);
