@@ -40,6 +40,29 @@ bool shedding_is_possible(const struct observed *observed)
 	return observed->shedding != SHEDDING_BARRED && observed->shedding != SHEDDING_REFUSED;
 }
 
+/* No health check may ever confirm it. An ejection is no drain, so its sessions are not counted, and it never deletes the server. */
+void shedding_see_ejection(struct planner *p, struct seen_vs *vs)
+{
+	if (vs->key.proto != PROTO_TCP || !seen_vs_keeps_sessions(vs) || !p->observed->facts->from_files)
+		return;
+	if (p->weights.vs->drain.failed_limit_ms != LIMIT_NONE)
+		vs->sheds_ejected = p->observed->may_shed_ejected = true;
+}
+
+static void count_ejections(struct observed *observed, struct census *census)
+{
+	const struct seen_vs *vs;
+	bool any = false;
+
+	if (!observed->may_shed_ejected)
+		return;
+	MAP_EACH(&observed->vss, vs)
+		any |= vs->sheds_ejected;
+	observed->may_shed_ejected = any;
+	census->sheds |= any;
+	census->first |= any;
+}
+
 static void count_drains(struct seen_vs *vs, struct census *census)
 {
 	const struct seen_rs *rs;
@@ -122,6 +145,7 @@ void plan_shedding(struct planner *p)
 	DL_FOREACH2(p->observed->draining, vs, next_draining)
 		if (seen_vs_keeps_sessions(vs))
 			count_drains(vs, &census);
+	count_ejections(p->observed, &census);
 	count_ops(p->out, &census);
 	enter(p->observed, next_state(p, &census));
 	if (census.sheds)

@@ -63,7 +63,7 @@ struct view_rs standing_row(const struct weights *weights, const struct seen_vs 
 		row.active = seen->active;
 		row.inactive = seen->inactive;
 		row.draining = seen->drain->on;
-		row.keeps_clients = seen_rs_keeps_clients(vs, seen);
+		row.keeps_clients = seen_rs_keeps_clients(vs, seen) && !vs->sheds_ejected;
 		row.progress = seen_rs_progress(vs, seen);
 	}
 	if (row.draining)

@@ -252,7 +252,7 @@ static void affinity_holds_no_drain(void)
 	manifest_remove(s->w, "web-IPv6.yaml");
 	manifest_slice(s->w, "web", AF_INET, WEB_PORTS, 1);
 	affinity(s, 0);
-	s->daemon = daemon_start(s->w, "");
+	s->daemon = daemon_start(s->w, "--drain-sessions=move");
 	await(START_MS, conn_open(s->w, CLIENT, &s->web[0], 0, 15000, &c) == 0, "not served");
 	watch = watch_start(s->w, &s->vs[0], &s->first[0]);
 	held = stream_start(c, 20);

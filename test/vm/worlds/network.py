@@ -162,6 +162,7 @@ class Network:
         os.mkdir(self.directory + "/manifests")
         self.publish(())
         self.sluice.start(f"""--manifests {self.directory}/manifests --hostname-override n0 --second-try {mode}
+                              --drain-sessions move
                               --cluster-cidr 10.244.0.0/16,2001:db8:244::/48 --conntrack-max-per-core 0""", program)
         until(serves, "sluice does not serve", 300, 0.5)
 
