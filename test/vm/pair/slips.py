@@ -42,6 +42,7 @@ def a_slip_survives_a_boot():
     site = Site()
     servers = {machine.name: Server(machine) for machine in site.machines}
     site.director.sh(f"echo '{disk}' | base64 -d | tar -C / -xz; systemctl start sluice")
+    until(lambda: "NotCheckedYet" not in site.problems(), site.problems)
     name, = calls(site.client, NAT, 4)
     assert name in servers and "last good version" in site.problems(), site.problems()
     for command in "probe complete", "reload", "check":
@@ -62,6 +63,18 @@ def slips_survive_without_root():
     site.boot()
     site.assert_unchanged()
     site.boot("rm -r /etc/systemd/system/sluice.service.d; systemctl daemon-reload")
+    site.assert_unchanged()
+
+
+def a_drain_survives_a_boot_but_no_cleanup():
+    site = Serving()
+    site.director.sh("sluice drain n1")
+    give_up_root(site.director)
+    site.boot()
+    site.await_status("OK")
+    assert "drained by an operator: n1" in site.director.sh("sluice status --brief")
+    site.director.sh(f"systemctl stop sluice; STATE_DIRECTORY= sluice cleanup; ls {STATE}/last-good-*")
+    site.director.sh("systemctl start sluice")
     site.assert_unchanged()
 
 
@@ -86,7 +99,7 @@ def a_bad_disk_blocks_no_start():
                          ("mount -t tmpfs -o ro none /var/lib", "No such file")):
         site.director.write(FILE, GOOD)
         site.boot(setup)
-        site.director.sh("sluice status --brief")
+        until(lambda: not site.problems(), site.problems)
         site.director.write(FILE, IN_THE_SERVICE)
         site.await_status(error)
         site.assert_unchanged()
@@ -126,4 +139,5 @@ def status_names_the_winning_file():
 
 
 CASES = (a_slip_survives_a_boot, slips_survive_without_root, status_tells_what_an_unseen_slip_does, a_bad_disk_blocks_no_start,
-         a_retired_or_cloned_director_serves_nothing, a_deploy_user_keeps_the_folder, status_names_the_winning_file)
+         a_retired_or_cloned_director_serves_nothing, a_deploy_user_keeps_the_folder, status_names_the_winning_file,
+         a_drain_survives_a_boot_but_no_cleanup)
