@@ -130,14 +130,14 @@ def first_checks_wait_for_a_route(world):
 
 
 def follow_the_advice(world, address, server):
-    commands = "status --brief", "why default/web", "doctor"
+    commands = {"status --brief": 1, "why default/web": 0, "doctor": 0}  # with their exit codes before the remedy
     world.start_nginx(SERVERS[0])
     text = f"apiVersion: sluice/v1\nservices: {{web: {{address: '{address}', ports: 80, servers: '{server}'}}}}\n"
     world.restart(text)
     world.sluice.await_ready()
     assert not world.reached(address, 80)
-    remedies = {re.search(r"ip address add \S+ dev eth0( preferred_lft 0)?|$", " ".join(world.expect(command, 0).split()))[0]
-                for command in commands}
+    remedies = {re.search(r"ip address add \S+ dev eth0( preferred_lft 0)?|$", " ".join(world.expect(*command).split()))[0]
+                for command in commands.items()}
     assert len(remedies) == 1 and all(remedies), remedies
     rig.run(remedies.pop())
     time.sleep(5)
@@ -153,11 +153,11 @@ def follow_the_advice(world, address, server):
         assert not any("ip address add" in world.sluice.command(command).stdout for command in commands), option
 
 
-def an_ipv6_address_on_the_link_gets_advice(world):
+def an_ipv6_address_on_the_link_is_reported(world):
     follow_the_advice(world, "fd00::10", IPV6["web1"])
 
 
-def arp_ignore_gets_advice(world):
+def arp_ignore_is_reported(world):
     rig.sysctl("ipv4/conf/all/arp_ignore", 1)
     follow_the_advice(world, "10.1.0.10", SERVERS[0])
 
@@ -165,5 +165,5 @@ def arp_ignore_gets_advice(world):
 QUICK = rig.by_name(complete_lasts_until_the_boot)
 CASES = QUICK | rig.by_name(
     broken_files_are_not_complete, no_writer_reaches_a_replica, lost_first_checks_are_sent_again, first_checks_wait_for_a_route,
-    an_ipv6_address_on_the_link_gets_advice, arp_ignore_gets_advice)
+    an_ipv6_address_on_the_link_is_reported, arp_ignore_is_reported)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, Director, CASES[name]), QUICK))
