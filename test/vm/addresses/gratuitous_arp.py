@@ -114,7 +114,7 @@ def an_unannounced_address_fails_unless_it_is_routed(w):
     w.write(service(VIP), service(ELSEWHERE))
     w.start()
     time.sleep(3)
-    assert exit_codes(w, VIP) == [1, 0, 0, 0] and "none has come" in w.sluice.says("status"), w.sluice.says("status")
+    assert exit_codes(w, VIP) == [1, 0, 0, 0] and "no client has come" in w.sluice.says("status"), w.sluice.says("status")
     w.router.ip([f"route add {VIP} via 192.0.2.2"])
     assert w.call() == "server"
     time.sleep(3)
