@@ -14,6 +14,9 @@ sluice-probe - tell by the exit code whether sluice serves, for the probes of a 
 this sluice started. Neither fails because a Service has a problem, or because the API server goes away later:
 *sluice status --brief* tells that.
 
+When a director starts, *ready*, *complete* and *systemctl start* also wait for first health checks: until each Service has a server in
+service, or a result for all its servers. If none of them answers, that takes *health-check-timeout*.
+
 *up* is like *ready*, but also succeeds while sluice watches and kube-proxy serves or avoids the node (*--serve*). _ADDR:PORT_ succeeds if a TCP
 connection from this node is accepted within 4 seconds, and *dns* if a name server of _/etc/resolv.conf_ answers a query for
 _kubernetes.default.svc.cluster.local_. NXDOMAIN counts as an answer; SERVFAIL and REFUSED do not.

@@ -64,6 +64,8 @@ int complete_check(struct reconcile *reconcile, const struct source *source, con
 		return 0;
 	if (check_now(reconcile, source, err) < 0 || check_scripts(checker, err) < 0)
 		return -EAGAIN;
+	if (!reconcile_serves(reconcile))
+		return err_set(err, -EAGAIN, "not complete: a Service waits for its first health checks");
 	fd = open(path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return err_set(err, -EAGAIN, "not complete: cannot create %s: %m", path);

@@ -91,8 +91,10 @@ static int on_probe(void *ctx, enum control_probe what, struct err *err)
 	}
 	if (!reconcile_healthy(o->reconcile))
 		return err_set(err, -EAGAIN, "changes have not reached the kernel for over a minute: `sluice status` says why");
-	if (what == CONTROL_LIVE || mono_set(reconcile_done_at(o->reconcile)))
+	if (what == CONTROL_LIVE || reconcile_serves(o->reconcile))
 		return 0;
+	if (mono_set(reconcile_done_at(o->reconcile)))
+		return err_set(err, -EAGAIN, "does not serve yet: a Service waits for its first health checks");
 	o->source->v->state(o->source, &source);
 	return err_set(err, -EAGAIN, "does not serve yet: %s", source.trouble ? source.trouble : "it is still starting");
 }

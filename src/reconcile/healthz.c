@@ -12,6 +12,7 @@ void health_all_done(struct reconcile *r)
 	if (!r->reads.retry.tries) {
 		r->measures.busy_since = MONO_NEVER;
 		timing_done(r);
+		r->health.serves = r->health.serves || !first_checks_hold_clients(&r->detectors, &r->overrides);
 	}
 	r->health.done = r->health.changes;
 }
@@ -54,6 +55,11 @@ uint64_t reconcile_passes(const struct reconcile *r)
 struct mono reconcile_done_at(const struct reconcile *r)
 {
 	return r->counters.done_at;
+}
+
+bool reconcile_serves(const struct reconcile *r)
+{
+	return r->health.serves;
 }
 
 uint64_t reconcile_health_version(const struct reconcile *r)

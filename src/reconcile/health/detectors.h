@@ -17,6 +17,8 @@ struct check_news {
 };
 
 /* A backend that its Service no longer wants, and that is still checked, because clients with affinity stay there. */
+struct weight_overrides;
+
 struct leaver {
 	char *service;
 	struct rs_key rs;
@@ -89,6 +91,8 @@ bool first_checks_apply(const struct compiled *compiled); /* compiled may be NUL
 bool first_checks_compare(struct detectors *d, const char *service, const struct compiled *was, const struct compiled *now);
 /* The first check of a backend cannot run. Returns whether that changes its verdict. */
 bool first_checks_not_run(struct detectors *d, const char *service, const struct rs_key *rs);
+/* Does a virtual server of a director have no server in service, but one whose first check will have a result? */
+bool first_checks_hold_clients(const struct detectors *d, const struct weight_overrides *overrides);
 /* Before detectors_compare(): adds the servers that an edit has replaced to now, as stand-ins, while no new one passes. */
 void first_checks_keep_replaced(struct detectors *d, const char *service, const struct compiled *was, struct compiled *now);
 

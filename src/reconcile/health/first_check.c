@@ -4,6 +4,8 @@
 
 #include "core/plan/observed.h"
 #include "core/wanted/backends.h"
+#include "core/wanted/wanted.h"
+#include "core/weight/weight.h"
 
 #include <string.h>
 #include <sys/param.h>
@@ -83,6 +85,42 @@ bool first_checks_not_run(struct detectors *d, const char *service, const struct
 	(void)verdicts_set_check(d->verdicts, service, rs, VERDICT_NOT_RUN, detectors_now(d));
 	detectors_changed(d, service, rs, false);
 	return true;
+}
+
+/* A backup may only say "sorry", so it does not count. */
+static bool holds_clients(const struct weights *weights)
+{
+	bool awaits = false;
+
+	for (size_t i = 0; i < weights->vs->n_rs; i++) {
+		const struct wanted_rs *rs = &weights->vs->rs[i];
+		const struct weight weight = weight_wanted(weights, rs);
+
+		if (!rs->backup && (weight.value || weight.why == WEIGHT_PASSIVE))
+			return false;
+		if (weight.why == WEIGHT_UNCHECKED && verdict_find(weights->verdicts, &rs->key)->check == VERDICT_UNCHECKED)
+			awaits = true;
+	}
+	return awaits;
+}
+
+bool first_checks_hold_clients(const struct detectors *d, const struct weight_overrides *overrides)
+{
+	const struct service_verdicts *of;
+
+	if (!d->facts->from_files)
+		return false;
+	MAP_EACH(&d->verdicts->services, of) {
+		const struct compiled *compiled = of->n_unchecked ? wanted_compiled(d->wanted, of->name) : NULL;
+
+		for (size_t i = 0; compiled && i < compiled->n_vss; i++) {
+			const struct weights weights = weights_of(overrides, of->name, &compiled->vss[i]);
+
+			if (holds_clients(&weights))
+				return true;
+		}
+	}
+	return false;
 }
 
 /* What the servers that a virtual server wants can do, without backups and operator drains. The best one counts. */

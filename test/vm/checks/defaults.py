@@ -82,6 +82,26 @@ def old_servers_serve_until_a_new_one_passes(w: World) -> None:
     assert not silent.accepted
 
 
+def ready_waits_for_the_first_check(w: World) -> None:
+    late, silent, _ = w.servers
+    late.drop_checks()
+    silent.drop_checks()
+    w.write("health-check: tcp, health-check-timeout: 60s, health-check-interval: 60s", late, silent)
+    w.sluice.start("--manifests " + w.file)
+    rig.until(lambda: "unchecked" in w.sluice.says("status"), w.sluice.log)
+    for probe in "ready", "complete":
+        assert "waits for its first health checks" in w.sluice.says("probe " + probe)
+    late.host.run("nft flush ruleset")
+    assert w.sluice.command("probe complete --timeout 10s").returncode == 0
+    assert w.call() == late.name
+    w.write("health-check: tcp, health-check-timeout: 2s", silent)  # a failure is a result too
+    w.stop()
+    rig.run("ipvsadm -C")
+    w.sluice.start("--manifests " + w.file)
+    assert w.sluice.command("probe ready --timeout 10s").returncode == 0
+    assert w.in_service() == {silent.address}
+
+
 def a_missing_script_is_no_outage(w: World) -> None:
     w.start("health-check: 'script://missing'", *w.servers)
     w.await_service(*w.servers)
@@ -112,5 +132,5 @@ def a_removed_check_leaves_no_verdict(w: World) -> None:
 
 
 CASES = rig.by_name(old_servers_serve_until_a_new_one_passes, a_missing_script_is_no_outage, the_implied_check_leaves_no_trace,
-                    a_removed_check_leaves_no_verdict)
+                    a_removed_check_leaves_no_verdict, ready_waits_for_the_first_check)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name])))
