@@ -44,19 +44,19 @@ const struct claim *claims_on(const struct claims *all, const struct vs_key *key
 	return first_claim(all, key);
 }
 
-void claims_add(struct manifest_file *file, const struct service *service)
+void claims_add(struct manifest_file *file, const struct service *service, bool is_kept)
 {
 	CLEANUP(free_p) char *name = xfmt("%s/%s", service->ns, service->name);
 	struct file_claims *claims = &file->claims;
-	const char *kept;
+	const char *own_name;
 
 	if (!claims->arena)
 		claims->arena = arena_new();
-	kept = arena_strdup(claims->arena, name);
+	own_name = arena_strdup(claims->arena, name);
 	for (size_t i = 0; i < service_n_keys(service); i++) {
 		struct claim *claim = arena_alloc(claims->arena, sizeof(*claim)), *first;
 
-		*claim = (struct claim){ service_key(service, i), kept, file, .next_in_list = claims->own };
+		*claim = (struct claim){ service_key(service, i), own_name, file, is_kept, .next_in_list = claims->own };
 		claims->own = claim;
 		first = first_claim(claims->all, &claim->key);
 		if (first)
@@ -64,6 +64,30 @@ void claims_add(struct manifest_file *file, const struct service *service)
 		else
 			map_add(&claims->all->by_key, &claim->key, sizeof(claim->key), claim);
 	}
+}
+
+static void bequeath(void *ctx, const struct change *earlier, bool used)
+{
+	const struct manifest_file *file = ctx;
+
+	for (size_t i = 0; used && earlier->service && i < service_n_keys(earlier->service); i++) {
+		const struct vs_key key = service_key(earlier->service, i);
+		struct claim *claim = first_claim(file->claims.all, &key), *heir = NULL;
+		size_t n_heirs = 0;
+
+		for (; claim; claim = claim->next)
+			if (claim->file == file) {
+				heir = claim;
+				n_heirs++;
+			}
+		if (n_heirs == 1)
+			heir->is_inherited = true;
+	}
+}
+
+void claims_inherit(struct manifest_file *file)
+{
+	model_list_each(&file->list, bequeath, file);
 }
 
 static void remove_own(struct file_claims *claims)
@@ -81,7 +105,7 @@ static void remove_own(struct file_claims *claims)
 static void add_object(void *file, const struct change *object, bool used)
 {
 	if (object->service)
-		claims_add(file, object->service);
+		claims_add(file, object->service, false);
 }
 
 void claims_follow_list(struct manifest_file *file)
@@ -106,12 +130,35 @@ void claims_refuse(struct manifest_file *file, const struct claim *claim)
 	LL_PREPEND2(file->claims.refused, copy, next_in_list);
 }
 
+static bool is_asked_for(const struct claims *all, const char *service, const struct vs_key *key)
+{
+	for (const struct claim *claim = first_claim(all, key); claim; claim = claim->next)
+		if (!claim->is_kept && strcmp(claim->service, service) == 0)
+			return true;
+	return false;
+}
+
+/* Each Service in a swap gives up a key. */
+static bool may_swap(const struct claims *all, const struct model *model, const char *name)
+{
+	const struct service *in_use = model_service(model, name);
+
+	for (size_t i = 0; in_use && i < service_n_keys(in_use); i++) {
+		const struct vs_key key = service_key(in_use, i);
+
+		if (!is_asked_for(all, name, &key))
+			return true;
+	}
+	return false;
+}
+
 /* A lost file holds nothing: the operator has probably replaced it. */
 const struct claim *claims_find_holder(const struct claims *all, const struct model *model, const struct claim *claim)
 {
 	for (const struct claim *other = first_claim(all, &claim->key); other; other = other->next)
 		if (strcmp(other->service, claim->service) != 0 && !other->file->list.lost &&
-		    service_has_key(model_service(model, other->service), &claim->key))
+		    (other->is_inherited || service_has_key(model_service(model, other->service), &claim->key)) &&
+		    !(other->is_kept && may_swap(all, model, claim->service)))
 			return service_has_key(model_service(model, claim->service), &claim->key) ? NULL : other;
 	return NULL;
 }

@@ -1,7 +1,8 @@
 /* Which virtual servers each file asks for, so that an edit cannot take one from a running Service.
  *
  * A claim follows the file's text, not its last good version. So two files can swap their ports: once both texts are there,
- * neither asks for its old one. Only cluster IPs count, as the short form has no other addresses. */
+ * neither asks for its old one. While an edit is refused, the version in use has *kept* claims, which yield only to a
+ * Service that may be part of such a swap. Only cluster IPs count, as the short form has no other addresses. */
 #pragma once
 #include "base/map.h"
 #include "core/model/model.h"
@@ -12,6 +13,8 @@ struct claim {
 	struct vs_key key;
 	const char *service; /* "namespace/name" */
 	const struct manifest_file *file;
+	bool is_kept;
+	bool is_inherited;          /* from a running Service of the same file, so it holds before the model has it */
 	struct claim *next;         /* of the same key */
 	struct claim *next_in_list; /* in one of the lists of struct file_claims */
 };
@@ -30,7 +33,8 @@ struct file_claims {
 	struct claim *refused; /* copies, for which the file has a mistake */
 };
 
-void claims_add(struct manifest_file *file, const struct service *service);
+void claims_add(struct manifest_file *file, const struct service *service, bool is_kept);
+void claims_inherit(struct manifest_file *file);     /* before its list gets the new text's objects */
 void claims_follow_list(struct manifest_file *file); /* replaces its own by those of its objects in the model */
 void claims_clear(struct manifest_file *file);
 void claims_refuse(struct manifest_file *file, const struct claim *claim);

@@ -71,6 +71,7 @@ static void replace_service(struct loader *l, const char *name, const struct ser
 	if (!entry)
 		return;
 	l->keeps_used = true;
+	claims_add(l->file, entry->service, true);
 	keep_object(l, &(struct change){ .kind = CHANGE_SERVICE, .service = entry->service });
 	for (size_t i = 0; i < entry->slices.n; i++)
 		keep_object(l, &(struct change){ .kind = CHANGE_SLICE, .slice = entry->slices.v[i] });
@@ -204,9 +205,10 @@ bool manifest_hold_harmful_edits(struct loader *l)
 		return false;
 	MAP_EACH(&l->defs, def)
 		if (def->service)
-			claims_add(l->file, def->service);
+			claims_add(l->file, def->service, false);
 	if (!all->has_past)
 		return was_sound;
+	claims_inherit(l->file);
 	for (size_t i = 0; i < l->services.n; i++)
 		map_add(&e.by_name, l->services.v[i].name, strlen(l->services.v[i].name), &l->services.v[i]);
 	find_taken_keys(&e);

@@ -117,6 +117,34 @@ static void a_changed_service_keeps_its_version(void **state)
 	expect(w, "api:81+ web:80+", true);
 }
 
+static void a_refused_edit_frees_no_port(void **state)
+{
+	struct world *w = start_with(state, WEB);
+
+	edit(w, "api.yaml", FILE_OF("api", "ports: 81"));
+	edit(w, "web.yaml", FILE_OF("web", "ports: 81"));
+	edit(w, "a.yaml", STAGING);
+	expect(w, "api:81+ web:80+", true);
+	edit(w, "api.yaml", FILE_OF("api", "ports: [80, 81]"));
+	restart(w);
+	expect(w, "api:81+ web:80+", true);
+	edit(w, "api.yaml", FILE_OF("api", "ports: 82"));
+	expect(w, "api:82+ staging:80+ web:81+", false);
+}
+
+static void a_renamed_service_keeps_its_port(void **state)
+{
+	struct world *w = start_with(state, WEB);
+
+	edit(w, "a.yaml", STAGING);
+	edit(w, "web.yaml", FILE_OF("www", "ports: 80"));
+	expect(w, "www:80+", true);
+	stop(w);
+	put(w, "web.yaml", WEB);
+	start(w);
+	expect(w, "web:80+", true);
+}
+
 /* As after an upgrade: both are served as before, and AddressConflict names the winner. */
 static void claims_from_a_first_start_stay(void **state)
 {
@@ -253,6 +281,8 @@ int main(void)
 		world_test(nor_a_long_service_or_a_second_document),
 		world_test(a_mistake_does_not_free_a_port),
 		world_test(a_changed_service_keeps_its_version),
+		world_test(a_refused_edit_frees_no_port),
+		world_test(a_renamed_service_keeps_its_port),
 		world_test(claims_from_a_first_start_stay),
 		world_test(one_port_is_allowed_beside_wide_ones),
 		world_test(a_port_moves_in_any_order),
