@@ -4,6 +4,7 @@
 #include "kernel/kernel.h"
 
 struct model;
+struct observed;
 struct wanted;
 
 /* From the options. */
@@ -29,6 +30,7 @@ struct facts {
 	struct kernel_node node;             /* as last read */
 	struct networks networks;            /* the same, if facts_need_networks() */
 	const struct wanted *wanted;         /* borrowed; set by the owner, or NULL */
+	const struct observed *observed;     /* the same */
 	enum forwarding_owner forwarding;
 	struct node *self;                   /* this node's Node as last seen, even if it was deleted; owned. NULL: never seen */
 	bool read, stale;                    /* it has been read, and may be outdated */
@@ -53,6 +55,7 @@ bool facts_is_lent(const struct facts *facts, const struct ip *ip);
 
 /* Only a director with NAT reads its routes. Those with direct routing may have a whole BGP table. */
 bool facts_need_networks(const struct facts *facts);
+void facts_see_kernels_servers(struct facts *facts); /* when a start has read them */
 
 /* What facts_update() found changed. */
 enum facts_change { FACTS_EXPOSURE = 1 /* how Services can be reached */, FACTS_NEAR = 2 /* which endpoints are near, or whether IPv6 is on */, FACTS_TRAFFIC = 4 };

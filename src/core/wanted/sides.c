@@ -12,6 +12,7 @@ void networks_fini(struct networks *networks)
 {
 	free(networks->devices.v);
 	free(networks->routes.v);
+	free(networks->own.list.v);
 	*networks = (struct networks){ 0 };
 }
 
@@ -39,12 +40,14 @@ static bool turn_on(bool *flag)
 	return was_off;
 }
 
-/* Several devices may lead to one network. A default route says nothing about a side. */
+/* Several devices may lead to one network. A default route says nothing about a side, nor does a server on this machine. */
 static bool see_server(struct networks *networks, const struct ip *server)
 {
 	const struct network_route *best = NULL;
 	bool is_new = false;
 
+	if (ips_have(&networks->own, server))
+		return false;
 	for (size_t i = 0; i < networks->routes.n; i++) {
 		struct network_route *route = &networks->routes.v[i];
 
@@ -68,17 +71,31 @@ static bool see_service_address(struct networks *networks, const struct ip *addr
 	return is_new;
 }
 
+static bool see_nat(struct networks *networks, const struct vs_key *vs)
+{
+	bool is_new = turn_on(&networks->has_nat);
+
+	if (vs->ip.family == AF_INET)
+		is_new |= turn_on(&networks->has_nat4);
+	if (vs_may_take_udp(vs))
+		is_new |= turn_on(&networks->has_udp_nat);
+	return is_new;
+}
+
+bool networks_see_server(struct networks *networks, const struct vs_key *vs, const struct ip *server)
+{
+	const bool is_new = see_nat(networks, vs);
+
+	return see_server(networks, server) || is_new;
+}
+
 bool networks_see(struct networks *networks, const struct wanted_vs *vs, const struct ip *address)
 {
 	bool is_new = address && see_service_address(networks, address);
 
 	if (vs->exposure == EXPOSURE_DIRECT || vs->exposure == EXPOSURE_HOST)
 		return is_new;
-	is_new |= turn_on(&networks->has_nat);
-	if (vs->key.ip.family == AF_INET)
-		is_new |= turn_on(&networks->has_nat4);
-	if (vs_may_take_udp(&vs->key))
-		is_new |= turn_on(&networks->has_udp_nat);
+	is_new |= see_nat(networks, &vs->key);
 	for (size_t i = 0; i < vs->n_rs; i++)
 		is_new |= see_server(networks, &vs->rs[i].key.ip);
 	for (size_t i = 0; vs->parked && i < vs->parked->n; i++)

@@ -1,11 +1,12 @@
 /* The two sides of a director with NAT: the networks of its servers, and the devices of its clients. They follow from the
  * machine's routes and the wanted virtual servers. */
 #pragma once
-#include "base/cidr.h"
+#include "core/model/node_facts.h"
 
 #define SIDES_MAX 256
 #define SIDES_NAME 16 /* IFNAMSIZ */
 
+struct vs_key;
 struct wanted_vs;
 
 struct network_device {
@@ -25,12 +26,15 @@ struct network_route {
 struct networks {
 	VEC(struct network_device) devices;
 	VEC(struct network_route) routes; /* after networks_sort(): those on the link first, and then the longest first */
+	struct ips own;                   /* this machine's addresses */
 	bool has_nat, has_nat4, has_udp_nat;
 };
 void networks_fini(struct networks *networks);
 void networks_sort(struct networks *networks);
 /* Notes where the virtual server's address (NULL: unknown) and servers are. Returns whether that may change the sides. */
 bool networks_see(struct networks *networks, const struct wanted_vs *vs, const struct ip *address);
+/* The same for a server with NAT that the kernel has. */
+bool networks_see_server(struct networks *networks, const struct vs_key *vs, const struct ip *server);
 
 /* Who has set the sysctl ip_forward. */
 enum forwarding_owner {

@@ -22,6 +22,7 @@ const struct filter_rule filter_forwarding[] = {
 	{ CHAIN_FORWARD, "", { UDP, ORIGINAL, BOTH, NUMBER(STEP_REMEMBER, SET_BEGUN) }, WHEN_CLASHES },
 
 	{ CHAIN_CLOSED, "translated by another program", { STATUS(IPS_DST_NAT, IPS_DST_NAT), RETURN }, 0 },
+	{ CHAIN_CLOSED, "untracked, as after a failover", { TCP, FLAGS(TCP_ACK, TCP_ACK), RETURN }, 0 },
 	{ CHAIN_CLOSED, "new, from the clients' side", { V4, STEP(STEP_FROM_CLIENTS), DROP }, 0 },
 
 	{ CHAIN_CLASH, "the server has sent first", { UDP, FIRST, BOTH, SERVED_BY(SET_BEGUN), STEP(STEP_QUEUE) }, 0 },

@@ -127,6 +127,39 @@ def a_virtual_mac_is_on_its_cards_side(w):
     assert not w.is_open()
 
 
+def a_servers_own_connection_outlasts_a_failover(w):
+    """The standby has no entry of conntrack for it, and the other end speaks first."""
+    w.start("ports: 80")
+    with w.outside.entered():
+        listener = socket.create_server(("", 7000))
+    with listener, rig.connect(w.server, (OUTSIDE, 7000)) as near, listener.accept()[0] as far:
+        near.settimeout(3)
+        rig.run("conntrack -F")
+        far.send(b"!")
+        assert near.recv(1) == b"!"
+    assert not w.is_open()
+
+
+def a_server_on_the_director_opens_no_side(w):
+    tell_sources(w.director, 81)
+    w.start("ports: 80")
+    with open(w.folder + "/lvs.yaml", "a") as f:
+        f.write(f"  own: {{address: {VIP}, ports: 81, servers: [198.51.100.1]}}\n")
+    assert w.sluice.command("reload").returncode == 0
+    rig.until(lambda: seen_as(w.outside, VIP, 81) == OUTSIDE, "the director does not serve")
+    assert not w.is_open()
+
+
+def a_service_without_a_good_version_keeps_its_side(w):
+    w.director.ip(["route del default"])
+    w.start("ports: 80")
+    w.sluice.stop(), w.write("prots: 80")
+    w.sluice.start(f"--manifests {w.folder}/lvs.yaml")
+    time.sleep(3)
+    assert seen_as(w.neighbour, VIP) == GATEWAY and seen_as(w.server, OUTSIDE) == SERVER
+    assert not w.is_open()
+
+
 def the_operators_router_stays_one(w):
     rig.sysctl("ipv4/ip_forward", 1)
     w.start("ports: 80")
@@ -189,6 +222,8 @@ def server_sends_first(w, service, port, rule="", server_port=10002):
 
 
 CASES = rig.by_name(only_nat_forwards, clients_reach_only_services, a_virtual_mac_is_on_its_cards_side,
+                    a_servers_own_connection_outlasts_a_failover, a_server_on_the_director_opens_no_side,
+                    a_service_without_a_good_version_keeps_its_side,
                     the_operators_router_stays_one, a_file_of_sysctls_makes_a_router,
                     without_tracking_no_connection_reaches_the_servers, neighbours_are_served)
 CASES.update({
