@@ -223,16 +223,23 @@ static void take_step(struct announcements *a, struct announcement *entry, const
 	}
 }
 
-/* Later steps go first, so that no announcement rests on an old probe. */
+/* Later steps go first, so that no announcement rests on an old probe. But clients wait for the first announcement of each
+ * address, so no repetition begins before those. */
 void announcements_send(struct announcements *a, const struct arp_sender *sender, struct mono now)
 {
+	static const enum step by_urgency[ARP_STEPS] = {
+		LAST_ANNOUNCEMENT, FIRST_ANNOUNCEMENT, THIRD_PROBE, SECOND_PROBE, FIRST_PROBE, LAST_PROBE, RETRY,
+	};
+
 	if (!mono_reached(announcements_due(a), now))
 		return;
 	a->next_tick = mono_after(now, ARP_TICK_MS);
-	for (size_t step = ARP_STEPS; step-- > 0;) {
-		if (!a->queues[step] || !mono_reached(a->queues[step]->due, now))
+	for (size_t i = 0; i < ARP_STEPS; i++) {
+		struct announcement *entry = a->queues[by_urgency[i]];
+
+		if (!entry || !mono_reached(entry->due, now))
 			continue;
-		take_step(a, a->queues[step], sender, now);
+		take_step(a, entry, sender, now);
 		return;
 	}
 }

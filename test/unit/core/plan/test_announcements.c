@@ -18,6 +18,7 @@ struct lan {
 	VEC(struct ip) probed;
 	char sent[32]; /* the first packets of the last run: p or A */
 	size_t n_sent, n_announced;
+	struct ip highest_announced;
 };
 
 static void lan_fini(struct lan *lan)
@@ -52,6 +53,8 @@ static enum arp_result record(void *ctx, enum arp_packet packet, const struct ar
 	lan->n_announced += packet == ARP_ANNOUNCEMENT;
 	if (packet != ARP_ANNOUNCEMENT)
 		*vec_push(&lan->probed) = *ip;
+	else if (ip_cmp(ip, &lan->highest_announced) > 0)
+		lan->highest_announced = *ip;
 	return lan->result;
 }
 
@@ -170,6 +173,17 @@ static void many_addresses_do_not_flood(void **state)
 	assert_false(mono_set(announcements_due(&lan.a)));
 }
 
+static void no_repetition_delays_a_first_announcement(void **state)
+{
+	CLEANUP(lan_fini) struct lan lan = { 0 };
+
+	set_card(&lan, &own);
+	for (unsigned i = 0; i < MANY; i++)
+		bind_nth(&lan, i, true);
+	(void)run(&lan, 4 * MANY * ARP_TICK_MS / 1000 + 3);
+	assert_int_equal(lan.highest_announced.bytes[3], MANY - 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -178,6 +192,7 @@ int main(void)
 		cmocka_unit_test(two_cards_in_one_network_send_nothing),
 		cmocka_unit_test(a_probe_that_was_not_sent_does_not_count),
 		cmocka_unit_test(many_addresses_do_not_flood),
+		cmocka_unit_test(no_repetition_delays_a_first_announcement),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
