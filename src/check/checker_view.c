@@ -24,6 +24,17 @@ static const struct view_check *view_of(const struct checker *checker, struct ar
 	return check;
 }
 
+/* The implied check says nothing about UDP or SCTP at the same port. */
+static const struct view_check *view_in(const struct checker *checker, struct arena *arena, const char *service,
+					const struct vs_key *vs, const struct rs_key *rs)
+{
+	struct checked_result last;
+
+	if (vs->proto != PROTO_TCP && !vs_mark(vs) && checker_result(checker, service, rs, &last) && last.check->implied)
+		return NULL;
+	return view_of(checker, arena, service, rs);
+}
+
 /* One failed check is no verdict yet, but the first line must not hide it. */
 static void warn_of_failed_check(struct view *view)
 {
@@ -56,9 +67,9 @@ static void warn_in_trace(const struct checker *checker, struct arena *arena, st
 
 void checker_view(const struct checker *checker, struct view *view)
 {
-	for (size_t i = 0; i < view->n_vss; i++)
-		for (size_t j = 0; j < view->vss[i].n_rs; j++)
-			view->vss[i].rs[j].check = view_of(checker, view->arena, view->vss[i].service, &view->vss[i].rs[j].key);
+	for (struct view_vs *vs = view->vss; vs && vs < view->vss + view->n_vss; vs++)
+		for (size_t j = 0; j < vs->n_rs; j++)
+			vs->rs[j].check = view_in(checker, view->arena, vs->service, &vs->key, &vs->rs[j].key);
 	warn_of_failed_check(view);
 	checker_view_drains(checker, view->drains, view->n_drains, view->arena);
 }
@@ -66,7 +77,7 @@ void checker_view(const struct checker *checker, struct view *view)
 void checker_view_drains(const struct checker *checker, struct view_drain *drains, size_t n, struct arena *arena)
 {
 	for (size_t i = 0; i < n; i++)
-		drains[i].check = view_of(checker, arena, drains[i].service, &drains[i].rs);
+		drains[i].check = view_in(checker, arena, drains[i].service, &drains[i].vs, &drains[i].rs);
 }
 
 void checker_view_trace(const struct checker *checker, struct trace *trace, struct arena *arena)

@@ -31,8 +31,7 @@ static const struct operator_drain *find_spare(const struct weights *ask)
 		const struct wanted_rs *rs = &ask->vs->rs[i];
 		const struct operator_drain *by_operator = weight_wanted(ask, rs).by_operator;
 
-		if (by_operator && verdict_find(ask->verdicts, &rs->key)->check != VERDICT_FAILS &&
-		    !weight_ejection(ask, &rs->key))
+		if (by_operator && !weight_fails_check(ask, &rs->key) && !weight_ejection(ask, &rs->key))
 			return by_operator;
 	}
 	return NULL;

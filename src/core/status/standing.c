@@ -29,7 +29,7 @@ static void judge(const struct weights *weights, const struct seen_rs *seen, con
 
 	row->ejected = weight.ejected ? weight.ejected->cause : EJECTED_NOT;
 	row->note = weight_note(weight.why, row->attrs.weight);
-	s->fails_check = verdict->check == VERDICT_FAILS;
+	s->fails_check = weight_fails_check(weights, &want->key);
 	s->fault = ejected->cause;
 	s->step = ramp ? ramp->step : 0;
 	if (weight.by_operator) {

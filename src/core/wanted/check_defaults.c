@@ -19,15 +19,15 @@ static bool second_try_suffices(const struct service *s, const struct node_facts
 	return !s->affinity_s || s->drain.silence_limit_ms >= 0;
 }
 
-/* A verdict holds for all protocols of a server's port, and a refused SYN says nothing about the others. */
-static bool has_only_tcp_ports(const struct service *s)
+/* A refused SYN says nothing about other protocols, and a mark has one weight for all of them. */
+static bool has_tcp_port(const struct service *s)
 {
 	if (s->n_marked)
 		return !service_may_mark(s, PROTO_UDP) && !service_may_mark(s, PROTO_SCTP);
 	for (size_t i = 0; i < s->n_ports; i++)
-		if (s->ports[i].proto != PROTO_TCP || !s->ports[i].port) /* all ports, or a site's mark */
-			return false;
-	return true;
+		if (s->ports[i].proto == PROTO_TCP && s->ports[i].port) /* 0: all ports, or a site's mark */
+			return true;
+	return false;
 }
 
 /* A single port is likelier to be open than the first of a range. */
@@ -43,7 +43,7 @@ bool check_implied(const struct service *service, const struct node_facts *facts
 {
 	if (!facts->from_files || service->check.kind != CHECK_NONE || service->check.off || service->checks_suspended)
 		return false;
-	if (second_try_suffices(service, facts) || !has_only_tcp_ports(service) || (service->n_marked && !port_of_mark(service)))
+	if (second_try_suffices(service, facts) || !has_tcp_port(service) || (service->n_marked && !port_of_mark(service)))
 		return false;
 	*ret = CHECK_OF_KIND(CHECK_TCP);
 	ret->port = port_of_mark(service);

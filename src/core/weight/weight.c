@@ -38,6 +38,11 @@ bool weights_refuse(const struct weights *weights, bool backup)
 	return choice == ALL_FAIL_REFUSE || (choice == ALL_FAIL_BACKUP_OR_REFUSE && !backup);
 }
 
+bool weight_fails_check(const struct weights *weights, const struct rs_key *rs)
+{
+	return verdict_find(weights->verdicts, rs)->check == VERDICT_FAILS && !(weights->vs && weights->vs->ignores_check);
+}
+
 /* May it stay in service if no backend works? */
 static bool is_last_resort(const struct weights *weights, const struct wanted_rs *want)
 {
@@ -110,7 +115,7 @@ static struct weight decide(const struct weights *weights, const struct rs_key *
 	verdict = verdict_find(weights->verdicts, rs);
 	if (waits_for_check(weights, want, verdict->check))
 		return none(WEIGHT_UNCHECKED, NULL);
-	if (verdict->check == VERDICT_FAILS &&
+	if (weight_fails_check(weights, rs) &&
 	    (weights_refuse(weights, want->backup) || !weights->all_fail || !is_last_resort(weights, want)))
 		return none(WEIGHT_FAILING, NULL);
 	ejected = ejection_of(weights, verdict);
@@ -149,8 +154,7 @@ const struct weight_note *weight_note(enum weight_reason why, bool in_service)
 
 bool weight_keeps_flows(const struct weights *weights, const struct rs_key *rs)
 {
-	return weights->vs && serving_has(weights->vs->serving, rs) &&
-	       verdict_find(weights->verdicts, rs)->check != VERDICT_FAILS;
+	return weights->vs && serving_has(weights->vs->serving, rs) && !weight_fails_check(weights, rs);
 }
 
 const struct ejected *weight_ejection(const struct weights *weights, const struct rs_key *rs)
@@ -291,7 +295,7 @@ static bool stands_by(const struct weights *weights, const struct wanted_rs *rs,
 	const struct verdict *verdict = verdict_find(weights->verdicts, &rs->key);
 
 	return weight.why == WEIGHT_STANDBY && !ejection_of(weights, verdict) &&
-	       !(weights_refuse(weights, true) && verdict->check == VERDICT_FAILS);
+	       !(weights_refuse(weights, true) && weight_fails_check(weights, &rs->key));
 }
 
 bool weights_have_standby(const struct weights *weights)

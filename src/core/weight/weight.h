@@ -68,6 +68,7 @@ struct weight weight_wanted(const struct weights *weights, const struct wanted_r
 struct weight weight_unwanted(const struct weights *weights, const struct rs_key *rs, bool held);
 /* Do the backups, or else the other backends, stay out of service even if all of them fail their checks? */
 bool weights_refuse(const struct weights *weights, bool backup);
+bool weight_fails_check(const struct weights *weights, const struct rs_key *rs); /* one that counts for this virtual server */
 /* May a UDP backend at weight 0 keep its flows? Only while it answers: a client that keeps its port never ends one. */
 bool weight_keeps_flows(const struct weights *weights, const struct rs_key *rs);
 /* NULL: it is not ejected, or not firmly enough to count here. It may be in service all the same, if no backend works. */

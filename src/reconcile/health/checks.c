@@ -85,7 +85,12 @@ void checks_compare(struct detectors *d, const char *service, const struct compi
 /* A backend that is no longer checked stops failing too, but it has passed nothing. */
 static bool is_checked(const struct compiled *compiled, const struct rs_key *rs)
 {
-	return compiled && compiled->checked && backends_find(compiled, rs);
+	const struct wanted_vs *vs;
+
+	for (size_t at = 0; compiled && compiled->checked && (vs = backends_next_vs(compiled, rs, &at));)
+		if (!vs->ignores_check)
+			return true;
+	return false;
 }
 
 /* NULL: it is not checked. */
@@ -94,7 +99,9 @@ static const struct check *check_for(struct detectors *d, const char *service, c
 {
 	if (!compiled || !compiled->checked)
 		return NULL;
-	return is_checked(compiled, rs) || leavers_adopt(d, service, rs) ? &compiled->checked->check : NULL;
+	if (backends_find(compiled, rs))
+		return is_checked(compiled, rs) ? &compiled->checked->check : NULL;
+	return leavers_adopt(d, service, rs) ? &compiled->checked->check : NULL;
 }
 
 void checks_see_sessions(struct detectors *d, const char *service, const struct rs_key *rs)

@@ -42,9 +42,9 @@ class World:
         self.servers = [Server(self.node, number) for number in range(3)]
         self.node.enter()
 
-    def write(self, settings: str, *servers: Server) -> None:
+    def write(self, settings: str, *servers: Server, ports: str = "80") -> None:
         with open(self.file, "w") as file:
-            file.write(f"apiVersion: sluice/v1\nservices:\n  web: {{address: {SERVICE}, ports: 80, {settings}, "
+            file.write(f"apiVersion: sluice/v1\nservices:\n  web: {{address: {SERVICE}, ports: {ports}, {settings}, "
                        f"servers: [{', '.join(server.address for server in servers)}]}}\n")
 
     def start(self, settings: str, *servers: Server) -> None:
@@ -52,8 +52,8 @@ class World:
         self.sluice.start("--manifests " + self.file)
         self.sluice.await_ready()
 
-    def in_service(self) -> set[str]:
-        return set(re.findall(r"-> ([\d.]+):80 +\w+ +[1-9]", rig.run("ipvsadm -Ln")))
+    def in_service(self, protocol: str = "-t") -> set[str]:
+        return set(re.findall(r"-> ([\d.]+):80 +\w+ +[1-9]", rig.run(f"ipvsadm -Ln {protocol} {SERVICE}:80")))
 
     def await_service(self, *servers: Server) -> None:
         rig.until(lambda: self.in_service() == {server.address for server in servers}, self.sluice.log, 40, 0.5)
@@ -122,6 +122,19 @@ def the_implied_check_leaves_no_trace(w: World) -> None:
     w.await_service(*w.servers)
 
 
+def a_udp_port_does_not_end_the_implied_check(w: World) -> None:
+    dies, works, _ = w.servers
+    w.write("second-try: off", dies, works, ports="[80, 80/udp]")
+    w.sluice.start("--manifests " + w.file)
+    rig.until(lambda: "check passing" in w.sluice.says("status"), w.sluice.log)
+    time.sleep(1)
+    dies.listener.shutdown(socket.SHUT_RDWR)
+    rig.until(lambda: w.in_service("-t") == {works.address}, w.sluice.log, 40, 0.5)
+    assert w.in_service("-u") == {dies.address, works.address}
+    status = w.sluice.says("status")
+    assert status.count("check passing") == 1, status
+
+
 def a_removed_check_leaves_no_verdict(w: World) -> None:
     works, hidden, _ = w.servers
     hidden.drop_checks()
@@ -132,5 +145,5 @@ def a_removed_check_leaves_no_verdict(w: World) -> None:
 
 
 CASES = rig.by_name(old_servers_serve_until_a_new_one_passes, a_missing_script_is_no_outage, the_implied_check_leaves_no_trace,
-                    a_removed_check_leaves_no_verdict, ready_waits_for_the_first_check)
+                    a_removed_check_leaves_no_verdict, ready_waits_for_the_first_check, a_udp_port_does_not_end_the_implied_check)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name])))
