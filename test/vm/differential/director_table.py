@@ -41,13 +41,12 @@ CHANGES = {
     "Reload of the firewall": Change(lambda case, lost: case.talk is talks.reload_while_stopped, "are flushed", is_general=True),
     "Limit on new packets": Change(lambda case, lost: case.talk is talks.same_port_again and "works" not in lost,
                                    "reuses its port"),
-    "Forwarding": Change(lambda case, lost: case.talk is talks.past_the_director, "forward packets between its networks"),
     "Other sysctls": Change(lambda case, lost: case.talk is talks.settings, "early demux", is_general=True),
     "The director as a client": Change(lambda case, lost: case.client == "director" and "works" not in lost,
                                        "own connections", is_general=True),
     "FTP": Change(lambda case, lost: case.talk is talks.ftp_in_maintenance, "data connections"),
 }
-ALSO_UNTRACKED = {"Forwarding", "FTP"}
+ALSO_UNTRACKED = {"FTP"}
 # These rows have unit tests instead: the first needs over 100,000 connections, and the second a move that the export refuses.
 UNTRIED = {"Many connections", "Firewall marks and port 0"}
 
@@ -328,7 +327,7 @@ def standby_as_a_router(net):
 
 # ---- sysctls ----
 
-@setup(*calls(), *ROUTED[:1], methods=DIRECT, changes=["Forwarding"])
+@setup(*calls(), *ROUTED[:1], methods=DIRECT)
 def no_forwarding(net):
     sysctl("ipv4/ip_forward", 0)
 

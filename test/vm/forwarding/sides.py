@@ -16,7 +16,7 @@ import rig
 VIP, VIP6 = "203.0.113.10", "2001:db8:2::10"
 OUTSIDE, SERVER, NEIGHBOUR, GUEST, GATEWAY = "198.51.100.2", "192.0.2.2", "192.0.2.3", "172.17.0.2", "192.0.2.1"
 OUTSIDE6, SERVER6, NEIGHBOUR6, GATEWAY6 = "2001:db8::2", "2001:db8:1::2", "2001:db8:1::3", "2001:db8:1::1"
-PRIVATE = 5432
+PRIVATE, CLONE_NEWNS = 5432, 0x20000
 MASQUERADE = "table inet site { chain out { type nat hook postrouting priority srcnat; oifname wan masquerade; }; }"
 
 
@@ -47,9 +47,17 @@ def seen_as(space, address, port=80):
         return None if client.connect_ex((address, port)) else rig.ask(client)
 
 
+def hide_files_of_sysctls():
+    """They are those of the machine that runs the tests, which may be a router."""
+    rig.checked(rig.LIBC.unshare(CLONE_NEWNS), "unshare")
+    rig.run("sh -e", "mount --make-rprivate /; mkdir -p /etc/sysctl.d; mount -t tmpfs none /etc/sysctl.d; "
+                     "[ ! -e /etc/sysctl.conf ] || mount --bind /dev/null /etc/sysctl.conf")
+
+
 class World:
     def __init__(self, folder):
         rig.run("modprobe -a ip_vs dummy")
+        hide_files_of_sysctls()
         self.outside, self.server, self.neighbour, self.guest, self.director = (rig.host() for _ in range(5))
         rig.sysctl("ipv4/ip_forward", 0), rig.sysctl("ipv6/conf/all/forwarding", 1)
         rig.link(self.director, "wan", self.outside, "198.51.100.", "2001:db8::")
@@ -167,8 +175,6 @@ def the_operators_router_stays_one(w):
 
 
 def a_file_of_sysctls_makes_a_router(w):
-    rig.checked(rig.LIBC.unshare(0x20000), "unshare")  # CLONE_NEWNS
-    rig.run("mount --make-rprivate /"), rig.run("mount -t tmpfs none /etc/sysctl.d")
     w.start("ports: 80", options="--ipvs-sync-period=2s")
     assert not w.is_open()
     with open("/etc/sysctl.d/50-router.conf", "w") as f:
