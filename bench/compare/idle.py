@@ -2,7 +2,8 @@
 """idle [ENTRIES]: what it costs a director to keep idle connections with NAT alive, while conntrack has ENTRIES (200000) of them.
 It runs in a virtual machine that counts instructions, and needs root.
 
-The entries are made by netlink, so their clients do not answer. SUITE selects the kernel (bookworm), and SLUICE another program."""
+The entries are made by netlink, so their clients do not answer.
+SUITE selects the kernel (bookworm), and SLUICE another program."""
 import socket
 import struct
 import sys

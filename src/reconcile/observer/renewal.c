@@ -79,7 +79,7 @@ void renewal_consider(struct observer *o, const struct connection *c)
 	}
 	if (!expires_within(&c->flow, RENEW_S))
 		return;
-	/* A prompt passes a firewall that drops invalid output. But it renews the entry itself, also for a client that has gone. */
+	/* A prompt passes a firewall that drops invalid output. But it renews the entry even if the client has gone. */
 	if (!o->wire->v->send(o->wire, c, WIRE_NOTICE))
 		(void)o->wire->v->send(o->wire, c, WIRE_PROMPT);
 }

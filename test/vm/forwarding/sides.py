@@ -127,7 +127,8 @@ def clients_reach_only_services(w):
 def a_virtual_mac_is_on_its_cards_side(w):
     w.start("ports: 80")
     for card, address, mac in ("wan", "198.51.100.9", "0:0:5e:0:1:1"), ("lan", "192.0.2.9", "0:0:5e:0:1:2"):
-        w.director.ip([f"link add vrrp-{card} link {card} up address {mac} type macvlan", f"address add {address} dev vrrp-{card}"])
+        w.director.ip([f"link add vrrp-{card} link {card} up address {mac} type macvlan",
+                       f"address add {address} dev vrrp-{card}"])
         space = w.outside if card == "wan" else w.server
         space.ip([f"route replace default via {address}", f"neighbour replace {address} lladdr {mac} dev eth0"])
     rig.until(lambda: "vrrp-wan" in rig.run("nft list ruleset"), "the new device is not closed", pause_s=0.3)
@@ -235,7 +236,8 @@ CASES = rig.by_name(only_nat_forwards, clients_reach_only_services, a_virtual_ma
 CASES.update({
     "neighbours-of-a-mark-are-served": lambda w: neighbours_are_served(w, "firewall-mark: 7"),
     "server-sends-first": lambda w: server_sends_first(w, "ports: '443:1194/udp'", 443, server_port=1194),
-    "server-of-a-mark-sends-first": lambda w: server_sends_first(w, "ports: 10000-10100/udp, firewall-mark: 8", 10002, MASQUERADE),
+    "server-of-a-mark-sends-first": lambda w: server_sends_first(
+        w, "ports: 10000-10100/udp, firewall-mark: 8", 10002, MASQUERADE),
 })
 QUICK = "clients-reach-only-services", "neighbours-are-served", "server-of-a-mark-sends-first"
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
