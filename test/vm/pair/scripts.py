@@ -81,7 +81,7 @@ def a_script_checks_as_in_the_manual():
     install(d, CHECKS + "/db", f"{facts} | tee -a /run/ran; {FLAG}")
     d.sh("install -m 666 /dev/null /run/ran; touch /run/sick-192.0.2.12")
     start(s, "db")
-    until(lambda: s.weights() == [1, 0] and "2.11 80" in d.sh("cat /run/ran"), s.problems)
+    until(lambda: s.weights() == [1] and "ChecksFail" in s.problems(), s.problems)
     by_runner = d.sh("grep -m 1 '2.11 80' /run/ran")
     assert d.sh("cd /etc; export HOME=/root\n" + block("Scripts", "sh", CHECKS_PAGE)) == by_runner + "exit status 0\n"
 
