@@ -6,6 +6,7 @@
 #define CPU_SHARE 50                              /* walks take a fiftieth of a CPU, ... */
 #define BURST_MS 150000                           /* ... and may use the share of this much time in advance */
 #define URGENT (JOB_MARK | JOB_LIST | JOB_PROMPT) /* clients wait for these, so they are exempt */
+#define RENEWAL_PAUSE_MAX_MS 120000               /* at least two scans have to see a connection that is due (renewal.c) */
 #define IPVS_COST_MAX_US 1000000                  /* up to Linux 6.12, reading its table takes quadratic time */
 
 static void begin(struct observer *o)
@@ -153,6 +154,16 @@ static void end_jobs(struct observer *o, struct watch *w, bool complete, bool co
 		liveness_give_up(l, &w->settings, complete ? DOUBT_UNCOUNTED : DOUBT_UNTRACKED, o->now);
 }
 
+static bool is_exempt(const struct observer *o, unsigned jobs)
+{
+	return jobs & URGENT || (jobs & JOB_SCAN && o->renews_idle);
+}
+
+static int64_t scan_pause_ms(const struct observer *o, int64_t cost_ms)
+{
+	return o->renews_idle ? MIN(cost_ms * CPU_SHARE, RENEWAL_PAUSE_MAX_MS) : cost_ms * CPU_SHARE;
+}
+
 static void end(struct observer *o, bool complete)
 {
 	const bool counted = o->wire->v->counts_packets(o->wire);
@@ -166,10 +177,10 @@ static void end(struct observer *o, bool complete)
 			end_jobs(o, w, complete, counted);
 		w->gets = 0;
 	}
-	if (!(o->walk.gets & URGENT))
+	if (!is_exempt(o, o->walk.gets))
 		o->walk.paid_at.ms = MAX(o->walk.paid_at.ms, o->walk.began.ms) + cost_ms * CPU_SHARE;
 	if (o->walk.gets & JOB_SCAN)
-		o->walk.scan_due.ms = MAX(o->walk.scan_due.ms, o->now.ms + cost_ms * CPU_SHARE);
+		o->walk.scan_due.ms = MAX(o->walk.scan_due.ms, o->now.ms + scan_pause_ms(o, cost_ms));
 	o->walk.table = WIRE_NONE;
 	o->due = o->closing.due = o->now;
 }
@@ -199,7 +210,7 @@ struct mono walk_advance(struct observer *o)
 		scan_begin(o);
 	if (!o->walk.wants)
 		return o->walk.scan_due;
-	if (!(o->walk.wants & URGENT) && o->walk.paid_at.ms - BURST_MS > o->now.ms)
+	if (!is_exempt(o, o->walk.wants) && o->walk.paid_at.ms - BURST_MS > o->now.ms)
 		return mono_after(o->walk.paid_at, -BURST_MS);
 	begin(o);
 	return o->now;
