@@ -45,7 +45,7 @@ void shedding_see_ejection(struct planner *p, struct seen_vs *vs)
 {
 	if (vs->key.proto != PROTO_TCP || !seen_vs_keeps_sessions(vs) || !p->observed->facts->from_files)
 		return;
-	if (p->weights.vs->drain.failed_limit_ms != LIMIT_NONE)
+	if (!sessions_outlast_failure(p))
 		vs->sheds_ejected = p->observed->may_shed_ejected = true;
 }
 
