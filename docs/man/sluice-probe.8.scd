@@ -15,7 +15,8 @@ this sluice started. Neither fails because a Service has a problem, or because t
 *sluice status --brief* tells that.
 
 When a director starts, *ready*, *complete* and *systemctl start* also wait for first health checks: until each Service has a server in
-service, or a result for all its servers. If none of them answers, that takes *health-check-timeout*.
+service, or a result for all its servers. If none of them answers, that takes *health-check-timeout* for each 1,000
+servers. *systemctl start* waits for 30 seconds at most.
 
 *up* is like *ready*, but also succeeds while sluice watches and kube-proxy serves or avoids the node (*--serve*). _ADDR:PORT_ succeeds if a TCP
 connection from this node is accepted within 4 seconds, and *dns* if a name server of _/etc/resolv.conf_ answers a query for

@@ -16,9 +16,9 @@ struct check_news {
 	VEC(struct rs_key) backends;
 };
 
-/* A backend that its Service no longer wants, and that is still checked, because clients with affinity stay there. */
 struct weight_overrides;
 
+/* A backend that its Service no longer wants, and that is still checked, because clients with affinity stay there. */
 struct leaver {
 	char *service;
 	struct rs_key rs;
