@@ -135,6 +135,24 @@ def a_udp_port_does_not_end_the_implied_check(w: World) -> None:
     assert status.count("check passing") == 1, status
 
 
+def sticky_clients_leave_a_removed_server_that_never_passed(w: World) -> None:
+    def reaches_another() -> bool:
+        with contextlib.suppress(OSError):
+            return w.call() != dead.name
+        return False
+
+    for server in w.servers:
+        server.drop_checks()
+    w.start("persistence: 10m", *w.servers)
+    first = w.call()
+    dead = next(server for server in w.servers if server.name == first)
+    dead.listener.shutdown(socket.SHUT_RDWR)
+    w.write("persistence: 10m", *(server for server in w.servers if server is not dead))
+    rig.until(reaches_another, w.sluice.log, 40, 1)
+    w.write("persistence: 10m", *w.servers)  # the failure counted only while it was removed
+    w.await_service(*w.servers)
+
+
 def a_removed_check_leaves_no_verdict(w: World) -> None:
     works, hidden, _ = w.servers
     hidden.drop_checks()
@@ -145,5 +163,6 @@ def a_removed_check_leaves_no_verdict(w: World) -> None:
 
 
 CASES = rig.by_name(old_servers_serve_until_a_new_one_passes, a_missing_script_is_no_outage, the_implied_check_leaves_no_trace,
-                    a_removed_check_leaves_no_verdict, ready_waits_for_the_first_check, a_udp_port_does_not_end_the_implied_check)
+                    a_removed_check_leaves_no_verdict, ready_waits_for_the_first_check, a_udp_port_does_not_end_the_implied_check,
+                    sticky_clients_leave_a_removed_server_that_never_passed)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name])))
