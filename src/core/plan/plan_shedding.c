@@ -40,7 +40,8 @@ bool shedding_is_possible(const struct observed *observed)
 	return observed->shedding != SHEDDING_BARRED && observed->shedding != SHEDDING_REFUSED;
 }
 
-/* No health check may ever confirm it. An ejection is no drain, so its sessions are not counted, and it never deletes the server. */
+/* No health check may ever confirm it. An ejection is no drain, so its sessions are not counted, and it never deletes
+ * the server. */
 void shedding_see_ejection(struct planner *p, struct seen_vs *vs)
 {
 	if (vs->key.proto != PROTO_TCP || !seen_vs_keeps_sessions(vs) || !p->observed->facts->from_files)

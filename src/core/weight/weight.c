@@ -214,7 +214,8 @@ static struct outage outage_of(const struct weights *weights)
 		found.ejected = found.ejected || weight.ejected;
 		found.may_pause = found.may_pause || (weight.ejected && !weight.ejected->firm);
 	}
-	/* The first to answer may be a replica, so it must not serve before the others have. One that failed earlier serves on. */
+	/* The first to answer may be a replica, so it must not serve before the others have. One that failed earlier
+	 * serves on. */
 	if (mono_set(awaited_at) && failed_at.ms > awaited_at.ms)
 		found.failing = false;
 	return found;

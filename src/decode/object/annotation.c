@@ -74,8 +74,8 @@ static const struct annotation {
 	{ PREFIX "second-try", SERVICE(no_second_try), &a_switch, "on", "off",
 	  "With `off`, clients get each refusal at once, and no backend is probed or ejected." },
 	{ PREFIX "health-check", SERVICE(check), &a_check, NULL, SUSPEND,
-	  "Check each backend, and give it weight 0 while it fails. If it is unset, a director sends SYNs to the servers of a TCP "
-	  "Service without a second try. `none` turns that off." },
+	  "Check each backend, and give it weight 0 while it fails. If it is unset, a director sends SYNs to the servers "
+	  "of a TCP Service without a second try. `none` turns that off." },
 	{ PREFIX "health-check-status", SERVICE(check.statuses), &a_status, CHECK_STATUSES, SUSPEND,
 	  "The statuses with which an `http` or `https` check passes." },
 	{ PREFIX "health-check-text", SERVICE(check.text), &a_text, NULL, SUSPEND,

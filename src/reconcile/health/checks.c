@@ -196,7 +196,9 @@ static void inherit(void *ctx, const char *service, const struct compiled *compi
 {
 	struct detectors *d = ctx;
 
-	for (size_t i = 0; d->makes_checks && compiled->checked && !compiled->checked->check.implied && i < compiled->n_vss; i++) {
+	if (!d->makes_checks || !compiled->checked || compiled->checked->check.implied)
+		return;
+	for (size_t i = 0; i < compiled->n_vss; i++) {
 		const struct seen_vs *vs = observed_vs(d->observed, &compiled->vss[i].key);
 
 		for (size_t j = 0; vs && vs->present && vs->ours && j < vs->n_rs; j++) {
