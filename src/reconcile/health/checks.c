@@ -113,21 +113,6 @@ void checks_see_sessions(struct detectors *d, const char *service, const struct 
 		note_leaver(d, service, &backend);
 }
 
-/* The implied check of a leaver counts even if it has never passed, or its clients would stay at a dead server. */
-static void tell_check(struct detectors *d, const char *service, const struct rs_key *rs, check_news_fn *each, void *ctx)
-{
-	const struct compiled *compiled = wanted_compiled(d->wanted, service);
-	const struct check *check = check_for(d, service, compiled, rs);
-	struct check counting;
-
-	if (check && check->implied && d->facts->drain.may_move_sessions && !backends_find(compiled, rs)) {
-		counting = *check;
-		counting.implied = false;
-		check = &counting;
-	}
-	each(ctx, service, check, rs, verdicts_check(d->verdicts, service, rs));
-}
-
 bool checks_take_news(struct detectors *d, check_news_fn *each, void *ctx)
 {
 	bool any;
@@ -136,9 +121,14 @@ bool checks_take_news(struct detectors *d, check_news_fn *each, void *ctx)
 	any = d->check_news.n;
 	for (size_t i = 0; i < d->check_news.n; i++) {
 		const struct check_news *news = &d->check_news.v[i];
+		const struct compiled *compiled = wanted_compiled(d->wanted, news->service);
 
-		for (size_t j = 0; j < news->backends.n; j++)
-			tell_check(d, news->service, &news->backends.v[j], each, ctx);
+		for (size_t j = 0; j < news->backends.n; j++) {
+			const struct rs_key *rs = &news->backends.v[j];
+
+			each(ctx, news->service, check_for(d, news->service, compiled, rs), rs,
+			     verdicts_check(d->verdicts, news->service, rs));
+		}
 	}
 	checks_forget_news(d);
 	return any;

@@ -149,7 +149,7 @@ def sticky_clients_leave_a_removed_server_that_never_passed(w: World) -> None:
     dead.listener.shutdown(socket.SHUT_RDWR)
     w.write("persistence: 10m", *(server for server in w.servers if server is not dead))
     rig.until(reaches_another, w.sluice.log, 40, 1)
-    w.write("persistence: 10m", *w.servers)  # the failure counted only while it was removed
+    w.write("persistence: 10m", *w.servers)
     w.await_service(*w.servers)
 
 
