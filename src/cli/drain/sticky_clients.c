@@ -40,6 +40,23 @@ static int longest_first(const void *pa, const void *pb)
 	return (a->left_s < b->left_s) - (a->left_s > b->left_s);
 }
 
+/* A client has a session in each virtual server. Keeps the first of each, and one more than are named. */
+static void keep_distinct(struct sessions *sessions)
+{
+	struct ipvs_connection *rows = sessions->list.v;
+	size_t n = 0;
+
+	for (size_t i = 0; i < sessions->list.n && n <= NAMED_MAX; i++) {
+		size_t same = 0;
+
+		while (same < n && !ip_equal(&rows[same].client, &rows[i].client))
+			same++;
+		if (same == n)
+			rows[n++] = rows[i];
+	}
+	sessions->list.n = n;
+}
+
 void sticky_clients_describe(const struct backend *backend, struct text *ret)
 {
 	struct sessions sessions = { 0 };
@@ -47,6 +64,7 @@ void sticky_clients_describe(const struct backend *backend, struct text *ret)
 
 	read_sessions(backend, &sessions);
 	sort_rows(sessions.list.v, sessions.list.n, sizeof(*sessions.list.v), longest_first);
+	keep_distinct(&sessions);
 	for (size_t i = 0; i < sessions.list.n && i < NAMED_MAX; i++)
 		text_add(ret, "%s%s", i ? ", " : " Sticky clients: ", ip_format(&sessions.list.v[i].client, ip));
 	if (sessions.list.n)
