@@ -62,6 +62,25 @@ static void without_options(void **state)
 	assert_false(config.conntrack.tcp_be_liberal);
 }
 
+static void a_director_sizes_conntrack_unless_told(void **state)
+{
+	const struct {
+		const char *line;
+		int min;
+	} cases[] = {
+		{ "--manifests /x", conntrack_director_min() },
+		{ "--manifests /x --conntrack-min 7", 7 },
+		{ "--manifests /x --conntrack-max-per-core 9", 131072 },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		CLEANUP(config_fini) struct config config;
+
+		assert_int_equal(configure_by(config_parse, cases[i].line, CONFIG_RUN, &config, NULL), 0);
+		assert_int_equal(config.conntrack.min, cases[i].min);
+	}
+}
+
 /* An empty value has the same meaning as for kube-proxy. */
 static void an_empty_value_is_none(void **state)
 {
@@ -369,6 +388,7 @@ int main(void)
 {
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(without_options),
+		cmocka_unit_test(a_director_sizes_conntrack_unless_told),
 		cmocka_unit_test(an_empty_value_is_none),
 		cmocka_unit_test(what_cannot_be_is_refused),
 		cmocka_unit_test(addresses_or_routes),

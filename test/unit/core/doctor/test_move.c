@@ -156,12 +156,15 @@ static void many_connections_need_room(void **state)
 	static const struct {
 		uint64_t connections;
 		const char *max, *id;
-	} cases[] = { { 5000, "4096", "" }, { 200000, "262144", "ManyConnections" }, { 200000, "1048576", "" } };
+	} cases[] = {
+		{ 5000, "4096", "" }, { 150000, "4096", "" }, { 200000, "262144", "ManyConnections" }, { 200000, "1048576", "" }
+	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct host_info s = director();
 
 		s.director.nat_connections = cases[i].connections;
+		s.conntrack_room = 300000;
 		s.texts[TEXT_CONNTRACK_MAX] = xstrdup(cases[i].max);
 		assert_string_equal(warning_of(&s), cases[i].id);
 	}
