@@ -66,6 +66,8 @@ static void add_verdict(const struct reconcile *r, const struct backend *backend
 
 		backend_state_add(&sum, &state);
 		count_vs(&state, ret);
+		if (state.use == BACKEND_SERVES && vs->service && (!ret->used_by || strcmp(vs->service, ret->used_by) < 0))
+			ret->used_by = vs->service;
 		if (!operator_concerns(r, vs, backend))
 			continue;
 		ret->known = true;
@@ -112,6 +114,7 @@ struct view_backend reconcile_backend(const struct reconcile *r, const struct ba
 	add_verdict(r, &query->backend, &view);
 	view.maintenance = !view.in_service && maintenance_count(r, &query->backend);
 	view.known = view.known || view.maintenance;
+	view.used_by = arena_strdup(arena, view.used_by);
 	view.on_backups = arena_strdup(arena, view.on_backups);
 	if (query->backend.skips_standby)
 		view.director = director_view(r, &query->backend, arena);

@@ -87,6 +87,7 @@ def a_wait_asks_for_a_drain(world: World) -> None:
     world.start()
     done = world.sluice.command("wait drained 10.1.0.5 --timeout 4s")
     assert done.returncode == 3 and done.stderr.count("a wait starts no drain") == 1, done.stderr
+    assert "default/web still uses 10.1.0.5" in done.stderr, done.stderr
     assert "still in service: use `sluice drain` first" in done.stderr, done.stderr
 
 

@@ -213,10 +213,10 @@ def a_pair_with_a_mark():
     p.await_roles(p.d1, p.d2)
     assert p.d1.table() == p.d2.table() == table, p.d1.table()
 
-    for command in ("roll mark-7 --here --graceful -- true {}", "drain 192.0.2.11 --here --wait --timeout 60s",
-                    "wait drained 192.0.2.11 --here"):
+    for command, verb in (("roll mark-7 --here --graceful -- true {}", "is"),
+                          ("drain 192.0.2.11 --here --wait --timeout 60s", "may be"), ("wait drained 192.0.2.11 --here", "may be")):
         refused = p.d2.attempt("sluice " + command)
-        assert refused.returncode == 1 and "may be the standby" in " ".join(refused.stdout.split()), refused.stdout
+        assert refused.returncode == 1 and verb + " the standby" in " ".join(refused.stdout.split()), refused.stdout
     assert "may be stopped as far" not in p.d2.sh("sluice drains 192.0.2.11; sluice undrain 192.0.2.11; sluice why mark-7")
     with load(p.client, [NAT], held, "the roll") as answers:
         p.d1.sh("sluice roll mark-7 --here --graceful -- true {}")

@@ -39,7 +39,7 @@ def wrong_names_are_refused(world):
     world.serve(site(hostnames=["twin", "twin", "web3"]))
     for command in "drain", "undrain", "wait drained":
         world.expect(f"{command} twin", 1, "twin", FIRST, IPV4["web2"])
-        world.expect(f"{command} web3 wbe3", 2, "wbe3: did you mean web3")
+        world.expect(f"{command} web3 wbe3", 2, "wbe3: did you mean web3", "goes by its address")
         assert not world.drains()
 
 
