@@ -114,7 +114,7 @@ The first three are required, unless it has a *firewall-mark*. A single value ne
 	Value: a duration like 30s or 1m30s, or none. Default: the daemon's *--dead-drain-limit*.
 
 *silence-limit*
-	The same for an ejected backend, even while it is still an endpoint: its connections are reset.
+	Reset the connections of an ejected backend that has answered no client for this long, although its Service still lists it.
 	Value: a duration like 30s or 1m30s, or none. Default: *none*.
 
 *drain-until*
