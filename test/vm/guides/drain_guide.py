@@ -3,6 +3,7 @@
 
 The page supposes a running director with clients. So this adds the tutorial's lab to a copy of the page, and gives that to
 tutorial.py. waits/recipes.py runs the page's scripts."""
+import re
 import subprocess
 import sys
 import tempfile
@@ -11,6 +12,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 # One connection to each server, for this many seconds.
 HOLD = "hold() { for i in 1 2 3; do sleep $1 | ip netns exec client busybox nc 10.96.0.10 80 &>/dev/null & done; sleep 1; }"
+TOP_CLIENTS = re.search(r"(?s)### Top clients.*?```sh\n(.*?)\n```", (HERE / "../../../docs/metrics.md").read_text("utf-8"))[1]
 # The commands that come before the transcript with this first line. A second line of a command is its output.
 BEFORE = {
     "$ sluice drain web1 --wait": [
@@ -19,7 +21,8 @@ BEFORE = {
         "sluice run --manifests web.yaml --masquerade-all 2>/dev/null &", "sluice probe ready --timeout 1m", "hold 4"],
     "$ sluice undrain web1 --wait": ["examples/lab restart web1"],
     "$ sluice drains web1": ["sluice drain web1 --wait >/dev/null"],
-    "$ sluice drains web1 --holders": ["sluice undrain web1 --wait >/dev/null", "hold 45", "sluice drain web1 >/dev/null"],
+    "$ sluice drains web1 --holders": ["sluice undrain web1 --wait >/dev/null", "hold 45", "sluice drain web1 >/dev/null",
+                                       TOP_CLIENTS + " | tr -s ' ' | cut -d ' ' -f 3\n10.2.0.2"],
 }
 # The page also says that the last server needs --force.
 AFTER = ["sluice drain web2 >/dev/null; sluice drain web3 2>/dev/null; echo $?\n1",

@@ -1,5 +1,6 @@
 """Cases of pair.py: examples/script-check with real Redis and PostgreSQL, through a promotion and a failover of the directors."""
 import contextlib
+import re
 import shutil
 import subprocess
 import time
@@ -78,13 +79,13 @@ class PostgreSQL:
         self.control(self.second, "promote")
 
 
-def follow(database):
+def follow(database, edit=str):
     p = Pair()
     p.nat_servers()
     db = database(p.client, *(server.machine for server in p.servers))
     for director in p.both:
         director.sh(f"cd {FOLDER}\n" + block(db.heading, "sh", FOLDER / "README.md"))
-    p.start("--bind-mode=vrrp --connection-sync=eth1", block(db.heading, "yaml", FOLDER / "README.md"), NAT,
+    p.start("--bind-mode=vrrp --connection-sync=eth1", edit(block(db.heading, "yaml", FOLDER / "README.md")), NAT,
             "192.0.2.254/24 dev eth1")
     assert [db.write() for _ in range(4)] == ["1", "2", "3", "4"]
     until(lambda: db.count_at_replica() == "4", "the replica does not follow")
@@ -115,8 +116,13 @@ def redis_keeps_one_primary():
     follow(Redis)
 
 
+def redis_needs_no_script():
+    check = re.search(r"(?m)^    health-check: tcp:///INFO.*\n.*\n", (FOLDER / "../../docs/health-checks.md").read_text())[0]
+    follow(Redis, lambda file: re.sub(".*script://.*\n", check, file))
+
+
 def postgresql_keeps_one_primary():
     follow(PostgreSQL)
 
 
-CASES = redis_keeps_one_primary, postgresql_keeps_one_primary
+CASES = redis_keeps_one_primary, redis_needs_no_script, postgresql_keeps_one_primary

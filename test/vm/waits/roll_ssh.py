@@ -152,6 +152,19 @@ def a_rule_for_sluice_gives_no_root(world):
     world.expect_user("alice", f"sudo sluice {IDENTIFY}", f"doas sluice {IDENTIFY}")
 
 
+def the_rule_for_ci_allows_only_work_on_servers(world):
+    """The line of restarts.md, for alice and the path of this test."""
+    world.serve(site({}))
+    world.permit("sluice")
+    rule = re.search(r"(?m)^ci (ALL=.*)", world.read(os.path.dirname(__file__) + "/../../../docs/restarts.md"))[1]
+    world.write("/etc/sudoers", f'Defaults secure_path="{PATH}"\nalice {rule.replace("/usr/bin", BIN)}\n', 0o440)
+    world.expect_user("alice", f"sudo -n sluice {IDENTIFY}")
+    for words in "drain web1 --wait", "drains", "undrain web1 --wait":
+        world.shell("alice", "sudo -n sluice " + words).expect(0)
+    for words in "cleanup --force", "run --manifests /run/alice", "export --from /etc/shadow", "--help roll web":
+        world.shell("alice", "sudo -n sluice " + words).expect(1, "a password is required")
+
+
 def an_indirect_start_gives_no_root(world):
     world.serve(site({}))
     os.symlink("sluice", BIN + "/lb")
@@ -203,16 +216,18 @@ def the_printed_command_resumes(world):
 
 def a_group_needs_no_root(world):
     world.serve(site())
-    world.shell("alice", "sluice " + IDENTIFY).expect(1)
+    world.shell("alice", "sluice " + IDENTIFY).expect(1, "only root may")
     world.write("/run/sluice/roll.lock", "")
     for path in "/run/sluice/sluice.sock", "/run/sluice/roll.lock":
         os.chown(path, 0, GROUP)
         os.chmod(path, 0o660)
     world.expect_user("alice", "sluice " + IDENTIFY)
+    world.shell("root", f"setpriv --reuid {UID} --regid {UID} --clear-groups sluice status").expect(1, "and the group deploy")
 
 
 QUICK = rig.by_name(no_request_fails_with_nat, a_rule_for_sluice_gives_no_root, unquoted_arguments_give_no_root)
 CASES = QUICK | rig.by_name(no_request_fails_with_direct_routing, ssh_has_the_key_of_the_user, an_indirect_start_gives_no_root,
-                            a_root_shell_stays_root, the_printed_command_resumes, a_group_needs_no_root, noexec_stops_the_command)
+                            a_root_shell_stays_root, the_printed_command_resumes, a_group_needs_no_root, noexec_stops_the_command,
+                            the_rule_for_ci_allows_only_work_on_servers)
 if __name__ == "__main__":
     sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
