@@ -26,8 +26,13 @@ FILES = {
 SEARCHES = {
     "minimal config": "docs/for-directors", "x-forwarded-for": "docs/manifests", "hostname dns": "docs/manifests",
     "one-arm": "docs/manifests", "snat": "docs/manifests", "websocket": "docs/drain", "rocky linux": "docs/operations",
-    "expected status": "docs/health-checks", "haproxy": "index", "quic": "docs/applications", "galera": "docs/health-checks",
+    "expected status": "docs/health-checks", "haproxy": "docs/lacks", "quic": "docs/applications", "galera": "docs/health-checks",
     "ldap": "docs/health-checks", "syslog": "docs/manifests", "making a release": "docs/dev/releasing",
+    "failback": "docs/lacks", "maxconn": "docs/lacks", "access log": "docs/lacks", "canary": "docs/weights",
+    "validate CI": "docs/manifests", "typo reload": "docs/manifests", "config drift directors": "docs/new-pair",
+    "sudo roll": "docs/restarts", "roll interrupted": "docs/restarts", "top clients": "docs/metrics",
+    "split brain": "docs/troubleshooting", "slow start xyzzy": "docs/weights", "manual failover": "docs/new-pair",
+    "REST API": "docs/metrics",
 }
 
 
@@ -71,7 +76,7 @@ class Manual(unittest.TestCase):
         page = browser.Browser()
         self.addCleanup(page.close)
         options = ["docs/man/sluice.8.html#options"]
-        for query, found in (("--drain-limit", options), ("SCRIPT://x limit", options), ("limit absent", []),
+        for query, found in (("--drain-limit", options), ("SCRIPT://x limit", options), ("limit absent", options),
                              ("How do I stop?", ["docs/drain.html#1-stop--go"]), ("drainlimits", options), ("imit", []),
                              ("((", []), ("guide", ["docs/drain.html#guide", "docs/drain.html#1-stop--go"])):
             self.assertEqual(results(page, self.site, query), found)

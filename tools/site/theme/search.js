@@ -1,7 +1,8 @@
-// Lists the sections that contain each word of the query. Options and URLs, like --drain-limit and script://, are literal.
+// Lists the sections that contain words of the query. Options and URLs, like --drain-limit and script://, are literal.
 "use strict";
 /* global SECTIONS */
 const SHOWN = 50, BEFORE = 80, AFTER = 160;
+const LONG = 2000; // characters. In a longer section, each occurrence of a word counts less
 const FACTORS = { guide: 1.5, reference: 1, development: 0.3 };
 const FILLERS = new Set("a an and are can do does for from how i in is it my of on the to what when with".split(" "));
 const input = document.querySelector("input[name=q]");
@@ -24,15 +25,17 @@ function terms(query) {
 	return [all, ...(words.length ? words : all).map(word => [word])].map(part => RegExp(part.map(pattern).join(" "), "gi"));
 }
 
-// 0 if a word is missing. A heading counts most, above all a short one, and the whole query counts like one more word.
+// Each missing word leaves a quarter of the score. A heading counts most, above all a short one.
+// The whole query counts like one more word.
 // A guide comes before a reference page that fits as well. A developers' page has to fit much better than both.
 function score(section, [whole, ...words]) {
 	const count = (text, term) => text.match(term)?.length ?? 0;
 	const heading = 4 + 2 / section.title.split(" ").length;
 	const points = term => heading * (count(section.title, term) > 0) + 2 * (count(section.page, term) > 0) +
-		Math.log2(1 + count(section.text, term));
+		Math.log2(1 + count(section.text, term) / Math.max(1, section.text.length / LONG));
+	const missing = words.filter(word => !points(word)).length;
 
-	return words.every(points) ? FACTORS[section.kind] * words.reduce((sum, word) => sum + points(word), points(whole)) : 0;
+	return FACTORS[section.kind] * words.reduce((sum, word) => sum + points(word), points(whole)) / 4 ** missing;
 }
 
 function element(tag, ...children) {
