@@ -123,9 +123,9 @@ class World:
             echo(self.server, "udp", address=address)
         self.start(options, "forwarding: route")
 
-    def start_in_cluster(self):
+    def start_in_cluster(self, node_ipv6="2001:db8:2::1"):
         self.api, self.port = rig.Api(), NODE_PORT
-        self.api.put_node("n1", ["198.51.100.1", "2001:db8:2::1"])
+        self.api.put_node("n1", ["198.51.100.1", node_ipv6])
         for family, server in zip(rig.FAMILIES, SERVERS):
             self.api.put(rig.slice_object("web", rig.named_ports(self.protocols, PORT), [rig.endpoint(server, "n2", ready=True)],
                                           family, str(family)))
@@ -362,14 +362,26 @@ def idle_node_port_connection(w):
         must_work(held)
 
 
+def cluster_ips_need_no_tentative_address(w):
+    """The kernel refuses it as the source of a route. With a duplicate, or without carrier, it stays tentative."""
+    rig.sysctl("ipv6/conf/default/accept_dad", 1)
+    w.node.ip(["link add spare up type veth peer name unplugged", "address add 2001:db8:9::1/64 dev spare"])
+    w.start_in_cluster("2001:db8:9::1")
+    assert "tentative" in rig.run("ip address show spare")
+    must_work([Flow(space, "2001:db8:5::5", PORT, "tcp") for space in (w.client, w.node)])
+    w.node.ip(["link set unplugged up"])
+    rig.until(lambda: "src 2001:db8:9::1" in rig.run("ip -6 route show table local proto 83"), "the source stays", 20, 1)
+
+
 CASES = rig.by_name(nat, behind_a_firewall, with_masquerading, sctp, with_duplicate_detection, at_a_boot,
                     before_a_server_recovers, while_sluice_is_stopped, while_sluice_is_busy,
                     a_standby_keeps_the_flows_that_it_routes, queued_packets_are_dropped, direct_routing,
                     direct_routing_without_tracking, direct_routing_beside_a_masquerade_rule,
                     direct_connections_outlive_a_change_to_nat, direct_connections_stay_invalid_for_a_strict_firewall,
-                    direct_routing_during_a_reload_of_the_firewall, node_port, idle_node_port_connection)
+                    direct_routing_during_a_reload_of_the_firewall, node_port, idle_node_port_connection,
+                    cluster_ips_need_no_tentative_address)
 QUICK = rig.by_name(nat, direct_connections_outlive_a_change_to_nat, direct_connections_stay_invalid_for_a_strict_firewall,
-                    idle_node_port_connection)
+                    idle_node_port_connection, cluster_ips_need_no_tentative_address)
 
 if __name__ == "__main__":
     sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
