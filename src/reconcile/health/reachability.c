@@ -1,5 +1,5 @@
 /* Probes the machines of draining servers, for those who must know whether one is still up but cannot watch its connections
- * (observed_ask_probe()). A probe is a SYN that the server's program never sees. Only a director asks for them. */
+ * (observed_ask_probe()). A probe is a SYN that the server's program never sees. */
 #include "reconcile/health/detectors.h"
 
 #include "core/plan/observed.h"
@@ -13,7 +13,7 @@ void reachability_probed(struct detectors *d, const struct rs_key *to, enum answ
 	struct seen_vs *vs;
 	struct seen_rs *rs;
 
-	if (!d->facts->from_files || !answer_shows_life(answer))
+	if (!answer_shows_life(answer))
 		return;
 	DL_FOREACH2(d->observed->draining, vs, next_draining)
 		SEEN_EACH_DRAIN(vs, rs)

@@ -90,6 +90,17 @@ def a_terminating_pod_delivers_its_results(w: World) -> None:
     assert done.returncode == 0, done.stderr
 
 
+def a_pod_that_leaves_the_selector_delivers_its_results(w: World) -> None:
+    w.api.put(rig.service_object("web", SERVICE.values(), rig.named_ports(["tcp"], 80)))
+    w.put_pod()
+    w.start()
+    waiting = [w.ask(space, address) for space in (w.client, w.node) for address in SERVICE.values()]
+    for family, address in rig.both("10.244.1.3", "fd00:1::3").items():
+        w.api.put(rig.slice_object("web", rig.named_ports(["tcp"], 80), [rig.endpoint(address)], family, f"-{family}"))
+    time.sleep(WORK_S)
+    answer(*waiting)
+
+
 def a_drained_server_delivers_its_result(w: World, settings: str) -> None:
     w.start_director(settings)
     waiting = w.ask(w.client)
@@ -138,7 +149,9 @@ def closed_connections_leave_no_note(w: World) -> None:
 
 
 CASES = rig.by_name(a_terminating_pod_delivers_its_results, a_director_renews_too, also_for_a_mark, a_dead_server_holds_no_drain,
-                    a_client_that_has_gone_holds_no_drain, closed_connections_leave_no_note)
-QUICK = rig.by_name(a_terminating_pod_delivers_its_results, closed_connections_leave_no_note)
+                    a_client_that_has_gone_holds_no_drain, closed_connections_leave_no_note,
+                    a_pod_that_leaves_the_selector_delivers_its_results)
+QUICK = rig.by_name(a_terminating_pod_delivers_its_results, a_pod_that_leaves_the_selector_delivers_its_results,
+                    closed_connections_leave_no_note)
 
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
