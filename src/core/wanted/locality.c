@@ -321,12 +321,12 @@ static bool works_only_elsewhere(const struct candidates *all, const struct choi
 	return false;
 }
 
-static const struct serving *list_serving(const struct candidates *from, struct arena *arena)
+static const struct serving *list_serving(const struct candidates *from, bool doubts, struct arena *arena)
 {
 	struct serving *serving = arena_alloc(arena, sizeof(*serving) + from->list.n * sizeof(*serving->v));
 
 	for (size_t i = 0; i < from->list.n; i++)
-		if (from->list.v[i].ready || from->list.v[i].serving)
+		if (from->list.v[i].ready || (from->list.v[i].serving && (from->list.v[i].terminating || !doubts)))
 			serving->v[serving->n++] = from->list.v[i].key;
 	return serving;
 }
@@ -372,7 +372,7 @@ void endpoints_choose(const struct offers *offers, uint8_t family, const struct 
 	if (offers->in_steps)
 		make_room_for_steps(&found);
 	if (offers->list_serving)
-		ret->serving = list_serving(&found, arena);
+		ret->serving = list_serving(&found, offers->doubts_serving, arena);
 	any_unfit = mark_unfit(&found, &offers->fitness);
 	ret->all = choose(&found, SCOPE_ALL, facts, arena);
 	if (with_local)

@@ -46,6 +46,7 @@ struct offers {
 	VEC(struct offer) list;
 	struct fitness fitness;
 	bool list_serving;
+	bool doubts_serving; /* an endpoint that is neither ready nor terminating does not count for that list */
 	bool in_steps;  /* multiply the weights by RAMP_STEPS, if they all fit */
 	bool same_port; /* only endpoints with the port number of the Service: the kernel cannot change it */
 };
