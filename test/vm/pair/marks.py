@@ -214,7 +214,8 @@ def a_pair_with_a_mark():
     assert p.d1.table() == p.d2.table() == table, p.d1.table()
 
     for command, verb in (("roll mark-7 --here --graceful -- true {}", "is"),
-                          ("drain 192.0.2.11 --here --wait --timeout 60s", "may be"), ("wait drained 192.0.2.11 --here", "may be")):
+                          ("drain 192.0.2.11 --here --wait --timeout 60s", "may be"),
+                          ("wait drained 192.0.2.11 --here", "may be")):
         refused = p.d2.attempt("sluice " + command)
         assert refused.returncode == 1 and verb + " the standby" in " ".join(refused.stdout.split()), refused.stdout
     assert "may be stopped as far" not in p.d2.sh("sluice drains 192.0.2.11; sluice undrain 192.0.2.11; sluice why mark-7")
