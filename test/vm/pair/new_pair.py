@@ -13,6 +13,7 @@ import threading
 import time
 from pathlib import Path
 
+import release
 import rig
 import sshd
 from machines import HERE, NAT, WEB, Director, Held, Machine, Network, Server, ask, calls, connect, load, reset, thread, until
@@ -121,9 +122,10 @@ class Visitors:
 
 
 class Site:
-    def __init__(self, folder):
-        self.folder, self.network = folder, Network()
-        rig.run(f"{sys.executable} {ROOT}/tools/install-docs {folder}/docs/sluice")
+    def __init__(self, folder, tree):
+        """tree: the source of the version that the directors have, with its examples and its guide."""
+        self.folder, self.tree, self.network = folder, tree, Network()
+        rig.run(f"{sys.executable} {tree}/tools/install-docs {folder}/docs/sluice")
         self.client = self.network.plug(Machine("client"), "lan", 2)
         self.servers = [WebServer(self.network.plug(Machine(f"web{n}"), "back", 10 + n), folder) for n in (1, 2)]
         self.active, self.standby = self.new_director(1), self.new_director(2)
@@ -142,6 +144,8 @@ class Site:
         director.sh(f"""hostname {director.host}; mount --bind {self.folder}/docs /usr/share/doc
             mkdir /run/bin; ln -s /usr/local/bin/sluice /run/bin
             mount -t overlay -o lowerdir=/run/bin:/usr/bin none /usr/bin""")
+        if self.tree != ROOT:
+            director.sh(f"{HERE}/install {os.environ['RELEASED']} {self.tree}; systemctl daemon-reload")
         sshd.install(director)
         return director
 
@@ -199,7 +203,7 @@ class Site:
 
 def follow_the_page(s):
     """Returns the blocks of the last step."""
-    page = (ROOT / "docs/new-pair.md").read_text().partition("## Change the files")[0]
+    page = (s.tree / "docs/new-pair.md").read_text().partition("## Change the files")[0]
     copy, start, make_key, introduce, route, check, call, *failover = re.findall(r"(?ms)^```sh\n(.*?)^```", page)
     for director in s.active, s.standby:
         director.sh(copy)
@@ -459,6 +463,29 @@ def one_director_has_the_last_release(s):
         assert [server.restarts for server in s.servers] == restarts and not s.drained_on() and not s.drained_on("web2")
 
 
+def a_pair_of_the_last_release_is_upgraded(s):
+    """It is built from that release's guide and examples. The only step of the release notes for it is the new doctor."""
+    held = Held(s.client, [WEB] * 4)
+    until(lambda: held.use("at first") or s.standby.knows(held.conns), "the standby does not learn the connections")
+    s.active.sh("sluice drain web1")
+    before = {director: release.State(director.sh) for director in (s.standby, s.active)}
+    changes = s.active.log("keepalived").count("Entering")
+    with load(s.client, [WEB], held, "the upgrade") as answers:
+        for director in before:
+            director.sh(f"{HERE}/install {os.environ['SLUICE']} {ROOT}; systemctl daemon-reload; systemctl restart sluice")
+            time.sleep(ELECTION_S)
+    assert set(answers) == {"web2"} and changes == s.active.log("keepalived").count("Entering")
+    for director, state in before.items():
+        release.State(director.sh).assert_continues(state)
+        release.assert_all_was_read(director.log("sluice"))
+        assert "answers through ssh" in shown(director.sh("sluice doctor"))
+    swap_roles(s)
+    held.use("after a failover")
+    s.active.sh("sluice undrain web1")
+    assert not s.drained_on()
+    s.assert_both_serve()
+
+
 # ---- Change the files ----
 
 
@@ -507,7 +534,7 @@ def the_files_are_changed(s):
 
 def in_a_new_pair(case):
     with tempfile.TemporaryDirectory() as folder:
-        s = Site(folder)
+        s = Site(folder, release.tree() if case is a_pair_of_the_last_release_is_upgraded else ROOT)
         s.failover_blocks = follow_the_page(s)
         case(s)
 
@@ -528,5 +555,5 @@ def passes(name):
 CASES = rig.by_name(a_new_pair, drains_and_the_doctor_ask_both, a_roll_survives_failovers, a_roll_survives_power_failures,
                     the_playbook_of_the_manual_works, the_files_are_changed)
 if "RELEASED" in os.environ:
-    CASES |= rig.by_name(one_director_has_the_last_release)
+    CASES |= rig.by_name(one_director_has_the_last_release, a_pair_of_the_last_release_is_upgraded)
 sys.exit(rig.main(__doc__, CASES, passes))
