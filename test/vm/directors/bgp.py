@@ -12,9 +12,10 @@ import socket
 import sys
 import time
 
+import release
 import rig
 from fabric import FIT, LAST_RESORT, VIPS, Site, blocks_of
-from lan import Command
+from lan import ROOT, Command
 from traffic import IDLE_S, PATIENCE_S, Flow, Load
 
 CHECK, = blocks_of("4. Check each director")
@@ -190,7 +191,10 @@ def a_drain_ends_at_its_limit(s):
     assert cut == {"web1"}, f"connections were cut at {cut}"
 
 
-def boot_the_last_release(s):
+def boot_the_last_release(s, more=""):
+    """The directors get the files of that release's page. more: lines for the Service."""
+    s.follow(release.tree())
+    s.text += more
     s.options = "--learning-time=1s"
     del s.directors[2:]
     for d in s.directors:
@@ -201,19 +205,24 @@ def boot_the_last_release(s):
 
 
 def an_upgrade_gives_the_normal_path(s):
-    """With FRR 10, the last release has announced only the last resort."""
+    """With FRR 10, the last release has announced only the last resort. The release notes then ask for the page's new file."""
     boot_the_last_release(s)
     rig.until(lambda: len(s.paths()) == 4, lambda: f"the router has only {s.paths()}", 60, 1)
+    load, all_fit = Load(s, per_s=2), {d: FIT for d in s.directors}
     for d in s.directors:
         d.sh("sluice probe fit --timeout 1m; " + UPGRADE)
-    s.await_paths({d: FIT for d in s.directors}, 5)
+    s.await_paths(all_fit, 5)
+    s.follow(ROOT)
+    for d in s.directors:
+        d.start_routing()
+        s.await_paths(all_fit, 45)
+    assert_nothing_is_lost(load)
     assert_paths_follow_a_crash(s, s.directors[0])
 
 
 def an_upgrade_moves_nothing(s):
     """The Service has persistence, whose hash loses the port."""
-    s.text += "    persistence: 10m\n"
-    boot_the_last_release(s)
+    boot_the_last_release(s, "    persistence: 10m\n")
     s.boot()
     load = Load(s, per_s=2)
     for d in s.directors:
@@ -226,6 +235,26 @@ def an_upgrade_moves_nothing(s):
     assert_nothing_is_lost(load)
     for d in s.directors:
         assert_paths_follow_a_crash(s, d)
+
+
+def an_upgrade_keeps_a_drain(s):
+    """The page's files are unchanged. With BIRD, or FRR before 10, the release notes have no step for them."""
+    boot_the_last_release(s)
+    s.boot()
+    load = Load(s, per_s=2)
+    s.directors[0].sh("sluice drain web1 --limit 1h")
+    time.sleep(5)
+    before, earlier = [release.State(d.sh) for d in s.directors], len(load.short)
+    for d in s.directors:
+        upgrade = d.begin(UPGRADE)
+        assert_paths_stay(s, 15)
+        upgrade.expect(0)
+    for d, state in zip(s.directors, before):
+        release.State(d.sh).assert_continues(state)
+        release.assert_all_was_read(d.log())
+        assert "OK: no problem is known" in d.sh(CHECK)
+    assert_nothing_is_lost(load)
+    assert "web1" in {flow.server for flow in load.long} - {flow.server for flow in load.short[earlier:]}
 
 
 def load_that_the_hash_misses(s):
@@ -337,7 +366,7 @@ def the_fast_path_follows_the_routes(s):
 
 WITH_BOTH = rig.by_name(one_director, routes_follow, a_removed_address_is_withdrawn, anycast_has_no_last_resort, all_reboot)
 if "RELEASED" in os.environ:
-    WITH_BOTH |= rig.by_name(an_upgrade_gives_the_normal_path, an_upgrade_moves_nothing)
+    WITH_BOTH |= rig.by_name(an_upgrade_gives_the_normal_path, an_upgrade_moves_nothing, an_upgrade_keeps_a_drain)
 CASES = {f"{name}-{routing}": (case, routing) for routing in ("bird", "frr") for name, case in WITH_BOTH.items()}
 CASES["one-is-added-and-one-leaves"] = one_is_added_and_one_leaves, "bird"
 CASES["a-drain-ends-at-its-limit"] = a_drain_ends_at_its_limit, "bird"

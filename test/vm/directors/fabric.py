@@ -31,13 +31,11 @@ echo booted
 while :; do sleep 9999 & wait; done"""
 
 
-def blocks_of(heading):
-    section = re.search(rf"(?ms)^#+ {re.escape(heading)}\n(.*?)^##", pathlib.Path(ROOT, "docs/several-directors.md").read_text())
+def blocks_of(heading, tree=ROOT):
+    section = re.search(rf"(?ms)^#+ {re.escape(heading)}\n(.*?)^##", pathlib.Path(tree, "docs/several-directors.md").read_text())
     return re.findall(r"(?ms)^```\w+\n(.*?)^```", section[1])
 
 
-WEB_YAML, START_SLUICE = blocks_of("1. Start sluice")
-ROUTING = {"bird": blocks_of("BIRD"), "frr": blocks_of("FRR")}  # the file, and the commands
 ROUTER_CONF, = blocks_of("3. Configure the router")
 
 
@@ -124,11 +122,11 @@ class Director:
 
     def start_balancer(self, text):
         self.write("/etc/sluice/web.yaml", text)
-        self.sh(START_SLUICE.replace("lb1,lb2,lb3", ",".join(d.name for d in self.site.directors)))
+        self.sh(self.site.start_sluice.replace("lb1,lb2,lb3", ",".join(d.name for d in self.site.directors)))
 
     def start_routing(self):
         routing = self.site.routing
-        text, commands = ROUTING[routing]
+        text, commands = blocks_of(routing.upper(), self.site.tree)
         self.write(f"/etc/{routing}/{routing}.conf", text.replace("router-id 10.0.0.1", "router-id " + front(self.number)[0]))
         self.sh(commands)
 
@@ -168,7 +166,8 @@ class Site:
     director_class = Director
 
     def __init__(self, folder, routing="bird", directors=3, options=""):
-        self.folder, self.routing, self.options, self.text = folder, routing, options, WEB_YAML
+        self.folder, self.routing, self.options = folder, routing, options
+        self.follow(ROOT)
         self.random, self.sluice = random.Random(1), self  # rig.play() shows self.sluice.log()
         rig.run("modprobe -a ip_vs ip_vs_mh dummy")
         self.frr_files = install_packages()
@@ -184,6 +183,11 @@ class Site:
                 for n in range(4, MOST_DIRECTORS + 1) for family, ip in zip(rig.FAMILIES, front(n))]
         logins.write(folder + "/router.conf", ROUTER_CONF + "".join(more))
         self.bird = Command(["/usr/sbin/bird", "-f", "-c", folder + "/router.conf", "-s", folder + "/router.ctl"])
+
+    def follow(self, tree):
+        """From now on, directors get the files and commands of the page in this source tree."""
+        self.tree = tree
+        self.text, self.start_sluice = blocks_of("1. Start sluice", tree)
 
     def add_clients(self):
         """They have many addresses, which is all that the router hashes by default."""

@@ -1,0 +1,1 @@
+../upgrade/release.py
