@@ -153,6 +153,11 @@ bool verdicts_set_ejected(struct verdicts *verdicts, const char *service, uint8_
 	return true;
 }
 
+void verdicts_set_backups_wait(struct verdicts *verdicts, const char *service, bool wait)
+{
+	find_service(verdicts, service)->backups_wait = wait;
+}
+
 const struct service_verdicts *verdicts_of(const struct verdicts *verdicts, const char *service)
 {
 	return find_service(verdicts, service);

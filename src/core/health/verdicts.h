@@ -52,6 +52,7 @@ struct verdict {
 struct service_verdicts { /* never empty: a healthy backend has no entry */
 	struct map backends; /* struct verdict */
 	size_t n_unchecked, n_failing, n_ejected; /* the last: entries of tcp and udp that are not {0} */
+	bool backups_wait;   /* no backend was in service when the latest first checks began, as after a boot */
 	char name[];         /* "namespace/name" */
 };
 struct verdicts { /* {0} is empty */
@@ -64,6 +65,7 @@ bool verdicts_set_check(struct verdicts *verdicts, const char *service, const st
 			struct mono now);
 bool verdicts_set_ejected(struct verdicts *verdicts, const char *service, uint8_t proto, const struct rs_key *rs,
 			  const struct ejected *ejected, struct mono now);
+void verdicts_set_backups_wait(struct verdicts *verdicts, const char *service, bool wait); /* the Service has to have a verdict */
 
 /* verdicts and service may be NULL. NULL: all its backends are healthy. Borrowed until the next change, as are all below. */
 const struct service_verdicts *verdicts_of(const struct verdicts *verdicts, const char *service);

@@ -125,18 +125,20 @@ static void begin_wait(void *ctx, const struct wanted_vs *vs, const struct wante
 		c->any_begins |= verdicts_set_check(c->d->verdicts, c->service, &rs->key, VERDICT_UNCHECKED, detectors_now(c->d));
 }
 
-static bool has_several_in_service(const struct comparison *c)
+/* In the kernel, at the virtual server that has the most. */
+static size_t most_in_service(const struct comparison *c)
 {
+	size_t most = 0;
+
 	for (size_t i = 0; i < c->now->n_vss; i++) {
 		const struct seen_vs *vs = observed_vs(c->d->observed, &c->now->vss[i].key);
 		size_t n = 0;
 
 		for (size_t k = 0; vs && k < vs->n_rs; k++)
 			n += vs->rs[k].attrs.weight > 0;
-		if (n > 1)
-			return true;
+		most = MAX(most, n);
 	}
-	return false;
+	return most;
 }
 
 /* What a server has passed before its Service got `primary` says nothing about its role. At a start, only the kernel tells. */
@@ -144,7 +146,7 @@ static bool lacks_roles(const struct comparison *c)
 {
 	if (!compiled_has_primary(c->now))
 		return false;
-	return c->was ? !compiled_has_primary(c->was) : has_several_in_service(c);
+	return c->was ? !compiled_has_primary(c->was) : most_in_service(c) > 1;
 }
 
 bool first_checks_compare(struct detectors *d, const char *service, const struct compiled *was, const struct compiled *now)
@@ -155,6 +157,8 @@ bool first_checks_compare(struct detectors *d, const char *service, const struct
 
 	c.asks_all = lacks_roles(&c);
 	backends_each_beyond(c.now, c.asks_all ? NULL : was, begin_wait, &c);
+	if (c.any_begins && d->facts->from_files)
+		verdicts_set_backups_wait(d->verdicts, service, most_in_service(&c) == 0);
 	if (any_waited)
 		backends_each_beyond(was, c.now, end_wait, &c);
 	return c.any_begins;
