@@ -264,7 +264,7 @@ static struct choice choose(struct candidates *from, enum scope scope, const str
 	struct ranks ranks[2];
 	size_t n = 0;
 
-	if (facts->synced && facts->from_files)
+	if (facts->from_files)
 		ret.parked = list_parked(from, scope, arena);
 	rank_all(from, scope == SCOPE_LOCAL, facts);
 	ranks[false] = ranks_of(from, false);

@@ -56,7 +56,7 @@ const struct offer *offers_find(const struct offers *offers, uint8_t family, con
 /* The endpoints that the slices list for the port, in any state. */
 size_t offers_count(const struct offers *offers, uint8_t family, const struct service_port *port);
 
-/* The servers in maintenance that the kernel keeps at weight 0 (core/plan/plan_parked.c). */
+/* The servers in maintenance of a director. With connection sync, the kernel keeps them at weight 0 (core/plan/plan_parked.c). */
 struct parked {
 	size_t n;
 	struct wanted_rs v[]; /* sorted by rs_cmp(); with the weights that they have in service */

@@ -98,8 +98,8 @@ bool networks_see(struct networks *networks, const struct wanted_vs *vs, const s
 	is_new |= see_nat(networks, &vs->key);
 	for (size_t i = 0; i < vs->n_rs; i++)
 		is_new |= see_server(networks, &vs->rs[i].key.ip);
-	for (size_t i = 0; vs->parked && i < vs->parked->n; i++)
-		is_new |= see_server(networks, &vs->parked->v[i].key.ip);
+	for (size_t i = 0; vs->in_maintenance && i < vs->in_maintenance->n; i++)
+		is_new |= see_server(networks, &vs->in_maintenance->v[i].key.ip);
 	return is_new;
 }
 

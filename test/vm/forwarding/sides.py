@@ -169,6 +169,17 @@ def a_service_without_a_good_version_keeps_its_side(w):
     assert not w.is_open()
 
 
+def a_server_in_maintenance_keeps_its_side(w):
+    """It has to fetch its updates, although a service address is in its network."""
+    with open(w.folder + "/lvs.yaml", "w") as f:
+        f.write(f"apiVersion: sluice/v1\nservers: {{web1: {SERVER}}}\nmaintenance: [web1]\n"
+                "services: {inner: {address: 192.0.2.100, ports: 80, servers: [web1]}}\n")
+    w.sluice.start(f"--manifests {w.folder}/lvs.yaml")
+    w.sluice.await_ready()
+    assert seen_as(w.server, OUTSIDE) == SERVER
+    assert not w.is_open()
+
+
 def the_operators_router_stays_one(w):
     rig.sysctl("ipv4/ip_forward", 1)
     w.start("ports: 80")
@@ -230,7 +241,7 @@ def server_sends_first(w, service, port, rule="", server_port=10002):
 
 CASES = rig.by_name(only_nat_forwards, clients_reach_only_services, a_virtual_mac_is_on_its_cards_side,
                     a_servers_own_connection_outlasts_a_failover, a_server_on_the_director_opens_no_side,
-                    a_service_without_a_good_version_keeps_its_side,
+                    a_service_without_a_good_version_keeps_its_side, a_server_in_maintenance_keeps_its_side,
                     the_operators_router_stays_one, a_file_of_sysctls_makes_a_router,
                     without_tracking_no_connection_reaches_the_servers, neighbours_are_served)
 CASES.update({
