@@ -113,7 +113,7 @@ class Clients:
     def call(self, way):
         with self.connect(way) as s:
             if way.port != SYSLOG_PORT:
-                self.ask(s)  # the passive check takes a mark's flow of one datagram for a refused connection
+                self.ask(s)  # the release's passive check takes a mark's flow of one datagram for a refused connection
             return self.ask(s)
 
     def homes(self):
