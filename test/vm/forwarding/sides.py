@@ -239,11 +239,24 @@ def server_sends_first(w, service, port, rule="", server_port=10002):
     assert w.sluice.command("drain web1 --force --wait --timeout 5s").returncode, "the wait overlooks the call"
 
 
+def a_masqueraded_client_leaves_the_servers_flow_alone(w):
+    """Both have the same ports, as with SIP."""
+    w.director.run("nft -f -", MASQUERADE)
+    w.start("ports: 5060/udp", options="--masquerade-all")
+    with w.outside.socket(kind=socket.SOCK_DGRAM) as near, w.server.socket(kind=socket.SOCK_DGRAM) as far:
+        near.bind(("", 5060)), far.bind(("", 5060))
+        far.sendto(b"register", (OUTSIDE, 5060))
+        (public,) = received(near)
+        near.sendto(b"call", (VIP, 5060)), time.sleep(0.2), near.sendto(b"registered", public)
+        assert (got := [address for address, _ in received(far)]) == [GATEWAY, OUTSIDE], got
+
+
 CASES = rig.by_name(only_nat_forwards, clients_reach_only_services, a_virtual_mac_is_on_its_cards_side,
                     a_servers_own_connection_outlasts_a_failover, a_server_on_the_director_opens_no_side,
                     a_service_without_a_good_version_keeps_its_side, a_server_in_maintenance_keeps_its_side,
                     the_operators_router_stays_one, a_file_of_sysctls_makes_a_router,
-                    without_tracking_no_connection_reaches_the_servers, neighbours_are_served)
+                    without_tracking_no_connection_reaches_the_servers, neighbours_are_served,
+                    a_masqueraded_client_leaves_the_servers_flow_alone)
 CASES.update({
     "neighbours-of-a-mark-are-served": lambda w: neighbours_are_served(w, "firewall-mark: 7"),
     "server-sends-first": lambda w: server_sends_first(w, "ports: '443:1194/udp'", 443, server_port=1194),
