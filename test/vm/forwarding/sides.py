@@ -224,9 +224,9 @@ def received(s):
     return senders
 
 
-def server_sends_first(w, service, port, rule="", server_port=10002):
+def server_sends_first(w, service, port, rule="", server_port=10002, options=""):
     rule and w.director.run("nft -f -", rule)
-    w.start(service + ", drain-udp: true")
+    w.start(service + ", drain-udp: true", options=options)
     for address, outside in (VIP, OUTSIDE), (VIP6, OUTSIDE6):
         near, far = (space.socket(family(address), socket.SOCK_DGRAM) for space in (w.outside, w.server))
         near.bind(("", 4000)), far.bind(("", server_port))
@@ -239,10 +239,17 @@ def server_sends_first(w, service, port, rule="", server_port=10002):
     assert w.sluice.command("drain web1 --force --wait --timeout 5s").returncode, "the wait overlooks the call"
 
 
-def a_masqueraded_client_leaves_the_servers_flow_alone(w):
+def server_of_an_own_mark_sends_first(w):
+    """In a pair, --masquerade-all does not apply to that mark."""
+    w.director.ip(rig.address_lines("wan", [VIP, VIP6]))
+    rule = "table inet site { chain in { type filter hook prerouting priority raw; iif wan udp dport 10002 mark set 8; }; }"
+    server_sends_first(w, "firewall-mark: 8", 10002, rule, options="--masquerade-all --bind-mode=vrrp")
+
+
+def a_masqueraded_client_leaves_the_servers_flow_alone(w, mark=""):
     """Both have the same ports, as with SIP."""
     w.director.run("nft -f -", MASQUERADE)
-    w.start("ports: 5060/udp", options="--masquerade-all")
+    w.start("ports: 5060/udp" + mark, options="--masquerade-all")
     with w.outside.socket(kind=socket.SOCK_DGRAM) as near, w.server.socket(kind=socket.SOCK_DGRAM) as far:
         near.bind(("", 5060)), far.bind(("", 5060))
         far.sendto(b"register", (OUTSIDE, 5060))
@@ -259,6 +266,9 @@ CASES = rig.by_name(only_nat_forwards, clients_reach_only_services, a_virtual_ma
                     a_masqueraded_client_leaves_the_servers_flow_alone)
 CASES.update({
     "neighbours-of-a-mark-are-served": lambda w: neighbours_are_served(w, "firewall-mark: 7"),
+    "a-masqueraded-mark-leaves-the-servers-flow-alone":
+        lambda w: a_masqueraded_client_leaves_the_servers_flow_alone(w, ", firewall-mark: 8"),
+    "server-of-an-own-mark-sends-first": server_of_an_own_mark_sends_first,
     "server-sends-first": lambda w: server_sends_first(w, "ports: '443:1194/udp'", 443, server_port=1194),
     "server-of-a-mark-sends-first": lambda w: server_sends_first(
         w, "ports: 10000-10100/udp, firewall-mark: 8", 10002, MASQUERADE),
