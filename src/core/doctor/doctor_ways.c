@@ -219,7 +219,7 @@ void doctor_judge_claimed(const struct host_info *host_info, struct findings *re
 			  "kube-proxy's mode was ipvs",
 			  first->device.name, host_info->claimed.n > 1 ? ", and is not the only one" : ""),
 		     xstrdup("unless a machine has it or a router has a route, add it to one node's card; "
-			     "or: sluice run --bind-load-balancers"));
+			     "or, without MetalLB and kube-vip: sluice run --bind-load-balancers"));
 	findings_name(ret, "ExternalIpClaimed");
 }
 

@@ -1,6 +1,8 @@
 /* Decides for how long a skipped write is a problem, and words its effect and its remedy. */
 #include "core/problem/skipped_writes.h"
 
+#include "core/problem/catalogue.h"
+
 #define LASTS_MS 600000
 #define OTHER_VERSION "boot the previous kernel, or upgrade sluice"
 
@@ -17,7 +19,7 @@ static const struct {
 				 "a client that a backend refuses waits a second for its second try", OTHER_VERSION },
 	[WRITE_ANCHOR] = { "steering", "the addresses of steered packets",
 			   "connections to load balancers' addresses fail or bypass sluice",
-			   "use sluice run --bind-load-balancers; or " OTHER_VERSION },
+			   "use " REMEDY_BIND "; or " OTHER_VERSION },
 	[WRITE_STAND_IN] = { "NetworkPolicy", "the addresses of first packets",
 			     "denied clients can reach Services and backends at the node's addresses", OTHER_VERSION },
 };
