@@ -60,7 +60,7 @@ def the_daemon_needs_no_root():
     director.sh(f"""systemctl stop sluice; sluice cleanup; sysctl -w net.ipv4.ip_forward=0; rm {DROP_INS}/override.conf
         : >/run/sluice.log; systemctl daemon-reload; systemctl start sluice; systemctl reload sluice; sluice status --brief""")
     for line in re.findall(".*(?:denied|not permitted).*", director.log("sluice")):
-        assert "nf_conntrack_max" in line, line  # in a network namespace, root cannot write it either
+        assert re.search("nf_conntrack_(max|buckets)", line), line  # in a network namespace, root cannot write them either
     assert calls(site.client, NAT, 4) == {"n1": 2, "n2": 2}
     site.machines[0].sh("iptables -A INPUT -p tcp -j REJECT --reject-with tcp-reset")
     assert calls(site.client, NAT, 4) == {"n2": 4}, "no second try"
