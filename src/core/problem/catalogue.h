@@ -98,7 +98,7 @@ enum problem_kind {
 #define PROBLEM_REFUSALS PROBLEM_NO_SERVICE /* the number of kinds in the first group */
 
 /* The remedy wherever steering fails. By default, each node answers ARP for a bound address. */
-#define REMEDY_BIND "sluice run --bind-load-balancers (beside MetalLB or kube-vip, add --ipvs-strict-arp)"
+#define REMEDY_BIND "sluice run --bind-load-balancers (beside MetalLB or kube-vip, sluice also needs --ipvs-strict-arp)"
 
 /* The only thing that decides what fails. A fault that keeps all clients from a Service is an error. */
 enum problem_severity {

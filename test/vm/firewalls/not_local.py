@@ -144,7 +144,7 @@ def ufw_with_an_exception(world: World) -> None:
 def ufw_with_a_local_address(world: World) -> None:
     ufw = open_ufw(world)
     world.start(STEER)
-    assert f"sluice run {BIND} (beside MetalLB or kube-vip, add --ipvs-strict-arp)" in world.expect(CLOSED)
+    assert f"sluice run {BIND} (beside MetalLB or kube-vip, sluice also needs --ipvs-strict-arp)" in world.expect(CLOSED)
     rig.run(f"ip route add local {BALANCER[4]} dev client")  # as a cloud's agent does
     world.expect(OPEN)
     assert not world.plan(STEER)
