@@ -21,7 +21,14 @@ static void renew_with_care(struct observer *o, const struct connection *c, stru
 		(void)o->wire->v->send(o->wire, c, WIRE_RENEWAL);
 }
 
-/* A pod's drain ends with its grace period anyway, and a policy may block probes. */
+/* A policy may block probes and requests for an ACK, and Kubernetes soon takes a dead pod off its list. So silence ends nothing.
+ * A client that has closed its socket answers with a reset, and the packet filter then forgets the connection. */
+static void renew_until_reset(struct observer *o, const struct connection *c)
+{
+	(void)o->wire->v->send(o->wire, c, WIRE_RENEWAL);
+	(void)o->wire->v->send(o->wire, c, WIRE_NOTICE);
+}
+
 static bool is_listed_pod(const struct observer *o, const struct connection *c, const struct seen_rs *rs)
 {
 	return !o->facts->from_files && scan_may_be_listed(o, observed_vs(o->observed, &c->vs), rs);
@@ -34,10 +41,14 @@ static void renew(struct observer *o, struct connection *c)
 	if (!o->wire->v->fetch(o->wire, c) || !c->flow.client_ended)
 		return;
 	rs = c->flow.state == FLOW_CLOSE_WAIT ? renewal_server_of(o, c) : NULL;
-	if (rs && rs->drain->on && !is_listed_pod(o, c, rs))
-		renew_with_care(o, c, rs);
-	else if (rs)
+	if (!rs)
+		return;
+	if (!rs->drain->on)
 		(void)o->wire->v->send(o->wire, c, WIRE_RENEWAL);
+	else if (is_listed_pod(o, c, rs))
+		renew_until_reset(o, c);
+	else
+		renew_with_care(o, c, rs);
 }
 
 struct mono half_closed_advance(struct observer *o)

@@ -9,6 +9,7 @@ import time
 import rig
 
 SERVICE, POD = rig.both("10.96.0.1", "fd00:96::1"), rig.both("10.244.1.2", "fd00:1::2")
+NEXT_POD = rig.both("10.244.1.3", "fd00:1::3")
 NODE, EXTERNAL, NODE_PORT = "192.0.2.1", "203.0.113.7", 30001
 WORK_S = 200
 NOT_REACHED = 3
@@ -30,6 +31,11 @@ class World:
     def put_pod(self, **conditions: bool) -> None:
         self.api.put(*(rig.slice_object("web", rig.named_ports(["tcp"], 80), [rig.endpoint(POD[family], **conditions)], family,
                                         f"-{family}") for family in POD))
+
+    def replace_pod(self) -> None:
+        self.put_pod(ready=False, serving=True, terminating=True)
+        self.api.put(*(rig.slice_object("web", rig.named_ports(["tcp"], 80), [rig.endpoint(NEXT_POD[family])], family,
+                                        f"-next-{family}") for family in NEXT_POD))
 
     def start(self, options: str = "") -> None:
         self.sluice.stop()
@@ -79,8 +85,7 @@ def a_terminating_pod_delivers_its_results(w: World) -> None:
     w.start()
     waiting = [w.ask(space, address) for space in (w.client, w.node) for address in (*SERVICE.values(), EXTERNAL)]
     waiting += [w.ask(w.client, NODE, NODE_PORT), w.ask(w.client, "203.0.113.8")]
-    w.put_pod(ready=False, serving=True, terminating=True)
-    w.api.put(rig.slice_object("web", rig.named_ports(["tcp"], 80), [rig.endpoint("10.244.1.3")], suffix="-next"))
+    w.replace_pod()
     time.sleep(WORK_S / 2)
     w.start()
     assert w.sluice.command(f"wait drained {POD[4]} --timeout {WORK_S // 2}s").returncode == NOT_REACHED
@@ -95,7 +100,7 @@ def a_pod_that_leaves_the_selector_delivers_its_results(w: World) -> None:
     w.put_pod()
     w.start()
     waiting = [w.ask(space, address) for space in (w.client, w.node) for address in SERVICE.values()]
-    for family, address in rig.both("10.244.1.3", "fd00:1::3").items():
+    for family, address in NEXT_POD.items():
         w.api.put(rig.slice_object("web", rig.named_ports(["tcp"], 80), [rig.endpoint(address)], family, f"-{family}"))
     time.sleep(WORK_S)
     answer(*waiting)
@@ -133,6 +138,28 @@ def a_client_that_has_gone_holds_no_drain(w: World) -> None:
         assert w.sluice.command(f"drain {POD[4]} --force --wait --timeout 150s").returncode == 0
 
 
+def only_clients_that_wait_hold_a_terminating_pod(w: World) -> None:
+    w.api.put(rig.service_object("web", SERVICE.values(), rig.named_ports(["tcp"], 80, nodePort=NODE_PORT), type="LoadBalancer",
+                                 balancers=[EXTERNAL]))
+    w.put_pod()
+    w.start()
+    behind_firewall = w.ask(w.client)
+    gone = [w.ask(space, address) for space in (w.client, w.node) for address in (*SERVICE.values(), EXTERNAL)]
+    gone.append(w.ask(w.client, NODE, NODE_PORT))
+    w.client.run("nft -f -", "table ip wall { chain in { type filter hook input priority 0; "
+                             f"tcp dport {behind_firewall[0].getsockname()[1]} tcp flags syn drop; }}; }}")
+    for client, _ in gone:
+        client.close()
+    w.replace_pod()
+    time.sleep(WORK_S)
+    answer(behind_firewall)
+    for address in POD.values():
+        done = w.sluice.command(f"wait drained {address} --timeout 20s")
+        assert done.returncode == 0, done.stderr
+    for _, server in gone:
+        server.close()
+
+
 def closed_connections_leave_no_note(w: World) -> None:
     w.start_director("ports: 80")
     answer(w.ask(w.client))
@@ -150,8 +177,8 @@ def closed_connections_leave_no_note(w: World) -> None:
 
 CASES = rig.by_name(a_terminating_pod_delivers_its_results, a_director_renews_too, also_for_a_mark, a_dead_server_holds_no_drain,
                     a_client_that_has_gone_holds_no_drain, closed_connections_leave_no_note,
-                    a_pod_that_leaves_the_selector_delivers_its_results)
+                    a_pod_that_leaves_the_selector_delivers_its_results, only_clients_that_wait_hold_a_terminating_pod)
 QUICK = rig.by_name(a_terminating_pod_delivers_its_results, a_pod_that_leaves_the_selector_delivers_its_results,
-                    closed_connections_leave_no_note)
+                    closed_connections_leave_no_note, only_clients_that_wait_hold_a_terminating_pod)
 
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))

@@ -103,9 +103,7 @@ class Play:
     def wait(self):
         backend = join(self.server, self.port)
         if self.talk.wait == "drain":
-            # conntrack takes a connection for half-closed if Fast Open has hidden the server's FIN, and keeps it for an hour.
-            timeout = "65m" if self.talk.fast_open else "5m"
-            return self.world.sluice.command(f"drain {backend} --force --wait --timeout {timeout}")
+            return self.world.sluice.command(f"drain {backend} --force --wait --timeout 5m")
         self.publish(ready=False)
         return self.world.sluice.command(f"wait drained {backend} --timeout 5m" + " --cluster" * (self.talk.wait == "cluster"))
 
