@@ -246,10 +246,22 @@ def server_of_an_own_mark_sends_first(w):
     server_sends_first(w, "firewall-mark: 8", 10002, rule, options="--masquerade-all --bind-mode=vrrp")
 
 
-def a_masqueraded_client_leaves_the_servers_flow_alone(w, mark=""):
+def a_call_that_begins_during_a_restart_keeps_its_port(w):
+    w.start("ports: 5060/udp")
+    with w.outside.socket(kind=socket.SOCK_DGRAM) as near, w.server.socket(kind=socket.SOCK_DGRAM) as far:
+        near.bind(("", 4000)), far.bind(("", 5060))
+        far.sendto(b"early", (OUTSIDE, 4000))
+        w.sluice.stop()
+        near.sendto(b"up", (VIP, 5060))
+        w.start("ports: 5060/udp")
+        near.sendto(b"up", (VIP, 5060))
+        assert (got := set(received(far))) == {(OUTSIDE, 4000)}, got
+
+
+def a_masqueraded_client_leaves_the_servers_flow_alone(w, mark="", rule=""):
     """Both have the same ports, as with SIP."""
-    w.director.run("nft -f -", MASQUERADE)
-    w.start("ports: 5060/udp" + mark, options="--masquerade-all")
+    w.director.run("nft -f -", MASQUERADE + "\n" + rule)
+    w.start("ports: 5060/udp" + mark, options="" if rule else "--masquerade-all")
     with w.outside.socket(kind=socket.SOCK_DGRAM) as near, w.server.socket(kind=socket.SOCK_DGRAM) as far:
         near.bind(("", 5060)), far.bind(("", 5060))
         far.sendto(b"register", (OUTSIDE, 5060))
@@ -263,11 +275,13 @@ CASES = rig.by_name(only_nat_forwards, clients_reach_only_services, a_virtual_ma
                     a_service_without_a_good_version_keeps_its_side, a_server_in_maintenance_keeps_its_side,
                     the_operators_router_stays_one, a_file_of_sysctls_makes_a_router,
                     without_tracking_no_connection_reaches_the_servers, neighbours_are_served,
-                    a_masqueraded_client_leaves_the_servers_flow_alone)
+                    a_masqueraded_client_leaves_the_servers_flow_alone, a_call_that_begins_during_a_restart_keeps_its_port)
 CASES.update({
     "neighbours-of-a-mark-are-served": lambda w: neighbours_are_served(w, "firewall-mark: 7"),
     "a-masqueraded-mark-leaves-the-servers-flow-alone":
         lambda w: a_masqueraded_client_leaves_the_servers_flow_alone(w, ", firewall-mark: 8"),
+    "the-sites-masquerade-leaves-the-servers-flow-alone": lambda w: a_masqueraded_client_leaves_the_servers_flow_alone(
+        w, rule=f"table ip late {{ chain out {{ type nat hook postrouting priority 300; ip saddr {OUTSIDE} masquerade; }}; }}"),
     "server-of-an-own-mark-sends-first": server_of_an_own_mark_sends_first,
     "server-sends-first": lambda w: server_sends_first(w, "ports: '443:1194/udp'", 443, server_port=1194),
     "server-of-a-mark-sends-first": lambda w: server_sends_first(
