@@ -246,6 +246,21 @@ def server_of_an_own_mark_sends_first(w):
     server_sends_first(w, "firewall-mark: 8", 10002, rule, options="--masquerade-all --bind-mode=vrrp")
 
 
+def a_forwarded_port_leaves_the_servers_flow_alone(w):
+    """As for a container's published port. It belongs to no Service."""
+    w.director.run("nft -f -", MASQUERADE + "\ntable ip ports { chain in { type nat hook prerouting priority dstnat; "
+                   f"udp dport 15060 dnat to {SERVER}:5060; }}; }}")
+    w.start("ports: 53/udp")
+    with w.outside.socket(kind=socket.SOCK_DGRAM) as near, w.server.socket(kind=socket.SOCK_DGRAM) as far:
+        near.bind(("", 5060)), far.bind(("", 5060))
+        far.sendto(b"register", (OUTSIDE, 5060))
+        (public,) = received(near)
+        near.sendto(b"call", (public[0], 15060)), time.sleep(0.2), near.sendto(b"registered", public)
+        assert len(received(far)) == 2
+        far.sendto(b"register", (OUTSIDE, 5060))
+        assert (got := received(near)) == [public], got
+
+
 def a_call_that_begins_during_a_restart_keeps_its_port(w):
     w.start("ports: 5060/udp")
     with w.outside.socket(kind=socket.SOCK_DGRAM) as near, w.server.socket(kind=socket.SOCK_DGRAM) as far:
@@ -275,7 +290,8 @@ CASES = rig.by_name(only_nat_forwards, clients_reach_only_services, a_virtual_ma
                     a_service_without_a_good_version_keeps_its_side, a_server_in_maintenance_keeps_its_side,
                     the_operators_router_stays_one, a_file_of_sysctls_makes_a_router,
                     without_tracking_no_connection_reaches_the_servers, neighbours_are_served,
-                    a_masqueraded_client_leaves_the_servers_flow_alone, a_call_that_begins_during_a_restart_keeps_its_port)
+                    a_masqueraded_client_leaves_the_servers_flow_alone, a_call_that_begins_during_a_restart_keeps_its_port,
+                    a_forwarded_port_leaves_the_servers_flow_alone)
 CASES.update({
     "neighbours-of-a-mark-are-served": lambda w: neighbours_are_served(w, "firewall-mark: 7"),
     "a-masqueraded-mark-leaves-the-servers-flow-alone":
