@@ -10,17 +10,23 @@
 
 #define STEP_MS 5 /* a turn of the caller's loop can cost more than a datagram */
 
+void walk_read_clocks(struct walk *walk, struct ipvs *ipvs)
+{
+	struct ipvs_timeouts timeouts;
+
+	ipvs_read_timeouts(ipvs, &timeouts);
+	idle_times_read(IDLE_TIMES_DIR, &timeouts, &walk->clocks);
+}
+
 static bool begin(struct walk *walk, struct ipvs *ipvs)
 {
 	const struct nfgenmsg head = { .nfgen_family = AF_UNSPEC, .version = NFNETLINK_V0 };
 	const uint16_t type = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET;
 	CLEANUP(nl_batch_fini) struct nl_batch ask = { 0 };
-	struct ipvs_timeouts timeouts;
 
 	if (nl_open(&walk->nl, NETLINK_NETFILTER, NULL) < 0)
 		return false;
-	ipvs_read_timeouts(ipvs, &timeouts);
-	idle_times_read(IDLE_TIMES_DIR, &timeouts, &walk->clocks);
+	walk_read_clocks(walk, ipvs);
 	nl_batch_end(&ask, nl_batch_put(&ask, type, NLM_F_REQUEST | NLM_F_DUMP, &head, sizeof(head), 0));
 	return walk->nl.io.send(walk->nl.io.ctx, ask.p, ask.n) > 0;
 }

@@ -17,3 +17,4 @@ struct ipvs;
 /* As wire_vtbl.walk(). ipvs: to read its timeouts. */
 int walk_step(struct walk *walk, struct ipvs *ipvs, connection_fn *each, void *ctx);
 void walk_end(struct walk *walk);
+void walk_read_clocks(struct walk *walk, struct ipvs *ipvs); /* each walk begins with that */

@@ -22,11 +22,13 @@ static void renew_with_care(struct observer *o, const struct connection *c, stru
 }
 
 /* A policy may block probes and requests for an ACK, and Kubernetes soon takes a dead pod off its list. So silence ends nothing.
- * A client that has closed its socket answers with a reset, and the packet filter then forgets the connection. */
+ * A client that has closed its socket answers with a reset, which conntrack believes while a connection closes (not on 5.10).
+ * A firewall may answer so too, so the request waits until IPVS alone would have given up. */
 static void renew_until_reset(struct observer *o, const struct connection *c)
 {
 	(void)o->wire->v->send(o->wire, c, WIRE_RENEWAL);
-	(void)o->wire->v->send(o->wire, c, WIRE_NOTICE);
+	if (c->flow.idle_s >= IPVS_CLOSE_WAIT_S)
+		(void)o->wire->v->send(o->wire, c, WIRE_NOTICE);
 }
 
 static bool is_listed_pod(const struct observer *o, const struct connection *c, const struct seen_rs *rs)

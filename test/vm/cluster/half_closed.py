@@ -12,6 +12,7 @@ SERVICE, POD = rig.both("10.96.0.1", "fd00:96::1"), rig.both("10.244.1.2", "fd00
 NEXT_POD = rig.both("10.244.1.3", "fd00:1::3")
 NODE, EXTERNAL, NODE_PORT = "192.0.2.1", "203.0.113.7", 30001
 WORK_S = 200
+FIN_TIMEOUT_S = 60  # for so long, Linux answers for a socket that its program has closed
 NOT_REACHED = 3
 Ends = tuple[socket.socket, socket.socket]  # of the client, and of the server
 
@@ -151,13 +152,25 @@ def only_clients_that_wait_hold_a_terminating_pod(w: World) -> None:
     for client, _ in gone:
         client.close()
     w.replace_pod()
-    time.sleep(WORK_S)
+    time.sleep(WORK_S + FIN_TIMEOUT_S)
     answer(behind_firewall)
     for address in POD.values():
         done = w.sluice.command(f"wait drained {address} --timeout 20s")
         assert done.returncode == 0, done.stderr
     for _, server in gone:
         server.close()
+
+
+def a_firewall_that_resets_cuts_nothing_in_the_first_minute(w: World) -> None:
+    w.api.put(rig.service_object("web", SERVICE.values(), rig.named_ports(["tcp"], 80)))
+    w.put_pod()
+    w.start()
+    w.node.run("nft -f -", "table ip wall { chain out { type filter hook output priority 0; "
+                           "oif client ct state invalid reject with tcp reset; }; }")
+    waiting = w.ask(w.client)
+    w.replace_pod()
+    time.sleep(55)
+    answer(waiting)
 
 
 def closed_connections_leave_no_note(w: World) -> None:
@@ -177,8 +190,9 @@ def closed_connections_leave_no_note(w: World) -> None:
 
 CASES = rig.by_name(a_terminating_pod_delivers_its_results, a_director_renews_too, also_for_a_mark, a_dead_server_holds_no_drain,
                     a_client_that_has_gone_holds_no_drain, closed_connections_leave_no_note,
-                    a_pod_that_leaves_the_selector_delivers_its_results, only_clients_that_wait_hold_a_terminating_pod)
+                    a_pod_that_leaves_the_selector_delivers_its_results, only_clients_that_wait_hold_a_terminating_pod,
+                    a_firewall_that_resets_cuts_nothing_in_the_first_minute)
 QUICK = rig.by_name(a_terminating_pod_delivers_its_results, a_pod_that_leaves_the_selector_delivers_its_results,
-                    closed_connections_leave_no_note, only_clients_that_wait_hold_a_terminating_pod)
+                    closed_connections_leave_no_note)
 
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, World, CASES[name]), QUICK))
