@@ -25,8 +25,8 @@ const struct filter_rule filter_forwarding[] = {
 	{ CHAIN_CLOSED, "untracked, as after a failover", { TCP, FLAGS(TCP_ACK, TCP_ACK), RETURN }, 0 },
 	{ CHAIN_CLOSED, "new, from the clients' side", { V4, STEP(STEP_FROM_CLIENTS), DROP }, 0 },
 
-	/* This is the last nat chain. So it sees no flow that any program has masqueraded, which would clash with nothing. A queued
-	 * datagram skips the choice of another port. If the daemon does not run, conntrack therefore drops it. */
+	/* This is the last nat chain. So it sees no flow that any program has masqueraded, which would clash with nothing.
+	 * A queued datagram skips the choice of another port. If the daemon does not run, conntrack therefore drops it. */
 	{ CHAIN_CLASH, "routed, so not for a Service", { UDP, BOTH, SENT_TO(SET_BEGUN), ACCEPT }, 0 },
 	{ CHAIN_CLASH, "the server has sent first", { UDP, FIRST, BOTH, SERVED_BY(SET_BEGUN), STEP(STEP_QUEUE) }, 0 },
 	{ 0 },

@@ -225,8 +225,8 @@ def a_start_after_a_crash_knows_its_own_value(w: World) -> None:
 
 
 def cleanup_after_a_crash_restores_it(w: World) -> None:
-    for command in "cleanup", "cleanup --hand-over --force":
-        w.start()
+    for command, options in ("cleanup", ""), ("cleanup --hand-over --force", "--bind-mode=address"):
+        w.start(options)
         w.sluice.kill()
         assert timeout() == SHORT
         said = w.sluice.says(command)
