@@ -7,6 +7,7 @@
 static inline uint64_t hash_bytes(uint64_t hash, const void *p, size_t n)
 {
 	for (const unsigned char *b = p; n; n--, b++)
+		/* NOLINTNEXTLINE(clang-analyzer-core.UndefinedBinaryOperatorResult): it cannot see the bytes of wider numbers */
 		hash = (hash ^ *b) * 1099511628211u;
 	return hash;
 }

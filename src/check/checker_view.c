@@ -67,9 +67,12 @@ static void warn_in_trace(const struct checker *checker, struct arena *arena, st
 
 void checker_view(const struct checker *checker, struct view *view)
 {
-	for (struct view_vs *vs = view->vss; vs && vs < view->vss + view->n_vss; vs++)
+	for (size_t i = 0; i < view->n_vss; i++) {
+		struct view_vs *vs = &view->vss[i];
+
 		for (size_t j = 0; j < vs->n_rs; j++)
 			vs->rs[j].check = view_in(checker, view->arena, vs->service, &vs->key, &vs->rs[j].key);
+	}
 	warn_of_failed_check(view);
 	checker_view_drains(checker, view->drains, view->n_drains, view->arena);
 }

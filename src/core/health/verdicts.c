@@ -155,7 +155,10 @@ bool verdicts_set_ejected(struct verdicts *verdicts, const char *service, uint8_
 
 void verdicts_set_backups_wait(struct verdicts *verdicts, const char *service, bool wait)
 {
-	find_service(verdicts, service)->backups_wait = wait;
+	struct service_verdicts *of = find_service(verdicts, service);
+
+	if (of)
+		of->backups_wait = wait;
 }
 
 const struct service_verdicts *verdicts_of(const struct verdicts *verdicts, const char *service)

@@ -65,7 +65,7 @@ bool verdicts_set_check(struct verdicts *verdicts, const char *service, const st
 			struct mono now);
 bool verdicts_set_ejected(struct verdicts *verdicts, const char *service, uint8_t proto, const struct rs_key *rs,
 			  const struct ejected *ejected, struct mono now);
-void verdicts_set_backups_wait(struct verdicts *verdicts, const char *service, bool wait); /* the Service has to have a verdict */
+void verdicts_set_backups_wait(struct verdicts *verdicts, const char *service, bool wait); /* kept only with a verdict */
 
 /* verdicts and service may be NULL. NULL: all its backends are healthy. Borrowed until the next change, as are all below. */
 const struct service_verdicts *verdicts_of(const struct verdicts *verdicts, const char *service);

@@ -25,8 +25,8 @@ struct primary *primaries_find(const struct primaries *primaries, const char *se
 
 void primaries_set(struct primaries *primaries, const char *service, bool has_one)
 {
-	struct primary *primary = primaries_find(primaries, service);
 	const size_t n = strlen(service);
+	struct primary *primary = primaries_find(primaries, service);
 
 	if (primary && !has_one) {
 		map_remove(&primaries->services, service, n, primary);

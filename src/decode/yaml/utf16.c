@@ -9,6 +9,11 @@ bool utf16_has_mark(const char *text, size_t n)
 	return n >= 2 && (memcmp(text, "\xfe\xff", 2) == 0 || memcmp(text, "\xff\xfe", 2) == 0);
 }
 
+/* gcc's analyzer takes the -1 of a failed iconv_open() for an allocation. */
+#if __GNUC__ >= 10
+#pragma GCC diagnostic ignored "-Wanalyzer-malloc-leak"
+#endif
+
 void utf16_decode(struct text *text)
 {
 	CLEANUP(free_p) char *utf8 = NULL;
