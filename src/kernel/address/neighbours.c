@@ -1,4 +1,8 @@
-/* Asks for neighbours, and drops packets that wait for one which is the node itself.
+/* Asks for neighbours, and forgets those that are the node itself.
+ *
+ * A director that has lost a service address routes its packets onwards, and so learns the other director's MAC address. The
+ * kernel keeps that. At the next failover, packets would go there at once, before the address does. conntrack would take them
+ * without IPVS, and their connections would be reset. Without an entry, they wait until the other director has the address.
  *
  * Even without duplicate detection, an IPv6 address gets its local route from a work queue (addrconf_dad_work()), and keepalived
  * announces it before that. So the new director forwards the first packets, which wait for three seconds. If the address moves on
@@ -20,12 +24,11 @@ struct search {
 	struct nl_batch requests;
 };
 
-static void put_request(struct nl_batch *batch, uint16_t type, uint16_t flags, int device, const struct nlattr *address)
+static void put_neighbour(struct nl_batch *batch, uint16_t type, uint16_t flags, const struct ndmsg *head, const struct ip *ip)
 {
-	const struct ndmsg head = { .ndm_family = AF_INET6, .ndm_ifindex = device, .ndm_state = NUD_NONE };
-	struct nlmsghdr *nlh = nl_batch_put(batch, type, flags, &head, sizeof(head), MNL_ALIGN(address->nla_len));
+	struct nlmsghdr *nlh = nl_batch_put(batch, type, flags, head, sizeof(*head), MNL_ATTR_HDRLEN + sizeof(ip->bytes));
 
-	mnl_attr_put(nlh, NDA_DST, mnl_attr_get_payload_len(address), mnl_attr_get_payload(address));
+	mnl_attr_put(nlh, NDA_DST, ip_size(ip), ip->bytes);
 	nl_batch_end(batch, nlh);
 }
 
@@ -37,20 +40,22 @@ static int take_row(void *ctx, const struct nlmsghdr *nlh)
 	struct ndmsg head;
 	struct ip ip;
 
-	if (nl_attrs_of(nlh, sizeof(head), rules, ARRAY_SIZE(rules), at) < 0 || nl_ip(at[NDA_DST], AF_INET6, &ip) < 0)
+	if (nl_attrs_of(nlh, sizeof(head), rules, ARRAY_SIZE(rules), at) < 0)
 		return -EBADMSG;
 	memcpy(&head, mnl_nlmsg_get_payload(nlh), sizeof(head));
-	if (head.ndm_state != NUD_INCOMPLETE || !ips_have(search->addresses, &ip))
+	if (head.ndm_state & (NUD_PERMANENT | NUD_NOARP) || nl_ip(at[NDA_DST], head.ndm_family, &ip) < 0 ||
+	    !ips_have(search->addresses, &ip))
 		return 0;
-	/* Deleting it in this state would send ICMP errors, which end the clients' attempts (neigh_invalidate()). */
-	put_request(&search->requests, RTM_NEWNEIGH, NLM_F_REPLACE, head.ndm_ifindex, at[NDA_DST]);
-	put_request(&search->requests, RTM_DELNEIGH, 0, head.ndm_ifindex, at[NDA_DST]);
+	/* Deleting it while packets wait would send ICMP errors, which end the clients' attempts (neigh_invalidate()). */
+	head = (struct ndmsg){ .ndm_family = ip.family, .ndm_ifindex = head.ndm_ifindex, .ndm_state = NUD_NONE };
+	put_neighbour(&search->requests, RTM_NEWNEIGH, NLM_F_REPLACE, &head, &ip);
+	put_neighbour(&search->requests, RTM_DELNEIGH, 0, &head, &ip);
 	return 0;
 }
 
-static void drop_queued(struct nl_sock *nl, const struct ips *addresses)
+static void forget(struct nl_sock *nl, const struct ips *addresses)
 {
-	const struct ndmsg head = { .ndm_family = AF_INET6 };
+	const struct ndmsg head = { .ndm_family = AF_UNSPEC };
 	CLEANUP(nl_batch_fini) struct nl_batch dump = { 0 };
 	struct search search = { .addresses = addresses };
 
@@ -63,24 +68,14 @@ static void drop_queued(struct nl_sock *nl, const struct ips *addresses)
 	nl_batch_fini(&search.requests);
 }
 
-void neighbours_drop_queued(struct nl_sock *nl, const struct gap_key *keys, size_t n)
+void neighbours_forget_own(struct nl_sock *nl, const struct gap_key *keys, size_t n)
 {
 	struct ips addresses = { 0 };
 
 	for (size_t i = 0; i < n; i++)
-		if (keys[i].vs.ip.family == AF_INET6)
-			ips_set(&addresses, &keys[i].vs.ip, true);
-	if (addresses.list.n)
-		drop_queued(nl, &addresses);
+		ips_set(&addresses, &keys[i].vs.ip, true);
+	forget(nl, &addresses);
 	free(addresses.list.v);
-}
-
-static void put_neighbour(struct nl_batch *batch, uint16_t type, uint16_t flags, const struct ndmsg *head, const struct ip *ip)
-{
-	struct nlmsghdr *nlh = nl_batch_put(batch, type, flags, head, sizeof(*head), MNL_ATTR_HDRLEN + sizeof(ip->bytes));
-
-	mnl_attr_put(nlh, NDA_DST, ip_size(ip), ip->bytes);
-	nl_batch_end(batch, nlh);
 }
 
 static int take_state(void *ret, const struct nlmsghdr *nlh)

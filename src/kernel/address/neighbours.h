@@ -4,9 +4,9 @@
 
 struct gap_key;
 
-/* Silently drops the IPv6 packets that the node has meant to forward to the addresses of these keys, which it has by now.
- * nl: a socket of NETLINK_ROUTE. A failure costs only the connections of those packets. */
-void neighbours_drop_queued(struct nl_sock *nl, const struct gap_key *keys, size_t n);
+/* Deletes the entries for the addresses of these keys, which the node has by now. Silently drops the packets that wait for them.
+ * nl: a socket of NETLINK_ROUTE. */
+void neighbours_forget_own(struct nl_sock *nl, const struct gap_key *keys, size_t n);
 
 /* Lets the kernel ask for the address on a device, by ARP or neighbour discovery, unless it knows that a machine answers.
  * It sends a packet each second, at most three, and has a result within 10 s. */

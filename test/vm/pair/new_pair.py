@@ -424,6 +424,28 @@ def swap_roles(s):
     s.standby.sh(bring_back)
 
 
+def busy_connections_survive_repeated_failovers(s):
+    """Each one sends while no director has the address."""
+    def talk(conn, over, cut):
+        try:
+            while not over.wait(0.2):
+                ask(conn)
+        except OSError as e:
+            cut.append(e)
+        conn.close()
+
+    for n in range(4):
+        over, cut = threading.Event(), []
+        talks = [thread(talk, connect(s.client, WEB), over, cut) for _ in range(10)]
+        time.sleep(SYNC_S)
+        swap_roles(s)
+        time.sleep(SYNC_S)
+        over.set()
+        for each in talks:
+            each.join()
+        assert not cut, f"failover {n + 1}: {cut}"
+
+
 def the_playbook_of_the_manual_works(s):
     """It gives its commands to lb1, which is first the active director and then the standby."""
     s.servers[0].is_honest = True  # `undrain --wait` trusts one check
@@ -553,7 +575,7 @@ def passes(name):
 
 
 CASES = rig.by_name(a_new_pair, drains_and_the_doctor_ask_both, a_roll_survives_failovers, a_roll_survives_power_failures,
-                    the_playbook_of_the_manual_works, the_files_are_changed)
+                    the_playbook_of_the_manual_works, the_files_are_changed, busy_connections_survive_repeated_failovers)
 if "RELEASED" in os.environ:
     CASES |= rig.by_name(one_director_has_the_last_release, a_pair_of_the_last_release_is_upgraded)
 sys.exit(rig.main(__doc__, CASES, passes))
