@@ -136,10 +136,11 @@ def replace():
 
 
 def check_unprivileged():
-    """As the node's kernel sees the daemon: three capabilities, a seccomp filter, and process 1 of its own namespace."""
+    """As the node's kernel sees the daemon: three capabilities, a seccomp filter, and the pod's own PID namespace.
+    It is not process 1 there, which would miss a signal while it starts."""
     for node in NODES:
         status = ask_node(node, "cat /proc/$(pgrep --oldest --exact sluice)/status")
-        for line in (r"CapPrm:\t0+3400", r"CapBnd:\t0+3400", r"NoNewPrivs:\t1", r"Seccomp:\t2", r"NSpid:\t\d+\t1"):
+        for line in (r"CapPrm:\t0+3400", r"CapBnd:\t0+3400", r"NoNewPrivs:\t1", r"Seccomp:\t2", r"NSpid:\t\d+\t(?!1$)\d+"):
             assert re.search(f"(?m)^{line}$", status), (node, line, status)
         assert ask_node(node, "cat /proc/sys/net/ipv4/tcp_early_demux") == "0\n", "sluice cannot write sysctls"
 
