@@ -27,7 +27,6 @@ void backend_state_add(struct backend_state *sum, const struct backend_state *pa
 	sum->unsure |= part->unsure;
 	sum->keeps_clients |= part->keeps_clients;
 	sum->is_listed |= part->is_listed;
-	sum->is_counted |= part->is_counted;
 	sum->needs_lookup |= part->needs_lookup;
 	drain_progress_add(&sum->progress, part->progress);
 }

@@ -18,7 +18,6 @@ struct backend_state {
 	enum backend_use use;
 	bool keeps_clients;   /* clients with affinity may still connect to it, whatever its weight */
 	bool is_listed;       /* a virtual server has it, or wants it */
-	bool is_counted;      /* … and the one who asks believes this director's counters there */
 	bool needs_lookup;    /* the counters may miss its synced connections (core/drain/synced.h) */
 	struct drain_progress progress; /* of all its real servers */
 	uint64_t version;     /* all this is true of this version of the slices, or a later one; 0: they have no versions */
