@@ -53,9 +53,8 @@ def objects(world, withdrawn):
     for node in range(world.nodes + 1):
         yield rig.node_object("n%d" % node, each("{}", node_address(node)))
     for service in world.services:
-        notes = {"sluice/scheduler": service.scheduler}
-        if service.backups:
-            notes["sluice/health-check"] = "http://:%d/" % CHECK_PORT
+        check = "http://:%d/" % CHECK_PORT if service.backups else "none"  # a cluster has no default check
+        notes = {"sluice/scheduler": service.scheduler, "sluice/health-check": check}
         port = node_port(world, service)
         yield rig.service_object(service.name, [cluster_ip(world, service)],
                                  [{"port": 80, "protocol": service.protocol, "nodePort": port}], annotations=notes,
