@@ -113,7 +113,7 @@ static void a_client_that_pauses_keeps_its_backend(void)
 		if (send(c.fd, bytes, sizeof(bytes), MSG_DONTWAIT | MSG_NOSIGNAL) < 0)
 			pause_ms(1);
 	scene_backends(s, 6);
-	await(CHANGE_MS, log_count(s->w, " rs-zero ") == 2, "the backend does not drain");
+	await(CHANGE_MS, log_count(s->w, " rs-zero vs=203.0.113.10:80/tcp rs=192.0.2.11:") == 1, "the backend does not drain");
 	hold(25000, log_count(s->w, "rs-del vs=203.0.113.10:80/tcp") == 0, "the drain has cut a connection");
 	need(recv(c.fd, bytes, sizeof(bytes), 0) > 0, "the client cannot read on: %s", strerror(errno));
 }
