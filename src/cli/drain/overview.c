@@ -45,6 +45,7 @@ static void read_report(struct overview *overview, size_t i, enum condition unti
 	report->state = member_is_true(reply->answer, condition_word(until)) ? REPORT_DONE : REPORT_BUSY;
 	read_addresses(json_object_get(part, "holds"), &report->part.holds);
 	read_addresses(json_object_get(part, "lacks"), &report->part.lacks);
+	read_addresses(json_object_get(part, "announces"), &report->part.announces);
 	report->part.shares = member_is_true(part, "shares");
 	if (member_is_true(reply->answer, "byHand"))
 		overview->drained |= DIRECTOR(i);

@@ -5,6 +5,7 @@ void director_part_fini(struct director_part *part)
 {
 	free(part->holds.list.v);
 	free(part->lacks.list.v);
+	free(part->announces.list.v);
 	*part = (struct director_part){ 0 };
 }
 
@@ -32,7 +33,7 @@ static size_t find(const struct director_report *reports, size_t n, unsigned sta
 static bool has_holder(const struct director_report *reports, size_t n, const struct ip *address)
 {
 	for (size_t i = 0; i < n; i++)
-		if (ips_have(&reports[i].part.holds, address))
+		if (ips_have(&reports[i].part.holds, address) || ips_have(&reports[i].part.announces, address))
 			return true;
 	return false;
 }

@@ -10,9 +10,10 @@
 
 /* A director's part at the addresses of one server's virtual servers. */
 struct director_part {
-	struct ips holds; /* it has them on a network card */
-	struct ips lacks; /* it is the standby */
-	bool shares;      /* it serves others that any director may serve at the same time */
+	struct ips holds;     /* it has them on a network card */
+	struct ips lacks;     /* it is the standby */
+	bool shares;          /* it serves others that any director may serve at the same time */
+	struct ips announces; /* all that it has on a card: only the standby may remember that the server was behind one */
 };
 void director_part_fini(struct director_part *part);
 

@@ -12,10 +12,6 @@
 #define YIELD_MS 100      /* a read pauses for changes, but no longer than this */
 #define OPEN_LISTED 1000  /* closed connections fill only a tenth of that */
 
-struct early_copy {
-	struct vs_key vs;
-	struct rs_key rs;
-};
 struct early_copies {
 	VEC(struct early_copy) list;
 };
@@ -25,7 +21,7 @@ struct lookup {
 	struct synced synced;
 	struct kernel_flows flows; /* of the last complete read, … */
 	bool has_flows;            /* … if there was one */
-	struct mono asked_at, awaited_until, reread_at;
+	struct mono asked_since, asked_at, awaited_until, reread_at;
 	enum drain_interest wants, gets; /* from the next read, and from the one that runs */
 	struct synced_count found;       /* these two by the running read */
 	struct kernel_flows new_flows;
@@ -76,7 +72,7 @@ void observer_ask_lookup(struct observer *o, const struct ip *server, enum drain
 		forget(o, TAKE(l));
 	if (!l) {
 		l = xmalloc(sizeof(*l));
-		*l = (struct lookup){ .server = *server };
+		*l = (struct lookup){ .server = *server, .asked_since = now };
 		map_add(&o->lookups.servers, server, sizeof(*server), l);
 	}
 	l->asked_at = now;
@@ -104,7 +100,7 @@ struct drain_progress observer_early(const struct observer *o, const struct ip *
 	if (!l)
 		return (struct drain_progress){ .hold = HOLD_NONE };
 	for (size_t i = 0; i < l->early.list.n; i++)
-		n[judge(ctx, &l->early.list.v[i].vs, &l->early.list.v[i].rs)]++;
+		n[judge(ctx, &l->early.list.v[i], l->asked_since)]++;
 	progress = synced_early_progress(&l->synced, n[EARLY_HOLDS]);
 	progress.uncut = n[EARLY_UNCUT];
 	return progress;
@@ -153,7 +149,7 @@ static void take_row(void *ctx, const struct connection *c)
 	if (!l || l->gets == INTEREST_NONE)
 		return;
 	if (is_early_copy(o, c)) {
-		*vec_push(&l->new_early.list) = (struct early_copy){ c->vs, c->rs };
+		*vec_push(&l->new_early.list) = (struct early_copy){ .vs = c->vs, .rs = c->rs };
 		return;
 	}
 	if (!may_hold_wide_drain(o, c))
@@ -161,6 +157,8 @@ static void take_row(void *ctx, const struct connection *c)
 	if (c->flow.synced) {
 		l->found.all++;
 		l->found.open += flow_is_active(&c->flow);
+		if (c->vs.proto == PROTO_UDP || flow_is_active(&c->flow))
+			*vec_push(&l->new_early.list) = (struct early_copy){ .vs = c->vs, .rs = c->rs, .is_wide = true };
 	}
 	l->new_flows.n[c->flow.state]++;
 	if (l->new_flows.rows.n < (flow_is_closed(&c->flow) ? OPEN_LISTED / 10 : OPEN_LISTED))

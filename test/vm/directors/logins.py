@@ -5,6 +5,7 @@ import subprocess
 
 import lab
 import rig
+from lab import CHECK, VIP
 from lan import ROOT, Command
 
 CLONE_NEWNS = 0x20000
@@ -83,3 +84,15 @@ class Site(lab.Site):
     def __init__(self, folder, directors=2):
         prepare_machine()
         super().__init__(folder, directors)
+
+
+def service(name="web", address=VIP, key="ports: [80]", servers="web1, web2, web3"):
+    return f'{name}: {{address: "{address}", {key}, servers: [{servers}], forwarding: route, {CHECK}}}'
+
+
+def start(s, *services, options="--connection-sync eth0"):
+    for d in s.directors:
+        d.write(*services or [service()])
+        d.join(options)
+    s.activate(s.directors[0])
+    return s.directors

@@ -6,7 +6,7 @@
 #include <sys/socket.h>
 
 /* One word for each director: "?" if it is silent; otherwise "." (done) or "!" (busy), and a letter for each address, which is a
- * capital if it holds that. "*": it shares addresses. */
+ * capital if it holds that. "*": it shares addresses. "+": it has the address a, but knows nothing of the server there. */
 static size_t parse(const char *text, struct director_report *ret)
 {
 	size_t n = 0;
@@ -20,6 +20,8 @@ static size_t parse(const char *text, struct director_report *ret)
 			ret[n++].state = *text == '.' ? REPORT_DONE : REPORT_BUSY;
 		else if (*text == '*')
 			ret[n - 1].part.shares = true;
+		else if (*text == '+')
+			ips_set(&ret[n - 1].part.announces, &(struct ip){ AF_INET, { 203, 0, 113, 'a' } }, true);
 		else if (*text != ' ')
 			ips_set(isupper(*text) ? &ret[n - 1].part.holds : &ret[n - 1].part.lacks, &ip, true);
 	}
@@ -44,6 +46,7 @@ static void roles_counts_and_silence_give_the_verdict(void **state)
 		{ ".Ab !aB", DIRECTORS_BUSY, 1 },
 		{ ".Ab .ab", DIRECTORS_NO_HOLDER, 'b' },
 		{ ".A .ab", DIRECTORS_NO_HOLDER, 'b' },
+		{ ".B+ .ab", DIRECTORS_DONE, 0 },
 		{ ".A ?", DIRECTORS_DONE_WITHOUT, 1 },
 		{ ".AB ? .ab", DIRECTORS_DONE_WITHOUT, 1 },
 		{ "!A ?", DIRECTORS_BUSY, 0 },
