@@ -30,10 +30,16 @@ static size_t find(const struct director_report *reports, size_t n, unsigned sta
 	return first;
 }
 
+/* An address is on the card a moment before the director has taken its new role. */
+static bool is_holder(const struct director_part *part, const struct ip *address)
+{
+	return ips_have(&part->holds, address) || (ips_have(&part->announces, address) && !ips_have(&part->lacks, address));
+}
+
 static bool has_holder(const struct director_report *reports, size_t n, const struct ip *address)
 {
 	for (size_t i = 0; i < n; i++)
-		if (ips_have(&reports[i].part.holds, address) || ips_have(&reports[i].part.announces, address))
+		if (is_holder(&reports[i].part, address))
 			return true;
 	return false;
 }

@@ -45,16 +45,6 @@ static void move_to_arena(struct ips *ips, struct arena *arena)
 		ips->list.v = arena_dup(arena, list, ips->list.n * sizeof(*list));
 }
 
-struct director_part director_whole_part(const struct reconcile *r)
-{
-	struct director_part part = { 0 };
-	const struct seen_vs *vs;
-
-	MAP_EACH(&r->observed.vss, vs)
-		add_vs(r, vs, &part);
-	return part;
-}
-
 /* For a backend that it does not know, all addresses count. */
 static struct director_part part_of(const struct reconcile *r, const struct backend *backend, struct arena *arena)
 {
@@ -66,7 +56,8 @@ static struct director_part part_of(const struct reconcile *r, const struct back
 		if (has_or_had(r, vs, backend, &names, arena))
 			add_vs(r, vs, &part);
 	if (!part.holds.list.n && !part.lacks.list.n && !part.shares)
-		part = director_whole_part(r);
+		MAP_EACH(&r->observed.vss, vs)
+			add_vs(r, vs, &part);
 	part.announces = r->facts.announced;
 	part.announces.list.v = arena_dup(arena, part.announces.list.v, part.announces.list.n * sizeof(struct ip));
 	move_to_arena(&part.holds, arena);

@@ -1,5 +1,6 @@
 #!/usr/bin/python3 -B
 """Waits find the copies of connections that a director's kernel forwards, but does not count. $SLUICE is the program."""
+import socket
 import sys
 import time
 
@@ -148,9 +149,48 @@ def early_copies_on_a_standby_hold_no_wait(s):
     lb1.expect("drain web3 --wait --timeout 20s", 0)
 
 
+def a_standbys_copy_at_a_marks_other_address_holds_no_wait(s):
+    """The site's rule marks two addresses. lb2 is active only for a third, and keeps the copy of a cut connection."""
+    third = "203.0.113.12"
+    for d in s.directors:
+        d.space.run("nft -f -", "table inet site { chain marking { type filter hook prerouting priority mangle\n"
+                                f"ip daddr {{ {VIP}, {SECOND_VIP} }} meta mark set 7\n}}; }}")
+    lb1, lb2 = start(s, service(key="firewall-mark: 7", servers="web1, web2"), service("shop", third, servers="web1, web2"))
+    s.activate(lb1, address=SECOND_VIP)
+    s.activate(lb2, address=third)
+    lb1.write(service(key="firewall-mark: 7"), service("shop", third, servers="web1, web2"))
+    lb1.expect("reload --here", 0)
+    with s.connection_to("web3", address=SECOND_VIP) as client:
+        keep_busy([client], 2 * SYNC_S)
+        lb1.expect("drain web3 --here --wait --limit 1s", 0)
+        lb1.expect(f"wait drained {WEB3} --timeout 20s", 0)
+
+
+def a_marks_copy_holds_no_wait_for_one_port(s):
+    lb1, lb2 = start(s, service(key="ports: [80, 443], firewall-mark: 7"), service("shop", SECOND_VIP, key="ports: [443]"))
+    with s.connection_to("web3", 443) as client:
+        keep_busy([client], SYNC_S)
+        for address in VIP, SECOND_VIP:
+            s.activate(lb2, address=address)
+        lb2.expect(f"drain {WEB3}:443 --wait --timeout 20s", 1, "name the server without a port")
+
+
+def a_long_lookup_hides_no_typo(s):
+    lb1, _ = start(s, service(), f"dns: {{address: {VIP}, ports: [53/udp], servers: [web1, web2], forwarding: route}}")
+    with s.client.entered():
+        for i in range(20000):
+            with socket.socket(type=socket.SOCK_DGRAM) as flow:
+                flow.bind((f"198.18.0.{1 + i % 250}", 0))
+                flow.sendto(b"?", (VIP, 53))
+    lb1.expect("wait quiet 10.1.0.98", 1, "unknown backend")
+    lb1.expect("wait drained 10.1.0.99", 1, "unknown backend")
+
+
 CASES = rig.by_name(early_copies_hold_a_wait, a_removed_server_holds_a_wait_after_a_boot,
                     a_marks_removed_server_holds_a_wait_after_a_boot, a_server_that_left_one_service_holds_a_wait_after_a_boot,
                     a_server_that_left_one_mark_holds_a_wait_after_a_boot, a_marks_copy_holds_a_wait_beside_a_standby_address,
                     a_copy_makes_its_server_known, a_limit_counts_from_the_wait_if_the_service_never_had_the_server,
-                    a_standbys_copy_of_a_removed_server_holds_no_wait, early_copies_on_a_standby_hold_no_wait)
+                    a_standbys_copy_of_a_removed_server_holds_no_wait, early_copies_on_a_standby_hold_no_wait,
+                    a_standbys_copy_at_a_marks_other_address_holds_no_wait, a_marks_copy_holds_no_wait_for_one_port,
+                    a_long_lookup_hides_no_typo)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, Site, CASES[name])))

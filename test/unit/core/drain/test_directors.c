@@ -47,6 +47,7 @@ static void roles_counts_and_silence_give_the_verdict(void **state)
 		{ ".Ab .ab", DIRECTORS_NO_HOLDER, 'b' },
 		{ ".A .ab", DIRECTORS_NO_HOLDER, 'b' },
 		{ ".B+ .ab", DIRECTORS_DONE, 0 },
+		{ ".a .a+", DIRECTORS_NO_HOLDER, 'a' },
 		{ ".A ?", DIRECTORS_DONE_WITHOUT, 1 },
 		{ ".AB ? .ab", DIRECTORS_DONE_WITHOUT, 1 },
 		{ "!A ?", DIRECTORS_BUSY, 0 },
