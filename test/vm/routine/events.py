@@ -64,7 +64,12 @@ def lose_the_back_for_long(w, rng):
     ports = [f"d1-{BACK}"]
     with isolation(w, BACK):
         w.set_ports(ports, "nomaster")
-        unplug(w, rng, ports, 49)
+        w.set_ports(ports, "down")
+        time.sleep(15)
+        for site in w.sites:  # otherwise chance decides when the client's entries expire, and with that whether 55 flows fail
+            site.client.space.ip([f"neigh flush dev eth{FRONT}"])
+        pause(rng, 34)
+        w.set_ports(ports, "up")
         time.sleep(5)
         w.set_ports(ports, f"master lan{BACK}")
 
