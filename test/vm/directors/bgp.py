@@ -16,7 +16,7 @@ import release
 import rig
 from fabric import FIT, LAST_RESORT, VIPS, Site, blocks_of
 from lan import ROOT, Command
-from traffic import IDLE_S, PATIENCE_S, Flow, Load
+from traffic import BUSY_S, IDLE_S, PATIENCE_S, Flow, Load
 
 CHECK, = blocks_of("4. Check each director")
 REBOOT_ALL, = blocks_of("Upgrade or reboot all directors")
@@ -184,8 +184,11 @@ def anycast_has_no_last_resort(s):
 def a_drain_ends_at_its_limit(s):
     boot_quickly(s, 2)
     load, began = Load(s, per_s=2), time.monotonic()
-    s.directors[0].sh(DRAIN)
+    drain, undrain = DRAIN.splitlines()
+    s.directors[0].sh(drain)
     assert time.monotonic() - began < 60
+    time.sleep(BUSY_S + 1)  # a connection without a packet before the undrain would be scheduled to its server again
+    s.directors[0].sh(undrain)
     load.finish()
     cut = {flow.server for flow in load.long if flow.fault}
     assert cut == {"web1"}, f"connections were cut at {cut}"
