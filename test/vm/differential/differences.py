@@ -76,9 +76,11 @@ SHARED = {
     "Narrow path": Row(
         lambda c: sends_much(c) and c.way.startswith("node-port") and c.protocol == "tcp",
         [Case(talks.upload, 60000, "node-port", "tcp", 4, "node", "there")]),
-    "UDP server on all addresses": Row(
-        lambda c: c.talk is talks.any_address and c.protocol == "udp" and c.backend == "node",
-        [Case(talks.any_address, None, "cluster-ip", "udp", 4, "pod", "node")]),
+    "Server on all addresses": Row(
+        lambda c: c.talk is talks.any_address and c.backend == "node" and
+        (c.protocol == "udp" or c.protocol == "sctp" and c.client in ("pod", "here")),
+        [Case(talks.any_address, None, "cluster-ip", "udp", 4, "pod", "node"),
+         Case(talks.any_address, None, "cluster-ip", "sctp", 6, "pod", "node")]),
     "Lost address": Row(
         lambda c: c.talk is talks.renewal and (is_masqueraded(c) or c.way.startswith("node-port") or c.backend == "node"),
         [Case(talks.renewal, None, "balancer", "tcp", 4, "pod", "there")]),

@@ -5,7 +5,7 @@ to be a difference, and `sluice doctor` has to name it where the row says so.
     oracle.py [-q] [TALK…]    as root on a kernel with IPVS; SLUICE names the program
 
 kube-proxy's results come from kube-proxy.txt. With KUBERNETES=FOLDER, the kube-proxy there runs first, and has to give the same
-results; --record writes them instead. doctor is then also asked beside it, as before a take-over."""
+results; --record writes them instead. doctor and plan are then also asked beside it, as before a take-over."""
 import argparse
 import json
 import os
@@ -38,6 +38,9 @@ class KubeProxyNetwork(network.Network):
         self.api.put(*network.objects())
         self.launch_kube_proxy(program, "--proxy-mode nftables")
 
+    def await_served(self):
+        """kube-proxy does not react when the node loses an address, so its rules are still there."""
+
 
 def ask_doctor(net):
     time.sleep(LOOK_S)
@@ -53,6 +56,8 @@ def wrong_doctor(net, case, usual):
     if not words and case not in HARMLESS + NOT_BOUND * (not isinstance(net, KubeProxyNetwork)):
         return None
     said = [line for line in ask_doctor(net) if line not in usual]
+    if case.talk in (habits.policy_routing, habits.ipsec) and isinstance(net, KubeProxyNetwork):  # only plan knows the backends
+        said.append(net.sluice.says(f"plan {net.api.options} {network.OPTIONS} --output=json"))
     if words and not any(words in line for line in said):
         return "doctor does not say \"%s\", but %s" % (words, said)
     return not words and any(line.startswith("problem") or "this nat rule" in line for line in said) and "doctor says %s" % said
