@@ -149,7 +149,7 @@ static void take_row(void *ctx, const struct connection *c)
 	if (!l || l->gets == INTEREST_NONE)
 		return;
 	if (is_early_copy(o, c)) {
-		*vec_push(&l->new_early.list) = (struct early_copy){ .vs = c->vs, .rs = c->rs };
+		*vec_push(&l->new_early.list) = (struct early_copy){ c->vs, c->rs };
 		return;
 	}
 	if (!may_hold_wide_drain(o, c))
@@ -157,8 +157,6 @@ static void take_row(void *ctx, const struct connection *c)
 	if (c->flow.synced) {
 		l->found.all++;
 		l->found.open += flow_is_active(&c->flow);
-		if (c->vs.proto == PROTO_UDP || flow_is_active(&c->flow))
-			*vec_push(&l->new_early.list) = (struct early_copy){ .vs = c->vs, .rs = c->rs, .is_wide = true };
 	}
 	l->new_flows.n[c->flow.state]++;
 	if (l->new_flows.rows.n < (flow_is_closed(&c->flow) ? OPEN_LISTED / 10 : OPEN_LISTED))

@@ -9,7 +9,6 @@ from lab import SECOND_VIP, SERVERS, SYNC_S, VIP, keep_busy
 from logins import Site, service, start
 
 WEB3 = SERVERS["web3"]
-MARK = "ports: [80], firewall-mark: 7"
 RESYNC_S = 30 + 2 * SYNC_S  # by then, a busy connection has been copied again
 
 
@@ -47,25 +46,15 @@ def remove_before_a_boot(s, key, *others):
     return client
 
 
-def assert_copy_holds_a_wait(s, client):
+def a_removed_server_holds_a_wait_after_a_boot(s):
     lb1, lb2 = s.directors
+    client = remove_before_a_boot(s, "ports: [80]")
+    s.activate(lb2)
     for d in lb1, lb2:
         d.expect(f"wait drained {WEB3} --timeout 8s", 3, "on lb2: 1 connection is open")
     assert keep_busy([client]) == ["web3"]
     client.close()
     lb2.begin(f"wait drained {WEB3} --timeout 150s").expect(0, "no connection is left", limit_s=160)
-
-
-def a_removed_server_holds_a_wait_after_a_boot(s):
-    client = remove_before_a_boot(s, "ports: [80]")
-    s.activate(s.directors[1])
-    assert_copy_holds_a_wait(s, client)
-
-
-def a_marks_removed_server_holds_a_wait_after_a_boot(s):
-    client = remove_before_a_boot(s, MARK)
-    s.activate(s.directors[1])
-    assert_copy_holds_a_wait(s, client)
 
 
 def a_server_that_left_one_service_holds_a_wait_after_a_boot(s):
@@ -77,26 +66,6 @@ def a_server_that_left_one_service_holds_a_wait_after_a_boot(s):
     lb2.expect("drain web3", 0)
     lb1.expect(f"wait drained {WEB3} --timeout 8s", 3, "on lb2: 1 connection is open")
     assert keep_busy([client]) == ["web3"]
-
-
-def a_server_that_left_one_mark_holds_a_wait_after_a_boot(s):
-    lb1, lb2 = s.directors
-    client = remove_before_a_boot(s, MARK, service("shop", SECOND_VIP))
-    for address in VIP, SECOND_VIP:
-        s.activate(lb2, address=address)
-    lb1.unplug()
-    lb2.expect("drain web3 --without lb1 --wait --timeout 8s", 3, "1 connection is open")
-    lb2.expect("wait drained web3 --here --service web --timeout 3s", 3, "1 connection is open")
-    lb2.expect("wait drained web3 --here --service shop --timeout 8s", 0)
-    assert keep_busy([client]) == ["web3"]
-
-
-def a_marks_copy_holds_a_wait_beside_a_standby_address(s):
-    lb1, lb2 = s.directors
-    client = remove_before_a_boot(s, MARK, service("shop", SECOND_VIP, servers="web1, web2"))
-    s.activate(lb1, address=SECOND_VIP)
-    s.activate(lb2)
-    assert_copy_holds_a_wait(s, client)
 
 
 def a_copy_makes_its_server_known(s):
@@ -128,7 +97,7 @@ def a_standbys_copy_of_a_removed_server_holds_no_wait(s):
     """lb2 is active for another mark, and keeps the copy of a connection that lb1 has cut."""
     lb1, lb2 = s.directors
     shop = service("shop", SECOND_VIP, key="ports: [80], firewall-mark: 8", servers="web1, web2")
-    with remove_before_a_boot(s, MARK + ", drain-limit: 45s", shop):
+    with remove_before_a_boot(s, "ports: [80], firewall-mark: 7, drain-limit: 45s", shop):
         s.activate(lb2, address=SECOND_VIP)
         lb1.expect(f"wait drained {WEB3} --timeout 20s", 0)
 
@@ -149,32 +118,6 @@ def early_copies_on_a_standby_hold_no_wait(s):
     lb1.expect("drain web3 --wait --timeout 20s", 0)
 
 
-def a_standbys_copy_at_a_marks_other_address_holds_no_wait(s):
-    """The site's rule marks two addresses. lb2 is active only for a third, and keeps the copy of a cut connection."""
-    third = "203.0.113.12"
-    for d in s.directors:
-        d.space.run("nft -f -", "table inet site { chain marking { type filter hook prerouting priority mangle\n"
-                                f"ip daddr {{ {VIP}, {SECOND_VIP} }} meta mark set 7\n}}; }}")
-    lb1, lb2 = start(s, service(key="firewall-mark: 7", servers="web1, web2"), service("shop", third, servers="web1, web2"))
-    s.activate(lb1, address=SECOND_VIP)
-    s.activate(lb2, address=third)
-    lb1.write(service(key="firewall-mark: 7"), service("shop", third, servers="web1, web2"))
-    lb1.expect("reload --here", 0)
-    with s.connection_to("web3", address=SECOND_VIP) as client:
-        keep_busy([client], 2 * SYNC_S)
-        lb1.expect("drain web3 --here --wait --limit 1s", 0)
-        lb1.expect(f"wait drained {WEB3} --timeout 20s", 0)
-
-
-def a_marks_copy_holds_no_wait_for_one_port(s):
-    lb1, lb2 = start(s, service(key="ports: [80, 443], firewall-mark: 7"), service("shop", SECOND_VIP, key="ports: [443]"))
-    with s.connection_to("web3", 443) as client:
-        keep_busy([client], SYNC_S)
-        for address in VIP, SECOND_VIP:
-            s.activate(lb2, address=address)
-        lb2.expect(f"drain {WEB3}:443 --wait --timeout 20s", 1, "name the server without a port")
-
-
 def a_long_lookup_hides_no_typo(s):
     lb1, _ = start(s, service(), f"dns: {{address: {VIP}, ports: [53/udp], servers: [web1, web2], forwarding: route}}")
     with s.client.entered():
@@ -187,10 +130,8 @@ def a_long_lookup_hides_no_typo(s):
 
 
 CASES = rig.by_name(early_copies_hold_a_wait, a_removed_server_holds_a_wait_after_a_boot,
-                    a_marks_removed_server_holds_a_wait_after_a_boot, a_server_that_left_one_service_holds_a_wait_after_a_boot,
-                    a_server_that_left_one_mark_holds_a_wait_after_a_boot, a_marks_copy_holds_a_wait_beside_a_standby_address,
-                    a_copy_makes_its_server_known, a_limit_counts_from_the_wait_if_the_service_never_had_the_server,
+                    a_server_that_left_one_service_holds_a_wait_after_a_boot, a_copy_makes_its_server_known,
+                    a_limit_counts_from_the_wait_if_the_service_never_had_the_server,
                     a_standbys_copy_of_a_removed_server_holds_no_wait, early_copies_on_a_standby_hold_no_wait,
-                    a_standbys_copy_at_a_marks_other_address_holds_no_wait, a_marks_copy_holds_no_wait_for_one_port,
                     a_long_lookup_hides_no_typo)
 sys.exit(rig.main(__doc__, CASES, lambda name: rig.play(name, Site, CASES[name])))
