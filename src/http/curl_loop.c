@@ -180,9 +180,12 @@ void curl_loop_add(struct curl_loop *loop, CURL *easy)
 	(void)curl_multi_add_handle(loop->multi, easy);
 }
 
+/* A request that fails with a full buffer takes libcurl's call for urgent work with it, so on_soon() needs its own. */
 void curl_loop_remove(struct curl_loop *loop, CURL *easy)
 {
 	(void)curl_multi_remove_handle(loop->multi, easy);
+	if (loop->rereads && !loop->stopped)
+		timer_once(&loop->soon, on_soon, 0);
 }
 
 void curl_loop_run_all(struct curl_loop *loop)

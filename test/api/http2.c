@@ -8,6 +8,7 @@
 #include <string.h>
 
 #define REQUESTS 6
+#define ROUNDS 18 /* each adds a request */
 #define LIMIT_MS 20000
 #define PATIENT_MS 60000 /* such a request notices no silence within the limit */
 #define LIST 0           /* as lasts_ms */
@@ -18,11 +19,12 @@ struct reply {
 	size_t bytes;
 	bool begun, ended, silent, failed;
 	bool refuses; /* its body */
+	bool is_slow; /* to take its body */
 };
 
 static struct api *world;
 static struct kube_http *http;
-static struct reply replies[REQUESTS];
+static struct reply replies[REQUESTS + ROUNDS];
 
 #define AWAIT(condition)                                                                \
 	for (const struct mono until = mono_after(mono_now(), LIMIT_MS); !(condition);) \
@@ -50,6 +52,8 @@ static int on_body(void *ctx, const void *bytes, size_t n, struct err *err)
 	struct reply *reply = ctx;
 
 	reply->bytes += n;
+	if (reply->is_slow)
+		uv_sleep(2);
 	return reply->refuses ? -1 : 0;
 }
 
@@ -153,6 +157,27 @@ static void an_event_follows_the_data_of_a_request_that_gives_up(void **state)
 	}
 }
 
+/* After a millisecond's delay, libcurl runs the request with the full buffer in the same pass, and so asks for no other. */
+static void an_event_follows_a_request_that_gives_up_after_a_delay(void **state)
+{
+	size_t sent[REQUESTS] = { 0 };
+
+	begin(REQUESTS, WATCH, PATIENT_MS);
+	for (int i = REQUESTS; i < REQUESTS + ROUNDS && !replies[0].ended; i++) {
+		const int slow = i % REQUESTS;
+
+		request(i, WATCH, PATIENT_MS);
+		say(world, "send H%d", i);
+		AWAIT(replies[i].begun);
+		settle();
+		replies[i].refuses = replies[slow].is_slow = true;
+		say(world, "send D%d:1 | D%d:10000 | D%d:10000 D0:1", slow, i, i);
+		sent[slow]++;
+		sent[0]++;
+		AWAIT(replies[i].ended && (replies[0].bytes == sent[0] || replies[0].ended));
+	}
+}
+
 /* The loop turns for the world's tick, every 20 ms. A slow machine only makes the turns fewer. */
 static void quiet_watches_leave_the_loop_asleep(void **state)
 {
@@ -249,6 +274,7 @@ int main(int argc, char **argv)
 		CASE(a_list_ends_with_much_data),
 		CASE(an_event_follows_a_large_one),
 		CASE(an_event_follows_the_data_of_a_request_that_gives_up),
+		CASE(an_event_follows_a_request_that_gives_up_after_a_delay),
 		CASE(quiet_watches_leave_the_loop_asleep),
 		CASE(a_ping_keeps_quiet_watches),
 		CASE(a_watch_that_outlasts_its_time_is_given_up),
