@@ -254,7 +254,7 @@ def a_mark_drains_by_the_counters():
     until(lambda: calls(s.client, WEB6, 8) == {"n1": 6, "n2": 2}, s.problems)
     assert "without an `address`" in " ".join(d.sh("sluice status --brief; sluice status").split())
     refused = d.attempt("sluice roll web --here -- true {}")
-    assert refused.returncode == 1 and "add an `address`" in " ".join(refused.stdout.split()), refused.stdout
+    assert refused.returncode == 1 and "give that Service an `address`" in " ".join(refused.stdout.split()), refused.stdout
     held = Held(s.client, [WEB6] * 4)
     d.write("/etc/sluice/all.yaml", file(maintenance="n1"))
     assert d.attempt("sluice reload; sluice wait drained n1 --here --timeout 5s").returncode == 3
