@@ -8,7 +8,7 @@ import socket
 import threading
 import time
 
-TIMEOUT = 5  # seconds
+TIMEOUT, SLOW = 5, 1  # seconds
 
 
 class Ports:
@@ -76,7 +76,8 @@ def answers(target):
 
 class Clients:
     """Each target (address, port, the client's address or "") gets a new connection after each pause in seconds, also while earlier ones hang. `kept`
-    more connections to it stay open, and ask once a second. The file `log` gets a line for each failure."""
+    more connections to it stay open, and ask once a second. The file `log` gets a line for each failure and each slow connection:
+    if the connections after a timeout are slow too, the whole node has stalled."""
 
     def __init__(self, targets, pause, log, kept=0):
         self.log, self.results, self.over = log, [], threading.Event()
@@ -92,9 +93,11 @@ class Clients:
             began = time.time()
         connection.close()
         self.results.append(failure)
-        if failure:
+        seconds = time.time() - began
+        if failure or (seconds > SLOW and not keep):
+            when = "%s.%03d" % (time.strftime("%T", time.gmtime(began)), began % 1 * 1000)
             with open(self.log, "a") as f:
-                print("%s.%03d %s:%d %s" % (time.strftime("%T", time.gmtime(began)), began % 1 * 1000, address, port, failure), file=f)
+                print("%s %s:%d %s after %.1f s" % (when, address, port, failure or "answered", seconds), file=f)
 
     def keep(self, target):
         self.connect(target, keep=True)
