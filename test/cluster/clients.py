@@ -77,7 +77,7 @@ def answers(target):
 class Clients:
     """Each target (address, port, the client's address or "") gets a new connection after each pause in seconds, also while earlier ones hang. `kept`
     more connections to it stay open, and ask once a second. The file `log` gets a line for each failure and each slow connection:
-    if the connections after a timeout are slow too, the whole node has stalled."""
+    if the connections after a timeout are slow too, the server or its node has stalled."""
 
     def __init__(self, targets, pause, log, kept=0):
         self.log, self.results, self.over = log, [], threading.Event()
