@@ -7,14 +7,13 @@
 #include <string.h>
 #include <sys/socket.h>
 
-/* Keeps the first bits of ip. */
-static void cut(struct ip *ip, unsigned bits)
+struct cidr cidr_around(const struct ip *ip, unsigned bits)
 {
-	for (size_t i = 0; i < ip_size(ip); i++) {
-		unsigned left = bits > i * 8 ? bits - (unsigned)i * 8 : 0;
+	struct cidr cidr = { *ip, (uint8_t)bits };
 
-		ip->bytes[i] &= (uint8_t)(left >= 8 ? 0xff : 0xff << (8 - left));
-	}
+	for (size_t i = bits / 8; i < sizeof(ip->bytes); i++)
+		cidr.ip.bytes[i] &= (uint8_t)(i == bits / 8 ? 0xff00 >> (bits % 8) : 0);
+	return cidr;
 }
 
 int cidr_parse(const char *text, struct cidr *ret_cidr)
@@ -38,10 +37,7 @@ int cidr_parse(const char *text, struct cidr *ret_cidr)
 		mapped = 96; /* ::ffff:10.0.0.0/104 is 10.0.0.0/8 */
 	if (bits < mapped || bits - mapped > ip_size(&cidr.ip) * 8)
 		return -EINVAL;
-	bits -= mapped;
-	cidr.bits = (uint8_t)bits;
-	cut(&cidr.ip, bits);
-	*ret_cidr = cidr;
+	*ret_cidr = cidr_around(&cidr.ip, bits - mapped);
 	return 0;
 }
 
@@ -62,12 +58,12 @@ int cidrs_parse(const char *text, struct cidrs *ret_cidrs, struct err *err)
 
 bool cidr_has(const struct cidr *cidr, const struct ip *ip)
 {
-	struct ip prefix = *ip;
+	struct cidr around;
 
 	if (ip->family != cidr->ip.family)
 		return false;
-	cut(&prefix, cidr->bits);
-	return ip_equal(&prefix, &cidr->ip);
+	around = cidr_around(ip, cidr->bits);
+	return ip_equal(&around.ip, &cidr->ip);
 }
 
 bool cidrs_have(const struct cidrs *cidrs, const struct ip *ip)

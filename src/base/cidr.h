@@ -15,5 +15,6 @@ struct cidrs {
 MUST_CHECK int cidr_parse(const char *text, struct cidr *ret_cidr);
 /* "A/B, C/D": appends. Blanks around an item, and an empty text, are fine. -EINVAL; err names the item. */
 MUST_CHECK int cidrs_parse(const char *text, struct cidrs *ret_cidrs, struct err *err);
+struct cidr cidr_around(const struct ip *ip, unsigned bits); /* the range of that length that has the address */
 bool cidr_has(const struct cidr *cidr, const struct ip *ip);
 bool cidrs_have(const struct cidrs *cidrs, const struct ip *ip); /* NULL: no ranges */

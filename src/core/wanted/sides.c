@@ -32,6 +32,21 @@ void networks_sort(struct networks *networks)
 	sort_rows(networks->routes.v, networks->routes.n, sizeof(*networks->routes.v), route_order);
 }
 
+/* The index of the next route that may lead to ip. Those of one length take two binary searches, because each address of this
+ * machine may bring a route. */
+static size_t next_route(const struct networks *networks, size_t i, const struct ip *ip)
+{
+	const struct network_route *route = &networks->routes.v[i];
+	struct network_route sought = { .range = cidr_around(ip, route->range.bits), .on_link = route->on_link };
+	const int order = ip_cmp(&sought.range.ip, &route->range.ip);
+
+	if (order == 0)
+		return i + 1;
+	if (order < 0)
+		sought.range.ip.family = UINT8_MAX; /* after all routes of this length */
+	return sorted_place(&sought, networks->routes.v, networks->routes.n, sizeof(sought), route_order);
+}
+
 static bool turn_on(bool *flag)
 {
 	const bool was_off = !*flag;
@@ -48,7 +63,7 @@ static bool see_server(struct networks *networks, const struct ip *server)
 
 	if (ips_have(&networks->own, server))
 		return false;
-	for (size_t i = 0; i < networks->routes.n; i++) {
+	for (size_t i = 0; i < networks->routes.n; i = next_route(networks, i, server)) {
 		struct network_route *route = &networks->routes.v[i];
 
 		if (best && (route->range.bits != best->range.bits || route->on_link != best->on_link))
@@ -65,7 +80,7 @@ static bool see_service_address(struct networks *networks, const struct ip *addr
 {
 	bool is_new = false;
 
-	for (size_t i = 0; i < networks->routes.n && networks->routes.v[i].on_link; i++)
+	for (size_t i = 0; i < networks->routes.n && networks->routes.v[i].on_link; i = next_route(networks, i, address))
 		if (cidr_has(&networks->routes.v[i].range, address))
 			is_new |= turn_on(&networks->routes.v[i].has_service_address);
 	return is_new;
