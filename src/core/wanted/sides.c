@@ -32,8 +32,8 @@ void networks_sort(struct networks *networks)
 	sort_rows(networks->routes.v, networks->routes.n, sizeof(*networks->routes.v), route_order);
 }
 
-/* The index of the next route that may lead to ip. Those of one length take two binary searches, because each address of this
- * machine may bring a route. */
+/* The index of the next route that may lead to ip. It skips by binary search, because each address of this machine may bring
+ * a route. No route's card is below 0, so the search finds the first route to a range. */
 static size_t next_route(const struct networks *networks, size_t i, const struct ip *ip)
 {
 	const struct network_route *route = &networks->routes.v[i];

@@ -25,7 +25,7 @@ struct network_route {
 };
 struct networks {
 	VEC(struct network_device) devices;
-	VEC(struct network_route) routes; /* after networks_sort(): those on the link first, and then the longest first */
+	VEC(struct network_route) routes; /* after networks_sort(): those on the link first, then the longest, then by address */
 	struct ips own;                   /* this machine's addresses */
 	bool has_nat, has_nat4, has_udp_nat;
 };
